@@ -15,7 +15,7 @@ list(APPEND CMAKE_MODULE_PATH ${CMAKE_CURRENT_SOURCE_DIR}/cmake)
 include(Install)
 include(Squall)
 
-# Folder = library = namespace. What may know what is stated in docs/architecture.md and enforced by
+# Folder = library = namespace. What may know what is stated in docs/internals/architecture.md and enforced by
 # tests/layout/test_include_directions.py.
 add_subdirectory(history)
 add_subdirectory(raft)

@@ -1,6 +1,6 @@
 // Every check that a verdict can rest on: what it asks, and what its violation is a sign of. Who
 // words, groups or weighs findings looks them up here. A new check gets a row in catalogue.cpp and
-// a line in docs/outcomes-and-verdicts.md; a test in tests/layout asks for both.
+// a line in docs/reference/checks.md; a test in tests/layout asks for both.
 #pragma once
 
 #include <cstddef>

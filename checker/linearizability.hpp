@@ -9,7 +9,7 @@
 //         std::cout << result.counterexample->sentence << "\n";  // which read, and why not
 //     }
 //
-// A model of your own takes one class: docs/extending.md.
+// A model of your own takes one class: docs/internals/extending.md.
 #pragma once
 
 #include <cstddef>

@@ -1,4 +1,4 @@
-// The exit codes of every command; docs/outcomes-and-verdicts.md says what they mean.
+// The exit codes of every command; docs/reference/checks.md says what they mean.
 #pragma once
 
 namespace squall::harness {

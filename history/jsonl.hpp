@@ -1,6 +1,6 @@
 // The native history format: JSON Lines, one event a line after a header line that names the
-// version. docs/history-format.md is its reference. Reading is strict but for an unterminated last
-// line, which a killed run leaves behind: it is dropped with a warning.
+// version. docs/reference/history-format.md is its reference. Reading is strict but for an
+// unterminated last line, which a killed run leaves behind: it is dropped with a warning.
 #pragma once
 
 #include <iosfwd>

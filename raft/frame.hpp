@@ -1,5 +1,5 @@
-// Frames on a stream: u32 payload length, u32 CRC-32C of the payload, payload (docs/protocol.md).
-// No I/O: bytes go in as they arrive, whole payloads come out.
+// Frames on a stream: u32 payload length, u32 CRC-32C of the payload, payload
+// (docs/reference/protocol.md). No I/O: bytes go in as they arrive, whole payloads come out.
 #pragma once
 
 #include <cstddef>

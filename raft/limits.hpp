@@ -1,6 +1,6 @@
 // Every fixed limit of a node against peers and clients that are broken, overloaded or hostile, in
-// one place; docs/protocol.md tells what happens beyond each. What an operator may want to change
-// is a flag of raft-node instead. No limit here depends on what the other side says.
+// one place; docs/reference/protocol.md tells what happens beyond each. What an operator may want
+// to change is a flag of raft-node instead. No limit here depends on what the other side says.
 #pragma once
 
 #include <chrono>

@@ -171,7 +171,7 @@ struct Envelope {
 
 inline constexpr std::size_t max_message_bytes = limits::peer_frame_bytes;
 
-/// Binary form, little-endian; docs/protocol.md is the reference.
+/// Binary form, little-endian; docs/reference/protocol.md is the reference.
 [[nodiscard]] std::string encode(const Message& message);
 
 /// Nothing when the bytes are not exactly one well-formed message. Never throws, never over-reads,

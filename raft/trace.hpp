@@ -1,6 +1,6 @@
 // What a node tells about its inner life. Order matters more than time: an event is emitted after
 // the state it speaks of is as durable as it claims, and before anything that others can see
-// because of it. docs/trace-format.md is the reference for the file form.
+// because of it. docs/reference/trace-format.md is the reference for the file form.
 #pragma once
 
 #include <cstdint>

@@ -1,5 +1,6 @@
-// Traces of Raft nodes as checkers read them: from files (docs/trace-format.md) or straight from
-// the simulator. Compared by (node, incarnation, sequence), term and index; never by time.
+// Traces of Raft nodes as checkers read them: from files (docs/reference/trace-format.md) or
+// straight from the simulator. Compared by (node, incarnation, sequence), term and index; never by
+// time.
 #pragma once
 
 #include <cstdint>

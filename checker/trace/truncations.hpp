@@ -1,8 +1,8 @@
 // Only a conflict deletes entries: an invariant over the traces of a cluster, part of TraceChecker.
 //
 // A record of an append says that its entries replaced everything from the first of them on
-// (docs/trace-format.md). Where none of them contradicts what was there, a follower whose log ends
-// earlier than before threw away what it may have acknowledged.
+// (docs/reference/trace-format.md). Where none of them contradicts what was there, a follower whose
+// log ends earlier than before threw away what it may have acknowledged.
 //
 // Some Rafts tell of every entry of a message, also of those that they held and kept. Such a record
 // is taken for harmless as long as the log does not get shorter by it; where it does, what the node

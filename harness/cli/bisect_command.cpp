@@ -1,4 +1,4 @@
-// Which commit brought a failure? docs/comparing.md.
+// Which commit brought a failure? docs/reference/compare.md.
 #include <memory>
 
 #include <CLI/CLI.hpp>

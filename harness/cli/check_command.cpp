@@ -194,17 +194,19 @@ void add_check_command(CLI::App& app, Command* chosen) {
         app.add_subcommand("check", "Judge recorded histories of any supported format");
     auto options = std::make_shared<CheckCommand>();
     command
-        ->add_option(
-            "files", options->files, "History files (docs/formats.md) or directories of runs")
+        ->add_option("files",
+                     options->files,
+                     "History files (docs/reference/formats.md) or directories of runs")
         ->required();
     command->add_option(
         "--model",
         options->model,
         "Sequential model (see squall list); default: the one that the file names or implies");
-    command->add_option("--consistency-model",
-                        options->consistency,
-                        "What transactions are judged by, from read-uncommitted to "
-                        "strict-serializable, which is the default (docs/transactions.md)");
+    command->add_option(
+        "--consistency-model",
+        options->consistency,
+        "What transactions are judged by, from read-uncommitted to "
+        "strict-serializable, which is the default (docs/reference/transactions.md)");
     add_format_options(*command, options->format);
     command->add_option(
         "--init", options->initial, "Initial value of every object, such as 0, nil or '\"\"'");

@@ -12,7 +12,7 @@ class App;
 namespace squall::harness::cli {
 
 /// What main runs once the command line is parsed; returns the exit code of
-/// docs/outcomes-and-verdicts.md.
+/// docs/reference/checks.md.
 using Command = std::function<int()>;
 
 /// Each registers one subcommand and sets `*chosen` when it is the one asked for.

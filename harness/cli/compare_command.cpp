@@ -1,4 +1,4 @@
-// Is the patch worse than what it changes? docs/comparing.md.
+// Is the patch worse than what it changes? docs/reference/compare.md.
 #include "harness/cli/compare_command.hpp"
 
 #include <algorithm>

@@ -68,8 +68,8 @@ int run(const ConvertCommand& command) {
 }  // namespace
 
 void add_convert_command(CLI::App& app, Command* chosen) {
-    CLI::App* command =
-        app.add_subcommand("convert", "Convert a history to another format (docs/formats.md)");
+    CLI::App* command = app.add_subcommand(
+        "convert", "Convert a history to another format (docs/reference/formats.md)");
     auto options = std::make_shared<ConvertCommand>();
     command
         ->add_option(

@@ -31,8 +31,9 @@ formats::ReadOptions read_options(const FormatOptions& options) {
     if (!options.format.empty()) {
         read.format = formats::find_format(options.format);
         if (!read.format) {
-            throw UsageError(fmt::format("--format: there is no format \"{}\"; see docs/formats.md",
-                                         history::printable(options.format)));
+            throw UsageError(
+                fmt::format("--format: there is no format \"{}\"; see docs/reference/formats.md",
+                            history::printable(options.format)));
         }
     }
     if (options.failed_cas == "strict" || options.failed_cas == "drop") {

@@ -16,7 +16,7 @@ struct Counterpart {
     std::string_view instead;
 };
 
-/// docs/your-raft.md shows the same table.
+/// docs/reference/maelstrom.md shows the same table.
 constexpr std::array counterparts{
     Counterpart{"--topology",
                 true,

@@ -16,7 +16,7 @@ void add_plan_options(CLI::App& command, experiment::PlanOptions& options, Tier 
         .add_option("--system",
                     options.system,
                     "System under test (see squall list), or the file that describes a service "
-                    "(docs/services.md); default with --bin: maelstrom")
+                    "(docs/guides/service.md); default with --bin: maelstrom")
         ->default_str(std::string(experiment::usual_system));
     if (tier == Tier::processes) {
         command
@@ -44,7 +44,7 @@ void add_plan_options(CLI::App& command, experiment::PlanOptions& options, Tier 
     command.add_option("--consistency-model,--consistency-models",
                        options.consistency_model,
                        "What the system promises its clients, if that is less than linearizability "
-                       "or strict serializability (docs/transactions.md)");
+                       "or strict serializability (docs/reference/transactions.md)");
     command
         .add_option("--faults,--nemesis",
                     options.faults,
@@ -103,7 +103,7 @@ void add_plan_options(CLI::App& command, experiment::PlanOptions& options, Tier 
     CLI::Option* swarm = command.add_flag(
         "--swarm",
         options.swarm,
-        "Draw the whole configuration, except --bug, from the seed (docs/swarm.md)");
+        "Draw the whole configuration, except --bug, from the seed (docs/internals/swarm.md)");
     for (CLI::Option* option : drawn) {
         swarm->excludes(option);
     }

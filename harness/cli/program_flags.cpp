@@ -8,7 +8,7 @@
 namespace squall::harness::cli {
 
 void add_program_options(CLI::App& command, experiment::ProgramOptions& options) {
-    const char* group = "Your own program (--system maelstrom; docs/your-raft.md)";
+    const char* group = "Your own program (--system maelstrom; docs/guides/program.md)";
     command.add_option("--bin", options.program, "Program that each node runs")->group(group);
     command
         .add_option(

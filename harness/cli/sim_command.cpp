@@ -332,7 +332,7 @@ void add_sim_command(CLI::App& app, Command* chosen) {
     command
         ->add_option("--sweep-summary",
                      options->summary,
-                     "Write a summary of all seeds to this file (docs/suites.md)")
+                     "Write a summary of all seeds to this file (docs/reference/suites.md)")
         ->excludes("--plan");
     command->add_option("--jobs", options->jobs, "Number of simulations in parallel")
         ->capture_default_str();

@@ -321,7 +321,7 @@ void add_suite_command(CLI::App& app, Command* chosen) {
     command->add_option(
         "file",
         options->file,
-        "Suite file (docs/suites.md), or the name of one that comes with Squall: smoke, "
+        "Suite file (docs/reference/suites.md), or the name of one that comes with Squall: smoke, "
         "pr or nightly");
     command->add_option(
         "--jobs",

@@ -157,7 +157,7 @@ int run(const std::vector<std::string>& roots) {
 void add_traces_command(CLI::App& app, Command* chosen) {
     CLI::App* command = app.add_subcommand("traces",
                                            "Check traces of Raft nodes against the invariants of "
-                                           "the Raft paper (docs/trace-format.md)");
+                                           "the Raft paper (docs/reference/trace-format.md)");
     auto roots = std::make_shared<std::vector<std::string>>();
     command
         ->add_option("directories",

@@ -88,7 +88,7 @@ struct Comparison {
 /// For a pull request.
 [[nodiscard]] std::string to_markdown(const Comparison& comparison);
 
-/// docs/comparing.md is its reference.
+/// docs/reference/compare.md is its reference.
 [[nodiscard]] std::string to_json(const Comparison& comparison);
 
 [[nodiscard]] std::string to_junit(const Comparison& comparison);

@@ -1,6 +1,6 @@
 // Where a patch gets its budget: which profiles, and how much of it on real processes, by the files
-// and functions that it changes. A table, and a pure function over it; docs/comparing-method.md
-// shows it.
+// and functions that it changes. A table, and a pure function over it;
+// docs/internals/compare-method.md shows it.
 #pragma once
 
 #include <map>

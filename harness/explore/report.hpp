@@ -29,7 +29,7 @@ struct Report {
 
 [[nodiscard]] std::string to_text(Model& model, const Report& report);
 
-/// One object, a line feed behind it; docs/exploration.md is the reference.
+/// One object, a line feed behind it; docs/reference/explore.md is the reference.
 [[nodiscard]] std::string to_json(Model& model, const Report& report);
 
 }  // namespace squall::harness::explore

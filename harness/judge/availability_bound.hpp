@@ -1,5 +1,5 @@
 // How long a majority that is up and connected may serve nobody, as a consequence of how timeouts
-// are drawn. docs/availability-bound.md derives it. Pure.
+// are drawn. docs/internals/availability-bound.md derives it. Pure.
 #pragma once
 
 #include <optional>

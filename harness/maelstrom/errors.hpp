@@ -1,5 +1,5 @@
 // Maelstrom's error codes and what each amounts to. Decided here and nowhere else;
-// docs/your-raft.md shows the table.
+// docs/reference/maelstrom.md shows the table.
 #pragma once
 
 #include <span>

@@ -66,8 +66,8 @@ struct Plan {
     std::string system = "raft-node";
     /// What to run, with its arguments, for systems whose program is the user's.
     std::vector<std::string> program;
-    /// The description of a service (docs/services.md) with the name of its file; for system
-    /// "service".
+    /// The description of a service (docs/reference/services.md) with the name of its file; for
+    /// system "service".
     std::string service;
     std::string service_file;
     /// Its nodes share the loopback network, which needs no rights and has no links to harm.

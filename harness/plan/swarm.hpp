@@ -1,7 +1,7 @@
 // Swarm testing (Groce et al. 2012): every seed draws a plan of its own, since many bugs need a
 // certain size of cluster, small limits, a rare mix of faults or just one shape of them for a long
 // time, which no single configuration has. Pure. What is drawn, and from where to where, stands in
-// docs/swarm.md.
+// docs/internals/swarm.md.
 #pragma once
 
 #include <cstdint>

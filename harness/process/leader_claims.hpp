@@ -1,6 +1,6 @@
-// What nodes say on their standard error about leading, as traces (docs/trace-format.md): one file
-// for each life of a node, with one `role` event for its begin and one for each claim. From there
-// on the timeline and the check of election safety are those of any traced Raft.
+// What nodes say on their standard error about leading, as traces (docs/reference/trace-format.md):
+// one file for each life of a node, with one `role` event for its begin and one for each claim.
+// From there on the timeline and the check of election safety are those of any traced Raft.
 #pragma once
 
 #include <fstream>

@@ -1,8 +1,8 @@
 // The message proxy: one listener per directed link, through which the sending node dials the
-// receiving one. Frames (docs/protocol.md) travel whole, from the dialler to the dialled only, and
-// obey the link's rule. The first frame of a connection, the hello, always passes.
+// receiving one. Frames (docs/reference/protocol.md) travel whole, from the dialler to the dialled
+// only, and obey the link's rule. The first frame of a connection, the hello, always passes.
 //
-// What happens to messages on the way (docs/fault-model.md):
+// What happens to messages on the way (docs/reference/faults.md):
 // - A cut drops what arrives and what is queued here; what the kernel has already been given for
 //   the receiver is delivered. Connections stay up, as in a network that swallows packets.
 // - Healing restores nothing that was dropped; delayed messages keep the time they were given.

@@ -1,6 +1,6 @@
-// Asks the nodes of a service through programs of the user's (docs/client-programs.md): as many
-// processes as clients, each with one request at a time. A program that is broken ends the run,
-// because what it says proves nothing about the service.
+// Asks the nodes of a service through programs of the user's (docs/reference/client-programs.md):
+// as many processes as clients, each with one request at a time. A program that is broken ends the
+// run, because what it says proves nothing about the service.
 #pragma once
 
 #include <deque>

@@ -1,5 +1,5 @@
-// Nodes of a service that a file describes (docs/services.md): each in a network namespace of its
-// own, on ports of its own choice, with clients that ask by HTTP.
+// Nodes of a service that a file describes (docs/reference/services.md): each in a network
+// namespace of its own, on ports of its own choice, with clients that ask by HTTP.
 #pragma once
 
 #include <memory>

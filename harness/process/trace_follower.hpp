@@ -1,7 +1,7 @@
-// Reads what nodes tell of their elections (docs/trace-format.md) while they write it, and says
-// when terms, votes or leaders contradict each other. What was contradictory once stays so, in
-// whatever order nodes are read. All other lines of a trace are passed over, because there are
-// thousands of them a second; they are judged when the run has ended. The same holds for a node
+// Reads what nodes tell of their elections (docs/reference/trace-format.md) while they write it,
+// and says when terms, votes or leaders contradict each other. What was contradictory once stays
+// so, in whatever order nodes are read. All other lines of a trace are passed over, because there
+// are thousands of them a second; they are judged when the run has ended. The same holds for a node
 // whose trace cannot be read.
 #pragma once
 

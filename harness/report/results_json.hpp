@@ -1,4 +1,4 @@
-// results.json: what programs read. Versioned; docs/results-format.md is its reference.
+// results.json: what programs read. Versioned; docs/reference/results-format.md is its reference.
 #pragma once
 
 #include <string>

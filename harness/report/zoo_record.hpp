@@ -1,5 +1,5 @@
-// What the scorecard measured, as docs/zoo.md has it: how many runs it took until a documented bug
-// was found.
+// What the scorecard measured, as docs/results.md has it: how many runs it took until a documented
+// bug was found.
 #pragma once
 
 #include <cstdint>

@@ -1,6 +1,6 @@
 // How one operation travels: which node is asked, when it is asked again elsewhere, and what the
 // answers amount to. Pure; shared by both drivers, so that the outcome rules
-// (docs/outcomes-and-verdicts.md) stand in one place. If any attempt was ambiguous the outcome is
+// (docs/reference/checks.md) stand in one place. If any attempt was ambiguous the outcome is
 // *ok* or *info*, never *fail*.
 #pragma once
 
@@ -15,7 +15,7 @@
 
 namespace squall::harness {
 
-/// A node's reply in protocol-neutral form (statuses of docs/protocol.md).
+/// A node's reply in protocol-neutral form (statuses of docs/reference/protocol.md).
 struct NodeReply {
     enum class Status : std::uint8_t {
         ok,

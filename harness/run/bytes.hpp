@@ -1,6 +1,6 @@
-// Numbers and texts as nodes of Squall's own Raft get and give them (docs/protocol.md): the least
-// significant byte first, and the length of a text in four bytes before it. Nodes have code of
-// their own for this: a mistake in one of the two must not hide in the other.
+// Numbers and texts as nodes of Squall's own Raft get and give them (docs/reference/protocol.md):
+// the least significant byte first, and the length of a text in four bytes before it. Nodes have
+// code of their own for this: a mistake in one of the two must not hide in the other.
 #pragma once
 
 #include <cstddef>

@@ -37,7 +37,7 @@ struct Capabilities {
     bool clocks = false;
     bool disks = false;
     bool members = false;  ///< Who belongs to the cluster can change.
-    bool traces = false;   ///< Nodes write docs/trace-format.md, and all invariants can be checked.
+    bool traces = false;   ///< Nodes write traces, and all invariants can be checked.
 };
 
 class Cluster {

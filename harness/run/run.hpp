@@ -29,7 +29,7 @@ namespace squall::harness {
 /// Time has come for something; also the first input of a run.
 struct Wake {};
 
-/// How an operation ended, by the rules of docs/outcomes-and-verdicts.md.
+/// How an operation ended, by the rules of docs/reference/checks.md.
 struct Answer {
     history::Outcome outcome = history::Outcome::info;
     history::Value value;  ///< ok: read's result, failed cas's current value.
@@ -49,7 +49,7 @@ struct FaultBegun {
     FaultId id = 0;
 };
 
-/// The fault is undone. `effect` was measured, see docs/fault-model.md.
+/// The fault is undone. `effect` was measured, see docs/reference/faults.md.
 struct FaultEnded {
     FaultId id = 0;
     std::map<std::string, std::int64_t> effect;

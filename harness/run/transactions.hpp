@@ -1,6 +1,7 @@
 // Transactions on their way to a node and back. In histories they are lists of steps, as Maelstrom
 // writes them: ["r", key, null], ["w", key, value], ["append", key, element], and ["=", key, value]
-// for what a key must hold. Nodes of Squall's own Raft get and give the bytes of docs/protocol.md.
+// for what a key must hold. Nodes of Squall's own Raft get and give the bytes of
+// docs/reference/protocol.md.
 #pragma once
 
 #include <optional>

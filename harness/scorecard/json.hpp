@@ -1,5 +1,5 @@
-// A scorecard as programs read it (docs/zoo.md), and the score of one bug as a file, from which a
-// scorecard that was cut short goes on. Pure.
+// A scorecard as programs read it (docs/reference/zoo.md), and the score of one bug as a file, from
+// which a scorecard that was cut short goes on. Pure.
 #pragma once
 
 #include <string>

@@ -1,5 +1,5 @@
 // What Squall and a client program of the user's say to one another, a line of JSON each
-// (docs/client-programs.md). Reads and writes text only.
+// (docs/reference/client-programs.md). Reads and writes text only.
 #pragma once
 
 #include <cstdint>

@@ -1,5 +1,6 @@
-// A service under test as a file describes it (docs/services.md): how its nodes are started, what
-// clients ask them, over HTTP or through a program of the user's, and what the answers mean.
+// A service under test as a file describes it (docs/reference/services.md): how its nodes are
+// started, what clients ask them, over HTTP or through a program of the user's, and what the
+// answers mean.
 #pragma once
 
 #include <algorithm>
@@ -194,7 +195,7 @@ struct Description {
     /// has it, with a group for the term if the line tells one.
     std::map<std::string, std::string> role_lines;
 
-    /// Whether its nodes write traces (docs/trace-format.md) where they are told.
+    /// Whether its nodes write traces (docs/reference/trace-format.md) where they are told.
     [[nodiscard]] bool writes_traces() const {
         return std::ranges::any_of(command, [](const std::string& word) {
             return word.find("{trace}") != std::string::npos;

@@ -1,5 +1,5 @@
 // Between the harness's words for a client operation and the server's: the simulator's counterpart
-// of a client that speaks docs/protocol.md.
+// of a client that speaks docs/reference/protocol.md.
 #pragma once
 
 #include "harness/run/attempts.hpp"

@@ -1,5 +1,6 @@
 // Measures what each fault in force does, for the effect that its end records
-// (docs/fault-model.md): only what it did itself, where others may rage on the same link or node.
+// (docs/reference/faults.md): only what it did itself, where others may rage on the same link or
+// node.
 #pragma once
 
 #include <cstdint>

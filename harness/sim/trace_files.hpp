@@ -1,5 +1,6 @@
-// Keeps the traces of a simulated run as a real node leaves its own (docs/trace-format.md), so that
-// its directory can be reported and checked again. Times are the run's own.
+// Keeps the traces of a simulated run as a real node leaves its own
+// (docs/reference/trace-format.md), so that its directory can be reported and checked again. Times
+// are the run's own.
 #pragma once
 
 #include <span>

@@ -2,7 +2,7 @@
 // itself: the cluster asks it for a message's fate when it is sent and again when it is due.
 //
 // Without a fault a link behaves like TCP: nothing is lost and order is kept. A cut loses what is
-// sent while it lasts and what was under way when it began (docs/fault-model.md).
+// sent while it lasts and what was under way when it began (docs/reference/faults.md).
 #pragma once
 
 #include <array>

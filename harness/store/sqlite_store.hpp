@@ -1,5 +1,5 @@
-// The results store in one file (docs/suites.md). Safe under SIGKILL at any moment and with several
-// writers: they wait for one another.
+// The results store in one file (docs/reference/suites.md). Safe under SIGKILL at any moment and
+// with several writers: they wait for one another.
 #pragma once
 
 #include <memory>

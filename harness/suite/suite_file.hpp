@@ -1,5 +1,6 @@
-// A suite file (docs/suites.md) as a value: what is to be crossed with what, for how long, and what
-// is known to fail. Pure: reading checks everything that can be checked without running anything.
+// A suite file (docs/reference/suites.md) as a value: what is to be crossed with what, for how
+// long, and what is known to fail. Pure: reading checks everything that can be checked without
+// running anything.
 #pragma once
 
 #include <cstdint>
@@ -43,7 +44,7 @@ struct Vocabulary {
     /// Where a `bin` of the suite file is, absolute; empty: there is no program that can be run.
     /// Nothing: paths stay as they are.
     std::function<std::string(const std::string& bin)> find_program = {};
-    /// What a description of a service (docs/services.md) says of a plan; `settings` are
+    /// What a description of a service (docs/reference/services.md) says of a plan; `settings` are
     /// NAME=VALUE. Throws UsageError.
     std::function<Plan(const std::string& system, const std::vector<std::string>& settings)>
         describe = {};

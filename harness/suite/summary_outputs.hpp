@@ -1,5 +1,5 @@
 // The outputs of a suite, from its summary: for people, for chats, for other programs. The page is
-// in index_page.hpp. Formats: docs/suites.md. Pure.
+// in index_page.hpp. Formats: docs/reference/suites.md. Pure.
 #pragma once
 
 #include <string>

@@ -1,5 +1,5 @@
-// What a sweep over seeds came to, as `squall sim --sweep-summary` writes it (docs/suites.md):
-// where no run is kept it is all that there is.
+// What a sweep over seeds came to, as `squall sim --sweep-summary` writes it
+// (docs/reference/suites.md): where no run is kept it is all that there is.
 #pragma once
 
 #include <cstdint>

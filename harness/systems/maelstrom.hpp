@@ -1,4 +1,4 @@
-// Any program that speaks Maelstrom's protocol, as it is (docs/your-raft.md).
+// Any program that speaks Maelstrom's protocol, as it is (docs/reference/maelstrom.md).
 #pragma once
 
 #include "harness/systems/system.hpp"

@@ -67,7 +67,7 @@ std::optional<FromNode> decode_key_value(std::uint64_t id, ByteReader& reader) {
     return message;
 }
 
-/// Nothing where it is not as docs/protocol.md says.
+/// Nothing where it is not as docs/reference/protocol.md says.
 std::optional<SeenMembers> to_members(const nlohmann::json& json) {
     constexpr int changing_level = 2;
     try {

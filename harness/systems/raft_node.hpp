@@ -1,5 +1,5 @@
-// Squall's own Raft server as a system under test. Speaks docs/protocol.md from the client's side
-// and shares no code with the server's side: a mistake in one is caught by the other.
+// Squall's own Raft server as a system under test. Speaks docs/reference/protocol.md from the
+// client's side and shares no code with the server's side: a mistake in one is caught by the other.
 #pragma once
 
 #include "harness/systems/system.hpp"

@@ -1,4 +1,4 @@
-// Any service whose nodes listen on ports, as a file describes it (docs/services.md).
+// Any service whose nodes listen on ports, as a file describes it (docs/reference/services.md).
 #pragma once
 
 #include "harness/systems/system.hpp"

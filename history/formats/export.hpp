@@ -1,5 +1,5 @@
 // Histories for other tools: as Squall's own JSON Lines, or as Jepsen's EDN, an operation map a
-// line. docs/formats.md says what cannot be said in either.
+// line. docs/reference/formats.md says what cannot be said in either.
 #pragma once
 
 #include <cstdint>

@@ -137,8 +137,8 @@ std::string not_known(std::string_view beginning) {
         return "the file is empty";
     }
     return fmt::format(
-        "not in a format that squall recognises ({}); docs/formats.md describes the formats, and "
-        "--format selects one",
+        "not in a format that squall recognises ({}); docs/reference/formats.md describes the "
+        "formats, and --format selects one",
         names());
 }
 

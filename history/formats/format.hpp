@@ -1,5 +1,5 @@
-// The formats that recorded histories come in. docs/formats.md is the reference for what each of
-// them means; each has a reader of its own in this folder.
+// The formats that recorded histories come in. docs/reference/formats.md is the reference for what
+// each of them means; each has a reader of its own in this folder.
 #pragma once
 
 #include <cstdint>

@@ -50,7 +50,7 @@ class MemoryLogStore final : public LogStore {
     Recovered stored_;
 };
 
-/// The write-ahead log and snapshots of docs/storage.md in a directory of its own.
+/// The write-ahead log and snapshots of docs/internals/storage.md in a directory of its own.
 class DiskLogStore final : public LogStore {
   public:
     /// Creates the directory where it is missing. Throws storage::Corruption or storage::DiskError.

@@ -1,8 +1,9 @@
 // Puts a program that is built on this Raft under test: `squall run --bin ./service` speaks
-// Maelstrom's protocol with it, lines of JSON on standard input and output (docs/your-raft.md).
-// This class is the program's side of it: who it is, messages to and from the other nodes, and
-// requests of clients with their answers. It knows nothing of Raft. One thread calls `next`;
-// everything else may be called from any thread, and never waits for whoever reads the output.
+// Maelstrom's protocol with it, lines of JSON on standard input and output
+// (docs/reference/maelstrom.md). This class is the program's side of it: who it is, messages to and
+// from the other nodes, and requests of clients with their answers. It knows nothing of Raft. One
+// thread calls `next`; everything else may be called from any thread, and never waits for whoever
+// reads the output.
 //
 //     MaelstromNode node;                        // waits until the program is told who it is
 //     while (true) {

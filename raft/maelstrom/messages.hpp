@@ -1,6 +1,6 @@
-// The lines of Maelstrom's protocol as raft-node reads and writes them (docs/protocol.md, "On
-// standard input and output"). Text to values and back, nothing else. Keys and values may be any
-// JSON; in the store they are their canonical text.
+// The lines of Maelstrom's protocol as raft-node reads and writes them (docs/reference/protocol.md,
+// "On standard input and output"). Text to values and back, nothing else. Keys and values may be
+// any JSON; in the store they are their canonical text.
 #pragma once
 
 #include <cstdint>

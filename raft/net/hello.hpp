@@ -1,4 +1,5 @@
-// The first frame on every connection (docs/protocol.md, "Hello"): who dials whom, as what.
+// The first frame on every connection (docs/reference/protocol.md, "Hello"): who dials whom, as
+// what.
 #pragma once
 
 #include <cstdint>

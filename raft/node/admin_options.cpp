@@ -165,7 +165,7 @@ std::variant<AdminOptions, Usage> parse_admin_options(int argc, const char* cons
     app.add_option("--set",
                    raw.settings,
                    "NAME=NUMBER: all members go by it instead of their flags, until it is 0; "
-                   "docs/protocol.md lists the names")
+                   "docs/reference/protocol.md lists the names")
         ->delimiter(',');
     app.add_option("--cluster", raw.cluster, "Number of the cluster; 0: whichever answers")
         ->capture_default_str();

@@ -1,5 +1,5 @@
 // Counters of one node, written by its threads and read by the status request. They order nothing.
-// docs/protocol.md lists them for users.
+// docs/reference/protocol.md lists them for users.
 #pragma once
 
 #include <cstdint>

@@ -143,7 +143,7 @@ void add_identity(CLI::App& app, Raw& raw) {
     app.add_option(
         "--trace",
         raw.trace,
-        "Directory for trace-<incarnation>.jsonl (docs/trace-format.md); none: no trace");
+        "Directory for trace-<incarnation>.jsonl (docs/reference/trace-format.md); none: no trace");
     app.add_option("--cluster",
                    raw.cluster,
                    "Number of the cluster; nodes of different clusters do not talk to each other")

@@ -1,5 +1,5 @@
-// What a node tells about itself on request (docs/protocol.md, "Status"). The Raft loop publishes,
-// the network thread reads.
+// What a node tells about itself on request (docs/reference/protocol.md, "Status"). The Raft loop
+// publishes, the network thread reads.
 #pragma once
 
 #include <cstdint>

@@ -1,5 +1,5 @@
 // A node on standard input and output: peers and clients all speak through one stream of lines each
-// way (docs/protocol.md, "On standard input and output"), on the network thread.
+// way (docs/reference/protocol.md, "On standard input and output"), on the network thread.
 //
 // Lines are written whole and in order. What waits to be written is bounded: beyond it a line is
 // dropped, which Raft tolerates of messages, and which tells a client nothing about its request.

@@ -1,5 +1,5 @@
-// Writes a node's trace file: JSON lines as docs/trace-format.md describes them. Formatting is
-// apart from writing so that it can be tested and reused.
+// Writes a node's trace file: JSON lines as docs/reference/trace-format.md describes them.
+// Formatting is apart from writing so that it can be tested and reused.
 //
 // Invariant: within one file the sequence numbers count from 0 without a gap.
 #pragma once

@@ -1,5 +1,5 @@
-// The payloads between clients and a node (docs/protocol.md, "Clients"). Bytes to values and back,
-// nothing else; frames and sockets are elsewhere.
+// The payloads between clients and a node (docs/reference/protocol.md, "Clients"). Bytes to values
+// and back, nothing else; frames and sockets are elsewhere.
 #pragma once
 
 #include <cstdint>

@@ -1,4 +1,5 @@
-// The binary form of a mutation in the replicated log; docs/state-machine.md is the reference.
+// The binary form of a mutation in the replicated log; docs/internals/state-machine.md is the
+// reference.
 #pragma once
 
 #include <optional>

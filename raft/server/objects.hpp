@@ -1,5 +1,6 @@
 // What the store can keep under a key beside a plain value: queues, locks and counters that answer.
-// All of it is text that other operations see as well. docs/state-machine.md has the forms.
+// All of it is text that other operations see as well. docs/internals/state-machine.md has the
+// forms.
 #pragma once
 
 #include <cstdint>

@@ -1,4 +1,4 @@
-// What clients of the key-value store ask and get. docs/protocol.md has the bytes.
+// What clients of the key-value store ask and get. docs/reference/protocol.md has the bytes.
 #pragma once
 
 #include <cstdint>

@@ -1,5 +1,6 @@
 // The bytes of one segment of the write-ahead log: a header, then records in batches, then zeros.
-// Pure: no disk. docs/storage.md is the reference, also for how a torn write is told from damage.
+// Pure: no disk. docs/internals/storage.md is the reference, also for how a torn write is told from
+// damage.
 #pragma once
 
 #include <cstddef>

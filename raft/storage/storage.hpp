@@ -1,6 +1,6 @@
 // Keeps the core's state on a Disk: a write-ahead log for entries *and* hard state, and snapshots.
-// Plain synchronous code; whoever calls it decides on which thread. docs/storage.md describes
-// files, records and recovery.
+// Plain synchronous code; whoever calls it decides on which thread. docs/internals/storage.md
+// describes files, records and recovery.
 #pragma once
 
 #include <cstdint>

@@ -1,4 +1,4 @@
-// A client program for Squall (docs/client-programs.md) in Go: asks a store that has values at /KEY.
+// A client program for Squall (docs/reference/client-programs.md) in Go: asks a store that has values at /KEY.
 package main
 
 import (

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""A client program for Squall (docs/client-programs.md): asks etcd, whose HTTP gateway speaks JSON.
+"""A client program for Squall (docs/reference/client-programs.md): asks etcd, whose HTTP gateway speaks JSON.
 
 What a service answers when it has certainly done nothing is a "fail"; every doubt is an "info".
 """

@@ -1,4 +1,4 @@
-"""Squall's trace format, version 1 (docs/trace-format.md), for a node written in Python.
+"""Squall's trace format, version 1 (docs/reference/trace-format.md), for a node written in Python.
 
 A node tells what happened to it with event(); flush() writes that in one go, after what it speaks of
 is durable and before anything that others can see because of it. Without SQUALL_TRACE_DIR nothing is

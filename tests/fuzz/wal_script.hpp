@@ -28,7 +28,7 @@ class WalScript {
     /// find then, if it does not refuse: after a cut, the one that the whole records before it
     /// amount to; after a flip, none that lacks a record of a batch before the last. None at all
     /// if the record of a snapshot was cut off: it may be the only trace of removed segments
-    /// (docs/storage.md, "Limits").
+    /// (docs/internals/storage.md, "Limits").
     [[nodiscard]] std::vector<raft::Recovered> damage(Feed& feed);
 
   private:

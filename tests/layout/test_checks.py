@@ -40,7 +40,7 @@ def main() -> int:
     root = Path(sys.argv[1])
     catalogue = (root / "checker/catalogue.cpp").read_text()
     known = set(re.findall(r'CheckEntry\{\s*"([a-z-]+)"', catalogue))
-    docs = (root / "docs/outcomes-and-verdicts.md").read_text()
+    docs = (root / "docs/reference/checks.md").read_text()
     found, named = [], set()
     for top in ("checker", "harness"):
         for file in sorted((root / top).rglob("*.[ch]pp")):
@@ -49,7 +49,7 @@ def main() -> int:
             if top == "harness":
                 found += searches_in(path, text)
     found += [f"checker/catalogue.cpp has no row for {name}" for name in sorted(named - known)]
-    found += [f"docs/outcomes-and-verdicts.md does not explain {name}"
+    found += [f"docs/reference/checks.md does not explain {name}"
               for name in sorted(known) if f"`{name}`" not in docs]
     print("\n".join(found))
     return 1 if found or not named else 0

@@ -1,8 +1,8 @@
 #!/usr/bin/env python3
 """Enforces which folder may know which, on #include lines, since link rules do not.
 
-The table is that of docs/architecture.md. It first checks itself: a forbidden include in a made-up file must be found,
-an allowed one must not.
+The table is that of docs/internals/architecture.md. It first checks itself: a forbidden include in a made-up file
+must be found, an allowed one must not.
 """
 import re
 import sys

@@ -15,7 +15,7 @@ from pathlib import Path
 
 PROJECT, BUILD, SCRATCH = (Path(sys.argv.pop(1)).resolve() for _ in range(3))
 CONSUMER = PROJECT / "tests/package/consumer"
-PAGE = (PROJECT / "docs/checking-from-cpp.md").read_text()
+PAGE = (PROJECT / "docs/guides/check-from-cpp.md").read_text()
 # These flags are the consumer's own: no header of Squall may break them.
 STRICT = "-Wall -Wextra -Wconversion -Wshadow -Werror"
 

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Writes the traces of a cluster of three that never existed, by docs/trace-format.md alone.
+"""Writes the traces of a cluster of three that never existed, by docs/reference/trace-format.md alone.
 
     emit.py DIRECTORY [--wrong WHAT]
 

@@ -1,6 +1,6 @@
-// Registers that nodes change and read through broadcast messages only (docs/api/broadcaster.md).
-// A read is a message, too: it is answered when it is delivered, so it sees all that came before.
-// It runs under test as it is:
+// Registers that nodes change and read through broadcast messages only
+// (docs/reference/api/broadcaster.md). A read is a message, too: it is answered when it is
+// delivered, so it sees all that came before. It runs under test as it is:
 //
 //     squall run --bin build/release/examples/broadcaster_register --nodes 3
 #include <cstdio>

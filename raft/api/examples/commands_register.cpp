@@ -1,5 +1,5 @@
-// Registers on a log of commands (docs/api/commands.md): clients' writes are appended, and take
-// effect when the channel yields them. It runs under test as it is:
+// Registers on a log of commands (docs/reference/api/commands.md): clients' writes are appended,
+// and take effect when the channel yields them. It runs under test as it is:
 //
 //     squall run --bin build/release/examples/commands_register --nodes 3
 #include <condition_variable>

@@ -1,5 +1,5 @@
-// A key-value service on the raw `Core` (docs/api/core.md): one thread, a log on disk, and reads
-// and writes that stay linearizable whatever fails. It runs under test as it is:
+// A key-value service on the raw `Core` (docs/reference/api/core.md): one thread, a log on disk,
+// and reads and writes that stay linearizable whatever fails. It runs under test as it is:
 //
 //     squall run --bin build/release/examples/core_register --nodes 3
 //

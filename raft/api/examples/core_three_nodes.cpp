@@ -1,6 +1,6 @@
 // Three nodes of a Raft in one thread, without disk, network and clock: the loop around a `Core`
-// (docs/api/core.md). Two of them elect a leader and take commands. Then the third one joins, is
-// given the leadership and serves a read. Every run prints the same.
+// (docs/reference/api/core.md). Two of them elect a leader and take commands. Then the third one
+// joins, is given the leadership and serves a read. Every run prints the same.
 #include <algorithm>
 #include <cstdio>
 #include <deque>

@@ -1,4 +1,4 @@
-// A counter on three processes (docs/building-a-service.md): counter ID ADDRESS ADDRESS ADDRESS
+// A counter on three processes (docs/guides/raft-library.md): counter ID ADDRESS ADDRESS ADDRESS
 #include <charconv>
 #include <iostream>
 #include <string>

@@ -1,6 +1,6 @@
-// Three guests have to eat the same dish (docs/api/broadcaster.md). Each proposes one, and the
-// first that is delivered is eaten. Which one that is differs from run to run, but never between
-// guests.
+// Three guests have to eat the same dish (docs/reference/api/broadcaster.md). Each proposes one,
+// and the first that is delivered is eaten. Which one that is differs from run to run, but never
+// between guests.
 #include <chrono>
 #include <cstdio>
 #include <deque>

@@ -1,5 +1,5 @@
-// Three nodes of one process on `Raft` (docs/api/raft.md). Their calls to each other are plain
-// function calls; in a real service an RPC library makes them. Every run prints the same.
+// Three nodes of one process on `Raft` (docs/reference/api/raft.md). Their calls to each other are
+// plain function calls; in a real service an RPC library makes them. Every run prints the same.
 #include <cstdio>
 #include <list>
 #include <map>

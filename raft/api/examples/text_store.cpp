@@ -1,5 +1,6 @@
-// A replicated key-value store for people with nc, on a log of commands (docs/api/commands.md). The
-// log holds the lines that change something, as clients sent them. Three nodes on one machine:
+// A replicated key-value store for people with nc, on a log of commands
+// (docs/reference/api/commands.md). The log holds the lines that change something, as clients sent
+// them. Three nodes on one machine:
 //
 //     nodes=127.0.0.1:8001/7001,127.0.0.1:8002/7002,127.0.0.1:8003/7003
 //     text_store --id 1 --peers $nodes            # then 2 and 3, in other shells

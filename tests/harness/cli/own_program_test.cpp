@@ -1,4 +1,5 @@
-// Programs of the user's own, as docs/your-raft.md has them: the examples, and raft-node itself.
+// Programs of the user's own, as docs/guides/program.md has them: the examples, and raft-node
+// itself.
 #include <fmt/format.h>
 
 #include "tests/harness/cli/command.hpp"

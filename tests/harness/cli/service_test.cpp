@@ -1,4 +1,4 @@
-// Services that a file describes, as docs/services.md has them.
+// Services that a file describes, as docs/reference/services.md has them.
 #include <cstdlib>
 #include <filesystem>
 #include <unistd.h>

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""A client program (docs/client-programs.md) of http_store.py. With `chatty` it writes what is no answer,
+"""A client program (docs/reference/client-programs.md) of http_store.py. With `chatty` it writes what is no answer,
 and with `single` it has no transactions."""
 import http.client
 import json

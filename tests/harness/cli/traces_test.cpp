@@ -1,5 +1,5 @@
 // `squall traces` over what a second implementation of the format writes: tests/traces/emit.py
-// knows docs/trace-format.md and nothing else of Squall.
+// knows docs/reference/trace-format.md and nothing else of Squall.
 #include <fmt/format.h>
 
 #include "tests/harness/cli/command.hpp"

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""What a report says a valid run is worth comes from the tables of docs/zoo.md: zoo_record_test.py ROOT."""
+"""What a report says a valid run is worth comes from the tables of docs/results.md: zoo_record_test.py ROOT."""
 import re
 import sys
 from pathlib import Path
@@ -29,7 +29,7 @@ def main() -> int:
     source = (root / "harness/report/zoo_record.cpp").read_text()
     recorded = re.findall(r'RecordedBug\{"([^"]+)",\s*(\w+),\s*(\w+),\s*(\w+)\}', source)
     assert len(recorded) > 50, "zoo_record.cpp cannot be read"
-    for column, expected in enumerate(told((root / "docs/zoo.md").read_text()), 1):
+    for column, expected in enumerate(told((root / "docs/results.md").read_text()), 1):
         found = {row[0]: int(row[column]) for row in recorded if row[column] != "not_measured"}
         assert found == expected, f"column {column}: {sorted(set(found.items()) ^ set(expected.items()))}"
     return 0

@@ -21,7 +21,7 @@ Value step(const char* function, const char* key, Value value = {}) {
 const Value asked =
     Value::List{step("r", "x"), step("append", "y", 7), step("r", "y"), step("=", "x")};
 
-/// As docs/protocol.md has it.
+/// As docs/reference/protocol.md has it.
 const std::string sent =
     "\2\1\0\0\0x\0"s + "\4\1\0\0\0y\1\2\0\0\0007,"s + "\2\1\0\0\0y\0"s + "\1\1\0\0\0x\0"s;
 

@@ -135,13 +135,13 @@ TEST(ServiceDescription, StartsTheNodesOfEtcd) {
 
 /// As people copy it.
 TEST(ServiceDescription, TheExampleOfTheManualIsOne) {
-    const std::ifstream file(SQUALL_SOURCE_DIR "/docs/services.md");
+    const std::ifstream file(SQUALL_SOURCE_DIR "/docs/guides/service.md");
     const std::string page = (std::ostringstream() << file.rdbuf()).str();
     const std::string fence = "```toml\n";
     const std::size_t begin = page.find(fence) + fence.size();
 
     const Description service =
-        read_description(page.substr(begin, page.find("```", begin) - begin), "services.md");
+        read_description(page.substr(begin, page.find("```", begin) - begin), "service.md");
 
     EXPECT_TRUE(service.write && service.cas);
     EXPECT_EQ(service.read.none_status, std::vector<unsigned>{404});

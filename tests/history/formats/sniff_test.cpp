@@ -41,10 +41,11 @@ TEST(Sniff, WhatIsNoneOfThemIsToBeNamed) {
     const Imported imported = read_history(in, "h", {});
 
     ASSERT_TRUE(imported.error);
-    EXPECT_EQ(imported.error->message(),
-              "h: not in a format that squall recognises (jsonl, jepsen-edn, knossos-edn, "
-              "porcupine-kv, jepsen-log, jepsen-txt, hist-v1); docs/formats.md describes the "
-              "formats, and --format selects one");
+    EXPECT_EQ(
+        imported.error->message(),
+        "h: not in a format that squall recognises (jsonl, jepsen-edn, knossos-edn, "
+        "porcupine-kv, jepsen-log, jepsen-txt, hist-v1); docs/reference/formats.md describes the "
+        "formats, and --format selects one");
 }
 
 }  // namespace

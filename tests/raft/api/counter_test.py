@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Follows docs/building-a-service.md with the program that it shows: counter_test.py ROOT PROGRAM."""
+"""Follows docs/guides/raft-library.md with the program that it shows: counter_test.py ROOT PROGRAM."""
 import os
 import subprocess
 import sys
@@ -24,7 +24,7 @@ class Node:
 
 def main() -> None:
     root, program = sys.argv[1:]
-    page = (Path(root) / "docs/building-a-service.md").read_text()
+    page = (Path(root) / "docs/guides/raft-library.md").read_text()
     assert (Path(root) / "raft/api/examples/counter.cpp").read_text() in page, "the page shows another program"
     # A loopback address of this test's own: no other test has its ports.
     pid = os.getpid()

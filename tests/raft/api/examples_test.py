@@ -1,9 +1,9 @@
 #!/usr/bin/env python3
-"""Runs the examples of docs/api: examples_test.py pages ROOT PROGRAM, or
+"""Runs the examples of docs/reference/api: examples_test.py pages ROOT PROGRAM, or
 examples_test.py squall SQUALL PROGRAM [FLAG...].
 
 `pages` compares what an example prints with its page, and the code that the page quotes with the page's examples: those
-of docs/api/core.md are called core_*. `squall` lets Squall test a service while nodes are killed and cut off.
+of docs/reference/api/core.md are called core_*. `squall` lets Squall test a service while nodes are killed and cut off.
 """
 import subprocess
 import sys
@@ -22,7 +22,7 @@ def without_indentation(text: str) -> str:
 
 def compare_with_pages(root: Path, program: str) -> None:
     name = Path(program).name.split("_")[0]
-    page = (root / f"docs/api/{name}.md").read_text()
+    page = (root / f"docs/reference/api/{name}.md").read_text()
     printed = subprocess.run([program], check=True, capture_output=True, text=True).stdout
     assert [printed] == blocks(page, "text"), f"{name}.md does not show what the program prints: {printed}"
     examples = sorted((root / "raft/api/examples").glob(f"{name}_*.cpp"))

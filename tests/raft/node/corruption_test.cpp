@@ -96,7 +96,7 @@ TEST_F(DamagedDisk, AFlippedBitInTheMiddleOfTheLastSegmentIsRefused) {
 TEST_F(DamagedDisk, AFlippedBitInTermOrVoteIsRefused) {
     const auto last = files_of(cluster, 3, "wal-").back();
 
-    // The header restates term, snapshot and vote: docs/storage.md.
+    // The header restates term, snapshot and vote: docs/internals/storage.md.
     change_byte(last, 48, 1);
 
     expect_refusal(last);

@@ -274,7 +274,7 @@ TEST(StateSnapshot, IsRefusedForAnotherPosition) {
     EXPECT_TRUE(other.decode(log.state.encode(), {1, 1}));
 }
 
-/// The rules of docs/state-machine.md as plainly as can be: lists, linear searches.
+/// The rules of docs/internals/state-machine.md as plainly as can be: lists, linear searches.
 class Oracle {
   public:
     Reply apply(const Entry& entry) {
