@@ -13,7 +13,7 @@ struct Row {
     std::string_view words;
 };
 
-constexpr std::array rows{
+constexpr std::array anomaly_rows{
     Row{Anomaly::stale_read, "stale-read", "stale read"},
     Row{Anomaly::lost_write, "lost-write", "lost write"},
     Row{Anomaly::unwritten_value, "unwritten-value", "value that nobody had written"},
@@ -61,7 +61,7 @@ constexpr std::array rows{
 };
 
 const Row& row_of(Anomaly anomaly) {
-    return *std::ranges::find(rows, anomaly, &Row::anomaly);
+    return *std::ranges::find(anomaly_rows, anomaly, &Row::anomaly);
 }
 
 }  // namespace
@@ -75,8 +75,8 @@ std::string_view in_words(Anomaly anomaly) {
 }
 
 std::optional<Anomaly> find_anomaly(std::string_view name) {
-    const auto* found = std::ranges::find(rows, name, &Row::name);
-    return found == rows.end() ? std::nullopt : std::optional(found->anomaly);
+    const auto* found = std::ranges::find(anomaly_rows, name, &Row::name);
+    return found == anomaly_rows.end() ? std::nullopt : std::optional(found->anomaly);
 }
 
 }  // namespace squall::checker

@@ -12,7 +12,7 @@ using enum CheckKind;
 constexpr bool one_way = true;
 constexpr bool several_ways = false;
 
-constexpr std::array entries{
+constexpr std::array check_entries{
     CheckEntry{
         "no-crash",
         safety,
@@ -158,17 +158,17 @@ constexpr std::array entries{
 }  // namespace
 
 std::span<const CheckEntry> catalogue() {
-    return entries;
+    return check_entries;
 }
 
 const CheckEntry* find_check(std::string_view name) {
-    const auto* found = std::ranges::find(entries, name, &CheckEntry::name);
-    return found == entries.end() ? nullptr : found;
+    const auto* found = std::ranges::find(check_entries, name, &CheckEntry::name);
+    return found == check_entries.end() ? nullptr : found;
 }
 
 std::size_t distance_from_cause(std::string_view name) {
-    return static_cast<std::size_t>(std::ranges::find(entries, name, &CheckEntry::name) -
-                                    entries.begin());
+    return static_cast<std::size_t>(std::ranges::find(check_entries, name, &CheckEntry::name) -
+                                    check_entries.begin());
 }
 
 bool is_of_service(std::string_view name) {

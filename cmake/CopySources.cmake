@@ -4,6 +4,10 @@ if(NOT EXISTS ${copied_from}/.git)
   message(FATAL_ERROR "${copied_from} is not a git checkout, so it is not known which files are sources; make the "
                       "tarball in a clone")
 endif()
+file(READ ${npm_status} problem)
+if(problem)
+  message(FATAL_ERROR "The tarball must contain the bundled report page, but ${problem}")
+endif()
 set(copied_to $ENV{DESTDIR}${CMAKE_INSTALL_PREFIX})
 file(MAKE_DIRECTORY ${copied_to})
 execute_process(

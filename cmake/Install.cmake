@@ -114,7 +114,8 @@ function(squall_install_package)
   if(SQUALL_HARNESS)
     install(DIRECTORY scripts/suites scripts/examples DESTINATION share/squall USE_SOURCE_PERMISSIONS
             PATTERN __pycache__ EXCLUDE)
-    install(DIRECTORY harness/systems DESTINATION share/squall FILES_MATCHING PATTERN *.toml PATTERN *.py)
+    install(DIRECTORY harness/systems DESTINATION share/squall FILES_MATCHING PATTERN *.toml PATTERN *.py
+            PATTERN packages.txt)
     install(DIRECTORY raft/api/examples/ DESTINATION share/squall/examples FILES_MATCHING PATTERN *.cpp)
   endif()
 endfunction()

@@ -3,6 +3,8 @@
 
 # These hold in this folder and below; a project that takes Squall in keeps its own.
 set(CMAKE_CXX_EXTENSIONS OFF)
+# A unity build compiles each target as one unit, because most of the time goes into templates that every file repeats.
+set(CMAKE_UNITY_BUILD_BATCH_SIZE 0)
 if(PROJECT_IS_TOP_LEVEL)
   set(CMAKE_EXPORT_COMPILE_COMMANDS ON)
   if(NOT CMAKE_BUILD_TYPE)
@@ -12,6 +14,8 @@ if(PROJECT_IS_TOP_LEVEL)
   if(CCACHE_PROGRAM)
     set(CMAKE_CXX_COMPILER_LAUNCHER ${CCACHE_PROGRAM})
   endif()
+  include(CompileJobs)
+  squall_limit_compile_jobs()
 endif()
 
 find_package(Threads REQUIRED)
@@ -81,26 +85,29 @@ if(SQUALL_SANITIZE)
   endif()
 endif()
 
+if(SQUALL_HARNESS)
+  # Everything that `squall` needs at run time. scripts/squall builds this target.
+  add_custom_target(squall_programs)
+endif()
 if(SQUALL_TESTS)
-  # What scripts/test builds and runs under sanitizers, and what it builds and runs as users do.
+  # scripts/test builds the first two. .ci/run adds package_tests, and unit_tests with sanitizers.
   add_custom_target(unit_tests)
   add_custom_target(system_tests)
+  add_custom_target(package_tests)
+  add_custom_target(benchmarks)
 endif()
 
-# Never part of a unity build (presets release, asan and tsan): for folders whose files repeat each other's
-# names by design, such as one file per kind.
-function(squall_one_by_one name)
-  if(ARGN STREQUAL "TRUE")
-    set_target_properties(${name} PROPERTIES UNITY_BUILD OFF)
-  endif()
+# For code outside the inner loops of the Raft, the simulator and the checkers, where compile time matters more.
+function(squall_cold name)
+  target_compile_options(${name} PRIVATE "$<$<CONFIG:Release>:-O1;-g0>")
 endfunction()
 
-# squall_library(NAME SOURCES a.cpp... DEPS other... THIRD_PARTY pkg::target... [ONE_BY_ONE]
+# squall_library(NAME [COLD] SOURCES a.cpp... DEPS other... THIRD_PARTY pkg::target...
 #                [INSTALL part [INTERNAL a.hpp...]])
 # With INSTALL, other projects get the library and its folder's headers as a piece of squall::PART. INTERNAL names the
 # headers that only its sources include.
 function(squall_library name)
-  cmake_parse_arguments(arg "ONE_BY_ONE" "INSTALL" "SOURCES;DEPS;THIRD_PARTY;INTERNAL" ${ARGN})
+  cmake_parse_arguments(arg "COLD" "INSTALL" "SOURCES;DEPS;THIRD_PARTY;INTERNAL" ${ARGN})
   add_library(${name} STATIC ${arg_SOURCES})
   target_compile_features(${name} PUBLIC cxx_std_20)
   target_link_libraries(${name} PUBLIC $<BUILD_INTERFACE:squall_options> ${arg_DEPS})
@@ -116,7 +123,9 @@ function(squall_library name)
     # What the flags of a project that takes Squall in say about these sources is of no use to its people.
     target_compile_options(${name} PRIVATE -w)
   endif()
-  squall_one_by_one(${name} ${arg_ONE_BY_ONE})
+  if(arg_COLD)
+    squall_cold(${name})
+  endif()
   if(arg_INSTALL)
     set_target_properties(${name} PROPERTIES squall_needs "${arg_DEPS};${arg_THIRD_PARTY}")
     squall_offer(${name} ${arg_INSTALL} "${arg_INTERNAL}")
@@ -129,6 +138,7 @@ function(squall_program name)
   cmake_parse_arguments(arg "" "" "SOURCES;DEPS" ${ARGN})
   add_executable(${name} ${arg_SOURCES})
   target_link_libraries(${name} PRIVATE ${arg_DEPS})
+  squall_cold(${name})
   set_target_properties(${name} PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/bin)
   if(SQUALL_INSTALL)
     install(TARGETS ${name} RUNTIME)
@@ -136,30 +146,40 @@ function(squall_program name)
   endif()
 endfunction()
 
-# squall_test(NAME LABEL unit SOURCES a.cpp... DEPS lib... [TIMEOUT seconds] [LANE name] [ONE_BY_ONE])
-# One program per folder of tests; every TEST in it becomes one ctest entry with the given label. Of
-# the tests of a lane one runs at a time, of the lane `alone` beside no other test at all.
+# squall_test(NAME LABEL unit SOURCES a.cpp... DEPS lib... [TIMEOUT seconds])
+# One program per folder of tests; every TEST in it becomes one ctest entry with the given label. Tests run in
+# parallel, and the timeout only guards against hanging.
 function(squall_test name)
-  cmake_parse_arguments(arg "ONE_BY_ONE" "LABEL;TIMEOUT;LANE" "SOURCES;DEPS" ${ARGN})
+  cmake_parse_arguments(arg "" "LABEL;TIMEOUT" "SOURCES;DEPS" ${ARGN})
   if(NOT arg_TIMEOUT)
-    set(arg_TIMEOUT 120)
+    set(arg_TIMEOUT 300)
   endif()
   add_executable(${name} ${arg_SOURCES})
-  target_link_libraries(${name} PRIVATE squall_options ${arg_DEPS} rapidcheck rapidcheck_gtest
-                                        GTest::gtest GTest::gmock GTest::gtest_main)
-  squall_one_by_one(${name} ${arg_ONE_BY_ONE})
+  target_link_libraries(${name} PRIVATE ${arg_DEPS} squall_test_main)
+  target_precompile_headers(${name} REUSE_FROM squall_test_main)
   set(properties LABELS "${arg_LABEL}" TIMEOUT ${arg_TIMEOUT})
-  if(arg_LANE STREQUAL "alone")
-    list(APPEND properties RUN_SERIAL TRUE)
-  elseif(arg_LANE)
-    list(APPEND properties RESOURCE_LOCK ${arg_LANE})
-  endif()
   gtest_discover_tests(${name} DISCOVERY_TIMEOUT 60 PROPERTIES ${properties})
   if(arg_LABEL MATCHES "unit|property")
     add_dependencies(unit_tests ${name})
   else()
     add_dependencies(system_tests ${name})
-    # Compiling them takes longer than what faster tests would save; the libraries stay as users have them.
-    target_compile_options(${name} PRIVATE $<$<CONFIG:Release>:-O1>)
   endif()
+endfunction()
+
+# squall_test_properties(NAME REGEX property value...)
+# Sets ctest properties on those tests of the program NAME that match REGEX; a later call overrides an earlier one.
+# COST is about the seconds that a test takes, so that long ones start first. PROCESSORS marks one that keeps cores busy.
+function(squall_test_properties name regex)
+  string(MD5 id "${regex}")
+  set(script ${CMAKE_CURRENT_BINARY_DIR}/${name}_${id}.cmake)
+  list(JOIN ARGN " " properties)
+  # The names of the tests are known only after the build, so ctest runs this loop.
+  file(CONFIGURE OUTPUT ${script} @ONLY CONTENT [=[
+foreach(test IN LISTS @name@_TESTS)
+  if(test MATCHES "@regex@")
+    set_tests_properties("${test}" PROPERTIES @properties@)
+  endif()
+endforeach()
+]=])
+  set_property(DIRECTORY APPEND PROPERTY TEST_INCLUDE_FILES ${script})
 endfunction()

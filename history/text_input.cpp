@@ -14,7 +14,7 @@ namespace squall::history {
 
 namespace {
 
-constexpr std::size_t block_bytes = std::size_t{64} << 10U;
+constexpr std::size_t text_block_bytes = std::size_t{64} << 10U;
 constexpr std::size_t printable_max = 60;
 
 /// Takes nothing in but the first thing that is wrong.
@@ -137,8 +137,8 @@ bool LineReader::refill() {
     scanned_ -= begin_;
     begin_ = 0;
     const std::size_t held = buffer_.size();
-    buffer_.resize(held + block_bytes);
-    in_.read(buffer_.data() + held, static_cast<std::streamsize>(block_bytes));
+    buffer_.resize(held + text_block_bytes);
+    in_.read(buffer_.data() + held, static_cast<std::streamsize>(text_block_bytes));
     buffer_.resize(held + static_cast<std::size_t>(in_.gcount()));
     return buffer_.size() > held;
 }

@@ -20,5 +20,4 @@ squall_library(
           topology.cpp
           transfer.cpp
   DEPS squall_history
-  THIRD_PARTY fmt::fmt
-  ONE_BY_ONE)
+  THIRD_PARTY fmt::fmt)

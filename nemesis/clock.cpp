@@ -15,22 +15,23 @@ namespace {
 using std::chrono::milliseconds;
 
 constexpr std::string_view strobe = "strobe";
-constexpr std::array<std::string_view, 6> shapes{
+constexpr std::array<std::string_view, 6> clock_shapes{
     "drift-fast", "drift-slow", "freeze", "jump-forward", "jump-back", strobe};
 
 // In election timeouts; 3 s at the default of 600 ms.
-constexpr DurationRange lasting{1, 5};
+constexpr DurationRange clock_duration{1, 5};
 
 // A strobe: so many short changes one right after the other, each drawn anew.
 constexpr std::size_t strobes = 4;
 constexpr DurationRange strobe_lasting{0.2, 0.6};
 
 /// The nodes that share a fault; each gets a rule of its own.
-constexpr std::array<std::string_view, 5> groups{"one", "one", "minority", "majority", "leader"};
+constexpr std::array<std::string_view, 5> clock_groups{
+    "one", "one", "minority", "majority", "leader"};
 
 Nodes choose_nodes(const PlannedFault& planned, const ClusterView& view, std::uint64_t group) {
     PlannedFault grouped = planned;
-    grouped.shape = groups[group];
+    grouped.shape = clock_groups[group];
     Nodes nodes = choose_targets(grouped, view);
     if (nodes.empty()) {
         grouped.shape = "one";  // No leader is known.
@@ -59,9 +60,9 @@ Duration jump(const history::Stream& stream, NodeId node) {
     return milliseconds(static_cast<milliseconds::rep>(drawn));
 }
 
-std::optional<ClockRule> decide_rule(std::string_view shape,
-                                     const history::Stream& stream,
-                                     NodeId node) {
+std::optional<ClockRule> decide_clock_rule(std::string_view shape,
+                                           const history::Stream& stream,
+                                           NodeId node) {
     if (shape == "drift-fast") {
         return ClockRule{.rate = rate_between(stream, node, 120, 500)};
     }
@@ -147,7 +148,7 @@ class Clock final : public FaultClass {
         const ScheduleParameters& parameters) const override {
         std::vector<PlannedFault> faults;
         for (Timetable timetable(parameters, name()); !timetable.over();) {
-            const std::string_view shape = timetable.shape(shapes);
+            const std::string_view shape = timetable.shape(clock_shapes);
             const bool flickers = shape == strobe;
             const std::size_t steps =
                 flickers && timetable.fits(strobes * strobe_lasting.longest) ? strobes : 1;
@@ -156,7 +157,7 @@ class Clock final : public FaultClass {
                          0,
                          name(),
                          shape,
-                         timetable.duration(shape, flickers ? strobe_lasting : lasting));
+                         timetable.duration(shape, flickers ? strobe_lasting : clock_duration));
             for (std::size_t step = 0; step < steps; ++step) {
                 entry.id = parameters.first_id + faults.size();
                 entry.draw = timetable.draw(step);
@@ -171,13 +172,14 @@ class Clock final : public FaultClass {
     [[nodiscard]] std::optional<Fault> resolve(const PlannedFault& planned,
                                                const ClusterView& view) const override {
         const history::Stream stream(planned.draw, "clock");
-        const std::uint64_t group = stream.below(groups.size(), history::stream_hash("group"), 0);
+        const std::uint64_t group =
+            stream.below(clock_groups.size(), history::stream_hash("group"), 0);
         const Nodes nodes =
             planned.nodes.empty() ? choose_nodes(planned, view, group) : planned.nodes;
         ClockFault clocks;
         std::string words;
         for (const NodeId node : nodes) {
-            const std::optional<ClockRule> rule = decide_rule(planned.shape, stream, node);
+            const std::optional<ClockRule> rule = decide_clock_rule(planned.shape, stream, node);
             if (!rule) {
                 return std::nullopt;
             }

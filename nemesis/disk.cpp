@@ -18,11 +18,11 @@ using std::chrono::milliseconds;
 
 constexpr std::string_view power_loss = "power-loss";
 constexpr std::string_view bit_flip = "bit-flip";
-constexpr std::array<std::string_view, 8> shapes{
+constexpr std::array<std::string_view, 8> disk_shapes{
     power_loss, power_loss, "slow", "stuck", "sync-error", "write-error", "full", bit_flip};
-constexpr DurationRange lasting{0.5, 3};
+constexpr DurationRange disk_duration{0.5, 3};
 
-constexpr std::array<std::string_view, 6> groups{
+constexpr std::array<std::string_view, 6> disk_groups{
     "one", "one", "minority", "majority", "leader", "all"};
 
 /// The fault budget: nodes whose disks may rot in a run, never more than a minority, so that the
@@ -36,7 +36,7 @@ Nodes may_rot(const ScheduleParameters& parameters) {
     return nodes;
 }
 
-DiskRule decide_rule(std::string_view shape, const history::Stream& stream, NodeId node) {
+DiskRule decide_disk_rule(std::string_view shape, const history::Stream& stream, NodeId node) {
     // From the odd call to every one.
     constexpr std::array<double, 4> probabilities{0.02, 0.1, 0.5, 1};
     const double often =
@@ -92,7 +92,8 @@ class Disk final : public FaultClass {
 
     [[nodiscard]] std::vector<PlannedFault> schedule(
         const ScheduleParameters& parameters) const override {
-        std::vector<PlannedFault> faults = simple_schedule(parameters, name(), shapes, lasting);
+        std::vector<PlannedFault> faults =
+            simple_schedule(parameters, name(), disk_shapes, disk_duration);
         const Nodes rotting = may_rot(parameters);
         for (PlannedFault& planned : faults) {
             if (planned.shape != bit_flip) {
@@ -111,12 +112,13 @@ class Disk final : public FaultClass {
                                                const ClusterView& view) const override {
         const history::Stream stream(planned.draw, "disk");
         PlannedFault grouped = planned;
-        grouped.shape = groups[stream.below(groups.size(), history::stream_hash("group"), 0)];
+        grouped.shape =
+            disk_groups[stream.below(disk_groups.size(), history::stream_hash("group"), 0)];
         if (planned.shape == bit_flip) {
             grouped.shape = "one";
         }
         const Nodes nodes = choose_targets(grouped, view);
-        if (nodes.empty() || std::ranges::find(shapes, planned.shape) == shapes.end()) {
+        if (nodes.empty() || std::ranges::find(disk_shapes, planned.shape) == disk_shapes.end()) {
             return std::nullopt;
         }
         if (planned.shape == power_loss) {
@@ -131,7 +133,7 @@ class Disk final : public FaultClass {
         DiskFault disks;
         std::string words;
         for (const NodeId node : nodes) {
-            const DiskRule rule = decide_rule(planned.shape, stream, node);
+            const DiskRule rule = decide_disk_rule(planned.shape, stream, node);
             disks.rules.emplace(node, rule);
             words +=
                 (words.empty() ? "disk: n" : ", n") + std::to_string(node) + " " + in_words(rule);

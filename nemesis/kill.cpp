@@ -17,7 +17,7 @@ namespace squall::nemesis {
 namespace {
 
 constexpr std::string_view subset_restart = "subset-restart";
-constexpr std::array<std::string_view, 7> shapes{
+constexpr std::array<std::string_view, 7> kill_shapes{
     "one", "minority", "majority", "all", "leader", "leader", subset_restart};
 constexpr DurationRange down_time{0.5, 3};
 
@@ -47,7 +47,7 @@ constexpr double leader_back = 0.5;
 constexpr DurationRange restart_spread{0.1, 0.6};
 constexpr DurationRange kill_spread{0.15, 0.6};
 
-Duration scaled(Duration unit, double factor) {
+Duration scaled_timeout(Duration unit, double factor) {
     return Duration(static_cast<Duration::rep>(static_cast<double>(unit.count()) * factor));
 }
 
@@ -159,7 +159,7 @@ Duration append_another_term(const Timetable& timetable,
     }
     const Duration down = timetable.duration("leader", leader_down);
     faults.push_back(entry_at(timetable, parameters.first_id, name, "leader", down));
-    return down + scaled(parameters.election_timeout, leader_back);
+    return down + scaled_timeout(parameters.election_timeout, leader_back);
 }
 
 /// Kills all nodes, then lets one majority after the other live. Returns how long that takes.
@@ -171,7 +171,8 @@ Duration append_subset_restart(const Timetable& timetable,
     const Turns& turns = turns_of(parameters, timetable);
     const Nodes ring = shuffled(all_nodes(parameters), timetable.draw(1));
     const Comeback comeback(timetable.draw(2));
-    const Duration spread = scaled(parameters.election_timeout, comeback.spread(restart_spread));
+    const Duration spread =
+        scaled_timeout(parameters.election_timeout, comeback.spread(restart_spread));
     const Duration alone = timetable.duration(subset_restart, turns.alone);
 
     Downtimes downtimes;
@@ -181,7 +182,7 @@ Duration append_subset_restart(const Timetable& timetable,
     }
     const auto return_of = [&](const Nodes& nodes, Duration at, std::size_t turn) {
         for (const auto& [node, moment] : comeback.moments(nodes, turn)) {
-            downtimes.add(node, down_since.at(node), at + scaled(spread, moment));
+            downtimes.add(node, down_since.at(node), at + scaled_timeout(spread, moment));
             down_since.erase(node);
         }
     };
@@ -198,7 +199,7 @@ Duration append_subset_restart(const Timetable& timetable,
         for (const NodeId node : turns.between > 0 ? ring : others(ring, up)) {
             down_since.try_emplace(node, at);
         }
-        at += scaled(parameters.election_timeout, turn > 0 ? turns.between : 0);
+        at += scaled_timeout(parameters.election_timeout, turn > 0 ? turns.between : 0);
         return_of(dead(up), at, turn);
         at += spread + alone;
     }
@@ -223,7 +224,8 @@ bool append_staggered(const Timetable& timetable,
     }
     Downtimes downtimes;
     for (const auto& [node, moment] : comeback.moments(nodes, 0)) {
-        downtimes.add(node, Duration::zero(), scaled(entry.duration, 1 - spread * (1 - moment)));
+        downtimes.add(
+            node, Duration::zero(), scaled_timeout(entry.duration, 1 - spread * (1 - moment)));
     }
     downtimes.append_to(faults, entry, parameters);
     return true;
@@ -253,7 +255,7 @@ class Kill final : public FaultClass {
         for (Timetable timetable(parameters, name()); !timetable.over();) {
             std::string_view shape = faults.empty() && opens_episode(timetable, parameters)
                                          ? subset_restart
-                                         : timetable.shape(shapes);
+                                         : timetable.shape(kill_shapes);
             if (shape == subset_restart && parameters.nodes >= 3 &&
                 timetable.fits(longest_subset_restart(turns_of(parameters, timetable)))) {
                 timetable.advance(append_subset_restart(timetable, parameters, name(), faults));

@@ -17,13 +17,13 @@ constexpr std::string_view demote = "demote";
 constexpr std::string_view remove = "remove";
 constexpr std::string_view replace = "replace";
 constexpr std::string_view shrink = "shrink";
-constexpr std::string_view leader = "leader";
+constexpr std::string_view of_leader = "leader";
 constexpr std::string_view unheard = "unheard";
-constexpr std::array<std::string_view, 7> shapes{
-    remove, replace, demote, shrink, replace, leader, unheard};
+constexpr std::array<std::string_view, 7> member_shapes{
+    remove, replace, demote, shrink, replace, of_leader, unheard};
 
 /// A change takes a few round trips, and what is left has to work for a while.
-constexpr DurationRange lasting{2, 5};
+constexpr DurationRange member_duration{2, 5};
 
 MemberWay way_of(const PlannedFault& planned) {
     if (planned.shape == demote) {
@@ -80,7 +80,8 @@ class Member final : public FaultClass {
     [[nodiscard]] std::vector<PlannedFault> schedule(
         const ScheduleParameters& parameters) const override {
         std::vector<PlannedFault> faults;
-        for (const PlannedFault& planned : simple_schedule(parameters, name(), shapes, lasting)) {
+        for (const PlannedFault& planned :
+             simple_schedule(parameters, name(), member_shapes, member_duration)) {
             faults.push_back(planned);
             if (planned.shape == unheard) {
                 // Short, so that only a leader that is cut off is ever asked.
@@ -99,14 +100,14 @@ class Member final : public FaultClass {
 
     [[nodiscard]] std::optional<Fault> resolve(const PlannedFault& planned,
                                                const ClusterView& view) const override {
-        if (std::ranges::find(shapes, planned.shape) == shapes.end()) {
+        if (std::ranges::find(member_shapes, planned.shape) == member_shapes.end()) {
             return std::nullopt;
         }
         if (planned.shape == unheard) {
             return view.leader == 0 ? std::nullopt : std::optional(cut_off(planned, view));
         }
         PlannedFault grouped = planned;
-        if (planned.shape != leader) {
+        if (planned.shape != of_leader) {
             grouped.shape = planned.shape == shrink ? "minority" : "one";
         }
         const Nodes targets = choose_targets(grouped, view);

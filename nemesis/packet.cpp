@@ -15,7 +15,8 @@ namespace {
 
 using std::chrono::milliseconds;
 
-constexpr std::array<std::string_view, 5> shapes{"delay", "drop", "duplicate", "reorder", "flaky"};
+constexpr std::array<std::string_view, 5> packet_shapes{
+    "delay", "drop", "duplicate", "reorder", "flaky"};
 constexpr std::array<std::string_view, 4> shapes_without_copies{
     "delay", "drop", "reorder", "unsteady"};
 constexpr std::array<std::string_view, 1> shapes_of_copies{"duplicate"};
@@ -23,7 +24,7 @@ constexpr std::array<std::string_view, 1> shapes_of_copies{"duplicate"};
 constexpr std::string_view slow_to_leader = "slow-to-leader";
 
 // In election timeouts; 3 s at the default of 600 ms.
-constexpr DurationRange lasting{1, 5};
+constexpr DurationRange packet_duration{1, 5};
 
 /// Uniform integers drawn from one entry's random bits, each under its own name.
 class Draws {
@@ -191,8 +192,8 @@ class Packet final : public OnLinks {
     [[nodiscard]] std::vector<PlannedFault> schedule(
         const ScheduleParameters& parameters) const override {
         return parameters.duplicates
-                   ? simple_schedule(parameters, name(), shapes, lasting)
-                   : simple_schedule(parameters, name(), shapes_without_copies, lasting);
+                   ? simple_schedule(parameters, name(), packet_shapes, packet_duration)
+                   : simple_schedule(parameters, name(), shapes_without_copies, packet_duration);
     }
 };
 
@@ -209,7 +210,7 @@ class Duplicate final : public OnLinks {
 
     [[nodiscard]] std::vector<PlannedFault> schedule(
         const ScheduleParameters& parameters) const override {
-        return simple_schedule(parameters, name(), shapes_of_copies, lasting);
+        return simple_schedule(parameters, name(), shapes_of_copies, packet_duration);
     }
 };
 

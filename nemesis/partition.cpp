@@ -13,7 +13,7 @@ namespace {
 
 // The leader counts twice: a leader that is cut off while its clients still talk to it is what
 // most consistency bugs need.
-constexpr std::array<std::string_view, 8> shapes{
+constexpr std::array<std::string_view, 8> partition_shapes{
     "one", "majority", "ring", "bridge", "one-way", "half-open", "leader", "leader"};
 // Rings and bridges need three nodes.
 constexpr std::array<std::string_view, 4> shapes_of_two{"one", "one-way", "half-open", "leader"};
@@ -142,7 +142,7 @@ class Partition final : public FaultClass {
         const ScheduleParameters& parameters) const override {
         const DurationRange range{0.5, 3};
         return parameters.nodes < 3 ? simple_schedule(parameters, name(), shapes_of_two, range)
-                                    : simple_schedule(parameters, name(), shapes, range);
+                                    : simple_schedule(parameters, name(), partition_shapes, range);
     }
 
     [[nodiscard]] std::optional<Fault> resolve(const PlannedFault& planned,

@@ -9,7 +9,7 @@ namespace squall::nemesis {
 
 namespace {
 
-constexpr std::array<std::string_view, 6> shapes{
+constexpr std::array<std::string_view, 6> pause_shapes{
     "one", "minority", "majority", "all", "leader", "leader"};
 
 class Pause final : public FaultClass {
@@ -25,7 +25,7 @@ class Pause final : public FaultClass {
 
     [[nodiscard]] std::vector<PlannedFault> schedule(
         const ScheduleParameters& parameters) const override {
-        return simple_schedule(parameters, name(), shapes, DurationRange{0.5, 3});
+        return simple_schedule(parameters, name(), pause_shapes, DurationRange{0.5, 3});
     }
 
     [[nodiscard]] std::optional<Fault> resolve(const PlannedFault& planned,

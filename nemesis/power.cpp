@@ -9,7 +9,7 @@ namespace squall::nemesis {
 
 namespace {
 
-constexpr std::array<std::string_view, 6> shapes{
+constexpr std::array<std::string_view, 6> power_shapes{
     "all", "one", "majority", "minority", "leader", "all"};
 
 class Power final : public FaultClass {
@@ -28,7 +28,7 @@ class Power final : public FaultClass {
 
     [[nodiscard]] std::vector<PlannedFault> schedule(
         const ScheduleParameters& parameters) const override {
-        return simple_schedule(parameters, name(), shapes, DurationRange{0.5, 2});
+        return simple_schedule(parameters, name(), power_shapes, DurationRange{0.5, 2});
     }
 
     [[nodiscard]] std::optional<Fault> resolve(const PlannedFault& planned,

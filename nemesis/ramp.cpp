@@ -18,11 +18,12 @@ using std::chrono::milliseconds;
 constexpr std::string_view towards = "towards";
 constexpr std::string_view from = "from";
 constexpr std::string_view towards_then_cut = "towards-then-cut";
-constexpr std::string_view leader = "leader";
+constexpr std::string_view leader_shape = "leader";
 // The leader counts twice, as in other classes.
-constexpr std::array<std::string_view, 5> shapes{towards, from, towards_then_cut, leader, leader};
+constexpr std::array<std::string_view, 5> ramp_shapes{
+    towards, from, towards_then_cut, leader_shape, leader_shape};
 
-constexpr DurationRange lasting{2, 6};
+constexpr DurationRange ramp_duration{2, 6};
 
 /// Stairs of one injection. `draw` of an entry is the number of its stair, from 1.
 constexpr std::uint64_t stairs = 6;
@@ -74,8 +75,8 @@ class Ramp final : public FaultClass {
         const ScheduleParameters& parameters) const override {
         std::vector<PlannedFault> faults;
         for (Timetable timetable(parameters, name()); !timetable.over();) {
-            const std::string_view shape = timetable.shape(shapes);
-            if (shape == leader) {
+            const std::string_view shape = timetable.shape(ramp_shapes);
+            if (shape == leader_shape) {
                 // These last long, so the cluster also gets more time to work after them.
                 const Time end = add_leader_ramp(timetable, faults);
                 timetable.advance(end - timetable.start() + parameters.interval / 2);
@@ -92,7 +93,7 @@ class Ramp final : public FaultClass {
 
     [[nodiscard]] std::optional<Fault> resolve(const PlannedFault& planned,
                                                const ClusterView& view) const override {
-        const bool at_leader = planned.shape == leader;
+        const bool at_leader = planned.shape == leader_shape;
         const bool known = at_leader || planned.shape == towards || planned.shape == from ||
                            planned.shape == towards_then_cut;
         const Nodes targets = at_leader ? choose_targets(planned, view) : planned.nodes;
@@ -125,7 +126,7 @@ class Ramp final : public FaultClass {
                                 std::string_view shape,
                                 const ScheduleParameters& parameters,
                                 std::vector<PlannedFault>& faults) const {
-        const Duration stair = timetable.duration(shape, lasting) / stairs;
+        const Duration stair = timetable.duration(shape, ramp_duration) / stairs;
         PlannedFault entry = entry_at(timetable, 0, name(), shape, stair);
         entry.nodes = {static_cast<NodeId>(1 + timetable.draw() % parameters.nodes)};
         for (entry.draw = 1; entry.draw <= stairs; ++entry.draw) {
@@ -140,8 +141,8 @@ class Ramp final : public FaultClass {
     [[nodiscard]] Time add_leader_ramp(const Timetable& timetable,
                                        std::vector<PlannedFault>& faults) const {
         const Duration stair =
-            timetable.duration(leader, leader_lasting) / (leader_stairs + leader_cut);
-        PlannedFault entry = entry_at(timetable, 0, name(), leader, stair);
+            timetable.duration(leader_shape, leader_lasting) / (leader_stairs + leader_cut);
+        PlannedFault entry = entry_at(timetable, 0, name(), leader_shape, stair);
         entry.draw = timetable.draw() / leader_numbers * leader_numbers + 1;
         for (std::uint64_t number = 1; number <= leader_stairs; ++number) {
             faults.push_back(entry);

@@ -12,10 +12,11 @@ namespace {
 
 constexpr std::string_view to_follower = "follower";
 constexpr std::string_view to_anybody = "anybody";
-constexpr std::array<std::string_view, 4> shapes{to_follower, to_follower, to_follower, to_anybody};
+constexpr std::array<std::string_view, 4> transfer_shapes{
+    to_follower, to_follower, to_follower, to_anybody};
 
 /// Asked again and again meanwhile, should somebody else be elected.
-constexpr DurationRange lasting{0.5, 2};
+constexpr DurationRange transfer_duration{0.5, 2};
 
 class Transfer final : public FaultClass {
   public:
@@ -29,12 +30,12 @@ class Transfer final : public FaultClass {
 
     [[nodiscard]] std::vector<PlannedFault> schedule(
         const ScheduleParameters& parameters) const override {
-        return simple_schedule(parameters, name(), shapes, lasting);
+        return simple_schedule(parameters, name(), transfer_shapes, transfer_duration);
     }
 
     [[nodiscard]] std::optional<Fault> resolve(const PlannedFault& planned,
                                                const ClusterView& view) const override {
-        if (std::ranges::find(shapes, planned.shape) == shapes.end()) {
+        if (std::ranges::find(transfer_shapes, planned.shape) == transfer_shapes.end()) {
             return std::nullopt;
         }
         Nodes targets = planned.nodes;

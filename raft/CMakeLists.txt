@@ -19,8 +19,6 @@ squall_library(squall_raft SOURCES
                persistence.cpp
                invariants.cpp
                INSTALL raft INTERNAL core_impl.hpp)
-# One unit in a unity build: the files call each other at every step, and the simulator notices it.
-set_target_properties(squall_raft PROPERTIES UNITY_BUILD_BATCH_SIZE 0)
 
 add_subdirectory(storage)
 add_subdirectory(replica)

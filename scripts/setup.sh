@@ -10,8 +10,10 @@ squall_packages=(
   libboost-dev libboost-filesystem-dev
   libfmt-dev nlohmann-json3-dev libcli11-dev zlib1g-dev libsqlite3-dev libtomlplusplus-dev
   libgtest-dev libgmock-dev librapidcheck-dev
-  nodejs npm
 )
+
+# In a build directory: empty, or the reason why report.html could not be bundled.
+npm_status=harness/report/web/npm.status
 
 # install_missing PACKAGE... returns 3 when they cannot be installed, 4 where packages are not Debian's.
 install_missing() {
@@ -55,7 +57,12 @@ install_missing() {
 
 # ready_to_build: installs what a build needs, where there is going to be one.
 ready_to_build() {
-  ! may_build || install_missing "${squall_packages[@]}" || [ $? -eq 4 ]
+  may_build || return 0
+  install_missing "${squall_packages[@]}" || [ $? -eq 4 ] || return 3
+  # Only the charts of report.html need Node. A failed installation is not repeated on every call.
+  if [ ! -f "$squall_root/build/release/$npm_status" ] && [ ! -f "$squall_root/harness/report/web/web_bundle.cpp" ]; then
+    install_missing nodejs npm || true
+  fi
 }
 
 # may_build: whether this user can write what a build writes.
@@ -65,7 +72,7 @@ may_build() {
   [ -w "$directory" ]
 }
 
-# build_preset PRESET TARGET...: configures once, then builds. The output is shown only when it takes or fails. A second
+# build_preset PRESET TARGET...: configures once, then builds. It shows progress, and the output on failure. A second
 # call waits for the first one. Whoever may not write here runs what was built.
 build_preset() {
   if ! may_build; then
@@ -101,41 +108,105 @@ build_locked() {
       rm -rf "$directory"
       return 3
     fi
-    echo "squall: building $preset (the first time about eight minutes on two cores; how far it is: tail -f $log)" >&2
+    echo "squall: building $preset; the first build takes a few minutes (log: build/$preset.log)" >&2
   fi
-  if ! cmake --build "$directory" "${targets[@]}" >"$log" 2>&1; then
+  NINJA_STATUS='[%f/%t] ' cmake --build "$directory" "${targets[@]}" 2>&1 | tee "$log" | show_progress "$preset"
+  if [ "${PIPESTATUS[0]}" -ne 0 ]; then
     tail -n 60 "$log" >&2
     echo "squall: the build failed; all of its output is in build/$preset.log" >&2
     return 3
   fi
+  if [ -s "$directory/$npm_status" ]; then
+    echo "squall: report.html is text only: $(<"$directory/$npm_status")." >&2
+    echo "squall: terminal, Markdown and JUnit reports are complete. To try again: rm $directory/$npm_status" >&2
+  fi
 }
 
-# fetch_peer PACKAGE: unpacks a Debian package into build/peers/PACKAGE without installing it, for tests that run other
-# people's programs. Says so and goes on when it cannot: those tests skip.
-fetch_peer() {
-  local package=$1 directory=$squall_root/build/peers/$1 scratch
-  [ -d "$directory" ] && return 0
-  mkdir -p "$squall_root/build/peers"
-  scratch=$(mktemp -d "$squall_root/build/peers/fetch-XXXXXX")
-  if (cd "$scratch" && apt-get download -q "$package" && dpkg -x ./*.deb unpacked) >"$scratch/log" 2>&1; then
-    mv "$scratch/unpacked" "$directory"
-  else
-    echo "squall: $package could not be fetched; the tests that run it are skipped" >&2
+# show_progress NAME [SECONDS]: reads Ninja's output. Draws a bar if standard error is a terminal, and otherwise prints a
+# line every SECONDS (20). A build with nothing to do ends before either appears.
+show_progress() {
+  local name=$1 period=${2:-20} began=$SECONDS line finished=0 total=0 elapsed bar state drawn=
+  local due=$period
+  if [ -t 2 ] && [ "${TERM:-}" != dumb ]; then
+    due=2 period=1 drawn=no
   fi
-  rm -rf "$scratch"
+  # Exit codes above 128 are timeouts.
+  while read -r -t 1 line || [ $? -gt 128 ]; do
+    if [[ $line =~ ^\[([0-9]+)/([0-9]+)\] ]]; then
+      finished=${BASH_REMATCH[1]} total=${BASH_REMATCH[2]}
+    fi
+    elapsed=$((SECONDS - began))
+    [ "$elapsed" -ge "$due" ] || continue
+    due=$((elapsed + period))
+    printf -v state '%d:%02d' $((elapsed / 60)) $((elapsed % 60))
+    [ "$total" -eq 0 ] || state="$finished of $total steps, $state"
+    if [ -n "$drawn" ]; then
+      printf -v bar '%*s' $((total > 0 ? 24 * finished / total : 0)) ''
+      printf '\rsquall: building %s [%-24s] %s\033[K' "$name" "${bar// /#}" "$state" >&2
+      drawn=yes
+    else
+      echo "squall: building $name: $state" >&2
+    fi
+  done
+  [ "$drawn" != yes ] || printf '\r\033[K' >&2
 }
 
-# fetch_conda_peer PACKAGE: the same for programs that Debian does not have, with micromamba where that is installed.
-fetch_conda_peer() {
-  local package=$1 directory=$squall_root/build/peers/$1 scratch
-  [ -d "$directory" ] && return 0
-  mkdir -p "$squall_root/build/peers"
-  scratch=$(mktemp -d "$squall_root/build/peers/fetch-XXXXXX")
-  if command -v micromamba >/dev/null &&
-    micromamba create -y -p "$scratch/all" --override-channels -c conda-forge "$package" >"$scratch/log" 2>&1; then
-    mv "$scratch/all" "$directory"
-  else
-    echo "squall: $package could not be fetched with micromamba; the tests that run it are skipped" >&2
+# unpack_debian PACKAGE DIRECTORY. Needs no root: without current package lists it fetches its own.
+unpack_debian() (
+  mkdir -p "$2/apt/lists/partial" && cd "$2/apt" || exit
+  own_lists=(-o "Dir::State::Lists=$PWD/lists" -o "Dir::Cache=$PWD")
+  apt-get download -q "$1" || { apt-get "${own_lists[@]}" update -q && apt-get "${own_lists[@]}" download -q "$1"; } || exit
+  dpkg -x ./*.deb "$2" && rm -rf "$2/apt"
+)
+
+# fetch_peer SOURCE PACKAGE: unpacks a package of debian or conda-forge into build/peers/PACKAGE without installing it.
+# Returns 1 if that is impossible. Conda packages record their path, so a marker tells a complete directory from an
+# interrupted one.
+fetch_peer() (
+  package=$2 directory=$squall_root/build/peers/$2
+  [ ! -f "$directory/.complete" ] || exit 0
+  may_build && mkdir -p "$squall_root/build/peers" || exit 1
+  exec 9>"$directory.lock"
+  flock 9
+  [ ! -f "$directory/.complete" ] || exit 0
+  echo "squall: unpacking $package ($1) into build/peers" >&2
+  rm -rf "$directory"
+  unpack=(micromamba create -y -p "$directory" --override-channels -c conda-forge "$package")
+  [ "$1" != debian ] || unpack=(unpack_debian "$package" "$directory")
+  if ! "${unpack[@]}" >"$directory.log" 2>&1 </dev/null; then
+    echo "squall: could not fetch $package; see $directory.log" >&2
+    rm -rf "$directory"
+    exit 1
   fi
-  rm -rf "$scratch"
+  touch "$directory/.complete"
+)
+
+# names_system SYSTEM ARGS...: whether the arguments of squall, or a suite file among them, select this shipped system.
+names_system() {
+  local system=$1 previous='' argument
+  shift
+  for argument in "$@"; do
+    case "$previous $argument" in
+      "--system $system" | "check $system" | *" --system=$system" | *"harness/systems/$system.toml") return 0 ;;
+      *.toml) [ "$1" = suite ] && [ -f "$argument" ] && grep -qE "^[^#]*[\"']${system}[\"']" -- "$argument" && return 0 ;;
+    esac
+    previous=$argument
+  done
+  return 1
+}
+
+# provide_systems ARGS...: unpacks the shipped systems that the arguments of squall select, unless they are installed.
+# Appends all unpacked ones to PATH, because stored plans need them too. If one stays missing, squall prints its install
+# command.
+provide_systems() {
+  local system program source package directory
+  while read -r system program source package; do
+    if [[ $system == '#'* ]] || command -v "$program" >/dev/null; then
+      continue
+    fi
+    ! names_system "$system" "$@" || fetch_peer "$source" "$package" || true
+    for directory in "$squall_root/build/peers/$package"/{usr/bin,bin}; do
+      [ ! -x "$directory/$program" ] || PATH=$PATH:$directory
+    done
+  done <"$squall_root/harness/systems/packages.txt"
 }

@@ -10,5 +10,4 @@ squall_library(
           unique_ids.cpp
           watch.cpp
   DEPS squall_history
-  THIRD_PARTY fmt::fmt
-  ONE_BY_ONE)
+  THIRD_PARTY fmt::fmt)

@@ -15,12 +15,12 @@ namespace {
 using history::Value;
 
 // As in the register workload: slots alternate between mostly reading and mostly changing.
-constexpr std::uint64_t stretch = 16;
-constexpr std::uint64_t reads_when_reading = 75;   // percent
-constexpr std::uint64_t reads_when_changing = 15;  // percent
+constexpr std::uint64_t phase_operations = 16;
+constexpr std::uint64_t read_phase_reads = 75;   // percent
+constexpr std::uint64_t write_phase_reads = 15;  // percent
 
 /// What distinguishes the workloads of this file.
-struct Kind {
+struct Collection {
     std::string_view name;
     std::string_view description;
     std::string_view model;
@@ -31,7 +31,7 @@ struct Kind {
 
 class GrowingGenerator final : public Generator {
   public:
-    GrowingGenerator(const Kind& kind, const GeneratorConfig& config)
+    GrowingGenerator(const Collection& kind, const GeneratorConfig& config)
         : kind_(kind),
           config_(config),
           columns_(config),
@@ -74,9 +74,9 @@ class GrowingGenerator final : public Generator {
     }
 
     [[nodiscard]] bool reads(std::uint32_t slot, std::uint64_t ordinal) const {
-        const bool reading = stretches_.below(2, slot, ordinal / stretch) == 0;
+        const bool reading = stretches_.below(2, slot, ordinal / phase_operations) == 0;
         return choices_.below(100, slot, ordinal * draws + 1) <
-               (reading ? reads_when_reading : reads_when_changing);
+               (reading ? read_phase_reads : write_phase_reads);
     }
 
     /// No two mutations of a run carry the same value.
@@ -84,7 +84,7 @@ class GrowingGenerator final : public Generator {
         return static_cast<std::int64_t>(1 + ordinal * config_.slots + slot);
     }
 
-    const Kind& kind_;
+    const Collection& kind_;
     GeneratorConfig config_;
     KeyColumns columns_;
     history::Stream choices_;
@@ -94,7 +94,7 @@ class GrowingGenerator final : public Generator {
 
 class GrowingWorkload final : public Workload {
   public:
-    explicit GrowingWorkload(const Kind& kind) : kind_(kind) {}
+    explicit GrowingWorkload(const Collection& kind) : kind_(kind) {}
 
     [[nodiscard]] std::string_view name() const override { return kind_.name; }
 
@@ -114,7 +114,7 @@ class GrowingWorkload final : public Workload {
     }
 
   private:
-    Kind kind_;
+    Collection kind_;
 };
 
 }  // namespace

@@ -16,7 +16,7 @@ namespace {
 /// What all the tables take for one operation, at most.
 constexpr std::uint64_t bytes_per_operation = 64;
 
-EngineResult not_applicable(std::string reason) {
+EngineResult zones_not_applicable(std::string reason) {
     EngineResult result;
     result.reason = std::move(reason);
     return result;
@@ -62,16 +62,16 @@ Budget rest_of(const Budget& budget, const Spent& spent) {
 EngineResult judge_by_zones(const KeyProblem& problem, const Budget& budget) {
     const std::uint64_t bytes = problem.part.operations.size() * bytes_per_operation;
     if (bytes > budget.bytes) {
-        EngineResult result = not_applicable(fmt::format("{} bytes are needed", bytes));
+        EngineResult result = zones_not_applicable(fmt::format("{} bytes are needed", bytes));
         result.bytes_needed = bytes;
         return result;
     }
     std::optional<ZoneInput> input = eras_of(problem);
     if (!input) {
-        return not_applicable("operations of the model do not tell what they saw");
+        return zones_not_applicable("operations of the model do not tell what they saw");
     }
     if (!input->not_applicable.empty()) {
-        return not_applicable(std::move(input->not_applicable));
+        return zones_not_applicable(std::move(input->not_applicable));
     }
     EngineResult result;
     result.spent = {problem.part.operations.size(), bytes};
@@ -102,7 +102,7 @@ EngineResult judge_by_zones(const KeyProblem& problem, const Budget& budget) {
         return result;
     }
     if (const auto wrong = replay(problem, order.witness)) {
-        return not_applicable(
+        return zones_not_applicable(
             input->fragile ? fmt::format("the order that was found does not hold: {}", *wrong)
                            : fmt::format("{}: {}", zones_disagree, *wrong));
     }

@@ -1,5 +1,5 @@
 squall_library(
-  squall_harness_cli
+  squall_harness_cli COLD
   SOURCES check_command.cpp
           check_file.cpp
           check_jobs.cpp
@@ -47,8 +47,9 @@ squall_library(
   THIRD_PARTY CLI11::CLI11 fmt::fmt Boost::filesystem nlohmann_json::nlohmann_json)
 
 squall_program(squall SOURCES main.cpp DEPS squall_harness_cli CLI11::CLI11 fmt::fmt)
-# Found beside the program when a plan has clock faults.
-add_dependencies(squall squall_clock)
+# Found beside the program when a plan has clock faults or power losses.
+add_dependencies(squall squall_clock squall_disk)
+add_dependencies(squall_programs squall raft-node)
 
 if(SQUALL_INSTALL)
   # The program knows its flags, so it writes these two itself.

@@ -48,8 +48,8 @@ struct Job {
 };
 
 /// Lines that tell how far a file is; and the last one about it.
-constexpr char progress = 'p';
-constexpr char result = 'r';
+constexpr char progress_line = 'p';
+constexpr char result_line = 'r';
 
 /// To start a process takes longer than to judge a small file. So many of them share one.
 constexpr std::size_t batch_max = 64;
@@ -83,7 +83,7 @@ void judge(const std::string& file, const CheckFileOptions& options, int results
     CheckedFile checked;
     try {
         checked = check_file(file, options, [&](const CheckedFile& so_far) {
-            write_line(results, progress, so_far);
+            write_line(results, progress_line, so_far);
         });
     } catch (const std::bad_alloc&) {
         checked.file = file;
@@ -95,7 +95,7 @@ void judge(const std::string& file, const CheckFileOptions& options, int results
     rusage usage{};
     ::getrusage(RUSAGE_SELF, &usage);
     checked.peak_mb = peak_mb(usage);
-    write_line(results, result, checked);
+    write_line(results, result_line, checked);
 }
 
 /// All that the child does.
@@ -255,7 +255,7 @@ class Jobs {
              end = job.text.find('\n', begin)) {
             const std::string_view line = std::string_view(job.text).substr(begin, end - begin);
             begin = end + 1;
-            if (line.front() == result) {
+            if (line.front() == result_line) {
                 results_[job.files.next++] = checked_file_of(line.substr(1));
                 job.text.erase(0, begin);
                 job.begun = Clock::now();

@@ -5,7 +5,7 @@ squall_library(squall_harness_recorded SOURCES
   DEPS squall_harness squall_checker squall_history
   THIRD_PARTY fmt::fmt nlohmann_json::nlohmann_json)
 
-squall_library(squall_harness_compare SOURCES
+squall_library(squall_harness_compare COLD SOURCES
   ambushes.cpp
   bisection.cpp
   changes.cpp

@@ -29,7 +29,7 @@ bool below(std::string_view path, std::string_view directory) {
            path[directory.size()] == '/';
 }
 
-Words words_of(const std::string& line) {
+Words command_words(const std::string& line) {
     std::istringstream in(line);
     return {std::istream_iterator<std::string>(in), {}};
 }
@@ -74,7 +74,7 @@ class Grafting {
         : finished_(finished), source_(source), made_(std::move(objects)) {}
 
     void take(const std::string& line) {
-        Words words = words_of(line);
+        Words words = command_words(line);
         const bool compiles = std::ranges::find(words, "-c") != words.end();
         const std::string archive = word_after(words, "qc");
         const std::string out = archive.empty() ? word_after(words, "-o") : archive;

@@ -5,7 +5,7 @@ add_custom_target(
   BYPRODUCTS ${CMAKE_CURRENT_BINARY_DIR}/version.cpp)
 
 squall_library(
-  squall_harness_experiment
+  squall_harness_experiment COLD
   SOURCES attempts_log.cpp
           called_as.cpp
           budget.cpp
@@ -38,3 +38,5 @@ squall_library(
        squall_harness_triage
   THIRD_PARTY fmt::fmt Boost::filesystem nlohmann_json::nlohmann_json)
 add_dependencies(squall_harness_experiment squall_version)
+# It changes with every commit.
+set_source_files_properties(${CMAKE_CURRENT_BINARY_DIR}/version.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)

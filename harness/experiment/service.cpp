@@ -2,6 +2,8 @@
 
 #include <algorithm>
 #include <filesystem>
+#include <fstream>
+#include <sstream>
 
 #include <fmt/format.h>
 
@@ -24,6 +26,37 @@ constexpr std::size_t file_bytes_max = std::size_t{1} << 20U;
 
 [[nodiscard]] fs::path folder_of_descriptions() {
     return process::shipped_folder("systems", "harness/systems");
+}
+
+/// Throws with the install command if `file` is a shipped definition whose program is missing. The
+/// definition does not always name that program, because its command may be a shell script.
+void require_package(const fs::path& file) {
+    const fs::path folder = folder_of_descriptions();
+    std::ifstream packages(folder / "packages.txt");
+    for (std::string row; std::getline(packages, row);) {
+        std::string system;
+        std::string program;
+        std::string source;
+        std::string package;
+        std::istringstream(row) >> system >> program >> source >> package;
+        std::error_code ignored;
+        if (!fs::equivalent(file, folder / (system + ".toml"), ignored) ||
+            !process::find_program(program, folder).empty() ||
+            fs::exists(process::beside_own_program(program), ignored)) {
+            continue;
+        }
+        const std::string command =
+            source == "debian"
+                ? "sudo apt-get install " + package
+                : fmt::format(
+                      "micromamba create -p ~/{0} -c {1} {0} && export PATH=~/{0}/bin:$PATH",
+                      package,
+                      source);
+        throw UsageError(fmt::format("{}: there is no program \"{}\" in PATH; install it with: {}",
+                                     system,
+                                     program,
+                                     command));
+    }
 }
 
 }  // namespace
@@ -56,6 +89,7 @@ void apply_description(const std::string& file,
     const std::string text =
         services::with_settings(read_document(file, file_bytes_max), file, settings);
     const services::Description service = services::read_description(text, file);
+    require_package(file);
     const std::string folder = fs::absolute(file).parent_path().string();
     const auto found = [&](const char* field, const std::string& program) {
         std::string path = process::find_program(program, folder);

@@ -8,7 +8,7 @@ namespace squall::harness {
 namespace {
 
 /// The pipeline must be able to do so many times what clients ask.
-constexpr double headroom = 2;
+constexpr double capacity_headroom = 2;
 /// At most, of a small command in an append and of a session in a snapshot.
 constexpr double entry_bytes = 160;
 constexpr double session_bytes = 120;
@@ -22,7 +22,7 @@ std::optional<double> catch_up(const Plan& plan, const AssumedDelays& delays, do
     const double turn = history::to_seconds(2 * delays.link + 2 * delays.sync);
     const double batch = std::max(1.0, std::floor(limits.max_append_bytes / entry_bytes));
     const double entries_per_second = limits.max_inflight * batch / turn;
-    if (entries_per_second < headroom * mutations) {
+    if (entries_per_second < capacity_headroom * mutations) {
         return std::nullopt;
     }
     const double entries = 1.25 * static_cast<double>(plan.snapshot_interval) +

@@ -23,40 +23,41 @@ using checker::transactions::judge_registers;
 using checker::transactions::judge_transactions;
 using checker::transactions::JudgedRun;
 using checker::transactions::register_models;
-using Operations = std::span<const history::Operation>;
+using OperationSpan = std::span<const history::Operation>;
 
 struct Entry {
     std::string_view workload;
     std::string_view detector;
-    std::vector<Check> (*run)(Operations) = nullptr;
+    std::vector<Check> (*run)(OperationSpan) = nullptr;
     bool by_key = false;
 };
 
 constexpr std::array judges{
     Entry{"election",
           "election",
-          [](Operations operations) { return std::vector{checker::election_check(operations)}; },
+          [](OperationSpan operations) { return std::vector{checker::election_check(operations)}; },
           true},
     // A client that is retired by an operation on one lock gives up its others, too.
     Entry{"lock",
           "locks",
-          [](Operations operations) {
+          [](OperationSpan operations) {
               return std::vector{checker::mutual_exclusion_check(operations),
                                  checker::fencing_check(operations)};
           }},
     Entry{"fenced-lock",
           "locks",
-          [](Operations operations) { return std::vector{checker::fencing_check(operations)}; }},
+          [](OperationSpan operations) { return std::vector{checker::fencing_check(operations)}; }},
     Entry{"bank",
           "bank",
-          [](Operations operations) { return std::vector{checker::bank_check(operations)}; }},
-    Entry{"unique-ids",
-          "unique-ids",
-          [](Operations operations) { return std::vector{checker::unique_ids_check(operations)}; },
-          true},
+          [](OperationSpan operations) { return std::vector{checker::bank_check(operations)}; }},
+    Entry{
+        "unique-ids",
+        "unique-ids",
+        [](OperationSpan operations) { return std::vector{checker::unique_ids_check(operations)}; },
+        true},
     Entry{"watch",
           "watch",
-          [](Operations operations) { return std::vector{checker::watch_check(operations)}; },
+          [](OperationSpan operations) { return std::vector{checker::watch_check(operations)}; },
           true},
 };
 
@@ -84,7 +85,7 @@ bool is_judged_by_dependencies(const Plan& plan) {
 
 JudgedRun judge_by_dependencies(std::string_view workload,
                                 std::string_view model,
-                                Operations operations) {
+                                OperationSpan operations) {
     return is_judged_as_transactions(workload)
                ? judge_transactions(
                      operations, find_consistency(model).value_or(Consistency::strict_serializable))
@@ -101,7 +102,7 @@ std::optional<WorkloadJudge> judge_of(const Plan& plan) {
     if (is_judged_by_dependencies(plan)) {
         return WorkloadJudge{
             "transactions",
-            [workload = plan.workload, model = plan.consistency_model](Operations operations) {
+            [workload = plan.workload, model = plan.consistency_model](OperationSpan operations) {
                 return std::vector{judge_by_dependencies(workload, model, operations).check};
             }};
     }
@@ -112,7 +113,7 @@ std::optional<WorkloadJudge> judge_of(const Plan& plan) {
 }
 
 std::optional<checker::transactions::Finding> worst_finding(const Plan& plan,
-                                                            Operations operations) {
+                                                            OperationSpan operations) {
     return is_judged_by_dependencies(plan)
                ? judge_by_dependencies(plan.workload, plan.consistency_model, operations).worst
                : std::nullopt;

@@ -17,11 +17,12 @@ namespace asio = boost::asio;
 using asio::ip::tcp;
 using boost::system::error_code;
 
-constexpr std::size_t read_bytes = 4096;
+constexpr std::size_t response_read_bytes = 4096;
 
-class Connection : public ClientConnection, public std::enable_shared_from_this<Connection> {
+class SocketConnection : public ClientConnection,
+                         public std::enable_shared_from_this<SocketConnection> {
   public:
-    Connection(asio::io_context& io, const systems::SocketSystem& system, Events events)
+    SocketConnection(asio::io_context& io, const systems::SocketSystem& system, Events events)
         : system_(system), events_(std::move(events)), socket_(io) {}
 
     void start(history::NodeId node, const Endpoint& endpoint) {
@@ -81,8 +82,8 @@ class Connection : public ClientConnection, public std::enable_shared_from_this<
     }
 
     void read() {
-        if (received_.size() < received_bytes_ + read_bytes) {
-            received_.resize(received_bytes_ + read_bytes);
+        if (received_.size() < received_bytes_ + response_read_bytes) {
+            received_.resize(received_bytes_ + response_read_bytes);
         }
         socket_.async_read_some(
             asio::buffer(received_.data() + received_bytes_, received_.size() - received_bytes_),
@@ -134,7 +135,7 @@ std::shared_ptr<ClientConnection> open_connection(asio::io_context& io,
                                                   history::NodeId node,
                                                   const Endpoint& endpoint,
                                                   ClientConnection::Events events) {
-    auto connection = std::make_shared<Connection>(io, system, std::move(events));
+    auto connection = std::make_shared<SocketConnection>(io, system, std::move(events));
     connection->start(node, endpoint);
     return connection;
 }

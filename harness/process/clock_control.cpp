@@ -30,7 +30,7 @@ Nanoseconds raw_now(clockid_t clock) {
     return Nanoseconds{now.tv_sec} * 1'000'000'000 + now.tv_nsec;
 }
 
-[[noreturn]] void fail(const char* what) {
+[[noreturn]] void fail_clock_setup(const char* what) {
     throw Failure(fmt::format("clock page: {}: {}", what, std::strerror(errno)));
 }
 
@@ -47,7 +47,7 @@ void store(ClockPage& page, const Setting& setting) {
 
 ClockControl::ClockControl() : file_(::memfd_create("squall-clock", MFD_CLOEXEC)) {
     if (file_ < 0) {
-        fail("memfd_create");
+        fail_clock_setup("memfd_create");
     }
     void* mapped = MAP_FAILED;
     if (::ftruncate(file_, sizeof(ClockPage)) == 0) {
@@ -55,7 +55,7 @@ ClockControl::ClockControl() : file_(::memfd_create("squall-clock", MFD_CLOEXEC)
     }
     if (mapped == MAP_FAILED) {
         ::close(file_);
-        fail("mmap");
+        fail_clock_setup("mmap");
     }
     page_ = new (mapped) ClockPage;
 }

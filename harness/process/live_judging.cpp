@@ -22,7 +22,7 @@ namespace {
 using Clock = std::chrono::steady_clock;
 using history::Event;
 
-constexpr Duration interval = std::chrono::milliseconds(100);
+constexpr Duration check_interval = std::chrono::milliseconds(100);
 /// Of the time that passes, the judge may use so much of a CPU.
 constexpr int one_part_in = 25;
 /// What it has not used it may use later, up to this much at once.
@@ -90,7 +90,7 @@ class LiveJudging::Impl {
     /// Returns false when the run is over.
     bool wait() {
         std::unique_lock lock(mutex_);
-        wake_.wait_for(lock, interval, [this] { return stopped_; });
+        wake_.wait_for(lock, check_interval, [this] { return stopped_; });
         taken_.clear();
         std::swap(taken_, events_);
         return !stopped_;

@@ -23,7 +23,7 @@ namespace {
 constexpr std::size_t slot_bytes = 2048;
 constexpr std::size_t slots = 512;
 constexpr std::size_t ring_bytes = slot_bytes * slots;
-constexpr std::size_t block_bytes = std::size_t{64} << 10U;
+constexpr std::size_t ring_block_bytes = std::size_t{64} << 10U;
 
 void port_needs(bool good, const char* what) {
     if (!good) {
@@ -45,8 +45,8 @@ PacketPort::PacketPort(const char* device)
     set_option(socket_.number(), PACKET_VERSION, version, "choose a format for packets");
     const int yes = 1;
     set_option(socket_.number(), PACKET_IGNORE_OUTGOING, yes, "leave out own packets");
-    const tpacket_req ring{.tp_block_size = block_bytes,
-                           .tp_block_nr = ring_bytes / block_bytes,
+    const tpacket_req ring{.tp_block_size = ring_block_bytes,
+                           .tp_block_nr = ring_bytes / ring_block_bytes,
                            .tp_frame_size = slot_bytes,
                            .tp_frame_nr = slots};
     set_option(socket_.number(), PACKET_RX_RING, ring, "make room for packets");

@@ -16,7 +16,7 @@ namespace {
 /// What follows a violation often explains it.
 constexpr Duration after_violation = std::chrono::seconds(1);
 /// Between two looks at what is known of the nodes.
-constexpr Duration look_interval = std::chrono::milliseconds(250);
+constexpr Duration follow_interval = std::chrono::milliseconds(250);
 
 }  // namespace
 
@@ -41,7 +41,7 @@ std::optional<Input> RunFollower::look(Time now, const std::function<Nodes()>& n
         tell(now, std::move(finding));
     }
     if (now >= next_look_) {
-        next_look_ = now + look_interval;
+        next_look_ = now + follow_interval;
         look_at_nodes(now, nodes());
     }
     if (!end_at_ || now < *end_at_) {

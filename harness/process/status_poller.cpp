@@ -15,7 +15,7 @@ namespace {
 namespace asio = boost::asio;
 using Clock = std::chrono::steady_clock;
 
-constexpr auto interval = std::chrono::milliseconds(100);
+constexpr auto poll_interval = std::chrono::milliseconds(100);
 constexpr auto interval_without_leader = std::chrono::milliseconds(50);
 constexpr auto answer_owed_within = std::chrono::milliseconds(300);
 
@@ -42,7 +42,7 @@ class StatusPoller::Impl {
         for (auto& [node, asked] : asked_) {
             ask(node, asked);
         }
-        timer_.expires_after(leader_known() ? interval : interval_without_leader);
+        timer_.expires_after(leader_known() ? poll_interval : interval_without_leader);
         timer_.async_wait([this](const boost::system::error_code& error) {
             if (!error) {
                 ask_all();

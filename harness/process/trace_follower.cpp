@@ -25,7 +25,7 @@ using Json = nlohmann::json;
 
 constexpr std::size_t piece_bytes = std::size_t{64} << 10U;
 /// No line about an election is nearly as long. One that is longer may have no end.
-constexpr std::size_t line_bytes_max = std::size_t{16} << 20U;
+constexpr std::size_t trace_line_bytes_max = std::size_t{16} << 20U;
 constexpr std::size_t depth_max = 8;
 
 /// Of these checks, the part that such lines decide cannot change any more.
@@ -159,7 +159,7 @@ void TraceFollower::take_lines(Node& node) {
         node.given_up = true;
     }
     node.rest.erase(0, begin);
-    node.given_up = node.given_up || node.rest.size() > line_bytes_max;
+    node.given_up = node.given_up || node.rest.size() > trace_line_bytes_max;
 }
 
 void TraceFollower::take(const Node& node, std::string_view line) {

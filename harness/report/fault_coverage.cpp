@@ -13,7 +13,7 @@ constexpr Time starting = std::chrono::milliseconds(500);
 constexpr Time snapshotting = std::chrono::milliseconds(100);
 constexpr Time replicating = std::chrono::milliseconds(50);
 
-constexpr const char* roles[] = {"leader", "follower", "candidate"};
+constexpr const char* column_roles[] = {"leader", "follower", "candidate"};
 constexpr const char* phases[] = {"idle", "replicating", "snapshotting", "electing"};
 
 /// Moments of one kind on one node, by time.
@@ -88,7 +88,7 @@ class Phases {
 FaultCoverage fault_coverage(const Material& material, history::Time origin) {
     const Phases phases_of(material, origin);
     FaultCoverage coverage;
-    for (const char* role : roles) {
+    for (const char* role : column_roles) {
         for (const char* phase : phases) {
             coverage.columns.emplace_back(role, phase);
         }
@@ -107,7 +107,7 @@ FaultCoverage fault_coverage(const Material& material, history::Time origin) {
         }
     }
     const auto rank = [](const RoleAndPhase& column) {
-        const auto* role = std::ranges::find(roles, column.first);
+        const auto* role = std::ranges::find(column_roles, column.first);
         const auto* phase = std::ranges::find(phases, column.second);
         return std::tuple(role, column.first, phase, column.second);
     };

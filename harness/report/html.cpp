@@ -1,6 +1,7 @@
 #include "harness/report/html.hpp"
 
 #include "harness/report/escape.hpp"
+#include "harness/report/markdown.hpp"
 #include "harness/report/page_data.hpp"
 #include "harness/report/page_plan.hpp"
 #include "harness/report/web_bundle.hpp"
@@ -20,11 +21,20 @@ std::string html(const Results& results, const Material& material, const Story& 
     for (const std::string_view part : web_style()) {
         page += part;
     }
-    page +=
-        "</style>\n</head>\n<body>\n<main id=\"report\">\n<h1 class=\"verdict " +
-        escape_markup(to_string(results.verdict)) + "\">" + sentence +
-        "</h1>\n<noscript><p>This page needs JavaScript. The file report.md in the same directory "
-        "does not.</p></noscript>\n</main>\n";
+    page += "</style>\n</head>\n<body>\n<main id=\"report\">\n<h1 class=\"verdict " +
+            escape_markup(to_string(results.verdict)) + "\">" + sentence + "</h1>\n";
+    if (web_script().empty()) {
+        page +=
+            "<p>This report is text only, because Squall was built without npm or its registry. "
+            "For the timeline and the charts, build it with npm and run <code>squall report</code> "
+            "on this directory.</p>\n<pre style=\"white-space: pre-wrap\">" +
+            escape_markup(markdown(results, material.events, story)) + "</pre>\n";
+    } else {
+        page +=
+            "<noscript><p>This page needs JavaScript. The file report.md in the same directory "
+            "does not.</p></noscript>\n";
+    }
+    page += "</main>\n";
     const std::string plan = plan_element(results);
     page += plan + "<script type=\"application/json\" id=\"run\">";
     page += page_data(results, material, story, page_bytes_max - plan.size());

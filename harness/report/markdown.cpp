@@ -18,11 +18,11 @@ namespace squall::harness::report {
 namespace {
 
 constexpr std::size_t reasons_max = 10;
-constexpr std::size_t detail_lines_max = 20;
+constexpr std::size_t markdown_detail_lines_max = 20;
 constexpr std::size_t evidence_max = 20;
 constexpr std::size_t fault_rows_max = 100;
 
-double milliseconds(Duration duration) {
+double in_milliseconds(Duration duration) {
     return history::to_seconds(duration) * 1000;
 }
 
@@ -39,12 +39,13 @@ void append(std::string& out, const std::string& part) {
 
 std::string first_lines(std::span<const std::string> lines) {
     std::string text;
-    for (std::size_t i = 0; i < std::min(lines.size(), detail_lines_max); ++i) {
+    for (std::size_t i = 0; i < std::min(lines.size(), markdown_detail_lines_max); ++i) {
         text += i == 0 ? "" : "\n";
         text += shortened(lines[i], markdown_text_max);
     }
-    if (lines.size() > detail_lines_max) {
-        text += fmt::format("\n... {} more lines in results.json", lines.size() - detail_lines_max);
+    if (lines.size() > markdown_detail_lines_max) {
+        text += fmt::format("\n... {} more lines in results.json",
+                            lines.size() - markdown_detail_lines_max);
     }
     return text;
 }
@@ -156,8 +157,8 @@ std::string what_happened(const Results& results) {
         out += fmt::format(
             "Squall's timers were at most {:.1f} ms late ({:.1f} ms after healing). CPU steal was "
             "{:.1f} %.\n\n",
-            milliseconds(results.lag.loop_lag_max),
-            milliseconds(results.lag.loop_lag_recovery_max),
+            in_milliseconds(results.lag.loop_lag_max),
+            in_milliseconds(results.lag.loop_lag_recovery_max),
             results.lag.cpu_steal * 100);
     }
     return out;

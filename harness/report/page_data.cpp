@@ -36,7 +36,7 @@ PageLimits halved(const PageLimits& limits) {
             .lines = limits.lines / 2 + 1};
 }
 
-std::string line(const std::string& text) {
+std::string page_line(const std::string& text) {
     return shortened(text, line_bytes_max);
 }
 
@@ -46,7 +46,7 @@ Json checks_json(const Results& results, const Material& material, const PageLim
         Json details = Json::array();
         const std::span<const std::string> further = further_details(check);
         for (std::size_t i = 0; i < std::min(further.size(), limits.lines); ++i) {
-            details.push_back(line(further[i]));
+            details.push_back(page_line(further[i]));
         }
         Json evidence = Json::array();
         for (std::size_t i = 0; i < std::min(check.evidence.size(), limits.lines); ++i) {
@@ -107,13 +107,13 @@ Json fault_json(const history::FaultRow& fault) {
     Json effect = Json::array();
     for (const auto& [what, amount] : fault.effect) {
         if (effect.size() < effects_max) {
-            effect.push_back(line(effect_words(what, amount)));
+            effect.push_back(page_line(effect_words(what, amount)));
         }
     }
     return {{"id", fault.id},
-            {"name", line(fault.name)},
+            {"name", page_line(fault.name)},
             {"skipped", fault.skipped},
-            {"detail", line(fault.detail)},
+            {"detail", page_line(fault.detail)},
             {"targets", targets},
             {"begin", fault.begin.count() / 1000},
             {"end", fault.end ? Json(fault.end->count() / 1000) : Json()},
@@ -170,7 +170,7 @@ Json page_json(const Results& results,
         {"whole_run", results.shrunk_from ? "../report.html" : ""},
         {"shrink_command", shrink_command(results)},
         {"version", results.version},
-        {"tested", results.tested ? line(tested_words(*results.tested)) : ""},
+        {"tested", results.tested ? page_line(tested_words(*results.tested)) : ""},
         {"seed", results.plan.seed},
         {"bug", results.plan.bug},
         {"end", last.count() / 1000},
@@ -251,7 +251,7 @@ Json page_notes(std::span<const history::Event> events, const PageLimits& limits
     Json notes = Json::array();
     for (const history::Event& event : events) {
         if (event.type == history::EventType::note && notes.size() < limits.rows) {
-            notes.push_back({event.time.count() / 1000, line(event.text)});
+            notes.push_back({event.time.count() / 1000, page_line(event.text)});
         }
     }
     return notes;

@@ -17,7 +17,7 @@ using Json = nlohmann::ordered_json;
 constexpr std::size_t state_bytes_max = 40;
 
 /// A history that is checked alone has its model where a run has its workload.
-const checker::Model* model_of(const Plan& plan) {
+const checker::Model* checked_model(const Plan& plan) {
     const workloads::Workload* workload = workloads::find_workload(plan.workload);
     return checker::find_model(workload == nullptr ? plan.workload : workload->model());
 }
@@ -39,7 +39,7 @@ Json page_linearization(const checker::PartialLinearization& order, std::size_t 
 Json page_orders(const Results& results,
                  const Material& material,
                  std::span<const history::Operation> operations) {
-    const checker::Model* model = material.whole ? model_of(results.plan) : nullptr;
+    const checker::Model* model = material.whole ? checked_model(results.plan) : nullptr;
     if (model == nullptr) {
         return Json::array();
     }

@@ -17,14 +17,14 @@ namespace {
 
 using Json = nlohmann::ordered_json;
 
-constexpr std::size_t line_bytes_max = 1000;
+constexpr std::size_t story_line_bytes_max = 1000;
 
-std::int64_t microseconds(Time at) {
+std::int64_t story_microseconds(Time at) {
     return at.count() / 1000;
 }
 
-std::string line(const std::string& text) {
-    return shortened(text, line_bytes_max);
+std::string story_line(const std::string& text) {
+    return shortened(text, story_line_bytes_max);
 }
 
 Json sequence_json(const MessageSequence& sequence, const std::string& check) {
@@ -43,8 +43,8 @@ Json sequence_json(const MessageSequence& sequence, const std::string& check) {
                           arrow.sent,
                           arrow.received,
                           arrow.name,
-                          line(arrow.label),
-                          line(arrow.text),
+                          story_line(arrow.label),
+                          story_line(arrow.text),
                           to_string(arrow.fate),
                           arrow.decisive});
     }
@@ -52,11 +52,11 @@ Json sequence_json(const MessageSequence& sequence, const std::string& check) {
     for (const SequenceMark& mark : sequence.marks) {
         marks.push_back({mark.lane,
                          mark.y,
-                         microseconds(mark.at),
+                         story_microseconds(mark.at),
                          static_cast<int>(mark.weight),
                          mark.kind,
-                         line(mark.label),
-                         line(mark.text),
+                         story_line(mark.label),
+                         story_line(mark.text),
                          mark.line});
     }
     Json rules = Json::array();
@@ -64,9 +64,9 @@ Json sequence_json(const MessageSequence& sequence, const std::string& check) {
         // What was violated stands above the story.
         const bool said = rule.kind == "violation" && !check.empty();
         rules.push_back({rule.y,
-                         microseconds(rule.at),
+                         story_microseconds(rule.at),
                          rule.kind,
-                         line(said ? violation_words(check) : rule.text),
+                         story_line(said ? violation_words(check) : rule.text),
                          rule.line});
     }
     return {{"left", sequence_left},
@@ -89,13 +89,13 @@ Json sequence_json(const MessageSequence& sequence, const std::string& check) {
 Json page_story(const Story& story, const Material& material, Time origin) {
     Json lines = Json::array();
     for (const Happening& each : story.lines) {
-        lines.push_back({microseconds(each.at),
+        lines.push_back({story_microseconds(each.at),
                          static_cast<int>(each.weight),
                          each.kind,
-                         line(words_in_list(each))});
+                         story_line(words_in_list(each))});
     }
-    return {{"check", line(story.check)},
-            {"reason", line(story.reason)},
+    return {{"check", story_line(story.check)},
+            {"reason", story_line(story.reason)},
             {"lines", std::move(lines)},
             {"left_out", story.left_out},
             {"sequence", sequence_json(message_sequence(story, material, origin), story.check)}};
@@ -110,7 +110,7 @@ Json page_coverage(const Plan& plan, const Material& material, Time origin) {
             const auto found = cells.find({role, phase});
             counts.push_back(found == cells.end() ? 0 : found->second);
         }
-        rows.push_back({line(fault), std::move(counts)});
+        rows.push_back({story_line(fault), std::move(counts)});
     }
     return {{"columns", coverage.columns},
             {"rows", std::move(rows)},

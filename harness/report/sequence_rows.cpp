@@ -16,7 +16,7 @@ using What = SequencePoint::What;
 
 constexpr int row = 17;           ///< Of what has a label.
 constexpr int below_mark = 22;    ///< Of an arrow whose label stands under that of a mark.
-constexpr int step = 6;           ///< Of what has none.
+constexpr int row_step = 6;       ///< Of what has none.
 constexpr int gap_row = 22;       ///< Of a stretch of time that is left out.
 constexpr int letter = 7;         ///< Width.
 constexpr int width_least = 900;  ///< So that the sentence of a violation fits.
@@ -82,7 +82,7 @@ class Placement {
     int height_of(const SequencePoint& point, const std::optional<Time>& before) {
         switch (point.what) {
             case What::received:
-                return before == point.at ? 2 : step;
+                return before == point.at ? 2 : row_step;
             case What::sent:
                 return sent_height(sequence_.arrows[point.number]);
             case What::mark:
@@ -126,7 +126,7 @@ class Placement {
             case What::sent:
                 sequence_.arrows[point.number].sent = y;
                 // Until it is known better: a lost message gets nowhere.
-                sequence_.arrows[point.number].received = y + step;
+                sequence_.arrows[point.number].received = y + row_step;
                 break;
             case What::received:
                 if (sequence_.arrows[point.number].fate == Fate::arrived ||

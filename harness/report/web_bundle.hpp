@@ -1,5 +1,5 @@
 // The bundled program and style sheet of report.html, in pieces that compilers accept as literals.
-// Written by harness/report/web/embed.js during the build.
+// Written by harness/report/web/embed.js during the build; empty in a build without npm.
 #pragma once
 
 #include <span>

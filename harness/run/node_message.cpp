@@ -20,7 +20,7 @@ namespace {
 using Json = nlohmann::ordered_json;
 
 constexpr std::size_t line_bytes_max = 4096;
-constexpr std::size_t depth_max = 4;
+constexpr std::size_t message_depth_max = 4;
 constexpr std::array fates{Fate::arrived, Fate::cut, Fate::dropped, Fate::nobody, Fate::under_way};
 constexpr history::NodeId node_max = 1000;
 constexpr std::int64_t time_max = 1'000'000'000'000'000'000;
@@ -172,7 +172,7 @@ NodeMessage message_from(std::string_view line) {
     if (auto scanned = Scan(line).run()) {
         return std::move(*scanned);
     }
-    if (history::nests_deeper(line, depth_max)) {
+    if (history::nests_deeper(line, message_depth_max)) {
         throw Failure("nests too deep");
     }
     const Json json = Json::parse(line, nullptr, false);

@@ -18,5 +18,3 @@ squall_library(squall_harness_sim SOURCES
   virtual_node.cpp
   DEPS squall_harness squall_raft_server squall_raft_storage squall_checker squall_nemesis
   THIRD_PARTY fmt::fmt)
-# One unit in a unity build, as raft/: every event goes through most of these files.
-set_target_properties(squall_harness_sim PROPERTIES UNITY_BUILD_BATCH_SIZE 0)

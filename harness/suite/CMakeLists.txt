@@ -8,7 +8,7 @@ add_custom_command(
   VERBATIM)
 
 squall_library(
-  squall_harness_suite
+  squall_harness_suite COLD
   SOURCES cell_course.cpp
           cell_notes.cpp
           cells.cpp

@@ -1,5 +1,5 @@
 squall_library(
-  squall_harness_triage
+  squall_harness_triage COLD
   SOURCES circumstance.cpp
           client_view.cpp
           confirmation.cpp

@@ -21,7 +21,7 @@ constexpr std::size_t writes_per_change = 5;
 /// Of the reads, that others than the writer answer. A few are answered while the leader changes.
 constexpr std::size_t reads_per_other = 10;
 
-bool is_read(const Operation& operation) {
+bool only_reads(const Operation& operation) {
     return operation.function == "read";
 }
 
@@ -42,7 +42,7 @@ bool was_served(const Operation& operation) {
 
 ServiceView::ServiceView(std::span<const Operation> operations) {
     for (const Operation& operation : operations) {
-        if (was_served(operation) && !is_read(operation)) {
+        if (was_served(operation) && !only_reads(operation)) {
             taken_.push_back({operation.invoked_at, operation.completed_at, operation.node});
         }
     }
@@ -56,7 +56,7 @@ ServiceView::ServiceView(std::span<const Operation> operations) {
     std::size_t reads = 0;
     std::size_t by_others = 0;
     for (const Operation& operation : operations) {
-        if (was_served(operation) && is_read(operation)) {
+        if (was_served(operation) && only_reads(operation)) {
             const NodeId writer = writer_at(operation.completed_at);
             reads += writer != 0 ? 1U : 0U;
             by_others += writer != 0 && writer != operation.node ? 1U : 0U;
@@ -137,7 +137,7 @@ Later what_became_of(const Operation& write,
     // From then on nobody can expect to find either of the two.
     std::uint64_t overwritten = history::never;
     for (const Operation& operation : operations) {
-        if (operation.key == write.key && !is_read(operation) &&
+        if (operation.key == write.key && !only_reads(operation) &&
             operation.outcome != Outcome::fail && operation.completed > answer.invoked) {
             overwritten = std::min(overwritten, operation.invoked);
         }
@@ -151,7 +151,7 @@ Later what_became_of(const Operation& write,
             operation.completed > answer.completed && expected->front() == *value) {
             return Later::seen;
         }
-        if (!was_served(operation) || !is_read(operation) || operation.key != write.key ||
+        if (!was_served(operation) || !only_reads(operation) || operation.key != write.key ||
             operation.completed < answer.completed) {
             continue;
         }

@@ -19,7 +19,7 @@ using checker::Anomaly;
 using checker::Check;
 using checker::Verdict;
 
-const Check* violated(const Results& results, std::string_view name) {
+const Check* violated_check(const Results& results, std::string_view name) {
     const auto found = std::ranges::find_if(results.checks, [&](const Check& check) {
         return check.name == name && check.verdict == Verdict::invalid;
     });
@@ -35,7 +35,7 @@ std::optional<Cause> what_clients_saw(const Results& results,
                                       std::span<const history::Event> events,
                                       const TraceView& traces,
                                       std::span<const NodeMessage> messages) {
-    const Check* linearizable = violated(results, "linearizable");
+    const Check* linearizable = violated_check(results, "linearizable");
     if (linearizable != nullptr && linearizable->anomaly == Anomaly::failed_took_effect) {
         return Cause{linearizable->name, std::string(in_words(*linearizable->anomaly))};
     }
@@ -53,7 +53,7 @@ std::optional<Cause> what_clients_saw(const Results& results,
         linearizable != nullptr && linearizable->anomaly == Anomaly::took_effect_twice) {
         return Cause{"linearizable", "an element was delivered twice"};
     }
-    if (const Check* order = violated(results, "claimed-order")) {
+    if (const Check* order = violated_check(results, "claimed-order")) {
         return Cause{"linearizable",
                      clients.place_taken(*order) ? "acknowledged at the place of something else"
                                                  : "took effect where it was not acknowledged"};
@@ -93,7 +93,7 @@ Cause cause_of(const Results& results,
     const bool simulated = results.command == "sim";
     const TraceView traces(
         records, results.plan.nodes, simulated ? 0 : results.monotonic_origin.count());
-    const Check* certificate = violated(results, "commit-certificate");
+    const Check* certificate = violated_check(results, "commit-certificate");
     if (certificate != nullptr && certificate->anomaly == Anomaly::committed_without_majority) {
         return {
             certificate->name, std::string(in_words(*certificate->anomaly)), node_of(*certificate)};

@@ -16,7 +16,7 @@ namespace squall::raft::node {
 
 namespace {
 
-struct Raw {
+struct RawAdmin {
     std::vector<std::string> members;
     std::vector<std::string> voters;
     std::vector<std::string> learners;
@@ -64,7 +64,8 @@ struct Pair {
     return std::nullopt;
 }
 
-[[nodiscard]] std::optional<std::string> add_priorities(const Raw& raw, AdminOptions& options) {
+[[nodiscard]] std::optional<std::string> add_priorities(const RawAdmin& raw,
+                                                        AdminOptions& options) {
     for (const std::string& text : raw.priorities) {
         const auto [name, value] = split(text);
         const auto node = integer<NodeId>(name);
@@ -77,7 +78,7 @@ struct Pair {
     return std::nullopt;
 }
 
-[[nodiscard]] std::optional<std::string> add_settings(const Raw& raw, AdminOptions& options) {
+[[nodiscard]] std::optional<std::string> add_settings(const RawAdmin& raw, AdminOptions& options) {
     for (const std::string& text : raw.settings) {
         const auto [name, value] = split(text);
         const auto setting = find_setting(name);
@@ -94,7 +95,7 @@ struct Pair {
     return std::nullopt;
 }
 
-[[nodiscard]] std::optional<std::string> convert(const Raw& raw, AdminOptions& options) {
+[[nodiscard]] std::optional<std::string> convert(const RawAdmin& raw, AdminOptions& options) {
     for (const std::string& text : raw.members) {
         const auto address = net::parse_address(text);
         if (!address || address->port == 0) {
@@ -147,7 +148,7 @@ std::variant<AdminOptions, Usage> parse_admin_options(int argc, const char* cons
     app.footer(
         "Example: raft-node admin 10.0.0.1:8000,10.0.0.2:8000 --remove 3\n\n"
         "Exit codes: 0 done, 1 refused or not done in time, 64 usage.");
-    Raw raw;
+    RawAdmin raw;
     app.add_option(
            "members", raw.members, "HOST:PORT,...: the addresses for clients of some members")
         ->required()

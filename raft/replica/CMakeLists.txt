@@ -10,5 +10,3 @@ squall_library(squall_raft_replica SOURCES
   waiting.cpp
   DEPS squall_raft squall_raft_checksum
   INSTALL raft INTERNAL replica_impl.hpp)
-# As squall_raft.
-set_target_properties(squall_raft_replica PROPERTIES UNITY_BUILD_BATCH_SIZE 0)

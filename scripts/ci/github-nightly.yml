@@ -10,6 +10,15 @@ on:
         description: "nightly, pr or smoke"
         default: "nightly"
 jobs:
+  # The tests with new random cases; every other run of them uses fixed seeds.
+  tests:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 60
+    steps:
+      - uses: actions/checkout@v4
+        with:
+          fetch-depth: 0
+      - run: scripts/test --new-seeds
   suite:
     runs-on: ubuntu-24.04
     timeout-minutes: 355

@@ -29,8 +29,7 @@ squall_test(
           bank_test.cpp
           watches_test.cpp
           zones_test.cpp
-  DEPS squall_checker squall_history
-  ONE_BY_ONE)
+  DEPS squall_checker squall_history)
 
 squall_library(
   squall_checker_test_support
@@ -55,14 +54,13 @@ squall_test(
           search_property_test.cpp
           small_register.cpp
           zones_property_test.cpp
-  DEPS squall_checker squall_checker_test_support squall_history nlohmann_json::nlohmann_json
-  ONE_BY_ONE)
+  DEPS squall_checker squall_checker_test_support squall_history nlohmann_json::nlohmann_json)
 # g++ 12 takes what a std::variant does not hold for uninitialized at -O2.
 target_compile_options(test_checker_property PRIVATE $<$<CXX_COMPILER_ID:GNU>:-Wno-maybe-uninitialized>)
 
 # Not a test: bin/squall-bench-checker prints what the checker must be able to do, and does.
 add_executable(squall-bench-checker ${PROJECT_SOURCE_DIR}/tests/bench/checker_bench.cpp)
-add_dependencies(system_tests squall-bench-checker)
+add_dependencies(benchmarks squall-bench-checker)
 target_link_libraries(squall-bench-checker PRIVATE squall_checker squall_checker_test_support fmt::fmt)
 set_target_properties(squall-bench-checker PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/bin)
 add_subdirectory(transactions)

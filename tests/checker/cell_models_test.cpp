@@ -21,7 +21,7 @@ using testing::Value;
 const RegisterModel register_model;
 const CasRegisterModel cas_register;
 const KvModel kv;
-const MutexModel mutex;
+const MutexModel mutex_model;
 
 TEST(RegisterModel, ADeleteLeavesNothing) {
     EXPECT_EQ(register_model.apply(5, done("delete")), Value{});
@@ -106,19 +106,19 @@ TEST(KvModel, NamesWhatItDoesNotKnow) {
 }
 
 TEST(MutexModel, IsHeldOrFree) {
-    EXPECT_EQ(mutex.apply(text("free"), done("acquire")), text("held"));
-    EXPECT_EQ(mutex.apply(text("held"), done("acquire")), std::nullopt);
-    EXPECT_EQ(mutex.apply(text("held"), open("release")), text("free"));
-    EXPECT_EQ(mutex.apply(text("free"), done("release")), std::nullopt);
-    EXPECT_TRUE(mutex.reject(done("lock")));
+    EXPECT_EQ(mutex_model.apply(text("free"), done("acquire")), text("held"));
+    EXPECT_EQ(mutex_model.apply(text("held"), done("acquire")), std::nullopt);
+    EXPECT_EQ(mutex_model.apply(text("held"), open("release")), text("free"));
+    EXPECT_EQ(mutex_model.apply(text("free"), done("release")), std::nullopt);
+    EXPECT_TRUE(mutex_model.reject(done("lock")));
 }
 
 TEST(MutexModel, OneThatDidNotApplyIsARead) {
     const auto missed = told(done("acquire"), false);
 
-    EXPECT_TRUE(mutex.is_read(missed));
-    EXPECT_EQ(mutex.apply(text("held"), missed), text("held"));
-    EXPECT_EQ(mutex.apply(text("free"), missed), std::nullopt);
+    EXPECT_TRUE(mutex_model.is_read(missed));
+    EXPECT_EQ(mutex_model.apply(text("held"), missed), text("held"));
+    EXPECT_EQ(mutex_model.apply(text("free"), missed), std::nullopt);
 }
 
 }  // namespace

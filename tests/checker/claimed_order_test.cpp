@@ -12,7 +12,7 @@ using testing::Operation;
 using testing::Outcome;
 using testing::RegisterHistory;
 
-const RegisterModel model;
+const RegisterModel ordered_model;
 
 /// Two writes and a read, one after the other.
 std::vector<Operation> write_write_read(std::int64_t seen) {
@@ -29,7 +29,7 @@ std::vector<Operation> placed(std::vector<Operation> operations,
 
 TEST(ClaimedOrder, IsSilentWhereAllFits) {
     const auto check =
-        claimed_order_check(placed(write_write_read(2), {{1, 4}, {2, 6}, {2, 6}}), model);
+        claimed_order_check(placed(write_write_read(2), {{1, 4}, {2, 6}, {2, 6}}), ordered_model);
 
     ASSERT_TRUE(check);
     EXPECT_EQ(check->verdict, Verdict::valid) << check->reason;
@@ -37,11 +37,12 @@ TEST(ClaimedOrder, IsSilentWhereAllFits) {
 }
 
 TEST(ClaimedOrder, SaysNothingWithoutClaims) {
-    EXPECT_FALSE(claimed_order_check(write_write_read(1), model));
+    EXPECT_FALSE(claimed_order_check(write_write_read(1), ordered_model));
 }
 
 TEST(ClaimedOrder, TwoMutationsAtOnePlace) {
-    const auto check = claimed_order_check(placed(write_write_read(2), {{1, 4}, {2, 4}}), model);
+    const auto check =
+        claimed_order_check(placed(write_write_read(2), {{1, 4}, {2, 4}}), ordered_model);
 
     EXPECT_EQ(check->verdict, Verdict::invalid);
     EXPECT_EQ(
@@ -50,13 +51,15 @@ TEST(ClaimedOrder, TwoMutationsAtOnePlace) {
 }
 
 TEST(ClaimedOrder, TermsThatFallAlongTheLog) {
-    const auto check = claimed_order_check(placed(write_write_read(2), {{3, 4}, {2, 5}}), model);
+    const auto check =
+        claimed_order_check(placed(write_write_read(2), {{3, 4}, {2, 5}}), ordered_model);
 
     EXPECT_EQ(check->verdict, Verdict::invalid);
 }
 
 TEST(ClaimedOrder, AMutationBeforeOneThatHadCompleted) {
-    const auto check = claimed_order_check(placed(write_write_read(1), {{1, 5}, {1, 4}}), model);
+    const auto check =
+        claimed_order_check(placed(write_write_read(1), {{1, 5}, {1, 4}}), ordered_model);
 
     EXPECT_EQ(check->verdict, Verdict::invalid);
     EXPECT_EQ(check->reason,
@@ -67,14 +70,14 @@ TEST(ClaimedOrder, AMutationBeforeOneThatHadCompleted) {
 
 TEST(ClaimedOrder, AReadThatReflectsLessThanWasAcknowledged) {
     const auto check =
-        claimed_order_check(placed(write_write_read(1), {{1, 4}, {1, 5}, {1, 4}}), model);
+        claimed_order_check(placed(write_write_read(1), {{1, 4}, {1, 5}, {1, 4}}), ordered_model);
 
     EXPECT_EQ(check->verdict, Verdict::invalid);
 }
 
 TEST(ClaimedOrder, AResultThatTheReplayDoesNotGive) {
     const auto check =
-        claimed_order_check(placed(write_write_read(1), {{1, 4}, {1, 5}, {1, 5}}), model);
+        claimed_order_check(placed(write_write_read(1), {{1, 4}, {1, 5}, {1, 5}}), ordered_model);
 
     EXPECT_EQ(check->verdict, Verdict::invalid);
     EXPECT_EQ(check->reason, "c3's read (#4) claims term 1, index 5, where key x is 2");
@@ -90,9 +93,10 @@ TEST(ClaimedOrder, AFailedCasHasAnEntryOfItsOwn) {
                           .ok(3, 1)
                           .operations();
 
-    const auto check = claimed_order_check(placed(operations, {{1, 4}, {1, 5}, {1, 5}}), model);
+    const auto check =
+        claimed_order_check(placed(operations, {{1, 4}, {1, 5}, {1, 5}}), ordered_model);
     EXPECT_EQ(check->verdict, Verdict::valid) << check->reason;
-    EXPECT_EQ(claimed_order_check(placed(operations, {{1, 4}, {1, 4}}), model)->verdict,
+    EXPECT_EQ(claimed_order_check(placed(operations, {{1, 4}, {1, 4}}), ordered_model)->verdict,
               Verdict::invalid);
 }
 
@@ -108,7 +112,8 @@ TEST(ClaimedOrder, WhatHasNoPlaceMayStandAnywhere) {
                           .applied(4)
                           .operations();
 
-    const auto check = claimed_order_check(placed(operations, {{1, 4}, {}, {1, 5}, {1, 6}}), model);
+    const auto check =
+        claimed_order_check(placed(operations, {{1, 4}, {}, {1, 5}, {1, 6}}), ordered_model);
 
     // The crashed write claims nothing: `placed` gave it the place 0.
     EXPECT_EQ(check->verdict, Verdict::valid) << check->reason;
@@ -118,10 +123,12 @@ TEST(ClaimedOrder, OperationsAtOnceMayStandEitherWay) {
     auto operations =
         RegisterHistory{}.write(1, 1).write(2, 2).ok(1).ok(2).read(3).ok(3, 1).operations();
 
-    EXPECT_EQ(claimed_order_check(placed(operations, {{1, 5}, {1, 4}, {1, 5}}), model)->verdict,
-              Verdict::valid);
-    EXPECT_EQ(claimed_order_check(placed(operations, {{1, 4}, {1, 5}, {1, 5}}), model)->verdict,
-              Verdict::invalid);
+    EXPECT_EQ(
+        claimed_order_check(placed(operations, {{1, 5}, {1, 4}, {1, 5}}), ordered_model)->verdict,
+        Verdict::valid);
+    EXPECT_EQ(
+        claimed_order_check(placed(operations, {{1, 4}, {1, 5}, {1, 5}}), ordered_model)->verdict,
+        Verdict::invalid);
 }
 
 }  // namespace

@@ -10,11 +10,11 @@ using history::EventType;
 using history::FaultPhase;
 using history::FaultRecord;
 
-class Story {
+class CoverageStory {
   public:
-    Story& fault(std::string name,
-                 FaultPhase phase,
-                 std::map<std::string, std::int64_t> effect = {}) {
+    CoverageStory& fault(std::string name,
+                         FaultPhase phase,
+                         std::map<std::string, std::int64_t> effect = {}) {
         FaultRecord record;
         record.name = std::move(name);
         record.phase = phase;
@@ -24,14 +24,14 @@ class Story {
         return *this;
     }
 
-    Story& ok_operations(int count, bool final_read = false) {
+    CoverageStory& ok_operations(int count, bool final_read = false) {
         return operations(count, EventType::ok, "", final_read);
     }
 
-    Story& operations(int count,
-                      EventType outcome,
-                      const std::string& error,
-                      bool final_read = false) {
+    CoverageStory& operations(int count,
+                              EventType outcome,
+                              const std::string& error,
+                              bool final_read = false) {
         for (int i = 0; i < count; ++i) {
             Event& invocation = event(EventType::invoke);
             invocation.client = 1;
@@ -59,7 +59,7 @@ class Story {
 };
 
 TEST(Coverage, IsValidWhenEveryClassBitAndEnoughSucceeded) {
-    const Check check = Story{}
+    const Check check = CoverageStory{}
                             .ok_operations(10)
                             .fault("kill", FaultPhase::begin)
                             .fault("kill", FaultPhase::end, {{"down_ms", 700}})
@@ -73,7 +73,7 @@ TEST(Coverage, IsValidWhenEveryClassBitAndEnoughSucceeded) {
 
 TEST(Coverage, AFaultWithoutMeasuredEffectDoesNotCount) {
     const Check check =
-        Story{}
+        CoverageStory{}
             .ok_operations(10)
             .fault("partition", FaultPhase::begin)
             .fault("partition", FaultPhase::end, {{"messages_dropped", 0}, {"lasted_ms", 900}})
@@ -85,21 +85,21 @@ TEST(Coverage, AFaultWithoutMeasuredEffectDoesNotCount) {
 
 TEST(Coverage, AClassThatCouldNeverBeInjectedMakesTheRunUnknown) {
     const Check check =
-        Story{}.ok_operations(10).fault("kill", FaultPhase::skipped).check({"kill"});
+        CoverageStory{}.ok_operations(10).fault("kill", FaultPhase::skipped).check({"kill"});
 
     EXPECT_EQ(check.verdict, Verdict::unknown);
     EXPECT_EQ(check.reason, "no kill could be injected");
 }
 
 TEST(Coverage, TooFewSuccessesBeforeTheFinalPhaseMakeTheRunUnknown) {
-    const Check check = Story{}.ok_operations(9).ok_operations(50, true).check({});
+    const Check check = CoverageStory{}.ok_operations(9).ok_operations(50, true).check({});
 
     EXPECT_EQ(check.verdict, Verdict::unknown);
     EXPECT_EQ(check.reason, "only 9 operations succeeded of 10 wanted");
 }
 
 TEST(Coverage, AnAnswerThatTellsOfTheStateCountsLikeASuccess) {
-    const Check check = Story{}
+    const Check check = CoverageStory{}
                             .ok_operations(4)
                             .operations(3, EventType::fail, "precondition-failed")
                             .operations(3, EventType::fail, "key-does-not-exist")
@@ -109,7 +109,7 @@ TEST(Coverage, AnAnswerThatTellsOfTheStateCountsLikeASuccess) {
 }
 
 TEST(Coverage, RefusalsAndSilenceDoNotCount) {
-    const Check check = Story{}
+    const Check check = CoverageStory{}
                             .operations(50, EventType::fail, "temporarily-unavailable")
                             .operations(50, EventType::fail, "not-supported")
                             .operations(50, EventType::info, "timeout")

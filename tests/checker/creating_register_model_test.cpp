@@ -13,7 +13,7 @@ using testing::pair_of;
 using testing::RegisterHistory;
 using testing::Value;
 
-const CreatingRegisterModel model;
+const CreatingRegisterModel creating_model;
 
 Operation cas_or_create(history::ClientId client, Value expected, std::int64_t replacement) {
     Operation operation = RegisterHistory{}
@@ -25,7 +25,7 @@ Operation cas_or_create(history::ClientId client, Value expected, std::int64_t r
     return operation;
 }
 
-Verdict verdict_of(std::vector<Operation> operations) {
+Verdict creating_verdict(std::vector<Operation> operations) {
     std::uint64_t event = 0;
     for (Operation& operation : operations) {  // One after the other.
         operation.invoked = event++;
@@ -36,27 +36,27 @@ Verdict verdict_of(std::vector<Operation> operations) {
 
 TEST(CreatingRegisterModel, AppliesWhereTheValueFitsOrNothingIs) {
     const Operation operation = cas_or_create(1, 5, 6);
-    EXPECT_EQ(model.apply(Value{}, operation), Value{6});
-    EXPECT_EQ(model.apply(5, operation), Value{6});
-    EXPECT_EQ(model.apply(7, operation), std::nullopt);
-    EXPECT_FALSE(model.reject(operation));
+    EXPECT_EQ(creating_model.apply(Value{}, operation), Value{6});
+    EXPECT_EQ(creating_model.apply(5, operation), Value{6});
+    EXPECT_EQ(creating_model.apply(7, operation), std::nullopt);
+    EXPECT_FALSE(creating_model.reject(operation));
 }
 
 TEST(CreatingRegisterModel, RefusesWhatItDoesNotKnow) {
     Operation not_applied = cas_or_create(1, 5, 6);
     not_applied.applied = false;
-    EXPECT_TRUE(model.reject(not_applied));
+    EXPECT_TRUE(creating_model.reject(not_applied));
     Operation no_pair = cas_or_create(1, 5, 6);
     no_pair.argument = Value{5};
-    EXPECT_TRUE(model.reject(no_pair));
+    EXPECT_TRUE(creating_model.reject(no_pair));
 }
 
 TEST(CreatingRegisterModel, JudgesHistories) {
     const Operation read_6 = RegisterHistory{}.read(2).ok(2, 6).operations().front();
     const Operation write_7 = RegisterHistory{}.write(2, 7).ok(2).operations().front();
-    EXPECT_EQ(verdict_of({cas_or_create(1, 0, 6), read_6}), Verdict::valid);
-    EXPECT_EQ(verdict_of({write_7, cas_or_create(1, 0, 6), read_6}), Verdict::invalid);
-    EXPECT_EQ(verdict_of({write_7, cas_or_create(1, 7, 6), read_6}), Verdict::valid);
+    EXPECT_EQ(creating_verdict({cas_or_create(1, 0, 6), read_6}), Verdict::valid);
+    EXPECT_EQ(creating_verdict({write_7, cas_or_create(1, 0, 6), read_6}), Verdict::invalid);
+    EXPECT_EQ(creating_verdict({write_7, cas_or_create(1, 7, 6), read_6}), Verdict::valid);
 }
 
 }  // namespace

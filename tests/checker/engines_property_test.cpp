@@ -22,7 +22,7 @@ using testing::listing;
 using testing::random_valid;
 using testing::RandomShape;
 
-std::uint64_t cases() {
+std::uint64_t engine_cases() {
     return testing::property_cases(2'000);
 }
 
@@ -65,7 +65,7 @@ class EveryEngine : public ::testing::TestWithParam<std::string> {
 
 TEST_P(EveryEngine, AgreesWithEveryOrder) {
     std::size_t valid = 0;
-    for (std::uint64_t seed = 0; seed < cases() && !HasFailure(); ++seed) {
+    for (std::uint64_t seed = 0; seed < engine_cases() && !HasFailure(); ++seed) {
         const RandomShape shape = draw_shape(model(), seed);
         std::vector<Operation> operations = random_valid(shape);
         const bool tampered = seed % 3 != 0;
@@ -79,12 +79,12 @@ TEST_P(EveryEngine, AgreesWithEveryOrder) {
         EXPECT_TRUE(expected || tampered) << name_of(seed) << "\n" << listing(operations);
         expect_all(expected, model(), shape.initial, operations, name_of(seed));
     }
-    EXPECT_GT(valid, cases() / 4);
-    EXPECT_LT(valid, cases() - cases() / 50);
+    EXPECT_GT(valid, engine_cases() / 4);
+    EXPECT_LT(valid, engine_cases() - engine_cases() / 50);
 }
 
 TEST_P(EveryEngine, FindsSequentialHistoriesValid) {
-    for (std::uint64_t seed = 0; seed < cases() / 10 && !HasFailure(); ++seed) {
+    for (std::uint64_t seed = 0; seed < engine_cases() / 10 && !HasFailure(); ++seed) {
         RandomShape shape = draw_shape(model(), seed);
         shape.concurrency = 1;
         shape.operations = 30;
@@ -106,7 +106,7 @@ Value never_written(const Value& result) {
 
 TEST_P(EveryEngine, FindsAReadOfWhatWasNeverWrittenInvalid) {
     std::size_t checked = 0;
-    for (std::uint64_t seed = 0; seed < cases() && !HasFailure(); ++seed) {
+    for (std::uint64_t seed = 0; seed < engine_cases() && !HasFailure(); ++seed) {
         const RandomShape shape = draw_shape(model(), seed);
         std::vector<Operation> operations = random_valid(shape);
         const auto read =
@@ -124,7 +124,7 @@ TEST_P(EveryEngine, FindsAReadOfWhatWasNeverWrittenInvalid) {
         EXPECT_FALSE(by_brute_force(model(), shape.initial, operations));
         expect_all(false, model(), shape.initial, operations, name_of(seed));
     }
-    EXPECT_TRUE(checked > cases() / 4 || GetParam() == "mutex");
+    EXPECT_TRUE(checked > engine_cases() / 4 || GetParam() == "mutex");
 }
 
 /// The operation could have been seen over a longer time.
@@ -148,7 +148,7 @@ void widen(std::vector<Operation>& operations, std::size_t which, bool at_the_en
 }
 
 TEST_P(EveryEngine, KeepsValidWhatIsSeenLongerOrLessCertainly) {
-    for (std::uint64_t seed = 0; seed < cases() && !HasFailure(); ++seed) {
+    for (std::uint64_t seed = 0; seed < engine_cases() && !HasFailure(); ++seed) {
         const RandomShape shape = draw_shape(model(), seed);
         std::vector<Operation> operations = random_valid(shape);
         Operation& changed = operations[seed % operations.size()];
@@ -171,7 +171,7 @@ TEST_P(EveryEngine, KeepsValidWhatIsSeenLongerOrLessCertainly) {
 }
 
 TEST_P(EveryEngine, SeesNoNames) {
-    for (std::uint64_t seed = 0; seed < cases() / 4 && !HasFailure(); ++seed) {
+    for (std::uint64_t seed = 0; seed < engine_cases() / 4 && !HasFailure(); ++seed) {
         RandomShape shape = draw_shape(model(), seed);
         shape.keys = 3;
         shape.operations = 12;
@@ -195,7 +195,7 @@ TEST_P(EveryEngine, MayLeaveOutWhatNobodyObserved) {
         GTEST_SKIP() << "the model does not claim it";
     }
     std::size_t left_out = 0;
-    for (std::uint64_t seed = 0; seed < cases() && !HasFailure(); ++seed) {
+    for (std::uint64_t seed = 0; seed < engine_cases() && !HasFailure(); ++seed) {
         RandomShape shape = draw_shape(model(), seed);
         shape.crash = 40;
         std::vector<Operation> operations = random_valid(shape);
@@ -220,7 +220,7 @@ TEST_P(EveryEngine, MayLeaveOutWhatNobodyObserved) {
             << name_of(seed) << "\n"
             << listing(all);
     }
-    EXPECT_TRUE(left_out > cases() / 20 || GetParam() == "mutex");
+    EXPECT_TRUE(left_out > engine_cases() / 20 || GetParam() == "mutex");
 }
 
 std::vector<std::string> names() {

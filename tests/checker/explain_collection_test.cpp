@@ -9,36 +9,39 @@ namespace {
 using history::Value;
 using testing::Story;
 
-Value list(const Value::List& elements) {
+Value list_of(const Value::List& elements) {
     return elements;
 }
 
 TEST(ExplainList, ALostAppend) {
-    EXPECT_EQ(
-        Story("append-list").ok("append", 1).ok("append", 2).ok("read", {}, list({1})).sentence(),
-        "c1 did not find 2 (#4) after c1 had appended it (#2)");
+    EXPECT_EQ(Story("append-list")
+                  .ok("append", 1)
+                  .ok("append", 2)
+                  .ok("read", {}, list_of({1}))
+                  .sentence(),
+              "c1 did not find 2 (#4) after c1 had appended it (#2)");
 }
 
 TEST(ExplainList, AnElementThatWasReadBefore) {
     EXPECT_EQ(Story("append-list")
                   .info("append", 1)
-                  .ok("read", {}, list({1}))
-                  .ok("read", {}, list({}))
+                  .ok("read", {}, list_of({1}))
+                  .ok("read", {}, list_of({}))
                   .sentence(),
               "c1 did not find 1 (#3) after c1 had read it (#1)");
 }
 
 TEST(ExplainList, AnElementOfNobody) {
-    EXPECT_EQ(Story("append-list").ok("append", 1).ok("read", {}, list({1, 7})).sentence(),
+    EXPECT_EQ(Story("append-list").ok("append", 1).ok("read", {}, list_of({1, 7})).sentence(),
               "c1 found 7 (#2), which no client appended");
-    EXPECT_EQ(Story("append-list").fail("append", 7).ok("read", {}, list({7})).sentence(),
+    EXPECT_EQ(Story("append-list").fail("append", 7).ok("read", {}, list_of({7})).sentence(),
               "c1 found 7 (#2), but c1's append of 7 (#0) had failed: it must never take effect");
-    EXPECT_EQ(Story("append-list").ok("read", {}, list({7})).ok("append", 7).sentence(),
+    EXPECT_EQ(Story("append-list").ok("read", {}, list_of({7})).ok("append", 7).sentence(),
               "c1 found 7 (#0), but c1's append of 7 (#2) began only later");
 }
 
 TEST(ExplainList, AnAppendTwice) {
-    EXPECT_EQ(Story("append-list").ok("append", 1).ok("read", {}, list({1, 1})).sentence(),
+    EXPECT_EQ(Story("append-list").ok("append", 1).ok("read", {}, list_of({1, 1})).sentence(),
               "c1 found 1 2 times (#2), which was appended once");
 }
 
@@ -47,7 +50,7 @@ TEST(ExplainList, AnOrderAgainstTime) {
         Story("append-list")
             .ok("append", 1)
             .ok("append", 2)
-            .ok("read", {}, list({2, 1}))
+            .ok("read", {}, list_of({2, 1}))
             .sentence(),
         "c1 found 2 before 1 (#4), but c1 had appended 1 (#0) before c1 began to append 2 (#2)");
 }
@@ -56,14 +59,14 @@ TEST(ExplainList, TwoOrders) {
     EXPECT_EQ(Story("append-list")
                   .info("append", 1)
                   .info("append", 2)
-                  .ok("read", {}, list({1, 2}))
-                  .ok("read", {}, list({2, 1}))
+                  .ok("read", {}, list_of({1, 2}))
+                  .ok("read", {}, list_of({2, 1}))
                   .sentence(),
               "c1 read [2, 1] (#4), but c1 read [1, 2] (#2): at place 1 one has 2, the other 1");
 }
 
 TEST(ExplainSet, ALostAdd) {
-    EXPECT_EQ(Story("set").ok("add", 1).ok("read", {}, list({})).sentence(),
+    EXPECT_EQ(Story("set").ok("add", 1).ok("read", {}, list_of({})).sentence(),
               "c1 did not find 1 (#2) after c1 had added it (#0)");
 }
 

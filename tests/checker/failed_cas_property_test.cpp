@@ -43,7 +43,7 @@ EngineResult by_zones(const KeyProblem& problem) {
     return judge_by_zones(problem, Budget{});
 }
 
-EngineResult by_search(const KeyProblem& problem) {
+EngineResult cas_by_search(const KeyProblem& problem) {
     return search(problem, Budget{});
 }
 
@@ -109,7 +109,7 @@ TEST(FailedCas, ValuesThatRepeatAreRefutedOnlyWhereNoOrderExplainsThem) {
             ASSERT_TRUE(!once.verdict || (once.verdict == Verdict::invalid && !valid))
                 << listing(operations);
             if (i % 8 == 0) {
-                ASSERT_EQ(judge(history, by_search).verdict,
+                ASSERT_EQ(judge(history, cas_by_search).verdict,
                           valid ? Verdict::valid : Verdict::invalid)
                     << listing(operations);
             }

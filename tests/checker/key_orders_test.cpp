@@ -17,7 +17,7 @@ std::vector<PartialLinearization> orders(const RegisterHistory& history,
     return key_orders(history::compact(history.operations()), RegisterModel(), limits);
 }
 
-std::vector<std::uint64_t> operations_of(const PartialLinearization& order) {
+std::vector<std::uint64_t> ordered_operations(const PartialLinearization& order) {
     std::vector<std::uint64_t> operations;
     operations.reserve(order.steps.size());
     for (const LinearizedStep& step : order.steps) {
@@ -32,7 +32,7 @@ TEST(KeyOrders, ExplainEveryOperationOfAGoodKey) {
         orders(RegisterHistory{}.write(1, 5).read(2).ok(2, {}).ok(1).read(2).ok(2, 5));
 
     ASSERT_EQ(found.size(), 1U);
-    EXPECT_EQ(operations_of(found[0]), (std::vector<std::uint64_t>{1, 0, 4}));
+    EXPECT_EQ(ordered_operations(found[0]), (std::vector<std::uint64_t>{1, 0, 4}));
     EXPECT_EQ(found[0].steps.back().state, "5");
     EXPECT_TRUE(found[0].blocked.empty());
 }
@@ -42,7 +42,7 @@ TEST(KeyOrders, StopWhereNoOrderGoesOn) {
         RegisterHistory{}.write(1, 5).ok(1).write(1, 6).ok(1).read(2).ok(2, 5).read(2).ok(2, 6));
 
     ASSERT_EQ(found.size(), 1U);
-    EXPECT_EQ(operations_of(found[0]), (std::vector<std::uint64_t>{0, 2}));
+    EXPECT_EQ(ordered_operations(found[0]), (std::vector<std::uint64_t>{0, 2}));
     ASSERT_EQ(found[0].blocked.size(), 1U);
     EXPECT_EQ(found[0].blocked[0], (Blocked{4, "returned 5, but the state is 6"}));
 }

@@ -89,7 +89,7 @@ bool oracle(const std::vector<Operation>& operations) {
     return false;
 }
 
-std::string listing(const std::vector<Operation>& operations) {
+std::string linearizability_listing(const std::vector<Operation>& operations) {
     std::string text;
     for (const Operation& operation : operations) {
         text += line_of(operation);
@@ -132,19 +132,21 @@ TEST(LinearizabilityProperty, AgreesWithTheDefinitionOnSmallHistories) {
 
         const auto verdict = expected ? Verdict::valid : Verdict::invalid;
         const auto result = check_linearizable(operations, register_model, Budget{});
-        ASSERT_EQ(result.verdict, verdict) << "seed " << seed << "\n" << listing(operations);
+        ASSERT_EQ(result.verdict, verdict) << "seed " << seed << "\n"
+                                           << linearizability_listing(operations);
         ASSERT_EQ(check_linearizable(operations, opaque, Budget{}).verdict, verdict)
             << "seed " << seed << " without effects\n"
-            << listing(operations);
+            << linearizability_listing(operations);
         ASSERT_EQ(linearizable_by_brute_force(pointers, register_model), expected)
             << "seed " << seed << " by brute force\n"
-            << listing(operations);
+            << linearizability_listing(operations);
         if (!expected) {
-            ASSERT_FALSE(oracle(result.counterexample->core)) << "seed " << seed << " core of\n"
-                                                              << listing(operations);
+            ASSERT_FALSE(oracle(result.counterexample->core))
+                << "seed " << seed << " core of\n"
+                << linearizability_listing(operations);
             ASSERT_FALSE(oracle(prefix_of(operations, result.counterexample->cut)))
                 << "seed " << seed << " prefix of\n"
-                << listing(operations);
+                << linearizability_listing(operations);
         }
     }
 
@@ -170,7 +172,8 @@ TEST(LinearizabilityProperty, TheShortestBadPrefixIsTheShortest) {
         last->completed = history::never;
         last->applied.reset();
 
-        ASSERT_TRUE(oracle(shorter)) << "seed " << seed << "\n" << listing(operations);
+        ASSERT_TRUE(oracle(shorter)) << "seed " << seed << "\n"
+                                     << linearizability_listing(operations);
         ++checked;
     }
     EXPECT_GT(checked, 500U);
@@ -189,7 +192,8 @@ TEST(LinearizabilityProperty, TheCoreIsMinimal) {
                 continue;
             }
             rest.erase(rest.begin() + static_cast<std::ptrdiff_t>(i));
-            ASSERT_TRUE(oracle(rest)) << "seed " << seed << "\n" << listing(operations);
+            ASSERT_TRUE(oracle(rest)) << "seed " << seed << "\n"
+                                      << linearizability_listing(operations);
         }
     }
 }

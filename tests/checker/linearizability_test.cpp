@@ -12,10 +12,10 @@ using testing::Operation;
 using testing::RegisterHistory;
 using testing::Value;
 
-const RegisterModel model;
+const RegisterModel checked_register;
 
 Verdict verdict(const RegisterHistory& history) {
-    return check_linearizable(history.operations(), model, Budget{}).verdict;
+    return check_linearizable(history.operations(), checked_register, Budget{}).verdict;
 }
 
 TEST(Linearizability, AnEmptyHistoryIsValid) {
@@ -106,7 +106,7 @@ TEST(Linearizability, KeysAreIndependent) {
     const RegisterHistory other = RegisterHistory{"b"}.read(2).ok(2, Value{}).read(2).ok(2, 1);
     operations.insert(operations.end(), other.operations().begin(), other.operations().end());
 
-    const auto result = check_linearizable(operations, model, Budget{});
+    const auto result = check_linearizable(operations, checked_register, Budget{});
 
     EXPECT_EQ(result.keys, 2U);
     EXPECT_EQ(result.verdict, Verdict::invalid);
@@ -123,14 +123,15 @@ TEST(Linearizability, ASpentBudgetIsUnknownAndNamesTheKey) {
     }
     history.read(1).ok(1, 1);
 
-    const auto result =
-        check_linearizable(history.operations(), model, Budget{.steps = 4, .bytes = 1U << 20U});
+    const auto result = check_linearizable(
+        history.operations(), checked_register, Budget{.steps = 4, .bytes = 1U << 20U});
 
     EXPECT_EQ(result.verdict, Verdict::unknown);
     EXPECT_NE(result.reason.find("busy"), std::string::npos);
-    EXPECT_EQ(
-        check_linearizable(history.operations(), model, Budget{.steps = 1000, .bytes = 8}).verdict,
-        Verdict::unknown);
+    EXPECT_EQ(check_linearizable(
+                  history.operations(), checked_register, Budget{.steps = 1000, .bytes = 8})
+                  .verdict,
+              Verdict::unknown);
 }
 
 TEST(Linearizability, TooFewBytesAreNamedWithHowManyItTakes) {
@@ -139,8 +140,8 @@ TEST(Linearizability, TooFewBytesAreNamedWithHowManyItTakes) {
         history.write(1, value).write(2, -value).ok(1).ok(2);
     }
 
-    const auto result =
-        check_linearizable(history.operations(), model, Budget{.steps = 50, .bytes = 1000});
+    const auto result = check_linearizable(
+        history.operations(), checked_register, Budget{.steps = 50, .bytes = 1000});
 
     EXPECT_EQ(result.verdict, Verdict::unknown);
     EXPECT_NE(result.reason.find("squall check --bytes 12800"), std::string::npos) << result.reason;
@@ -159,7 +160,7 @@ TEST(Linearizability, ABudgetSpentOnOneKeyDoesNotHideABadOne) {
     operations.insert(operations.end(), bad.operations().begin(), bad.operations().end());
 
     const auto result =
-        check_linearizable(operations, model, Budget{.steps = 40, .bytes = 1U << 20U});
+        check_linearizable(operations, checked_register, Budget{.steps = 40, .bytes = 1U << 20U});
 
     EXPECT_EQ(result.verdict, Verdict::invalid);
     EXPECT_EQ(result.counterexample->key, "bad");
@@ -169,7 +170,7 @@ TEST(Linearizability, AnOperationThatTheModelDoesNotKnowIsUnknown) {
     std::vector<Operation> operations = RegisterHistory{}.write(1, 1).ok(1).operations();
     operations[0].function = "append";
 
-    const auto result = check_linearizable(operations, model, Budget{});
+    const auto result = check_linearizable(operations, checked_register, Budget{});
 
     EXPECT_EQ(result.verdict, Verdict::unknown);
     EXPECT_EQ(result.reason,
@@ -208,7 +209,7 @@ TEST(Linearizability, TheCoreIsSmallAndThePrefixEndsWhereItWentWrong) {
         history.write(1, value).ok(1).read(2).ok(2, value);
     }
 
-    const Check check = linearizability_check(history.operations(), model, Budget{});
+    const Check check = linearizability_check(history.operations(), checked_register, Budget{});
 
     EXPECT_EQ(check.verdict, Verdict::invalid);
     EXPECT_EQ(check.reason, "key x: c3 read 48 (#200) after c1 had overwritten it with 50 (#196)");

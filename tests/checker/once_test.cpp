@@ -10,7 +10,7 @@ namespace {
 using testing::RegisterHistory;
 using testing::Value;
 
-std::optional<Verdict> judge(const RegisterHistory& made, bool told = true) {
+std::optional<Verdict> judge_once(const RegisterHistory& made, bool told = true) {
     history::CompactHistory history = history::compact(made.operations());
     for (history::CompactOperation& operation : history.operations) {
         operation.any_result = !told && operation.applied == history::Applied::no;
@@ -26,21 +26,21 @@ RegisterHistory after_timeouts() {
 }
 
 TEST(Once, AStaleReadOfAValueThatWasWrittenOnceIsRefuted) {
-    EXPECT_EQ(judge(after_timeouts().write(1, 7).ok(1).write(1, 8).ok(1).read(1).ok(1, 7)),
+    EXPECT_EQ(judge_once(after_timeouts().write(1, 7).ok(1).write(1, 8).ok(1).read(1).ok(1, 7)),
               Verdict::invalid);
-    EXPECT_EQ(judge(after_timeouts().write(1, 7).ok(1).write(1, 8).ok(1).read(1).ok(1, 8)),
+    EXPECT_EQ(judge_once(after_timeouts().write(1, 7).ok(1).write(1, 8).ok(1).read(1).ok(1, 8)),
               std::nullopt);
 }
 
 TEST(Once, AValueThatMayHaveComeBackIsLeftToTheSearch) {
-    EXPECT_EQ(judge(after_timeouts().write(1, 7).ok(1).read(1).ok(1, 2)), std::nullopt);
+    EXPECT_EQ(judge_once(after_timeouts().write(1, 7).ok(1).read(1).ok(1, 2)), std::nullopt);
 }
 
 TEST(Once, AValueThatRepeatsDoesNotComeBackByItself) {
     const auto reading = [](std::int64_t last) {
         RegisterHistory history;
         history.write(1, 3).ok(1).write(1, 3).ok(1).write(1, 4).ok(1).write(1, 4).ok(1);
-        return judge(history.read(1).ok(1, last));
+        return judge_once(history.read(1).ok(1, last));
     };
     EXPECT_EQ(reading(3), Verdict::invalid);
     EXPECT_EQ(reading(4), std::nullopt);
@@ -50,7 +50,7 @@ TEST(Once, AnotherValueWhileOneIsCertainlyThereIsRefuted) {
     const auto reading = [](std::int64_t between) {
         RegisterHistory history = after_timeouts();
         history.write(1, 7).ok(1).read(1).ok(1, between).read(1).ok(1, 7);
-        return judge(history);
+        return judge_once(history);
     };
     EXPECT_EQ(reading(1), Verdict::invalid);
     EXPECT_EQ(reading(7), std::nullopt);
@@ -60,7 +60,7 @@ TEST(Once, ACasThatFindsWhatItExpectedApplies) {
     const auto refusing = [](std::int64_t expected) {
         RegisterHistory history = after_timeouts();
         history.write(1, 7).ok(1).cas(1, expected, 5).mismatched(1, Value{}).read(1).ok(1, 7);
-        return judge(history, false);
+        return judge_once(history, false);
     };
     EXPECT_EQ(refusing(7), Verdict::invalid);
     EXPECT_EQ(refusing(1), std::nullopt);
@@ -70,7 +70,7 @@ TEST(Once, OnlyOneCasTakesAValueThatWasWrittenOnce) {
     const auto taking = [](std::int64_t second) {
         RegisterHistory history = after_timeouts();
         history.write(1, 7).ok(1).cas(1, 7, 1).cas(2, second, 2).applied(1).applied(2);
-        return judge(history);
+        return judge_once(history);
     };
     EXPECT_EQ(taking(7), Verdict::invalid);
     EXPECT_EQ(taking(1), std::nullopt);

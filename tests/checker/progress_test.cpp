@@ -13,14 +13,14 @@ using std::chrono::seconds;
 constexpr ProgressLimits limits{seconds(10), milliseconds(600)};
 
 /// Events with a time of their own each.
-class Story {
+class TimedStory {
   public:
-    Story& note(int at_seconds, std::string text) {
+    TimedStory& note(int at_seconds, std::string text) {
         event(at_seconds, EventType::note).text = std::move(text);
         return *this;
     }
 
-    Story& invoke(int at_seconds, history::ClientId client, std::string function) {
+    TimedStory& invoke(int at_seconds, history::ClientId client, std::string function) {
         Event& added = event(at_seconds, EventType::invoke);
         added.client = client;
         added.final_read = function == "final";
@@ -28,14 +28,14 @@ class Story {
         return *this;
     }
 
-    Story& read_finally(int at_seconds, history::ClientId client, history::NodeId node) {
+    TimedStory& read_finally(int at_seconds, history::ClientId client, history::NodeId node) {
         invoke(at_seconds, client, "final");
         events_.back().node = node;
         events_.back().key = "k0";
         return *this;
     }
 
-    Story& complete(int at_seconds, history::ClientId client, EventType type) {
+    TimedStory& complete(int at_seconds, history::ClientId client, EventType type) {
         event(at_seconds, type).client = client;
         return *this;
     }
@@ -56,8 +56,8 @@ class Story {
     std::vector<Event> events_;
 };
 
-Story stuck() {
-    return Story{}
+TimedStory stuck() {
+    return TimedStory{}
         .invoke(1, 1, "write")
         .complete(2, 1, EventType::ok)
         .note(5, "phase: settle")
@@ -67,7 +67,7 @@ Story stuck() {
 }
 
 TEST(Progress, ASuccessWithinTheBoundIsProgress) {
-    const Check check = Story{}
+    const Check check = TimedStory{}
                             .note(5, "phase: settle")
                             .invoke(6, 2, "write")
                             .complete(9, 2, EventType::ok)
@@ -83,7 +83,7 @@ TEST(Progress, AFindingNamesItsBoundAndWhoWasHealed) {
               "of 1 operations asked after healing none succeeded within 10.000 s (bound 10.000 "
               "s)");
 
-    const Check quorum = Story{}
+    const Check quorum = TimedStory{}
                              .note(4, "heal: a quorum only, for ever broken: n2 n5")
                              .note(5, "phase: settle")
                              .invoke(6, 2, "write")
@@ -98,7 +98,7 @@ TEST(Progress, AFindingNamesItsBoundAndWhoWasHealed) {
 }
 
 TEST(Progress, WhatWasAskedBeforeHealingProvesNothing) {
-    const Check check = Story{}
+    const Check check = TimedStory{}
                             .invoke(4, 1, "write")
                             .note(5, "phase: settle")
                             .complete(5, 1, EventType::ok)
@@ -111,7 +111,7 @@ TEST(Progress, WhatWasAskedBeforeHealingProvesNothing) {
 }
 
 TEST(Progress, FaultThatCouldNotBeUndoneExcusesTheCluster) {
-    const Check check = Story{}
+    const Check check = TimedStory{}
                             .note(4, "heal: not undone in time: kill n3")
                             .note(5, "phase: settle")
                             .invoke(6, 2, "write")
@@ -123,8 +123,8 @@ TEST(Progress, FaultThatCouldNotBeUndoneExcusesTheCluster) {
 }
 
 /// Client 1 reads through one node, client 2 asks in vain through another until `last_try`.
-Story one_node_is_silent(int last_try) {
-    return Story{}
+TimedStory one_node_is_silent(int last_try) {
+    return TimedStory{}
         .note(5, "phase: settle")
         .read_finally(6, 1, 1)
         .complete(6, 1, EventType::ok)
@@ -152,7 +152,7 @@ TEST(Progress, NothingButUnknownOutcomesAfterHealingIsInvalid) {
 }
 
 TEST(Progress, ASuccessAfterTheBoundIsInvalid) {
-    const Check check = Story{}
+    const Check check = TimedStory{}
                             .note(5, "phase: settle")
                             .invoke(6, 2, "write")
                             .complete(16, 2, EventType::ok)
@@ -168,15 +168,15 @@ TEST(Progress, ALateHarnessCannotBlameTheCluster) {
 }
 
 TEST(Progress, IsUnknownWhereItCannotBeSeen) {
-    EXPECT_EQ(Story{}.invoke(1, 1, "write").check().verdict, Verdict::unknown);
-    EXPECT_EQ(Story{}.note(5, "phase: settle").note(20, "phase: done").check().verdict,
+    EXPECT_EQ(TimedStory{}.invoke(1, 1, "write").check().verdict, Verdict::unknown);
+    EXPECT_EQ(TimedStory{}.note(5, "phase: settle").note(20, "phase: done").check().verdict,
               Verdict::unknown);
-    EXPECT_EQ(Story{}.note(5, "phase: settle").invoke(6, 1, "write").check().verdict,
+    EXPECT_EQ(TimedStory{}.note(5, "phase: settle").invoke(6, 1, "write").check().verdict,
               Verdict::unknown);
 }
 
 TEST(Progress, ACallOffThatTookTheNodesAlongLeavesItUnknown) {
-    const Check check = Story{}
+    const Check check = TimedStory{}
                             .note(1, "stopped with the run: n1 n2")
                             .note(2, "phase: settle")
                             .invoke(3, 1, "read")

@@ -36,7 +36,7 @@ bool is_cas(const Operation& operation) {
     return operation.function.starts_with("cas");
 }
 
-struct Open {
+struct OpenCall {
     std::size_t operation = 0;
     bool took_effect = false;
 };
@@ -115,7 +115,7 @@ class AtomicObjects {
     }
 
     void advance(std::size_t which) {
-        Open& open = open_[which];
+        OpenCall& open = open_[which];
         Operation& operation = operations_[open.operation];
         if (!open.took_effect && chance_.below(100) < shape_.crash) {
             lingering_.push_back(open.operation);
@@ -181,7 +181,7 @@ class AtomicObjects {
     std::vector<std::string> functions_;
     std::vector<Value> states_;  ///< By key.
     std::vector<Operation> operations_;
-    std::vector<Open> open_;
+    std::vector<OpenCall> open_;
     std::vector<std::size_t> lingering_;  ///< Crashed, may take effect some time.
     std::uint64_t event_ = 0;
     std::uint64_t last_value_ = 0;

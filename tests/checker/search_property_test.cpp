@@ -41,7 +41,7 @@ DrawnShape shape_of(std::uint64_t seed) {
             .values = 2 + seed / 5 % 2};
 }
 
-std::string listing(const std::vector<Operation>& operations) {
+std::string search_listing(const std::vector<Operation>& operations) {
     std::string text;
     for (const Operation& operation : operations) {
         text += line_of(operation);
@@ -96,7 +96,7 @@ TEST_P(SearchOf, SmallHistoriesAgreesWithBruteForce) {
         for (const SearchMethod method : methods) {
             ASSERT_EQ(by_search(operations, model, method).verdict, expected)
                 << "seed " << seed << " method " << static_cast<int>(method) << "\n"
-                << listing(operations);
+                << search_listing(operations);
         }
     }
     EXPECT_GT(valid, histories() / 5);
@@ -117,7 +117,7 @@ TEST_P(SearchOf, CutHistoriesAgreesWithBruteForce) {
             ASSERT_EQ(by_search(operations, model, method, {}, cut).verdict, expected)
                 << "seed " << seed << " cut " << cut << " method " << static_cast<int>(method)
                 << "\n"
-                << listing(operations);
+                << search_listing(operations);
         }
     }
 }
@@ -136,7 +136,8 @@ TEST_P(SearchOf, WhatTheTirelessOneRefutesNoOrderExplains) {
 
         ASSERT_NE(found, Verdict::valid);
         if (found == Verdict::invalid) {
-            ASSERT_EQ(expected, Verdict::invalid) << "seed " << seed << "\n" << listing(operations);
+            ASSERT_EQ(expected, Verdict::invalid) << "seed " << seed << "\n"
+                                                  << search_listing(operations);
         }
         invalid += expected == Verdict::invalid ? 1 : 0;
         refuted += found == Verdict::invalid ? 1 : 0;
@@ -164,14 +165,14 @@ TEST_P(SearchOf, LargerHistoriesAgreesWithItself) {
             layered.verdict == Verdict::unknown ? *depth.verdict : *layered.verdict;
         if (layered.verdict != Verdict::unknown && depth.verdict != Verdict::unknown) {
             ASSERT_EQ(layered.verdict, depth.verdict) << "seed " << seed << "\n"
-                                                      << listing(operations);
+                                                      << search_listing(operations);
         }
         if (race.verdict != Verdict::unknown && known != Verdict::unknown) {
-            ASSERT_EQ(race.verdict, known) << "seed " << seed << "\n" << listing(operations);
+            ASSERT_EQ(race.verdict, known) << "seed " << seed << "\n" << search_listing(operations);
         }
         if (shape.wrong == 0) {
             ASSERT_NE(race.verdict, Verdict::invalid) << "seed " << seed << "\n"
-                                                      << listing(operations);
+                                                      << search_listing(operations);
         }
     }
 }

@@ -44,7 +44,7 @@ const Model& model_of(Simulated object) {
     return *find_model("cas-register");
 }
 
-std::string listing(const CompactHistory& history) {
+std::string zones_listing(const CompactHistory& history) {
     std::string text;
     for (OperationId id = 0; id < history.operations.size(); ++id) {
         text += line_of(history.expand(id));
@@ -53,7 +53,9 @@ std::string listing(const CompactHistory& history) {
     return text;
 }
 
-bool oracle(const CompactHistory& history, std::span<const OperationId> ids, const Model& model) {
+bool zones_oracle(const CompactHistory& history,
+                  std::span<const OperationId> ids,
+                  const Model& model) {
     std::vector<Operation> operations;
     for (const OperationId id : ids) {
         operations.push_back(history.expand(id));
@@ -99,19 +101,19 @@ TEST_P(SmallHistories, AreJudgedAsByEveryOrder) {
         if (!result.verdict) {
             ASSERT_FALSE(result.reason.starts_with(zones_disagree))
                 << "seed " << seed << ": " << result.reason << "\n"
-                << listing(history);
+                << zones_listing(history);
             ++seen["not applicable"];
             continue;
         }
-        const bool expected = oracle(history, problem.part.operations, model);
+        const bool expected = zones_oracle(history, problem.part.operations, model);
         ++seen[to_string(*result.verdict)];
         ASSERT_EQ(*result.verdict, expected ? Verdict::valid : Verdict::invalid)
             << "seed " << seed << "\n"
-            << listing(history);
+            << zones_listing(history);
         if (expected) {
             ASSERT_EQ(replay_by_model(problem, result.witness), std::nullopt)
                 << "seed " << seed << "\n"
-                << listing(history);
+                << zones_listing(history);
             continue;
         }
         std::vector<bool> wanted(history.operations.size());
@@ -119,8 +121,8 @@ TEST_P(SmallHistories, AreJudgedAsByEveryOrder) {
             wanted[id] = true;
         }
         const auto core = with_what_they_need(problem, problem.part.operations, wanted);
-        ASSERT_FALSE(oracle(history, core, model)) << "seed " << seed << " conflict of\n"
-                                                   << listing(history);
+        ASSERT_FALSE(zones_oracle(history, core, model)) << "seed " << seed << " conflict of\n"
+                                                         << zones_listing(history);
     }
 
     EXPECT_GT(seen["valid"], cases() / 4);
@@ -152,9 +154,9 @@ TEST_P(SmallHistories, AreJudgedAsByEveryOrderUpToAnyCut) {
         }
 
         if (result.verdict) {
-            ASSERT_EQ(*result.verdict == Verdict::valid, oracle(shorter, ids, model))
+            ASSERT_EQ(*result.verdict == Verdict::valid, zones_oracle(shorter, ids, model))
                 << "seed " << seed << " cut " << cut << "\n"
-                << listing(history);
+                << zones_listing(history);
         }
     }
 }
@@ -183,7 +185,7 @@ TEST_P(SmallHistories, AreReplayedAsByTheModel) {
         const auto wrong = replay(problem, order);
 
         ASSERT_EQ(wrong, replay_by_model(problem, order)) << "seed " << seed << "\n"
-                                                          << listing(history);
+                                                          << zones_listing(history);
         holds += wrong ? 0U : 1U;
     }
     EXPECT_GT(holds, cases() / 20);

@@ -47,7 +47,7 @@ Operation operation(std::uint64_t invoked,
     return made;
 }
 
-Value text(const char* characters) {
+Value zone_text(const char* characters) {
     return Value(std::string(characters));
 }
 
@@ -213,10 +213,10 @@ TEST(Zones, OneDeleteBringsBackTheBeginning) {
 
 TEST(Zones, ATextTellsWhatItIsMadeOf) {
     const auto reading = [](const char* seen) {
-        return judge({operation(0, 1, "put", text("a.")),
-                      operation(2, 3, "append", text("b.")),
-                      operation(4, never, "append", text("c.")),
-                      operation(5, 6, "get", {}, text(seen))},
+        return judge({operation(0, 1, "put", zone_text("a.")),
+                      operation(2, 3, "append", zone_text("b.")),
+                      operation(4, never, "append", zone_text("c.")),
+                      operation(5, 6, "get", {}, zone_text(seen))},
                      "kv")
             .verdict;
     };
@@ -226,9 +226,9 @@ TEST(Zones, ATextTellsWhatItIsMadeOf) {
     EXPECT_EQ(reading("b.a."), Verdict::invalid);
     EXPECT_EQ(reading("a.b.d."), Verdict::invalid);
     EXPECT_EQ(reading("a.b.b."), Verdict::invalid);
-    EXPECT_EQ(judge({operation(0, 1, "put", text("1")),
-                     operation(2, 3, "append", text("12")),
-                     operation(5, 6, "get", {}, text("112"))},
+    EXPECT_EQ(judge({operation(0, 1, "put", zone_text("1")),
+                     operation(2, 3, "append", zone_text("12")),
+                     operation(5, 6, "get", {}, zone_text("112"))},
                     "kv")
                   .verdict,
               std::nullopt);

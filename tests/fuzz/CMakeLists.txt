@@ -20,10 +20,9 @@ add_library(
   ${PROJECT_SOURCE_DIR}/harness/report/results_load.cpp
   ${PROJECT_SOURCE_DIR}/raft/net/hello.cpp
   ${PROJECT_SOURCE_DIR}/raft/node/trace_writer.cpp)
-squall_one_by_one(fuzz_targets TRUE)
 target_link_libraries(
   fuzz_targets
-  PUBLIC squall_options squall_history squall_history_formats squall_checker squall_checker_transactions squall_harness squall_harness_systems
+  PUBLIC squall_test_options squall_history squall_history_formats squall_checker squall_checker_transactions squall_harness squall_harness_systems
          squall_raft_server squall_raft_storage
   PRIVATE fmt::fmt nlohmann_json::nlohmann_json)
 

@@ -46,7 +46,7 @@ bool decode_by_harness(std::string_view bytes) {
     }
 }
 
-bool run(std::string_view input) {
+bool run_client_protocol(std::string_view input) {
     bool accepted = false;
     std::string stream;
     for_each_frame(input, max_payload, [&](std::string_view payload) {
@@ -56,7 +56,7 @@ bool run(std::string_view input) {
     return decode_by_harness(stream) || accepted;
 }
 
-std::vector<std::string> seeds() {
+std::vector<std::string> client_protocol_seeds() {
     ClientRequest put;
     put.request_id = 1;
     put.request = {9, 1, Operation::put, "k1", "v1", std::nullopt};
@@ -88,7 +88,7 @@ std::vector<std::string> seeds() {
     return made;
 }
 
-std::vector<std::string> tokens() {
+std::vector<std::string> client_protocol_tokens() {
     return {R"("role":"leader")",
             R"("term":)",
             R"("commit":18446744073709551615)",
@@ -99,6 +99,7 @@ std::vector<std::string> tokens() {
 
 }  // namespace
 
-const Target client_protocol{"client_protocol", run, seeds, tokens};
+const Target client_protocol{
+    "client_protocol", run_client_protocol, client_protocol_seeds, client_protocol_tokens};
 
 }  // namespace squall::fuzz

@@ -13,7 +13,7 @@ using namespace history;  // NOLINT(google-build-using-namespace)
 using formats::Format;
 using formats::Imported;
 
-constexpr std::size_t message_max = 500;
+constexpr std::size_t formats_message_max = 500;
 
 Imported read(std::string_view text, const formats::ReadOptions& options) {
     std::istringstream in{std::string(text)};
@@ -21,7 +21,7 @@ Imported read(std::string_view text, const formats::ReadOptions& options) {
 }
 
 void must_be_fit_to_print(const std::string& message) {
-    must(message.size() < message_max, "a message is short");
+    must(message.size() < formats_message_max, "a message is short");
     must(history::visible_line(message) == message, "a message is fit to print");
 }
 
@@ -39,7 +39,7 @@ void must_be_read_again(const Imported& imported) {
          "EDN has all operations");
 }
 
-bool run(std::string_view text) {
+bool run_formats(std::string_view text) {
     bool accepted = false;
     for (const Format format : formats::all_formats) {
         const Imported imported = read(text, {.format = format});
@@ -57,7 +57,7 @@ bool run(std::string_view text) {
     return accepted;
 }
 
-std::vector<std::string> seeds() {
+std::vector<std::string> formats_seeds() {
     return {
         "INFO  jepsen.util - 0\t:invoke\t:read\tnil\nINFO  jepsen.util - 0\t:ok\t:read\tnil\n"
         "INFO  jepsen.util - 1\t:invoke\t:cas\t[0 2]\nINFO  jepsen.util - 1\t:fail\t:cas\t[0 2]\n"
@@ -78,7 +78,7 @@ std::vector<std::string> seeds() {
         "#hist-v1 model=kv init=\nI\t1\tput\tk\t12\t\nX\t1\tput\tk\t\t\n"};
 }
 
-std::vector<std::string> tokens() {
+std::vector<std::string> formats_tokens() {
     return {":process ",
             ":type :",
             ":invoke",
@@ -106,6 +106,6 @@ std::vector<std::string> tokens() {
 
 }  // namespace
 
-const Target history_formats{"formats", run, seeds, tokens};
+const Target history_formats{"formats", run_formats, formats_seeds, formats_tokens};
 
 }  // namespace squall::fuzz

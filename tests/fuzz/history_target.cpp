@@ -14,7 +14,7 @@ namespace {
 
 using namespace history;  // NOLINT(google-build-using-namespace)
 
-constexpr std::size_t message_max = 400;
+constexpr std::size_t history_message_max = 400;
 constexpr checker::Budget budget{.steps = 2000, .bytes = std::uint64_t{1} << 20U};
 
 Loaded load_text(std::string_view text) {
@@ -22,10 +22,10 @@ Loaded load_text(std::string_view text) {
     return load(in, "h");
 }
 
-void must_be_fit_to_print(const ParseError& error) {
+void must_be_printable(const ParseError& error) {
     const std::string message = error.message();
     must(error.line > 0, "an error has a line");
-    must(message.size() < message_max, "a message is short");
+    must(message.size() < history_message_max, "a message is short");
     must(history::visible_line(message) == message, "a message is fit to print");
 }
 
@@ -34,7 +34,7 @@ void must_load_cut(std::string_view text, const Loaded& whole) {
     const std::size_t cut = mix(stream_hash(text)) % (text.size() + 1);
     const Loaded part = load_text(text.substr(0, cut));
     if (part.error) {
-        must_be_fit_to_print(*part.error);
+        must_be_printable(*part.error);
         must(part.error->line == 1, "only a cut header cannot be read");
         return;
     }
@@ -43,10 +43,10 @@ void must_load_cut(std::string_view text, const Loaded& whole) {
          "a cut history holds the events before the cut");
 }
 
-bool run(std::string_view text) {
+bool run_history(std::string_view text) {
     const Loaded loaded = load_text(text);
     if (loaded.error) {
-        must_be_fit_to_print(*loaded.error);
+        must_be_printable(*loaded.error);
         return false;
     }
     std::string again = header_line() + "\n";
@@ -91,7 +91,7 @@ class Writer {
     std::vector<Event> events_;
 };
 
-std::vector<std::string> seeds() {
+std::vector<std::string> history_seeds() {
     Writer every;
     every.add(EventType::invoke, 1, "write", 5).node = 2;
     every.add(EventType::invoke, 2, "read");
@@ -116,7 +116,7 @@ std::vector<std::string> seeds() {
     return {every.text(), bad.text(), every.text() + "{\"index\":12,\"ti"};
 }
 
-std::vector<std::string> tokens() {
+std::vector<std::string> history_tokens() {
     return {"\"squall_history\":1",
             "\"index\":",
             "\"time\":",
@@ -141,6 +141,6 @@ std::vector<std::string> tokens() {
 
 }  // namespace
 
-const Target history_lines{"history", run, seeds, tokens, "index"};
+const Target history_lines{"history", run_history, history_seeds, history_tokens, "index"};
 
 }  // namespace squall::fuzz

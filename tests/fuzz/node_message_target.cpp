@@ -8,14 +8,14 @@
 namespace squall::fuzz {
 namespace {
 
-constexpr std::size_t message_max = 400;
+constexpr std::size_t node_message_message_max = 400;
 constexpr std::size_t line_max = 4096;
 
-bool run(std::string_view text) {
+bool run_node_message(std::string_view text) {
     std::istringstream in{std::string(text)};
     const harness::LoadedMessages loaded = harness::load_messages(in, "m");
     if (loaded.error) {
-        must(loaded.error->starts_with("m:") && loaded.error->size() < message_max,
+        must(loaded.error->starts_with("m:") && loaded.error->size() < node_message_message_max,
              "a message is short");
         must(history::visible_line(*loaded.error) == *loaded.error, "a message is fit to print");
     }
@@ -32,7 +32,7 @@ bool run(std::string_view text) {
     return !loaded.messages.empty();
 }
 
-std::vector<std::string> seeds() {
+std::vector<std::string> node_message_seeds() {
     harness::NodeMessage vote;
     vote.sent = history::Time(100);
     vote.received = history::Time(200);
@@ -49,7 +49,7 @@ std::vector<std::string> seeds() {
     return {to_line(vote), to_line(vote) + to_line(request)};
 }
 
-std::vector<std::string> tokens() {
+std::vector<std::string> node_message_tokens() {
     return {"\"sent\":",
             "\"received\":",
             "\"fate\":\"",
@@ -68,6 +68,7 @@ std::vector<std::string> tokens() {
 
 }  // namespace
 
-const Target node_messages{"node_messages", run, seeds, tokens, "sent"};
+const Target node_messages{
+    "node_messages", run_node_message, node_message_seeds, node_message_tokens, "sent"};
 
 }  // namespace squall::fuzz

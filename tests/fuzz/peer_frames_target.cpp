@@ -9,10 +9,10 @@ namespace {
 
 using namespace raft;  // NOLINT(google-build-using-namespace)
 
-constexpr std::size_t max_payload = std::size_t{64} << 10U;
+constexpr std::size_t max_peer_payload = std::size_t{64} << 10U;
 
 /// The first release sends a heartbeat's level back as it came, which says nothing of its own.
-bool same(std::string_view written, std::string_view read) {
+bool same_frame(std::string_view written, std::string_view read) {
     constexpr char tag_of_heartbeat_reply = 6;
     constexpr unsigned own_level = 0x80;
     if (read.front() == tag_of_heartbeat_reply &&
@@ -23,16 +23,16 @@ bool same(std::string_view written, std::string_view read) {
     return written == read;
 }
 
-bool run(std::string_view input) {
+bool run_peer_frames(std::string_view input) {
     bool accepted = false;
-    for_each_frame(input, max_payload, [&](std::string_view payload) {
+    for_each_frame(input, max_peer_payload, [&](std::string_view payload) {
         if (const auto hello = net::decode_hello(payload)) {
             must(net::encode(*hello) == payload, "a hello is written as it was read");
             (void)net::fits(*hello, net::DiallerRole::peer, 7, 1);
             accepted = true;
         }
         if (const auto message = decode(payload)) {
-            must(same(encode(*message), payload), "a message is written as it was read");
+            must(same_frame(encode(*message), payload), "a message is written as it was read");
             accepted = true;
         }
     });
@@ -89,7 +89,7 @@ std::vector<Message> messages() {
             ForwardReply{5, 78, ForwardOutcome::appended, {5, 31}}};
 }
 
-std::vector<std::string> seeds() {
+std::vector<std::string> peer_frames_seeds() {
     std::vector<std::string> all{net::encode({net::DiallerRole::peer, 7, 2, 1})};
     std::vector<std::string> made;
     for (const Message& message : messages()) {
@@ -101,12 +101,12 @@ std::vector<std::string> seeds() {
     return made;
 }
 
-std::vector<std::string> tokens() {
+std::vector<std::string> peer_frames_tokens() {
     return {"SQL1", std::string(8, '\xff'), std::string(4, '\xff'), std::string("\x15\0\0\0", 4)};
 }
 
 }  // namespace
 
-const Target peer_frames{"peer_frames", run, seeds, tokens};
+const Target peer_frames{"peer_frames", run_peer_frames, peer_frames_seeds, peer_frames_tokens};
 
 }  // namespace squall::fuzz

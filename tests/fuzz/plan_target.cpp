@@ -9,15 +9,15 @@ namespace {
 using namespace harness;  // NOLINT(google-build-using-namespace)
 using std::chrono::milliseconds;
 
-constexpr std::size_t message_max = 400;
+constexpr std::size_t plan_message_max = 400;
 
-bool run(std::string_view text) {
+bool run_plan(std::string_view text) {
     Plan plan;
     try {
         plan = plan_from_json(std::string(text), "p");
     } catch (const Failure& failure) {
         const std::string_view message = failure.what();
-        must(message.starts_with("p: ") && message.size() < message_max, "a message is short");
+        must(message.starts_with("p: ") && message.size() < plan_message_max, "a message is short");
         return false;
     }
     const std::string once = to_json(plan);
@@ -25,7 +25,7 @@ bool run(std::string_view text) {
     return true;
 }
 
-std::vector<std::string> seeds() {
+std::vector<std::string> plan_seeds() {
     Plan plan;
     plan.seed = 3;
     plan.time_limit = std::chrono::seconds(8);
@@ -50,7 +50,7 @@ std::vector<std::string> seeds() {
     return {to_json(plan), to_json(small), R"({"squall_plan": 1})"};
 }
 
-std::vector<std::string> tokens() {
+std::vector<std::string> plan_tokens() {
     return {"\"squall_plan\": 1",
             "\"faults\": [",
             "\"at_ms\": ",
@@ -77,6 +77,6 @@ std::vector<std::string> tokens() {
 
 }  // namespace
 
-const Target plan{"plan", run, seeds, tokens, ""};
+const Target plan{"plan", run_plan, plan_seeds, plan_tokens, ""};
 
 }  // namespace squall::fuzz

@@ -9,7 +9,7 @@ namespace {
 
 using namespace harness;  // NOLINT(google-build-using-namespace)
 
-bool run(std::string_view text) {
+bool run_results(std::string_view text) {
     Results results;
     try {
         results = report::results_from_json(std::string(text), "r", {});
@@ -23,7 +23,7 @@ bool run(std::string_view text) {
     return true;
 }
 
-std::vector<std::string> seeds() {
+std::vector<std::string> results_seeds() {
     Results results;
     results.version = "0.1";
     results.command = "run";
@@ -42,12 +42,12 @@ std::vector<std::string> seeds() {
     return {report::results_json(results)};
 }
 
-std::vector<std::string> tokens() {
+std::vector<std::string> results_tokens() {
     return {"\"verdict\": \"", "valid\"", "unknown\"", "void\"", "\"evidence\": [", "-1", "1e300"};
 }
 
 }  // namespace
 
-const Target results{"results", run, seeds, tokens, ""};
+const Target results{"results", run_results, results_seeds, results_tokens, ""};
 
 }  // namespace squall::fuzz

@@ -54,7 +54,7 @@ bool load(std::string bytes) {
     return true;
 }
 
-bool run(std::string_view input) {
+bool run_snapshot(std::string_view input) {
     Feed feed(input);
     const std::uint8_t choice = feed.byte();
     const std::string_view bytes = feed.rest();
@@ -86,7 +86,7 @@ std::string image() {
     return machine.encode();
 }
 
-std::vector<std::string> seeds() {
+std::vector<std::string> snapshot_seeds() {
     MemoryDisk disk;
     store_snapshot(disk, {last, {1, 2, 3}, std::make_shared<const std::string>(image())});
     const std::string file = disk.contents(snapshot_name(last));
@@ -96,12 +96,12 @@ std::vector<std::string> seeds() {
     return {'\0' + body(file), '\1' + body(image()), '\2' + file, '\3' + image()};
 }
 
-std::vector<std::string> tokens() {
+std::vector<std::string> snapshot_tokens() {
     return {"SLSNAP01", "SKSN", std::string(8, '\xff'), std::string(8, '\0'), "k1"};
 }
 
 }  // namespace
 
-const Target snapshot{"snapshot", run, seeds, tokens};
+const Target snapshot{"snapshot", run_snapshot, snapshot_seeds, snapshot_tokens};
 
 }  // namespace squall::fuzz

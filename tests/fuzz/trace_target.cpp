@@ -9,13 +9,13 @@
 namespace squall::fuzz {
 namespace {
 
-constexpr std::size_t message_max = 400;
+constexpr std::size_t trace_message_max = 400;
 
-bool run(std::string_view text) {
+bool run_trace(std::string_view text) {
     std::istringstream in{std::string(text)};
     const checker::LoadedTrace trace = checker::load_trace(in, "t");
     if (trace.error) {
-        must(trace.error->starts_with("t:") && trace.error->size() < message_max,
+        must(trace.error->starts_with("t:") && trace.error->size() < trace_message_max,
              "a message is short");
         must(history::visible_line(*trace.error) == *trace.error, "a message is fit to print");
     }
@@ -27,7 +27,7 @@ bool run(std::string_view text) {
     return !trace.records.empty();
 }
 
-std::vector<std::string> seeds() {
+std::vector<std::string> trace_seeds() {
     using namespace raft;  // NOLINT(google-build-using-namespace)
     const node::TraceSource source{2, 1};
     const std::vector<TraceEvent> events{InitTrace{{1, 0}, {1, 4}, {1, 6}, 0xabc},
@@ -46,7 +46,7 @@ std::vector<std::string> seeds() {
     return {text, text + "{\"seq\":9"};
 }
 
-std::vector<std::string> tokens() {
+std::vector<std::string> trace_tokens() {
     return {"\"seq\":",
             "\"type\":\"",
             "append\"",
@@ -66,6 +66,6 @@ std::vector<std::string> tokens() {
 
 }  // namespace
 
-const Target trace{"trace", run, seeds, tokens, "seq"};
+const Target trace{"trace", run_trace, trace_seeds, trace_tokens, "seq"};
 
 }  // namespace squall::fuzz

@@ -15,15 +15,17 @@ using history::TransactionHistory;
 using history::formats::Format;
 using history::formats::Imported;
 
-constexpr std::size_t message_max = 500;
+constexpr std::size_t transactions_message_max = 500;
 
-Imported read(std::string_view text, const history::formats::ReadOptions& options) {
+Imported read_fuzzed_transactions(std::string_view text,
+                                  const history::formats::ReadOptions& options) {
     std::istringstream in{std::string(text)};
     return history::formats::read_history(in, "h", options);
 }
 
 std::optional<TransactionHistory> read_slowly(std::string_view text) {
-    const Imported imported = read(text, {.format = Format::jepsen_edn, .keyed = false});
+    const Imported imported =
+        read_fuzzed_transactions(text, {.format = Format::jepsen_edn, .keyed = false});
     if (imported.error) {
         return std::nullopt;
     }
@@ -46,11 +48,12 @@ std::string findings_in(const TransactionHistory& history) {
     return all;
 }
 
-bool run(std::string_view text) {
-    const Imported imported = read(text, {.format = Format::jepsen_edn, .transactions = true});
+bool run_transactions(std::string_view text) {
+    const Imported imported =
+        read_fuzzed_transactions(text, {.format = Format::jepsen_edn, .transactions = true});
     if (imported.error) {
         const std::string message = imported.error->message();
-        must(message.size() < message_max, "a message is short");
+        must(message.size() < transactions_message_max, "a message is short");
         must(history::visible_line(message) == message, "a message is fit to print");
         return false;
     }
@@ -65,7 +68,7 @@ bool run(std::string_view text) {
     return imported.transactions->size() > 0;
 }
 
-std::vector<std::string> seeds() {
+std::vector<std::string> transactions_seeds() {
     return {
         "{:process 0, :type :invoke, :f :txn, :value [[:append 5 1] [:r 5 nil]]}\n"
         "{:process 1, :type :invoke, :f :txn, :value [[:r 5 nil] [:append 5 2] [:append :y 1]]}\n"
@@ -82,7 +85,7 @@ std::vector<std::string> seeds() {
         " {:index 7 :process 4 :type :ok :f :txn :value [[:r \"a b\" 1]] :position 3}]\n"};
 }
 
-std::vector<std::string> tokens() {
+std::vector<std::string> transactions_tokens() {
     return {":process ", ":type :", ":invoke", ":ok", ":fail", ":info",   ":value ", ":f :txn",
             "[:append ", "[:r ",    "[:w ",    "nil", "#_ ",   "[1 2 3]", "[1 2]",   "\\u0041",
             "\"",        "\\a",     "#{",      "\n",  ", ",    "-7",      "5N"};
@@ -90,6 +93,7 @@ std::vector<std::string> tokens() {
 
 }  // namespace
 
-const Target transactions{"transactions", run, seeds, tokens};
+const Target transactions{
+    "transactions", run_transactions, transactions_seeds, transactions_tokens};
 
 }  // namespace squall::fuzz

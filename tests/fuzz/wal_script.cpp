@@ -24,7 +24,7 @@ Index last_index(const Recovered& state) {
 }
 
 /// What a record says, independently of recovery.
-void apply_record(Recovered& state, const Record& record, const Recovered& end) {
+void apply_record(Recovered& state, const raft::storage::Record& record, const Recovered& end) {
     Persist persist;
     if (record.type == RecordType::entry) {
         persist.append = {*decode_entry(record.payload)};
@@ -103,14 +103,15 @@ WalScript::LastSegment WalScript::last_segment() {
     }
     const std::string bytes = disk_.contents(last.name);
     const Scan scan = scan_segment(bytes, decode_segment_header(bytes)->salt);
-    const auto batches = std::count_if(scan.records.begin(),
-                                       scan.records.end(),
-                                       [](const Record& record) { return record.ends_batch; });
+    const auto batches = std::count_if(
+        scan.records.begin(), scan.records.end(), [](const raft::storage::Record& record) {
+            return record.ends_batch;
+        });
     const std::size_t before = written_.size() - static_cast<std::size_t>(batches);
     Recovered state = before == 0 ? Recovered() : written_[before - 1];
     last.states.push_back({0, false, before, state});
     std::size_t whole = before;
-    for (const Record& record : scan.records) {
+    for (const raft::storage::Record& record : scan.records) {
         apply_record(state, record, state_);
         whole += record.ends_batch ? 1 : 0;
         last.states.push_back({record.end, record.type == RecordType::snapshot, whole, state});

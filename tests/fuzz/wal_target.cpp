@@ -76,7 +76,7 @@ bool run_script(Feed& feed) {
     return true;
 }
 
-bool run(std::string_view input) {
+bool run_wal(std::string_view input) {
     Feed feed(input);
     MemoryDisk disk;
     switch (feed.byte() % 4) {
@@ -106,7 +106,7 @@ std::string real_segment() {
     return bytes.substr(0, bytes.find_last_not_of('\0') + 9);
 }
 
-std::vector<std::string> seeds() {
+std::vector<std::string> wal_seeds() {
     const std::string segment = real_segment();
     std::string truncated = segment.substr(0, segment.size() - 3);
     std::vector<std::string> made{'\0' + segment, '\0' + truncated};
@@ -118,7 +118,7 @@ std::vector<std::string> seeds() {
     return made;
 }
 
-std::vector<std::string> tokens() {
+std::vector<std::string> wal_tokens() {
     return {"SQLWAL01",
             "\xa5\x5a\xa5\x5a",
             std::string("\1\0\0\x80", 4),
@@ -129,6 +129,6 @@ std::vector<std::string> tokens() {
 
 }  // namespace
 
-const Target wal{"wal", run, seeds, tokens};
+const Target wal{"wal", run_wal, wal_seeds, wal_tokens};
 
 }  // namespace squall::fuzz

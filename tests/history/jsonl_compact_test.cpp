@@ -10,7 +10,7 @@
 namespace squall::history {
 namespace {
 
-const std::string header = "{\"squall_history\":1}\n";
+const std::string compact_header = "{\"squall_history\":1}\n";
 
 LoadedCompact compact_of(const std::string& text) {
     std::istringstream in(text);
@@ -155,7 +155,7 @@ std::string any_line(std::uint64_t index) {
 }
 
 RC_GTEST_PROP(JsonlCompact, AgreesWithTheReaderOfEventsOnAnyLine, ()) {
-    std::string text = header;
+    std::string text = compact_header;
     const auto lines = *rc::gen::inRange<std::uint64_t>(0, 6);
     for (std::uint64_t index = 0; index < lines; ++index) {
         text += any_line(index) + "\n";
@@ -167,7 +167,7 @@ RC_GTEST_PROP(JsonlCompact, AgreesWithTheReaderOfEventsOnAnyLine, ()) {
 }
 
 RC_GTEST_PROP(JsonlCompact, AgreesWithTheReaderOfEventsOnHistoriesThatPair, ()) {
-    std::string text = header;
+    std::string text = compact_header;
     std::uint64_t index = 0;
     const auto line = [&](const std::string& rest) {
         text += "{\"index\":" + std::to_string(index) + ",\"time\":" + std::to_string(index) + "," +
@@ -200,7 +200,8 @@ RC_GTEST_PROP(JsonlCompact, AgreesWithTheReaderOfEventsOnHistoriesThatPair, ()) 
 
 TEST(JsonlCompact, DropsAnUnterminatedLastLineWithAWarning) {
     expect_agreement(
-        header + "{\"index\":0,\"time\":1,\"type\":\"note\",\"text\":\"a\"}\n{\"index\":1,\"ti");
+        compact_header +
+        "{\"index\":0,\"time\":1,\"type\":\"note\",\"text\":\"a\"}\n{\"index\":1,\"ti");
 }
 
 TEST(JsonlCompact, WantsTheHeader) {
@@ -210,8 +211,8 @@ TEST(JsonlCompact, WantsTheHeader) {
 }
 
 TEST(JsonlCompact, NamesTheLineOfWhatDoesNotPair) {
-    const LoadedCompact loaded =
-        compact_of(header + "{\"index\":0,\"time\":1,\"type\":\"ok\",\"client\":3,\"value\":1}\n");
+    const LoadedCompact loaded = compact_of(
+        compact_header + "{\"index\":0,\"time\":1,\"type\":\"ok\",\"client\":3,\"value\":1}\n");
 
     ASSERT_TRUE(loaded.error);
     EXPECT_EQ(loaded.error->message(),

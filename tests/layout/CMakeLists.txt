@@ -6,3 +6,6 @@ set_tests_properties(layout.include_directions PROPERTIES LABELS unit)
 add_test(NAME layout.checks
          COMMAND ${Python3_EXECUTABLE} ${CMAKE_CURRENT_SOURCE_DIR}/test_checks.py ${PROJECT_SOURCE_DIR})
 set_tests_properties(layout.checks PROPERTIES LABELS unit)
+add_test(NAME layout.fixed_seeds
+         COMMAND ${Python3_EXECUTABLE} ${CMAKE_CURRENT_SOURCE_DIR}/test_fixed_seeds.py ${PROJECT_SOURCE_DIR})
+set_tests_properties(layout.fixed_seeds PROPERTIES LABELS unit)

@@ -21,7 +21,7 @@ std::vector<PlannedFault> schedule(std::uint64_t seed, std::uint32_t nodes) {
     return find_fault_class("disk")->schedule(parameters);
 }
 
-std::optional<Fault> resolve(const std::string& shape, std::uint64_t draw) {
+std::optional<Fault> resolve_disk(const std::string& shape, std::uint64_t draw) {
     PlannedFault planned;
     planned.name = "disk";
     planned.shape = shape;
@@ -50,7 +50,7 @@ TEST(DiskFaults, BitsFlipOnAMinorityAtMost) {
 TEST(DiskFaults, EachShapeHarmsInItsOwnWay) {
     for (std::uint64_t draw = 0; draw < 50; ++draw) {
         const auto rule = [&](const char* shape) {
-            return std::get<DiskFault>(resolve(shape, draw)->action).rules.begin()->second;
+            return std::get<DiskFault>(resolve_disk(shape, draw)->action).rules.begin()->second;
         };
 
         EXPECT_GE(rule("slow").sync_delay, milliseconds(5));
@@ -58,9 +58,9 @@ TEST(DiskFaults, EachShapeHarmsInItsOwnWay) {
         EXPECT_GT(rule("sync-error").sync_error, 0);
         EXPECT_GT(rule("write-error").write_error, 0);
         EXPECT_EQ(rule("full"), DiskRule{.full = true});
-        EXPECT_EQ(std::get<PowerFault>(resolve("power-loss", draw)->action).bit_flips, 0U);
-        EXPECT_EQ(std::get<PowerFault>(resolve("bit-flip", draw)->action).bit_flips, 1U);
-        EXPECT_EQ(resolve("bit-flip", draw)->targets.size(), 1U);
+        EXPECT_EQ(std::get<PowerFault>(resolve_disk("power-loss", draw)->action).bit_flips, 0U);
+        EXPECT_EQ(std::get<PowerFault>(resolve_disk("bit-flip", draw)->action).bit_flips, 1U);
+        EXPECT_EQ(resolve_disk("bit-flip", draw)->targets.size(), 1U);
     }
 }
 

@@ -14,7 +14,7 @@ namespace {
 using std::chrono::milliseconds;
 using std::chrono::seconds;
 
-ScheduleParameters parameters(std::uint64_t seed, Duration length) {
+ScheduleParameters episode_parameters(std::uint64_t seed, Duration length) {
     ScheduleParameters parameters;
     parameters.seed = seed;
     parameters.length = length;
@@ -36,7 +36,7 @@ RC_GTEST_PROP(Episodes, HaveTwoClassesAtMostAndLeaveNoneOut, (std::uint64_t seed
     const Duration episode = seconds(8);
 
     const auto faults =
-        make_episodes(six_classes(), parameters(seed, episode * static_cast<int>(count)));
+        make_episodes(six_classes(), episode_parameters(seed, episode * static_cast<int>(count)));
 
     std::map<Duration::rep, std::set<std::string>> together;
     std::map<std::string, std::string> first;
@@ -62,7 +62,7 @@ RC_GTEST_PROP(Episodes, HaveTwoClassesAtMostAndLeaveNoneOut, (std::uint64_t seed
 
 // It is the longest of all, and no other kill convicts nodes that forget their vote.
 RC_GTEST_PROP(Episodes, LeaveRoomForASubsetRestart, (std::uint64_t seed)) {
-    ScheduleParameters given = parameters(seed, seconds(300));
+    ScheduleParameters given = episode_parameters(seed, seconds(300));
     given.election_timeout = milliseconds(*rc::gen::inRange(100, 5000));
 
     const auto faults = make_episodes(six_classes(), given);
@@ -71,7 +71,7 @@ RC_GTEST_PROP(Episodes, LeaveRoomForASubsetRestart, (std::uint64_t seed)) {
 }
 
 TEST(Episodes, ShortRunsHaveAllClassesTogether) {
-    const ScheduleParameters given = parameters(5, seconds(20));
+    const ScheduleParameters given = episode_parameters(5, seconds(20));
 
     const auto faults = make_episodes(six_classes(), given);
     const auto usual = make_schedule(six_classes(), given);

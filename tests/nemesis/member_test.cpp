@@ -8,9 +8,9 @@
 namespace squall::nemesis {
 namespace {
 
-std::optional<Fault> resolve(const std::string& shape,
-                             std::uint64_t draw,
-                             const ClusterView& view) {
+std::optional<Fault> resolve_member(const std::string& shape,
+                                    std::uint64_t draw,
+                                    const ClusterView& view) {
     PlannedFault planned;
     planned.name = "member";
     planned.shape = shape;
@@ -23,7 +23,7 @@ TEST(MemberFaults, EachShapeHasItsWayAndItsNodes) {
     std::set<MemberWay> ways;
     for (std::uint64_t draw = 0; draw < 50; ++draw) {
         const auto fault = [&](const char* shape) {
-            return std::get<MemberFault>(resolve(shape, draw, view)->action);
+            return std::get<MemberFault>(resolve_member(shape, draw, view)->action);
         };
 
         EXPECT_EQ(fault("demote").way, MemberWay::learner);
@@ -38,8 +38,8 @@ TEST(MemberFaults, EachShapeHasItsWayAndItsNodes) {
 }
 
 TEST(MemberFaults, SomebodyStays) {
-    EXPECT_FALSE(resolve("remove", 1, {{1}, 1, {}}));
-    EXPECT_FALSE(resolve("remove", 1, {{1, 2, 3}, 0, {1, 2, 3}})) << "nobody is up";
+    EXPECT_FALSE(resolve_member("remove", 1, {{1}, 1, {}}));
+    EXPECT_FALSE(resolve_member("remove", 1, {{1, 2, 3}, 0, {1, 2, 3}})) << "nobody is up";
 }
 
 TEST(MemberFaults, TheFurthestAwayCounts) {

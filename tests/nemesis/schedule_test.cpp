@@ -59,20 +59,23 @@ RC_GTEST_PROP(Schedule, InjectionsOfAClassDoNotOverlap, (std::uint64_t seed)) {
     }
 }
 
-RC_GTEST_PROP(Schedule, LeavesTheClusterTimeToWork, (std::uint64_t seed)) {
-    for (const FaultClass* fault_class : fault_classes()) {
-        const auto faults = fault_class->schedule(parameters(seed, seconds(300)));
-        Duration busy{};
-        Time until{};
-        for (const PlannedFault& planned : faults) {
-            const Time end = planned.at + planned.duration;
-            busy += std::max(end, until) - std::max(planned.at, until);
-            until = std::max(end, until);
-        }
+// These bounds are statistical, so the seeds are fixed.
+TEST(Schedule, LeavesTheClusterTimeToWork) {
+    for (std::uint64_t seed = 1; seed <= 100; ++seed) {
+        for (const FaultClass* fault_class : fault_classes()) {
+            const auto faults = fault_class->schedule(parameters(seed, seconds(300)));
+            Duration busy{};
+            Time until{};
+            for (const PlannedFault& planned : faults) {
+                const Time end = planned.at + planned.duration;
+                busy += std::max(end, until) - std::max(planned.at, until);
+                until = std::max(end, until);
+            }
 
-        // Ramps take half of it, and one seed in some thousands gives them 56 %.
-        RC_ASSERT(busy < milliseconds(300'000 * 60 / 100));
-        RC_ASSERT(faults.size() >= 50U);
+            // Ramps take half of it, and one seed in some thousands gives them 56 %.
+            EXPECT_LT(busy, milliseconds(300'000 * 60 / 100)) << seed;
+            EXPECT_GE(faults.size(), 50U) << seed;
+        }
     }
 }
 

@@ -5,6 +5,6 @@ foreach(case Installed Debian Fetched Tarball Page)
            COMMAND ${Python3_EXECUTABLE} ${CMAKE_CURRENT_SOURCE_DIR}/package_test.py ${PROJECT_SOURCE_DIR}
                    ${CMAKE_BINARY_DIR} ${CMAKE_CURRENT_BINARY_DIR}/work ${case})
   # Of the build that users have.
-  set_tests_properties(package.${name} PROPERTIES LABELS process TIMEOUT 1200)
+  set_tests_properties(package.${name} PROPERTIES LABELS package TIMEOUT 1200)
 endforeach()
-add_dependencies(system_tests installation)
+add_dependencies(package_tests installation)

@@ -146,7 +146,7 @@ class Fetched(Case):
 
         build = self.build_consumer("-DSQUALL_COMES=fetched", f"-DSQUALL_URL=file://{origin}", *hidden)
 
-        self.assertNotIn("NODE_PROGRAM", (build / "CMakeCache.txt").read_text())
+        self.assertNotIn("npm ci", (build / "build.ninja").read_text())
         for entry in json.loads((build / "compile_commands.json").read_text()):
             self.assertNotIn("SQUALL_ZOO", entry["command"])
             if "_deps" not in entry["file"]:
@@ -162,7 +162,7 @@ class Tarball(Case):
         build = self.configure(self.scratch / archive.name.removesuffix(".tar.gz"), "-DSQUALL_TESTS=OFF")
         run("cmake", "--build", build, "--target", "squall_report_web", "squall_version")
 
-        self.assertNotIn("NODE_PROGRAM", (build / "CMakeCache.txt").read_text())
+        self.assertNotIn("npm ci", (build / "build.ninja").read_text())
         self.assertNotIn("no-git", (build / "harness/experiment/version.cpp").read_text())
 
 

@@ -37,7 +37,7 @@ class Nightly(unittest.TestCase):
         (self.tree / "build/release/bin").mkdir(parents=True)
         (self.tree / "scripts/nightly").write_text((PROJECT / "scripts/nightly").read_text())
         (self.tree / "scripts/setup.sh").write_text(
-            f"squall_root={self.tree}\nready_to_build() {{ :; }}\nbuild_preset() {{ :; }}\n")
+            f"squall_root={self.tree}\nready_to_build() {{ :; }}\nbuild_preset() {{ :; }}\nprovide_systems() {{ :; }}\n")
         squall = self.tree / "build/release/bin/squall"
         squall.write_text(SQUALL)
         squall.chmod(0o755)

@@ -1,5 +1,5 @@
 squall_library(
-  squall_harness_compare_work
+  squall_harness_compare_work COLD
   SOURCES bisect.cpp
           build.cpp
           course.cpp

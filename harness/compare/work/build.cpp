@@ -31,7 +31,7 @@ constexpr std::array<const char*, 6> flags{"-DCMAKE_BUILD_TYPE=Release",
                                            "-DSQUALL_WARNING_FLAGS=-Werror",
                                            "-GNinja"};
 /// Finished builds in the cache; the oldest goes.
-constexpr std::size_t kept_max = 24;
+constexpr std::size_t cached_builds_max = 24;
 constexpr std::chrono::seconds build_limit = std::chrono::minutes(60);
 const std::vector<std::string> programs{"raft-node", "squall-runner"};
 
@@ -237,7 +237,7 @@ class Builder {
             found.emplace_back(entry.last_write_time(ignored), entry.path());
         }
         std::ranges::sort(found);
-        for (std::size_t i = 0; i + kept_max < found.size(); ++i) {
+        for (std::size_t i = 0; i + cached_builds_max < found.size(); ++i) {
             fs::remove_all(found[i].second, ignored);
         }
     }

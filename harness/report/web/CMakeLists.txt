@@ -6,12 +6,6 @@ if(EXISTS ${CMAKE_CURRENT_SOURCE_DIR}/web_bundle.cpp)
   return()
 endif()
 
-find_program(NODE_PROGRAM node)
-find_program(NPM_PROGRAM npm)
-if(NOT NODE_PROGRAM OR NOT NPM_PROGRAM)
-  message(FATAL_ERROR "report.html is bundled with Node: apt-get install nodejs npm")
-endif()
-
 set(sources
     src/address.js
     src/charts.js
@@ -42,25 +36,17 @@ set(work ${CMAKE_CURRENT_BINARY_DIR})
 set(web_bundle ${work}/web_bundle.cpp)
 
 add_custom_command(
-  OUTPUT ${work}/npm.stamp
-  COMMAND ${CMAKE_COMMAND} -E copy ${CMAKE_CURRENT_SOURCE_DIR}/package.json
-          ${CMAKE_CURRENT_SOURCE_DIR}/package-lock.json ${work}
-  # Packages' own scripts are not run: none is needed.
-  COMMAND ${NPM_PROGRAM} ci --ignore-scripts --no-audit --no-fund --prefer-offline --loglevel=error
-  COMMAND ${CMAKE_COMMAND} -E touch ${work}/npm.stamp
-  DEPENDS package.json package-lock.json
+  OUTPUT ${work}/npm.status
+  COMMAND ${CMAKE_COMMAND} -P ${CMAKE_CURRENT_SOURCE_DIR}/fetch.cmake
+  DEPENDS fetch.cmake package.json package-lock.json
   WORKING_DIRECTORY ${work}
   COMMENT "npm ci for report.html"
   VERBATIM)
 
 add_custom_command(
   OUTPUT ${web_bundle}
-  COMMAND ${CMAKE_COMMAND} -E copy_directory ${CMAKE_CURRENT_SOURCE_DIR}/src ${work}/src
-  COMMAND ${CMAKE_COMMAND} -E copy ${CMAKE_CURRENT_SOURCE_DIR}/tsconfig.json ${work}
-  COMMAND node_modules/.bin/esbuild src/main.js --bundle --minify --format=iife --target=es2020
-          --log-level=warning --legal-comments=inline --outfile=bundle.js
-  COMMAND ${NODE_PROGRAM} ${CMAKE_CURRENT_SOURCE_DIR}/embed.js bundle.js bundle.css ${web_bundle}
-  DEPENDS ${work}/npm.stamp ${sources} embed.js tsconfig.json
+  COMMAND ${CMAKE_COMMAND} -P ${CMAKE_CURRENT_SOURCE_DIR}/bundle.cmake
+  DEPENDS ${work}/npm.status ${sources} bundle.cmake embed.js empty_bundle.cpp tsconfig.json
   WORKING_DIRECTORY ${work}
   COMMENT "Bundling report.html"
   VERBATIM)

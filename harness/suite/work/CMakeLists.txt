@@ -1,5 +1,5 @@
 squall_library(
-  squall_harness_suite_work
+  squall_harness_suite_work COLD
   SOURCES attempt.cpp
           children.cpp
           clock.cpp

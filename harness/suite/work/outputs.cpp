@@ -28,7 +28,10 @@ constexpr std::size_t failures_max = 100'000;
 }  // namespace
 
 std::string today() {
-    return fmt::format("{:%Y-%m-%d}", fmt::localtime(std::time(nullptr)));
+    const std::time_t now = std::time(nullptr);
+    std::tm local{};
+    ::localtime_r(&now, &local);
+    return fmt::format("{:%Y-%m-%d}", local);
 }
 
 suite::SuiteSummary summary_of(store::ResultsStore& store,

@@ -11,5 +11,4 @@ squall_test(
   test_transactions_property
   LABEL property
   SOURCES drawn_history.cpp exhaustive_search.cpp exhaustive_test.cpp sessions_test.cpp
-  DEPS squall_small_transactions
-  ONE_BY_ONE)
+  DEPS squall_small_transactions)

@@ -16,12 +16,12 @@ using history::TransactionKind;
 using testing::drawn;
 using testing::SmallHistory;
 
-constexpr std::array judged{Consistency::snapshot_isolation,
-                            Consistency::strong_session_snapshot_isolation,
-                            Consistency::strong_snapshot_isolation,
-                            Consistency::serializable,
-                            Consistency::strong_session_serializable,
-                            Consistency::strict_serializable};
+constexpr std::array judged_models{Consistency::snapshot_isolation,
+                                   Consistency::strong_session_snapshot_isolation,
+                                   Consistency::strong_snapshot_isolation,
+                                   Consistency::serializable,
+                                   Consistency::strong_session_serializable,
+                                   Consistency::strict_serializable};
 
 std::string told(const TransactionsResult& result) {
     std::string text;
@@ -35,18 +35,18 @@ std::string told(const TransactionsResult& result) {
 }
 
 void agree_with_every_order(TransactionKind kind, std::uint64_t cases) {
-    std::array<std::uint64_t, judged.size()> held{};
+    std::array<std::uint64_t, judged_models.size()> held{};
     for (std::uint64_t seed = 0; seed < cases; ++seed) {
         const SmallHistory history =
             drawn({.kind = kind, .seed = seed, .transactions = 2 + static_cast<int>(seed % 5)});
         const auto compacted = testing::compact(history);
         const TransactionsResult result = check_transactions(compacted, {});
         const ConsistencySet fallen = fallen_with(result.violated);
-        for (std::size_t i = 0; i < judged.size(); ++i) {
-            const bool explained = some_order_explains(history, judged[i]);
+        for (std::size_t i = 0; i < judged_models.size(); ++i) {
+            const bool explained = some_order_explains(history, judged_models[i]);
             held[i] += explained ? 1 : 0;
-            ASSERT_EQ(explained, !fallen.has(judged[i]))
-                << name_of(judged[i]) << ", seed " << seed << "\n"
+            ASSERT_EQ(explained, !fallen.has(judged_models[i]))
+                << name_of(judged_models[i]) << ", seed " << seed << "\n"
                 << testing::listing(history) << told(result);
         }
     }
@@ -66,8 +66,8 @@ TEST(SmallTransactions, OnRegistersAgreeWithEveryOrder) {
 
 TEST(SmallTransactions, AreExplainedByEveryExecutionThatIsFound) {
     const std::uint64_t cases = checker::testing::property_cases(3000);
-    std::array<std::uint64_t, judged.size()> held{};
-    std::array<std::uint64_t, judged.size()> found{};
+    std::array<std::uint64_t, judged_models.size()> held{};
+    std::array<std::uint64_t, judged_models.size()> found{};
 
     for (std::uint64_t seed = 0; seed < cases; ++seed) {
         const SmallHistory history = drawn({.kind = TransactionKind::rw_register,
@@ -76,18 +76,20 @@ TEST(SmallTransactions, AreExplainedByEveryExecutionThatIsFound) {
         const auto compacted = testing::compact(history);
         const Facts facts(compacted);
         const bool readable = bad_reads(compacted, facts).empty();
-        for (std::size_t i = 0; i < judged.size() && readable; ++i) {
-            const bool explained = some_order_explains(history, judged[i]);
-            const bool executed = finds_execution(compacted, facts, judged[i]);
+        for (std::size_t i = 0; i < judged_models.size() && readable; ++i) {
+            const bool explained = some_order_explains(history, judged_models[i]);
+            const bool executed = finds_execution(compacted, facts, judged_models[i]);
             held[i] += explained ? 1 : 0;
             found[i] += executed ? 1 : 0;
-            ASSERT_TRUE(explained || !executed) << name_of(judged[i]) << ", seed " << seed << "\n"
-                                                << testing::listing(history);
+            ASSERT_TRUE(explained || !executed)
+                << name_of(judged_models[i]) << ", seed " << seed << "\n"
+                << testing::listing(history);
         }
     }
 
-    for (std::size_t i = 0; i < judged.size(); ++i) {
-        EXPECT_GT(found[i] * 100, held[i] * 95) << name_of(judged[i]) << ": it gives up too often";
+    for (std::size_t i = 0; i < judged_models.size(); ++i) {
+        EXPECT_GT(found[i] * 100, held[i] * 95)
+            << name_of(judged_models[i]) << ": it gives up too often";
     }
 }
 

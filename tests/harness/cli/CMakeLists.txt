@@ -13,7 +13,6 @@ target_compile_definitions(test_cli PRIVATE SQUALL_PROGRAM="$<TARGET_FILE:squall
 squall_test(
   test_storm
   LABEL process
-  LANE alone
   SOURCES bad_nodes_test.cpp
           interrupted_test.cpp
           killed_test.cpp
@@ -28,7 +27,6 @@ target_compile_definitions(test_storm PRIVATE SQUALL_PROGRAM="$<TARGET_FILE:squa
 squall_test(
   test_own_program
   LABEL process
-  LANE storms
   SOURCES bisect_test.cpp messages_test.cpp own_program_test.cpp
   DEPS squall_harness_cli)
 add_dependencies(test_own_program squall raft-node)
@@ -40,7 +38,6 @@ target_compile_definitions(
 squall_test(
   test_services_run
   LABEL process
-  LANE storms
   SOURCES service_test.cpp
   DEPS squall_harness_cli)
 add_dependencies(test_services_run squall)
@@ -57,3 +54,13 @@ target_compile_definitions(
 add_test(NAME recorded_histories
          COMMAND ${PROJECT_SOURCE_DIR}/scripts/check_histories --squall $<TARGET_FILE:squall> --jobs 2 --time 30)
 set_tests_properties(recorded_histories PROPERTIES LABELS sim TIMEOUT 600 SKIP_RETURN_CODE 77)
+
+squall_test_properties(test_storm . COST 6)
+squall_test_properties(test_storm LeavesNothingAtAnyMoment COST 20)
+squall_test_properties(test_storm "CorrectClusterSurvives|FullDisk|FloodOfOutput" PROCESSORS 2 COST 15)
+# It starts two busy loops per core.
+squall_test_properties(test_storm BesideCpuHogs RUN_SERIAL TRUE COST 1000)
+squall_test_properties(test_own_program . COST 10)
+squall_test_properties(test_own_program ShrunkByRepetition PROCESSORS 2 COST 40)
+squall_test_properties(test_services_run . COST 10)
+squall_test_properties(test_services_run "Etcd|Consul|Transactions" PROCESSORS 2 COST 30)

@@ -30,7 +30,7 @@ TEST_F(BadFlags, UnknownNamesAreAnsweredWithTheChoices) {
 }
 
 TEST_F(BadFlags, ForeignBytesInNamesAreNotPrintedAsTheyAre) {
-    const Outcome outcome = squall("sim --bug $(printf '\\033[31m\\377')");
+    const Outcome outcome = squall("sim --seed 1 --bug $(printf '\\033[31m\\377')");
 
     expect_usage_error(outcome, "\\x1b[31m\\xff");
     EXPECT_EQ(outcome.output.find('\x1b'), std::string::npos);

@@ -17,14 +17,12 @@ namespace fs = std::filesystem;
 
 class BadNodes : public Storm {
   protected:
-    /// Its exit code.
+    /// Returns squall's exit code.
     [[nodiscard]] int run_with(const std::string& program,
-                               const std::vector<std::string>& more = {"--time-limit", "1"}) {
+                               const WrittenPlan& plan = WrittenPlan(std::chrono::seconds(1)),
+                               const std::vector<std::string>& more = {}) {
         std::vector<std::string> arguments = {
-            "run", "--nodes", "3", "--node-binary", program, "--out", run_};
-        if (std::find(more.begin(), more.end(), "--faults") == more.end()) {
-            arguments.insert(arguments.end(), {"--faults", "none"});
-        }
+            "run", "--plan", plan.save(directory_), "--node-binary", program, "--out", run_};
         arguments.insert(arguments.end(), more.begin(), more.end());
         const int code = exit_code(start(arguments), &usage_);
         EXPECT_TRUE(running().empty()) << to_string(running());
@@ -96,17 +94,8 @@ TEST_F(BadNodes, FloodOfOutputIsBoundedAndSaid) {
         "exec \"$node\" \"$@\"");
     std::uintmax_t largest = 0;
 
-    const pid_t squall = start({"run",
-                                "--nodes",
-                                "3",
-                                "--faults",
-                                "none",
-                                "--time-limit",
-                                "3",
-                                "--node-binary",
-                                script,
-                                "--out",
-                                run_});
+    const std::string plan = WrittenPlan(std::chrono::seconds(3)).save(directory_);
+    const pid_t squall = start({"run", "--plan", plan, "--node-binary", script, "--out", run_});
     while (waitid(P_PID, static_cast<id_t>(squall), nullptr, WEXITED | WNOHANG | WNOWAIT) == 0 &&
            !running().empty()) {
         std::error_code error;
@@ -139,16 +128,10 @@ TEST_F(BadNodes, FlippedBitInTheLogIsAFindingWithTheNodesReason) {
         fi
         exec "$node" "$@")sh");
 
-    EXPECT_EQ(run_with(script,
-                       {"--faults",
-                        "kill",
-                        "--interval",
-                        "0.5",
-                        "--time-limit",
-                        "4",
-                        "--snapshot-interval",
-                        "100000"}),
-              1);
+    WrittenPlan plan(std::chrono::minutes(2));
+    plan.set("snapshot_interval", 100'000).rotate(&WrittenPlan::kill);
+
+    EXPECT_EQ(run_with(script, plan, {"--until-check", "no-crash"}), 1);
     expect_said("ended by itself: exit code 3");
     expect_said("damaged record");
 }
@@ -173,16 +156,17 @@ TEST_F(BadNodes, DeafnessToSigtermIsSaidAndNoFinding) {
     const std::string script =
         node_script("\"$node\" \"$@\" & trap : TERM; while :; do sleep 0.1; done");
 
-    EXPECT_EQ(run_with(script), 0);
+    EXPECT_EQ(run_with(script, WrittenPlan(std::chrono::seconds(4))), 0) << log();
     expect_said("n1 did not end within 1 s of SIGTERM and was killed");
 }
 
 TEST_F(BadNodes, WrapperAroundTheNodeIsKilledAndPausedWithIt) {
     const std::string script = node_script("\"$node\" \"$@\" & wait");
 
-    EXPECT_EQ(run_with(script, {"--faults", "kill,pause", "--interval", "1", "--time-limit", "5"}),
-              0)
-        << log();
+    WrittenPlan plan(std::chrono::seconds(5));
+    plan.kill(1, {1000, 1000}).pause(2, {3000, 1000});
+
+    EXPECT_EQ(run_with(script, plan), 0) << log();
 }
 
 }  // namespace

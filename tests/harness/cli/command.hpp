@@ -35,10 +35,10 @@ class Command : public ::testing::Test {
         fs::remove_all(directory_, ignored);
     }
 
-    /// Ended after a minute, with code 124: bad input must not make it wait.
+    /// A command that hangs is ended after four minutes, with code 124.
     [[nodiscard]] Outcome squall(const std::string& arguments) const {
         const std::string line = "cd " + directory_ +
-                                 " && SQUALL_CALLED_AS=scripts/squall timeout 60 " SQUALL_PROGRAM
+                                 " && SQUALL_CALLED_AS=scripts/squall timeout 240 " SQUALL_PROGRAM
                                  " " +
                                  arguments + " 2>&1";
         Outcome outcome;

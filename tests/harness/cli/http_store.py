@@ -98,4 +98,5 @@ class Store(BaseHTTPRequestHandler):
         pass
 
 
+ThreadingHTTPServer.request_queue_size = 128  # A client that overflows the default of 5 waits for a second.
 ThreadingHTTPServer((sys.argv[1], int(sys.argv[2])), Store).serve_forever()

@@ -15,8 +15,6 @@
 namespace squall::harness::cli {
 namespace {
 
-using std::chrono::milliseconds;
-
 /// When the signal comes, and what the run is then worth.
 struct Moment {
     const char* name;
@@ -42,7 +40,7 @@ class Interrupted : public Storm {
     }
 
     [[nodiscard]] bool reached(const std::string& event) const {
-        return eventually(milliseconds(30'000), [&] {
+        return eventually([&] {
             return event.front() == '/' ? !content_of(run_ + event).empty()
                                         : history().find(event) != std::string::npos;
         });
@@ -65,24 +63,20 @@ std::string name_of(const ::testing::TestParamInfo<std::tuple<int, Moment>>& par
 
 TEST_P(InterruptedAt, JudgesWhatThereIsAndReports) {
     const auto& [number, moment] = GetParam();
-    // Many keys make the final reads long enough to be met.
-    const pid_t squall = start({"run",
-                                "--faults",
-                                "pause",
-                                // Its pauses leave a majority running, so there is enough to judge.
-                                "--seed",
-                                "4",
-                                "--interval",
-                                "0.5",
-                                "--time-limit",
-                                moment.code == 0 && moment.note[0] == '\0' ? "2" : "60",
-                                "--keys",
-                                "500",
-                                "--out",
-                                run_});
+    // The set-up and the pause last until the signal comes. Many keys prolong the final reads; a
+    // signal that misses them must give the same result.
+    const std::string name = moment.name;
+    const int length_ms = name == "paused" ? 120'000 : 4000;
+    const std::string plan = WrittenPlan(std::chrono::milliseconds(length_ms))
+                                 .set("keys", 500)
+                                 .set("init_timeout_ms", 120'000)
+                                 .pause(1, {200, length_ms / 2})
+                                 .save(directory_);
+    const std::string node = name == "setup" ? node_script("exec sleep 1000") : RAFT_NODE;
+    const pid_t squall = start({"run", "--plan", plan, "--node-binary", node, "--out", run_});
     ASSERT_TRUE(reached(moment.event)) << log();
-    if (moment.code == 0) {  // Enough to judge.
-        ASSERT_TRUE(eventually(milliseconds(30'000), [&] { return succeeded() > 200; }));
+    if (name == "paused") {  // Enough to judge.
+        ASSERT_TRUE(eventually([&] { return succeeded() > 200; }));
     }
 
     kill(squall, number);
@@ -105,14 +99,17 @@ INSTANTIATE_TEST_SUITE_P(
     name_of);
 
 TEST_F(Interrupted, TwiceStopsAtOnce) {
-    // Many keys make the final reads long enough to be met.
-    const pid_t squall = start({"run", "--faults", "none", "--keys", "500", "--out", run_});
+    const pid_t squall = start({"run", "--faults", "none", "--seed", "1", "--out", run_});
     ASSERT_TRUE(reached("phase: main")) << log();
-    ASSERT_TRUE(eventually(milliseconds(30'000), [&] { return succeeded() > 500; }));
+    ASSERT_TRUE(eventually([&] { return succeeded() > 500; }));
+    // Stopped nodes keep the run from finishing between the two requests.
+    for (const FoundProcess& node : naming(running(), "/nodes/")) {
+        kill(node.id, SIGSTOP);
+    }
 
     // Whoever goes on asking: what comes soon after the first is the same request.
     int status = 0;
-    ASSERT_TRUE(eventually(milliseconds(30'000), [&] {
+    ASSERT_TRUE(eventually([&] {
         kill(squall, SIGINT);
         return waitpid(squall, &status, WNOHANG) == squall;
     }));
@@ -127,9 +124,9 @@ TEST_F(Interrupted, TwiceStopsAtOnce) {
 /// service.
 TEST_F(Interrupted, SignalsToEveryProcessAreOneRequestAndNoCrash) {
     const pid_t squall =
-        start({"run", "--faults", "none", "--nodes", "3", "--time-limit", "60", "--out", run_});
+        start({"run", "--faults", "none", "--nodes", "3", "--seed", "1", "--out", run_});
     ASSERT_TRUE(reached("phase: main")) << log();
-    ASSERT_TRUE(eventually(milliseconds(30'000), [&] { return succeeded() > 200; }));
+    ASSERT_TRUE(eventually([&] { return succeeded() > 200; }));
 
     for (const FoundProcess& process : running()) {
         kill(process.id, SIGTERM);

@@ -64,4 +64,5 @@ if "--join" in flags:
     if ask(leader, "POST", "/join")[0] == 200:
         with open(memory, "w") as file:
             file.write(leader)
+ThreadingHTTPServer.request_queue_size = 128  # A client that overflows the default of 5 waits for a second.
 ThreadingHTTPServer((host, int(port)), Store).serve_forever()

@@ -2,7 +2,6 @@
 // the directory of the run, whose history can be checked.
 #include <algorithm>
 #include <array>
-#include <cstdio>
 #include <filesystem>
 #include <netinet/in.h>
 #include <random>
@@ -13,34 +12,32 @@
 #include <unistd.h>
 
 #include "storm.hpp"
+#include "tests/test_settings.hpp"
 
 namespace squall::harness::cli {
 namespace {
 
 namespace fs = std::filesystem;
 
-using std::chrono::milliseconds;
-
 class Killed : public Storm {
   protected:
-    /// A storm of three nodes; its main phase takes 1 s.
-    [[nodiscard]] pid_t start_short_storm(const char* faults) const {
-        return start({"run",
-                      "--nodes",
-                      "3",
-                      "--time-limit",
-                      "1",
-                      "--faults",
-                      faults,
-                      "--interval",
-                      "0.2",
-                      "--out",
-                      run_});
+    /// What the processes of this test hold. Other programs on the machine are not looked at.
+    struct Resources {
+        std::set<std::string> sockets;
+        std::set<std::string> shared_memory;
+    };
+
+    [[nodiscard]] Resources resources() const {
+        const std::vector<FoundProcess> alive = running();
+        return {listening(alive), shared_memory_of(alive)};
+    }
+
+    [[nodiscard]] bool a_node_is_stopped() const {
+        return std::ranges::any_of(running(), [](const auto& each) { return each.state == 'T'; });
     }
 
     [[nodiscard]] bool reached(const std::string& event) const {
-        return eventually(milliseconds(20'000),
-                          [&] { return history().find(event) != std::string::npos; });
+        return eventually([&] { return history().find(event) != std::string::npos; });
     }
 
     /// Has it, though nobody has reaped it? Then its id is still its own.
@@ -50,17 +47,17 @@ class Killed : public Storm {
         return info.si_pid == pid;
     }
 
-    void expect_nothing_left(const std::set<std::string>& addresses) const {
+    void expect_nothing_left(const Resources& held) const {
         EXPECT_TRUE(nothing_left()) << to_string(running());
-        const std::set<std::string> open = listening();
-        for (const std::string& address : addresses) {
-            EXPECT_FALSE(open.contains(address)) << address;
+        // A process that exits loses its environment before its sockets.
+        for (const std::string& socket : held.sockets) {
+            EXPECT_TRUE(eventually([&] { return !listening().contains(socket); })) << socket;
         }
-        EXPECT_TRUE(files_in(directory_ + "/tmp", true).empty());
-        EXPECT_EQ(files_in("/dev/shm", false), shared_memory_);
+        for (const std::string& path : held.shared_memory) {
+            EXPECT_FALSE(fs::exists(path)) << path;
+        }
+        EXPECT_TRUE(fs::is_empty(directory_ + "/tmp"));
     }
-
-    std::set<std::string> shared_memory_ = files_in("/dev/shm", false);
 };
 
 /// The detector itself: it finds a stopped process in a session of its own, and its socket.
@@ -81,9 +78,8 @@ TEST_F(Killed, LeftoversAreFound) {
         }
         _exit(127);
     }
-    const bool found = eventually(milliseconds(20'000), [&] {
-        return running().size() == 1 && running().front().state == 'T';
-    });
+    const bool found =
+        eventually([&] { return running().size() == 1 && running().front().state == 'T'; });
     const std::size_t sockets = listening(running()).size();
 
     kill(leftover, SIGKILL);
@@ -98,6 +94,7 @@ struct Landmark {
     const char* name;
     const char* event;  ///< In the history, or the name of a file of the run; nullptr: the start.
     int later_ms_max;
+    bool after_main = false;  ///< The run may end by itself before the signal arrives.
 };
 
 TEST_F(Killed, LeavesNothingAtAnyMoment) {
@@ -106,67 +103,55 @@ TEST_F(Killed, LeavesNothingAtAnyMoment) {
     constexpr Landmark main{"main", "phase: main", 900};
     constexpr Landmark paused{"paused", "\"pause\",\"phase\":\"begin\"", 30};
     constexpr Landmark faulty{"faulty", "\"phase\":\"begin\"", 200};
-    constexpr Landmark settle{"settle", "phase: settle", 500};
-    constexpr Landmark final_reads{"final reads", "phase: final", 60};
-    constexpr Landmark teardown{"teardown", "phase: done", 60};
-    constexpr Landmark judging{"judging", "/realised.json", 20};
+    constexpr Landmark settle{"settle", "phase: settle", 500, true};
+    constexpr Landmark final_reads{"final reads", "phase: final", 60, true};
+    constexpr Landmark teardown{"teardown", "phase: done", 60, true};
+    constexpr Landmark judging{"judging", "/realised.json", 20, true};
     constexpr std::array landmarks = {
-        set_up,  starting, faulty,   set_up,   paused, starting, main,        faulty,   teardown,
-        set_up,  starting, paused,   settle,   set_up, faulty,   final_reads, starting, main,
-        judging, set_up,   teardown, starting, faulty, set_up,   paused};
-    constexpr int moments = 50;
-    const unsigned seed = std::random_device()();
-    std::printf("seed %u\n", seed);
-    std::mt19937 random(seed);
-    int with_stopped_nodes = 0;
-    int too_late = 0;
+        set_up, starting, main, paused, faulty, settle, final_reads, teardown, judging, set_up};
+    const std::size_t moments = test_settings::long_tests() ? 50 : landmarks.size();
+    std::mt19937_64 random(test_settings::seed());
 
-    for (int i = 0; i < moments && !HasFailure(); ++i) {
-        const Landmark& landmark = landmarks[static_cast<std::size_t>(i) % landmarks.size()];
+    for (std::size_t i = 0; i < moments && !HasFailure(); ++i) {
+        const Landmark& landmark = landmarks[i % landmarks.size()];
         const auto later =
             static_cast<unsigned>(random()) % static_cast<unsigned>(landmark.later_ms_max * 1000);
-        SCOPED_TRACE(std::string(landmark.name) + " and " + std::to_string(later) + " us, seed " +
-                     std::to_string(seed));
-        const pid_t squall =
-            start_short_storm(landmark.name == paused.name ? "pause" : "pause,kill");
+        SCOPED_TRACE(std::string(landmark.name) + " and " + std::to_string(later) + " us");
+        const int length_ms = landmark.after_main ? 1000 : 120'000;
+        const std::string plan = WrittenPlan(std::chrono::milliseconds(length_ms))
+                                     .kill(1, {200, 100})
+                                     .pause(2, {400, length_ms - 500})
+                                     .save(directory_);
+        const pid_t squall = start({"run", "--plan", plan, "--out", run_});
         const std::string event = landmark.event == nullptr ? "" : landmark.event;
-        ASSERT_TRUE(eventually(milliseconds(20'000), [&] {
-            return event.empty() ||
-                   (event.front() == '/' ? fs::exists(run_ + event)
-                                         : history().find(event) != std::string::npos) ||
-                   ended(squall);
+        ASSERT_TRUE(eventually([&] {
+            return event.starts_with('/') ? fs::exists(run_ + event)
+                                          : history().find(event) != std::string::npos;
         })) << log();
+        if (landmark.name == paused.name) {
+            ASSERT_TRUE(eventually([&] { return a_node_is_stopped(); })) << log();
+        }
         usleep(later);
-        const std::vector<FoundProcess> alive = running();
-        with_stopped_nodes += std::any_of(
-            alive.begin(), alive.end(), [](const auto& process) { return process.state == 'T'; });
-        const std::set<std::string> addresses = listening(alive);
+        const Resources held = resources();
+        EXPECT_TRUE(landmark.after_main || !ended(squall)) << log();
 
-        too_late += ended(squall);
         kill(squall, SIGKILL);
         waitpid(squall, nullptr, 0);
 
-        expect_nothing_left(addresses);
+        expect_nothing_left(held);
         std::error_code ignored;
         fs::remove_all(run_, ignored);
     }
-    std::printf("of %d moments, nodes were stopped at %d; %d came after the end\n",
-                moments,
-                with_stopped_nodes,
-                too_late);
-    EXPECT_GT(with_stopped_nodes, 0);
-    EXPECT_LT(too_late, moments / 2);
 }
 
 TEST_F(Killed, HistoryUpToThenIsCheckable) {
-    const pid_t squall = start({"run", "--faults", "pause", "--interval", "0.5", "--out", run_});
-    // In the middle, while nodes are paused: that is what the history says last.
-    ASSERT_TRUE(eventually(milliseconds(30'000), [&] {
-        const std::string text = history();
-        const auto begin = text.rfind("\"phase\":\"begin\"");
-        return begin != std::string::npos &&
-               text.find("\"phase\":\"end\"", begin) == std::string::npos;
-    })) << log();
+    const std::string plan = WrittenPlan(std::chrono::minutes(2))
+                                 .set("nodes", 5)
+                                 .pause(2, {1000, 100'000})
+                                 .save(directory_);
+    const pid_t squall = start({"run", "--plan", plan, "--out", run_});
+    ASSERT_TRUE(reached(R"("phase":"begin")")) << log();
+    ASSERT_TRUE(reached(R"("type":"ok")")) << log();
     EXPECT_EQ(naming(running(), "/nodes/").size(), 5U) << to_string(running());
 
     kill(squall, SIGKILL);
@@ -179,31 +164,26 @@ TEST_F(Killed, HistoryUpToThenIsCheckable) {
 /// Nodes whose real program hides: in the background, in a session of its own.
 TEST_F(Killed, ChildrenOfNodesAreEndedToo) {
     const std::string script = node_script("setsid \"$node\" \"$@\" & exec sleep 1000");
-    const pid_t squall = start({"run", "--faults", "none", "--node-binary", script, "--out", run_});
+    const pid_t squall =
+        start({"run", "--faults", "none", "--seed", "1", "--node-binary", script, "--out", run_});
     ASSERT_TRUE(reached("phase: main")) << log();
     const std::vector<FoundProcess> alive = running();
     ASSERT_EQ(naming(alive, "sleep 1000").size(), 5U) << to_string(alive);
     ASSERT_EQ(naming(alive, RAFT_NODE).size(), 5U) << to_string(alive);
+    const Resources held = resources();
 
     kill(squall, SIGKILL);
     static_cast<void>(exit_code(squall));
 
-    expect_nothing_left(listening(alive));
+    expect_nothing_left(held);
 }
 
 TEST_F(Killed, ChildrenOfNodesDoNotOutliveANormalEndEither) {
     const std::string script = node_script("setsid sleep 1000 & exec \"$node\" \"$@\"");
-    const int code = exit_code(start({"run",
-                                      "--faults",
-                                      "none",
-                                      "--time-limit",
-                                      "1",
-                                      "--nodes",
-                                      "3",
-                                      "--node-binary",
-                                      script,
-                                      "--out",
-                                      run_}));
+    const std::string plan = WrittenPlan(std::chrono::seconds(4)).save(directory_);
+
+    const int code =
+        exit_code(start({"run", "--plan", plan, "--node-binary", script, "--out", run_}));
 
     EXPECT_EQ(code, 0) << log();
     EXPECT_TRUE(running().empty()) << to_string(running());
@@ -215,7 +195,7 @@ TEST_F(Killed, WhatWasRunningBeforeIsLeftAlone) {
     if (shell == 0) {
         setenv("SQUALL_TEST_MARK", directory_.c_str(), 1);
         const std::string line = "sleep 1000 & exec " SQUALL_PROGRAM
-                                 " run --nodes 3 --time-limit 1 --faults none --out " +
+                                 " run --nodes 3 --time-limit 4 --faults none --seed 1 --out " +
                                  run_ + " > " + directory_ + "/squall.log 2>&1";
         execl("/bin/sh", "sh", "-c", line.c_str(), nullptr);
         _exit(127);
@@ -233,7 +213,8 @@ class KilledInside : public Killed, public ::testing::WithParamInterface<const c
 
 TEST_P(KilledInside, IsVoidAndLeavesNothing) {
     const std::string script = node_script("setsid \"$node\" \"$@\" & wait");
-    const pid_t squall = start({"run", "--faults", "none", "--node-binary", script, "--out", run_});
+    const pid_t squall =
+        start({"run", "--faults", "none", "--seed", "1", "--node-binary", script, "--out", run_});
     ASSERT_TRUE(reached("phase: main")) << log();
     const std::vector<FoundProcess> alive = running();
     const std::string name = GetParam();
@@ -243,6 +224,7 @@ TEST_P(KilledInside, IsVoidAndLeavesNothing) {
     });
     ASSERT_NE(victim, alive.end()) << to_string(alive);
 
+    const Resources held = resources();
     kill(victim->id, SIGKILL);
 
     EXPECT_EQ(exit_code(squall), 3) << log();
@@ -253,7 +235,7 @@ TEST_P(KilledInside, IsVoidAndLeavesNothing) {
             kill(process.id, SIGKILL);
         }
     }
-    expect_nothing_left({});
+    expect_nothing_left(held);
 }
 
 INSTANTIATE_TEST_SUITE_P(Processes,

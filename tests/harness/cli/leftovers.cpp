@@ -25,10 +25,23 @@ std::map<std::string, std::string> listeners() {
         std::vector<std::string> words(std::istream_iterator<std::string>(fields), {});
         constexpr std::size_t inode = 9;
         if (words.size() > inode && words[3] == "0A") {
-            found.emplace(words[inode], words[1]);
+            found.emplace(words[inode], words[1] + " " + words[inode]);
         }
     }
     return found;
+}
+
+/// The targets of a process's file descriptors.
+std::vector<std::string> open_files(const FoundProcess& process) {
+    std::vector<std::string> targets;
+    std::error_code error;
+    const fs::path descriptors = "/proc/" + std::to_string(process.id) + "/fd";
+    for (fs::directory_iterator entry(descriptors, error), end; entry != end;
+         entry.increment(error)) {
+        std::error_code gone;
+        targets.push_back(fs::read_symlink(entry->path(), gone));
+    }
+    return targets;
 }
 
 }  // namespace
@@ -88,12 +101,7 @@ std::set<std::string> listening(const std::vector<FoundProcess>& processes) {
     const std::map<std::string, std::string> all = listeners();
     std::set<std::string> addresses;
     for (const FoundProcess& process : processes) {
-        std::error_code error;
-        const fs::path descriptors = "/proc/" + std::to_string(process.id) + "/fd";
-        for (fs::directory_iterator entry(descriptors, error), end; entry != end;
-             entry.increment(error)) {
-            std::error_code gone;
-            const std::string target = fs::read_symlink(entry->path(), gone);
+        for (const std::string& target : open_files(process)) {
             constexpr std::string_view prefix = "socket:[";
             if (target.starts_with(prefix)) {
                 const auto inode = target.substr(prefix.size(), target.size() - prefix.size() - 1);
@@ -106,17 +114,16 @@ std::set<std::string> listening(const std::vector<FoundProcess>& processes) {
     return addresses;
 }
 
-std::set<std::string> files_in(const std::string& directory, bool all) {
-    std::set<std::string> names;
-    std::error_code error;
-    for (fs::directory_iterator entry(directory, error), end; entry != end;
-         entry.increment(error)) {
-        const std::string name = entry->path().filename();
-        if (all || name.find("squall") != std::string::npos) {
-            names.insert(name);
-        }
+std::set<std::string> shared_memory_of(const std::vector<FoundProcess>& processes) {
+    std::set<std::string> paths;
+    for (const FoundProcess& process : processes) {
+        const std::vector<std::string> open = open_files(process);
+        paths.insert(open.begin(), open.end());
+        std::istringstream maps(content_of("/proc/" + std::to_string(process.id) + "/maps"));
+        paths.insert(std::istream_iterator<std::string>(maps), {});
     }
-    return names;
+    std::erase_if(paths, [](const std::string& path) { return !path.starts_with("/dev/shm/"); });
+    return paths;
 }
 
 std::string to_string(const std::vector<FoundProcess>& processes) {

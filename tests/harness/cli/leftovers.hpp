@@ -26,14 +26,14 @@ struct FoundProcess {
 [[nodiscard]] std::vector<FoundProcess> naming(const std::vector<FoundProcess>& processes,
                                                const std::string& part);
 
-/// Addresses of listening TCP sockets, as the kernel writes them.
+/// Listening TCP sockets as "address inode". The inode tells apart successive users of an address.
 [[nodiscard]] std::set<std::string> listening();
 
 /// The same, only those that one of the processes holds.
 [[nodiscard]] std::set<std::string> listening(const std::vector<FoundProcess>& processes);
 
-/// Names of files in a directory that name squall; everything in it when `all`.
-[[nodiscard]] std::set<std::string> files_in(const std::string& directory, bool all);
+/// Paths of the files in /dev/shm that the processes have open or mapped.
+[[nodiscard]] std::set<std::string> shared_memory_of(const std::vector<FoundProcess>& processes);
 
 [[nodiscard]] std::string to_string(const std::vector<FoundProcess>& processes);
 

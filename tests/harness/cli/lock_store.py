@@ -47,4 +47,5 @@ class Locks(BaseHTTPRequestHandler):
         pass
 
 
+ThreadingHTTPServer.request_queue_size = 128  # A client that overflows the default of 5 waits for a second.
 ThreadingHTTPServer((sys.argv[1], int(sys.argv[2])), Locks).serve_forever()

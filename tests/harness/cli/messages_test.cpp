@@ -20,7 +20,7 @@ class Messages : public Command {
   protected:
     Messages() {
         write("one.toml",
-              "[suite]\nname = \"one\"\nbudget = \"5s\"\n"
+              "[suite]\nname = \"one\"\nbudget = \"3m\"\nseed = 1\n"
               "[[matrix]]\nprofiles = [\"kill\"]\nnodes = [3]\nseeds = 2\ntime_limit = \"20s\"\n");
     }
 };
@@ -41,9 +41,11 @@ INSTANTIATE_TEST_SUITE_P(
     LongCommands,
     MessagesOf,
     ::testing::Values(
-        Long{
-            "run", "run --seeds 2 --nodes 3 --faults none --time-limit 1 --rate 300", 0, "2 seeds"},
-        Long{"sim", "sim --seeds 3 --time-limit 5 --faults none", 0, "3 seeds"},
+        Long{"run",
+             "run --seeds 2 --seed 1 --nodes 3 --faults none --time-limit 3 --rate 300",
+             0,
+             "2 seeds"},
+        Long{"sim", "sim --seeds 3 --seed 1 --time-limit 5 --faults none", 0, "3 seeds"},
         Long{"shrinking", "sim --bug stale-read --seed 844601377", 1, "shrunk: linearizable"},
         Long{"suite", "suite ./one.toml", 0, "VALID: 1 cells"},
         Long{"zoo", "zoo --bug stale-read --tries 1 --no-alone --no-shrink", 0, "stale-read"},

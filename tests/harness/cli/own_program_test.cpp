@@ -62,8 +62,9 @@ TEST_F(OwnProgram, AStaleStoreIsConvictedAndTheWayToRepeatItIsComplete) {
 
 TEST_F(OwnProgram, AViolationIsToldAtOnceAndEndsTheRunOnRequest) {
     for (const std::string how : {"--until-violation", "--until-check linearizable"}) {
-        const Outcome outcome = squall("run" + example("stale_store.py") +
-                                       "--node-count 3 --nemesis none --time-limit 300 " + how);
+        const Outcome outcome =
+            squall("run" + example("stale_store.py") +
+                   "--node-count 3 --nemesis none --time-limit 300 --seed 4 " + how);
         EXPECT_EQ(outcome.code, 1) << outcome.output;
         const std::size_t told = outcome.output.find("INVALID so far, at ");
         ASSERT_NE(told, std::string::npos) << outcome.output;
@@ -96,7 +97,8 @@ TEST_F(OwnProgram, AFailingRunIsShrunkByRepetition) {
                   .code,
               1);
 
-    const Outcome outcome = squall("shrink run --budget 15s --confirm 3");
+    // The search ends when it has no candidates left, long before the budget does.
+    const Outcome outcome = squall("shrink run --budget 10m --confirm 3");
 
     EXPECT_EQ(outcome.code, 1) << outcome.output;
     EXPECT_NE(outcome.output.find("linearizable still fails"), std::string::npos) << outcome.output;
@@ -119,7 +121,7 @@ TEST_F(OwnProgram, ASmallCorrectRaftSurvivesWithoutKills) {
     expect_not_convicted(
         squall("run" + example("raft.py") +
                "-w lin-kv --node-count 3 --concurrency 2n --rate 100 --time-limit 8 --latency 5 "
-               "--nemesis partition,packet,pause --interval 1 "
+               "--nemesis partition,packet,pause --interval 1 --seed 1 "
                R"(--leader-pattern 'became leader.*term (\d+)')"));
 }
 
@@ -140,8 +142,8 @@ TEST_F(OwnProgram, NodesThatRememberSurviveAKillAndThoseThatForgetAreConvicted) 
 }
 
 TEST_F(OwnProgram, RaftNodeOnStandardInputAndOutputSurvivesAStorm) {
-    const std::string flags =
-        "run --system maelstrom --bin " RAFT_NODE " --node-count 3 --time-limit 8 --interval 1 ";
+    const std::string flags = "run --system maelstrom --bin " RAFT_NODE
+                              " --node-count 3 --time-limit 8 --interval 1 --seed 1 ";
     expect_not_convicted(squall(flags + "-- --stdio"));
     EXPECT_NE(read("runs/latest/plan.json").find("--stdio"), std::string::npos);
 }
@@ -153,19 +155,23 @@ TEST_F(OwnProgram, FaultsAreTimedByItsElections) {
         "--election-min-ms 200 --election-max-ms 250");
 
     expect_not_convicted(outcome);
-    EXPECT_NE(outcome.output.find("another node took over within 0."), std::string::npos)
+    EXPECT_NE(outcome.output.find("another node took over within "), std::string::npos)
         << outcome.output;
     const std::string plan = read("run/plan.json");
     const std::string field = "\"election_max_ms\": ";
     const double timeout = std::stod(plan.substr(plan.find(field) + field.size()));
-    EXPECT_GE(timeout, 200);
-    EXPECT_LT(timeout, 1200);
+    // The election timer starts at the last heartbeat, up to 50 ms before the pause.
+    EXPECT_GE(timeout, 150);
+    EXPECT_NE(outcome.output.find(fmt::format("took over within {:g} s", timeout / 1000)),
+              std::string::npos)
+        << outcome.output;
     EXPECT_NE(plan.find("\"pinned_clients\": 3"), std::string::npos);
 }
 
 TEST_F(OwnProgram, ItsRealisedPlanRunsAgain) {
-    expect_not_convicted(squall("run" + example("raft.py") +
-                                "--node-count 3 --rate 50 --time-limit 3 --interval 1 --out run"));
+    expect_not_convicted(
+        squall("run" + example("raft.py") +
+               "--node-count 3 --rate 50 --time-limit 3 --interval 1 --seed 1 --out run"));
     expect_not_convicted(squall("run --plan run/realised.json --out again"));
     EXPECT_NE(read("again/plan.json").find("raft.py"), std::string::npos);
 }
@@ -194,7 +200,7 @@ TEST_F(OwnProgram, FlagsThatMakeNoSenseAreRefused) {
 TEST_F(OwnProgram, ACommandOfMaelstromsUsersRuns) {
     const Outcome outcome = squall(
         "run -w lin-kv --bin python3 --node-count 3 --time-limit 4 --rate 20 "
-        "--concurrency 2n --nemesis none --nemesis-interval 2 --test-count 1 "
+        "--concurrency 2n --nemesis none --nemesis-interval 2 --test-count 1 --seed 1 "
         "--log-net-send --topology line --leader-pattern 'became leader' --out run "
         "-- " EXAMPLES "/raft.py");
 
@@ -210,8 +216,9 @@ TEST_F(OwnProgram, ACommandOfMaelstromsUsersRuns) {
 }
 
 TEST_F(OwnProgram, NodesAreCalledFromOneWithoutNodeCount) {
-    expect_not_convicted(squall("run" + example("raft.py") +
-                                "--nodes 3 --faults none --time-limit 2 --rate 20 --out run"));
+    expect_not_convicted(
+        squall("run" + example("raft.py") +
+               "--nodes 3 --faults none --time-limit 2 --rate 20 --seed 1 --out run"));
     expect_own_names({"1", "2", "3"});
     EXPECT_EQ(read("run/plan.json").find("nodes_from_zero"), std::string::npos);
 }

@@ -27,4 +27,5 @@ class Server(socketserver.ThreadingTCPServer):
     allow_reuse_address = daemon_threads = True
 
 
+Server.request_queue_size = 128  # A client that overflows the default of 5 waits for a second.
 Server((sys.argv[1], int(sys.argv[2])), Store).serve_forever()

@@ -53,13 +53,13 @@ TEST_F(ShrinkCommand, AnEarlierResultStaysUntilThereIsAnother) {
     const std::string earlier = read("run/shrunk/plan.json");
     write("run/shrunk.new", "in the way");
 
-    const Outcome outcome = squall("shrink run --budget 20s");
+    const Outcome outcome = squall("shrink run --budget 3m");
 
     EXPECT_EQ(outcome.code, 3) << outcome.output;
     EXPECT_EQ(read("run/shrunk/plan.json"), earlier);
     EXPECT_NE(read("run/report.html").find("shrunk/report.html"), std::string::npos);
     fs::remove(directory_ + "/run/shrunk.new");
-    EXPECT_EQ(squall("shrink run --budget 20s").code, 1);
+    EXPECT_EQ(squall("shrink run --budget 3m").code, 1);
     EXPECT_EQ(read("run/shrunk/plan.json"), earlier);
     EXPECT_FALSE(fs::exists(directory_ + "/run/shrunk.new"));
     EXPECT_FALSE(fs::exists(directory_ + "/run/shrunk.old"));
@@ -69,7 +69,7 @@ TEST_F(ShrinkCommand, AKeptRunIsShrunkLater) {
     ASSERT_EQ(squall("sim --bug term-not-persisted --seed 1 --no-shrink --out run").code, 1);
     ASSERT_FALSE(fs::exists(directory_ + "/run/shrunk"));
 
-    const Outcome outcome = squall("shrink run --budget 20s");
+    const Outcome outcome = squall("shrink run --budget 3m");
 
     EXPECT_EQ(outcome.code, 1) << outcome.output;
     std::smatch failure;
@@ -77,7 +77,7 @@ TEST_F(ShrinkCommand, AKeptRunIsShrunkLater) {
         std::regex_search(outcome.output, failure, std::regex("shrunk: (\\S+) still fails")))
         << outcome.output;
     EXPECT_NE(read("run/results.json").find('"' + failure.str(1) + '"'), std::string::npos);
-    const Outcome again = squall("shrink run/shrunk --budget 20s");
+    const Outcome again = squall("shrink run/shrunk --budget 3m");
     EXPECT_EQ(again.code, 1) << again.output;
 }
 

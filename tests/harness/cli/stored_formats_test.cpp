@@ -111,20 +111,22 @@ TEST_F(StoredFormats, TheStoreOfNightsIsReadAndWritten) {
 
 TEST_F(StoredFormats, ANodeFindsItsLogAndItsSnapshot) {
     raft::storage::MemoryDisk disk;
-    std::optional<raft::storage::SegmentHeader> header;
+    std::optional<raft::storage::SegmentHeader> first_header;
     for (const fs::directory_entry& entry : fs::directory_iterator(directory_ + "/raft")) {
         const std::string name = entry.path().filename().string();
         const std::string bytes = read("raft/" + name);
         static_cast<void>(disk.open(name, true));
         disk.set_contents(name, bytes);
-        header = header ? header : raft::storage::decode_segment_header(bytes);
+        first_header = first_header ? first_header : raft::storage::decode_segment_header(bytes);
     }
     disk.sync_directory();
-    ASSERT_TRUE(header);
+    ASSERT_TRUE(first_header);
 
-    raft::storage::Storage storage(
-        disk,
-        {.node = header->node, .cluster = header->cluster, .segment_bytes = 4096, .bugs = {}});
+    raft::storage::Storage storage(disk,
+                                   {.node = first_header->node,
+                                    .cluster = first_header->cluster,
+                                    .segment_bytes = 4096,
+                                    .bugs = {}});
     const raft::Recovered found = storage.take_recovered();
 
     ASSERT_TRUE(found.snapshot);

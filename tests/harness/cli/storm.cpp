@@ -60,7 +60,7 @@ std::vector<FoundProcess> Storm::running() const {
 }
 
 bool Storm::nothing_left() const {
-    return eventually(std::chrono::seconds(5), [this] { return running().empty(); });
+    return eventually([this] { return running().empty(); });
 }
 
 std::string Storm::node_script(const std::string& script) const {

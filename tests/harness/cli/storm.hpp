@@ -11,18 +11,19 @@
 #include <gtest/gtest.h>
 
 #include "leftovers.hpp"
+#include "written_plan.hpp"
 
 namespace squall::harness::cli {
 
-/// Does something until it holds; the bound only ends a test that has failed.
+/// Waits until the condition holds. The deadline only ends a test that hangs.
 template <typename Condition>
-bool eventually(std::chrono::milliseconds bound, Condition holds) {
-    const auto end = std::chrono::steady_clock::now() + bound;
+bool eventually(Condition holds) {
+    const auto end = std::chrono::steady_clock::now() + std::chrono::minutes(1);
     while (!holds()) {
         if (std::chrono::steady_clock::now() > end) {
             return false;
         }
-        const timespec pause{0, 5'000'000};
+        const timespec pause{0, 10'000'000};
         nanosleep(&pause, nullptr);
     }
     return true;

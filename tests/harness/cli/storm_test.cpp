@@ -30,17 +30,15 @@ TEST_F(Storm, CorrectClusterSurvives) {
 }
 
 TEST_F(Storm, MembersAndLeadersChangeOnRequest) {
-    const std::string run = directory_ + "/run";
+    // A transfer to the current leader has no effect, so there are two with different targets.
+    const std::string plan = WrittenPlan(std::chrono::seconds(9))
+                                 .change_member(1, "leader", {1000, 1500})
+                                 .change_member(3, "removed", {2500, 1500})
+                                 .change_member(2, "leader", {5000, 1500})
+                                 .change_member(1, "learner", {6500, 2000})
+                                 .save(directory_);
 
-    const int code = exit_code(start({"run",
-                                      "--faults",
-                                      "member,transfer",
-                                      "--interval",
-                                      "1",
-                                      "--time-limit",
-                                      "8",
-                                      "--out",
-                                      run}));
+    const int code = exit_code(start({"run", "--plan", plan, "--out", run_}));
 
     EXPECT_EQ(code, 0) << log();
     EXPECT_NE(log().find("members changed"), std::string::npos) << log();
@@ -51,8 +49,17 @@ class StormOfWorkload : public Storm, public ::testing::WithParamInterface<const
 TEST_P(StormOfWorkload, IsValidOnACorrectCluster) {
     const std::string run = directory_ + "/run";
 
-    const int code = exit_code(start(
-        {"run", "--workload", GetParam(), "--faults", "none", "--time-limit", "4", "--out", run}));
+    const int code = exit_code(start({"run",
+                                      "--workload",
+                                      GetParam(),
+                                      "--faults",
+                                      "none",
+                                      "--time-limit",
+                                      "4",
+                                      "--seed",
+                                      "1",
+                                      "--out",
+                                      run}));
 
     EXPECT_EQ(code, 0) << log();
     EXPECT_NE(content_of(run + "/results.json").find("claimed-order"), std::string::npos);
@@ -60,10 +67,11 @@ TEST_P(StormOfWorkload, IsValidOnACorrectCluster) {
 
 INSTANTIATE_TEST_SUITE_P(All, StormOfWorkload, ::testing::Values("append", "set", "counter"));
 
-/// A bug, and whether clients alone can see it.
+/// A bug, the fault that exposes it, and the check that detects it.
 struct Convicted {
     const char* bug;
-    int code_of_history;
+    WrittenPlan::Fault fault;
+    std::string check;
 
     friend std::ostream& operator<<(std::ostream& out, const Convicted& convicted) {
         return out << convicted.bug;
@@ -72,28 +80,35 @@ struct Convicted {
 
 class StormWithBug : public Storm, public ::testing::WithParamInterface<Convicted> {};
 
+// The fault repeats until the check fails, which takes one to three rounds.
 TEST_P(StormWithBug, IsConvicted) {
-    const std::string run = directory_ + "/run";
+    const Convicted& convicted = GetParam();
+    const std::string plan = WrittenPlan(std::chrono::minutes(2))
+                                 .set("bug", convicted.bug)
+                                 .rotate(convicted.fault)
+                                 .save(directory_);
 
-    const int code = exit_code(
-        start({"run", "--time-limit", "12", "--seed", "7", "--bug", GetParam().bug, "--out", run}));
+    const int code =
+        exit_code(start({"run", "--plan", plan, "--until-check", convicted.check, "--out", run_}));
 
     EXPECT_EQ(code, 1) << log();
-    EXPECT_EQ(check(run), GetParam().code_of_history) << log();
+    EXPECT_NE(log().find("ended by a violation"), std::string::npos) << log();
+    if (convicted.check == "linearizable") {
+        EXPECT_EQ(check(run_), 1) << log();
+    }
 }
 
-INSTANTIATE_TEST_SUITE_P(Zoo,
-                         StormWithBug,
-                         ::testing::Values(Convicted{"stale-read", 1},
-                                           Convicted{"ack-before-commit", 1},
-                                           // Two leaders of one term are rare in 12 s; the traces
-                                           // show the lost votes.
-                                           Convicted{"term-not-persisted", 0}),
-                         [](const auto& parameters) {
-                             std::string name = parameters.param.bug;
-                             std::replace(name.begin(), name.end(), '-', '_');
-                             return name;
-                         });
+INSTANTIATE_TEST_SUITE_P(
+    Zoo,
+    StormWithBug,
+    ::testing::Values(Convicted{"stale-read", &WrittenPlan::isolate, "linearizable"},
+                      Convicted{"ack-before-commit", &WrittenPlan::isolate, "linearizable"},
+                      Convicted{"term-not-persisted", &WrittenPlan::kill, "durable-hard-state"}),
+    [](const auto& parameters) {
+        std::string name = parameters.param.bug;
+        std::replace(name.begin(), name.end(), '-', '_');
+        return name;
+    });
 
 TEST_F(Storm, FullDiskIsVoidNotABug) {
     const std::string disk = directory_ + "/disk";
@@ -102,8 +117,9 @@ TEST_F(Storm, FullDiskIsVoidNotABug) {
         GTEST_SKIP() << "needs root to mount a small disk";
     }
     // Five preallocated logs of 16 MiB leave little for histories and traces.
-    const int code =
-        exit_code(start({"run", "--faults", "none", "--rate", "0", "--out", disk + "/run"}));
+    const std::string plan =
+        WrittenPlan(std::chrono::minutes(4)).set("nodes", 5).set("rate", 0).save(directory_);
+    const int code = exit_code(start({"run", "--plan", plan, "--out", disk + "/run"}));
     umount2(disk.c_str(), MNT_DETACH);
 
     EXPECT_EQ(code, 3) << log();
@@ -111,23 +127,13 @@ TEST_F(Storm, FullDiskIsVoidNotABug) {
 }
 
 TEST_F(Storm, TwoAtOnceDoNotMeet) {
-    const auto run = [&](const std::string& name) {
-        return start({"run",
-                      "--nodes",
-                      "3",
-                      "--faults",
-                      "kill,pause",
-                      "--interval",
-                      "1",
-                      "--time-limit",
-                      "5",
-                      "--rate",
-                      "200",
-                      "--out",
-                      directory_ + name});
-    };
-    const pid_t one = run("/one");
-    const pid_t other = run("/other");
+    const std::string plan = WrittenPlan(std::chrono::seconds(5))
+                                 .kill(1, {1000, 1000})
+                                 .pause(2, {3000, 1000})
+                                 .save(directory_);
+
+    const pid_t one = start({"run", "--plan", plan, "--out", directory_ + "/one"});
+    const pid_t other = start({"run", "--plan", plan, "--out", directory_ + "/other"});
 
     EXPECT_EQ(exit_code(one), 0) << log();
     EXPECT_EQ(exit_code(other), 0) << log();
@@ -145,8 +151,8 @@ TEST_F(Storm, BesideCpuHogsIsNeverInvalid) {
         }
     }
 
-    const int code =
-        exit_code(start({"run", "--time-limit", "6", "--interval", "1", "--out", run_}));
+    const int code = exit_code(
+        start({"run", "--time-limit", "6", "--interval", "1", "--seed", "1", "--out", run_}));
     for (const pid_t hog : hogs) {
         kill(hog, SIGKILL);
         static_cast<void>(exit_code(hog));

@@ -191,11 +191,11 @@ TEST_F(CheckedTransactions, AreRefusedWhereTheyWouldMislead) {
 
 TEST_F(CheckedTransactions, OfARunAreJudgedByWhatItPromises) {
     const std::string run = "sim --seed 4 --time-limit 10 --faults partition --no-shrink ";
-    const std::string stale = run + "--bug stale-read --workload ";
+    const std::string with_bug = run + "--bug stale-read --workload ";
     const std::string in_parts = run + "--seeds 5 --bug txn-in-parts --workload txn-list-append ";
 
     expect_refused(1,
-                   squall(stale + "register --consistency-model monotonic-reads --out a"),
+                   squall(with_bug + "register --consistency-model monotonic-reads --out a"),
                    "INVALID: consistency: ",
                    "sim --seed 4 --consistency-model monotonic-reads ");
     expect_refused(1, squall("check a"), "consistency model monotonic-reads");
@@ -204,9 +204,9 @@ TEST_F(CheckedTransactions, OfARunAreJudgedByWhatItPromises) {
     expect_refused(1,
                    squall(in_parts + "--consistency-models read-uncommitted"),
                    "(G0), which read-uncommitted excludes");
-    expect_usage_error(squall(stale + "register --consistency-model serial"),
+    expect_usage_error(squall(with_bug + "register --consistency-model serial"),
                        "workload register is not judged by \"serial\"");
-    expect_usage_error(squall(stale + "queue --consistency-model causal"),
+    expect_usage_error(squall(with_bug + "queue --consistency-model causal"),
                        "has none to choose; leave it out");
 }
 

@@ -28,10 +28,12 @@ target_compile_definitions(measure_neighbours PRIVATE SQUALL_SOURCE_DIR="${PROJE
 squall_test(
   test_compare_command
   LABEL process
-  LANE programs
   TIMEOUT 600
   SOURCES command_test.cpp
   DEPS squall_options nlohmann_json::nlohmann_json)
 add_dependencies(test_compare_command squall raft-node)
 target_compile_definitions(test_compare_command PRIVATE SQUALL_PROGRAM="$<TARGET_FILE:squall>"
                                                         RAFT_NODE="$<TARGET_FILE:raft-node>")
+
+squall_test_properties(test_compare_command ConvictsAProgram COST 100)
+squall_test_properties(test_compare_command AccusesNobody COST 25)

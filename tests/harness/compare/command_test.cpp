@@ -148,10 +148,12 @@ TEST_F(Compare, APatchThatLeavesTheRaftAloneBuildsNothingOfItsOwn) {
     EXPECT_FALSE(fs::exists(directory_ + "/out/base-build.log"));
 }
 
+// The comparison ends at its verdict and the shrinking when it has no candidates left. The budgets
+// only guard against hanging.
 TEST_F(Compare, ConvictsAProgramThatReadsStaleValuesAndShrinksWhatFailed) {
-    const Outcome outcome =
-        squall("compare --base-cmd " RAFT_NODE " --patch-cmd '" RAFT_NODE
-               " --bug stale-read' --budget 45s --seed 1 --shrink-budget 20s --out out");
+    const Outcome outcome = squall(
+        "compare --base-cmd " RAFT_NODE " --patch-cmd '" RAFT_NODE
+        " --bug stale-read' --faults partition --budget 10m --seed 1 --shrink-budget 3m --out out");
 
     EXPECT_EQ(outcome.code, 1) << outcome.output;
     EXPECT_TRUE(outcome.output.starts_with("squall: comparing")) << outcome.output;
@@ -174,7 +176,7 @@ TEST_F(Compare, ConvictsAProgramThatReadsStaleValuesAndShrinksWhatFailed) {
 
 TEST_F(Compare, SaysWhyPairsCouldNotBeJudged) {
     const Outcome outcome =
-        squall("compare --base-cmd /bin/true --patch-cmd /bin/true --budget 1s --out out");
+        squall("compare --base-cmd /bin/true --patch-cmd /bin/true --budget 1s --seed 1 --out out");
 
     EXPECT_EQ(outcome.code, 2) << outcome.output;
     EXPECT_NE(outcome.output.find("could not be judged is void"), std::string::npos)

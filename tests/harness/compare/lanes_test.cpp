@@ -2,6 +2,8 @@
 // order and say the same; and what becomes of a simulator that is none, or of a request to stop.
 #include "harness/compare/work/lanes.hpp"
 
+#include <unistd.h>
+
 #include <gtest/gtest.h>
 
 #include "harness/compare/profiles.hpp"
@@ -12,7 +14,9 @@ namespace {
 
 class Lanes : public ::testing::Test {
   protected:
-    Lanes() : log_(::testing::TempDir() + "squall-lanes.log") {}
+    Lanes() : log_(::testing::TempDir() + "squall-lanes-" + std::to_string(::getpid()) + ".log") {}
+
+    ~Lanes() override { ::unlink(log_.c_str()); }
 
     compare::work::CompareLanes::Options options(unsigned lanes) const {
         return {.lanes = lanes,

@@ -30,11 +30,11 @@ const std::vector<std::uint64_t>& boundary() {
 }
 
 /// Is a side convicted within `pairs` pairs, looked at after each?
-bool convicted(const history::Stream& draws,
-               std::uint64_t comparison,
-               std::uint64_t pairs,
-               double against,
-               double opposite) {
+bool detected(const history::Stream& draws,
+              std::uint64_t comparison,
+              std::uint64_t pairs,
+              double against,
+              double opposite) {
     Discordant seen;
     for (std::uint64_t i = 0; i < pairs; ++i) {
         const double draw = draws.unit(comparison, i);
@@ -57,7 +57,7 @@ double share_convicted(const char* stream, std::uint64_t pairs, double against, 
     const history::Stream draws(1, stream);
     std::uint64_t count = 0;
     for (std::uint64_t i = 0; i < comparisons; ++i) {
-        count += convicted(draws, i, pairs, against, opposite) ? 1U : 0U;
+        count += detected(draws, i, pairs, against, opposite) ? 1U : 0U;
     }
     return static_cast<double>(count) / comparisons;
 }

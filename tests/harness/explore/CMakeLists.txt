@@ -11,6 +11,6 @@ squall_test(
   DEPS squall_harness_explore)
 
 add_executable(explore_bench ${PROJECT_SOURCE_DIR}/tests/bench/explore_bench.cpp)
-add_dependencies(system_tests explore_bench)
+add_dependencies(benchmarks explore_bench)
 target_link_libraries(explore_bench PRIVATE squall_harness_explore)
 set_target_properties(explore_bench PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/bin)

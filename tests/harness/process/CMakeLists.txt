@@ -33,7 +33,6 @@ add_dependencies(harness_process_test squall_disk squall_spawn_helper)
 squall_test(
   harness_run_processes_test
   LABEL process
-  LANE programs
   SOURCES run_processes_test.cpp
   DEPS squall_harness_process)
 target_compile_definitions(
@@ -48,14 +47,18 @@ add_subdirectory(stdio)
 find_package(Python3 REQUIRED COMPONENTS Interpreter)
 add_test(NAME process.boost_layout COMMAND ${Python3_EXECUTABLE} ${CMAKE_CURRENT_SOURCE_DIR}/boost_layout_test.py
                                            ${PROJECT_SOURCE_DIR} ${CMAKE_CXX_COMPILER})
-set_tests_properties(process.boost_layout PROPERTIES LABELS unit)
+# It runs the compiler, like the package tests.
+set_tests_properties(process.boost_layout PROPERTIES LABELS package)
 
 # Not tests: scripts/measure_services runs them.
 add_executable(memory_service ${PROJECT_SOURCE_DIR}/tests/bench/memory_service.cpp)
 target_link_libraries(memory_service PRIVATE squall_options fmt::fmt)
 add_executable(service_network_bench ${PROJECT_SOURCE_DIR}/tests/bench/service_network_bench.cpp)
-add_dependencies(system_tests memory_service service_network_bench)
+add_dependencies(benchmarks memory_service service_network_bench)
 target_link_libraries(service_network_bench PRIVATE squall_options squall_harness_process fmt::fmt Boost::headers
                                                     Boost::filesystem Threads::Threads)
 set_target_properties(memory_service service_network_bench
                       PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${PROJECT_BINARY_DIR}/bin)
+
+# It takes the port of every cluster for a moment.
+squall_test_properties(harness_process_test LeavesAPortThatSomebodyHas RUN_SERIAL TRUE COST 1000)

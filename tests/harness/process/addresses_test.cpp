@@ -72,6 +72,7 @@ TEST(Subnet, LeavesAPortThatSomebodyHasOnAllAddresses) {
     boost::system::error_code error;
     tcp::acceptor everywhere(io);
     everywhere.open(tcp::v4());
+    everywhere.set_option(tcp::acceptor::reuse_address(true));  // Earlier runs leave TIME_WAIT.
     everywhere.bind({tcp::v4(), usual}, error);
     if (error) {
         GTEST_SKIP() << "another run has port " << usual << " just now";

@@ -20,8 +20,8 @@ Plan short_plan() {
     Plan plan;
     plan.nodes = 3;
     plan.concurrency = 4;
-    plan.rate = 0;
-    plan.time_limit = 200ms;
+    plan.rate = 2000;
+    plan.time_limit = 1s;
     plan.recovery_bound = 300ms;
     return plan;
 }

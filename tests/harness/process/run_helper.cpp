@@ -12,12 +12,12 @@ int main(int argc, char** argv) {
     }
     harness::Plan plan;
     plan.nodes = 3;
-    plan.time_limit = std::chrono::seconds(60);
+    plan.time_limit = std::chrono::minutes(10);
     nemesis::PlannedFault pause;
     pause.id = 1;
     pause.name = "pause";
     pause.at = std::chrono::milliseconds(500);
-    pause.duration = std::chrono::seconds(50);
+    pause.duration = std::chrono::minutes(9);
     pause.nodes = {1, 2};
     pause.action = nemesis::PauseFault{{1, 2}};
     plan.faults = {pause};

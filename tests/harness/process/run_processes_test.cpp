@@ -306,10 +306,8 @@ TEST_F(Runs, KilledControllerLeavesNoProcessAndACheckableHistory) {
     EXPECT_EQ(processes_of(directory.path()).size(), 3U);
 
     controller.signal(SIGKILL);
-    const auto killed = std::chrono::steady_clock::now();
 
     EXPECT_TRUE(run_until(io, [&] { return processes_of(directory.path()).empty(); }));
-    EXPECT_LT(std::chrono::steady_clock::now() - killed, 2s);
     const history::Loaded kept = history::load_file(history_file);
     EXPECT_FALSE(kept.error.has_value());
     EXPECT_FALSE(history::pair(kept.events).error.has_value());

@@ -7,6 +7,7 @@
 #include <fstream>
 #include <functional>
 #include <iterator>
+#include <sstream>
 #include <stdexcept>
 #include <string>
 
@@ -15,7 +16,7 @@
 
 namespace squall::harness::process::test {
 
-inline constexpr auto wait_bound = std::chrono::seconds(20);
+inline constexpr auto wait_bound = std::chrono::seconds(60);
 
 /// Runs handlers until the condition holds. False when it does not within the bound.
 inline bool run_until(boost::asio::io_context& io, const std::function<bool()>& condition) {
@@ -62,7 +63,10 @@ class TemporaryDirectory {
 
 inline std::string read_file(const std::string& path) {
     std::ifstream file(path, std::ios::binary);
-    return {std::istreambuf_iterator<char>(file), {}};
+    // An iterator would throw on a file in /proc whose process has just ended.
+    std::ostringstream text;
+    text << file.rdbuf();
+    return text.str();
 }
 
 }  // namespace squall::harness::process::test

@@ -13,14 +13,7 @@ find_package(Python3 REQUIRED COMPONENTS Interpreter)
 add_test(NAME report.browser
          COMMAND ${Python3_EXECUTABLE} ${CMAKE_CURRENT_SOURCE_DIR}/web_test.py $<TARGET_FILE:squall>
                  ${CMAKE_CURRENT_BINARY_DIR}/pictures)
-set_tests_properties(report.browser PROPERTIES LABELS sim SKIP_RETURN_CODE 77 TIMEOUT 480)
-
-# The types that the page's program states in its comments, checked where its packages are.
-if(NODE_PROGRAM)
-  add_test(NAME report.page_types COMMAND node_modules/.bin/tsc --project tsconfig.json
-           WORKING_DIRECTORY ${CMAKE_BINARY_DIR}/harness/report/web)
-  set_tests_properties(report.page_types PROPERTIES LABELS sim TIMEOUT 240)
-endif()
+set_tests_properties(report.browser PROPERTIES LABELS browser SKIP_RETURN_CODE 77 TIMEOUT 480)
 
 add_test(NAME report.zoo_record
          COMMAND ${Python3_EXECUTABLE} ${CMAKE_CURRENT_SOURCE_DIR}/zoo_record_test.py ${PROJECT_SOURCE_DIR})

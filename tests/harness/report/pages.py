@@ -8,10 +8,10 @@ from pathlib import Path
 SUITE = """
 [suite]
 name = "two-nights"
-budget = "5s"
+budget = "10m"
 jobs = 1
 seed = 7
-shrink = "2s"
+shrink = "1m"
 failures_per_cell = 2
 
 [[matrix]]
@@ -31,8 +31,8 @@ def call(squall: str, *arguments: str) -> None:
     assert done.returncode in (0, 1), f"{arguments}: {done.stdout}{done.stderr}"
 
 
-def simulate(squall: str, out: Path, *arguments: str) -> Path:
-    call(squall, "sim", "--out", str(out), *arguments)
+def simulate(squall: str, out: Path, seed: int, *arguments: str) -> Path:
+    call(squall, "sim", "--seed", str(seed), "--out", str(out), *arguments)
     xml.etree.ElementTree.parse(out / "junit.xml")
     return out / "report.html"
 

@@ -83,13 +83,13 @@ def check_the_checker(browser: webdriver.Browser, page: Path, scratch: Path) -> 
 
 
 def check_reports(test: Test, squall: str, scratch: Path) -> None:
-    valid = pages.simulate(squall, scratch / "valid", "--seed", "1", "--time-limit", "12")
-    failing = pages.simulate(squall, scratch / "failing", "--seed", "8", "--bug", "stale-read")
+    valid = pages.simulate(squall, scratch / "valid", 1, "--time-limit", "12")
+    failing = pages.simulate(squall, scratch / "failing", 8, "--bug", "stale-read")
     shrunk = failing.parent / "shrunk" / "report.html"
-    traced = pages.simulate(squall, scratch / "traced", "--seed", "5", "--bug", "no-uptodate")
+    traced = pages.simulate(squall, scratch / "traced", 5, "--bug", "no-uptodate")
     hostile = pages.hostile(squall, failing.parent, scratch / "hostile")
     check_the_checker(test.browser, failing, scratch)
-    cycle = pages.simulate(squall, scratch / "cycle", "--seed", "1", "--workload", "list-append", "--bug", "txn-in-parts")
+    cycle = pages.simulate(squall, scratch / "cycle", 1, "--workload", "list-append", "--bug", "txn-in-parts")
     reduced = cycle.parent / "shrunk" / "report.html"
     test.looks("cycle", reduced, "[data-ready=true]")
     test.holds("cycle", ring=1, counterexample=0)
@@ -152,7 +152,8 @@ def check_suite(test: Test, squall: str, scratch: Path) -> None:
 
 
 def main() -> int:
-    missing = webdriver.missing()
+    npm_status = Path(sys.argv[1]).parent.parent / "harness/report/web/npm.status"
+    missing = webdriver.missing() or (npm_status.exists() and npm_status.read_text())
     if missing:
         print(f"skipped: {missing}")
         return SKIPPED

@@ -184,7 +184,7 @@ RC_GTEST_PROP(Attempts, AreBoundedAndNeverFailAfterADoubt, ()) {
     RC_ASSERT(outcome == (doubt && mutation ? Outcome::info : Outcome::fail));
 }
 
-Answer answered(const std::string& function, NodeReply given) {
+Answer answered_attempt(const std::string& function, NodeReply given) {
     Attempts attempts = ask(function, 2);
     (void)attempts.start();
     return std::get<Answer>(attempts.on_reply(given));
@@ -194,8 +194,8 @@ TEST(Attempts, AMutationThatWasNotAppliedRetiresItsClient) {
     NodeReply given = reply(Status::ok);
     given.applied = false;
 
-    EXPECT_EQ(answered("append", given).outcome, history::Outcome::info);
-    EXPECT_EQ(answered("cas", given).outcome, history::Outcome::ok);
+    EXPECT_EQ(answered_attempt("append", given).outcome, history::Outcome::info);
+    EXPECT_EQ(answered_attempt("cas", given).outcome, history::Outcome::ok);
 }
 
 TEST(Wire, ListsAndSetsAreElementsWithCommas) {
@@ -216,27 +216,27 @@ TEST(Attempts, DecodeWhatEachFunctionReturns) {
     given.value = Value(std::int64_t{41});
     given.position = {3, 9};
 
-    const Answer read = answered("read", given);
+    const Answer read = answered_attempt("read", given);
     EXPECT_EQ(read.value, Value(std::int64_t{41}));
     EXPECT_EQ(read.node, 2U);
     EXPECT_FALSE(read.applied);
     EXPECT_EQ(read.position, (history::LogPosition{3, 9}));
 
-    const Answer write = answered("write", given);
+    const Answer write = answered_attempt("write", given);
     EXPECT_TRUE(write.value.is_null());
     EXPECT_FALSE(write.applied);
     EXPECT_EQ(write.position, (history::LogPosition{3, 9}));
 
     given.applied = false;
-    const Answer cas = answered("cas", given);
+    const Answer cas = answered_attempt("cas", given);
     EXPECT_EQ(cas.applied, false);
     EXPECT_EQ(cas.value, Value(std::int64_t{41}));
 
     given.applied = true;
-    EXPECT_EQ(answered("cas", given).applied, true);
-    EXPECT_TRUE(answered("cas", given).value.is_null());
+    EXPECT_EQ(answered_attempt("cas", given).applied, true);
+    EXPECT_TRUE(answered_attempt("cas", given).value.is_null());
 
-    EXPECT_TRUE(answered("read", reply(Status::ok)).value.is_null());
+    EXPECT_TRUE(answered_attempt("read", reply(Status::ok)).value.is_null());
 }
 
 RC_GTEST_PROP(WireValues, IntegersRoundTrip, (std::int64_t number)) {

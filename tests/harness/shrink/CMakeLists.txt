@@ -11,6 +11,6 @@ squall_test(
   DEPS squall_harness_shrink squall_harness_sim)
 
 add_executable(shrink_bench ${PROJECT_SOURCE_DIR}/tests/bench/shrink_bench.cpp)
-add_dependencies(system_tests shrink_bench)
+add_dependencies(benchmarks shrink_bench)
 target_link_libraries(shrink_bench PRIVATE squall_harness_shrink squall_harness_sim fmt::fmt)
 set_target_properties(shrink_bench PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/bin)

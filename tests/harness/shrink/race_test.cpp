@@ -79,7 +79,7 @@ RC_GTEST_PROP(Race, EndsAndNeverPrefersWhatCannotFail, (std::uint64_t seed)) {
     Race race(std::vector<Rate>(6), most);
     std::vector<std::size_t> under_way;
     for (std::uint64_t step = 0; !race.over(); ++step) {
-        RC_ASSERT(step < 200U);
+        RC_ASSERT(step < 10'000U);
         const auto plan = race.next();
         if (plan && chance.below(2, 0, step) == 0) {
             race.begun(*plan);

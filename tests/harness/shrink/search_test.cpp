@@ -1,5 +1,6 @@
 // Whole searches in virtual time. Which plans can fail is a rule of the test's, and how often they
-// do is drawn from a seed that RapidCheck prints.
+// do is drawn from a seed. Properties hold for every seed; likely outcomes are counted over fixed
+// seeds.
 #include "harness/shrink/search.hpp"
 
 #include <algorithm>
@@ -110,51 +111,66 @@ bool loses_writes(const Plan& plan) {
             }));
 }
 
-/// A search drops a small plan that fails in less than three of four runs. At 80 percent, one
-/// search in some hundred drops them all by bad luck.
-constexpr std::uint64_t least_percent = 95;
-constexpr std::uint64_t most_percent = 100;
-
-RC_GTEST_PROP(Search, ASmallPlanIsFoundWithinTheBudget, (std::uint64_t seed)) {
-    Course course{.can_fail = loses_writes,
-                  .percent = *rc::gen::inRange(least_percent, most_percent + 1),
-                  .seed = seed};
-    const Duration budget = seconds(*rc::gen::inRange(90, 300));
+/// Asserts what holds with any luck, and returns whether the search found a small plan.
+bool finds_small_plan(std::uint64_t seed, std::uint64_t percent, Duration budget) {
+    Course course{.can_fail = loses_writes, .percent = percent, .seed = seed};
     Search search(long_run(), {.budget = budget, .cores = 2});
 
     carry_out(search, course);
 
-    RC_ASSERT(search.best().operations.has_value());
-    RC_ASSERT(search.best().operations->size() <= sketch_operations_max);
-    RC_ASSERT(search.best().faults.size() <= sketch_faults_max);
-    RC_ASSERT(loses_writes(search.best()));
-    RC_ASSERT(search.rate().failed > 0U);
-    RC_ASSERT(course.percent < 100U || 2 * search.rate().failed > search.rate().runs);
+    const Plan& best = search.best();
+    RC_ASSERT(loses_writes(best));
+    RC_ASSERT(percent < 100U || 2 * search.rate().failed > search.rate().runs);
     RC_ASSERT(course.end <= budget + course.longest);
     RC_ASSERT(course.most_at_once <= 4U);
-    expect_readable(search.best());
+    expect_readable(best);
+    return best.operations && best.operations->size() <= sketch_operations_max &&
+           best.faults.size() <= sketch_faults_max && search.rate().failed > 0;
 }
 
-RC_GTEST_PROP(Search, WhatNoSketchShowsIsCutOutOfTheRun, (std::uint64_t seed)) {
-    // Only this fault under the whole workload does it.
-    const auto needed = *rc::gen::inRange<nemesis::FaultId>(5, 16);
-    Course course{.can_fail =
-                      [&](const Plan& plan) {
-                          return !plan.operations &&
-                                 std::ranges::find(plan.faults,
-                                                   needed,
-                                                   &nemesis::PlannedFault::id) != plan.faults.end();
-                      },
-                  .percent = *rc::gen::inRange(least_percent, most_percent + 1),
-                  .seed = seed};
+RC_GTEST_PROP(Search, ASmallPlanIsFoundWithinTheBudget, (std::uint64_t seed)) {
+    const auto percent = *rc::gen::element(80U, 95U, 100U);
+
+    const bool found = finds_small_plan(seed, percent, seconds(*rc::gen::inRange(90, 300)));
+
+    RC_ASSERT(found || percent < 100U);
+}
+
+/// The failure needs one fault and the whole workload. Returns whether half of the faults went.
+bool cuts_faults(std::uint64_t seed, std::uint64_t percent, nemesis::FaultId needed) {
+    const auto can_fail = [needed](const Plan& plan) {
+        return !plan.operations &&
+               std::ranges::count(plan.faults, needed, &nemesis::PlannedFault::id) > 0;
+    };
+    Course course{.can_fail = can_fail, .percent = percent, .seed = seed};
     Search search(long_run(), {.budget = std::chrono::minutes(10), .cores = 2});
 
     carry_out(search, course);
 
-    RC_ASSERT(course.can_fail(search.best()));
-    RC_ASSERT(2 * search.best().faults.size() < long_run().faults.size());
-    RC_ASSERT(search.rate().failed > 0U);
+    RC_ASSERT(can_fail(search.best()));
     RC_ASSERT(course.end <= std::chrono::minutes(10) + course.longest);
+    return 2 * search.best().faults.size() < long_run().faults.size() && search.rate().failed > 0;
+}
+
+RC_GTEST_PROP(Search, WhatNoSketchShowsIsCutOutOfTheRun, (std::uint64_t seed)) {
+    const auto percent = *rc::gen::element(80U, 95U, 100U);
+
+    const bool cut = cuts_faults(seed, percent, *rc::gen::inRange<nemesis::FaultId>(5, 16));
+
+    RC_ASSERT(cut || percent < 100U);
+}
+
+TEST(Search, NearlyAlwaysShrinksAFailureThatNearlyAlwaysRepeats) {
+    int found = 0;
+    int cut = 0;
+
+    for (std::uint64_t seed = 0; seed < 100; ++seed) {
+        found += finds_small_plan(seed, 95, seconds(90 + 2 * seed)) ? 1 : 0;
+        cut += cuts_faults(seed, 95, 5 + seed % 11) ? 1 : 0;
+    }
+
+    EXPECT_GE(found, 99);
+    EXPECT_GE(cut, 99);
 }
 
 TEST(Search, AFailureThatNeverComesAgainTakesTheBudgetAndNoMore) {

@@ -13,6 +13,6 @@ squall_test(squall_harness_sim_test LABEL sim SOURCES
   DEPS squall_harness_sim)
 
 add_executable(sim_bench ${PROJECT_SOURCE_DIR}/tests/bench/sim_bench.cpp)
-add_dependencies(system_tests sim_bench)
+add_dependencies(benchmarks sim_bench)
 target_link_libraries(sim_bench PRIVATE squall_harness_sim)
 set_target_properties(sim_bench PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/bin)

@@ -7,6 +7,7 @@
 #include "harness/sim/simulate.hpp"
 #include "raft/zoo/zoo.hpp"
 #include "tests/harness/sim/plans.hpp"
+#include "tests/test_settings.hpp"
 
 namespace squall::harness::sim {
 namespace {
@@ -20,7 +21,7 @@ Plan storm_of(const char* workload, std::uint64_t seed) {
 class WorkloadStorms : public testing::TestWithParam<const char*> {};
 
 TEST_P(WorkloadStorms, TheCorrectBuildIsNeverConvicted) {
-    constexpr std::uint64_t seeds = 200;
+    const std::uint64_t seeds = test_settings::long_tests() ? 200 : 50;
     std::int64_t ok = 0;
     for (std::uint64_t seed = 1; seed <= seeds; ++seed) {
         const RunRecord record = simulate(storm_of(GetParam(), seed)).record;

@@ -9,5 +9,4 @@ squall_test(
           jepsen_test.cpp
           sniff_test.cpp
   DEPS squall_history_formats
-       ZLIB::ZLIB
-  ONE_BY_ONE)
+       ZLIB::ZLIB)

@@ -7,7 +7,7 @@
 namespace squall::history::formats {
 namespace {
 
-Imported read(const std::string& text) {
+Imported read_to_export(const std::string& text) {
     std::istringstream in(text);
     return read_history(in, "h", {});
 }
@@ -18,7 +18,7 @@ std::string edn_of(const Imported& imported, std::vector<std::string>& warnings)
     return out.str();
 }
 
-const std::string log =
+const std::string exported_log =
     "INFO  jepsen.util - 0\t:invoke\t:read\tnil\n"
     "INFO  jepsen.util - 1\t:invoke\t:cas\t[0 2]\n"
     "INFO  jepsen.util - 2\t:invoke\t:write\t4\n"
@@ -31,7 +31,7 @@ const std::string log =
 TEST(Export, CompletionsRepeatWhatWasAskedForAndTheUnknownEndLast) {
     std::vector<std::string> warnings;
 
-    EXPECT_EQ(edn_of(read(log), warnings),
+    EXPECT_EQ(edn_of(read_to_export(exported_log), warnings),
               "{:index 0, :time 0, :type :invoke, :process 0, :f :read, :value nil}\n"
               "{:index 1, :time 1, :type :invoke, :process 1, :f :cas, :value [0 2]}\n"
               "{:index 2, :time 2, :type :invoke, :process 2, :f :write, :value 4}\n"
@@ -48,7 +48,7 @@ TEST(Export, CompletionsRepeatWhatWasAskedForAndTheUnknownEndLast) {
 }
 
 TEST(Export, WhatIsWrittenAsEdnIsReadAsTheSameOperations) {
-    const Imported first = read(
+    const Imported first = read_to_export(
         "#hist-v1 model=reg init=0\n"
         "I\t1\twrite\tk1\t\"a \\\"b\\\\\"\t\n"
         "I\t2\tread\tk2\t\t\n"
@@ -58,7 +58,7 @@ TEST(Export, WhatIsWrittenAsEdnIsReadAsTheSameOperations) {
     ASSERT_FALSE(first.error);
     std::vector<std::string> warnings;
 
-    const Imported again = read(edn_of(first, warnings));
+    const Imported again = read_to_export(edn_of(first, warnings));
 
     ASSERT_FALSE(again.error) << again.error->message();
     ASSERT_EQ(again.history.operations.size(), first.history.operations.size());

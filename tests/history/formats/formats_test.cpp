@@ -5,7 +5,7 @@
 namespace squall::history::formats {
 namespace {
 
-const std::string log =
+const std::string porcupine_log =
     "WARN  noise\n"
     "INFO  jepsen.util - 0\t:invoke\t:read\tnil\n"
     "INFO  jepsen.util - :nemesis\t:info\t:start\tnil\n"
@@ -20,7 +20,7 @@ const std::string log =
     "INFO  jepsen.util - 4\t:fail\t:cas\t:timed-out\n";
 
 TEST(JepsenLog, AFailedCasFoundAnotherValueAndNilIsAValue) {
-    const Imported imported = read(log);
+    const Imported imported = read(porcupine_log);
 
     EXPECT_EQ(imported.format, Format::jepsen_log);
     EXPECT_EQ(imported.model, "cas-register");
@@ -34,7 +34,7 @@ TEST(JepsenLog, AFailedCasFoundAnotherValueAndNilIsAValue) {
 }
 
 TEST(JepsenLog, FailedCasAreDroppedOnRequest) {
-    const Imported imported = read(log, {.failed_cas = FailedCas::drop});
+    const Imported imported = read(porcupine_log, {.failed_cas = FailedCas::drop});
 
     EXPECT_NE(operations_of(imported).find("2-4 1 cas  [0, 2] fail\n"), std::string::npos);
 }

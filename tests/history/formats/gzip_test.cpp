@@ -23,7 +23,7 @@ std::string gzipped(const std::string& text) {
     return out;
 }
 
-Imported read(const std::string& bytes) {
+Imported read_compressed(const std::string& bytes) {
     std::istringstream in(bytes);
     return read_history(in, "h.gz", {});
 }
@@ -40,7 +40,7 @@ std::string many_operations() {
 const std::string header = "#hist-v1 model=reg init=0\n";
 
 TEST(Gzip, IsReadAsWhatItHolds) {
-    const Imported imported = read(gzipped(header + many_operations()));
+    const Imported imported = read_compressed(gzipped(header + many_operations()));
 
     ASSERT_FALSE(imported.error);
     EXPECT_EQ(imported.format, Format::hist_v1);
@@ -48,8 +48,8 @@ TEST(Gzip, IsReadAsWhatItHolds) {
 }
 
 TEST(Gzip, SeveralOneBehindTheOtherAreOne) {
-    const Imported imported =
-        read(gzipped(header) + gzipped("I\t1\tread\t\t\t\n") + gzipped("O\t1\tread\t\t0\t\n"));
+    const Imported imported = read_compressed(gzipped(header) + gzipped("I\t1\tread\t\t\t\n") +
+                                              gzipped("O\t1\tread\t\t0\t\n"));
 
     ASSERT_FALSE(imported.error);
     EXPECT_EQ(imported.events, 2U);
@@ -60,7 +60,7 @@ TEST(Gzip, CutOffItIsNotUsed) {
 
     for (const std::size_t size :
          {std::size_t{2}, std::size_t{15}, whole.size() / 2, whole.size() - 8, whole.size() - 1}) {
-        const Imported imported = read(whole.substr(0, size));
+        const Imported imported = read_compressed(whole.substr(0, size));
         ASSERT_TRUE(imported.error) << size;
         EXPECT_EQ(imported.error->message(),
                   "h.gz: the gzip data ends early; is the file complete?");
@@ -71,8 +71,8 @@ TEST(Gzip, DamagedItIsNotUsed) {
     std::string bytes = gzipped(header + many_operations());
     bytes[bytes.size() - 6] = static_cast<char>(bytes[bytes.size() - 6] ^ 1);
 
-    const Imported damaged = read(bytes);
-    const Imported followed = read(gzipped(header) + "junk");
+    const Imported damaged = read_compressed(bytes);
+    const Imported followed = read_compressed(gzipped(header) + "junk");
 
     ASSERT_TRUE(damaged.error);
     EXPECT_EQ(damaged.error->message(), "h.gz: the gzip data is damaged");

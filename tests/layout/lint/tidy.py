@@ -1,10 +1,10 @@
 #!/usr/bin/env python3
 """Runs clang-tidy on C++ files: tidy.py DIRECTORY FILE..., with compile_commands.json in the directory.
 
-Most of clang-tidy's time goes into the headers that a file includes, so files of one folder that are compiled alike are
-checked together, as one text. Programs each have a `main`, so there they get a namespace each. Where such a text does
-not compile, because two files use a name for different things, each is checked alone. Prints the findings; the exit
-code is 1 when there are any.
+Most of clang-tidy's time goes into the headers that a file includes, so files of one component are checked together, as
+one text. Programs each have a `main`, so there they get a namespace each. A text that does not compile, because two
+files use a name for different things, is split. Files that pass are recorded in DIRECTORY/passed (cache.py). Prints the
+findings; the exit code is 1 when there are any.
 """
 import bisect
 import concurrent.futures
@@ -12,15 +12,13 @@ import json
 import os
 import re
 import shlex
-import signal
 import subprocess
 import sys
 from pathlib import Path
 
-TOGETHER = 8
-# This check searches for a proof, which now and then does not end: the same file takes two seconds or hours.
-ENDLESS = "bugprone-unchecked-optional-access"
-PROCESSOR_SECONDS = 100
+from cache import marker_of
+
+TOGETHER = 120
 PLACE = re.compile(r"^(?P<file>\S+?):(?P<line>\d+):(?P<rest>.*)$")
 COUNTS = re.compile(r"^(\d+ (warnings?|errors?)( and )?)+ (generated|treated as errors?)")
 
@@ -44,11 +42,25 @@ def is_program(file: str) -> bool:
     return re.search(r"^int main\(", Path(file).read_text(), re.MULTILINE) is not None
 
 
-def groups_of(files: list[str], flags: dict[str, tuple[str, ...]]) -> list[list[str]]:
-    alike: dict[tuple[str, bool, tuple[str, ...]], list[str]] = {}
-    for file in files:
-        alike.setdefault((os.path.dirname(file), is_program(file), flags[file]), []).append(file)
-    return [one[first:first + TOGETHER] for one in alike.values() for first in range(0, len(one), TOGETHER)]
+def component_of(file: str) -> str:
+    parts = file.split("/")[:-1]
+    # The preloaded libraries redefine functions of the C library.
+    return "/".join(parts if "_shim/" in file else parts[:2 if file.startswith("tests/") else 1])
+
+
+def groups_of(files: list[str]) -> list[list[str]]:
+    """The largest first, so that the workers finish at about the same time."""
+    alike: dict[tuple[str, bool], list[str]] = {}
+    for file in sorted(files, key=os.path.split):
+        alike.setdefault((component_of(file), is_program(file)), []).append(file)
+    groups = [one[first:first + TOGETHER] for one in alike.values() for first in range(0, len(one), TOGETHER)]
+    return sorted(groups, key=len, reverse=True)
+
+
+def merged(flags: list[tuple[str, ...]]) -> tuple[str, ...]:
+    """The flags of the first file, with the macros of all."""
+    macros = {flag.partition("=")[0]: flag for one in flags for flag in one if flag.startswith("-D")}
+    return (*(flag for flag in flags[0] if not flag.startswith("-D")), *macros.values())
 
 
 def lines_of(file: str) -> list[str]:
@@ -73,36 +85,22 @@ def together(group: list[str]) -> tuple[list[str], list[int]]:
     return lines, starts
 
 
-def checks_of(folder: Path) -> str:
-    """What .clang-tidy files below the project's own add to its checks."""
-    below = [parent / ".clang-tidy" for parent in (folder, *folder.parents) if str(parent) != "."]
-    said = [re.search(r"^Checks: '(.*)'$", file.read_text(), re.MULTILINE) for file in below if file.exists()]
-    return ",".join(checks[1] for checks in said if checks)
-
-
-def run(text: Path, options: list[str], flags: list[str]) -> subprocess.CompletedProcess[str]:
-    """clang-tidy on one text; the signal SIGXCPU ends it when it takes too long."""
-    return subprocess.run(["prlimit", f"--cpu={PROCESSOR_SECONDS}:{2 * PROCESSOR_SECONDS}", "clang-tidy-16", "--quiet",
-                           f"--config-file={Path.cwd()}/.clang-tidy", *options, str(text), "--", *flags],
+def clang_tidy(*arguments: str) -> subprocess.CompletedProcess[str]:
+    return subprocess.run(["clang-tidy-16", "--quiet", f"--config-file={Path.cwd()}/.clang-tidy", *arguments],
                           text=True, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, check=False)
 
 
-def check(group: list[str], headers: list[str], flags: tuple[str, ...], text: Path) -> str:
+def check(group: list[str], flags: tuple[str, ...], text: Path) -> str:
     """What clang-tidy says of the files, with their own names and lines."""
     lines, starts = together(group)
     text.write_text("\n".join(lines) + "\n")
-    pattern = "|".join(re.escape(header) for header in headers) or "^$"
-    checks = checks_of(Path(group[0]).parent)
-    compile_as = [*flags, "-iquote", os.path.dirname(group[0]),
+    pattern = "|".join(re.escape(file) for file in group if file.endswith(".hpp")) or "^$"
+    compile_as = [*flags, *sorted({f"-iquote./{os.path.dirname(file)}" for file in group}),
                   # What one file calls its own is seen by the next, and only the one `main` of a program may end
                   # without a return.
                   *(["-Wno-shadow"] if len(group) > 1 else []),
                   *(["-Wno-return-type"] if len(group) > 1 and is_program(group[0]) else [])]
-    header_filter = f"--header-filter=({pattern})$"
-    done = run(text, [f"--checks={checks}", header_filter], compile_as)
-    if done.returncode == -signal.SIGXCPU:
-        print(f"scripts/lint: without {ENDLESS}, which did not end: {' '.join(group)}", file=sys.stderr)
-        done = run(text, [f"--checks={checks},-{ENDLESS}", header_filter], compile_as)
+    done = clang_tidy(f"--header-filter=({pattern})$", str(text), "--", *compile_as)
     if done.returncode == 0:
         return ""
     said = []
@@ -119,32 +117,31 @@ def check(group: list[str], headers: list[str], flags: tuple[str, ...], text: Pa
 
 def main() -> int:
     directory = Path(sys.argv[1]).resolve()
-    sources = [file for file in sys.argv[2:] if file.endswith(".cpp")]
-    headers = [file for file in sys.argv[2:] if file.endswith(".hpp")]
     compiled = {os.path.relpath(entry["file"]): flags_of(entry["command"])
                 for entry in json.loads((directory / "compile_commands.json").read_text())}
     flags = {file: compiled.get(file) or next(
         (known for other, known in compiled.items() if other.split("/")[0] == file.split("/")[0]), ())
-        for file in [*sources, *headers]}
-    # A header is checked with its source file, or in a group if it has none.
-    beside = {header for header in headers if header.removesuffix("hpp") + "cpp" in sources}
-    groups = groups_of([*sources, *(header for header in headers if header not in beside)], flags)
+        for file in sys.argv[2:]}
+    rules = clang_tidy("--version").stdout + Path(".clang-tidy").read_text() + Path(__file__).read_text()
+    (directory / "passed").mkdir(exist_ok=True)
+    markers = {file: marker_of(directory / "passed", file, flags[file], rules) for file in flags}
+    pending = [file for file in flags if not markers[file].exists()]
+    print(f"clang-tidy: {len(pending)} to check, {len(flags) - len(pending)} cached", flush=True)
 
-    def headers_of(group: list[str]) -> list[str]:
-        own = [file.removesuffix("cpp") + "hpp" for file in group if file.endswith(".cpp")]
-        return [header for header in own if header in beside] + [file for file in group if file.endswith(".hpp")]
-
-    def checked(number: int) -> str:
-        group = groups[number]
-        text = directory / f"together{number}.cpp"
-        said = check(group, headers_of(group), flags[group[0]], text)
-        if len(group) > 1 and "clang-diagnostic-error" in said:
-            alone = [check([file], headers_of([file]), flags[file], text) for file in group]
-            said = "\n".join(finding for finding in alone if finding)
+    def checked(group: list[str]) -> str:
+        text = directory / f"together-{group[0].replace('/', '-')}.cpp"
+        said = check(group, merged([flags[file] for file in group]), text)
+        if len(group) > 1 and (error := re.search(r".*clang-diagnostic-error.*", said)):
+            print(f"clang-tidy: splitting a group, which is slower: {error[0]}", flush=True)
+            middle = len(group) // 2
+            return "\n".join(filter(None, map(checked, (group[:middle], group[middle:]))))
+        if not said:
+            for file in group:
+                markers[file].touch()
         return said
 
-    with concurrent.futures.ThreadPoolExecutor(os.cpu_count()) as pool:
-        findings = [said for said in pool.map(checked, range(len(groups))) if said]
+    with concurrent.futures.ThreadPoolExecutor(len(os.sched_getaffinity(0))) as pool:
+        findings = [said for said in pool.map(checked, groups_of(pending)) if said]
     print("\n".join(findings), end="\n" if findings else "")
     return 1 if findings else 0
 

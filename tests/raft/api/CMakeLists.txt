@@ -14,7 +14,7 @@ foreach(example core_three_nodes raft_register)
 endforeach()
 add_test(NAME raft.api.mailbox_map
          COMMAND ${Python3_EXECUTABLE} ${CMAKE_CURRENT_SOURCE_DIR}/mailbox_map_test.py $<TARGET_FILE:mailbox_map>)
-set_tests_properties(raft.api.mailbox_map PROPERTIES LABELS process TIMEOUT 60 RESOURCE_LOCK programs)
+set_tests_properties(raft.api.mailbox_map PROPERTIES LABELS process TIMEOUT 60)
 add_dependencies(system_tests mailbox_map)
 add_test(NAME raft.api.election_threads
          COMMAND ${Python3_EXECUTABLE} ${CMAKE_CURRENT_SOURCE_DIR}/election_threads_test.py
@@ -25,12 +25,12 @@ add_test(NAME raft.api.dinner
          COMMAND ${Python3_EXECUTABLE} ${CMAKE_CURRENT_SOURCE_DIR}/dinner_test.py $<TARGET_FILE:dinner>)
 set_tests_properties(raft.api.dinner PROPERTIES LABELS unit TIMEOUT 60)
 add_dependencies(unit_tests dinner)
-set(flags_of_election_service -w election)
+set(workload_of_election_service election)
 foreach(service broadcaster_register commands_register core_register election_service mailbox_register node_register raft_service)
   add_test(NAME raft.api.${service}
            COMMAND ${Python3_EXECUTABLE} ${CMAKE_CURRENT_SOURCE_DIR}/examples_test.py squall $<TARGET_FILE:squall>
-                   $<TARGET_FILE:${service}> ${flags_of_${service}})
-  set_tests_properties(raft.api.${service} PROPERTIES LABELS process TIMEOUT 120 RESOURCE_LOCK services)
+                   $<TARGET_FILE:${service}> ${workload_of_${service}})
+  set_tests_properties(raft.api.${service} PROPERTIES LABELS process TIMEOUT 120 COST 11)
   add_dependencies(system_tests ${service})
 endforeach()
 add_test(NAME raft.api.counter
@@ -39,5 +39,5 @@ set_tests_properties(raft.api.counter PROPERTIES LABELS process TIMEOUT 60)
 add_dependencies(system_tests counter)
 add_test(NAME raft.api.text_store
          COMMAND ${Python3_EXECUTABLE} ${CMAKE_CURRENT_SOURCE_DIR}/text_store_test.py $<TARGET_FILE:text_store>)
-set_tests_properties(raft.api.text_store PROPERTIES LABELS process TIMEOUT 120 RESOURCE_LOCK programs)
+set_tests_properties(raft.api.text_store PROPERTIES LABELS process TIMEOUT 120)
 add_dependencies(system_tests text_store)

@@ -103,7 +103,9 @@ TEST(Broadcaster, AConsumerResumesWhereItWasAlthoughItsNodeNeedsASnapshot) {
         nodes[1].broadcast(std::to_string(i)).get();
     }
     // The others have no entry left of those that the node has missed.
-    EXPECT_GT(nodes[1].node().status().core.base, 20U);
+    while (nodes[1].node().status().core.base <= 20) {
+        std::this_thread::sleep_for(std::chrono::milliseconds(1));
+    }
     nodes.start(3, 6);
 
     const std::vector<std::string> missed = take_messages(nodes[3], 6, 55);

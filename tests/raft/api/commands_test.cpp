@@ -16,11 +16,13 @@
 namespace squall::raft::api::commands {
 namespace {
 
-constexpr auto patience = std::chrono::seconds(10);
+constexpr auto patience = std::chrono::seconds(60);
 
 class Nodes {
   public:
-    explicit Nodes(KeepLimits keep = {}) : keep_(keep) {
+    /// A test that needs the first leader to stay in office passes a long timeout.
+    explicit Nodes(KeepLimits keep = {}, Duration election_timeout = std::chrono::milliseconds(100))
+        : keep_(keep), election_timeout_(election_timeout) {
         for (const NodeId id : {1U, 2U, 3U}) {
             start(id, 1);
         }
@@ -31,8 +33,8 @@ class Nodes {
         core.id = id;
         core.voters = {1, 2, 3};
         core.heartbeat_interval = std::chrono::milliseconds(20);
-        core.election_timeout_min = std::chrono::milliseconds(100);
-        core.election_timeout_max = std::chrono::milliseconds(200);
+        core.election_timeout_min = election_timeout_;
+        core.election_timeout_max = 2 * election_timeout_;
         core.compaction_margin = 0;
         nodes_.emplace(id,
                        run({core,
@@ -58,7 +60,7 @@ class Nodes {
                     return id;
                 }
             }
-            std::this_thread::yield();
+            std::this_thread::sleep_for(std::chrono::milliseconds(1));
         }
     }
 
@@ -96,12 +98,13 @@ class Nodes {
 
   private:
     KeepLimits keep_;
+    Duration election_timeout_;
     std::map<NodeId, MemoryLogStore> logs_;
     std::map<NodeId, Commands> nodes_;
 };
 
 TEST(Commands, EveryNodeYieldsACommandAtTheIndexThatTheClientWasTold) {
-    Nodes nodes;
+    Nodes nodes({}, std::chrono::seconds(1));
 
     AppendResponse response;
     do {
@@ -117,7 +120,7 @@ TEST(Commands, EveryNodeYieldsACommandAtTheIndexThatTheClientWasTold) {
 }
 
 TEST(Commands, OthersNameTheLeader) {
-    Nodes nodes;
+    Nodes nodes({}, std::chrono::seconds(1));
     const std::map<NodeId, std::string> addresses{{1, "one:1"}, {2, "two:2"}, {3, "three:3"}};
 
     NodeId leader = no_node;
@@ -148,7 +151,7 @@ TEST(Commands, ACommandOfALeaderThatIsCutOffIsDropped) {
             });
         while (nodes.client(old).status().last == last &&
                nodes.client(old).status().role == Role::leader) {
-            std::this_thread::yield();
+            std::this_thread::sleep_for(std::chrono::milliseconds(1));
         }
         // The others elect a leader and go on without it.
         AppendResponse other = NotLeader{};
@@ -202,7 +205,9 @@ TEST(Commands, AConsumerResumesAtAnIndexAlthoughItsNodeNeedsASnapshot) {
         leader = nodes.commit(std::to_string(i)).node;
     }
     // The leader has no entry left of those that the node has missed.
-    EXPECT_GT(nodes.client(leader).status().base, first + 1);
+    while (nodes.client(leader).status().base <= first + 1) {
+        std::this_thread::sleep_for(std::chrono::milliseconds(1));
+    }
 
     nodes.start(3, first + 1);
 

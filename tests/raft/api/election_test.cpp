@@ -36,7 +36,7 @@ ElectionParts alone(LogStore* log = nullptr) {
 ElectionStatus once_it_leads(const Election& election) {
     ElectionStatus status = election.status();
     while (status.leader == no_node) {
-        std::this_thread::yield();
+        std::this_thread::sleep_for(std::chrono::milliseconds(1));
         status = election.status();
     }
     return status;
@@ -83,7 +83,7 @@ class ThreeElections {
             if (named.size() == 1 && taking_part.contains(*named.begin())) {
                 return *named.begin();
             }
-            std::this_thread::yield();
+            std::this_thread::sleep_for(std::chrono::milliseconds(1));
         }
     }
 
@@ -97,7 +97,7 @@ TEST(Election, AnotherNodeLeadsWhenTheLeaderLeaves) {
 
     nodes[first].remove_node(first);
     while (!nodes[first].status().ended) {
-        std::this_thread::yield();
+        std::this_thread::sleep_for(std::chrono::milliseconds(1));
     }
 
     EXPECT_EQ(nodes[first].status().leader, no_node);
@@ -122,12 +122,25 @@ TEST(Election, TellsEachChange) {
     EXPECT_EQ(told.back(), (ElectionStatus{.ended = true}));
 }
 
+/// Polling could miss the first term, so this listens for changes.
+Term first_term_led(LogStore* log) {
+    Term first = 0;
+    ElectionParts parts = alone(log);
+    parts.on_change = [&first](const ElectionStatus& status) {
+        if (first == 0 && status.leader != no_node) {
+            first = status.term;
+        }
+    };
+    once_it_leads(Election(std::move(parts)));
+    return first;
+}
+
 TEST(Election, OnlyALogStoreKeepsTermsFromBeingLedTwice) {
     MemoryLogStore log;
 
-    const Term first = once_it_leads(Election(alone(&log))).term;
-    const Term second = once_it_leads(Election(alone(&log))).term;
-    const Term forgotten = once_it_leads(Election(alone())).term;
+    const Term first = first_term_led(&log);
+    const Term second = first_term_led(&log);
+    const Term forgotten = first_term_led(nullptr);
 
     EXPECT_GT(second, first);
     EXPECT_EQ(forgotten, first);
@@ -196,7 +209,7 @@ TEST(Election, NeverLeadsOnWhatItCouldNotKeep) {
     const Election election(alone(&log));
 
     while (!election.status().ended) {
-        std::this_thread::yield();
+        std::this_thread::sleep_for(std::chrono::milliseconds(1));
     }
 
     EXPECT_EQ(election.status().failure, "the disk is gone");

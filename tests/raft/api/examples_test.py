@@ -1,13 +1,15 @@
 #!/usr/bin/env python3
 """Runs the examples of docs/reference/api: examples_test.py pages ROOT PROGRAM, or
-examples_test.py squall SQUALL PROGRAM [FLAG...].
+examples_test.py squall SQUALL PROGRAM [WORKLOAD].
 
 `pages` compares what an example prints with its page, and the code that the page quotes with the page's examples: those
 of docs/reference/api/core.md are called core_*. `squall` lets Squall test a service while nodes are killed and cut off.
 """
+import json
 import subprocess
 import sys
 import tempfile
+from itertools import permutations
 from pathlib import Path
 
 
@@ -33,11 +35,24 @@ def compare_with_pages(root: Path, program: str) -> None:
         assert any(without_indentation(quote) in source for source in sources), f"no example has this code:\n{quote}"
 
 
-def test_with_squall(squall: str, program: str, flags: list[str]) -> None:
+def plan_for(program: str, workload: str) -> dict:
+    """Isolates or kills each node, and so the first leader. Calm periods leave time for more answers than needed."""
+    def isolate(node: int) -> dict:
+        return {"links": [{"from": one, "to": other, "cut": True}
+                          for one, other in permutations((1, 2, 3), 2) if node in (one, other)]}
+
+    faults = [("partition", isolate(1)), ("kill", {"kill": [2]}), ("partition", isolate(3)), ("kill", {"kill": [1]})]
+    return {"squall_plan": 1, "seed": 1, "system": "maelstrom", "program": [program], "workload": workload,
+            "nodes": 3, "pinned_clients": 3, "rate": 300, "time_limit_ms": 9000, "recovery_bound_ms": 16000,
+            "timing": {"election_min_ms": 500, "election_max_ms": 1000}, "fault_classes": ["kill", "partition"],
+            "faults": [{"id": number, "name": name, "at_ms": 1500 * number, "duration_ms": 1200, "action": action}
+                       for number, (name, action) in enumerate(faults, 1)]}
+
+
+def test_with_squall(squall: str, program: str, workload: str = "lin-kv") -> None:
     with tempfile.TemporaryDirectory() as folder:
-        # In some other runs, all nodes that a partition separates are down anyway, which proves nothing.
-        command = [squall, "run", "--bin", program, "--nodes", "3", "--faults", "kill,partition", "--time-limit", "6",
-                   "--interval", "1", "--seed", "1", *flags]
+        (Path(folder) / "plan.json").write_text(json.dumps(plan_for(program, workload)))
+        command = [squall, "run", "--plan", "plan.json"]
         run = subprocess.run(command, cwd=folder, check=False, capture_output=True, text=True)
         print(run.stderr, run.stdout)
         assert run.returncode == 0, f"exit code {run.returncode}"
@@ -45,11 +60,11 @@ def test_with_squall(squall: str, program: str, flags: list[str]) -> None:
 
 
 def main() -> None:
-    mode, first, program, *flags = sys.argv[1:]
+    mode, first, program, *workload = sys.argv[1:]
     if mode == "pages":
         compare_with_pages(Path(first), program)
     else:
-        test_with_squall(first, program, flags)
+        test_with_squall(first, program, *workload)
 
 
 if __name__ == "__main__":

@@ -2,6 +2,7 @@
 // depends on how long something takes, only on what comes in the end.
 #include "raft/api/mailbox.hpp"
 
+#include <cstdlib>
 #include <filesystem>
 #include <stdexcept>
 #include <string>
@@ -187,7 +188,7 @@ TEST(Mailbox, QuestionsThatAreNoneAreRefused) {
     first.lead(1);
 
     const net::Answer answer =
-        net::ask(*net::parse_address(first.address()), 1, "no question", std::chrono::seconds(5));
+        net::ask(*net::parse_address(first.address()), 1, "no question", std::chrono::minutes(1));
 
     ASSERT_TRUE(answer.payload) << answer.problem;
     const auto reply = decode_admission_reply(*answer.payload);
@@ -197,8 +198,8 @@ TEST(Mailbox, QuestionsThatAreNoneAreRefused) {
 
 TEST(Mailbox, AMemberComesBackWithItsDirectory) {
     MemberParts durable = parts();
-    const auto directory = std::filesystem::path(testing::TempDir()) / "mailbox_test_resume";
-    std::filesystem::remove_all(directory);
+    std::string directory = testing::TempDir() + "squall-mailbox-XXXXXX";
+    ASSERT_NE(::mkdtemp(directory.data()), nullptr);
     durable.directory = directory;
     {
         Member before(durable);
@@ -206,11 +207,14 @@ TEST(Mailbox, AMemberComesBackWithItsDirectory) {
         EXPECT_EQ(before.mailbox().send("a").get().value, "a");
     }
 
-    Member after(durable);
-    EXPECT_THROW(after.lead(1), std::runtime_error);
-    after.resume(1);
+    {
+        Member after(durable);
+        EXPECT_THROW(after.lead(1), std::runtime_error);
+        after.resume(1);
 
-    EXPECT_EQ(after.mailbox().send("b").get().value, "ab");
+        EXPECT_EQ(after.mailbox().send("b").get().value, "ab");
+    }
+    std::filesystem::remove_all(directory);
 }
 
 }  // namespace

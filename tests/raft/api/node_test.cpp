@@ -54,7 +54,9 @@ std::unique_ptr<replica::StateMachine> make_lines() {
 
 class Cluster {
   public:
-    Cluster() {
+    /// A test that needs the first leader to stay in office passes a long timeout.
+    explicit Cluster(Duration election_timeout = std::chrono::milliseconds(100))
+        : election_timeout_(election_timeout) {
         for (const NodeId id : {1U, 2U, 3U}) {
             start(id);
         }
@@ -65,8 +67,8 @@ class Cluster {
         config.core.id = id;
         config.core.voters = {1, 2, 3};
         config.core.heartbeat_interval = std::chrono::milliseconds(20);
-        config.core.election_timeout_min = std::chrono::milliseconds(100);
-        config.core.election_timeout_max = std::chrono::milliseconds(200);
+        config.core.election_timeout_min = election_timeout_;
+        config.core.election_timeout_max = 2 * election_timeout_;
         config.core.compaction_margin = 0;
         config.snapshot_interval = 10;
         nodes_[id] = std::make_unique<Node>(
@@ -85,13 +87,14 @@ class Cluster {
                     return id;
                 }
             }
-            std::this_thread::yield();
+            std::this_thread::sleep_for(std::chrono::milliseconds(1));
         }
     }
 
     MemoryNetwork network;
 
   private:
+    Duration election_timeout_;
     std::map<NodeId, MemoryLogStore> logs_;
     std::map<NodeId, std::unique_ptr<Node>> nodes_;
 };
@@ -145,7 +148,7 @@ TEST(Node, ComesBackWithWhatItsLogStoreHolds) {
 }
 
 TEST(Node, OnlyALeaderTakesAProposal) {
-    Cluster cluster;
+    Cluster cluster(std::chrono::seconds(1));
     const NodeId leader = cluster.leader();
 
     const Reply refused = cluster[leader % 3 + 1].propose("x").get();
@@ -161,13 +164,15 @@ TEST(Node, ALeaderTellsHowFarTheOthersAre) {
     Cluster cluster;
     const Index written = cluster[1].submit("x").get().position.index;
 
+    NodeId leader = no_node;
     std::map<NodeId, Index> replicated;
     while (replicated.size() != 2 ||
            std::ranges::any_of(replicated, [&](auto& peer) { return peer.second < written; })) {
-        replicated = cluster[cluster.leader()].status().replicated;
+        leader = cluster.leader();
+        replicated = cluster[leader].status().replicated;
     }
 
-    EXPECT_FALSE(replicated.contains(cluster.leader()));
+    EXPECT_FALSE(replicated.contains(leader));
 }
 
 TEST(Node, ACommandThatTheStateMachineCannotReadIsSaidToBeSo) {
@@ -178,7 +183,7 @@ TEST(Node, ACommandThatTheStateMachineCannotReadIsSaidToBeSo) {
 }
 
 TEST(Node, MembersChange) {
-    Cluster cluster;
+    Cluster cluster(std::chrono::seconds(1));
 
     EXPECT_EQ(cluster[2].submit("x").get().status, ReplyStatus::ok);
 

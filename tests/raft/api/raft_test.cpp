@@ -22,11 +22,15 @@ using replica::Reply;
 using replica::ReplyStatus;
 using std::chrono::minutes;
 
-/// Keeps all commands; the answer to a command is how long they are together.
+/// Appends TEXT for a command "OFFSET:TEXT" and answers with the total length. The offset makes it
+/// safe to repeat a command whose outcome is unknown after a change of leader.
 class Text final : public replica::StateMachine {
   public:
     std::optional<replica::Outcome> apply(std::string_view command) override {
-        text_ += command;
+        const std::string offset = std::to_string(text_.size()) + ":";
+        if (command.starts_with(offset)) {
+            text_ += command.substr(offset.size());
+        }
         return replica::Outcome{true, std::to_string(text_.size())};
     }
 
@@ -97,7 +101,7 @@ class Cluster {
                     return *raft;
                 }
             }
-            std::this_thread::yield();
+            std::this_thread::sleep_for(std::chrono::milliseconds(1));
         }
     }
 
@@ -113,7 +117,9 @@ class Cluster {
     }
 
     Reply write(const std::string& text) {
-        return ask([&](Raft& raft) { return raft.client_write(text).get(); });
+        const std::string command = std::to_string(written_) + ":" + text;
+        written_ += text.size();
+        return ask([&](Raft& raft) { return raft.client_write(command).get(); });
     }
 
     Reply read() {
@@ -164,6 +170,7 @@ class Cluster {
         return raft == rafts_.end() ? std::nullopt : ((*raft->second).*handler)(from, request);
     }
 
+    std::size_t written_ = 0;
     std::shared_mutex mutex_;  ///< Of `rafts_`, for the threads that make calls.
     std::map<NodeId, MemoryLogStore> logs_;
     std::map<NodeId, std::unique_ptr<End>> ends_;
@@ -245,9 +252,8 @@ TEST(Raft, AFollowerNamesTheLeader) {
     do {
         const NodeId follower = cluster.leader().metrics().id % 3 + 1;
         refused = cluster[follower].client_write("x").get();
-    } while (refused.leader == no_node);
+    } while (refused.status != ReplyStatus::not_leader || refused.leader == no_node);
 
-    EXPECT_EQ(refused.status, ReplyStatus::not_leader);
     EXPECT_EQ(refused.message, "forward to leader n" + std::to_string(refused.leader));
 }
 
@@ -357,7 +363,7 @@ TEST(Raft, MetricsAreAStream) {
     EXPECT_EQ(seen.membership.voters, (std::vector<NodeId>{1, 2, 3}));
     while (cluster.leader().metrics().replication[2] < written &&
            cluster.leader().metrics().id != 2) {
-        std::this_thread::yield();
+        std::this_thread::sleep_for(std::chrono::milliseconds(1));
     }
 }
 

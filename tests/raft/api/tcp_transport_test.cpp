@@ -106,14 +106,14 @@ TEST(TcpTransport, ANodeThatComesBackAtItsAddressIsFoundAgain) {
 
     cluster.stop(3);
     while (cluster.transport(1).reachable().contains(3)) {
-        std::this_thread::yield();
+        std::this_thread::sleep_for(std::chrono::milliseconds(1));
     }
     EXPECT_EQ(cluster[1].submit("x").get().value, "2");
     cluster.start_again(3);
 
     EXPECT_EQ(cluster[3].submit("x").get().value, "3");
     while (!cluster.transport(1).reachable().contains(3)) {
-        std::this_thread::yield();
+        std::this_thread::sleep_for(std::chrono::milliseconds(1));
     }
 }
 
@@ -127,7 +127,7 @@ TEST(TcpTransport, AMemberThatMovedIsFoundAtItsNewAddress) {
     first.know(members);
     first.start([](const Envelope&) {});
     while (!first.reachable().contains(2)) {
-        std::this_thread::yield();
+        std::this_thread::sleep_for(std::chrono::milliseconds(1));
     }
 
     members.addresses[2] = after.address();
@@ -137,7 +137,7 @@ TEST(TcpTransport, AMemberThatMovedIsFoundAtItsNewAddress) {
 
     while (heard == 0) {
         first.send({1, 2, Heartbeat{1, 0, 0}});
-        std::this_thread::yield();
+        std::this_thread::sleep_for(std::chrono::milliseconds(1));
     }
 }
 

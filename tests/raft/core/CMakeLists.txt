@@ -25,6 +25,6 @@ squall_test(raft_core_property_test LABEL property SOURCES
 
 # Not a test: bin/core_bench prints how fast the core is.
 add_executable(core_bench ${PROJECT_SOURCE_DIR}/tests/bench/core_bench.cpp)
-add_dependencies(system_tests core_bench)
+add_dependencies(benchmarks core_bench)
 target_link_libraries(core_bench PRIVATE squall_raft)
 set_target_properties(core_bench PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/bin)

@@ -7,7 +7,7 @@
 namespace squall::raft::test {
 namespace {
 
-AppendRequest append(Term term, LogId previous, const std::vector<Term>& terms) {
+AppendRequest append_request(Term term, LogId previous, const std::vector<Term>& terms) {
     return {term, previous, entries_of(previous.index + 1, terms), 0};
 }
 
@@ -68,9 +68,9 @@ TEST(Persistence, LeftoversOfAnInterruptedInstallationAreForgottenOnDiskToo) {
 TEST(Persistence, SeveralWritesMayBeUnderWayAndAcknowledgementsFollowInOrder) {
     Host host(config_of());
     host.step(2, Heartbeat{1, 0, 0});
-    host.core.step(host.now, {2, 1, append(1, {}, {1})});
+    host.core.step(host.now, {2, 1, append_request(1, {}, {1})});
     static_cast<void>(host.take());
-    host.core.step(host.now, {2, 1, append(1, {1, 1}, {1})});
+    host.core.step(host.now, {2, 1, append_request(1, {1, 1}, {1})});
     static_cast<void>(host.take());
     ASSERT_EQ(host.writes.size(), 2U);
 
@@ -87,9 +87,9 @@ TEST(Persistence, SeveralWritesMayBeUnderWayAndAcknowledgementsFollowInOrder) {
 
 TEST(Persistence, ACompletionOfReplacedEntriesAcknowledgesNothing) {
     Host host(config_of());
-    host.core.step(host.now, {2, 1, append(1, {}, {1, 1, 1})});
+    host.core.step(host.now, {2, 1, append_request(1, {}, {1, 1, 1})});
     static_cast<void>(host.take());
-    host.core.step(host.now, {3, 1, append(2, {1, 1}, {2, 2})});
+    host.core.step(host.now, {3, 1, append_request(2, {1, 1}, {2, 2})});
     static_cast<void>(host.take());
 
     host.persist(1);
@@ -117,7 +117,7 @@ TEST(Persistence, AReplyThatImpliesANewTermWaitsForIt) {
 TEST(Persistence, AHeartbeatReplyOfADurableTermDoesNotWaitForEntries) {
     Host host(config_of());
     host.step(2, Heartbeat{1, 0, 1});
-    host.core.step(host.now, {2, 1, append(1, {}, {1})});
+    host.core.step(host.now, {2, 1, append_request(1, {}, {1})});
     host.core.step(host.now, {2, 1, Heartbeat{1, 0, 2}});
 
     const auto replies = host.take().sent<HeartbeatReply>();

@@ -20,7 +20,7 @@ Host informed_leader(const CoreConfig& config = config_of()) {
     return host;
 }
 
-std::optional<MembersError> change(Host& host, const Settings& settings) {
+std::optional<MembersError> change_settings(Host& host, const Settings& settings) {
     LogId entry;
     const auto error = host.core.change_settings(host.now, settings, &entry);
     host.acknowledge();
@@ -47,10 +47,10 @@ TEST(Settings, HaveNamesAndRanges) {
 
 TEST(Settings, AreInForceWithTheirEntryAndGoWithIt) {
     Host host = informed_leader();
-    EXPECT_FALSE(change(host, slow));
+    EXPECT_FALSE(change_settings(host, slow));
     host.advance_to_deadline();
     EXPECT_EQ(host.core.next_deadline() - host.now, ms(500));
-    EXPECT_EQ(change(host, {{Setting::heartbeat_ms, 9000}}), MembersError::impossible);
+    EXPECT_EQ(change_settings(host, {{Setting::heartbeat_ms, 9000}}), MembersError::impossible);
 
     Host follower(config_of());
     Membership members{1, 2, 3};
@@ -67,7 +67,7 @@ TEST(Settings, WaitUntilAllKnowOfThem) {
     host.lead();
     host.acknowledge();
 
-    EXPECT_EQ(change(host, slow), MembersError::unknown);
+    EXPECT_EQ(change_settings(host, slow), MembersError::unknown);
 }
 
 TEST(Priorities, ALeaderHandsOverToWhomTheMembersPrefer) {

@@ -15,4 +15,4 @@ squall_test(raft_mit_test LABEL sim SOURCES
             snapshots.cpp
             thresholds_test.cpp
             ../core/disk_model.cpp
-            DEPS squall_raft squall_raft_server squall_raft_storage squall_checker fmt::fmt ONE_BY_ONE)
+            DEPS squall_raft squall_raft_server squall_raft_storage squall_checker fmt::fmt)

@@ -229,19 +229,19 @@ void count(Lab& lab) {
                          3 * 20);
 }
 
-constexpr std::array scenarios{Scenario{"basic_agree", 5, basic_agree},
-                               Scenario{"rpc_bytes", 3, rpc_bytes},
-                               Scenario{"fail_agree", 3, fail_agree},
-                               Scenario{"fail_no_agree", 5, fail_no_agree},
-                               Scenario{"concurrent_starts", 3, concurrent_starts},
-                               Scenario{"rejoin", 3, rejoin},
-                               Scenario{"backup", 5, backup},
-                               Scenario{"count", 3, count}};
+constexpr std::array agreement_table{Scenario{"basic_agree", 5, basic_agree},
+                                     Scenario{"rpc_bytes", 3, rpc_bytes},
+                                     Scenario{"fail_agree", 3, fail_agree},
+                                     Scenario{"fail_no_agree", 5, fail_no_agree},
+                                     Scenario{"concurrent_starts", 3, concurrent_starts},
+                                     Scenario{"rejoin", 3, rejoin},
+                                     Scenario{"backup", 5, backup},
+                                     Scenario{"count", 3, count}};
 
 }  // namespace
 
 std::span<const Scenario> agreement_scenarios() {
-    return scenarios;
+    return agreement_table;
 }
 
 }  // namespace squall::raft::mit

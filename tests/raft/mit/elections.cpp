@@ -60,14 +60,14 @@ void many_election(Lab& lab) {
     lab.check_one_leader();
 }
 
-constexpr std::array scenarios{Scenario{"initial_election", 3, initial_election},
-                               Scenario{"reelection", 3, reelection},
-                               Scenario{"many_election", 7, many_election}};
+constexpr std::array elections_table{Scenario{"initial_election", 3, initial_election},
+                                     Scenario{"reelection", 3, reelection},
+                                     Scenario{"many_election", 7, many_election}};
 
 }  // namespace
 
 std::span<const Scenario> election_scenarios() {
-    return scenarios;
+    return elections_table;
 }
 
 }  // namespace squall::raft::mit

@@ -21,7 +21,7 @@ namespace {
 /// A clerk that hears nothing for so long asks somebody else.
 constexpr Duration patience = milliseconds(100);
 
-server::ServerConfig config_of(NodeId id, std::size_t servers, const LabOptions& options) {
+server::ServerConfig kv_config_of(NodeId id, std::size_t servers, const LabOptions& options) {
     server::ServerConfig config;
     config.core = options.core;
     config.core.id = id;
@@ -86,7 +86,7 @@ KvLab::KvLab(std::size_t servers, const LabOptions& options)
             options.seed,
             options.bug,
             [this, servers, options](NodeId id, Recovered recovered, Time now) {
-                server::ServerConfig config = config_of(id, servers, options);
+                server::ServerConfig config = kv_config_of(id, servers, options);
                 config.core.seed = random_bits({options.seed, id, ++lives_[id]});
                 return std::make_unique<Store>(*this, id, config, std::move(recovered), now);
             }),

@@ -162,7 +162,7 @@ void snapshot_size(KvLab& lab) {
 constexpr General one{};
 constexpr General five{.clients = 5};
 
-constexpr std::array scenarios{
+constexpr std::array kv_scenario_table{
     KvScenario{"kv_basic", 5, one},
     KvScenario{"kv_concurrent", 5, five},
     KvScenario{.name = "kv_unreliable", .general = five, .unreliable = true},
@@ -212,12 +212,12 @@ constexpr std::array scenarios{
 }  // namespace
 
 std::span<const KvScenario> kv_scenarios() {
-    return scenarios;
+    return kv_scenario_table;
 }
 
 const KvScenario& find_kv_scenario(std::string_view name) {
-    const auto* const found = std::ranges::find(scenarios, name, &KvScenario::name);
-    ASSERT(found != scenarios.end());
+    const auto* const found = std::ranges::find(kv_scenario_table, name, &KvScenario::name);
+    ASSERT(found != kv_scenario_table.end());
     return *found;
 }
 

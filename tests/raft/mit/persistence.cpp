@@ -258,7 +258,7 @@ void churn(Lab& lab) {
     lab.measures.note("commands that clients saw committed", static_cast<double>(seen));
 }
 
-constexpr std::array scenarios{
+constexpr std::array persistence_table{
     Scenario{"persist1", 3, persist1},
     Scenario{"persist2", 5, persist2},
     Scenario{"persist3", 3, persist3},
@@ -274,7 +274,7 @@ constexpr std::array scenarios{
 }  // namespace
 
 std::span<const Scenario> persistence_scenarios() {
-    return scenarios;
+    return persistence_table;
 }
 
 }  // namespace squall::raft::mit

@@ -68,7 +68,7 @@ void crash(Lab& lab) {
     thirty_rounds(lab, Victim::crashed);
 }
 
-constexpr std::array scenarios{
+constexpr std::array snapshots_table{
     Scenario{"snapshot_basic", 3, basic, interval},
     Scenario{"snapshot_install", 3, install, interval},
     Scenario{"snapshot_install_unreliable", 3, install, interval, true},
@@ -78,7 +78,7 @@ constexpr std::array scenarios{
 }  // namespace
 
 std::span<const Scenario> snapshot_scenarios() {
-    return scenarios;
+    return snapshots_table;
 }
 
 }  // namespace squall::raft::mit

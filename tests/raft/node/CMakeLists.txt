@@ -9,24 +9,25 @@ squall_test(raft_node_unit_test LABEL unit
             SOURCES limits_test.cpp options_test.cpp queues_test.cpp temporary_data_test.cpp
                     trace_writer_test.cpp
             DEPS squall_raft_node_test_support)
-squall_test(raft_node_process_test LABEL process LANE programs
+squall_test(raft_node_process_test LABEL process
             SOURCES admin_test.cpp cluster_test.cpp corruption_test.cpp hostile.cpp hostile_client_test.cpp hostile_peer_test.cpp
-                    members_test.cpp process_test.cpp stdio_test.cpp
-            DEPS squall_raft_node_test_support ONE_BY_ONE)
-
-# The first one builds the released raft-node.
-squall_test(raft_node_versions_test LABEL process LANE programs TIMEOUT 600 SOURCES versions_test.cpp
+                    members_test.cpp process_test.cpp stdio_test.cpp versions_test.cpp
             DEPS squall_raft_node_test_support)
-target_compile_definitions(raft_node_versions_test
-                           PRIVATE RELEASED_NODE="${CMAKE_CURRENT_SOURCE_DIR}/released_node"
-                                   RELEASED_FOLDER="${PROJECT_SOURCE_DIR}/build/released")
+
+# The script returns at once if the program exists. All presets share its folder.
+set(released_folder ${PROJECT_SOURCE_DIR}/build/released)
+add_custom_target(released_raft_node COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/released_node ${released_folder}
+                  COMMENT "Building raft-node of the last release" JOB_POOL "${CMAKE_JOB_POOL_COMPILE}" VERBATIM)
+add_dependencies(raft_node_process_test released_raft_node)
+target_compile_definitions(raft_node_process_test PRIVATE RELEASED_NODE="${released_folder}/raft-node")
+squall_test_properties(raft_node_process_test "TenThousand|AMillion|DoesNotRead|LargeValues" PROCESSORS 2 COST 8)
 
 # Not a test: prints figures.
 add_executable(raft_node_bench ${PROJECT_SOURCE_DIR}/tests/bench/raft_node_bench.cpp)
-add_dependencies(system_tests raft_node_bench)
+add_dependencies(benchmarks raft_node_bench)
 target_link_libraries(raft_node_bench PRIVATE squall_raft_node_test_support)
 set_target_properties(raft_node_bench PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/bin)
 add_executable(raft_node_change_bench ${PROJECT_SOURCE_DIR}/tests/bench/raft_node_change_bench.cpp)
-add_dependencies(system_tests raft_node_change_bench)
+add_dependencies(benchmarks raft_node_change_bench)
 target_link_libraries(raft_node_change_bench PRIVATE squall_raft_node_test_support)
 set_target_properties(raft_node_change_bench PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/bin)

@@ -41,7 +41,7 @@ bool await_members(const TestCluster& cluster, NodeId node, const char* field, c
 }
 
 /// All know of changes from then on.
-bool await_level(const TestCluster& cluster) {
+bool await_cluster_level(const TestCluster& cluster) {
     for (NodeId id = 1; id <= cluster.size(); ++id) {
         if (!await_members(cluster, id, "level", newest_level)) {
             return false;
@@ -51,12 +51,15 @@ bool await_level(const TestCluster& cluster) {
 }
 
 TEST(Admin, ChangesMembersSettingsAndTheLeader) {
-    TestCluster cluster(3, {});
+    TestCluster cluster(3, steady_leader());
     cluster.start_all();
-    ASSERT_TRUE(await_level(cluster));
+    ASSERT_TRUE(await_cluster_level(cluster));
 
     EXPECT_EQ(admin(cluster, {"--set", "lease-ms=200"}), std::pair(0, std::string()));
-    EXPECT_EQ(status_of(cluster, 1)->at("members").at("settings").at("lease-ms"), 200);
+    EXPECT_TRUE(eventually([&] {
+        auto status = status_of(cluster, 1);
+        return status && (*status)["members"]["settings"]["lease-ms"] == 200;
+    }));
     const NodeId leader = await_leader(cluster);
     const NodeId next = leader % 3 + 1;
     EXPECT_EQ(admin(cluster, {"--leader", std::to_string(next)}).first, 0);
@@ -73,7 +76,7 @@ TEST(Admin, ChangesMembersSettingsAndTheLeader) {
 TEST(Admin, ThePreferredNodeLeads) {
     TestCluster cluster(3, {});
     cluster.start_all();
-    ASSERT_TRUE(await_level(cluster));
+    ASSERT_TRUE(await_cluster_level(cluster));
     const NodeId other = await_leader(cluster) % 3 + 1;
 
     EXPECT_EQ(admin(cluster, {"--priority", fmt::format("{}=1", other)}).first, 0);
@@ -84,7 +87,7 @@ TEST(Admin, ThePreferredNodeLeads) {
 TEST(Node, LeavesTheClusterWhenItIsToldTo) {
     TestCluster cluster(3, {"--leave-on-stop"});
     cluster.start_all();
-    ASSERT_TRUE(await_level(cluster));
+    ASSERT_TRUE(await_cluster_level(cluster));
     const NodeId leader = await_leader(cluster);
 
     cluster.process(leader).signal(SIGTERM);
@@ -101,7 +104,7 @@ TEST(Node, LeavesTheClusterWhenItIsToldTo) {
 TEST(Node, WhoseDiskIsGoneTakesNoPartUntilItJoinsAgain) {
     TestCluster cluster(3, {});
     cluster.start_all();
-    ASSERT_TRUE(await_level(cluster));
+    ASSERT_TRUE(await_cluster_level(cluster));
     ASSERT_TRUE(call_any(cluster, put("k", "v")));
     cluster.kill(3);
     std::filesystem::remove_all(cluster.data_directory(3));
@@ -148,9 +151,9 @@ TEST(Node, TellsPrometheusHowItIs) {
 }
 
 TEST(Node, HandsOnWritesWhereTheCallerAllowsIt) {
-    TestCluster cluster(3, {});
+    TestCluster cluster(3, steady_leader());
     cluster.start_all();
-    ASSERT_TRUE(await_level(cluster));
+    ASSERT_TRUE(await_cluster_level(cluster));
     const NodeId follower = await_leader(cluster) % 3 + 1;
     TestClient client(cluster.host(follower), TestCluster::client_port);
     server::Request request = put("k", "v");

@@ -3,7 +3,6 @@
 #include <csignal>
 #include <fstream>
 #include <set>
-#include <thread>
 
 #include <fmt/format.h>
 #include <gtest/gtest.h>
@@ -70,7 +69,7 @@ TEST(Cluster, ElectsALeaderAndServesClients) {
 }
 
 TEST(Cluster, AFollowerNamesTheLeader) {
-    TestCluster cluster(3, {});
+    TestCluster cluster(3, steady_leader());
     cluster.start_all();
     const NodeId leader = await_leader(cluster);
     ASSERT_NE(leader, no_node);
@@ -129,16 +128,16 @@ TEST(Cluster, AllNodesKilledAtOnceComeBackWithEverything) {
 
 TEST(Cluster, ALaggingNodeCatchesUpThroughASnapshotWithTinySettings) {
     TestCluster cluster(3,
-                        {"--snapshot-interval",
-                         "20",
-                         "--compaction-margin",
-                         "5",
-                         "--segment-bytes",
-                         "4096",
-                         "--snapshot-chunk-bytes",
-                         "64",
-                         "--max-append-bytes",
-                         "100"});
+                        steady_leader({"--snapshot-interval",
+                                       "20",
+                                       "--compaction-margin",
+                                       "5",
+                                       "--segment-bytes",
+                                       "4096",
+                                       "--snapshot-chunk-bytes",
+                                       "64",
+                                       "--max-append-bytes",
+                                       "100"}));
     cluster.start_all();
     const NodeId leader = await_leader(cluster);
     ASSERT_NE(leader, no_node);
@@ -162,15 +161,13 @@ TEST(Cluster, ALaggingNodeCatchesUpThroughASnapshotWithTinySettings) {
 }
 
 TEST(Cluster, TracesAgreeOnEveryAppliedHash) {
-    TestCluster cluster(3, {"--snapshot-interval", "20"});
+    TestCluster cluster(3, steady_leader({"--snapshot-interval", "20"}));
     cluster.start_all();
     for (int i = 0; i < 50; ++i) {
         ASSERT_TRUE(call_any(cluster, put("k", std::to_string(i))));
     }
     // It is made on a thread of its own, which takes its time.
-    while (metric(cluster, 1, "snapshots_taken") == 0) {
-        std::this_thread::yield();
-    }
+    ASSERT_TRUE(counts(cluster, 1, "snapshots_taken", 1));
     for (NodeId id = 1; id <= 3; ++id) {
         cluster.process(id).signal(SIGTERM);
     }

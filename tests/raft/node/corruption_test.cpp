@@ -72,7 +72,9 @@ class DamagedDisk : public testing::Test {
     }
 
     TestCluster cluster{
-        3, {"--segment-bytes", "4096", "--snapshot-interval", "25", "--compaction-margin", "20"}};
+        3,
+        steady_leader(
+            {"--segment-bytes", "4096", "--snapshot-interval", "25", "--compaction-margin", "20"})};
 };
 
 TEST_F(DamagedDisk, AFlippedBitInASealedSegmentIsRefused) {

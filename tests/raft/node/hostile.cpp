@@ -2,7 +2,6 @@
 
 #include <fstream>
 #include <limits>
-#include <random>
 
 #include <fmt/format.h>
 #include <gtest/gtest.h>
@@ -76,7 +75,8 @@ bool ends(const Socket& socket) {
 }
 
 void expect_unharmed(TestCluster& cluster) {
-    const std::string value = std::to_string(std::random_device{}());
+    static int calls = 0;  // Each call writes a new value.
+    const std::string value = std::to_string(++calls);
     const auto written = call_any(cluster, put("unharmed", value));
     const auto read = call_any(cluster, get("unharmed"));
     ASSERT_TRUE(written && read);

@@ -16,7 +16,7 @@ using server::Operation;
 using server::ReplyStatus;
 using server::Request;
 
-constexpr std::uint16_t port = TestCluster::client_port;
+constexpr std::uint16_t attacked_port = TestCluster::client_port;
 
 /// A cluster, and its leader as the victim.
 class Victim {
@@ -29,7 +29,7 @@ class Victim {
     }
 
     [[nodiscard]] std::unique_ptr<Socket> dial(std::string_view bytes) const {
-        return dialled(cluster.host(leader), port, client_hello() + std::string(bytes));
+        return dialled(cluster.host(leader), attacked_port, client_hello() + std::string(bytes));
     }
 
     [[nodiscard]] bool counts(const std::string& name, std::uint64_t at_least) const {
@@ -66,8 +66,8 @@ TEST(HostileClient, FramesThatMakeNoSenseAreRefused) {
 }
 
 TEST(HostileClient, OversizedKeysAndValuesAreAnsweredMalformed) {
-    Victim victim;
-    TestClient client(victim.cluster.host(victim.leader), port);
+    Victim victim(steady_leader());
+    TestClient client(victim.cluster.host(victim.leader), attacked_port);
 
     const auto key = client.call(get(std::string(limits::key_bytes + 1, 'k')));
     const auto value = client.call(put("k", std::string(limits::value_bytes + 1, 'v')));
@@ -98,7 +98,7 @@ TEST(HostileClient, AMillionRequestsWithoutReadingRepliesEndTheConnection) {
 }
 
 TEST(HostileClient, SmallRequestsForLargeValuesTakeABoundedAmountOfMemory) {
-    Victim victim;
+    Victim victim(steady_leader({"--stall-timeout-ms", "400"}));
     ASSERT_TRUE(call_any(victim.cluster, put("large", std::string(limits::value_bytes, 'v'))));
     std::string gets;
     for (std::uint64_t id = 1; id <= limits::client_open_requests; ++id) {
@@ -119,7 +119,7 @@ TEST(HostileClient, ConnectionsThatSendAByteNowAndThenAreEnded) {
     Victim victim;
     const std::string request = framed(put("k", std::string(1000, 'v')), 1);
     const auto slow = victim.dial("");
-    const auto slow_hello = dialled(victim.cluster.host(victim.leader), port, "");
+    const auto slow_hello = dialled(victim.cluster.host(victim.leader), attacked_port, "");
     std::size_t sent = 0;
 
     // A byte whenever the cluster has answered somebody else: the frame never becomes whole.
@@ -142,7 +142,8 @@ TEST(HostileClient, BegunRequestsOfAllTogetherAreBounded) {
 
     std::vector<std::unique_ptr<Socket>> sockets;
     for (std::size_t i = 0; i < 100; ++i) {
-        sockets.push_back(std::make_unique<Socket>(victim.cluster.host(victim.leader), port));
+        sockets.push_back(
+            std::make_unique<Socket>(victim.cluster.host(victim.leader), attacked_port));
         static_cast<void>(sockets.back()->send(client_hello() + begun));
     }
 
@@ -190,7 +191,8 @@ TEST(HostileClient, TenThousandIdleConnectionsMakeRoomForTheOthersWhereThereIsNo
     Victim victim({"--max-clients", "64"});
     std::vector<std::unique_ptr<Socket>> sockets;
     for (std::size_t i = 0; i < crowd; ++i) {
-        sockets.push_back(std::make_unique<Socket>(victim.cluster.host(victim.leader), port));
+        sockets.push_back(
+            std::make_unique<Socket>(victim.cluster.host(victim.leader), attacked_port));
     }
 
     EXPECT_TRUE(victim.counts("connections_evicted", crowd - 200));
@@ -209,7 +211,7 @@ TEST(HostileClient, ConnectionsLeaveDescriptorsForTheLog) {
 
     std::vector<std::unique_ptr<Socket>> sockets;
     for (std::size_t i = 0; i < 2 * descriptors; ++i) {
-        sockets.push_back(std::make_unique<Socket>(cluster.host(1), port));
+        sockets.push_back(std::make_unique<Socket>(cluster.host(1), attacked_port));
     }
     for (int i = 0; i < 50; ++i) {
         ASSERT_TRUE(call_any(cluster, put("k", std::string(1000, 'v'))));
@@ -228,14 +230,14 @@ TEST(HostileClient, TooFewDescriptorsForANodeAreRefusedAtTheStart) {
 }
 
 TEST(HostileClient, AFloodOfSessionsDoesNotMakeAMutationApplyTwice) {
-    Victim victim({"--max-sessions", "100"});
+    Victim victim(steady_leader({"--max-sessions", "100"}));
     Request once = put("once", "x");
     once.operation = Operation::append;
     once.session = 7;
     once.sequence = 1;
     ASSERT_EQ(call_any(victim.cluster, once)->status, ReplyStatus::ok);
 
-    TestClient flood(victim.cluster.host(victim.leader), port);
+    TestClient flood(victim.cluster.host(victim.leader), attacked_port);
     int refused = 0;
     for (std::uint64_t session = 1000; session < 1300; ++session) {
         Request request = put("flood", "f");

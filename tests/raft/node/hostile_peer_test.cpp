@@ -13,7 +13,7 @@
 namespace squall::raft::node::test {
 namespace {
 
-constexpr std::uint16_t port = TestCluster::peer_port;
+constexpr std::uint16_t peer_listener = TestCluster::peer_port;
 
 class HostilePeer : public testing::Test {
   protected:
@@ -24,7 +24,7 @@ class HostilePeer : public testing::Test {
 
     /// Says that it is node 2.
     [[nodiscard]] std::unique_ptr<Socket> impostor(std::string_view bytes) const {
-        return dialled(cluster.host(1), port, peer_hello(2, 1) + std::string(bytes));
+        return dialled(cluster.host(1), peer_listener, peer_hello(2, 1) + std::string(bytes));
     }
 
     [[nodiscard]] std::uint64_t term() const { return status_of(cluster, 1)->at("term"); }
@@ -41,7 +41,7 @@ TEST_F(HostilePeer, WhoIsUnknownOrMeansSomebodyElseIsRefused) {
                                      peer_hello(1, 1),
                                      client_hello(),
                                      framed("no hello at all")}) {
-        EXPECT_TRUE(ends(*dialled(cluster.host(1), port, hello)));
+        EXPECT_TRUE(ends(*dialled(cluster.host(1), peer_listener, hello)));
     }
 
     EXPECT_TRUE(counts(cluster, 1, "hellos_refused", before + 6));
@@ -51,7 +51,7 @@ TEST_F(HostilePeer, WhoIsUnknownOrMeansSomebodyElseIsRefused) {
 TEST_F(HostilePeer, NobodySendsMoreThanAHelloBeforeItIsKnown) {
     const std::string long_frame = framed(std::string(limits::hello_frame_bytes + 1, 'x'));
 
-    EXPECT_TRUE(ends(*dialled(cluster.host(1), port, long_frame)));
+    EXPECT_TRUE(ends(*dialled(cluster.host(1), peer_listener, long_frame)));
 
     EXPECT_TRUE(counts(cluster, 1, "frames_too_long", 1));
     expect_unharmed(cluster);
@@ -66,8 +66,8 @@ TEST_F(HostilePeer, AFrameOfFourGibibytesIsRefusedByItsLength) {
 
 TEST_F(HostilePeer, SilenceInsteadOfAHelloOrInTheMiddleOfAFrameIsEnded) {
     const std::string frame = framed(Heartbeat{1, 0, 0});
-    const auto silent = dialled(cluster.host(1), port, "");
-    const auto half_hello = dialled(cluster.host(1), port, peer_hello(2, 1).substr(0, 20));
+    const auto silent = dialled(cluster.host(1), peer_listener, "");
+    const auto half_hello = dialled(cluster.host(1), peer_listener, peer_hello(2, 1).substr(0, 20));
     const auto half_frame = impostor(frame.substr(0, 12));
 
     EXPECT_TRUE(ends(*silent));
@@ -157,7 +157,7 @@ TEST_F(HostilePeer, AbsurdTermsDoNotStopTheClusterForEver) {
         const Term absurd = limits::numbers_end - 1;
         const auto socket =
             dialled(cluster.host(id),
-                    port,
+                    peer_listener,
                     peer_hello(id % 3 + 1, id) + framed(VoteReply{absurd, absurd, false, false}) +
                         framed(Heartbeat{~Term{0}, 0, 0}));
         EXPECT_TRUE(counts(cluster, id, "messages_bad_term", 2));
@@ -170,7 +170,7 @@ TEST_F(HostilePeer, AbsurdTermsDoNotStopTheClusterForEver) {
 TEST_F(HostilePeer, ConnectionsThatNeverSayWhoTheyAreKeepNoPeerOut) {
     std::vector<std::unique_ptr<Socket>> silent;
     for (std::size_t i = 0; i < 3 * limits::peer_connections; ++i) {
-        silent.push_back(std::make_unique<Socket>(cluster.host(1), port));
+        silent.push_back(std::make_unique<Socket>(cluster.host(1), peer_listener));
     }
 
     EXPECT_TRUE(counts(cluster, 1, "connections_evicted", limits::peer_connections));
@@ -189,7 +189,7 @@ class DeafNode {
         ::setsockopt(descriptor_, SOL_SOCKET, SO_REUSEADDR, &on, sizeof(on));
         sockaddr_in address{};
         address.sin_family = AF_INET;
-        address.sin_port = htons(port);
+        address.sin_port = htons(peer_listener);
         ::inet_pton(AF_INET, host.c_str(), &address.sin_addr);
         // The kernel accepts what is in the backlog, and nobody ever takes it out.
         listens_ =

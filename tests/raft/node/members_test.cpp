@@ -15,7 +15,7 @@ using To = MemberChange::To;
 /// Asks whoever leads until the change is accepted.
 bool change_members(const TestCluster& cluster, const std::vector<MemberChange>& changes) {
     return eventually([&] {
-        for (NodeId id = 1; id <= cluster.size(); ++id) {
+        for (const NodeId id : cluster.started()) {
             TestClient client(cluster.host(id), TestCluster::client_port);
             const auto reply = client.change(changes);
             if (reply && reply->status == ReplyStatus::ok) {
@@ -106,7 +106,7 @@ TEST(Members, ALeaderThatIsRemovedLeavesTheOthersServing) {
 }
 
 TEST(Members, LeadershipGoesWhereItIsAsked) {
-    TestCluster cluster(3, {});
+    TestCluster cluster(3, steady_leader());
     cluster.start_all();
     const NodeId leader = await_leader(cluster);
     ASSERT_NE(leader, no_node);
@@ -119,7 +119,7 @@ TEST(Members, LeadershipGoesWhereItIsAsked) {
 }
 
 TEST(Members, FollowersServeReadsWhereTheCallerAllowsIt) {
-    TestCluster cluster(3, {});
+    TestCluster cluster(3, steady_leader());
     cluster.start_all();
     const NodeId leader = await_leader(cluster);
     ASSERT_NE(leader, no_node);
@@ -140,7 +140,7 @@ TEST(Members, FollowersServeReadsWhereTheCallerAllowsIt) {
 }
 
 TEST(Members, StayAsTheyAreWhileOneKnowsNoChanges) {
-    TestCluster cluster(3, {});
+    TestCluster cluster(3, steady_leader());
     cluster.start(1);
     cluster.start(2);
     cluster.start(3, {"--keep-level-1"});

@@ -1,14 +1,15 @@
 #include "tests/raft/node/node_process.hpp"
 
+#include <arpa/inet.h>
 #include <cstdlib>
 #include <fcntl.h>
 #include <fstream>
 #include <iterator>
-#include <random>
 #include <signal.h>
 #include <stdexcept>
 #include <sys/prctl.h>
 #include <sys/resource.h>
+#include <sys/socket.h>
 #include <sys/wait.h>
 #include <thread>
 #include <unistd.h>
@@ -26,6 +27,11 @@ bool eventually(const std::function<bool()>& holds) {
         std::this_thread::sleep_for(std::chrono::milliseconds(5));
     }
     return true;
+}
+
+std::vector<std::string> steady_leader(std::vector<std::string> arguments) {
+    arguments.insert(arguments.end(), {"--election-min-ms", "2000", "--election-max-ms", "3000"});
+    return arguments;
 }
 
 TemporaryDirectory::TemporaryDirectory() {
@@ -113,8 +119,26 @@ std::string NodeProcess::stderr_text() const {
 
 TestCluster::TestCluster(NodeId nodes, std::vector<std::string> extra_arguments)
     : nodes_(nodes), extra_arguments_(std::move(extra_arguments)) {
-    std::random_device device;
-    prefix_ = fmt::format("127.{}.{}.", 1 + device() % 250, 1 + device() % 250);
+    // Squall's runs reserve their subnets at the same address, so no two clusters share one.
+    claim_ = ::socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0);
+    for (int i = 0; i < 250; ++i) {
+        const int number = ::getpid() + i;
+        prefix_ = fmt::format("127.{}.{}.", 1 + number / 250 % 250, 1 + number % 250);
+        sockaddr_in address{};
+        address.sin_family = AF_INET;
+        address.sin_port = htons(peer_port);
+        ::inet_pton(AF_INET, host(254).c_str(), &address.sin_addr);
+        if (::bind(claim_, reinterpret_cast<const sockaddr*>(&address), sizeof(address)) == 0) {
+            return;
+        }
+    }
+    ::close(claim_);
+    throw std::runtime_error(fmt::format("port {} is taken on every loopback subnet", peer_port));
+}
+
+TestCluster::~TestCluster() {
+    processes_.clear();
+    ::close(claim_);
 }
 
 std::string TestCluster::host(NodeId id) const {
@@ -177,6 +201,14 @@ void TestCluster::join(NodeId id) {
     std::vector<std::string> all = places(id);
     all.insert(all.end(), {"--join", members});
     run(id, all);
+}
+
+std::vector<NodeId> TestCluster::started() const {
+    std::vector<NodeId> ids;
+    for (const auto& [id, process] : processes_) {
+        ids.push_back(id);
+    }
+    return ids;
 }
 
 void TestCluster::start_all() {

@@ -19,7 +19,11 @@ namespace squall::raft::node::test {
 
 /// Generous: tests run on loaded machines and under sanitizers. Nothing waits so long when it
 /// works.
-inline constexpr auto patience = std::chrono::seconds(20);
+inline constexpr auto patience = std::chrono::seconds(60);
+
+/// Adds election timeouts that outlast the stalls of a loaded machine to a node's arguments. Tests
+/// use them when they assume that the first leader stays in office.
+[[nodiscard]] std::vector<std::string> steady_leader(std::vector<std::string> arguments = {});
 
 /// Tries again every few milliseconds until it holds. False: it never did.
 [[nodiscard]] bool eventually(const std::function<bool()>& holds);
@@ -79,6 +83,9 @@ class NodeProcess {
 class TestCluster {
   public:
     TestCluster(NodeId nodes, std::vector<std::string> extra_arguments);
+    ~TestCluster();
+    TestCluster(const TestCluster&) = delete;
+    TestCluster& operator=(const TestCluster&) = delete;
 
     /// `more`: arguments for this life only.
     void start(NodeId id, const std::vector<std::string>& more = {});
@@ -96,6 +103,9 @@ class TestCluster {
 
     [[nodiscard]] NodeId size() const { return nodes_; }
 
+    /// Every node that was ever started. One that joined later may be the leader, too.
+    [[nodiscard]] std::vector<NodeId> started() const;
+
     [[nodiscard]] std::filesystem::path data_directory(NodeId id) const;
     [[nodiscard]] std::filesystem::path trace_directory(NodeId id) const;
 
@@ -112,6 +122,7 @@ class TestCluster {
     NodeId nodes_;
     std::vector<std::string> extra_arguments_;
     std::string prefix_;  ///< "127.a.b."
+    int claim_ = -1;      ///< A bound socket that reserves the prefix.
     TemporaryDirectory directory_;
     std::map<NodeId, std::string> programs_;
     std::map<NodeId, std::unique_ptr<NodeProcess>> processes_;

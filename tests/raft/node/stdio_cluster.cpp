@@ -117,7 +117,7 @@ json StdioCluster::call_any(const json& body) {
     json last;
     static_cast<void>(eventually([&] {
         for (const auto& [name, node] : nodes_) {
-            const auto answer = call(name, body, std::chrono::seconds(2));
+            const auto answer = call(name, body);
             if (answer) {
                 last = *answer;
                 const int code = last.value("code", 0);

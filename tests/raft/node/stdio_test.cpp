@@ -35,17 +35,17 @@ std::string kind(const json& answer) {
     return type == "error" ? fmt::format("error {}", answer.value("code", -1)) : type;
 }
 
-std::uint64_t metric(StdioCluster& cluster, const std::string& name, const char* metric) {
+std::uint64_t stdio_metric(StdioCluster& cluster, const std::string& name, const char* metric) {
     const auto answer = cluster.call(name, {{"type", "status"}});
     return answer ? answer->at("status").at("metrics").at(metric).get<std::uint64_t>() : 0;
 }
 
-int exit_code(const std::optional<int>& status) {
+int stdio_exit_code(const std::optional<int>& status) {
     return status && WIFEXITED(*status) ? WEXITSTATUS(*status) : -1;
 }
 
 TEST(Stdio, ThreeNodesServeWhatMaelstromAsks) {
-    StdioCluster cluster(three, {});
+    StdioCluster cluster(three, steady_leader());
     ASSERT_TRUE(cluster.start_all());
     const json key = {1, "a"};
 
@@ -69,7 +69,7 @@ TEST(Stdio, ThreeNodesServeWhatMaelstromAsks) {
 }
 
 TEST(Stdio, AllAgreeOnTheLeaderAndOthersRefuse) {
-    StdioCluster cluster(three, {});
+    StdioCluster cluster(three, steady_leader());
     ASSERT_TRUE(cluster.start_all());
     const std::string leader = cluster.await_leader();
     ASSERT_NE(leader, "");
@@ -113,7 +113,7 @@ TEST(Stdio, AKilledNodeComesBackWithItsDataAndCountsForAMajority) {
 }
 
 TEST(Stdio, AMutationWhoseLeaderLostItsOfficeIsNotAnsweredDefinitely) {
-    StdioCluster cluster(three, {});
+    StdioCluster cluster(three, steady_leader());
     ASSERT_TRUE(cluster.start_all());
     ASSERT_EQ(kind(cluster.call_any(write(1, 1))), "write_ok");
     const std::string leader = cluster.await_leader();
@@ -161,9 +161,9 @@ TEST(Stdio, HostileInputIsCountedAndNothingMore) {
 
     ASSERT_TRUE(second);
     EXPECT_EQ(kind(*second), "error 12");
-    EXPECT_EQ(metric(cluster, "n1", "lines_too_long"), 1U);
-    EXPECT_EQ(metric(cluster, "n1", "lines_ignored"), 7U);
-    EXPECT_EQ(metric(cluster, "n1", "frames_malformed"), 1U);
+    EXPECT_EQ(stdio_metric(cluster, "n1", "lines_too_long"), 1U);
+    EXPECT_EQ(stdio_metric(cluster, "n1", "lines_ignored"), 7U);
+    EXPECT_EQ(stdio_metric(cluster, "n1", "frames_malformed"), 1U);
     EXPECT_EQ(kind(cluster.call_any(read(1))), "error 20");
 }
 
@@ -207,7 +207,7 @@ TEST(Stdio, TheEndOfItsInputEndsItAndItsTemporaryData) {
 
     node.close_input();
 
-    EXPECT_EQ(exit_code(node.process().wait()), 0);
+    EXPECT_EQ(stdio_exit_code(node.process().wait()), 0);
     EXPECT_TRUE(std::filesystem::is_empty(temporary));
 }
 
@@ -217,7 +217,7 @@ TEST(Stdio, TheEndOfItsInputBeforeInitEndsIt) {
 
     node.close_input();
 
-    EXPECT_EQ(exit_code(node.process().wait()), 0);
+    EXPECT_EQ(stdio_exit_code(node.process().wait()), 0);
 }
 
 TEST(Stdio, AnOutputThatNobodyReadsAnyMoreEndsIt) {
@@ -226,7 +226,7 @@ TEST(Stdio, AnOutputThatNobodyReadsAnyMoreEndsIt) {
 
     cluster.node("n1").close_output();
 
-    EXPECT_EQ(exit_code(cluster.node("n1").process().wait()), 0);
+    EXPECT_EQ(stdio_exit_code(cluster.node("n1").process().wait()), 0);
     EXPECT_THAT(cluster.stderr_text("n1"), HasSubstr("output closed"));
 }
 
@@ -237,7 +237,7 @@ TEST(Stdio, SigtermEndsItAndKeepsWhatWasWritten) {
 
     cluster.node("n1").process().signal(SIGTERM);
 
-    EXPECT_EQ(exit_code(cluster.node("n1").process().wait()), 0);
+    EXPECT_EQ(stdio_exit_code(cluster.node("n1").process().wait()), 0);
     ASSERT_TRUE(cluster.start("n1"));
     EXPECT_EQ(cluster.call_any(read(1)).value("value", -1), 1);
 }
@@ -269,7 +269,7 @@ TEST(Stdio, AnOutputThatIsNotReadHoldsABoundedAmount) {
         ASSERT_TRUE(cluster.node("n1").write(echo));
     }
 
-    EXPECT_GT(metric(cluster, "n1", "answers_dropped"), 5U);
+    EXPECT_GT(stdio_metric(cluster, "n1", "answers_dropped"), 5U);
     EXPECT_EQ(kind(cluster.call_any({{"type", "echo"}, {"echo", 1}})), "echo_ok");
 }
 

@@ -133,8 +133,8 @@ NodeId await_leader(const TestCluster& cluster, NodeId without) {
 
 std::optional<server::Reply> call_any(const TestCluster& cluster, const server::Request& request) {
     std::optional<server::Reply> reply;
-    static_cast<void>(eventually([&] {
-        for (NodeId id = 1; id <= cluster.size(); ++id) {
+    const bool ok = eventually([&] {
+        for (const NodeId id : cluster.started()) {
             TestClient client(cluster.host(id), TestCluster::client_port);
             reply = client.call(request);
             if (reply && reply->status == server::ReplyStatus::ok) {
@@ -142,8 +142,8 @@ std::optional<server::Reply> call_any(const TestCluster& cluster, const server::
             }
         }
         return false;
-    }));
-    return reply;
+    });
+    return ok ? reply : std::nullopt;
 }
 
 server::Request put(const std::string& key, const std::string& value) {

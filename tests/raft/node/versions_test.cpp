@@ -1,8 +1,7 @@
 // Clusters of which some nodes run the last release: they serve together, nothing new is written
 // before all know it, and until then going back works.
-#include <array>
 #include <csignal>
-#include <cstdio>
+#include <filesystem>
 #include <sys/wait.h>
 
 #include <gmock/gmock.h>
@@ -19,29 +18,20 @@ using ::testing::HasSubstr;
 class Versions : public ::testing::Test {
   protected:
     void SetUp() override {
-        FILE* pipe = ::popen(RELEASED_NODE " " RELEASED_FOLDER, "r");
-        std::array<char, 4096> line{};
-        const bool printed = std::fgets(line.data(), line.size(), pipe) != nullptr;
-        const int status = ::pclose(pipe);
-        if (WIFEXITED(status) && WEXITSTATUS(status) == 4) {
-            GTEST_SKIP() << "this checkout does not hold the released version";
+        if (!std::filesystem::exists(RELEASED_NODE)) {
+            GTEST_SKIP() << "the git history of this checkout does not contain the last release";
         }
-        ASSERT_TRUE(printed && status == 0) << "the released raft-node cannot be built";
-        released_ = std::string(line.data());
-        released_.pop_back();
     }
 
     /// `node` runs the released program from its next start on, or today's.
-    void use(TestCluster& cluster, NodeId node, bool released) const {
-        cluster.set_program(node, released ? released_ : "");
+    static void use(TestCluster& cluster, NodeId node, bool released) {
+        cluster.set_program(node, released ? RELEASED_NODE : "");
     }
 
     static bool writes(const TestCluster& cluster, const std::string& value) {
         return call_any(cluster, put("k", value)).has_value() &&
                call_any(cluster, get("k"))->value == value;
     }
-
-    std::string released_;
 };
 
 TEST_F(Versions, OldAndNewNodesServeTogetherAndCanChangePlaces) {

@@ -10,7 +10,7 @@ add_library(raft_scenarios OBJECT
             inputs.cpp
             questions.cpp
             scenario.cpp)
-target_link_libraries(raft_scenarios PUBLIC squall_options squall_raft squall_raft_server fmt::fmt)
+target_link_libraries(raft_scenarios PUBLIC squall_test_options squall_raft squall_raft_server fmt::fmt)
 
 squall_test(test_raft_scenarios LABEL unit SOURCES
             script_test.cpp

@@ -3,6 +3,7 @@
 #include <map>
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include "tests/raft/scenarios/describe.hpp"
 #include "tests/raft/scenarios/player.hpp"

@@ -30,7 +30,7 @@ Step write(std::string key, std::string value) {
     return {StepKind::write, std::move(key), std::move(value)};
 }
 
-Step append(std::string key, std::string value) {
+Step append_step(std::string key, std::string value) {
     return {StepKind::append, std::move(key), std::move(value)};
 }
 
@@ -54,9 +54,10 @@ std::string seen(KeyValueStore& store, const Steps& steps) {
 TEST(Transactions, ReadWhatTheyWroteBefore) {
     KeyValueStore store;
 
-    EXPECT_EQ(seen(store, {read("x"), write("x", "1"), append("y", "a,"), read("x"), read("y")}),
-              "- 1 a, ");
-    EXPECT_EQ(seen(store, {append("y", "b,"), read("y"), write("x", "2")}), "a,b, ");
+    EXPECT_EQ(
+        seen(store, {read("x"), write("x", "1"), append_step("y", "a,"), read("x"), read("y")}),
+        "- 1 a, ");
+    EXPECT_EQ(seen(store, {append_step("y", "b,"), read("y"), write("x", "2")}), "a,b, ");
     EXPECT_EQ(store.get("x"), "2");
 }
 
@@ -65,7 +66,7 @@ TEST(Transactions, ChangeNothingWhereAnExpectationFails) {
     EXPECT_EQ(seen(store, {expect("x", std::nullopt), write("x", "1"), write("y", "1")}), "");
 
     EXPECT_EQ(seen(store, {write("y", "2"), expect("x", std::nullopt), read("y")}), "refused 1 ");
-    EXPECT_EQ(seen(store, {expect("x", "2"), append("x", "2")}), "refused ");
+    EXPECT_EQ(seen(store, {expect("x", "2"), append_step("x", "2")}), "refused ");
     EXPECT_EQ(seen(store, {expect("x", "1"), write("x", "3"), read("x")}), "3 ");
     EXPECT_EQ(store.get("y"), "1");
 }
@@ -76,7 +77,7 @@ TEST(Transactions, DoSomethingElseWhereAnExpectationFails) {
     const Steps steps{expect("x", std::nullopt),
                       write("x", "1"),
                       otherwise,
-                      append("x", "0"),
+                      append_step("x", "0"),
                       write("y", "1"),
                       read("x")};
 
@@ -92,14 +93,14 @@ TEST(Transactions, ThatWouldExceedTheLargestValueChangeNothing) {
 
     const auto twice = store.apply(transaction({write("y", "1"), read("x"), read("x")}));
     const auto longer = store.apply(
-        transaction({write("y", "1"), append("x", std::string(max_value_bytes / 2, 'x'))}));
+        transaction({write("y", "1"), append_step("x", std::string(max_value_bytes / 2, 'x'))}));
 
     EXPECT_FALSE(twice.applied || twice.value || longer.applied || longer.value);
     EXPECT_EQ(store.get("y"), std::nullopt);
 }
 
 TEST(Transactions, TravelAsBytes) {
-    const Steps steps{read("x"), write("y", ""), append("z", "1,"), expect("x", "1")};
+    const Steps steps{read("x"), write("y", ""), append_step("z", "1,"), expect("x", "1")};
 
     EXPECT_EQ(decode_steps(encode_steps(steps)), steps);
     EXPECT_EQ(decode_steps(encode_steps(steps) + "x"), std::nullopt);

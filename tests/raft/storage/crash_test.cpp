@@ -15,7 +15,7 @@
 namespace squall::raft::storage {
 namespace {
 
-StorageConfig config() {
+StorageConfig crash_config() {
     StorageConfig made;
     made.node = 1;
     made.segment_bytes = 4096;
@@ -118,7 +118,7 @@ CrashPolicy any_crash() {
 RC_GTEST_PROP(StorageUnderCrashes, RecoversEverythingConfirmed, ()) {
     MemoryDisk disk;
     Life life;
-    auto storage = std::make_optional<Storage>(disk, config());
+    auto storage = std::make_optional<Storage>(disk, crash_config());
     const auto rounds = *rc::gen::inRange(1, 30);
     for (int round = 0; round < rounds; ++round) {
         const Recovered before = life.state();
@@ -142,7 +142,7 @@ RC_GTEST_PROP(StorageUnderCrashes, RecoversEverythingConfirmed, ()) {
         }
         storage.reset();
         disk.crash(any_crash());
-        storage.emplace(disk, config());
+        storage.emplace(disk, crash_config());
         Recovered found = storage->take_recovered();
         if (confirmed) {
             RC_ASSERT(same(found, life.state(), life.compacted()));
@@ -152,7 +152,7 @@ RC_GTEST_PROP(StorageUnderCrashes, RecoversEverythingConfirmed, ()) {
         life.continue_from(std::move(found));
     }
     storage.reset();
-    RC_ASSERT(same(Storage(disk, config()).take_recovered(), life.state(), life.compacted()));
+    RC_ASSERT(same(Storage(disk, crash_config()).take_recovered(), life.state(), life.compacted()));
 }
 
 /// After a failed fsync a start may find in the page cache what the disk does not have. What it
@@ -161,7 +161,7 @@ RC_GTEST_PROP(StorageUnderCrashes, WhatAStartReportsAfterAFailedSyncIsDurable, (
     MemoryDisk disk;
     Life life;
     {
-        Storage storage(disk, config());
+        Storage storage(disk, crash_config());
         const auto rounds = *rc::gen::inRange(0, 12);
         for (int round = 0; round < rounds; ++round) {
             const Persist persist = life.next();
@@ -175,18 +175,18 @@ RC_GTEST_PROP(StorageUnderCrashes, WhatAStartReportsAfterAFailedSyncIsDurable, (
         }
     }
     disk.crash({CrashPolicy::Unsynced::keep, *rc::gen::arbitrary<std::uint64_t>()});
-    const Recovered found = Storage(disk, config()).take_recovered();
+    const Recovered found = Storage(disk, crash_config()).take_recovered();
 
     disk.crash({CrashPolicy::Unsynced::drop, 0});
 
-    RC_ASSERT(same(Storage(disk, config()).take_recovered(), found, life.compacted()));
+    RC_ASSERT(same(Storage(disk, crash_config()).take_recovered(), found, life.compacted()));
 }
 
 RC_GTEST_PROP(StorageUnderCrashes, RecoveryItselfMayCrash, ()) {
     MemoryDisk disk;
     Life life;
     {
-        Storage storage(disk, config());
+        Storage storage(disk, crash_config());
         for (int i = 0; i < 20; ++i) {
             const Persist persist = life.next();
             storage.write(std::span(&persist, 1));
@@ -195,13 +195,13 @@ RC_GTEST_PROP(StorageUnderCrashes, RecoveryItselfMayCrash, ()) {
     for (int attempt = 0; attempt < 10; ++attempt) {
         disk.fail_after(*rc::gen::inRange<std::uint64_t>(0, 4));
         try {
-            const Storage storage(disk, config());
+            const Storage storage(disk, crash_config());
         } catch (const DiskError&) {
         }
         disk.crash(any_crash());
     }
 
-    RC_ASSERT(same(Storage(disk, config()).take_recovered(), life.state(), life.compacted()));
+    RC_ASSERT(same(Storage(disk, crash_config()).take_recovered(), life.state(), life.compacted()));
 }
 
 /// Writes a confirmed batch and then an unconfirmed one into one segment.
@@ -217,7 +217,7 @@ struct Cut {
 Cut make_cut() {
     Cut cut;
     MemoryDisk disk;
-    Storage storage(disk, config());
+    Storage storage(disk, crash_config());
     const Persist first = appended(entries(1, 1, 3, "confirmed"));
     storage.write(std::span(&first, 1));
     apply(cut.state, first);
@@ -236,14 +236,14 @@ void expect_prefix(const Cut& cut, const std::string& bytes, std::size_t at) {
     // Whoever recovers from a tear goes on writing, and that must survive the next start too.
     Recovered found;
     {
-        Storage storage(disk, config());
+        Storage storage(disk, crash_config());
         found = storage.take_recovered();
         const Persist more = voted(9, 3);
         storage.write(std::span(&more, 1));
     }
     EXPECT_TRUE(is_some_prefix(found, cut.state, 0, cut.batch)) << "at " << at;
     found.hard_state = {9, 3};
-    EXPECT_TRUE(same(Storage(disk, config()).take_recovered(), found)) << "at " << at;
+    EXPECT_TRUE(same(Storage(disk, crash_config()).take_recovered(), found)) << "at " << at;
 }
 
 TEST(TornWrite, EveryPrefixFollowedByZerosRecovers) {
@@ -259,19 +259,19 @@ TEST(TornWrite, EveryPrefixFollowedByZerosRecovers) {
 TEST(TornWrite, IsCountedWhenItIsRepairedAndOnlyThen) {
     MemoryDisk disk;
     {
-        Storage storage(disk, config());
+        Storage storage(disk, crash_config());
         const Persist persist = appended(entries(1, 1, 1, "x"));
         storage.write(std::span(&persist, 1));
     }
     const std::string name = disk.list().front();
     std::string bytes = disk.contents(name);
-    ASSERT_EQ(Storage(disk, config()).repaired_tails(), 0U);
+    ASSERT_EQ(Storage(disk, crash_config()).repaired_tails(), 0U);
 
     bytes.replace(bytes.find_last_not_of('\0') - 15, 16, 16, '\0');
     disk.set_contents(name, bytes);
 
-    EXPECT_EQ(Storage(disk, config()).repaired_tails(), 1U);
-    EXPECT_EQ(Storage(disk, config()).repaired_tails(), 0U);
+    EXPECT_EQ(Storage(disk, crash_config()).repaired_tails(), 1U);
+    EXPECT_EQ(Storage(disk, crash_config()).repaired_tails(), 0U);
 }
 
 TEST(TornWrite, EveryPrefixThatEndsTheFileRecovers) {
@@ -318,12 +318,12 @@ TEST(TornWrite, TearBehindAnIncompleteBatchRecovers) {
         (void)disk.open(cut.name, true);
         disk.set_contents(cut.name, bytes);
         {
-            Storage storage(disk, config());
+            Storage storage(disk, crash_config());
             disk.fail_after(0);
             EXPECT_THROW(storage.write(more), DiskError);
         }
         disk.crash({CrashPolicy::Unsynced::scatter, choice});
-        const Recovered found = Storage(disk, config()).take_recovered();
+        const Recovered found = Storage(disk, crash_config()).take_recovered();
         EXPECT_TRUE(is_some_prefix(found, state, 0, more)) << choice;
     }
 }
@@ -336,7 +336,7 @@ TEST(TornWrite, LossOfAConfirmedSectorIsCorruption) {
     (void)disk.open(cut.name, true);
     disk.set_contents(cut.name, bytes);
 
-    EXPECT_THROW(Storage(disk, config()), Corruption);
+    EXPECT_THROW(Storage(disk, crash_config()), Corruption);
 }
 
 TEST(TornWrite, EveryCutOfTheWholeSegmentStartsOrIsRefused) {
@@ -347,7 +347,7 @@ TEST(TornWrite, EveryCutOfTheWholeSegmentStartsOrIsRefused) {
         (void)disk.open(cut.name, true);
         disk.set_contents(cut.name, cut.bytes.substr(0, at));
         try {
-            const Storage storage(disk, config());
+            const Storage storage(disk, crash_config());
         } catch (const Corruption&) {
         }
     }

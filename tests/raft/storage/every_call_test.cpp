@@ -18,7 +18,7 @@ namespace {
 
 using Batch = std::vector<Persist>;
 
-StorageConfig config() {
+StorageConfig call_config() {
     StorageConfig made;
     made.node = 1;
     made.segment_bytes = 4096;
@@ -73,7 +73,7 @@ struct Lived {
 };
 
 /// False: the disk failed before it was done.
-bool write(Storage& storage, const Batch& batch) {
+bool write_step(Storage& storage, const Batch& batch) {
     try {
         storage.write(batch);
         return true;
@@ -84,7 +84,7 @@ bool write(Storage& storage, const Batch& batch) {
 
 Lived live(MemoryDisk& disk, std::span<const Batch> batches) {
     Lived lived;
-    Storage storage(disk, config());
+    Storage storage(disk, call_config());
     for (const Batch& batch : batches) {
         storage.write(batch);
         lived.add(batch);
@@ -110,16 +110,16 @@ bool crash_after(const std::vector<Batch>& batches,
     const Lived before = live(disk, std::span(batches).first(position));
     bool confirmed = false;
     {
-        Storage storage(disk, config());
+        Storage storage(disk, call_config());
         disk.fail_after(calls);
-        confirmed = write(storage, batches[position]);
+        confirmed = write_step(storage, batches[position]);
     }
     disk.crash(loss);
     Lived after = before;
     after.add(batches[position]);
     Recovered found;
     {
-        Storage storage(disk, config());
+        Storage storage(disk, call_config());
         found = storage.take_recovered();
         EXPECT_TRUE(confirmed
                         ? same(found, after.state, after.compacted)
@@ -132,7 +132,7 @@ bool crash_after(const std::vector<Batch>& batches,
         apply(found, more);
     }
     disk.crash({CrashPolicy::Unsynced::drop, 0});
-    EXPECT_TRUE(same(Storage(disk, config()).take_recovered(), found, after.compacted))
+    EXPECT_TRUE(same(Storage(disk, call_config()).take_recovered(), found, after.compacted))
         << "batch " << position << ", " << calls << " calls";
     return !confirmed;
 }
@@ -164,12 +164,12 @@ TEST(StorageEveryCall, ACrashBetweenAnyTwoCallsOfARecoveryLosesNothing) {
                 const Lived lived = live(disk, std::span(batches).first(position));
                 disk.fail_after(calls);
                 try {
-                    const Storage storage(disk, config());
+                    const Storage storage(disk, call_config());
                     failed = false;
                 } catch (const DiskError&) {
                 }
                 disk.crash(loss);
-                Storage storage(disk, config());
+                Storage storage(disk, call_config());
                 const Recovered found = storage.take_recovered();
                 EXPECT_TRUE(same(found, lived.state, lived.compacted))
                     << "after " << position << " batches, " << calls << " calls";

@@ -23,5 +23,5 @@ add_test(NAME raft.zoo.symbols
                  $<TARGET_FILE:squall_raft> $<TARGET_FILE:raft_without_zoo> $<BOOL:${SQUALL_ZOO}>
                  ${PROJECT_SOURCE_DIR}/raft/zoo/catalogue.hpp $<TARGET_FILE:raft-node>)
 # Of the programs that users get; sanitizers would find nothing more.
-set_tests_properties(raft.zoo.symbols PROPERTIES LABELS sim)
-add_dependencies(system_tests raft_without_zoo raft-node)
+set_tests_properties(raft.zoo.symbols PROPERTIES LABELS package)
+add_dependencies(package_tests raft_without_zoo raft-node)

@@ -24,7 +24,7 @@ target_compile_definitions(
 add_dependencies(clock_shim_test squall_clock squall_clock_probe squall_static_program)
 
 add_executable(clock_shim_bench ${PROJECT_SOURCE_DIR}/tests/bench/clock_shim_bench.cpp)
-add_dependencies(system_tests clock_shim_bench)
+add_dependencies(benchmarks clock_shim_bench)
 target_link_libraries(clock_shim_bench PRIVATE squall_harness_process fmt::fmt)
 target_compile_definitions(
   clock_shim_bench PRIVATE CLOCK_SHIM="$<TARGET_FILE:squall_clock>"

@@ -57,6 +57,7 @@ class Shimmed {
         ::close(output[1]);
         input_ = input[1];
         output_ = ::fdopen(output[0], "r");
+        std::setvbuf(output_, nullptr, _IONBF, 0);
     }
 
     ~Shimmed() {
@@ -93,7 +94,7 @@ class Shimmed {
         input_ = ::open("/dev/null", O_WRONLY | O_CLOEXEC);
     }
 
-    /// One line at a time is asked for, so that nothing is ever left in the stream's own buffer.
+    /// The stream is unbuffered, so the pipe holds every line that has not been returned.
     [[nodiscard]] bool says_something_within(std::chrono::milliseconds time) const {
         pollfd output{::fileno(output_), POLLIN, 0};
         return ::poll(&output, 1, static_cast<int>(time.count())) > 0;

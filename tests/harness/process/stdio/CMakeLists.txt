@@ -10,8 +10,11 @@ target_compile_definitions(harness_stdio_test
 add_executable(echo_node ${PROJECT_SOURCE_DIR}/tests/bench/echo_node.cpp)
 target_link_libraries(echo_node PRIVATE squall_options)
 add_executable(stdio_router_bench ${PROJECT_SOURCE_DIR}/tests/bench/stdio_router_bench.cpp)
-add_dependencies(system_tests stdio_router_bench)
+add_dependencies(benchmarks stdio_router_bench)
 target_link_libraries(stdio_router_bench PRIVATE squall_harness_process fmt::fmt Boost::headers
                                                  Boost::filesystem Threads::Threads)
 set_target_properties(echo_node stdio_router_bench
                       PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${PROJECT_BINARY_DIR}/bin)
+
+squall_test_properties(harness_stdio_test . COST 4)
+squall_test_properties(harness_stdio_test AFlood PROCESSORS 2 COST 8)

@@ -230,7 +230,7 @@ def panics_when_late():
     store = Store()
     for message, body in lines():
         if message["src"].startswith("n"):
-            if time.monotonic() - body["sent"] > 0.3:
+            if time.monotonic() - body["sent"] > 2:
                 print("panic: message from the past", file=sys.stderr, flush=True)
                 os.abort()
             continue

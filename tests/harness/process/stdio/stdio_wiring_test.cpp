@@ -21,7 +21,7 @@ using ::testing::ElementsAre;
 using ::testing::HasSubstr;
 using ::testing::Not;
 
-Plan plan_of(const std::string& how, Duration time_limit = 1s) {
+Plan plan_of(const std::string& how, Duration time_limit = 2s) {
     Plan plan;
     plan.seed = 5;
     plan.system = "maelstrom";
@@ -70,6 +70,14 @@ class Stdio : public ::testing::Test {
         return {};
     }
 
+    /// The violation is always reported. Squall excuses it if it measured a stall of the machine.
+    static void expect_no_progress(const Results& results) {
+        const Check progress = check(results, "progress");
+        const bool excused = progress.reason.find(", but the machine kept") != std::string::npos;
+        EXPECT_EQ(progress.verdict, excused ? Verdict::unknown : Verdict::invalid)
+            << progress.reason;
+    }
+
     TemporaryDirectory directory;
     RunRecord record;
 };
@@ -77,7 +85,7 @@ class Stdio : public ::testing::Test {
 }  // namespace
 
 TEST_F(Stdio, ACorrectProgramIsValidUnderFaults) {
-    Plan plan = plan_of("correct", 2s);
+    Plan plan = plan_of("correct", 3s);
     add(plan, 200ms, 300ms, on_link({2, 3}, {.cut = true}));
     add(plan, 600ms, 300ms, nemesis::KillFault{{2}});
     add(plan, 1100ms, 300ms, nemesis::PauseFault{{1}});
@@ -101,8 +109,7 @@ TEST_F(Stdio, AStaleReadIsToldAtOnceAndEndsTheRun) {
 
     ASSERT_EQ(told.size(), 1U);
     EXPECT_EQ(told.front().check.name, "linearizable");
-    // A busy machine is late; the run itself would go on for a minute.
-    EXPECT_LT(record.elapsed, 30s);
+    EXPECT_LT(record.elapsed, plan.time_limit);
     EXPECT_EQ(results.verdict, RunVerdict::invalid);
     EXPECT_EQ(check(results, "linearizable").verdict, Verdict::invalid);
     EXPECT_EQ(results.reasons.size(), 1U) << ::testing::PrintToString(results.reasons);
@@ -129,7 +136,7 @@ TEST_F(Stdio, OtherViolationsEndTheRunToo) {
 
         ASSERT_EQ(record.live_findings.size(), 1U) << how;
         EXPECT_EQ(record.live_findings.front().check.name, name);
-        EXPECT_LT(record.elapsed, 30s) << how;
+        EXPECT_LT(record.elapsed, plan.time_limit) << how;
         EXPECT_EQ(check(judge(record, {}), name).verdict, Verdict::invalid);
     }
 }
@@ -205,7 +212,7 @@ TEST_F(Stdio, MessagesToNobodyAndInNobodysNameAreFindings) {
 
 TEST_F(Stdio, AProgramThatNeverAnswersMakesNoProgress) {
     const Results results = run(plan_of("silent"));
-    EXPECT_EQ(check(results, "progress").verdict, Verdict::invalid);
+    expect_no_progress(results);
     EXPECT_EQ(check(results, "linearizable").verdict, Verdict::valid);
 }
 
@@ -235,7 +242,7 @@ TEST_F(Stdio, AClosedOutputIsToldAndANodeWithoutOneMakesNoProgress) {
     const Results results = run(plan_of("closes_stdout", 2s));
     EXPECT_THAT(::testing::PrintToString(check(results, "protocol").details),
                 HasSubstr("n2 closed its standard output and lived on"));
-    EXPECT_EQ(check(results, "progress").verdict, Verdict::invalid);
+    expect_no_progress(results);
 }
 
 TEST_F(Stdio, AProgramThatIgnoresSigtermIsEnded) {
@@ -243,8 +250,8 @@ TEST_F(Stdio, AProgramThatIgnoresSigtermIsEnded) {
 }
 
 TEST_F(Stdio, APanicUnderDelayIsACrashWithItsMessage) {
-    Plan plan = plan_of("panics_when_late", 2s);
-    add(plan, 300ms, 1s, on_link({1, 2}, {.delay = 500ms}));
+    Plan plan = plan_of("panics_when_late", 4s);
+    add(plan, 100ms, 3800ms, on_link({1, 2}, {.delay = 2100ms}));
     const Results results = run(plan);
     const Check crash = check(results, "no-crash");
     EXPECT_EQ(crash.verdict, Verdict::invalid);
@@ -281,8 +288,8 @@ TEST_F(Stdio, TwoLeadersOfOneTermAreInvalid) {
 }
 
 TEST_F(Stdio, StandingLatencyDelaysMessagesBetweenNodesOnly) {
-    Plan plan = plan_of("panics_when_late");
-    plan.latency = 600ms;
+    Plan plan = plan_of("panics_when_late", 4s);
+    plan.latency = 2100ms;
     const Results results = run(plan);
     EXPECT_EQ(check(results, "no-crash").verdict, Verdict::invalid);
     EXPECT_GT(results.operations.ok, 50U);

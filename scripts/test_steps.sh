@@ -1,0 +1,38 @@
+# Sourced by scripts/test and .ci/run, after setup.sh: timed steps and their summary.
+# shellcheck shell=bash
+
+# begin_steps DIRECTORY: empties the directory for the logs and JUnit files of the steps.
+begin_steps() {
+  results=$1
+  rm -rf "$results"
+  mkdir -p "$results"
+}
+
+# step NAME COMMAND...: runs the command, and records its time and its exit code, which it returns.
+step() {
+  local name=$1 began=$SECONDS code=0
+  shift
+  printf '\n== %s\n' "$name"
+  "$@" || code=$?
+  printf '%s\t%d\t%d\n' "$name" $((SECONDS - began)) "$code" >>"$results/steps.tsv"
+  echo "== $name: $((SECONDS - began)) s"
+  return "$code"
+}
+
+# test_step NAME PRESET CTEST_ARGS...: a failure does not stop later steps; end_steps reports it.
+test_step() {
+  step "$1" run_ctest "$results/${1// /-}" "${@:2}" || true
+}
+
+# Tests that pass in under ten seconds appear in the log only.
+run_ctest() {
+  ctest --test-dir "build/$2" --output-on-failure --no-tests=error --no-label-summary --test-output-truncation head \
+    --output-junit "$1.xml" "${@:3}" | tee "$1.log" |
+    sed -uE '/^$|^Internal ctest|^Test project|^Total Test|^ +Start +[0-9]+: | Passed +[0-9][.][0-9]+ sec$/d'
+  return "${PIPESTATUS[0]}"
+}
+
+# end_steps [DIRECTORY...]: prints the summary, including the steps in those directories, and exits.
+end_steps() {
+  exec python3 scripts/test_summary.py "$@" "$results"
+}
