@@ -30,12 +30,6 @@ bool proves_bite(const std::string& effect) {
     return !effect.ends_with("_ms") || effect == "paused_ms" || effect == "down_ms";
 }
 
-bool bit(const FaultRecord& fault) {
-    return std::any_of(fault.effect.begin(), fault.effect.end(), [](const auto& entry) {
-        return entry.second > 0 && proves_bite(entry.first);
-    });
-}
-
 void tally(const FaultRecord& fault, ClassTally& result) {
     switch (fault.phase) {
         case FaultPhase::begin:
@@ -46,7 +40,7 @@ void tally(const FaultRecord& fault, ClassTally& result) {
             result.skip_reason = fault.detail;
             break;
         case FaultPhase::end:
-            result.bit += bit(fault) ? 1U : 0U;
+            result.bit += took_effect(fault.effect) ? 1U : 0U;
             for (const auto& [name, amount] : fault.effect) {
                 add_effect(result.effect, name, amount);
             }
@@ -88,6 +82,11 @@ bool tells_of_state(const Event& completion) {
     return completion.type == EventType::ok ||
            (completion.type == EventType::fail &&
             std::ranges::find(telling, completion.error) != telling.end());
+}
+
+bool took_effect(const std::map<std::string, std::int64_t>& effect) {
+    return std::ranges::any_of(
+        effect, [](const auto& entry) { return entry.second > 0 && proves_bite(entry.first); });
 }
 
 void add_effect(std::map<std::string, std::int64_t>& total,

@@ -23,7 +23,10 @@ struct CoverageRequirements {
 /// refusal does not count: whoever refuses everything has shown nothing.
 [[nodiscard]] bool tells_of_state(const history::Event& completion);
 
-/// A fault bit when some number in its effect, other than durations of nothing, is positive.
+/// A fault took effect if some number in its measured effect is positive. Elapsed time counts only
+/// if a node spent it paused or down.
+[[nodiscard]] bool took_effect(const std::map<std::string, std::int64_t>& effect);
+
 [[nodiscard]] Check coverage_check(std::span<const history::Event> events,
                                    const CoverageRequirements& required);
 

@@ -14,6 +14,7 @@ squall_library(
           judge/lock_findings.cpp
           judge/run_size.cpp
           judge/severity.cpp
+          judge/sweep_coverage.cpp
           judge/workload_checks.cpp
           plan/client_slots.cpp
           plan/faults_read.cpp
@@ -29,6 +30,7 @@ squall_library(
           run/clients.cpp
           run/early_end.cpp
           run/exits.cpp
+          run/fault_retries.cpp
           run/faults.cpp
           run/final_reads.cpp
           run/members.cpp
@@ -44,6 +46,8 @@ squall_library(
   DEPS squall_history squall_checker squall_checker_transactions squall_workloads squall_nemesis
   THIRD_PARTY fmt::fmt nlohmann_json::nlohmann_json)
 
+# Ninja follows this order. The largest unit comes first, so that no core is idle at the end of a build.
+add_subdirectory(cli)
 add_subdirectory(toml)
 add_subdirectory(services)
 add_subdirectory(systems)
@@ -61,4 +65,3 @@ add_subdirectory(experiment)
 add_subdirectory(scorecard)
 add_subdirectory(suite/work)
 add_subdirectory(compare/work)
-add_subdirectory(cli)

@@ -6,13 +6,13 @@ namespace squall::harness::cli {
 
 SeedTally::Next SeedTally::count(const Results& results, int code, bool stopped) {
     elapsed += results.elapsed;
-    ok_operations += results.operations.ok;
-    if (code == harness::exit_code(RunVerdict::valid)) {
-        ++valid;
-    } else if (stopped && results.verdict != RunVerdict::invalid) {
+    const bool valid = code == harness::exit_code(RunVerdict::valid);
+    if (!valid && stopped && results.verdict != RunVerdict::invalid) {
         ++interrupted;
-    } else if (code == harness::exit_code(RunVerdict::unknown)) {
-        ++unknown;
+        total.ok_operations += results.operations.ok;
+    } else if (valid || code == harness::exit_code(RunVerdict::unknown)) {
+        plan = results.plan;
+        total.add(results);
     } else {
         return Next::end;
     }
@@ -22,19 +22,20 @@ SeedTally::Next SeedTally::count(const Results& results, int code, bool stopped)
 std::string SeedTally::summary() const {
     std::string text = fmt::format("{}: {} seeds from {}, {:.0f} s, {} ok operations; {} unknown",
                                    exit_code() == 0 ? "VALID" : "UNKNOWN",
-                                   valid + unknown,
+                                   total.runs,
                                    first,
                                    history::to_seconds(elapsed),
-                                   ok_operations,
-                                   unknown);
+                                   total.ok_operations,
+                                   total.unknown);
     if (begun < wanted || interrupted > 0) {
         text += fmt::format(" (interrupted in run {} of {})", begun, wanted);
     }
-    return text;
+    return text + total.explanation(plan);
 }
 
 int SeedTally::exit_code() const {
-    return harness::exit_code(valid > 0 && unknown == 0 ? RunVerdict::valid : RunVerdict::unknown);
+    const bool valid = total.runs > 0 && total.gap(plan).empty();
+    return harness::exit_code(valid ? RunVerdict::valid : RunVerdict::unknown);
 }
 
 }  // namespace squall::harness::cli

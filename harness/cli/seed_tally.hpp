@@ -6,6 +6,7 @@
 #include <string>
 
 #include "harness/judge/results.hpp"
+#include "harness/judge/sweep_coverage.hpp"
 
 namespace squall::harness::cli {
 
@@ -15,10 +16,9 @@ struct SeedTally {
     std::uint64_t first = 0;
     std::uint64_t wanted = 0;
     std::uint64_t begun = 0;
-    std::uint64_t valid = 0;
-    std::uint64_t unknown = 0;
+    Plan plan = {};  ///< Of the last run that counted.
+    SweepCoverage total = {};
     std::uint64_t interrupted = 0;  ///< Cut short without a finding: tells nothing of its seed.
-    std::uint64_t ok_operations = 0;
     Duration elapsed{};
 
     /// `code`: the exit code of a run of its own; `stopped`: somebody had it end. A run that is

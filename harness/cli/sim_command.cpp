@@ -25,6 +25,7 @@
 #include "harness/experiment/version.hpp"
 #include "harness/failure.hpp"
 #include "harness/judge/judge.hpp"
+#include "harness/judge/sweep_coverage.hpp"
 #include "harness/remark.hpp"
 #include "harness/report/terminal.hpp"
 #include "harness/sim/simulate.hpp"
@@ -58,27 +59,20 @@ struct Sweep {
     std::mutex mutex;
     // Guarded by mutex:
     std::chrono::steady_clock::time_point shown = begun;
-    std::uint64_t done = 0;
-    std::uint64_t unknown = 0;
-    std::uint64_t hollow = 0;
-    std::uint64_t ok_operations = 0;
+    SweepCoverage total;
     std::uint64_t ok_operations_min = UINT64_MAX;
     std::uint64_t core_steps = 0;
     Duration simulated{};
     std::optional<std::uint64_t> bad;  ///< Smallest ordinal of a seed that is invalid or void.
-    std::optional<std::uint64_t> undecided;  ///< Smallest ordinal of one that is unknown.
+    /// The unknown seed to keep: one with an undecided check if possible, then the smallest
+    /// ordinal. The first member tells whether the seed lacks only coverage.
+    std::optional<std::pair<bool, std::uint64_t>> undecided;
     std::string error;
     suite::Coverage covered;  ///< Gathered for a summary only.
 };
 
 bool time_is_up(const Sweep& sweep) {
     return sweep.until && std::chrono::steady_clock::now() >= *sweep.until;
-}
-
-bool only_coverage_is_lacking(const Results& results) {
-    return std::ranges::all_of(results.checks, [](const checker::Check& check) {
-        return check.verdict == checker::Verdict::valid || check.name == "coverage";
-    });
 }
 
 /// Four times a second on a terminal, else twice a minute. Under the mutex.
@@ -91,9 +85,9 @@ void show_progress(Sweep& sweep) {
     }
     sweep.shown = now;
     const std::string text = sweep_progress(
-        {.done = sweep.done,
+        {.done = sweep.total.runs,
          .seeds = sweep.seeds,
-         .unknown = sweep.unknown,
+         .unknown = sweep.total.unknown,
          .seconds = std::chrono::duration<double>(now - sweep.begun).count(),
          .seconds_left =
              sweep.until ? std::optional(std::chrono::duration<double>(*sweep.until - now).count())
@@ -111,18 +105,16 @@ void note_result(Sweep& sweep,
                  std::uint64_t core_steps,
                  const suite::Coverage& covered) {
     const std::scoped_lock lock(sweep.mutex);
-    ++sweep.done;
+    sweep.total.add(results);
     sweep.core_steps += core_steps;
     for (const auto& [pair, times] : covered) {
         sweep.covered[pair] += times;
     }
-    sweep.ok_operations += results.operations.ok;
     sweep.ok_operations_min = std::min(sweep.ok_operations_min, results.operations.ok);
     sweep.simulated += results.elapsed;
     if (results.verdict == RunVerdict::unknown) {
-        ++sweep.unknown;
-        sweep.hollow += only_coverage_is_lacking(results) ? 1U : 0U;
-        sweep.undecided = std::min(sweep.undecided.value_or(ordinal), ordinal);
+        const std::pair rank(lacks_only_coverage(results), ordinal);
+        sweep.undecided = std::min(sweep.undecided.value_or(rank), rank);
     }
     if (results.verdict == RunVerdict::invalid || results.verdict == RunVerdict::void_run) {
         sweep.bad = std::min(sweep.bad.value_or(ordinal), ordinal);
@@ -209,10 +201,11 @@ int keep_one(const Plan& plan, const SimOptions& options) {
     suite::SweepSummary summary;
     summary.first_seed = base;
     // Seeds after the first bad one may have been judged, too; what comes next begins behind it.
-    summary.seeds = sweep.bad ? *sweep.bad + 1 : sweep.done;
-    summary.unknown = sweep.unknown;
-    summary.hollow = sweep.hollow;
-    summary.ok_operations = sweep.ok_operations;
+    summary.seeds = sweep.bad ? *sweep.bad + 1 : sweep.total.runs;
+    summary.unknown = sweep.total.unknown;
+    summary.hollow = sweep.total.uncovered;
+    summary.ok_operations = sweep.total.ok_operations;
+    summary.effective = sweep.total.effective;
     summary.simulated_s = std::chrono::duration<double>(sweep.simulated).count();
     summary.verdict = to_string(verdict);
     summary.covered = sweep.covered;
@@ -265,12 +258,13 @@ int run(SimOptions options) {
         throw Failure(sweep.error);
     }
     const double cpu = std::max(static_cast<double>(std::clock() - began) / CLOCKS_PER_SEC, 1e-6);
+    const bool undecided = !sweep.total.gap(first).empty();
     const bool told = write_summary(options.summary,
                                     base,
                                     sweep,
-                                    sweep.bad         ? RunVerdict::invalid
-                                    : sweep.undecided ? RunVerdict::unknown
-                                                      : RunVerdict::valid);
+                                    sweep.bad   ? RunVerdict::invalid
+                                    : undecided ? RunVerdict::unknown
+                                                : RunVerdict::valid);
     const auto keep = [&](std::uint64_t ordinal, const char* how) {
         print_out(
             "seed {} (number {} of {}) {}:\n", base + ordinal, ordinal + 1, options.seeds, how);
@@ -285,23 +279,24 @@ int run(SimOptions options) {
     const bool interrupted = sweep.stop_requests > 0;
     print_out(
         "{}: {} seeds from {}, {:.0f} simulated seconds, {} ok operations (at least {} in each); "
-        "{} unknown{}\n  speed: {:.0f} simulated seconds and {:.0f} steps of the Raft core per "
+        "{} unknown{}{}\n  speed: {:.0f} simulated seconds and {:.0f} steps of the Raft core per "
         "second of CPU time\n",
-        sweep.done > 0 && sweep.unknown == 0 ? "VALID" : "UNKNOWN",
-        sweep.done,
+        sweep.total.runs > 0 && !undecided ? "VALID" : "UNKNOWN",
+        sweep.total.runs,
         base,
         simulated,
-        sweep.ok_operations,
-        sweep.done > 0 ? sweep.ok_operations_min : 0,
-        sweep.unknown,
+        sweep.total.ok_operations,
+        sweep.total.runs > 0 ? sweep.ok_operations_min : 0,
+        sweep.total.unknown,
         interrupted ? "; interrupted" : "",
+        sweep.total.explanation(first),
         simulated / cpu,
         static_cast<double>(sweep.core_steps) / cpu);
     if (interrupted) {
         end_by_signal();
     }
-    if (sweep.undecided) {
-        return keep(*sweep.undecided, "is undecided");
+    if (undecided) {
+        return keep(sweep.undecided->second, "is undecided");
     }
     return exit_code(told ? RunVerdict::valid : RunVerdict::void_run);
 }

@@ -8,6 +8,12 @@
 
 namespace squall::harness::experiment {
 
+const systems::System& described_system(const systems::System& system, const Plan& plan) {
+    const bool members = !plan.service.empty() &&
+                         services::read_description(plan.service, plan.service_file).members;
+    return members ? systems::service_with_members() : system;
+}
+
 const systems::System& require_described(const PlanSource& source,
                                          const systems::System& system,
                                          const Plan& plan) {
@@ -20,7 +26,7 @@ const systems::System& require_described(const PlanSource& source,
     if (!missing.empty()) {
         source.fail("workload", "workload", fmt::format("{}: {}", plan.service_file, missing));
     }
-    return service.members ? systems::service_with_members() : system;
+    return described_system(system, plan);
 }
 
 std::string usual_workload(const Plan& plan) {

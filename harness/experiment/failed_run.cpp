@@ -1,5 +1,6 @@
 #include "harness/experiment/failed_run.hpp"
 
+#include <algorithm>
 #include <filesystem>
 #include <system_error>
 
@@ -51,6 +52,9 @@ std::optional<FailedRun> failed_run(const std::string& directory,
                         failed.empty() ? "nothing" : fmt::format("{}", fmt::join(failed, ", "))));
     }
     run.observed.plan = results.plan;
+    // Retries are among the realised faults, and may lie beyond the planned time limit.
+    run.observed.plan.retry_faults = false;
+    run.observed.plan.time_limit = std::max(results.plan.time_limit, realised.time_limit);
     run.observed.operations = shrink::operations_of(events, results.plan);
     run.observed.involved =
         shrink::involved_in(results, run.check, events, run.observed.operations);

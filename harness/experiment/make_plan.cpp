@@ -83,6 +83,15 @@ bool heals_quorum_only(const PlanOptions& options, const Plan& plan) {
                                         draw_heal_quorum_only(plan.seed));
 }
 
+void draw_from_seed(const PlanOptions& options, Plan& plan) {
+    plan.heal_quorum_only = heals_quorum_only(options, plan);
+    materialise_faults(plan);
+    plan.retry_faults = !plan.fault_classes.empty();
+    plan.followers_serve =
+        plan.service.empty() && changes_members(plan) && draw_followers_serve(plan.seed);
+    plan.repeated_values = draw_repeated_values(plan);
+}
+
 /// The names of Maelstrom, which has two workloads in common with Squall under others.
 std::string workload_named(const std::string& name) {
     return name == "txn-list-append"   ? "list-append"
@@ -125,11 +134,7 @@ Plan make_plan_like(const PlanOptions& options, std::uint64_t fallback_seed) {
     }
     plan.seed = options.seed.value_or(fallback_seed);
     leave_out_clocks_out_of_reach(plan);
-    plan.heal_quorum_only = heals_quorum_only(options, plan);
-    materialise_faults(plan);
-    plan.followers_serve =
-        plan.service.empty() && changes_members(plan) && draw_followers_serve(plan.seed);
-    plan.repeated_values = draw_repeated_values(plan);
+    draw_from_seed(options, plan);
     return plan;
 }
 
@@ -232,11 +237,7 @@ Plan make_plan(const PlanOptions& typed, std::uint64_t fallback_seed) {
         leave_out_links_out_of_reach(plan);
     }
     require_links(flags, plan);
-    plan.heal_quorum_only = heals_quorum_only(options, plan);
-    materialise_faults(plan);
-    plan.followers_serve =
-        plan.service.empty() && changes_members(plan) && draw_followers_serve(plan.seed);
-    plan.repeated_values = draw_repeated_values(plan);
+    draw_from_seed(options, plan);
     return plan;
 }
 

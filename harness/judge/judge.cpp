@@ -3,7 +3,11 @@
 #include <algorithm>
 #include <array>
 #include <iterator>
+#include <set>
 #include <utility>
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include "checker/claimed_order.hpp"
 #include "checker/coverage.hpp"
@@ -178,20 +182,25 @@ std::uint64_t operations_asked(const Plan& plan) {
 
 /// A quarter of what was asked for, and never more than a hundred: a storm may keep a cluster from
 /// answering most of the time, and a hundred answers are a run worth judging.
-std::uint64_t answers_wanted(const Evidence& evidence) {
-    constexpr std::uint64_t enough = 100;
+constexpr std::uint64_t answers_enough = 100;
+
+std::uint64_t answers_wanted_of(std::uint64_t asked) {
+    return std::clamp<std::uint64_t>((asked + 3) / 4, 1, answers_enough);
+}
+
+std::uint64_t answers_wanted_in(const Evidence& evidence) {
     std::uint64_t asked = operations_asked(evidence.record.plan);
     if (asked == 0) {
         asked = static_cast<std::uint64_t>(
             std::ranges::count(evidence.operations, false, &history::Operation::final_read));
     }
-    return std::clamp<std::uint64_t>((asked + 3) / 4, 1, enough);
+    return answers_wanted_of(asked);
 }
 
 std::vector<Check> coverage(const Evidence& evidence) {
     checker::CoverageRequirements required{
         .fault_classes = evidence.record.plan.fault_classes,
-        .answered_min = answers_wanted(evidence),
+        .answered_min = answers_wanted_in(evidence),
     };
     if (evidence.record.plan.swarm) {
         // Nobody asked for this plan in particular: what its seeds reach together is what counts.
@@ -283,6 +292,24 @@ void summarise_faults(const std::vector<history::Event>& events, Results& result
                 }
                 break;
         }
+    }
+}
+
+void remark_on_retries(const RunRecord& record, Results& results) {
+    if (!record.plan.retry_faults || record.realised.time_limit <= record.plan.time_limit) {
+        return;
+    }
+    std::set<std::string> retried;
+    for (const nemesis::PlannedFault& fault : record.realised.faults) {
+        if (std::ranges::count(record.plan.faults, fault.id, &nemesis::PlannedFault::id) == 0) {
+            retried.insert(fault.name);
+        }
+    }
+    if (!retried.empty()) {
+        results.remarks.push_back(
+            fmt::format("the run continued for {:.1f} s to retry faults that had no effect: {}",
+                        history::to_seconds(record.realised.time_limit - record.plan.time_limit),
+                        fmt::join(retried, ", ")));
     }
 }
 
@@ -397,6 +424,10 @@ int exit_code(RunVerdict verdict) {
     return exit_void;
 }
 
+std::uint64_t answers_wanted(const Plan& plan) {
+    return plan.rate == 0 ? answers_enough : answers_wanted_of(operations_asked(plan));
+}
+
 std::span<const Detector> detectors() {
     return registry;
 }
@@ -442,12 +473,14 @@ Results judge(const RunRecord& record, const JudgeOptions& options) {
     std::ranges::transform(unconfirmed(record.live_findings, results.checks),
                            std::back_inserter(results.remarks),
                            [&](const std::string& remark) { return names.in(remark); });
+    remark_on_retries(record, results);
     count(pairing.operations, results);
     summarise_faults(record.events, results);
     results.interrupted_after = interrupted_after(record.events);
-    const double seconds =
-        std::chrono::duration<double>(results.interrupted_after.value_or(record.plan.time_limit))
-            .count();
+    const Duration main_phase = record.plan.retry_faults
+                                    ? std::max(record.plan.time_limit, record.realised.time_limit)
+                                    : record.plan.time_limit;
+    const double seconds = history::to_seconds(results.interrupted_after.value_or(main_phase));
     results.operations_per_second =
         seconds > 0 ? static_cast<double>(results.operations.ok) / seconds : 0;
     return results;

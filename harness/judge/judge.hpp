@@ -31,6 +31,9 @@ struct Detector {
 
 [[nodiscard]] std::span<const Detector> detectors();
 
+/// The number of answered operations that the coverage check requires of a run of this plan.
+[[nodiscard]] std::uint64_t answers_wanted(const Plan& plan);
+
 struct JudgeOptions {
     checker::Budget budget;
     std::string version;

@@ -188,6 +188,7 @@ class PlanReader {
 
     void read_faults() {
         fields_.read("heal_quorum_only", plan_.heal_quorum_only);
+        fields_.read("retry_faults", plan_.retry_faults);
         fields_.read("followers_serve", plan_.followers_serve);
         fields_.read("leader_by_writes", plan_.leader_by_writes);
         fields_.read_ms("lease_ms", plan_.lease, Duration{}, limits::duration_max);
@@ -271,6 +272,9 @@ std::string to_json(const Plan& plan) {
     }
     if (plan.heal_quorum_only) {
         json["heal_quorum_only"] = true;
+    }
+    if (plan.retry_faults) {
+        json["retry_faults"] = true;
     }
     if (plan.pinned_clients > 0) {
         json["pinned_clients"] = plan.pinned_clients;

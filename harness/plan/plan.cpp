@@ -30,15 +30,21 @@ Duration time_to_get_over_faults(const Plan& plan) {
 
 }  // namespace
 
-void materialise_faults(Plan& plan) {
+std::vector<const nemesis::FaultClass*> fault_classes_named(
+    const std::vector<std::string>& requested) {
     std::vector<const nemesis::FaultClass*> classes;
-    for (const std::string& name : plan.fault_classes) {
+    for (const std::string& name : requested) {
         const nemesis::FaultClass* fault_class = nemesis::find_fault_class(name);
         if (fault_class == nullptr) {
             throw Failure("unknown fault class '" + name + "'");
         }
         classes.push_back(fault_class);
     }
+    return classes;
+}
+
+void materialise_faults(Plan& plan) {
+    const std::vector<const nemesis::FaultClass*> classes = fault_classes_named(plan.fault_classes);
     nemesis::ScheduleParameters parameters;
     parameters.seed = plan.seed;
     parameters.nodes = plan.nodes;

@@ -13,6 +13,7 @@
 #include <vector>
 
 #include "nemesis/fault.hpp"
+#include "nemesis/fault_class.hpp"
 #include "workloads/workload.hpp"
 
 namespace squall::harness {
@@ -115,6 +116,9 @@ struct Plan {
         fault_classes;  ///< Asked for: each must bite, else the run is *unknown*.
     Duration fault_interval = std::chrono::seconds(3);
     std::vector<nemesis::PlannedFault> faults;  ///< Ascending by time.
+    /// The main phase continues past the time limit to inject again the classes that have not taken
+    /// effect (FaultRetries).
+    bool retry_faults = false;
     /// At the end only a majority, drawn by seed, is healed; the others are broken for ever, and
     /// the majority owes progress all the same.
     bool heal_quorum_only = false;
@@ -141,6 +145,10 @@ struct Plan {
 /// Lets clients wait as those of Maelstrom do, ten times the mean latency and a second at least, or
 /// for `timeout`. The bound on progress follows: after healing a few requests must fit into it.
 void set_patience(Plan& plan, std::optional<Duration> timeout = std::nullopt);
+
+/// Throws Failure on an unknown class.
+[[nodiscard]] std::vector<const nemesis::FaultClass*> fault_classes_named(
+    const std::vector<std::string>& requested);
 
 /// Fills `faults` from seed, classes and interval, and gives the cluster time to get over them.
 /// Throws Failure on an unknown class.

@@ -21,6 +21,7 @@
 #include "harness/process/trace_numbers.hpp"
 #include "harness/process/user_namespace.hpp"
 #include "harness/run/early_end.hpp"
+#include "harness/run/fault_retries.hpp"
 #include "harness/systems/system.hpp"
 #include "history/recorder.hpp"
 
@@ -51,7 +52,8 @@ void require_program(const std::string& path) {
 Duration duration_max(const Plan& plan) {
     constexpr auto slack = std::chrono::seconds(60);
     constexpr int bounds = 6;  // Settling takes half of one, the final reads five.
-    return plan.time_limit + bounds * plan.recovery_bound + 2 * plan.operation_timeout + slack;
+    return plan.time_limit + retry_time_max(plan) + bounds * plan.recovery_bound +
+           2 * plan.operation_timeout + slack;
 }
 
 /// A start and an end for each operation, and some more.

@@ -5,6 +5,7 @@
 
 #include <fmt/format.h>
 
+#include "checker/coverage.hpp"
 #include "harness/failure.hpp"
 #include "history/random.hpp"
 #include "nemesis/fault_class.hpp"
@@ -17,7 +18,7 @@ using nemesis::Fault;
 using nemesis::PlannedFault;
 
 FaultBook::FaultBook(const Plan& plan, RunOutput& output, ClusterWatch& watch)
-    : plan_(plan), output_(output), watch_(watch) {
+    : plan_(plan), output_(output), watch_(watch), schedule_(plan.faults) {
     for (const PlannedFault& planned : plan.faults) {
         if (!planned.action && nemesis::find_fault_class(planned.name) == nullptr) {
             throw Failure("unknown fault class '" + planned.name + "'");
@@ -28,8 +29,8 @@ FaultBook::FaultBook(const Plan& plan, RunOutput& output, ClusterWatch& watch)
 void FaultBook::run_due() {
     // Injections before healings: of two faults on one node that touch in time, the second takes
     // over without the node coming back in between.
-    while (next_ < plan_.faults.size() && plan_.faults[next_].at <= output_.now()) {
-        inject(plan_.faults[next_++]);
+    while (next_ < schedule_.size() && schedule_[next_].at <= output_.now()) {
+        inject(schedule_[next_++]);
     }
     for (auto& [id, open] : open_) {
         if (!open.healing && !for_ever_.contains(id) && open.heal_at <= output_.now()) {
@@ -39,12 +40,26 @@ void FaultBook::run_due() {
 }
 
 void FaultBook::heal_all() {
-    next_ = plan_.faults.size();
+    next_ = schedule_.size();
     for (auto& [id, open] : open_) {
         if (!open.healing && !for_ever_.contains(id)) {
             heal(id, open);
         }
     }
+}
+
+void FaultBook::schedule(std::vector<PlannedFault> faults) {
+    for (PlannedFault& planned : faults) {
+        planned.id = unused_id();
+        planned.at += output_.now();
+        schedule_.push_back(std::move(planned));
+    }
+}
+
+std::vector<std::string> FaultBook::classes_without_effect() const {
+    std::vector<std::string> missing = plan_.fault_classes;
+    std::erase_if(missing, [this](const std::string& name) { return effective_.contains(name); });
+    return missing;
 }
 
 void FaultBook::break_for_ever(const std::vector<NodeId>& nodes) {
@@ -70,14 +85,19 @@ void FaultBook::break_for_ever(const std::vector<NodeId>& nodes) {
     }
 }
 
-void FaultBook::inject_for_ever(const std::string& detail, NodeId node, nemesis::Action action) {
+FaultId FaultBook::unused_id() const {
     FaultId id = 1;
-    for (const PlannedFault& planned : plan_.faults) {
+    for (const PlannedFault& planned : schedule_) {
         id = std::max(id, planned.id + 1);
     }
     while (open_.contains(id)) {
         ++id;
     }
+    return id;
+}
+
+void FaultBook::inject_for_ever(const std::string& detail, NodeId node, nemesis::Action action) {
+    const FaultId id = unused_id();
     PlannedFault planned;
     planned.id = id;
     planned.name = "for-ever";
@@ -120,6 +140,9 @@ void FaultBook::ended(FaultId id, const std::map<std::string, std::int64_t>& eff
     Open& open = found->second;
     if (open.begun) {
         record(open, FaultPhase::end, effect);
+        if (checker::took_effect(effect)) {
+            effective_.insert(open.fault.name);
+        }
     } else {
         open.fault.detail += " (the cluster did not confirm that it took hold)";
         record(open, FaultPhase::skipped);
@@ -143,8 +166,8 @@ std::string FaultBook::open_in_words() const {
 
 std::optional<Time> FaultBook::next_due() const {
     Time due = Time::max();
-    if (next_ < plan_.faults.size()) {
-        due = plan_.faults[next_].at;
+    if (next_ < schedule_.size()) {
+        due = schedule_[next_].at;
     }
     for (const auto& [id, open] : open_) {
         due = open.healing || for_ever_.contains(id) ? due : std::min(due, open.heal_at);

@@ -26,6 +26,12 @@ class FaultBook {
     /// Injects nothing more and heals everything that is active.
     void heal_all();
 
+    /// Adds faults, with new ids and with times counted from now. No earlier entry may be pending.
+    void schedule(std::vector<nemesis::PlannedFault> faults);
+
+    /// The requested classes of which no fault has ended with an effect.
+    [[nodiscard]] std::vector<std::string> classes_without_effect() const;
+
     /// Breaks the nodes in ways drawn by seed: down, or not heard, or deaf, or both. Nothing ever
     /// undoes that.
     void break_for_ever(const std::vector<NodeId>& nodes);
@@ -66,6 +72,7 @@ class FaultBook {
     };
 
     [[nodiscard]] std::optional<nemesis::Fault> resolve(const nemesis::PlannedFault& planned) const;
+    [[nodiscard]] FaultId unused_id() const;
     void inject(nemesis::PlannedFault planned);
     /// Gives the entry the nodes of the one before it, and ends that one.
     void take_over(nemesis::PlannedFault& planned);
@@ -78,7 +85,9 @@ class FaultBook {
     const Plan& plan_;
     RunOutput& output_;
     ClusterWatch& watch_;
-    std::size_t next_ = 0;  ///< Of the plan's entries.
+    std::vector<nemesis::PlannedFault> schedule_;  ///< The plan's entries, then the retries.
+    std::size_t next_ = 0;                         ///< Index into schedule_.
+    std::set<std::string> effective_;              ///< Classes.
     std::map<FaultId, Open> open_;
     std::map<std::string, std::vector<NodeId>> latest_targets_;  ///< By class.
     std::set<FaultId> for_ever_;

@@ -10,6 +10,7 @@
 #include "harness/run/clients.hpp"
 #include "harness/run/early_end.hpp"
 #include "harness/run/exits.hpp"
+#include "harness/run/fault_retries.hpp"
 #include "harness/run/faults.hpp"
 #include "harness/run/final_reads.hpp"
 #include "harness/run/operations.hpp"
@@ -54,6 +55,7 @@ class Run::Impl {
           operations_(plan_, output_),
           clients_(plan_, *generator_, operations_),
           faults_(plan_, output_, watch_),
+          retries_(plan_, faults_),
           finals_(plan_, output_, operations_) {}
 
     void on(Time now, const Input& input, std::vector<RunAction>& actions) {
@@ -102,8 +104,10 @@ class Run::Impl {
     [[nodiscard]] Plan realised() const {
         Plan plan = plan_;
         plan.faults = faults_.realised();
+        plan.retry_faults = false;  // The retries are among its faults.
         if (phase_ > Phase::main) {
-            plan.time_limit = std::min(plan.time_limit, main_ended_);
+            plan.time_limit =
+                retries_.deadline() ? main_ended_ : std::min(plan.time_limit, main_ended_);
         }
         return plan;
     }
@@ -191,6 +195,9 @@ class Run::Impl {
             finals_.completed(ended.owner.index, ended.event);
         } else {
             clients_.completed(output_.now(), ended);
+            if (ended.event.type == history::EventType::ok) {
+                retries_.served();
+            }
         }
     }
 
@@ -220,7 +227,8 @@ class Run::Impl {
         }
         switch (phase_) {
             case Phase::main:
-                if (stop_ || violated_ || now >= plan_.time_limit) {
+                if (stop_ || violated_ ||
+                    (now >= plan_.time_limit && !retries_.continue_main_phase(now))) {
                     begin_heal();
                     return true;
                 }
@@ -353,7 +361,7 @@ class Run::Impl {
         const Time now = output_.now();
         switch (phase_) {
             case Phase::main:
-                return plan_.time_limit;
+                return retries_.deadline().value_or(plan_.time_limit);
             case Phase::heal:
                 return healed_latest();
             case Phase::settle:
@@ -378,6 +386,7 @@ class Run::Impl {
     Operations operations_;
     Clients clients_;
     FaultBook faults_;
+    FaultRetries retries_;
     FinalReads finals_;
     Phase phase_ = Phase::before;
     Time entered_{};  ///< The current phase.

@@ -8,6 +8,8 @@
 
 #include <fmt/format.h>
 
+#include "harness/judge/judge.hpp"
+#include "harness/judge/sweep_coverage.hpp"
 #include "history/random.hpp"
 
 namespace squall::harness::suite {
@@ -31,32 +33,23 @@ std::set<std::string> parts_of(const std::string& joined) {
     return parts;
 }
 
-/// What one attempt did not reach another did: nothing else was undecided, and together they had
-/// every fault and enough answers.
+/// Whether the attempts lack only coverage, and supply it together.
 bool covered_together(const Cell& cell, const std::vector<store::AttemptRow>& attempts) {
-    constexpr std::uint64_t one_in = 10;
-    constexpr std::uint64_t answers_wanted = 100;
-    std::uint64_t seeds = 0;
-    std::uint64_t hollow = 0;
-    std::uint64_t answers = 0;
-    std::set<std::string> effective;
+    SweepCoverage total;
     for (const store::AttemptRow& attempt : attempts) {
         const store::Measured& measured = attempt.measured;
-        if (attempt.verdict == "unknown" &&
-            (measured.undecided == 0 || measured.undecided != measured.hollow)) {
-            return false;
+        if (attempt.verdict == "unknown" && measured.undecided == 0) {
+            return false;  // An older store does not say why.
         }
-        seeds += attempt.seeds;
-        hollow += measured.hollow;
-        answers += attempt.ok_operations;
-        effective.merge(parts_of(measured.effective));
+        total.runs += attempt.seeds;
+        total.unknown += measured.undecided;
+        total.uncovered += measured.hollow;
+        total.ok_operations += attempt.ok_operations;
+        total.effective.merge(parts_of(measured.effective));
     }
-    if (cell.tier == Tier::simulation) {
-        return hollow * one_in <= seeds;
-    }
-    return answers >= answers_wanted &&
-           std::ranges::all_of(cell.like.fault_classes,
-                               [&](const std::string& fault) { return effective.contains(fault); });
+    // A cell on real processes has few runs, so they may share the operations that one needs.
+    const std::uint64_t runs = cell.tier == Tier::simulation ? total.runs : 1;
+    return total.gap(cell.like, runs * answers_wanted(cell.like)).empty();
 }
 
 }  // namespace

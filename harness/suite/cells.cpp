@@ -91,13 +91,13 @@ class Expander {
                   .tier = tier,
                   .like = {},
                   .heal = point.profile.heal};
-        if (std::string obstacle = obstacle_to(tier, system, workload, point); !obstacle.empty()) {
-            done_.left_out.push_back({cell.name, std::move(obstacle)});
-            return;
-        }
         set_plan(cell, matrix, system, point);
         cell.like.workload = workload;
         cell.like.consistency_model = matrix.consistency_model;
+        if (std::string obstacle = obstacle_to(cell, system); !obstacle.empty()) {
+            done_.left_out.push_back({cell.name, std::move(obstacle)});
+            return;
+        }
         cell.run_s = tier == Tier::processes ? matrix.time_limit_s + around_a_run_s : 0;
         add(matrix, std::move(cell));
     }
@@ -129,48 +129,23 @@ class Expander {
                                                : kind_of(system).workloads.front()};
     }
 
-    [[nodiscard]] std::vector<std::string> possible_faults(Tier tier,
-                                                           const Vocabulary::System& system,
-                                                           std::uint32_t nodes) const {
-        std::vector<std::string> faults =
-            tier == Tier::simulation ? system.simulated_faults : system.process_faults;
-        if (nodes < 2) {
-            std::erase_if(faults, [&](const std::string& fault) {
-                return std::ranges::find(system.link_faults, fault) != system.link_faults.end();
-            });
-        }
-        return faults;
-    }
-
-    /// What the profile `all` means.
-    [[nodiscard]] std::vector<std::string> usual_faults(Tier tier,
-                                                        const Vocabulary::System& system,
-                                                        std::uint32_t nodes) const {
-        std::vector<std::string> faults = possible_faults(tier, system, nodes);
-        std::erase_if(faults, [&](const std::string& fault) {
-            return std::ranges::count(system.faults_only_when_asked, fault) > 0;
-        });
-        return faults;
-    }
-
-    [[nodiscard]] std::string obstacle_to(Tier tier,
-                                          const std::string& system_name,
-                                          const std::string& workload,
-                                          const Point& point) const {
+    [[nodiscard]] std::string obstacle_to(const Cell& cell, const std::string& system_name) const {
         const Vocabulary::System& system = kind_of(system_name);
-        if (tier == Tier::simulation && !system.has_simulation) {
+        const Plan& plan = cell.like;
+        const bool simulated = cell.tier == Tier::simulation;
+        if (simulated && !system.has_simulation) {
             return "your own programs cannot be simulated";
         }
-        if (std::ranges::find(system.workloads, workload) == system.workloads.end()) {
-            return fmt::format("{} has no workload {}", system_name, workload);
+        if (std::ranges::find(system.workloads, plan.workload) == system.workloads.end()) {
+            return fmt::format("{} has no workload {}", system_name, plan.workload);
         }
-        const std::vector<std::string> possible = possible_faults(tier, system, point.nodes);
-        for (const std::string& fault : point.profile.faults) {
+        const std::vector<std::string> possible = vocabulary_.faults_of(plan, cell.tier).possible;
+        for (const std::string& fault : plan.fault_classes) {
             if (std::ranges::find(possible, fault) == possible.end()) {
                 return fmt::format("{} is not possible with {} {} of {}",
                                    fault,
-                                   point.nodes,
-                                   tier == Tier::simulation ? "simulated nodes" : "processes",
+                                   plan.nodes,
+                                   simulated ? "simulated nodes" : "processes",
                                    system_name);
             }
         }
@@ -214,9 +189,8 @@ class Expander {
         plan.snapshot_interval = point.configuration.snapshot_interval;
         plan.limits = point.configuration.limits;
         plan.bug = point.configuration.bug;
-        plan.fault_classes = point.profile.all
-                                 ? usual_faults(cell.tier, kind_of(system), point.nodes)
-                                 : point.profile.faults;
+        plan.fault_classes =
+            point.profile.all ? vocabulary_.faults_of(plan, cell.tier).usual : point.profile.faults;
         plan.fault_interval = history::from_seconds(point.profile.interval_s);
     }
 
@@ -231,6 +205,10 @@ class Expander {
                             "[profile.NAME] or [configuration.NAME]",
                             file_name_,
                             cell.name));
+        }
+        if (!cell.swarm && vocabulary_.check_plan) {
+            vocabulary_.check_plan(
+                fmt::format("{}: cell {}", file_name_, cell.name), cell.like, cell.tier);
         }
         cell.weight = matrix.weight;
         cell.seeds_max = matrix.seeds;

@@ -39,7 +39,8 @@ struct Expansion {
 /// `*` is any text, slashes too; `?` any character.
 [[nodiscard]] bool matches(const std::string& pattern, const std::string& text);
 
-/// Throws UsageError naming `file_name` when there are no cells, too many, or one twice.
+/// Throws UsageError naming `file_name` when there are no cells, too many, one twice, or one whose
+/// plan cannot be run.
 [[nodiscard]] Expansion expand(const SuiteFile& file,
                                const std::string& file_name,
                                const Vocabulary& vocabulary);

@@ -35,6 +35,28 @@ std::string counts_of_states(const std::map<std::string_view, std::size_t>& coun
     return fmt::format("{}", fmt::join(words, ", "));
 }
 
+/// ", because 683 cells did not run". Groups of failures explain an invalid suite.
+std::string cause_of_verdict(const SuiteSummary& summary) {
+    if (summary.verdict != "unknown" && summary.verdict != "void") {
+        return "";
+    }
+    std::vector<std::string> causes;
+    if (!summary.changed.empty()) {
+        causes.emplace_back("a tested program changed");
+    }
+    for (const auto& [verdict, predicate] : {std::pair("void", "had a harness failure"),
+                                             std::pair("unknown", "could not be decided"),
+                                             std::pair("not_run", "did not run to the end")}) {
+        if (const std::size_t count = summary.count(verdict); count > 0) {
+            const bool never = verdict == std::string_view("not_run") &&
+                               count == summary.cells.size() - summary.cells_run();
+            causes.push_back(fmt::format(
+                "{} {}", report::counted(count, "cell"), never ? "did not run" : predicate));
+        }
+    }
+    return fmt::format(", because {}", fmt::join(causes, " and "));
+}
+
 }  // namespace
 
 std::string_view state_meaning(std::string_view state) {
@@ -65,11 +87,12 @@ std::string index_title(const SuiteSummary& summary) {
                                                           report::counted(failing, "group"),
                                                           counts_of_states(now));
     return fmt::format(
-        "{}: {}: {} in {} and {}{}",
+        "{}: {}{}: {} in {} and {}{}",
         summary.suite.name,
         summary.verdict,
+        cause_of_verdict(summary),
         groups,
-        report::counted(summary.cells.size(), "cell"),
+        report::counted(summary.cells_run(), "cell"),
         report::counted(summary.seeds(), "seed"),
         before.empty() ? "" : fmt::format("; earlier groups: {}", counts_of_states(before)));
 }

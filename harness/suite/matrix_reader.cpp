@@ -55,7 +55,7 @@ std::vector<Matrix> MatrixReader::read() {
 
 std::vector<std::string> MatrixReader::classes(const TomlFields& fields,
                                                const Placed& named) const {
-    const std::vector<std::string> known = vocabulary_.all_faults();
+    const std::vector<std::string>& known = vocabulary_.fault_classes;
     std::vector<std::string> chosen;
     std::istringstream in(named.text);
     for (std::string name; std::getline(in, name, '+');) {

@@ -1,7 +1,11 @@
 #include "harness/suite/schedule.hpp"
 
 #include <algorithm>
+#include <cmath>
 #include <numeric>
+#include <utility>
+
+#include "history/random.hpp"
 
 namespace squall::harness::suite {
 namespace {
@@ -72,12 +76,18 @@ std::vector<double> shares(const ScheduleState& state) {
     // Only so many run side by side, so that simulated ones may have what they cannot use.
     if (simulated.empty() || sum(result, processes) > for_processes) {
         distribute(state.pending, processes, std::min(total, for_processes), result);
-        distribute(state.pending, simulated, total - sum(result, processes), result);
+        const double taken = std::min(sum(result, processes), std::max(0.0, for_processes));
+        distribute(state.pending, simulated, total - taken, result);
     }
     for (double& share : result) {
         share = std::min(share, std::max(0.0, state.left_s));
     }
     return result;
+}
+
+double sample_rank(std::uint64_t suite_seed, const std::string& cell, double weight) {
+    const double unit = history::Stream(suite_seed, "sample").unit(history::stream_hash(cell), 0);
+    return -std::log1p(-unit) / weight;
 }
 
 std::optional<Start> next_cell(const ScheduleState& state) {
@@ -93,7 +103,11 @@ std::optional<Start> next_cell(const ScheduleState& state) {
         if (one.tier != other.tier) {
             return one.tier == Tier::processes;
         }
-        return share[a] != share[b] ? share[a] > share[b] : one.ordinal < other.ordinal;
+        // Cells that get only their minimum may not all fit, so they start in random order.
+        const auto key = [](const PendingCell& cell, double seconds) {
+            return std::pair(seconds > least_of(cell) ? -seconds : cell.rank, cell.ordinal);
+        };
+        return key(one, share[a]) < key(other, share[b]);
     };
     std::size_t simulated = 0;
     for (std::size_t i = 0; i < state.pending.size(); ++i) {

@@ -4,6 +4,7 @@
 
 #include <cstdint>
 #include <optional>
+#include <string>
 #include <vector>
 
 #include "harness/suite/suite_file.hpp"
@@ -16,6 +17,7 @@ struct PendingCell {
     Tier tier = Tier::simulation;
     double weight = 1;
     double least_s = 0;  ///< Below that it means nothing: one run on processes.
+    double rank = 0;     ///< Among cells that get only their minimum, the lowest starts first.
 };
 
 struct RunningCell {
@@ -41,6 +43,11 @@ struct Start {
 
 /// What each pending cell gets, in the order of `state.pending`: by weight, but at least `least_s`.
 [[nodiscard]] std::vector<double> shares(const ScheduleState& state);
+
+/// A `PendingCell::rank` that makes the start order a random sample, weighted and without
+/// replacement (Efraimidis and Spirakis, 2006). A budget too short for all cells then reaches every
+/// part of the matrix, and each suite seed reaches different cells.
+[[nodiscard]] double sample_rank(std::uint64_t suite_seed, const std::string& cell, double weight);
 
 /// The next cell, the heaviest first; nothing while all jobs are busy, and when none fits any more.
 [[nodiscard]] std::optional<Start> next_cell(const ScheduleState& state);

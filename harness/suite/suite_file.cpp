@@ -270,15 +270,6 @@ const Vocabulary::System* Vocabulary::find(const std::string& name) const {
     return found == systems.end() ? nullptr : &*found;
 }
 
-std::vector<std::string> Vocabulary::all_faults() const {
-    std::set<std::string> names;
-    for (const System& system : systems) {
-        names.insert(system.simulated_faults.begin(), system.simulated_faults.end());
-        names.insert(system.process_faults.begin(), system.process_faults.end());
-    }
-    return {names.begin(), names.end()};
-}
-
 Budget budget_of(const std::string& what, const std::string& text) {
     const std::optional<Budget> budget = parse_budget(text);
     if (!budget) {

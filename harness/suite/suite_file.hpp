@@ -33,13 +33,21 @@ struct Vocabulary {
         bool needs_program = false;
         bool is_described = false;  ///< By a file; otherwise the program speaks on standard I/O.
         std::vector<std::string> bugs;
-        std::vector<std::string> simulated_faults;  ///< Of clusters with links.
-        std::vector<std::string> process_faults;
-        std::vector<std::string> link_faults;  ///< Those that one node alone cannot suffer.
-        std::vector<std::string> faults_only_when_asked = {};  ///< Those that `all` leaves out.
+    };
+
+    /// The fault classes of one cluster.
+    struct Faults {
+        std::vector<std::string> possible;
+        std::vector<std::string> usual;  ///< The meaning of `all`.
     };
 
     std::vector<System> systems;
+    std::vector<std::string> fault_classes;
+
+    /// Depends on the plan's system, service definition and number of nodes. Throws UsageError.
+    std::function<Faults(const Plan& plan, Tier tier)> faults_of = {};
+    /// Throws UsageError, with `name` before the problem, if a run would refuse the plan.
+    std::function<void(const std::string& name, const Plan& plan, Tier tier)> check_plan = {};
 
     /// Where a `bin` of the suite file is, absolute; empty: there is no program that can be run.
     /// Nothing: paths stay as they are.
@@ -52,8 +60,6 @@ struct Vocabulary {
     std::function<std::vector<std::string_view>(std::string_view workload)> consistency_models = {};
 
     [[nodiscard]] const System* find(const std::string& name) const;
-    /// Of any system.
-    [[nodiscard]] std::vector<std::string> all_faults() const;
 };
 
 struct Profile {

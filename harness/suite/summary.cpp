@@ -116,6 +116,12 @@ std::uint64_t SuiteSummary::seeds() const {
     return total;
 }
 
+std::size_t SuiteSummary::cells_run() const {
+    return static_cast<std::size_t>(std::ranges::count_if(cells, [](const CellLine& cell) {
+        return cell.state == CellState::done || cell.attempts > 0;
+    }));
+}
+
 std::string quarantine_of(const std::vector<Quarantine>& quarantine,
                           const std::string& cell,
                           const store::NewFailure& failure,

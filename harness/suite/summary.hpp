@@ -61,6 +61,8 @@ struct SuiteSummary {
 
     [[nodiscard]] std::size_t count(const std::string& verdict) const;
     [[nodiscard]] std::uint64_t seeds() const;
+    /// The number of cells in which at least one attempt ended.
+    [[nodiscard]] std::size_t cells_run() const;
 };
 
 /// What the store holds about a suite and those before it.

@@ -43,7 +43,7 @@ std::string headline(const SuiteSummary& summary) {
     std::string text =
         fmt::format("{}: {} cells, {} seeds, {} successful operations in {}",
                     upper(summary.verdict),
-                    summary.cells.size(),
+                    summary.cells_run(),
                     summary.seeds(),
                     operations,
                     length_text(static_cast<double>(summary.suite.elapsed_ms) / 1000));

@@ -27,6 +27,7 @@ std::string to_json(const SweepSummary& summary) {
                 {"hollow", summary.hollow},
                 {"ok_operations", summary.ok_operations},
                 {"simulated_s", summary.simulated_s},
+                {"effective", summary.effective},
                 {"fault_states", std::move(covered)}}
                .dump(2) +
            "\n";
@@ -55,6 +56,14 @@ SweepSummary sweep_from_json(const std::string& text, const std::string& name) {
     fields.read_unsigned("hollow", summary.hollow);
     fields.read_unsigned("ok_operations", summary.ok_operations);
     fields.read_number("simulated_s", summary.simulated_s, 0, 1e15);
+    if (const Json* names = fields.find("effective")) {
+        for (const Json& name_of_class : fields.array("effective", *names)) {
+            if (!name_of_class.is_string()) {
+                fields.fail("effective", "must be a list of strings");
+            }
+            summary.effective.insert(name_of_class.get<std::string>());
+        }
+    }
     if (const Json* states = fields.find("fault_states"); states != nullptr && states->is_array()) {
         for (const Json& entry : *states) {
             if (!entry.is_object()) {

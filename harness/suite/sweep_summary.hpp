@@ -3,6 +3,7 @@
 #pragma once
 
 #include <cstdint>
+#include <set>
 #include <string>
 
 #include "harness/suite/fault_states.hpp"
@@ -20,6 +21,7 @@ struct SweepSummary {
     double simulated_s = 0;
     std::string verdict;
     Coverage covered;
+    std::set<std::string> effective;  ///< Fault classes that took effect in some seed.
 };
 
 [[nodiscard]] std::string to_json(const SweepSummary& summary);

@@ -52,7 +52,8 @@ MAY_INCLUDE = {
     "harness/shrink": JUDGED | {"harness/plan", "harness/judge"},
     "harness/store": {"checker", "harness"},
     "harness/triage": RUN | {"checker/trace", "harness/store"},
-    "harness/suite": JUDGED | {"harness/plan", "harness/report", "harness/store", "harness/toml", "harness/triage"},
+    "harness/suite": JUDGED | {"harness/plan", "harness/judge", "harness/report", "harness/store", "harness/toml",
+                               "harness/triage"},
     "harness/compare": RUN | {"checker/trace", "harness/report"},
     "harness/compare/runner": RUN | {"harness/compare", "harness/sim"},
 }

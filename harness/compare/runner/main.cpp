@@ -74,9 +74,10 @@ std::string read_line() {
 }
 
 void serve() {
-    say(fmt::format(
-        "{{\"squall_runner\":{},\"members\":true,\"transactions\":true,\"queues\":true}}\n",
-        compare::runner_version));
+    say(
+        fmt::format("{{\"squall_runner\":{},\"members\":true,\"transactions\":true,\"queues\":true,"
+                    "\"retries\":true}}\n",
+                    compare::runner_version));
     Recording last;
     for (std::string line = read_line(); !line.empty(); line = read_line()) {
         if (line == "record") {

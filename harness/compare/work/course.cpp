@@ -41,7 +41,9 @@ Plan maelstrom_plan(const RealSide& side, const std::string& faults, std::uint64
     options.rate = 100;
     options.faults = faults.empty() ? options.faults : faults;
     options.seed = seed;
-    return experiment::make_plan(options, seed);
+    Plan plan = experiment::make_plan(options, seed);
+    plan.retry_faults = false;  // Both sides get the same faults.
+    return plan;
 }
 
 class Comparing {

@@ -198,6 +198,7 @@ void CompareRunner::launch() {
     }
     knows_members_ = json.value("members", false);
     knows_transactions_ = json.value("transactions", false);
+    knows_retries_ = json.value("retries", false);
     knows_queues_ = json.value("queues", false);
 }
 
@@ -206,6 +207,7 @@ void CompareRunner::start(const Plan& plan) {
     if (!knows_transactions_ || (!knows_queues_ && asks_for_queues_or_locks(plan))) {
         known = with_single_operations(std::move(known));
     }
+    known.retry_faults = known.retry_faults && knows_retries_;
     const std::string text = to_json(known);
     try {
         pipes_->write(fmt::format("run {}\n", text.size()));

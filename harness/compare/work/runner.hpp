@@ -52,6 +52,7 @@ class CompareRunner {
     bool knows_members_ = false;
     bool knows_transactions_ = false;
     bool knows_queues_ = false;  ///< And locks.
+    bool knows_retries_ = false;
 };
 
 }  // namespace squall::harness::compare::work

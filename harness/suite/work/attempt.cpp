@@ -11,6 +11,7 @@
 #include <utility>
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include "harness/experiment/read_files.hpp"
 #include "harness/experiment/run_directory.hpp"
@@ -89,20 +90,6 @@ const char* verdict_of_code(int code) {
     }
 }
 
-/// A few seeds of many in which a fault happened not to bite leave nothing unknown: the others
-/// answer for it. What cannot be decided for other reasons does.
-void hollow_enough(const suite::SweepSummary& summary, store::AttemptEnd& end) {
-    constexpr std::uint64_t one_in = 10;
-    if (end.verdict != "unknown") {
-        return;
-    }
-    end.reason =
-        fmt::format("{} of {} seeds were undecided, for example: ", summary.unknown, summary.seeds);
-    if (summary.unknown == summary.hollow && summary.hollow * one_in <= summary.seeds) {
-        end.verdict = "valid";
-    }
-}
-
 /// Fills in what files tell. Throws Failure or UsageError when they do not.
 void read_files(const AttemptOrder& order, store::AttemptEnd& end) {
     const std::string run = order.directory + "/run";
@@ -114,7 +101,11 @@ void read_files(const AttemptOrder& order, store::AttemptEnd& end) {
         end.covered = summary.covered;
         end.measured.undecided = summary.unknown;
         end.measured.hollow = summary.hollow;
-        hollow_enough(summary, end);
+        end.measured.effective = fmt::format("{}", fmt::join(summary.effective, "+"));
+        if (end.verdict == "unknown") {
+            end.reason = fmt::format(
+                "{} of {} seeds were undecided, for example: ", summary.unknown, summary.seeds);
+        }
     }
     if (!exists(run + "/results.json")) {
         if (end.verdict != "valid") {

@@ -1,5 +1,6 @@
 #include "harness/suite/work/input.hpp"
 
+#include <algorithm>
 #include <cstdio>
 #include <filesystem>
 #include <iterator>
@@ -57,6 +58,24 @@ std::vector<std::string> names_of_suites() {
     return names;
 }
 
+suite::Vocabulary::Faults faults_of_cluster(const Plan& plan, Tier tier) {
+    const systems::System& system =
+        experiment::described_system(*systems::find_system(plan.system), plan);
+    return {.possible = experiment::possible_fault_classes(system, tier, plan.nodes),
+            .usual = experiment::usual_fault_classes(system, tier, plan.nodes)};
+}
+
+/// Applies the checks of the command that runs the cell, which reads the plan from a file.
+void check_cell_plan(const std::string& name, const Plan& plan, Tier tier) {
+    Plan read;
+    try {
+        read = plan_from_json(to_json(plan), name);
+    } catch (const Failure& failure) {
+        throw UsageError(failure.what());
+    }
+    experiment::check_plan(experiment::PlanSource(name), read, tier);
+}
+
 }  // namespace
 
 std::string find_suite_file(const std::string& name) {
@@ -91,7 +110,6 @@ std::string read_suite_text(const std::string& path) {
 }
 
 suite::Vocabulary suite_vocabulary(const std::string& suite_file) {
-    constexpr std::uint32_t some_nodes = 3;
     suite::Vocabulary vocabulary;
     vocabulary.find_program = [folder =
                                    fs::absolute(suite_file).parent_path()](const std::string& bin) {
@@ -111,13 +129,15 @@ suite::Vocabulary suite_vocabulary(const std::string& suite_file) {
         return plan;
     };
     vocabulary.consistency_models = consistency_models;
+    vocabulary.faults_of = faults_of_cluster;
+    vocabulary.check_plan = check_cell_plan;
+    for (const nemesis::FaultClass* fault : nemesis::fault_classes()) {
+        vocabulary.fault_classes.emplace_back(fault->name());
+    }
+    std::ranges::sort(vocabulary.fault_classes);
     for (const systems::System* system : systems::systems()) {
-        suite::Vocabulary::System entry{.name = std::string(system->name()),
-                                        .workloads = {},
-                                        .bugs = {},
-                                        .simulated_faults = {},
-                                        .process_faults = {},
-                                        .link_faults = {}};
+        suite::Vocabulary::System entry{
+            .name = std::string(system->name()), .workloads = {}, .bugs = {}};
         for (const std::string_view workload : system->workloads()) {
             entry.workloads.emplace_back(workload);
         }
@@ -126,18 +146,6 @@ suite::Vocabulary suite_vocabulary(const std::string& suite_file) {
         entry.has_simulation = !entry.needs_program;
         for (const systems::Bug& bug : system->bugs()) {
             entry.bugs.emplace_back(bug.slug);
-        }
-        entry.simulated_faults =
-            experiment::possible_fault_classes(*system, Tier::simulation, some_nodes);
-        entry.process_faults =
-            experiment::possible_fault_classes(*system, Tier::processes, some_nodes);
-        for (const nemesis::FaultClass* fault : nemesis::fault_classes()) {
-            if (fault->needs() == nemesis::Needs::links) {
-                entry.link_faults.emplace_back(fault->name());
-            }
-            if (fault->only_when_asked()) {
-                entry.faults_only_when_asked.emplace_back(fault->name());
-            }
         }
         vocabulary.systems.push_back(std::move(entry));
     }

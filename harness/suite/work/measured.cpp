@@ -4,20 +4,12 @@
 #include <chrono>
 #include <string>
 
-#include "checker/coverage.hpp"
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include "harness/judge/sweep_coverage.hpp"
 
 namespace squall::harness::suite::work {
-namespace {
-
-/// Only coverage is lacking.
-bool is_hollow(const Results& results) {
-    return results.verdict == RunVerdict::unknown &&
-           std::ranges::all_of(results.checks, [](const checker::Check& check) {
-               return check.verdict == checker::Verdict::valid || check.name == "coverage";
-           });
-}
-
-}  // namespace
 
 std::int64_t recovery_ms(const Results& results, std::span<const history::Event> events) {
     const auto progress = std::ranges::find(results.checks, "progress", &checker::Check::name);
@@ -38,15 +30,11 @@ std::int64_t recovery_ms(const Results& results, std::span<const history::Event>
 store::Measured measured_on_processes(const Results& results,
                                       std::span<const history::Event> events) {
     store::Measured measured;
-    measured.undecided = results.verdict == RunVerdict::unknown ? 1 : 0;
-    measured.hollow = is_hollow(results) ? 1 : 0;
-    for (const std::string& fault : results.plan.fault_classes) {
-        const checker::Check alone =
-            checker::coverage_check(events, {.fault_classes = {fault}, .answered_min = 0});
-        if (alone.verdict == checker::Verdict::valid) {
-            measured.effective += (measured.effective.empty() ? "" : "+") + fault;
-        }
-    }
+    SweepCoverage run;
+    run.add(results);
+    measured.undecided = run.unknown;
+    measured.hollow = run.uncovered;
+    measured.effective = fmt::format("{}", fmt::join(run.effective, "+"));
     measured.ops_per_s = results.operations_per_second;
     measured.recovery_ms = recovery_ms(results, events);
     return measured;

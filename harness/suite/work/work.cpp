@@ -47,7 +47,11 @@ SuiteWork::SuiteWork(boost::asio::io_context& io, const Input& input, OnEnd on_e
                     }
                 }),
       shrinker_({input.file.shrink_s, input.file.process_shrink_s},
-                input.store.failures(failures_looked_at)) {}
+                input.store.failures(failures_looked_at)) {
+    for (const suite::Cell& cell : cells_) {
+        ranks_.push_back(suite::sample_rank(input.suite.seed, cell.name, cell.weight));
+    }
+}
 
 suite::ScheduleState SuiteWork::state() const {
     suite::ScheduleState state{.left_s = clock_.left_s(),
@@ -59,7 +63,8 @@ suite::ScheduleState SuiteWork::state() const {
         if (const auto left_s = children_.left_s(i)) {
             state.running.push_back({i, cells_[i].tier, *left_s});
         } else if (ledger_.pending(i)) {
-            state.pending.push_back({i, cells_[i].tier, cells_[i].weight, cells_[i].run_s});
+            state.pending.push_back(
+                {i, cells_[i].tier, cells_[i].weight, cells_[i].run_s, ranks_[i]});
         }
     }
     return state;

@@ -79,6 +79,7 @@ class SuiteWork {
     SuiteChildren children_;
     SuiteShrinker shrinker_;
     SuiteProgressLine line_;
+    std::vector<double> ranks_;  ///< By cell; see sample_rank.
     bool has_news_ = true;
     bool stopping_ = false;  ///< As soon as the failure that ends the suite is shrunk.
 };

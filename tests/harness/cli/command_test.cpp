@@ -120,12 +120,27 @@ TEST_F(Command, PlanOfARunIsRunAgain) {
 }
 
 TEST_F(Command, SweepKeepsTheFirstUndecidedSeed) {
-    // So short that hardly anything can succeed.
-    const Outcome outcome = squall("sim --seed 3 --seeds 3 --time-limit 1 --rate 5 --out run");
+    // The only client rests while it holds the lock, so too few operations succeed.
+    const Outcome outcome = squall(
+        "sim --seed 3 --seeds 3 --time-limit 1 --faults none --workload fenced-lock --concurrency "
+        "1 "
+        "--out run");
 
     EXPECT_EQ(outcome.code, 2) << outcome.output;
     EXPECT_NE(outcome.output.find("seed 3"), std::string::npos) << outcome.output;
     EXPECT_FALSE(read("run/report.md").empty());
+}
+
+TEST_F(Command, AClassWithoutEffectIsRetriedUnlessThePlanIsOlder) {
+    const Outcome retried = squall("sim --seed 1 --nodes 3 --time-limit 10 --out run");
+    std::string plan = read("run/plan.json");
+    const std::string field = ",\n  \"retry_faults\": true";
+    write("old.json", plan.erase(plan.find(field), field.size()));
+
+    EXPECT_EQ(retried.code, 0) << retried.output;
+    EXPECT_NE(retried.output.find("to retry faults"), std::string::npos) << retried.output;
+    EXPECT_EQ(squall("sim --plan run/realised.json --out realised").code, 0);
+    EXPECT_EQ(squall("sim --plan old.json --out old").code, 2);
 }
 
 TEST_F(Command, DirectoryOfARunStandsForItsHistory) {
@@ -152,7 +167,7 @@ TEST_F(Command, HistoryOfAKilledRunIsStillChecked) {
 }
 
 TEST_F(Command, RunWithoutANodeProgramIsVoidAndSaysSo) {
-    const Outcome outcome = squall("run --time-limit 1 --node-binary ./not-there");
+    const Outcome outcome = squall("run --seed 1 --time-limit 1 --node-binary ./not-there");
 
     EXPECT_EQ(outcome.code, 3) << outcome.output;
     EXPECT_NE(outcome.output.find("not-there"), std::string::npos) << outcome.output;

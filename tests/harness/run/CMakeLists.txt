@@ -7,6 +7,7 @@ squall_test(
           duplicated_messages_test.cpp
           duration_text_test.cpp
           fake_cluster.cpp
+          fault_retries_test.cpp
           faults_test.cpp
           judge_test.cpp
           live_judge_test.cpp
@@ -20,6 +21,7 @@ squall_test(
           run_test.cpp
           scorecard_test.cpp
           swarm_test.cpp
+          sweep_coverage_test.cpp
           transactions_test.cpp
           ${PROJECT_SOURCE_DIR}/tests/checker/generated_history.cpp
   DEPS squall_harness nlohmann_json::nlohmann_json)

@@ -133,7 +133,8 @@ class FakeCluster {
             broken("heals what is not injected");
         }
         if (!chance(behaviour_.fault_never_ends, 7, heal.id)) {
-            queue_.emplace(soon(8, heal.id), FaultEnded{heal.id, {{"messages_cut", 5}}});
+            const std::int64_t cut = heal.id <= behaviour_.ineffective_faults ? 0 : 5;
+            queue_.emplace(soon(8, heal.id), FaultEnded{heal.id, {{"messages_cut", cut}}});
         }
     }
 

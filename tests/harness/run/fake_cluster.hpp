@@ -21,7 +21,8 @@ struct FakeBehaviour {
     std::uint64_t fault_never_ends = 0;
     Duration answer_within = std::chrono::milliseconds(20);  ///< May exceed the timeout.
     std::set<NodeId> silent;                                 ///< Nodes that are never seen up.
-    std::multimap<Time, Input> extra;                        ///< Comes besides.
+    FaultId ineffective_faults = 0;    ///< Faults with ids up to this one have no effect.
+    std::multimap<Time, Input> extra;  ///< Comes besides.
 };
 
 struct FakeRun {

@@ -145,13 +145,19 @@ TEST(CellCourse, AttemptsCoverTogetherWhatNoneCoversAlone) {
     EXPECT_EQ(verdict({ended("unknown", seed, 1), hollow(seed, "kill+pause")}), "unknown");
 }
 
-TEST(CellCourse, AFewHollowSeedsOfManyLeaveNothingUnknown) {
-    AttemptRow few = hollow(seed, "");
+TEST(CellCourse, CoverageCountsOverAllSeedsOfASimulatedCell) {
+    Cell cell = simulated();
+    cell.like.fault_classes = {"kill", "pause"};
+    AttemptRow few = hollow(seed, "kill");
     few.seeds = 5;
     AttemptRow many = ended("valid", seed + 5, 30);
+    many.measured.effective = "kill+pause";
+    many.ok_operations = 35 * 100 - few.ok_operations;
 
-    EXPECT_EQ(std::get<CellEnd>(next(simulated(), {few}, 0)).verdict, "unknown");
-    EXPECT_EQ(std::get<CellEnd>(next(simulated(), {few, many}, 0)).verdict, "valid");
+    EXPECT_EQ(std::get<CellEnd>(next(cell, {few}, 0)).verdict, "unknown");
+    EXPECT_EQ(std::get<CellEnd>(next(cell, {few, many}, 0)).verdict, "valid");
+    --many.ok_operations;
+    EXPECT_EQ(std::get<CellEnd>(next(cell, {few, many}, 0)).verdict, "unknown");
 }
 
 TEST(CellCourse, SeedsDependOnTheNameAlone) {

@@ -34,7 +34,7 @@ TEST(Outputs, TerminalBeginsWithTheVerdictAndTheGroups) {
     const std::string text = terminal_text(some(), "/runs/night-2");
 
     EXPECT_TRUE(has(text,
-                    "\nINVALID: 4 cells, 30 seeds, 15 successful operations in 5 min 0 s; 1 "
+                    "\nINVALID: 3 cells, 30 seeds, 15 successful operations in 5 min 0 s; 1 "
                     "invalid; 1 unknown; 1 not run\n  new        1 x  lin: <s>\n"))
         << text;
     EXPECT_TRUE(has(text, "rate       1 in 10 seeds")) << text;
@@ -74,7 +74,7 @@ TEST(Outputs, JunitHasACaseForEachCell) {
 TEST(Outputs, MarkdownEscapesWhatOthersSaid) {
     const std::string text = markdown(some());
 
-    EXPECT_TRUE(has(text, "## night: INVALID: 4 cells")) << text;
+    EXPECT_TRUE(has(text, "## night: INVALID: 3 cells")) << text;
     EXPECT_TRUE(has(text, "| new | 1 | lin: \\<s\\> |")) << text;
 }
 
@@ -83,7 +83,7 @@ TEST(Outputs, PageEscapesAndLinksRelatively) {
 
     EXPECT_TRUE(
         has(page,
-            "<h1 class=\"invalid\">night: invalid: 1 group of failures (1 new) in 4 cells and "
+            "<h1 class=\"invalid\">night: invalid: 1 group of failures (1 new) in 3 cells and "
             "30 seeds</h1>"));
     EXPECT_TRUE(has(page, "lin: &lt;s&gt;"));
     EXPECT_FALSE(has(page, "<because>"));
@@ -161,6 +161,20 @@ TEST(FaultStates, CountsTargetsByTheirRole) {
     const std::vector<history::Event> events = {begin, end, skipped};
 
     EXPECT_EQ(fault_states(events), (Coverage{{{"kill", "follower"}, 2}, {{"kill", "leader"}, 1}}));
+}
+
+TEST(SuiteHeadline, CountsTheCellsThatRanAndExplainsTheVerdict) {
+    const SuiteSummary partial =
+        summary_of_nights({night(1, {{"a", "valid"}, {"b", ""}, {"c", ""}})}, {});
+    const SuiteSummary broken =
+        summary_of_nights({night(1, {{"a", "void"}, {"b", "unknown"}, {"c", ""}})}, {});
+
+    EXPECT_EQ(index_title(partial),
+              "night: unknown, because 2 cells did not run: no failures in 1 cell and 10 seeds");
+    EXPECT_TRUE(terminal_text(partial, "out").starts_with("\nUNKNOWN: 1 cells, 10 seeds"));
+    EXPECT_EQ(index_title(broken),
+              "night: void, because 1 cell had a harness failure and 1 cell could not be decided "
+              "and 1 cell did not run: no failures in 2 cells and 20 seeds");
 }
 
 }  // namespace

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <map>
+#include <set>
 
 #include <gtest/gtest.h>
 #include <rapidcheck/gtest.h>
@@ -113,6 +114,43 @@ TEST(Schedule, HeaviestFirstAndProcessesBeforeAll) {
                                     1));
 
     EXPECT_EQ(course.order, (std::vector<std::uint32_t>{3, 2, 1, 0}));
+}
+
+/// The cells that 100 seconds reach of 1000 simulated ones. The last one weighs the most.
+std::set<std::uint32_t> sampled_cells(std::uint64_t suite_seed) {
+    std::vector<PendingCell> cells;
+    for (std::uint32_t i = 0; i < 1000; ++i) {
+        const double weight = i == 999 ? 500 : 1;
+        cells.push_back(
+            {i, Tier::simulation, weight, 0, sample_rank(suite_seed, std::to_string(i), weight)});
+    }
+    const Course course = play(with(cells, 100, 1));
+    return {course.order.begin(), course.order.end()};
+}
+
+TEST(Schedule, AShortBudgetSamplesTheWholeMatrix) {
+    const std::set<std::uint32_t> sample = sampled_cells(1);
+    std::set<std::uint32_t> tenths;
+    for (const std::uint32_t cell : sample) {
+        tenths.insert(cell / 100);
+    }
+
+    EXPECT_EQ(sample.size(), 100U);
+    EXPECT_EQ(tenths.size(), 10U);
+    EXPECT_TRUE(sample.contains(999));
+    EXPECT_NE(sample, sampled_cells(2));
+}
+
+TEST(Schedule, ProcessCellsThatCannotRunTakeNoTimeFromTheSimulator) {
+    std::vector<PendingCell> cells{{0, Tier::simulation, 1, 0}, {1, Tier::simulation, 3, 0}};
+    for (std::uint32_t i = 2; i < 50; ++i) {
+        cells.push_back({i, Tier::processes, 1, 60});
+    }
+
+    const std::vector<double> share = shares(with(cells, 100, 2));
+
+    EXPECT_DOUBLE_EQ(share[0], 25);
+    EXPECT_DOUBLE_EQ(share[1], 75);
 }
 
 TEST(Schedule, NeverMoreThanTheJobs) {

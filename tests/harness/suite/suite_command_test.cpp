@@ -455,5 +455,26 @@ TEST_F(SuiteCommand, AfterTheQuarantineItCountsAgain) {
     EXPECT_EQ(outcome.output.find("quarantined"), std::string::npos) << outcome.output;
 }
 
+TEST_F(SuiteCommand, AllMeansTheFaultsThatEachClusterCanHave) {
+    write("small.toml",
+          "[suite]\nname = \"small\"\nbudget = \"3m\"\nseed = 1\n[[matrix]]\n"
+          "profiles = [\"all\", \"member\"]\nnodes = [1, 2, 3]\nseeds = 5\n");
+
+    const Outcome outcome = suite("small");
+
+    EXPECT_EQ(outcome.code, 0) << outcome.output;
+    EXPECT_EQ(summary("small")["cells"].size(), 4U);
+    EXPECT_EQ(summary("small")["left_out"].size(), 2U);
+}
+
+TEST_F(SuiteCommand, RefusesACellThatCannotRunBeforeItStartsAny) {
+    write("large.toml",
+          "[suite]\nname = \"large\"\nbudget = \"3m\"\n[[matrix]]\nprofiles = [\"kill\"]\n"
+          "[[matrix]]\nprofiles = [\"none\"]\nrate = 10000\ntime_limit = \"1h\"\n");
+
+    expect_usage_error(suite("large"), "large.toml: cell sim/raft-node/register/none/", "rate");
+    EXPECT_FALSE(fs::exists(directory_ + "/out-large"));
+}
+
 }  // namespace
 }  // namespace squall::harness::cli

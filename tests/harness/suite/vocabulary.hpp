@@ -10,29 +10,34 @@
 
 namespace squall::harness::suite {
 
+inline Vocabulary::Faults faults_in_tests(const Plan& plan, Tier tier) {
+    std::vector<std::string> faults;
+    if (plan.nodes > 1) {
+        faults.emplace_back("partition");
+    }
+    if (plan.system != "service") {
+        faults.emplace_back("kill");
+    }
+    if (tier == Tier::simulation) {
+        faults.emplace_back("disk");
+    }
+    return {.possible = faults, .usual = faults};
+}
+
 inline Vocabulary words() {
-    return {.systems = {{.name = "raft-node",
-                         .workloads = {"register", "append"},
-                         .has_simulation = true,
-                         .bugs = {"stale-read"},
-                         .simulated_faults = {"partition", "kill", "disk"},
-                         .process_faults = {"partition", "kill"},
-                         .link_faults = {"partition"}},
-                        {.name = "maelstrom",
-                         .workloads = {"lin-kv"},
-                         .needs_program = true,
-                         .bugs = {},
-                         .simulated_faults = {},
-                         .process_faults = {"partition", "kill"},
-                         .link_faults = {"partition"}},
-                        {.name = "service",
-                         .workloads = {"register", "queue"},
-                         .needs_program = true,
-                         .is_described = true,
-                         .bugs = {},
-                         .simulated_faults = {},
-                         .process_faults = {"partition"},
-                         .link_faults = {"partition"}}},
+    return {.systems =
+                {{.name = "raft-node",
+                  .workloads = {"register", "append"},
+                  .has_simulation = true,
+                  .bugs = {"stale-read"}},
+                 {.name = "maelstrom", .workloads = {"lin-kv"}, .needs_program = true, .bugs = {}},
+                 {.name = "service",
+                  .workloads = {"register", "queue"},
+                  .needs_program = true,
+                  .is_described = true,
+                  .bugs = {}}},
+            .fault_classes = {"disk", "kill", "partition"},
+            .faults_of = faults_in_tests,
             .consistency_models = [](std::string_view workload) {
                 return workload == "register"
                            ? std::vector<std::string_view>{"linearizable", "causal"}

@@ -1,0 +1,54 @@
+// Runs of a sweep supply each other's coverage, and nothing else.
+#include "harness/judge/sweep_coverage.hpp"
+
+#include <gtest/gtest.h>
+
+namespace squall::harness {
+namespace {
+
+/// A run in which only `effective` took effect, and the check `undecided` is unknown.
+Results swept_run(const std::string& effective,
+                  std::uint64_t ok,
+                  const std::string& undecided = "coverage") {
+    Results results;
+    results.verdict = RunVerdict::unknown;
+    results.checks = {{.name = undecided, .verdict = checker::Verdict::unknown}};
+    results.operations.ok = ok;
+    results.faults["kill"].effect["down_ms"] = 0;
+    results.faults["transfer"].effect["active_ms"] = 900;  // Elapsed time is no effect.
+    results.faults[effective].effect["count"] = 1;
+    return results;
+}
+
+std::string gap_of(const std::vector<Results>& runs) {
+    Plan plan;
+    plan.fault_classes = {"kill", "transfer"};
+    SweepCoverage total;
+    for (const Results& run : runs) {
+        total.add(run);
+    }
+    return total.gap(plan);
+}
+
+TEST(SweepCoverage, EachClassMayTakeEffectInADifferentRun) {
+    EXPECT_EQ(gap_of({swept_run("kill", 100), swept_run("transfer", 100)}), "");
+}
+
+TEST(SweepCoverage, AClassWithoutEffectInEveryRunIsNamed) {
+    EXPECT_EQ(gap_of({swept_run("kill", 100), swept_run("kill", 100)}),
+              "coverage: no transfer took effect in any seed");
+}
+
+TEST(SweepCoverage, RunsMustAverageEnoughOperations) {
+    EXPECT_EQ(gap_of({swept_run("kill", 10), swept_run("transfer", 190)}), "");
+    EXPECT_EQ(gap_of({swept_run("kill", 10), swept_run("transfer", 189)}),
+              "coverage: only 199 operations succeeded of 200 wanted");
+}
+
+TEST(SweepCoverage, AnotherUndecidedCheckStaysUnknown) {
+    EXPECT_EQ(gap_of({swept_run("kill", 500), swept_run("transfer", 500, "linearizable")}),
+              "1 of 2 seeds were undecided");
+}
+
+}  // namespace
+}  // namespace squall::harness

@@ -1,0 +1,51 @@
+#!/usr/bin/env python3
+"""shipped_suites_test.py SQUALL SUITE_FILE: runs each simulated cell once, briefly, and expects all to be valid.
+
+The dry run of the unchanged file also validates the plans of the cells on real processes.
+"""
+import json
+import re
+import subprocess
+import sys
+import tempfile
+from pathlib import Path
+
+SQUALL, SUITE = sys.argv[1], Path(sys.argv[2])
+
+
+def squall(directory, *arguments):
+    return subprocess.run([SQUALL, "suite", *arguments], cwd=directory, check=False, text=True,
+                          stdout=subprocess.PIPE, stderr=subprocess.STDOUT)
+
+
+def shortened(text):
+    text = re.sub(r"^time_limit = .*\n", "", text, flags=re.MULTILINE)
+    text = text.replace("[suite]\n", '[suite]\nexclude = ["process/*"]\n')
+    # A swarm chooses its own length.
+    return re.sub(r"^\[\[matrix\]\]\n(?:.+\n)+",
+                  lambda matrix: matrix[0] + "seeds = 1\n" + ("" if "swarm" in matrix[0] else 'time_limit = "5s"\n'),
+                  text, flags=re.MULTILINE)
+
+
+def main():
+    with tempfile.TemporaryDirectory(prefix="squall-suite-") as directory:
+        listed = squall(directory, str(SUITE), "--dry-run")
+        assert listed.returncode == 0, listed.stdout
+        expected = set(re.findall(r"^ *[\d:]+  (sim/\S+)", listed.stdout, re.MULTILINE))
+        assert expected, listed.stdout
+
+        Path(directory, "short.toml").write_text(shortened(SUITE.read_text()))
+        done = squall(directory, "./short.toml", "--seed", "1", "--budget", "8h", "--out", "out")
+        cells = json.loads(Path(directory, "out/summary.json").read_text())["cells"]
+
+    assert {cell["name"] for cell in cells} == expected
+    assert all(cell["seeds"] == 1 for cell in cells), done.stdout
+    # One short run may miss a fault class or serve too little, but few may.
+    others = [cell for cell in cells if cell["verdict"] != "valid"]
+    assert all(cell["verdict"] == "unknown" and "coverage: " in cell["reason"] for cell in others), done.stdout
+    assert len(others) <= len(cells) // 10, done.stdout
+    print(f"{len(cells)} cells, {len(others)} without coverage")
+
+
+if __name__ == "__main__":
+    main()
