@@ -97,17 +97,20 @@ if(SQUALL_TESTS)
   add_custom_target(benchmarks)
 endif()
 
-# For code outside the inner loops of the Raft, the simulator and the checkers, where compile time matters more.
-function(squall_cold name)
-  target_compile_options(${name} PRIVATE "$<$<CONFIG:Release>:-O1;-g0>")
+# Release builds spend compile time only where it pays. The Raft, the simulator and the checkers get the build's -O2.
+# WARM code runs for each message or operation of a real run, and COLD code a few times per run.
+set(squall_WARM_flag -O1)
+set(squall_COLD_flag -Og)
+function(squall_optimize name level)
+  target_compile_options(${name} PRIVATE $<$<CONFIG:Release>:${squall_${level}_flag}>)
 endfunction()
 
-# squall_library(NAME [COLD] SOURCES a.cpp... DEPS other... THIRD_PARTY pkg::target...
+# squall_library(NAME [WARM|COLD] SOURCES a.cpp... DEPS other... THIRD_PARTY pkg::target...
 #                [INSTALL part [INTERNAL a.hpp...]])
 # With INSTALL, other projects get the library and its folder's headers as a piece of squall::PART. INTERNAL names the
 # headers that only its sources include.
 function(squall_library name)
-  cmake_parse_arguments(arg "COLD" "INSTALL" "SOURCES;DEPS;THIRD_PARTY;INTERNAL" ${ARGN})
+  cmake_parse_arguments(arg "WARM;COLD" "INSTALL" "SOURCES;DEPS;THIRD_PARTY;INTERNAL" ${ARGN})
   add_library(${name} STATIC ${arg_SOURCES})
   target_compile_features(${name} PUBLIC cxx_std_20)
   target_link_libraries(${name} PUBLIC $<BUILD_INTERFACE:squall_options> ${arg_DEPS})
@@ -123,22 +126,26 @@ function(squall_library name)
     # What the flags of a project that takes Squall in say about these sources is of no use to its people.
     target_compile_options(${name} PRIVATE -w)
   endif()
-  if(arg_COLD)
-    squall_cold(${name})
-  endif()
+  foreach(level WARM COLD)
+    if(arg_${level})
+      squall_optimize(${name} ${level})
+    endif()
+  endforeach()
   if(arg_INSTALL)
     set_target_properties(${name} PROPERTIES squall_needs "${arg_DEPS};${arg_THIRD_PARTY}")
     squall_offer(${name} ${arg_INSTALL} "${arg_INTERNAL}")
   endif()
 endfunction()
 
-# squall_program(NAME SOURCES main.cpp DEPS lib...): one that users get. They all stand in one folder, where they find
-# each other.
+# squall_program(NAME SOURCES main.cpp DEPS lib... [HOT lib...]): one that users get. They all stand in one folder, where
+# they find each other.
 function(squall_program name)
-  cmake_parse_arguments(arg "" "" "SOURCES;DEPS" ${ARGN})
+  cmake_parse_arguments(arg "" "" "SOURCES;DEPS;HOT" ${ARGN})
   add_executable(${name} ${arg_SOURCES})
-  target_link_libraries(${name} PRIVATE ${arg_DEPS})
-  squall_cold(${name})
+  # The linker keeps the first copy of each template instance, so the objects of the HOT libraries come first.
+  list(TRANSFORM arg_HOT REPLACE "(.+)" "$<TARGET_OBJECTS:\\1>")
+  target_link_libraries(${name} PRIVATE ${arg_HOT} ${arg_DEPS})
+  squall_optimize(${name} WARM)
   set_target_properties(${name} PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/bin)
   if(SQUALL_INSTALL)
     install(TARGETS ${name} RUNTIME)
@@ -161,6 +168,8 @@ function(squall_test name)
   gtest_discover_tests(${name} DISCOVERY_TIMEOUT 60 PROPERTIES ${properties})
   if(arg_LABEL MATCHES "unit|property")
     add_dependencies(unit_tests ${name})
+  elseif(arg_LABEL STREQUAL "package")
+    add_dependencies(package_tests ${name})
   else()
     add_dependencies(system_tests ${name})
   endif()

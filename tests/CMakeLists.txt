@@ -8,7 +8,7 @@ add_compile_definitions(SQUALL_DEFAULT_TEST_DATA="${PROJECT_SOURCE_DIR}/../share
 # Optimizing a test takes longer than running it. The libraries under test stay as users have them.
 add_library(squall_test_options INTERFACE)
 target_link_libraries(squall_test_options INTERFACE squall_options)
-target_compile_options(squall_test_options INTERFACE "$<$<CONFIG:Release>:-O0;-g0>")
+target_compile_options(squall_test_options INTERFACE $<$<CONFIG:Release>:-O0>)
 
 add_library(squall_test_main STATIC test_main.cpp)
 target_link_libraries(squall_test_main PUBLIC squall_test_options rapidcheck rapidcheck_gtest GTest::gtest GTest::gmock

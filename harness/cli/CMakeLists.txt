@@ -6,6 +6,7 @@ squall_library(
           check_page.cpp
           check_transactions.cpp
           bisect_command.cpp
+          command_line.cpp
           compare_command.cpp
           compare_flags.cpp
           completion.cpp
@@ -46,7 +47,13 @@ squall_library(
        squall_harness_scorecard squall_harness_suite_work
   THIRD_PARTY CLI11::CLI11 fmt::fmt Boost::filesystem nlohmann_json::nlohmann_json)
 
-squall_program(squall SOURCES main.cpp DEPS squall_harness_cli CLI11::CLI11 fmt::fmt)
+squall_program(
+  squall
+  SOURCES main.cpp
+  DEPS squall_harness_cli
+  HOT squall_harness_sim squall_raft squall_raft_replica squall_raft_server squall_raft_storage squall_checker
+      squall_history squall_history_formats squall_checker_transactions squall_harness squall_harness_explore
+      squall_harness_process squall_harness_report)
 # Found beside the program when a plan has clock faults or power losses.
 add_dependencies(squall squall_clock squall_disk)
 add_dependencies(squall_programs squall raft-node)

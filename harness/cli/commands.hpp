@@ -15,6 +15,9 @@ namespace squall::harness::cli {
 /// docs/reference/checks.md.
 using Command = std::function<int()>;
 
+/// Runs the command that the arguments name, and returns its exit code. Throws nothing.
+[[nodiscard]] int run_command_line(int argc, char** argv);
+
 /// Each registers one subcommand and sets `*chosen` when it is the one asked for.
 void add_run_command(CLI::App& app, Command* chosen);
 void add_sim_command(CLI::App& app, Command* chosen);

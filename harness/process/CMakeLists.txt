@@ -1,6 +1,6 @@
 # The real-time driver and the cluster of real processes. Talks to nodes over the wire only.
 squall_library(
-  squall_harness_process COLD
+  squall_harness_process WARM
   SOURCES addresses.cpp
           carried_messages.cpp
           child.cpp

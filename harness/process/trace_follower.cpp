@@ -17,7 +17,7 @@ namespace squall::harness::process {
 
 namespace {
 
-namespace fs = std::filesystem;
+namespace fs = std::filesystem;  // NOLINT(misc-unused-alias-decls): misreported in a merged unit.
 using checker::Check;
 using checker::Malformed;
 using history::NodeId;

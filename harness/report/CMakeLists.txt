@@ -1,7 +1,7 @@
 add_subdirectory(web)
 
 squall_library(
-  squall_harness_report COLD
+  squall_harness_report WARM
   SOURCES cluster_past.cpp
           cycle_ring.cpp
           escape.cpp

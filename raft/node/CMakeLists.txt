@@ -1,6 +1,9 @@
+squall_library(squall_raft_node_options COLD SOURCES admin_options.cpp options.cpp
+  DEPS squall_raft_net squall_raft_server
+  THIRD_PARTY Boost::headers CLI11::CLI11 fmt::fmt)
+
 squall_library(squall_raft_node SOURCES
   admin.cpp
-  admin_options.cpp
   admission.cpp
   client_network.cpp
   descriptors.cpp
@@ -10,7 +13,6 @@ squall_library(squall_raft_node SOURCES
   metrics.cpp
   metrics_page.cpp
   node.cpp
-  options.cpp
   outbox.cpp
   raft_loop.cpp
   snapshot_thread.cpp
@@ -20,7 +22,10 @@ squall_library(squall_raft_node SOURCES
   stdio_start.cpp
   temporary_data.cpp
   trace_writer.cpp
-  DEPS squall_raft_maelstrom squall_raft_net squall_raft_server squall_raft_storage Threads::Threads
-  THIRD_PARTY Boost::headers CLI11::CLI11 fmt::fmt nlohmann_json::nlohmann_json)
+  DEPS squall_raft_maelstrom squall_raft_net squall_raft_node_options squall_raft_server squall_raft_storage
+       Threads::Threads
+  THIRD_PARTY Boost::headers fmt::fmt nlohmann_json::nlohmann_json)
 
-squall_program(raft-node SOURCES main.cpp DEPS squall_raft_node)
+squall_program(raft-node SOURCES main.cpp DEPS squall_raft_node
+  HOT squall_raft_node squall_raft squall_raft_replica squall_raft_server squall_raft_storage squall_raft_net
+      squall_raft_maelstrom)

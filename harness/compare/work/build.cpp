@@ -24,8 +24,7 @@ namespace fs = std::filesystem;
 
 /// Flags of both sides: those of the preset release, but file by file: a patch costs the files that
 /// it changes. Warnings are errors, as for every commit.
-constexpr std::array<const char*, 6> flags{"-DCMAKE_BUILD_TYPE=Release",
-                                           "-DCMAKE_CXX_FLAGS=-g1",
+constexpr std::array<const char*, 5> flags{"-DCMAKE_BUILD_TYPE=Release",
                                            "-DCMAKE_CXX_FLAGS_RELEASE=-O2 -DNDEBUG",
                                            "-DSQUALL_TESTS=OFF",
                                            "-DSQUALL_WARNING_FLAGS=-Werror",

@@ -5,7 +5,7 @@ set(services broadcaster_register commands_register core_register election_servi
 foreach(example IN LISTS programs services)
   add_executable(${example} ${example}.cpp)
   target_link_libraries(${example} PRIVATE squall_raft_api nlohmann_json::nlohmann_json)
-  squall_cold(${example})
+  squall_optimize(${example} COLD)
   set_target_properties(${example} PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/examples)
 endforeach()
 

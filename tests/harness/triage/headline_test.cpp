@@ -77,7 +77,7 @@ TEST(Severity, IsThatOfTheWorstViolation) {
 }
 
 /// A write of 1 through n1, then a read through n2 that returns nothing.
-class Outside : public testing::Test {
+class Outside : public ::testing::Test {
   protected:
     void operation(const char* function, history::NodeId node, seconds at, bool blamed = true) {
         history::Event event;

@@ -19,6 +19,8 @@ from pathlib import Path
 from cache import marker_of
 
 TOGETHER = 120
+# The deep analysis takes twice as long, so it runs with the long variants of the tests (scripts/measure long).
+ANALYSIS = "deep" if os.environ.get("SQUALL_LONG_TESTS") == "1" else "shallow"
 PLACE = re.compile(r"^(?P<file>\S+?):(?P<line>\d+):(?P<rest>.*)$")
 COUNTS = re.compile(r"^(\d+ (warnings?|errors?)( and )?)+ (generated|treated as errors?)")
 
@@ -65,7 +67,15 @@ def merged(flags: list[tuple[str, ...]]) -> tuple[str, ...]:
 
 def lines_of(file: str) -> list[str]:
     # A header is included, because others of the group may include it, too.
-    return [f'#include "{file}"'] if file.endswith(".hpp") else Path(file).read_text().splitlines()
+    if file.endswith(".hpp"):
+        return [f'#include "{file}"']
+
+    def with_full_path(include: re.Match[str]) -> str:
+        """Two directories of a group may have headers of the same name."""
+        beside = Path(file).parent / include[1]
+        return f'#include "{beside}"' if beside.is_file() else include[0]
+
+    return re.sub(r'#include "([^"]+)"', with_full_path, Path(file).read_text()).splitlines()
 
 
 def together(group: list[str]) -> tuple[list[str], list[int]]:
@@ -95,7 +105,7 @@ def check(group: list[str], flags: tuple[str, ...], text: Path) -> str:
     lines, starts = together(group)
     text.write_text("\n".join(lines) + "\n")
     pattern = "|".join(re.escape(file) for file in group if file.endswith(".hpp")) or "^$"
-    compile_as = [*flags, *sorted({f"-iquote./{os.path.dirname(file)}" for file in group}),
+    compile_as = [*flags, "-Xclang", "-analyzer-config", "-Xclang", f"mode={ANALYSIS}",
                   # What one file calls its own is seen by the next, and only the one `main` of a program may end
                   # without a return.
                   *(["-Wno-shadow"] if len(group) > 1 else []),
@@ -122,7 +132,7 @@ def main() -> int:
     flags = {file: compiled.get(file) or next(
         (known for other, known in compiled.items() if other.split("/")[0] == file.split("/")[0]), ())
         for file in sys.argv[2:]}
-    rules = clang_tidy("--version").stdout + Path(".clang-tidy").read_text() + Path(__file__).read_text()
+    rules = ANALYSIS + clang_tidy("--version").stdout + Path(".clang-tidy").read_text() + Path(__file__).read_text()
     (directory / "passed").mkdir(exist_ok=True)
     markers = {file: marker_of(directory / "passed", file, flags[file], rules) for file in flags}
     pending = [file for file in flags if not markers[file].exists()]

@@ -11,15 +11,17 @@ squall_test(raft_node_unit_test LABEL unit
             DEPS squall_raft_node_test_support)
 squall_test(raft_node_process_test LABEL process
             SOURCES admin_test.cpp cluster_test.cpp corruption_test.cpp hostile.cpp hostile_client_test.cpp hostile_peer_test.cpp
-                    members_test.cpp process_test.cpp stdio_test.cpp versions_test.cpp
+                    members_test.cpp process_test.cpp stdio_test.cpp
             DEPS squall_raft_node_test_support)
 
+# It compiles an earlier release, so it runs with the package tests.
+squall_test(raft_node_versions_test LABEL package SOURCES versions_test.cpp DEPS squall_raft_node_test_support)
 # The script returns at once if the program exists. All presets share its folder.
 set(released_folder ${PROJECT_SOURCE_DIR}/build/released)
 add_custom_target(released_raft_node COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/released_node ${released_folder}
                   COMMENT "Building raft-node of the last release" JOB_POOL "${CMAKE_JOB_POOL_COMPILE}" VERBATIM)
-add_dependencies(raft_node_process_test released_raft_node)
-target_compile_definitions(raft_node_process_test PRIVATE RELEASED_NODE="${released_folder}/raft-node")
+add_dependencies(raft_node_versions_test released_raft_node)
+target_compile_definitions(raft_node_versions_test PRIVATE RELEASED_NODE="${released_folder}/raft-node")
 squall_test_properties(raft_node_process_test "TenThousand|AMillion|DoesNotRead|LargeValues" PROCESSORS 2 COST 8)
 
 # Not a test: prints figures.

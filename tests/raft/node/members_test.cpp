@@ -15,7 +15,7 @@ using To = MemberChange::To;
 /// Asks whoever leads until the change is accepted.
 bool change_members(const TestCluster& cluster, const std::vector<MemberChange>& changes) {
     return eventually([&] {
-        for (const NodeId id : cluster.started()) {
+        for (const NodeId id : cluster.all_nodes()) {
             TestClient client(cluster.host(id), TestCluster::client_port);
             const auto reply = client.change(changes);
             if (reply && reply->status == ReplyStatus::ok) {

@@ -203,10 +203,15 @@ void TestCluster::join(NodeId id) {
     run(id, all);
 }
 
-std::vector<NodeId> TestCluster::started() const {
+std::vector<NodeId> TestCluster::all_nodes() const {
     std::vector<NodeId> ids;
-    for (const auto& [id, process] : processes_) {
+    for (NodeId id = 1; id <= nodes_; ++id) {
         ids.push_back(id);
+    }
+    for (const auto& [id, process] : processes_) {
+        if (id > nodes_) {
+            ids.push_back(id);
+        }
     }
     return ids;
 }

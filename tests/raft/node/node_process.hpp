@@ -103,8 +103,8 @@ class TestCluster {
 
     [[nodiscard]] NodeId size() const { return nodes_; }
 
-    /// Every node that was ever started. One that joined later may be the leader, too.
-    [[nodiscard]] std::vector<NodeId> started() const;
+    /// The founders and the nodes that joined later, any of which may be the leader.
+    [[nodiscard]] std::vector<NodeId> all_nodes() const;
 
     [[nodiscard]] std::filesystem::path data_directory(NodeId id) const;
     [[nodiscard]] std::filesystem::path trace_directory(NodeId id) const;

@@ -134,7 +134,7 @@ NodeId await_leader(const TestCluster& cluster, NodeId without) {
 std::optional<server::Reply> call_any(const TestCluster& cluster, const server::Request& request) {
     std::optional<server::Reply> reply;
     const bool ok = eventually([&] {
-        for (const NodeId id : cluster.started()) {
+        for (const NodeId id : cluster.all_nodes()) {
             TestClient client(cluster.host(id), TestCluster::client_port);
             reply = client.call(request);
             if (reply && reply->status == server::ReplyStatus::ok) {
