@@ -107,14 +107,13 @@ TEST_F(Interrupted, TwiceStopsAtOnce) {
         kill(node.id, SIGSTOP);
     }
 
-    // Whoever goes on asking: what comes soon after the first is the same request.
-    int status = 0;
-    ASSERT_TRUE(eventually([&] {
-        kill(squall, SIGINT);
-        return waitpid(squall, &status, WNOHANG) == squall;
-    }));
+    // Signals close together are one request, and a third request would end squall without reports.
+    kill(squall, SIGINT);
+    ASSERT_TRUE(reached("phase: heal")) << log();
+    std::this_thread::sleep_for(std::chrono::milliseconds(one_request_ms + 50));
+    kill(squall, SIGINT);
 
-    EXPECT_EQ(WEXITSTATUS(status), 3) << log();
+    EXPECT_EQ(exit_code(squall), 3) << log();
     EXPECT_NE(log().find("interrupted twice"), std::string::npos) << log();
     EXPECT_TRUE(running().empty()) << to_string(running());
     expect_all_reports();
