@@ -7,6 +7,7 @@
 #include <string>
 #include <string_view>
 #include <sys/wait.h>
+#include <thread>
 #include <tuple>
 
 #include "harness/cli/stop_signals.hpp"
