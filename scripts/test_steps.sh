@@ -24,6 +24,22 @@ test_step() {
   step "$1" run_ctest "$results/${1// /-}" "${@:2}" || true
 }
 
+# background_test_step NAME PRESET CTEST_ARGS...: a test_step that uses the processor time that the next steps leave.
+# Its output is held back until await_background_step.
+background_test_step() {
+  # Unlike `&`, a process substitution leaves SIGINT enabled, so Ctrl-C ends these tests too.
+  exec {background}< <(
+    renice -n $(($(nice) + 5)) -p "$BASHPID" >/dev/null || true
+    test_step "$@" >"$results/background.out" 2>&1
+    cat "$results/background.out"
+  )
+}
+
+await_background_step() {
+  cat <&"$background"
+  exec {background}<&-
+}
+
 # Tests that pass in under ten seconds appear in the log only.
 run_ctest() {
   ctest --test-dir "build/$2" --output-on-failure --no-tests=error --no-label-summary --test-output-truncation head \

@@ -5,11 +5,14 @@
 
 #include <gmock/gmock.h>
 
+#include "tests/test_settings.hpp"
+
 int main(int argc, char** argv) {
-    const char* seed = std::getenv("SQUALL_PROPERTY_SEED");
+    namespace settings = squall::test_settings;
     const char* given = std::getenv("RC_PARAMS");
     // RapidCheck uses the last value of a key, so a seed in RC_PARAMS takes precedence.
-    const std::string parameters = std::string("seed=") + (seed == nullptr ? "1" : seed) + " " +
+    const std::string parameters = "seed=" + std::to_string(settings::seed()) +
+                                   " max_success=" + std::to_string(settings::cases(100)) + " " +
                                    (given == nullptr ? "" : given);
     ::setenv("RC_PARAMS", parameters.c_str(), 1);
     testing::InitGoogleMock(&argc, argv);

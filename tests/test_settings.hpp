@@ -19,4 +19,18 @@ inline bool long_tests() {
     return value != nullptr && std::string_view(value) == "1";
 }
 
+/// Returns the number of random cases to try, given the number for an optimized build. A case takes
+/// about ten times as long under AddressSanitizer, so only the long variant tries all of them
+/// there.
+inline std::uint64_t cases(std::uint64_t usual) {
+#if defined(__SANITIZE_ADDRESS__)
+    constexpr bool sanitized = true;
+#elif defined(__has_feature)
+    constexpr bool sanitized = __has_feature(address_sanitizer);
+#else
+    constexpr bool sanitized = false;
+#endif
+    return sanitized && !long_tests() ? (usual + 3) / 4 : usual;
+}
+
 }  // namespace squall::test_settings

@@ -6,11 +6,12 @@
 
 #include "tests/fuzz/mutate.hpp"
 #include "tests/fuzz/target.hpp"
+#include "tests/test_settings.hpp"
 
 namespace squall::fuzz {
 namespace {
 
-constexpr std::uint64_t mutations = 4000;
+const std::uint64_t mutations = test_settings::cases(4000);
 
 class FuzzTarget : public ::testing::TestWithParam<const Target*> {};
 

@@ -40,6 +40,11 @@ class Summary(unittest.TestCase):
         output = self.expect("test_step a x -R bad; test_step b x -R good", 1, "1 passed, 1 failed, 0 skipped")
         self.assertIn("failed: bad\n", output)
 
+    def test_a_background_step_counts_and_prints_after_the_others(self):
+        steps = "background_test_step a x -R bad; test_step b x -R good; await_background_step"
+        output = self.expect(steps, 1, "1 passed, 1 failed, 0 skipped")
+        self.assertLess(output.index("== b: "), output.index("== a\n"))
+
     def test_a_missing_program_an_empty_selection_and_a_failed_build_are_failures(self):
         for steps in ("test_step a x -R unbuilt", "test_step a x -R nothing", "step build false || true"):
             self.expect(steps, 1, "0 passed, 1 failed, 0 skipped")

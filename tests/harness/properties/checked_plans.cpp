@@ -9,6 +9,7 @@
 
 #include "harness/judge/judge.hpp"
 #include "harness/sim/simulate.hpp"
+#include "tests/test_settings.hpp"
 
 namespace squall::harness::properties {
 
@@ -45,7 +46,9 @@ class Observer {
 
 int asked_cases(int otherwise) {
     const char* asked = std::getenv("SQUALL_PROPERTY_CASES");
-    return asked != nullptr ? std::atoi(asked) : otherwise;
+    return asked != nullptr
+               ? std::atoi(asked)
+               : static_cast<int>(test_settings::cases(static_cast<unsigned>(otherwise)));
 }
 
 /// Says how to run a failing case again, and nothing else.

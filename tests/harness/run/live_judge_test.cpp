@@ -11,6 +11,7 @@
 #include "harness/run/early_end.hpp"
 #include "history/random.hpp"
 #include "tests/checker/generated_history.hpp"
+#include "tests/test_settings.hpp"
 
 namespace squall::harness {
 namespace {
@@ -234,7 +235,7 @@ std::vector<Event> events_with(const std::vector<history::Operation>& operations
 }
 
 TEST(LiveJudgeProperty, NoPrefixOfALinearizableHistoryIsAccused) {
-    for (std::uint64_t seed = 1; seed <= 300; ++seed) {
+    for (std::uint64_t seed = 1; seed <= test_settings::cases(300); ++seed) {
         const GeneratedShape shape{.seed = seed,
                                    .operations = 60,
                                    .concurrency = 1 + seed % 6,

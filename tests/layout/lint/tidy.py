@@ -19,8 +19,8 @@ from pathlib import Path
 from cache import marker_of
 
 TOGETHER = 120
-# The deep analysis takes twice as long, so it runs with the long variants of the tests (scripts/measure long).
-ANALYSIS = "deep" if os.environ.get("SQUALL_LONG_TESTS") == "1" else "shallow"
+# The deep analysis takes several times as long, so it runs with the long variants of the tests (scripts/measure long).
+ANALYSIS = "mode=deep" if os.environ.get("SQUALL_LONG_TESTS") == "1" else "mode=shallow,max-nodes=10000"
 PLACE = re.compile(r"^(?P<file>\S+?):(?P<line>\d+):(?P<rest>.*)$")
 COUNTS = re.compile(r"^(\d+ (warnings?|errors?)( and )?)+ (generated|treated as errors?)")
 
@@ -105,7 +105,7 @@ def check(group: list[str], flags: tuple[str, ...], text: Path) -> str:
     lines, starts = together(group)
     text.write_text("\n".join(lines) + "\n")
     pattern = "|".join(re.escape(file) for file in group if file.endswith(".hpp")) or "^$"
-    compile_as = [*flags, "-Xclang", "-analyzer-config", "-Xclang", f"mode={ANALYSIS}",
+    compile_as = [*flags, "-Xclang", "-analyzer-config", "-Xclang", ANALYSIS,
                   # What one file calls its own is seen by the next, and only the one `main` of a program may end
                   # without a return.
                   *(["-Wno-shadow"] if len(group) > 1 else []),
