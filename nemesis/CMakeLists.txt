@@ -8,6 +8,8 @@ squall_library(
           kill.cpp
           link_fate.cpp
           member.cpp
+          member_words.cpp
+          operator.cpp
           packet.cpp
           partition.cpp
           pause.cpp

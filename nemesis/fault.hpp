@@ -108,21 +108,44 @@ struct PowerFault {
 
 /// What becomes of a member of the cluster.
 enum class MemberWay : std::uint8_t {
-    leader,   ///< It is a voter as before, and the leader hands over to it.
+    leader,  ///< It is a voter as before, and the leader hands over to it.
+    voter,   ///< It is a voter as before; the fault's Procedure has the changes.
+    /// It loses its disk and restarts with its old command line. Healing replaces it.
+    wiped,
     learner,  ///< It receives the log and does not vote.
     removed,  ///< It is no member any more, but runs on with what it knows.
+    /// At time 0: it is not among the founders and joins when healed. Later: as removed.
+    joining,
     replaced  ///< As removed; then its disk is emptied.
 };
 
-/// "leader", "learner", "removed", "replaced": for files.
+/// The name of the enumerator, for files.
 [[nodiscard]] std::string_view to_string(MemberWay way);
 [[nodiscard]] std::optional<MemberWay> find_member_way(std::string_view name);
+
+/// The id of a replaced node. `usual` is a new one in the simulator and the same on real processes.
+enum class ReplacementId : std::uint8_t { usual, same, fresh };
+
+/// The steps that an operator adds to a change of members. Defaults mean no step.
+struct Procedure {
+    ReplacementId id = ReplacementId::usual;
+    bool new_address = false;    ///< A voter moves with its data; a replacement starts there.
+    std::uint32_t priority = 0;  ///< Remains after healing.
+    bool absent_joiner = false;  ///< Adds a member that never starts. Remains after healing.
+    // Replicated settings, until healed.
+    std::uint32_t timing_percent = 0;  ///< Of the plan's heartbeat and election timeouts.
+    std::uint32_t clock_drift_permille = 0;
+    std::uint32_t max_append_bytes = 0;
+    std::uint32_t max_uncommitted_bytes = 0;
+    friend bool operator==(const Procedure&, const Procedure&) = default;
+};
 
 /// Nodes change their place in the cluster now, and become voters again when healed. Somebody who
 /// operates the cluster asks its leader for that until it is so.
 struct MemberFault {
     std::vector<NodeId> nodes;
     MemberWay way = MemberWay::removed;
+    Procedure procedure{};
     friend bool operator==(const MemberFault&, const MemberFault&) = default;
 };
 

@@ -5,6 +5,7 @@
 
 #include "history/random.hpp"
 #include "nemesis/fault_class.hpp"
+#include "nemesis/member_words.hpp"
 #include "nemesis/targets.hpp"
 #include "nemesis/timetable.hpp"
 #include "nemesis/topology.hpp"
@@ -48,20 +49,6 @@ Fault cut_off(const PlannedFault& planned, const ClusterView& view) {
         links.rules[{node, view.leader}].cut = true;
     }
     return {planned.name, "cut off " + to_text({view.leader}), {view.leader}, links};
-}
-
-std::string in_words(const Nodes& nodes, MemberWay way) {
-    switch (way) {
-        case MemberWay::leader:
-            return "hand leadership to " + to_text(nodes);
-        case MemberWay::learner:
-            return "make " + to_text(nodes) + " learners";
-        case MemberWay::removed:
-            return "remove " + to_text(nodes);
-        case MemberWay::replaced:
-            return "replace " + to_text(nodes) + " with empty disks";
-    }
-    return {};
 }
 
 class Member final : public FaultClass {
@@ -115,12 +102,13 @@ class Member final : public FaultClass {
         if (targets.empty() || targets.size() >= view.nodes.size()) {
             return std::nullopt;
         }
-        const MemberWay way = way_of(planned);
-        return Fault{planned.name, in_words(targets, way), targets, MemberFault{targets, way}};
+        const MemberFault fault{targets, way_of(planned)};
+        return Fault{planned.name, describe(fault), targets, fault};
     }
 };
 
-constexpr std::array<std::string_view, 4> way_names{"leader", "learner", "removed", "replaced"};
+constexpr std::array<std::string_view, 7> way_names{
+    "leader", "voter", "wiped", "learner", "removed", "joining", "replaced"};
 
 }  // namespace
 

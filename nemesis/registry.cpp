@@ -11,6 +11,7 @@ const FaultClass& disk_class();
 const FaultClass& duplicate_class();
 const FaultClass& kill_class();
 const FaultClass& member_class();
+const FaultClass& operator_class();
 const FaultClass& packet_class();
 const FaultClass& partition_class();
 const FaultClass& pause_class();
@@ -31,6 +32,7 @@ std::span<const FaultClass* const> fault_classes() {
         &transfer_class(),
         &duplicate_class(),
         &power_class(),
+        &operator_class(),
     };
     return classes;
 }

@@ -5,6 +5,7 @@ squall_library(squall_raft SOURCES
                quorum.cpp
                membership.cpp
                core.cpp
+               identity.cpp
                image.cpp
                election.cpp
                replication.cpp
@@ -16,9 +17,10 @@ squall_library(squall_raft SOURCES
                lease.cpp
                forwarding.cpp
                settings.cpp
+               peer_directory.cpp
                persistence.cpp
                invariants.cpp
-               INSTALL raft INTERNAL core_impl.hpp)
+               INSTALL raft INTERNAL core_impl.hpp peer_directory.hpp)
 
 add_subdirectory(storage)
 add_subdirectory(replica)

@@ -79,6 +79,7 @@ Core::Impl::Impl(const CoreConfig& config, Recovered recovered, std::uint64_t ha
     if (recovered.snapshot) {
         snapshot_ = std::move(*recovered.snapshot);
     }
+    recover_identity();
     adopt_configuration(log_.last().index);
     if (config_.bugs.has(zoo::Bug::members_not_recovered) && !config_.voters.empty()) {
         Membership first(config_.voters);
@@ -141,6 +142,13 @@ void Core::Impl::tick_leader(Leader& self) {
         }
     }
     if (now_ >= self.heartbeat_at) {
+        check_own_disk(self);
+        if (!members().joining.empty()) {
+            advance_membership();  // A joiner may have become overdue.
+        }
+        if (leading() == nullptr) {
+            return;
+        }
         send_heartbeats(self);
     }
     if (self.transfer && now_ >= self.transfer->until &&
@@ -183,12 +191,16 @@ bool Core::Impl::plausible(const Envelope& envelope) {
         ++refusals_.misaddressed;
         return false;
     }
-    if (!plausible_term(envelope.message)) {
-        ++refusals_.bad_term;
+    if (is_for_other_disk(envelope)) {
+        ++refusals_.other_disk;
+        met_other_disk();
         return false;
     }
-    if (envelope.disk != 0 && config_.disk != 0 && envelope.disk != config_.disk) {
-        ++refusals_.other_disk;
+    if (displaced_ || abstains(envelope)) {
+        return false;
+    }
+    if (!plausible_term(envelope.message)) {
+        ++refusals_.bad_term;
         return false;
     }
     bool content = true;
@@ -293,6 +305,7 @@ Status Core::Impl::status() const {
     status.inflight = inflight();
     status.uncommitted_bytes = leading() != nullptr ? leading()->uncommitted_bytes : 0;
     status.refusals = refusals_;
+    status.members_committed = members_committed();
     return status;
 }
 

@@ -52,7 +52,7 @@ struct CoreConfig {
     /// Of a fresh cluster: all its members know it from the start.
     Level begins_at = first_level;
     /// It runs on a node on which there was another server, which has left the cluster: nothing
-    /// that that one said binds it. For the trace.
+    /// that that one said binds it. Until it has caught up, it does not vote.
     bool replaced = false;
     /// The newest level that it announces to know. The first: it can go back to older programs.
     Level level = newest_level;
@@ -126,6 +126,8 @@ struct Refusals {
     std::uint64_t contradictory = 0;  ///< Denies what is committed, or a second leader of a term.
     std::uint64_t unusable_snapshots = 0;
     std::uint64_t other_disk = 0;  ///< For the server whose disk was here before.
+    /// Heartbeats that count on entries which this server acknowledged and no longer has.
+    std::uint64_t lost_entries = 0;
 };
 
 struct Status {
@@ -142,6 +144,9 @@ struct Status {
     std::size_t inflight = 0;  ///< Leader: appends under way to the peer with the most.
     std::size_t uncommitted_bytes = 0;
     Refusals refusals;
+    /// The configuration is committed and not joint. On a leader, so is an entry of its own term.
+    /// Unlike Core::members_settled, this holds while members wait to join or leave.
+    bool members_committed = false;
 };
 
 /// The part of a Status that drivers ask for at every step.
@@ -227,7 +232,7 @@ class Core {
     /// until the next input.
     [[nodiscard]] const Membership& members() const;
 
-    /// The membership is committed, and no change is under way.
+    /// Status::members_committed holds, and no change is under way.
     [[nodiscard]] bool members_settled() const;
 
     /// Who belonged to the cluster at `index`, which was handed out as committed: what a snapshot

@@ -46,6 +46,7 @@ class Core::Impl {
                                                LogId* entry);
     std::optional<MembersError> change_settings(Time now, const Settings& changes, LogId* entry);
     std::optional<ForwardId> forward(Time now, Forward request);
+    [[nodiscard]] bool members_committed() const;
     [[nodiscard]] bool members_settled() const;
     [[nodiscard]] Membership members_of_snapshot(Index index) const;
 
@@ -119,6 +120,8 @@ class Core::Impl {
     struct Candidate {
         bool pre_vote = false;      ///< It only asks whether it could win.
         std::vector<NodeId> votes;  ///< Who granted, each once.
+        /// It has been a candidate since it asked for the votes of this term, which may still come.
+        bool resumable = false;
     };
 
     struct Leader {
@@ -131,6 +134,8 @@ class Core::Impl {
         std::optional<Transfer> transfer;
         Lease lease;
         Time preferred_at{};  ///< From then on it looks for somebody of a higher priority.
+        Index awaited = 0;    ///< Durable on another voter since `awaited_since`.
+        Time awaited_since{};
     };
 
     /// A snapshot being received (§7).
@@ -225,6 +230,19 @@ class Core::Impl {
 
     [[nodiscard]] Time stands_at() const;
     void check_quorum(Leader& self);
+    void check_own_disk(Leader& self);
+    void resume_campaign();
+    void extend_election_timer();
+
+    // identity.cpp
+    void recover_identity();
+    [[nodiscard]] bool is_for_other_disk(const Envelope& envelope) const;
+    void met_other_disk();
+    void end_catching_up(NodeId from, const AppendRequest& request, Index matched);
+    [[nodiscard]] bool catching_up() const;
+    [[nodiscard]] bool is_named_member() const;
+    [[nodiscard]] bool abstains(const Envelope& envelope) const;
+    [[nodiscard]] HardState as_stored(HardState state) const;
 
     // replication.cpp (§5.3)
     void handle(NodeId from, AppendRequest& request);
@@ -260,6 +278,7 @@ class Core::Impl {
     void know_peers(Leader& self);
     void forget_former_peers(Leader& self);
     void advance_membership();
+    [[nodiscard]] std::optional<Membership> step_for_joiners();
     void advance_settled(Leader& self);
     [[nodiscard]] std::map<NodeId, DiskId> disks_of(const Leader& self,
                                                     const Membership& members) const;
@@ -367,6 +386,11 @@ class Core::Impl {
     Time sticky_until_{};  ///< Votes are ignored until then; a leader was heard.
     std::uint64_t elections_drawn_ = 0;
     bool transferred_ = false;  ///< Bug transfer_flag_stays: it was once told to campaign.
+
+    // See identity.cpp.
+    bool newcomer_ = false;   ///< It began without members and has not caught up yet. Durable.
+    bool successor_ = false;  ///< Another server may have had its id.
+    bool displaced_ = false;  ///< It founded a cluster although its id belongs to an existing one.
 
     ReadId reads_started_ = 0;
     ForwardId forwards_started_ = 0;

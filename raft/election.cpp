@@ -32,7 +32,9 @@ void Core::Impl::start_pre_vote() {
     }
     draw_election_timeout();
     restart_election_timer();
-    take_role<Candidate>(true);
+    const auto* before = std::get_if<Candidate>(&role_);
+    const bool resumable = before != nullptr && (!before->pre_vote || before->resumable);
+    take_role<Candidate>(true, std::vector<NodeId>{}, resumable);
     ask_for_votes({hard_state_.term + 1, log_.last(), true}, 0);
     add_vote(config_.id);
 }
@@ -49,6 +51,25 @@ void Core::Impl::campaign(bool transfer) {
     ask_for_votes({hard_state_.term, log_.last(), false, transfer}, everything_durable());
 }
 
+/// The timer ran out while the hard state was being written, so a vote or a request for votes
+/// leaves only now. A candidate also waits for the voters' disks, which may be as slow as its own.
+/// The limit keeps a disk that hung once from delaying the next election for as long again.
+void Core::Impl::extend_election_timer() {
+    const Duration written_in = now_ - election_at_ + election_timeout_;
+    restart_election_timer();
+    if (role() == Role::candidate) {
+        election_at_ += std::min(written_in, 2 * config_.election_timeout_max);
+    }
+}
+
+/// A vote arrived after the timeout. With disks that slow, the next term would fare no better.
+void Core::Impl::resume_campaign() {
+    restart_election_timer();
+    take_role<Candidate>(false);
+    ask_for_votes({hard_state_.term, log_.last(), false}, everything_durable());
+    add_vote(config_.id);
+}
+
 void Core::Impl::ask_for_votes(const VoteRequest& request, PersistId after) {
     const bool anybody = config_.bugs.has(zoo::Bug::outsider_vote);
     for (const NodeId voter : anybody ? receivers(members()) : configuration_.voters()) {
@@ -61,6 +82,9 @@ void Core::Impl::ask_for_votes(const VoteRequest& request, PersistId after) {
 /// When it campaigns unless it hears a leader. Its own vote is bound by what it promised, too;
 /// from then on the servers differ as much as they do without leases.
 Time Core::Impl::stands_at() const {
+    if (durable_hard_state_ != hard_state_) {
+        return Time::max();  // Another term would only queue behind the one that is being written.
+    }
     const bool bound = value_of(members().settings, Setting::lease_ms) != 0 &&
                        !config_.bugs.has(zoo::Bug::lease_no_sticky);
     const Duration more = election_timeout_ - config_.election_timeout_min;
@@ -146,6 +170,11 @@ void Core::Impl::handle(NodeId from, const VoteReply& reply) {
         become_follower(reply.term, no_node);
         return;
     }
+    const auto* self = std::get_if<Candidate>(&role_);
+    if (self != nullptr && self->resumable && reply.granted && !reply.pre_vote &&
+        reply.request_term == hard_state_.term) {
+        resume_campaign();
+    }
     // A pre-vote may be granted by a server of an older term: what counts is which request it
     // answers.
     const Term asked = reply.pre_vote ? hard_state_.term + 1 : hard_state_.term;
@@ -204,6 +233,23 @@ void Core::Impl::check_quorum(Leader& self) {
         self.quorum_check_at = now_ + config_.election_timeout_max;
     }
     if (now_ >= self.quorum_check_at) {
+        become_follower(hard_state_.term, no_node);
+    }
+}
+
+/// A leader applies only entries that are durable on its own disk, so with a hanging disk it would
+/// send heartbeats and serve nothing. It steps down when it is an election timeout behind another
+/// voter. The comparison keeps it in office when all disks are equally slow.
+void Core::Impl::check_own_disk(Leader& self) {
+    if (log_.durable() >= self.awaited) {
+        for (const Progress& peer : self.peers) {
+            if (peer.match > self.awaited && configuration_.contains(peer.id)) {
+                self.awaited = peer.match;
+            }
+        }
+        self.awaited_since = now_;
+    } else if (now_ - self.awaited_since >= config_.election_timeout_max &&
+               !config_.bugs.has(zoo::Bug::stuck_leader_stays)) {
         become_follower(hard_state_.term, no_node);
     }
 }

@@ -2,9 +2,10 @@
 //
 // Left out, and why: the time and everything drawn from it (the owner of the clock decides when a
 // timer fires; of elapsed time only those thresholds are kept that decide what an input does), the
-// counters of what was refused, transfers, leases and what a leader was asked for (all of them end
-// by the clock), the configuration (it follows from the log, the snapshot or CoreConfig), and what
-// is empty after take_ready. Ids of writes count from the last confirmed one.
+// counters of what was refused, transfers, leases, the watch on a leader's disk and what a leader
+// was asked for (all of them end by the clock), the configuration (it follows from the log, the
+// snapshot or CoreConfig), and what is empty after take_ready. Ids of writes count from the last
+// confirmed one.
 #include "raft/image.hpp"
 
 #include <algorithm>
@@ -52,6 +53,7 @@ void Core::Impl::archive_role(Archive& archive, Self& self) {
         archive(follower->leader);
     } else if (auto* candidate = std::get_if<Candidate>(&self.role_)) {
         archive(candidate->votes);
+        archive(candidate->resumable);
     } else {
         auto& leader = *self.leading();
         archive(leader.term_start);
@@ -94,6 +96,7 @@ void Core::Impl::archive(Archive& archive, Self& self) {
         archive(incoming.data);
     });
     archive(self.installing_);
+    archive(self.newcomer_);
 }
 
 void Core::Impl::write_image(image::Writer& writer) const {
@@ -130,6 +133,8 @@ void Core::Impl::write_image(image::Writer& writer) const {
         writer(peer->forwarded);
         writer(std::max(peer->level, first_level));  // Nothing depends on which of the two it is.
         writer(peer->transfer);
+        writer(peer->admitted);
+        writer(peer->admitted_round);
         writer.number(intervals_since(peer->progress_at, now_, interval));
         if (peer->transfer) {
             writer.number(intervals_since(peer->transfer->sent_at, now_, interval));
@@ -166,6 +171,8 @@ void Core::Impl::read_image(image::Reader& reader) {
         reader(peer.forwarded);
         reader(peer.level);
         reader(peer.transfer);
+        reader(peer.admitted);
+        reader(peer.admitted_round);
         peer.progress_at = intervals_ago(reader.number(), now_, interval);
         peer.contact = now_;
         if (peer.transfer) {

@@ -48,6 +48,14 @@ void forget_strangers(Membership& members) {
     std::erase_if(members.priorities, gone);
 }
 
+[[nodiscard]] Membership joint_step(Membership members, const Nodes& promoted, const Nodes& gone) {
+    members.outgoing = members.voters;
+    members.voters = without(both(members.voters, promoted), gone);
+    members.joining = without(members.joining, promoted);
+    members.leaving = without(members.leaving, gone);
+    return members;
+}
+
 void apply(const MemberChange& change, Membership& members) {
     const NodeId node = change.node;
     const bool votes = has(members.voters, node);
@@ -166,22 +174,59 @@ std::optional<Membership> with_changes(const Membership& now,
 
 std::optional<Membership> next_step(const Membership& now,
                                     const std::function<bool(NodeId)>& caught_up) {
-    Membership next = now;
+    return next_step(now, caught_up, [](NodeId) { return false; });
+}
+
+std::optional<Membership> next_step(const Membership& now,
+                                    const std::function<bool(NodeId)>& caught_up,
+                                    const std::function<bool(NodeId)>& overdue) {
     if (now.joint()) {
+        Membership next = now;
         next.outgoing.clear();
         forget_strangers(next);
         return next;
     }
-    // A replacement must not leave fewer voters on its way, so nobody goes before everybody came.
-    if ((now.joining.empty() && now.leaving.empty()) ||
-        !std::ranges::all_of(now.joining, caught_up)) {
+    Nodes ready;
+    for (const NodeId node : now.joining) {
+        if (caught_up(node)) {
+            ready.push_back(node);
+        } else if (!overdue(node)) {
+            return std::nullopt;
+        }
+    }
+    // A replacement must not leave fewer voters on its way.
+    const bool replaced = ready.size() >= std::min(now.joining.size(), now.leaving.size());
+    const Nodes gone = replaced ? now.leaving : Nodes{};
+    if (ready.empty() && gone.empty()) {
         return std::nullopt;
     }
-    next.outgoing = now.voters;
-    next.voters = without(both(now.voters, now.joining), now.leaving);
-    next.joining.clear();
-    next.leaving.clear();
-    return next;
+    return joint_step(now, ready, gone);
+}
+
+std::optional<Membership> independent_step(const Membership& requested,
+                                           const std::vector<MemberChange>& changes) {
+    Nodes gone;
+    for (const MemberChange& change : changes) {
+        if (has(requested.joining, change.node)) {
+            return std::nullopt;
+        }
+        if (has(requested.leaving, change.node)) {
+            add(gone, change.node);
+        }
+    }
+    if (requested.joining.empty() || gone.empty() || gone == requested.voters) {
+        return std::nullopt;
+    }
+    return joint_step(requested, {}, gone);
+}
+
+std::optional<MemberChange> join_request(NodeId self,
+                                         std::string address,
+                                         const Membership& known) {
+    if (has(receivers(known), self)) {
+        return std::nullopt;
+    }
+    return MemberChange{self, MemberChange::To::voter, std::move(address)};
 }
 
 void put(std::string& out, const Membership& members) {

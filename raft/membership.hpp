@@ -46,6 +46,24 @@ struct MemberChange {
 [[nodiscard]] std::optional<Membership> next_step(const Membership& now,
                                                   const std::function<bool(NodeId)>& caught_up);
 
+/// The same without waiting for `overdue` joiners, which remain joiners. Leaving voters go only if
+/// as many joiners take their place.
+[[nodiscard]] std::optional<Membership> next_step(const Membership& now,
+                                                  const std::function<bool(NodeId)>& caught_up,
+                                                  const std::function<bool(NodeId)>& overdue);
+
+/// Returns the joint configuration without the voters that `changes` remove or demote, if `changes`
+/// name no joiner: they then replace nobody, and need not wait for the joiners of earlier requests.
+/// `requested` is the result of with_changes.
+[[nodiscard]] std::optional<Membership> independent_step(const Membership& requested,
+                                                         const std::vector<MemberChange>& changes);
+
+/// Returns the change that a node which was told to join requests, given the membership in its own
+/// log. A member requests none, so that a restart does not promote a learner.
+[[nodiscard]] std::optional<MemberChange> join_request(NodeId self,
+                                                       std::string address,
+                                                       const Membership& known);
+
 /// Everybody who receives the log: voters, old and new, and learners. Ascending, each once.
 [[nodiscard]] std::vector<NodeId> receivers(const Membership& members);
 

@@ -19,6 +19,9 @@ void Core::Impl::cut_persist() {
     }
     writes_.push_back(
         {issued_, pending_.hard_state, std::exchange(pending_snapshot_, std::nullopt)});
+    if (pending_.hard_state) {
+        pending_.hard_state = as_stored(*pending_.hard_state);
+    }
     out_.persist.push_back(std::exchange(pending_, {}));
 }
 
@@ -60,6 +63,9 @@ void Core::Impl::on_persisted(Time now, PersistId id) {
         if (write.hard_state) {
             durable_hard_state_ = *write.hard_state;
             trace(HardStateTrace{durable_hard_state_});
+            if (now_ >= election_at_) {
+                extend_election_timer();
+            }
         }
         if (write.snapshot && !write.snapshot->installed) {
             trace(*write.snapshot);

@@ -25,7 +25,7 @@ struct Progress {
 
     NodeId id = no_node;
     State state = State::probe;
-    Index match = 0;  ///< Known to be durable there. Never falls within a leader's term.
+    Index match = 0;  ///< Known to be durable there. From `admitted` on, it never falls.
     Index next = 1;   ///< Next entry to send.
     /// Last indices of the appends under way (state replicate).
     std::deque<Index> inflight;
@@ -38,6 +38,10 @@ struct Progress {
     Level level = 0;          ///< What it has announced to know; 0: nothing yet.
     DiskId disk = 0;          ///< On which it writes, once told.
     std::optional<SnapshotTransfer> transfer;
+    /// For a member that this leader added: the entry that did so, and the first heartbeat round
+    /// after it. A response about anything earlier may come from a former server with the same id.
+    Index admitted = 0;
+    std::uint64_t admitted_round = 0;
 
     void start_probe(Index from) {
         state = State::probe;

@@ -48,9 +48,9 @@ bool Core::Impl::stands_for_election() const {
         std::ranges::binary_search(receivers(members()), config_.id)) {
         return true;
     }
-    return configuration_.contains(config_.id) ||
-           (voted_before_ && configuration_index_ > commit_ &&
-            !config_.bugs.has(zoo::Bug::removed_leader_stops_early));
+    return is_named_member() && (configuration_.contains(config_.id) ||
+                                 (voted_before_ && configuration_index_ > commit_ &&
+                                  !config_.bugs.has(zoo::Bug::removed_leader_stops_early)));
 }
 
 void Core::Impl::trace_configuration() {
@@ -59,9 +59,15 @@ void Core::Impl::trace_configuration() {
     }
 }
 
+/// Until a leader has committed an entry of its own term, a server with a later configuration can
+/// still be elected.
+bool Core::Impl::members_committed() const {
+    return configuration_index_ <= commit_ && !members().joint() &&
+           (leading() == nullptr || commit_ >= leading()->term_start);
+}
+
 bool Core::Impl::members_settled() const {
-    return configuration_index_ <= commit_ && !members().joint() && members().joining.empty() &&
-           members().leaving.empty();
+    return members_committed() && members().joining.empty() && members().leaving.empty();
 }
 
 /// Everybody who receives the log, and those that a change has just removed until it is committed:
@@ -75,6 +81,10 @@ void Core::Impl::know_peers(Leader& self) {
         peer.id = node;
         peer.start_probe(log_.last().index + 1);
         peer.contact = now_;
+        if (self.term_start != 0) {
+            peer.admitted = configuration_index_;
+            peer.admitted_round = ++round_;
+        }
         const auto place = std::ranges::lower_bound(self.peers, node, {}, &Progress::id);
         self.peers.insert(place, std::move(peer));
     }
@@ -150,6 +160,9 @@ std::optional<MembersError> Core::Impl::change_members(Time now,
     if (!next) {
         return MembersError::impossible;
     }
+    if (!config_.bugs.has(zoo::Bug::absent_joiner_blocks)) {
+        next = independent_step(*next, changes).value_or(*next);
+    }
     *entry = {};
     if (*next == members()) {
         return std::nullopt;
@@ -159,8 +172,8 @@ std::optional<MembersError> Core::Impl::change_members(Time now,
     }
     next->level = std::max(next->level, newest_level);
     // With nobody to wait for, the first entry is the joint configuration itself.
-    if (auto step = next_step(*next, [](NodeId) { return false; })) {
-        next = std::move(step);
+    if (!next->joint()) {
+        next = next_step(*next, [](NodeId) { return false; }).value_or(*next);
     }
     append_configuration(std::move(*next));
     *entry = log_.last();
@@ -213,21 +226,32 @@ void Core::Impl::advance_membership() {
                       (!now.joining.empty() && config_.bugs.has(zoo::Bug::join_stuck)))) {
         return;
     }
-    if (now.joint() || !now.joining.empty() || !now.leaving.empty()) {
-        const auto caught_up = [this](NodeId node) {
-            const Progress* peer = find_peer(node);
-            return peer != nullptr && peer->match >= commit_;
-        };
-        if (std::optional<Membership> next = next_step(now, caught_up)) {
-            append_configuration(std::move(*next));
-            if (!configuration_.contains(config_.id) &&
-                config_.bugs.has(zoo::Bug::removed_leader_stops_early)) {
-                become_follower(hard_state_.term, no_node);
-            }
+    const bool changing = now.joint() || !now.joining.empty() || !now.leaving.empty();
+    if (std::optional<Membership> next = changing ? step_for_joiners() : std::nullopt) {
+        append_configuration(std::move(*next));
+        if (!configuration_.contains(config_.id) &&
+            config_.bugs.has(zoo::Bug::removed_leader_stops_early)) {
+            become_follower(hard_state_.term, no_node);
         }
     } else {
         advance_settled(*self);
     }
+}
+
+std::optional<Membership> Core::Impl::step_for_joiners() {
+    // A joiner must have accepted an append, which ends its state as a newcomer, and have responded
+    // to a heartbeat, so that the configuration in which it votes records its disk.
+    const auto caught_up = [this](NodeId node) {
+        const Progress* peer = find_peer(node);
+        return peer != nullptr && peer->match >= commit_ &&
+               peer->state == Progress::State::replicate && (config_.disk == 0 || peer->level != 0);
+    };
+    const auto overdue = [this](NodeId node) {
+        const Progress* peer = find_peer(node);
+        return peer != nullptr && now_ - peer->contact >= config_.election_timeout_max &&
+               !config_.bugs.has(zoo::Bug::absent_joiner_blocks);
+    };
+    return next_step(members(), caught_up, overdue);
 }
 
 void Core::Impl::advance_settled(Leader& self) {

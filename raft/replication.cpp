@@ -128,6 +128,7 @@ void Core::Impl::handle(NodeId from, AppendRequest& request) {
     reply.success = true;
     reply.previous = request.previous.index;
     reply.match = std::max(matched, commit_);
+    end_catching_up(from, request, reply.match);
     send_after(everything_durable(), from, reply);
 }
 
@@ -220,10 +221,14 @@ void Core::Impl::handle(NodeId from, const AppendReply& reply) {
     }
     // What matches is what the reply says, not what was sent last: replies arrive in any order.
     const bool moved = peer->matched(reply.match, now_);
-    if (peer->state == Progress::State::probe || peer->needs_no_snapshot(log_.base().index)) {
+    const bool resumed =
+        peer->state == Progress::State::probe || peer->needs_no_snapshot(log_.base().index);
+    if (resumed) {
         peer->start_replicate();
     }
-    if (moved) {
+    if (resumed && !moved) {
+        advance_membership();
+    } else if (moved) {
         advance_leader_commit();
         advance_membership();
         advance_transfer();
@@ -231,6 +236,10 @@ void Core::Impl::handle(NodeId from, const AppendReply& reply) {
 }
 
 void Core::Impl::back_up(Progress& peer, const AppendReply& reply) {
+    if (peer.match < peer.admitted && reply.previous == peer.match &&
+        !config_.bugs.has(zoo::Bug::former_server_reply)) {
+        peer.match = 0;  // The match came from a former server with this id.
+    }
     // Rejections may be late, too: one at or below match was overtaken by a success, and while
     // probing only the answer to the latest probe counts.
     const bool stale = reply.previous <= peer.match || reply.previous >= peer.next ||
@@ -296,7 +305,8 @@ void Core::Impl::send_heartbeats(Leader& self) {
     for (const Progress& peer : self.peers) {
         // §5.3: a follower may commit only what it is known to have in common with the leader.
         const bool unchecked_match = config_.bugs.has(zoo::Bug::heartbeat_no_prev);
-        const Index commit = unchecked_match ? commit_ : std::min(commit_, peer.match);
+        const Index match = peer.match < peer.admitted ? 0 : peer.match;
+        const Index commit = unchecked_match ? commit_ : std::min(commit_, match);
         send(peer.id, Heartbeat{hard_state_.term, commit, round_, config_.level});
     }
 }
@@ -311,6 +321,8 @@ void Core::Impl::handle(NodeId from, const Heartbeat& heartbeat) {
     }
     if (heartbeat.commit <= log_.last().index) {
         advance_follower_commit(heartbeat.commit);
+    } else if (!newcomer_) {
+        ++refusals_.lost_entries;
     }
     // A leader that does not know of levels would take one for a part of the round.
     const Level level = heartbeat.level > first_level ? config_.level : first_level;
@@ -323,6 +335,9 @@ void Core::Impl::handle(NodeId from, const HeartbeatReply& reply) {
     Progress* peer = heard_from(from, reply.term);
     if (peer == nullptr) {
         return;
+    }
+    if (reply.round < peer->admitted_round && !config_.bugs.has(zoo::Bug::former_server_reply)) {
+        return;  // It may name the disk of a former server with this id.
     }
     if (peer->level != reply.level || (reply.disk != 0 && peer->disk != reply.disk)) {
         peer->level = reply.level;

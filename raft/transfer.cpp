@@ -61,7 +61,7 @@ void Core::Impl::handle(NodeId from, const TimeoutNow& request) {
 /// Hands over to the voter of the highest priority, if it is up and has nearly everything.
 void Core::Impl::prefer_another(Leader& self) {
     const std::map<NodeId, std::uint32_t>& priorities = members().priorities;
-    if (priorities.empty() || self.transfer || now_ < self.preferred_at || !members_settled()) {
+    if (priorities.empty() || self.transfer || now_ < self.preferred_at || !members_committed()) {
         return;
     }
     const auto priority_of = [&priorities](NodeId node) {

@@ -25,6 +25,10 @@ using Duration = std::chrono::nanoseconds;
 
 inline constexpr NodeId no_node = 0;
 
+/// Reserved. Stored as HardState::voted_for, it means "no vote, and still catching up after
+/// joining".
+inline constexpr NodeId joining_mark = ~NodeId{0};
+
 /// Identifies an entry. Ordered by term, then index: exactly "at least as up-to-date" of §5.4.1.
 struct LogId {
     Term term = 0;

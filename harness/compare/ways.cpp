@@ -11,7 +11,7 @@ namespace {
 constexpr bool lasting = true;
 constexpr bool quick = false;
 
-constexpr std::array<Way, 58> table{{
+constexpr std::array<Way, 64> table{{
     {"term-not-persisted", "storage", {}},
     {"no-uptodate", "elections", {.lasting = quick, .quorum_only = true}},
     {"uptodate-len-only", "elections", {.lasting = quick, .quorum_only = true}},
@@ -90,6 +90,12 @@ constexpr std::array<Way, 58> table{{
     {"txn-lost-compare", "transactions", {}},
     {"queue-delivers-first", "transactions", {}},
     {"lock-obeys-former-holder", "transactions", {}},
+    {"rejoined-campaigns", "members", {}},
+    {"refuses-newcomers", "members", {}},
+    {"stuck-leader-stays", "replication", {}},
+    {"former-server-reply", "members", {}},
+    {"absent-joiner-blocks", "members", {}},
+    {"address-ignored", "members", {}},
 }};
 
 }  // namespace

@@ -89,6 +89,8 @@ void draw_from_seed(const PlanOptions& options, Plan& plan) {
     plan.retry_faults = !plan.fault_classes.empty();
     plan.followers_serve =
         plan.service.empty() && changes_members(plan) && draw_followers_serve(plan.seed);
+    plan.snapshot_time =
+        plan.program.empty() && plan.service.empty() ? usual_snapshot_time(plan) : Duration{};
     plan.repeated_values = draw_repeated_values(plan);
 }
 

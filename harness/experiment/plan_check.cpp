@@ -59,6 +59,9 @@ std::string obstacle(const nemesis::FaultClass& fault,
     if (members && fault.name() == "transfer" && system.over_sockets() == nullptr) {
         return "nobody can ask the leader of a described service to hand over";
     }
+    if (members && fault.name() == "operator" && system.over_sockets() == nullptr) {
+        return "its procedures are those of raft-node; use the class member";
+    }
     if (members && nodes < 3) {
         return "a cluster of fewer than three nodes has nobody to spare";
     }

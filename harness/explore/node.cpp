@@ -146,7 +146,9 @@ void Node::feed(const Input& input, Outcome& outcome) {
             core_.step(now_, *input.message);
             break;
         case InputKind::election_timeout:
-            now_ = std::max(now_, core_.next_deadline());
+            if (core_.next_deadline() != raft::Time::max()) {
+                now_ = std::max(now_, core_.next_deadline());
+            }
             core_.tick(now_);
             break;
         case InputKind::heartbeat:

@@ -25,17 +25,28 @@ using history::EventType;
 /// Fewer prove nothing: the clients themselves may have been waiting.
 constexpr std::uint64_t asked_min = 5;
 
-bool only_cuts_or_stops(const nemesis::Fault& fault) {
+/// Returns whether the fault leaves each node and link either healthy or unusable. A leader with a
+/// moderately slow disk stays in office, and clients may time out.
+bool only_cuts_or_stops(const nemesis::Fault& fault, const NodeTiming& timing) {
+    if (const auto* disks = std::get_if<nemesis::DiskFault>(&fault.action)) {
+        return std::ranges::all_of(disks->rules, [&timing](const auto& entry) {
+            const nemesis::DiskRule& rule = entry.second;
+            return rule.stuck || rule.sync_delay == Duration::zero() ||
+                   rule.sync_delay >= 2 * timing.election_max;
+        });
+    }
     if (const auto* links = std::get_if<nemesis::LinkFault>(&fault.action)) {
         return std::all_of(links->rules.begin(), links->rules.end(), [](const auto& entry) {
             return entry.second == nemesis::LinkRule{.cut = entry.second.cut};
         });
     }
     return std::holds_alternative<nemesis::KillFault>(fault.action) ||
+           std::holds_alternative<nemesis::PowerFault>(fault.action) ||
            std::holds_alternative<nemesis::PauseFault>(fault.action);
 }
 
-/// The nodes, as bits, of all majorities of running nodes whose members all hear one another.
+/// The nodes, as bits, of all majorities of running nodes with healthy disks whose members all hear
+/// one another.
 std::uint32_t connected_majorities(const nemesis::ActiveFaults& faults,
                                    const std::set<NodeId>& gone,
                                    std::uint32_t nodes) {
@@ -46,7 +57,8 @@ std::uint32_t connected_majorities(const nemesis::ActiveFaults& faults,
     std::vector<std::uint32_t> heard(nodes, 0);
     std::uint32_t running = 0;
     for (NodeId a = 1; a <= nodes; ++a) {
-        const bool runs = !faults.down(a) && !faults.paused(a) && !gone.contains(a);
+        const bool runs = !faults.down(a) && !faults.paused(a) && !gone.contains(a) &&
+                          faults.disk(a) == nemesis::DiskRule{};
         running |= (runs ? 1U : 0U) << (a - 1);
         for (NodeId b = 1; b <= nodes; ++b) {
             heard[a - 1] |= (a == b || hear(a, b) ? 1U : 0U) << (b - 1);
@@ -131,10 +143,14 @@ class Watch {
             const auto* ended = note ? std::get_if<history::NodeEnded>(&*note) : nullptr;
             if (ended != nullptr) {
                 // One whose disk rotted never starts again; any other is about to.
+                const NodeId node = NodeNames(record_.plan).numbered(ended->number);
                 if (ended->how == history::refused_to_start) {
-                    gone_.insert(NodeNames(record_.plan).numbered(ended->number));
+                    gone_.insert(node);
                 }
-                begin(event);
+                // Exits of a node with a failing disk are no excuse for the healthy majority.
+                if (faults_.disk(node) == nemesis::DiskRule{}) {
+                    begin(event);
+                }
             }
         }
     }
@@ -149,8 +165,8 @@ class Watch {
 
     void begin(const Event& event) {
         const auto& active = faults_.active();
-        const bool judged = std::all_of(active.begin(), active.end(), [](const auto& entry) {
-            return only_cuts_or_stops(entry.second);
+        const bool judged = std::all_of(active.begin(), active.end(), [this](const auto& entry) {
+            return only_cuts_or_stops(entry.second, record_.plan.timing);
         });
         members_ = judged ? connected_majorities(faults_, gone_, record_.plan.nodes) : 0;
         silences_.fill({event.time, event.index, 0});

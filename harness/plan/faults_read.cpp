@@ -205,11 +205,34 @@ class FaultReader {
         fields.read("way", way);
         const std::optional<nemesis::MemberWay> found = nemesis::find_member_way(way);
         if (!found) {
-            fields.fail("way", "must be one of leader, learner, removed and replaced");
+            fields.fail(
+                "way",
+                "must be one of leader, voter, wiped, learner, removed, joining and replaced");
         }
         fault.way = *found;
+        fault.procedure = read_procedure(fields);
         fields.finish();
         return fault;
+    }
+
+    static nemesis::Procedure read_procedure(JsonFields& fields) {
+        nemesis::Procedure steps;
+        if (fields.find("id") != nullptr) {
+            std::string id;
+            fields.read("id", id);
+            if (id != "same" && id != "new") {
+                fields.fail("id", R"(must be "same" or "new")");
+            }
+            steps.id = id == "same" ? nemesis::ReplacementId::same : nemesis::ReplacementId::fresh;
+        }
+        fields.read("new_address", steps.new_address);
+        fields.read("absent_joiner", steps.absent_joiner);
+        fields.read_unsigned("priority", steps.priority, 1, 1'000'000);
+        fields.read_unsigned("timing_percent", steps.timing_percent, 50, 200);
+        fields.read_unsigned("clock_drift_permille", steps.clock_drift_permille, 1, 500);
+        fields.read_unsigned("max_append_bytes", steps.max_append_bytes, 1, 1U << 20U);
+        fields.read_unsigned("max_uncommitted_bytes", steps.max_uncommitted_bytes, 1, 1U << 30U);
+        return steps;
     }
 
     PowerFault read_power(const Json& json, const std::string& path) {

@@ -21,6 +21,27 @@ using nemesis::MemberFault;
 using nemesis::PauseFault;
 using nemesis::PowerFault;
 
+Json write_members(const MemberFault& fault) {
+    Json json{{"nodes", fault.nodes}, {"way", to_string(fault.way)}};
+    const nemesis::Procedure& steps = fault.procedure;
+    if (steps.id != nemesis::ReplacementId::usual) {
+        json["id"] = steps.id == nemesis::ReplacementId::same ? "same" : "new";
+    }
+    const auto add = [&json](const char* name, auto value) {
+        if (value != decltype(value){}) {
+            json[name] = value;
+        }
+    };
+    add("new_address", steps.new_address);
+    add("absent_joiner", steps.absent_joiner);
+    add("priority", steps.priority);
+    add("timing_percent", steps.timing_percent);
+    add("clock_drift_permille", steps.clock_drift_permille);
+    add("max_append_bytes", steps.max_append_bytes);
+    add("max_uncommitted_bytes", steps.max_uncommitted_bytes);
+    return json;
+}
+
 Json write_links(const LinkFault& fault) {
     Json links = Json::array();
     for (const auto& [link, rule] : fault.rules) {
@@ -80,7 +101,7 @@ Json write_action(const nemesis::Action& action) {
         return {{"power_loss", {{"nodes", power->nodes}, {"bit_flips", power->bit_flips}}}};
     }
     if (const auto* members = std::get_if<MemberFault>(&action)) {
-        return {{"members", {{"nodes", members->nodes}, {"way", to_string(members->way)}}}};
+        return {{"members", write_members(*members)}};
     }
     return {{"pause", std::get<PauseFault>(action).nodes}};
 }

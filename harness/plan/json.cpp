@@ -85,6 +85,8 @@ class PlanReader {
         fields_.read("nodes_from_zero", plan_.nodes_from_zero);
         fields_.read_unsigned(
             "snapshot_interval", plan_.snapshot_interval, 1, limits::snapshot_interval_max);
+        fields_.read_ms(
+            "snapshot_time_ms", plan_.snapshot_time, Duration{}, std::chrono::seconds(3));
         fields_.read("bug", plan_.bug);
         fields_.read("swarm", plan_.swarm);
         fields_.read("keep_level_1", plan_.keep_level_1);
@@ -267,6 +269,9 @@ std::string to_json(const Plan& plan) {
               {"fault_interval_ms", JsonFields::to_ms(plan.fault_interval)},
               {"faults", Json::array()},
               {"deleted_operations", plan.deleted_operations}};
+    if (plan.snapshot_time != Duration{}) {
+        json["snapshot_time_ms"] = JsonFields::to_ms(plan.snapshot_time);
+    }
     if (plan.nodes_from_zero) {
         json["nodes_from_zero"] = true;
     }

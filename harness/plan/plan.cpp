@@ -1,11 +1,13 @@
 #include "harness/plan/plan.hpp"
 
 #include <algorithm>
+#include <numeric>
 
 #include "harness/failure.hpp"
 #include "history/random.hpp"
 #include "nemesis/episodes.hpp"
 #include "nemesis/fault_class.hpp"
+#include "nemesis/topology.hpp"
 #include "workloads/workload.hpp"
 
 namespace squall::harness {
@@ -67,6 +69,29 @@ bool changes_members(const Plan& plan) {
         const nemesis::FaultClass* known = nemesis::find_fault_class(fault.name);
         return known != nullptr && known->needs() == nemesis::Needs::members;
     });
+}
+
+std::vector<NodeId> founders_of(const Plan& plan) {
+    std::vector<NodeId> founders(plan.nodes);
+    std::iota(founders.begin(), founders.end(), NodeId{1});
+    for (const nemesis::PlannedFault& fault : plan.faults) {
+        const auto* member =
+            fault.action ? std::get_if<nemesis::MemberFault>(&*fault.action) : nullptr;
+        if (member != nullptr && member->way == nemesis::MemberWay::joining && fault.at == Time{}) {
+            const std::vector<NodeId> rest = nemesis::others(founders, member->nodes);
+            founders = rest.empty() ? founders : rest;
+        }
+    }
+    return founders;
+}
+
+Duration usual_snapshot_time(const Plan& plan) {
+    if (plan.rate == 0) {
+        return {};
+    }
+    const double between_snapshots = static_cast<double>(plan.snapshot_interval) / plan.rate;
+    return history::from_seconds(
+        std::min({between_snapshots, history::to_seconds(plan.timing.election_max), 1.0}));
 }
 
 bool needs_members(const Plan& plan) {

@@ -107,6 +107,9 @@ struct Plan {
     /// Entries between two snapshots of a node. Few, so that nodes which were away for a second
     /// need a snapshot to catch up: most Raft bugs live where log and snapshots meet.
     std::uint64_t snapshot_interval = 200;
+    /// The longest time that a simulated node's snapshot thread takes before it writes its file.
+    /// 0: snapshots take no time, and the log thread writes them.
+    Duration snapshot_time{};
     std::optional<NodeLimits> limits;  ///< Nothing: as the nodes have them by themselves.
     /// Real nodes stay with what the first release knows, unless the plan needs more.
     bool keep_level_1 = false;
@@ -156,6 +159,12 @@ void materialise_faults(Plan& plan);
 
 /// Whether any fault of the plan changes who belongs to the cluster.
 [[nodiscard]] bool changes_members(const Plan& plan);
+
+/// Returns the nodes that start the cluster, ascending. The others join it (MemberWay::joining).
+[[nodiscard]] std::vector<NodeId> founders_of(const Plan& plan);
+
+/// Returns a Plan::snapshot_time within which the log stays bounded at the plan's rate.
+[[nodiscard]] Duration usual_snapshot_time(const Plan& plan);
 
 /// Whether it needs nodes that can agree on members and settings.
 [[nodiscard]] bool needs_members(const Plan& plan);

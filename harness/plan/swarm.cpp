@@ -275,6 +275,30 @@ void add_lease(Plan& plan) {
     }
 }
 
+/// Adds a schedule of a class that changes members.
+void add_member_class(Plan& plan, std::string_view name, Duration interval, Draws* favourites) {
+    // A majority of few members could be lost for good.
+    std::erase_if(plan.faults, [](const auto& fault) { return fault.shape == "bit-flip"; });
+    nemesis::FaultId last = 0;
+    for (const nemesis::PlannedFault& fault : plan.faults) {
+        last = std::max(last, fault.id);
+    }
+    plan.followers_serve = draw_followers_serve(plan.seed);
+    std::vector<nemesis::PlannedFault> changes = nemesis::make_schedule(
+        std::array{nemesis::find_fault_class(name)},
+        nemesis::ScheduleParameters{.seed = plan.seed,
+                                    .nodes = plan.nodes,
+                                    .length = plan.time_limit,
+                                    .interval = interval,
+                                    .election_timeout = plan.timing.election_max,
+                                    .first_id = last + 1});
+    if (favourites != nullptr) {
+        choose_favourites(*favourites, changes);
+    }
+    plan.faults.insert(plan.faults.end(), changes.begin(), changes.end());
+    std::ranges::stable_sort(plan.faults, {}, &nemesis::PlannedFault::at);
+}
+
 /// In some runs members change, too. Drawn from a stream of its own, so that everything else is as
 /// it was before there were such faults.
 void add_member_faults(Plan& plan) {
@@ -282,27 +306,50 @@ void add_member_faults(Plan& plan) {
     if (plan.nodes < 3 || !draws.percent(25)) {
         return;
     }
-    // A majority of few members could be lost for good.
-    std::erase_if(plan.faults, [](const auto& fault) { return fault.shape == "bit-flip"; });
-    nemesis::FaultId last = 0;
-    for (const nemesis::PlannedFault& fault : plan.faults) {
-        last = std::max(last, fault.id);
-    }
-    const std::array classes_of_members{
-        nemesis::find_fault_class(draws.percent(30) ? "transfer" : "member")};
-    plan.followers_serve = draw_followers_serve(plan.seed);
-    std::vector<nemesis::PlannedFault> changes = nemesis::make_schedule(
-        classes_of_members,
-        nemesis::ScheduleParameters{.seed = plan.seed,
-                                    .nodes = plan.nodes,
-                                    .length = plan.time_limit,
-                                    .interval = draws.time(300, 2000),
-                                    .election_timeout = plan.timing.election_max,
-                                    .first_id = last + 1});
-    choose_favourites(draws, changes);
-    plan.faults.insert(plan.faults.end(), changes.begin(), changes.end());
+    const std::string_view name = draws.percent(30) ? "transfer" : "member";
+    add_member_class(plan, name, draws.time(300, 2000), &draws);
     add_lease(plan);
     std::ranges::stable_sort(plan.faults, {}, &nemesis::PlannedFault::at);
+}
+
+/// In some runs an operator is at work. Some keep a long log, as raft-node does by default, and
+/// some send it in small parts, so that new members spend time in old configurations.
+void add_operator(Plan& plan) {
+    Draws draws(plan.seed, "swarm/operator");
+    if (plan.nodes >= 3 && draws.percent(30)) {
+        add_member_class(plan, "operator", draws.time(100, 1000), nullptr);
+        plan.snapshot_interval *= draws.percent(60) ? 20U : 1U;
+        if (plan.limits && draws.percent(50)) {
+            plan.limits->max_append_bytes = static_cast<std::uint32_t>(draws.between(1, 512));
+        }
+    }
+}
+
+/// In some runs one disk after another fails for longer than the availability bound.
+void fail_disks_in_turn(Plan& plan) {
+    Draws draws(plan.seed, "swarm/disks");
+    if (plan.nodes < 3 || needs_members(plan) || !draws.percent(4)) {
+        return;
+    }
+    const Duration length = 25 * plan.timing.election_max + 2 * plan.operation_timeout;
+    const std::array<std::pair<nemesis::DiskRule, const char*>, 4> rules{
+        {{{.stuck = true}, "stuck"},
+         {{.sync_delay = plan.timing.election_max * draws.between(2, 4)}, "slow"},
+         {{.sync_error = 0.5}, "sync-error"},
+         {{.full = true}, "full"}}};
+    plan.faults.clear();
+    plan.time_limit = 2 * plan.timing.election_max;
+    for (NodeId node = 1; node <= 2; ++node, plan.time_limit += length) {
+        const auto [rule, shape] = draws.one_of(rules);
+        plan.faults.push_back({.id = node,
+                               .name = "disk",
+                               .shape = shape,
+                               .at = plan.time_limit,
+                               .duration = length,
+                               .nodes = {node},
+                               .action = nemesis::DiskFault{{{node, rule}}},
+                               .detail = fmt::format("disk: n{} {}", node, shape)});
+    }
 }
 
 /// In some runs a few clients ask one node alone. Drawn from a stream of its own, too.
@@ -345,6 +392,15 @@ Plan swarm_plan(std::uint64_t seed, const SwarmOptions& options) {
     draw_faults(draws, options, plan);
     plan.heal_quorum_only = draws.percent(30);
     add_member_faults(plan);
+    if (options.newest) {
+        add_operator(plan);
+    }
+    if (options.newest && !options.real_time) {
+        fail_disks_in_turn(plan);
+        if (Draws(seed, "swarm/snapshots").percent(70)) {
+            plan.snapshot_time = usual_snapshot_time(plan);
+        }
+    }
     pin_clients(plan);
     ask_for_transactions(plan);
     if (options.newest) {

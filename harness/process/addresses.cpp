@@ -25,7 +25,7 @@ constexpr std::uint16_t client_offset = 2;
 constexpr std::uint16_t proxy_offset = 100;
 constexpr unsigned proxy_host = 100;
 constexpr unsigned claim_host = 254;
-constexpr unsigned port_span = proxy_offset + nodes_max + 1;
+constexpr unsigned port_span = proxy_offset + 10;
 constexpr std::size_t attempts_max = 64;
 
 /// Bases with which all our ports lie outside the range from which the kernel takes source ports.
@@ -134,17 +134,17 @@ std::string Subnet::host(unsigned last) const {
     return fmt::format("{}{}", prefix_, last);
 }
 
-Endpoint Subnet::peer(history::NodeId node) const {
-    return {host(node), static_cast<std::uint16_t>(base_port_ + peer_offset)};
+Endpoint Subnet::peer(history::NodeId node, std::uint32_t address) const {
+    return {host(node), static_cast<std::uint16_t>(base_port_ + peer_offset + 10 * address)};
 }
 
 Endpoint Subnet::client(history::NodeId node) const {
     return {host(node), static_cast<std::uint16_t>(base_port_ + client_offset)};
 }
 
-Endpoint Subnet::proxy(nemesis::Link link) const {
-    return {host(proxy_host + link.from),
-            static_cast<std::uint16_t>(base_port_ + proxy_offset + link.to)};
+Endpoint Subnet::proxy(history::NodeId node, std::uint32_t address) const {
+    return {host(proxy_host + node),
+            static_cast<std::uint16_t>(base_port_ + proxy_offset + address)};
 }
 
 }  // namespace squall::harness::process

@@ -33,14 +33,14 @@ class Subnet {
     Subnet& operator=(const Subnet&) = delete;
     Subnet& operator=(Subnet&&) = delete;
 
-    /// Where `node` listens for other nodes.
-    [[nodiscard]] Endpoint peer(history::NodeId node) const;
+    /// Where `node` listens for other nodes. A node that moves takes the next `address`, below 10.
+    [[nodiscard]] Endpoint peer(history::NodeId node, std::uint32_t address = 0) const;
 
     /// Where `node` listens for clients.
     [[nodiscard]] Endpoint client(history::NodeId node) const;
 
-    /// Where `link.from` dials in order to reach `link.to`.
-    [[nodiscard]] Endpoint proxy(nemesis::Link link) const;
+    /// Where the others dial in order to reach that.
+    [[nodiscard]] Endpoint proxy(history::NodeId node, std::uint32_t address = 0) const;
 
   private:
     [[nodiscard]] std::string host(unsigned last) const;

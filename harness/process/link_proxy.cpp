@@ -1,7 +1,6 @@
 #include "harness/process/link_proxy.hpp"
 
 #include <algorithm>
-#include <array>
 #include <chrono>
 #include <cstring>
 #include <string>
@@ -11,11 +10,14 @@
 #include <boost/asio/buffer.hpp>
 #include <boost/asio/io_context.hpp>
 #include <boost/asio/ip/tcp.hpp>
+#include <boost/asio/read.hpp>
 #include <boost/asio/steady_timer.hpp>
 #include <boost/asio/write.hpp>
 #include <fmt/format.h>
 
 #include "harness/failure.hpp"
+#include "harness/run/bytes.hpp"
+#include "harness/run/server_ids.hpp"
 #include "history/random.hpp"
 
 namespace squall::harness::process {
@@ -37,15 +39,25 @@ tcp::endpoint to_asio(const Endpoint& endpoint) {
     return {asio::ip::make_address(endpoint.host), endpoint.port};
 }
 
+constexpr std::size_t hello_bytes = frame_header_bytes + 22;
+constexpr std::size_t hello_from_offset = frame_header_bytes + 14;
+
+struct Sockets {
+    tcp::socket dialler;
+    tcp::socket dialled;
+    std::string hello = std::string(hello_bytes, '\0');
+};
+
+std::uint32_t u32_at(std::string_view bytes, std::size_t offset) {
+    return ByteReader(bytes.substr(offset)).get<std::uint32_t>();
+}
+
 /// The first frame of `bytes`, header included; nothing when it is not complete yet.
 std::string_view first_frame(std::string_view bytes) {
     if (bytes.size() < frame_header_bytes) {
         return {};
     }
-    std::size_t length = frame_header_bytes;
-    for (std::size_t i = 0; i < 4; ++i) {
-        length += static_cast<std::size_t>(static_cast<unsigned char>(bytes[i])) << (8 * i);
-    }
+    const std::size_t length = frame_header_bytes + u32_at(bytes, 0);
     // A length that no node may send is cut short here and closes the connection later.
     return length <= bytes.size() || length > frame_bytes_max ? bytes.substr(0, length)
                                                               : std::string_view();
@@ -53,27 +65,13 @@ std::string_view first_frame(std::string_view bytes) {
 
 }  // namespace
 
-/// One directed link: its listener, rule, counters and open connections.
-class LinkProxy::Lane : public std::enable_shared_from_this<Lane> {
+/// One directed link: its rule, counters and open connections.
+class LinkProxy::Lane {
   public:
-    Lane(asio::io_context& io, const Route& route, std::uint64_t seed)
-        : state{.link = route.link, .stream = history::Stream(seed, "links")},
-          target_(to_asio(route.target)),
-          io_(io),
-          acceptor_(io) {
-        try {
-            const tcp::endpoint endpoint = to_asio(route.listen);
-            acceptor_.open(endpoint.protocol());
-            acceptor_.set_option(tcp::acceptor::reuse_address(true));
-            acceptor_.bind(endpoint);
-            acceptor_.listen();
-        } catch (const boost::system::system_error& error) {
-            throw Failure(fmt::format(
-                "cannot listen on {} for a link: {}", to_string(route.listen), error.what()));
-        }
-    }
+    Lane(nemesis::Link link, std::uint64_t seed)
+        : state{.link = link, .stream = history::Stream(seed, "links")} {}
 
-    void accept();
+    void add(const std::shared_ptr<Connection>& connection);
     void stop();
     void set_rule(const nemesis::LinkRule& rule);
     void forget(const Connection* connection);
@@ -81,34 +79,28 @@ class LinkProxy::Lane : public std::enable_shared_from_this<Lane> {
     LinkState state;
 
   private:
-    tcp::endpoint target_;
-    asio::io_context& io_;
-    tcp::acceptor acceptor_;
     std::vector<std::shared_ptr<Connection>> connections_;  ///< Oldest first.
 };
 
-/// One connection of the sender, joined to one with the receiver.
+/// One direction of a connection between two nodes. Closing it closes both sockets, which ends the
+/// other direction.
 class LinkProxy::Connection : public std::enable_shared_from_this<Connection> {
   public:
-    Connection(asio::io_context& io, tcp::socket from, std::shared_ptr<Lane> lane)
+    Connection(std::shared_ptr<Sockets> sockets, bool from_dialler, std::shared_ptr<Lane> lane)
         : lane_(std::move(lane)),
-          from_(std::move(from)),
-          to_(io),
-          timer_(io),
-          queue_(lane_->state) {}
+          sockets_(std::move(sockets)),
+          from_(from_dialler ? sockets_->dialler : sockets_->dialled),
+          to_(from_dialler ? sockets_->dialled : sockets_->dialler),
+          timer_(from_.get_executor()),
+          queue_(
+              lane_->state,
+              from_dialler ? LinkQueue::Begins::with_a_hello : LinkQueue::Begins::with_a_message),
+          received_(from_dialler ? sockets_->hello : std::string()),
+          received_bytes_(received_.size()) {}
 
-    void start(const tcp::endpoint& target) {
-        to_.async_connect(target, [self = shared_from_this()](const error_code& error) {
-            if (error) {
-                self->close();
-                return;
-            }
-            error_code ignored;
-            self->from_.set_option(tcp::no_delay(true), ignored);
-            self->to_.set_option(tcp::no_delay(true), ignored);
-            self->watch_receiver();
-            self->read();
-        });
+    void start() {
+        take_frames();
+        pump();
     }
 
     void close() {
@@ -217,21 +209,10 @@ class LinkProxy::Connection : public std::enable_shared_from_this<Connection> {
                           });
     }
 
-    /// The receiver sends nothing; reading tells when it goes away.
-    void watch_receiver() {
-        to_.async_read_some(asio::buffer(unwanted_),
-                            [self = shared_from_this()](const error_code& error, std::size_t) {
-                                if (error) {
-                                    self->close();
-                                    return;
-                                }
-                                self->watch_receiver();
-                            });
-    }
-
     const std::shared_ptr<Lane> lane_;
-    tcp::socket from_;
-    tcp::socket to_;
+    const std::shared_ptr<Sockets> sockets_;
+    tcp::socket& from_;
+    tcp::socket& to_;
     asio::steady_timer timer_;
     bool reading_ = false;
     bool writing_now_ = false;
@@ -241,35 +222,92 @@ class LinkProxy::Connection : public std::enable_shared_from_this<Connection> {
     std::string received_;            ///< Read into; keeps its size.
     std::size_t received_bytes_ = 0;  ///< Not yet a whole frame.
     std::string writing_;
-    std::array<char, 512> unwanted_{};
 };
 
-void LinkProxy::Lane::accept() {
-    acceptor_.async_accept([self = shared_from_this()](const error_code& error, tcp::socket from) {
-        if (error == asio::error::operation_aborted) {
+/// The listener for one address of a node.
+class LinkProxy::Entrance : public std::enable_shared_from_this<Entrance> {
+  public:
+    Entrance(asio::io_context& io, const Route& route, Lanes lanes)
+        : route_(route), lanes_(std::move(lanes)), acceptor_(io) {
+        try {
+            const tcp::endpoint endpoint = to_asio(route.listen);
+            acceptor_.open(endpoint.protocol());
+            acceptor_.set_option(tcp::acceptor::reuse_address(true));
+            acceptor_.bind(endpoint);
+            acceptor_.listen();
+        } catch (const boost::system::system_error& error) {
+            throw Failure(fmt::format(
+                "cannot listen on {} for a link: {}", to_string(route.listen), error.what()));
+        }
+    }
+
+    void accept() {
+        acceptor_.async_accept(
+            [self = shared_from_this()](const error_code& error, tcp::socket from) {
+                if (error == asio::error::operation_aborted || !self->acceptor_.is_open()) {
+                    return;
+                }
+                if (!error) {
+                    self->connect(std::make_shared<Sockets>(
+                        Sockets{std::move(from), tcp::socket(self->acceptor_.get_executor())}));
+                } else if (error != asio::error::connection_aborted) {
+                    throw Failure(fmt::format("link proxy cannot accept: {}", error.message()));
+                }
+                self->accept();
+            });
+    }
+
+    void stop() {
+        error_code ignored;
+        acceptor_.close(ignored);
+    }
+
+  private:
+    /// After an error nothing holds the sockets any more, which closes them.
+    void connect(const std::shared_ptr<Sockets>& sockets) {
+        const auto greeted = [self = shared_from_this(), sockets](const error_code& error,
+                                                                  std::size_t) {
+            if (!error && self->acceptor_.is_open()) {
+                self->join(sockets);
+            }
+        };
+        sockets->dialled.async_connect(
+            to_asio(route_.target), [sockets, greeted](const error_code& error) {
+                if (!error) {
+                    asio::async_read(sockets->dialler, asio::buffer(sockets->hello), greeted);
+                }
+            });
+    }
+
+    void join(const std::shared_ptr<Sockets>& sockets) {
+        const history::NodeId dialler = node_of(u32_at(sockets->hello, hello_from_offset));
+        if (!lanes_.contains({dialler, route_.node})) {
             return;
         }
-        if (error == asio::error::connection_aborted) {
-            self->accept();
-            return;
-        }
-        if (error) {
-            throw Failure(fmt::format("link proxy cannot accept: {}", error.message()));
-        }
-        if (self->connections_.size() >= connections_max) {
-            const std::shared_ptr<Connection> oldest = self->connections_.front();
-            oldest->close();
-        }
-        self->connections_.push_back(
-            std::make_shared<Connection>(self->io_, std::move(from), self));
-        self->connections_.back()->start(self->target_);
-        self->accept();
-    });
+        error_code ignored;
+        sockets->dialler.set_option(tcp::no_delay(true), ignored);
+        sockets->dialled.set_option(tcp::no_delay(true), ignored);
+        const auto& there = lanes_.at({dialler, route_.node});
+        const auto& back = lanes_.at({route_.node, dialler});
+        there->add(std::make_shared<Connection>(sockets, true, there));
+        back->add(std::make_shared<Connection>(sockets, false, back));
+    }
+
+    Route route_;
+    Lanes lanes_;
+    tcp::acceptor acceptor_;
+};
+
+void LinkProxy::Lane::add(const std::shared_ptr<Connection>& connection) {
+    if (connections_.size() >= connections_max) {
+        const std::shared_ptr<Connection> oldest = connections_.front();
+        oldest->close();
+    }
+    connections_.push_back(connection);
+    connection->start();
 }
 
 void LinkProxy::Lane::stop() {
-    error_code ignored;
-    acceptor_.close(ignored);
     const auto open = connections_;  // Closing changes the list.
     for (const auto& connection : open) {
         connection->close();
@@ -291,14 +329,23 @@ void LinkProxy::Lane::forget(const Connection* connection) {
 }
 
 LinkProxy::LinkProxy(asio::io_context& io, const std::vector<Route>& routes, std::uint64_t seed) {
+    for (const Route& from : routes) {
+        for (const Route& to : routes) {
+            if (const nemesis::Link link{from.node, to.node}; from.node != to.node) {
+                lanes_.try_emplace(link, std::make_shared<Lane>(link, seed));
+            }
+        }
+    }
     for (const Route& route : routes) {
-        const auto lane = std::make_shared<Lane>(io, route, seed);
-        lanes_.emplace(route.link, lane);
-        lane->accept();
+        entrances_.push_back(std::make_shared<Entrance>(io, route, lanes_));
+        entrances_.back()->accept();
     }
 }
 
 LinkProxy::~LinkProxy() {
+    for (const auto& entrance : entrances_) {
+        entrance->stop();
+    }
     for (const auto& [link, lane] : lanes_) {
         lane->stop();
     }

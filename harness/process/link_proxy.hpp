@@ -1,6 +1,6 @@
-// The message proxy: one listener per directed link, through which the sending node dials the
-// receiving one. Frames (docs/reference/protocol.md) travel whole, from the dialler to the dialled
-// only, and obey the link's rule. The first frame of a connection, the hello, always passes.
+// The message proxy: one listener per address of a node, through which the others dial it. Frames
+// (docs/reference/protocol.md) travel whole and obey the rule of their direction. The first frame
+// of a connection, the hello, names the dialler and always passes.
 //
 // What happens to messages on the way (docs/reference/faults.md):
 // - A cut drops what arrives and what is queued here; what the kernel has already been given for
@@ -25,7 +25,7 @@
 namespace squall::harness::process {
 
 struct Route {
-    nemesis::Link link;
+    history::NodeId node = 0;
     Endpoint listen;
     Endpoint target;
 };
@@ -43,7 +43,11 @@ class LinkProxy final : public Links {
   private:
     class Lane;
     class Connection;
-    std::map<nemesis::Link, std::shared_ptr<Lane>> lanes_;
+    class Entrance;
+    using Lanes = std::map<nemesis::Link, std::shared_ptr<Lane>>;
+
+    Lanes lanes_;
+    std::vector<std::shared_ptr<Entrance>> entrances_;
 };
 
 }  // namespace squall::harness::process

@@ -8,13 +8,20 @@ MembersOperator::MembersOperator(boost::asio::io_context& io,
                                  const Plan& plan,
                                  const systems::SocketSystem& system,
                                  std::map<NodeId, Endpoint> nodes,
+                                 MembersBook::AddressOf address_of,
                                  Events events)
     : io_(io),
       system_(system),
       nodes_(std::move(nodes)),
       events_(std::move(events)),
-      lease_(std::chrono::duration_cast<std::chrono::milliseconds>(plan.lease)),
-      book_(plan.nodes) {}
+      book_(plan, nemesis::ReplacementId::same, std::move(address_of)) {
+    for (NodeId node = 1; node <= plan.nodes; ++node) {
+        if (book_.identity(node).joins) {
+            informed_.insert(node);  // It will never campaign in a configuration without disks.
+            gone_.insert(node);
+        }
+    }
+}
 
 MembersOperator::~MembersOperator() {
     for (const auto& [node, connection] : connections_) {
@@ -24,8 +31,12 @@ MembersOperator::~MembersOperator() {
 
 void MembersOperator::heal(FaultId id) {
     book_.heal(id);
+    bring_back();
+}
+
+void MembersOperator::bring_back() {
     for (auto node = gone_.begin(); node != gone_.end();) {
-        if (book_.replaces(*node)) {
+        if (book_.wanted_place(*node) == Place::nobody) {
             ++node;
             continue;
         }
@@ -43,32 +54,38 @@ void MembersOperator::see(const Observed& observed) {
         informed_.insert(observed.node);
     }
     if (observed.role == "leader") {
-        const LeaderView leader{
-            observed.node, observed.term, observed.members->settled, observed.members->places};
+        const LeaderView leader{observed.node,
+                                observed.term,
+                                observed.members->settled,
+                                observed.members->places,
+                                observed.members->details,
+                                informed_.size() == nodes_.size()};
         settle(leader);
-        ask(*observed.members, leader);
+        ask(leader);
     }
 }
 
 void MembersOperator::settle(const LeaderView& leader) {
     const MembersBook::News news = book_.see(leader);
     for (const NodeId node : news.replaced) {
-        // Whoever does not know the disks yet could take the vote of the new one for that of the
-        // old one. Then the node is only removed.
-        if (informed_.size() == nodes_.size() && gone_.insert(node).second) {
-            events_.gone(node);
-        }
+        gone_.insert(node);
+        events_.gone(node);
+    }
+    if (!news.replaced.empty()) {
+        bring_back();
+    }
+    for (const NodeId node : news.wiped) {
+        events_.restart(node, true);
+    }
+    for (const NodeId node : news.moved) {
+        events_.restart(node, false);
     }
     for (const FaultEnded& ended : news.ended) {
         events_.ended(ended);
     }
 }
 
-void MembersOperator::ask(const SeenMembers& seen, const LeaderView& leader) {
-    if (seen.lease != lease_) {
-        send(leader.node, system_.lease_request(next_request_++, lease_));
-        return;
-    }
+void MembersOperator::ask(const LeaderView& leader) {
     const MembersRequest wanted = book_.next_request(leader);
     if (!wanted.empty()) {
         send(leader.node, system_.members_request(next_request_++, wanted));

@@ -25,6 +25,8 @@ class MembersOperator {
         std::function<void(NodeId)> gone;
         std::function<void(NodeId)> back;
         std::function<void(const FaultEnded&)> ended;
+        /// The node restarts at once with its new identity, and without its data if `wipe`.
+        std::function<void(NodeId, bool wipe)> restart{};
     };
 
     /// All references outlive it.
@@ -32,6 +34,7 @@ class MembersOperator {
                     const Plan& plan,
                     const systems::SocketSystem& system,
                     std::map<NodeId, Endpoint> nodes,
+                    MembersBook::AddressOf address_of,
                     Events events);
     ~MembersOperator();
     MembersOperator(const MembersOperator&) = delete;
@@ -44,16 +47,18 @@ class MembersOperator {
     /// What a node said of itself.
     void see(const Observed& observed);
 
+    [[nodiscard]] const MembersBook& book() const { return book_; }
+
   private:
+    void bring_back();
     void settle(const LeaderView& leader);
-    void ask(const SeenMembers& seen, const LeaderView& leader);
+    void ask(const LeaderView& leader);
     void send(NodeId node, const std::string& bytes);
 
     boost::asio::io_context& io_;
     const systems::SocketSystem& system_;
     std::map<NodeId, Endpoint> nodes_;
     Events events_;
-    Duration lease_;
     MembersBook book_;
     std::set<NodeId> informed_;  ///< Those that know by which disk each member goes.
     std::set<NodeId> gone_;

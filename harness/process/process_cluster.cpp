@@ -96,13 +96,16 @@ class ProcessCluster::Impl final : private FaultSurface {
                                std::make_unique<NodeProcess>(
                                    io, node, command(options, node, directory), node_events()));
             logs_.add(node, entry->second->command().log_file);
+            if (!described_ && std::ranges::count(founders_of(plan), node) == 0) {
+                away_.insert(node);
+            }
         }
     }
 
     void start() {
         const Clock::time_point deadline = Clock::now() + start_bound_;
         for (const auto& [node, process] : nodes_) {
-            process->want(false, false);
+            process->want(away_.contains(node), false);
             while (!wiring_->admits_next(node)) {
                 run_one(deadline, [&, latest = node] {
                     return died_.empty() ? about(latest, "has not joined the cluster in time")
@@ -232,7 +235,8 @@ class ProcessCluster::Impl final : private FaultSurface {
             .observed = [this](const Observed& observed) { on_observed(observed); },
             .members = {.gone = [this](NodeId node) { take_away(node); },
                         .back = [this](NodeId node) { bring_back(node); },
-                        .ended = [this](const FaultEnded& ended) { report_(ended); }},
+                        .ended = [this](const FaultEnded& ended) { report_(ended); },
+                        .restart = [this](NodeId node, bool wipe) { restart(node, wipe); }},
             .remark = options.on_remark};
         if (!plan.service.empty()) {
             return make_service_wiring(io_, plan, news);
@@ -281,12 +285,19 @@ class ProcessCluster::Impl final : private FaultSurface {
     void take_away(NodeId node) {
         away_.insert(node);
         empty_.insert(node);
-        wiring_->replace(node);
         injector_.restate(node);
     }
 
     void bring_back(NodeId node) {
         away_.erase(node);
+        injector_.restate(node);
+    }
+
+    void restart(NodeId node, bool wipe) {
+        if (wipe) {
+            empty_.insert(node);
+        }
+        nodes_.at(node)->want(true, false);
         injector_.restate(node);
     }
 
@@ -360,11 +371,16 @@ class ProcessCluster::Impl final : private FaultSurface {
         }
     }
 
+    /// Returns whether a node that should be up has not answered.
+    [[nodiscard]] bool silent(NodeId node) const {
+        const auto found = observed_.find(node);
+        return !away_.contains(node) && (found == observed_.end() || !found->second.up);
+    }
+
     [[nodiscard]] bool ready() const {
         const auto leads = [](const auto& entry) { return entry.second.role == "leader"; };
-        const auto answers = [](const auto& entry) { return entry.second.up; };
-        return observed_.size() == nodes_.size() &&
-               std::all_of(observed_.begin(), observed_.end(), answers) &&
+        return std::ranges::none_of(nodes_,
+                                    [this](const auto& entry) { return silent(entry.first); }) &&
                (!wiring_->leaders_are_seen() ||
                 std::any_of(observed_.begin(), observed_.end(), leads));
     }
@@ -385,8 +401,7 @@ class ProcessCluster::Impl final : private FaultSurface {
             return about(node, fmt::format("ended at the start with {}", how));
         }
         for (const auto& [node, process] : nodes_) {
-            const auto found = observed_.find(node);
-            if (found == observed_.end() || !found->second.up) {
+            if (silent(node)) {
                 return about(
                     node,
                     fmt::format("did not answer within {} s", history::to_seconds(start_bound_)));

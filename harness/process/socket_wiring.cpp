@@ -1,6 +1,5 @@
 #include "harness/process/socket_wiring.hpp"
 
-#include <set>
 #include <utility>
 
 #include "harness/process/addresses.hpp"
@@ -23,11 +22,9 @@ std::map<NodeId, Endpoint> client_endpoints(const Subnet& subnet, NodeId nodes) 
 
 std::vector<Route> routes(const Subnet& subnet, NodeId nodes) {
     std::vector<Route> routes;
-    for (NodeId from = 1; from <= nodes; ++from) {
-        for (NodeId to = 1; to <= nodes; ++to) {
-            if (from != to) {
-                routes.push_back({{from, to}, subnet.proxy({from, to}), subnet.peer(to)});
-            }
+    for (NodeId node = 1; node <= nodes; ++node) {
+        for (std::uint32_t address = 0; address < addresses_per_node; ++address) {
+            routes.push_back({node, subnet.proxy(node, address), subnet.peer(node, address)});
         }
     }
     return routes;
@@ -52,7 +49,14 @@ class SocketWiring final : public Wiring {
           courier_(
               io, system, client_endpoints(subnet_, plan.nodes), strays_, std::move(news.answered)),
           operator_(
-              io, plan, system, client_endpoints(subnet_, plan.nodes), std::move(news.members)),
+              io,
+              plan,
+              system,
+              client_endpoints(subnet_, plan.nodes),
+              [this](NodeId node, std::uint32_t address) {
+                  return to_string(subnet_.proxy(node, address));
+              },
+              std::move(news.members)),
           observed_(std::move(news.observed)),
           poller_(io,
                   system,
@@ -66,16 +70,22 @@ class SocketWiring final : public Wiring {
     [[nodiscard]] Command command(NodeId node, const std::string& directory) override {
         directories_[node] = directory;
         systems::NodeLaunch launch;
-        launch.node = node;
-        launch.listen_peer = to_string(subnet_.peer(node));
+        const MembersBook& book = operator_.book();
+        const NodeIdentity& identity = book.identity(node);
+        launch.node = identity.server;
+        launch.listen_peer = to_string(subnet_.peer(node, identity.address));
         launch.listen_client = to_string(subnet_.client(node));
-        for (NodeId other = 1; other <= plan_.nodes; ++other) {
-            launch.peers[other] =
-                other == node ? launch.listen_peer : to_string(subnet_.proxy({node, other}));
+        // Released versions keep the first address that they learn and advertise their listener, so
+        // a joiner is given the founders' addresses too. Otherwise it could bypass the proxy.
+        for (const NodeId founder : founders_of(plan_)) {
+            launch.peers[founder] = book.first_address(founder);
         }
+        launch.peers.erase(node);
+        launch.peers[identity.server] = book.address(node);
         launch.data_directory = directory + "/data";
-        launch.trace_directory = directory + "/trace";
-        if (replaced_.contains(node)) {
+        // A wiped member cannot know that it has forgotten its votes, so its trace is not judged.
+        launch.trace_directory = directory + (identity.wiped ? "/wiped-trace" : "/trace");
+        if (identity.joins) {
             for (NodeId other = 1; other <= plan_.nodes; ++other) {
                 if (other != node) {
                     launch.join.push_back(to_string(subnet_.client(other)));
@@ -86,12 +96,8 @@ class SocketWiring final : public Wiring {
     }
 
     void spawning(NodeId node, Command& command) override {
-        if (replaced_.contains(node)) {
-            command.arguments = this->command(node, directories_.at(node)).arguments;
-        }
+        command.arguments = this->command(node, directories_.at(node)).arguments;
     }
-
-    void replace(NodeId node) override { replaced_.insert(node); }
 
     void change_members(FaultId id, const nemesis::Fault& fault) override {
         operator_.begin(id, fault);
@@ -126,7 +132,6 @@ class SocketWiring final : public Wiring {
     std::string node_binary_;
     Subnet subnet_;
     LinkThread links_;
-    std::set<NodeId> replaced_;  ///< Their disks were emptied, and they joined anew.
     std::map<NodeId, std::string> directories_;
     AnswerLog strays_;
     Courier courier_;

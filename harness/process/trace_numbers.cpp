@@ -1,13 +1,15 @@
 #include "harness/process/trace_numbers.hpp"
 
+#include <algorithm>
 #include <cstdio>
 #include <filesystem>
 #include <fstream>
-#include <optional>
+#include <set>
 #include <variant>
 
 #include "harness/overloaded.hpp"
 #include "harness/process/process_cluster.hpp"
+#include "harness/run/server_ids.hpp"
 
 namespace squall::harness::process {
 
@@ -15,8 +17,10 @@ namespace {
 
 using history::NodeId;
 
-/// Of `{"squall_trace":1,"node":2,"inc":1}`, in any order.
-std::optional<NodeId> number_in(const std::string& directory) {
+/// The numbers in the first lines, such as `{"squall_trace":1,"node":2,"inc":1}`, of a node's
+/// traces.
+std::set<NodeId> numbers_in(const std::string& directory) {
+    std::set<NodeId> numbers;
     std::error_code ignored;
     for (const auto& file : std::filesystem::directory_iterator(directory, ignored)) {
         constexpr std::size_t header_bytes_max = 1000;
@@ -28,18 +32,22 @@ std::optional<NodeId> number_in(const std::string& directory) {
         NodeId number = 0;
         if (field != std::string::npos &&
             std::sscanf(line.c_str() + field, "\"node\" : %9u", &number) == 1) {
-            return number;
+            numbers.insert(number);
         }
     }
-    return std::nullopt;
+    return numbers;
 }
 
 }  // namespace
 
 TraceNumbers::TraceNumbers(const std::string& run_directory, const NodeNames& names) {
-    for (NodeId node = 1; node <= names.nodes() && names.number(names.nodes()) == 0; ++node) {
-        if (const auto theirs = number_in(node_directory(run_directory, names, node) + "/trace")) {
-            ours_.emplace(*theirs, node);
+    const bool from_zero = names.number(names.nodes()) == 0;
+    for (NodeId node = 1; node <= names.nodes(); ++node) {
+        for (const NodeId theirs :
+             numbers_in(node_directory(run_directory, names, node) + "/trace")) {
+            if (from_zero || (theirs != node && node_of(theirs) == node)) {
+                ours_.emplace(theirs, node);
+            }
         }
     }
 }
@@ -66,6 +74,13 @@ checker::TraceRecord TraceNumbers::translated(checker::TraceRecord record) const
                            match[ours(node)] = index;
                        }
                        commit.match = std::move(match);
+                   },
+                   [&](checker::TraceConfiguration& members) {
+                       for (auto* nodes : {&members.voters, &members.outgoing, &members.learners}) {
+                           std::ranges::transform(
+                               *nodes, nodes->begin(), [this](NodeId node) { return ours(node); });
+                           std::ranges::sort(*nodes);
+                       }
                    },
                    [](const auto&) {}},
         record.body);

@@ -14,7 +14,7 @@ namespace squall::harness::process {
 class TraceNumbers {
   public:
     /// Looks at the first line of each node's trace. Where nodes are called from 1, numbers are
-    /// taken as they are.
+    /// taken as they are, except for the new ids of replaced nodes (server_ids.hpp).
     TraceNumbers(const std::string& run_directory, const NodeNames& names);
 
     /// With Squall's numbers.

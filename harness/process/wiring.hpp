@@ -70,9 +70,6 @@ class Wiring {
     /// Member faults, where the system's members can change. They report their begin and end.
     virtual void change_members(FaultId /*id*/, const nemesis::Fault& /*fault*/) {}
 
-    /// The node's disk is empty from its next life on.
-    virtual void replace(NodeId /*node*/) {}
-
     virtual void restore_members(FaultId /*id*/) {}
 
     /// Whether the node may end by itself now, and is then started again a little later.

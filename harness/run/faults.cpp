@@ -123,7 +123,10 @@ void FaultBook::begun(FaultId id) {
         return;  // The plan's end, not one of its entries.
     }
     PlannedFault& real = realised_[id] = open.planned;
-    real.at = output_.now();
+    // The founders of a cluster follow from member faults at exactly time 0.
+    if (real.at != Time{} || !std::holds_alternative<nemesis::MemberFault>(open.fault.action)) {
+        real.at = output_.now();
+    }
     real.nodes = open.fault.targets;
     real.action = open.fault.action;
     real.detail = open.fault.detail;

@@ -1,15 +1,56 @@
 #include "harness/run/members.hpp"
 
 #include <algorithm>
-#include <optional>
+#include <chrono>
+#include <utility>
 
 namespace squall::harness {
 
 namespace {
 
-Place place_of(const LeaderView& leader, NodeId node) {
-    const auto found = leader.places.find(node);
-    return found == leader.places.end() ? Place::nobody : found->second;
+using nemesis::MemberWay;
+
+// The numbers of docs/reference/protocol.md.
+enum SettingNumber : std::uint8_t {
+    heartbeat_ms = 1,
+    election_min_ms,
+    election_max_ms,
+    lease_ms,
+    clock_drift_permille,
+    max_append_bytes,
+    max_uncommitted_bytes
+};
+
+std::uint64_t whole_ms(Duration duration) {
+    return static_cast<std::uint64_t>(duration / std::chrono::milliseconds(1));
+}
+
+template <typename Map>
+typename Map::mapped_type value_or_empty(const Map& map, typename Map::key_type key) {
+    const auto found = map.find(key);
+    return found == map.end() ? typename Map::mapped_type{} : found->second;
+}
+
+void add_settings(const nemesis::Procedure& steps,
+                  const NodeTiming& timing,
+                  ClusterSettings& wanted) {
+    const auto set = [&wanted](SettingNumber setting, std::uint64_t value) {
+        if (value != 0) {
+            wanted[setting] = value;
+        }
+    };
+    if (steps.timing_percent != 0) {
+        const auto scaled = [&steps](Duration duration) {
+            return whole_ms(duration * steps.timing_percent / 100);
+        };
+        // Each must exceed the one before, also after rounding.
+        set(heartbeat_ms, std::max<std::uint64_t>(scaled(timing.heartbeat), 1));
+        set(election_min_ms, std::max(scaled(timing.election_min), wanted[heartbeat_ms] + 1));
+        set(election_max_ms, std::max(scaled(timing.election_max), wanted[election_min_ms] + 1));
+    }
+    set(clock_drift_permille, steps.clock_drift_permille);
+    set(max_append_bytes, steps.max_append_bytes);
+    set(max_uncommitted_bytes, steps.max_uncommitted_bytes);
 }
 
 }  // namespace
@@ -33,24 +74,84 @@ Places places_of(const std::vector<NodeId>& voters,
     return places;
 }
 
-Place wanted_place(const nemesis::ActiveFaults& faults, NodeId node) {
-    const std::optional<nemesis::MemberWay> way = faults.member(node);
-    if (!way || *way == nemesis::MemberWay::leader) {
-        return Place::voter;
+MembersBook::MembersBook(const Plan& plan, nemesis::ReplacementId usual_id, AddressOf address_of)
+    : timing_(plan.timing),
+      lease_(plan.lease),
+      single_founder_(founders_of(plan).size() == 1),
+      usual_id_(usual_id),
+      address_of_(std::move(address_of)) {
+    const std::vector<NodeId> founders = founders_of(plan);
+    for (NodeId node = 1; node <= plan.nodes; ++node) {
+        const bool joins = std::ranges::count(founders, node) == 0;
+        nodes_.push_back({{.server = node, .joins = joins}, joins});
     }
-    return *way == nemesis::MemberWay::learner ? Place::learner : Place::nobody;
 }
 
-std::vector<PlaceChange> missing_changes(const nemesis::ActiveFaults& faults,
-                                         std::uint32_t nodes,
-                                         const Places& places) {
+Place MembersBook::place_of(const LeaderView& leader, NodeId node) const {
+    const auto found = leader.places.find(identity(node).server);
+    return found == leader.places.end() ? Place::nobody : found->second;
+}
+
+Place MembersBook::wanted_place(NodeId node) const {
+    const MemberWay way = active_.member(node).value_or(MemberWay::voter);
+    if (way > MemberWay::learner || nodes_.at(node - 1).held_back ||
+        (identity(node).wiped && way != MemberWay::wiped)) {
+        return Place::nobody;
+    }
+    return way == MemberWay::learner ? Place::learner : Place::voter;
+}
+
+/// Joiners that no node runs, such as former ids, never arrive and do not count.
+bool MembersBook::awaits_joiner(const LeaderView& leader) const {
+    return std::ranges::any_of(nodes_, [&leader](const Node& node) {
+        return std::ranges::count(leader.details.joining, node.identity.server) != 0;
+    });
+}
+
+bool MembersBook::has_wiped_member() const {
+    return std::ranges::any_of(nodes_, [](const Node& node) { return node.identity.wiped; });
+}
+
+ClusterSettings MembersBook::missing_settings(const LeaderView& leader) const {
+    ClusterSettings wanted{{lease_ms, whole_ms(lease_)}};
+    for (const auto& [id, fault] : active_.active()) {
+        add_settings(std::get<nemesis::MemberFault>(fault.action).procedure, timing_, wanted);
+    }
+    ClusterSettings missing;
+    for (std::uint8_t setting = heartbeat_ms; setting <= max_uncommitted_bytes; ++setting) {
+        if (wanted[setting] != value_or_empty(leader.details.settings, setting)) {
+            missing[setting] = wanted[setting];
+        }
+    }
+    return missing;
+}
+
+std::vector<PlaceChange> MembersBook::missing_changes(const LeaderView& leader) const {
+    const MemberDetails& details = leader.details;
     std::vector<PlaceChange> changes;
-    for (NodeId node = 1; node <= nodes; ++node) {
-        const auto found = places.find(node);
-        const Place place = found == places.end() ? Place::nobody : found->second;
-        const Place wanted = wanted_place(faults, node);
-        if (place != wanted) {
-            changes.push_back({node, wanted});
+    for (NodeId node = 1; node <= nodes_.size(); ++node) {
+        const Node& known = nodes_[node - 1];
+        const ServerId server = known.identity.server;
+        // A wiped member does not count, so a smaller cluster around it might have no majority.
+        if (has_wiped_member() && !known.identity.wiped) {
+            continue;
+        }
+        const Place place = place_of(leader, node);
+        PlaceChange change{server, wanted_place(node)};
+        if (change.to != Place::nobody) {
+            const std::string recorded = value_or_empty(details.addresses, server);
+            const bool told =
+                recorded == address(node) || (recorded.empty() && known.identity.address == 0);
+            change.address = told && place != Place::nobody ? "" : address(node);
+            if (known.priority != value_or_empty(details.priorities, server)) {
+                change.priority = known.priority;
+            }
+        }
+        // Repeating a removal makes it independent of a joiner that never arrives.
+        const bool stalled =
+            std::ranges::count(details.leaving, server) != 0 && !awaits_joiner(leader);
+        if (place != change.to || !change.address.empty() || change.priority || stalled) {
+            changes.push_back(std::move(change));
         }
     }
     return changes;
@@ -58,7 +159,17 @@ std::vector<PlaceChange> missing_changes(const nemesis::ActiveFaults& faults,
 
 void MembersBook::begin(FaultId id, const nemesis::Fault& fault) {
     active_.begin(id, fault);
-    away_[id].fault = std::get<nemesis::MemberFault>(fault.action);
+    const auto& member = away_[id].fault = std::get<nemesis::MemberFault>(fault.action);
+    for (const NodeId node : member.nodes) {
+        Node& known = nodes_.at(node - 1);
+        known.held_back = false;
+        if (member.procedure.priority != 0) {
+            known.priority = member.procedure.priority;
+        }
+        if (member.way == MemberWay::replaced || member.way == MemberWay::wiped) {
+            known.replacement = member.procedure;
+        }
+    }
 }
 
 void MembersBook::heal(FaultId id) {
@@ -66,6 +177,59 @@ void MembersBook::heal(FaultId id) {
     if (const auto found = away_.find(id); found != away_.end()) {
         found->second.healed = true;
     }
+}
+
+/// Returns whether the fault has taken effect on the node. Wipes or moves it when that is safe.
+bool MembersBook::advance(Away& away, NodeId node, const LeaderView& leader, News& news) {
+    const nemesis::MemberFault& fault = away.fault;
+    if (fault.way != MemberWay::voter && fault.way != MemberWay::wiped) {
+        return fault.way != MemberWay::leader && place_of(leader, node) != Place::voter;
+    }
+    if (has_wiped_member() || !missing_changes(leader).empty() ||
+        !missing_settings(leader).empty()) {
+        return false;
+    }
+    NodeIdentity& next = nodes_[node - 1].identity;
+    if (fault.way == MemberWay::wiped) {
+        // The others must be able to remove it. A wiped single founder starts a new cluster, which
+        // nothing can prevent while it is partitioned.
+        next.wiped = leader.disks_known && away_.size() == 1 && nodes_.size() >= 3 &&
+                     (next.joins || !single_founder_);
+        if (next.wiped) {
+            news.wiped.push_back(node);
+        }
+        return next.wiped;
+    }
+    if (fault.procedure.absent_joiner && !leader.places.contains(absent_server)) {
+        return false;
+    }
+    if (fault.procedure.new_address) {
+        next.address = (next.address + 1) % addresses_per_node;
+        news.moved.push_back(node);
+    }
+    return true;
+}
+
+/// Gives the node its next identity, if it is to be replaced and has been removed.
+void MembersBook::replace(NodeId node, const LeaderView& leader, News& news) {
+    Node& known = nodes_[node - 1];
+    const bool wanted = active_.member(node) == MemberWay::replaced;
+    known.replaced = known.replaced && wanted;
+    const bool due = (wanted && !known.replaced) || known.identity.wiped;
+    const bool usual = known.replacement.id == nemesis::ReplacementId::usual;
+    const bool same_id = (usual ? usual_id_ : known.replacement.id) == nemesis::ReplacementId::same;
+    // A node that knows no disks could take the new server's vote for the old one's.
+    if (!due || place_of(leader, node) != Place::nobody ||
+        (same_id && !leader.disks_known && !known.identity.wiped)) {
+        return;
+    }
+    known.replaced = wanted;
+    const NodeIdentity& old = known.identity;
+    known.identity = {
+        .server = old.server + (same_id ? 0 : servers_apart),
+        .address = (old.address + (known.replacement.new_address ? 1 : 0)) % addresses_per_node,
+        .joins = true};
+    news.replaced.push_back(node);
 }
 
 MembersBook::News MembersBook::see(const LeaderView& leader) {
@@ -81,28 +245,23 @@ MembersBook::News MembersBook::see(const LeaderView& leader) {
             away.changed.insert(leader.node);
         }
     }
-    if (!leader.settled) {
+    if (!leader.settled &&
+        (!leader.details.committed || !leader.details.leaving.empty() || awaits_joiner(leader))) {
         return {};
     }
+    News news;
     for (auto& [id, away] : away_) {
         for (const NodeId node : away.fault.nodes) {
-            const bool changed = away.fault.way != nemesis::MemberWay::leader &&
-                                 place_of(leader, node) != Place::voter;
-            if (changed && !away.healed) {
+            if (!away.healed && !away.changed.contains(node) && advance(away, node, leader, news)) {
                 away.changed.insert(node);
             }
         }
     }
-    News news;
-    bool restored = true;
-    for (NodeId node = 1; node <= nodes_; ++node) {
-        restored = restored && place_of(leader, node) == wanted_place(active_, node);
-        if (active_.member(node) != nemesis::MemberWay::replaced) {
-            replaced_.erase(node);
-        } else if (place_of(leader, node) == Place::nobody && replaced_.insert(node).second) {
-            news.replaced.push_back(node);
-        }
+    for (NodeId node = 1; node <= nodes_.size(); ++node) {
+        replace(node, leader, news);
     }
+    const bool restored =
+        !has_wiped_member() && missing_changes(leader).empty() && missing_settings(leader).empty();
     for (auto away = away_.begin(); away != away_.end();) {
         if (!away->second.healed || !restored) {
             ++away;
@@ -121,11 +280,17 @@ MembersRequest MembersBook::next_request(const LeaderView& leader) {
     for (const auto& [id, fault] : active_.active()) {
         const auto& member = std::get<nemesis::MemberFault>(fault.action);
         if (member.way == nemesis::MemberWay::leader && member.nodes.front() != leader.node) {
-            requests.push_back({{}, member.nodes.front()});
+            requests.push_back({{}, identity(member.nodes.front()).server});
+        }
+        if (member.procedure.absent_joiner && !leader.places.contains(absent_server)) {
+            requests.push_back({{{absent_server, Place::voter, address_of_(absent_server, 0)}}});
         }
     }
-    if (auto changes = missing_changes(active_, nodes_, leader.places); !changes.empty()) {
-        requests.push_back({std::move(changes), 0});
+    if (auto changes = missing_changes(leader); !changes.empty()) {
+        requests.push_back({std::move(changes)});
+    }
+    if (auto settings = missing_settings(leader); !settings.empty()) {
+        requests.push_back({{}, 0, std::move(settings)});
     }
     return requests.empty() ? MembersRequest{} : requests[asked_++ % requests.size()];
 }

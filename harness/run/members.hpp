@@ -1,10 +1,13 @@
-// What somebody who operates a cluster asks its leader for while faults want other members. Pure;
-// whoever runs the nodes asks again until nothing is missing.
+// The operator of a cluster: decides which requests to send to the leader, and when a node may be
+// wiped or moved, so that the cluster becomes what the faults want. Pure; the simulator and the
+// process runner ask again until nothing is missing.
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <map>
 #include <set>
+#include <string>
 #include <vector>
 
 #include "harness/plan/plan.hpp"
@@ -14,42 +17,55 @@
 
 namespace squall::harness {
 
-/// What the faults make of the node.
-[[nodiscard]] Place wanted_place(const nemesis::ActiveFaults& faults, NodeId node);
-
-/// `places`: by a leader.
-[[nodiscard]] std::vector<PlaceChange> missing_changes(const nemesis::ActiveFaults& faults,
-                                                       std::uint32_t nodes,
-                                                       const Places& places);
-
 /// What a leader says of the cluster.
 struct LeaderView {
     NodeId node = 0;
     std::uint64_t term = 0;
     bool settled = false;  ///< It is committed, and no change is under way.
-    Places places;
+    Places places;         ///< By Raft id.
+    MemberDetails details{};
+    /// Every node has a configuration that records disks, so it would recognize an empty one.
+    bool disks_known = false;
 };
 
-/// To ask a leader for: other places, or that somebody else leads. Neither: nothing is missing.
+/// One request to a leader. Empty: nothing is missing.
 struct MembersRequest {
     std::vector<PlaceChange> changes;
-    NodeId leader = 0;
+    ServerId leader = 0;
+    ClusterSettings settings{};
 
-    [[nodiscard]] bool empty() const { return changes.empty() && leader == 0; }
+    [[nodiscard]] bool empty() const { return changes.empty() && leader == 0 && settings.empty(); }
+};
+
+/// The number of addresses that a node uses in turn.
+inline constexpr std::uint32_t addresses_per_node = 4;
+
+/// The command line of a node's next start.
+struct NodeIdentity {
+    ServerId server = 0;
+    std::uint32_t address = 0;  ///< Below `addresses_per_node`.
+    bool joins = false;         ///< It is no founder.
+    bool wiped = false;         ///< Its disk was emptied while it was a member.
 };
 
 /// The member faults of one run, from their begin until everybody is back.
 class MembersBook {
   public:
-    explicit MembersBook(std::uint32_t nodes) : nodes_(nodes) {}
+    using AddressOf = std::function<std::string(NodeId node, std::uint32_t address)>;
+
+    /// `usual_id` is the tier's meaning of ReplacementId::usual.
+    MembersBook(const Plan& plan, nemesis::ReplacementId usual_id, AddressOf address_of);
 
     void begin(FaultId id, const nemesis::Fault& fault);
 
     /// From now on everybody is wanted back.
     void heal(FaultId id);
 
+    /// The listed nodes must be stopped, and started with their new identity.
     struct News {
-        std::vector<NodeId> replaced;   ///< No members any more: their disks may be emptied now.
+        std::vector<NodeId> replaced;   ///< No members any more: their disks are to be emptied.
+        std::vector<NodeId> wiped;      ///< Members whose disks are to be emptied.
+        std::vector<NodeId> moved;      ///< They keep their data.
         std::vector<FaultEnded> ended;  ///< Everybody is back.
     };
 
@@ -61,10 +77,18 @@ class MembersBook {
     /// impossible now, such as a transfer to a node that is down, must not keep the others waiting.
     [[nodiscard]] MembersRequest next_request(const LeaderView& leader);
 
-    /// Whether some fault wants the node's disk emptied.
-    [[nodiscard]] bool replaces(NodeId node) const {
-        return active_.member(node) == nemesis::MemberWay::replaced;
+    [[nodiscard]] const NodeIdentity& identity(NodeId node) const {
+        return nodes_.at(node - 1).identity;
     }
+
+    [[nodiscard]] std::string address(NodeId node) const {
+        return address_of_(node, identity(node).address);
+    }
+
+    [[nodiscard]] std::string first_address(NodeId node) const { return address_of_(node, 0); }
+
+    /// What the faults make of the node.
+    [[nodiscard]] Place wanted_place(NodeId node) const;
 
     /// Nobody is away.
     [[nodiscard]] bool restored() const { return away_.empty(); }
@@ -76,10 +100,30 @@ class MembersBook {
         std::set<NodeId> changed;  ///< Its nodes that were seen where it wanted them.
     };
 
-    std::uint32_t nodes_;
+    struct Node {
+        NodeIdentity identity;
+        bool held_back = false;  ///< It is no founder, and its fault has yet to begin.
+        std::uint32_t priority = 0;
+        bool replaced = false;             ///< By the faults that want it now.
+        nemesis::Procedure replacement{};  ///< Of the latest fault that replaces or wipes it.
+    };
+
+    [[nodiscard]] Place place_of(const LeaderView& leader, NodeId node) const;
+    [[nodiscard]] bool awaits_joiner(const LeaderView& leader) const;
+    [[nodiscard]] bool has_wiped_member() const;
+    [[nodiscard]] ClusterSettings missing_settings(const LeaderView& leader) const;
+    [[nodiscard]] std::vector<PlaceChange> missing_changes(const LeaderView& leader) const;
+    [[nodiscard]] bool advance(Away& away, NodeId node, const LeaderView& leader, News& news);
+    void replace(NodeId node, const LeaderView& leader, News& news);
+
+    NodeTiming timing_;
+    Duration lease_;
+    bool single_founder_;
+    nemesis::ReplacementId usual_id_;
+    AddressOf address_of_;
+    std::vector<Node> nodes_;
     nemesis::ActiveFaults active_;
     std::map<FaultId, Away> away_;
-    std::set<NodeId> replaced_;  ///< By the faults that want it now.
     std::uint64_t latest_term_ = 0;
     std::size_t asked_ = 0;
 };

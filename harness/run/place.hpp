@@ -3,17 +3,21 @@
 
 #include <cstdint>
 #include <map>
+#include <optional>
+#include <string>
 #include <vector>
 
-#include "history/event.hpp"
+#include "harness/run/server_ids.hpp"
 
 namespace squall::harness {
 
 enum class Place : std::uint8_t { voter, learner, nobody };
 
 struct PlaceChange {
-    history::NodeId node = 0;
+    ServerId node = 0;
     Place to = Place::voter;
+    std::string address{};  ///< Empty: as before.
+    std::optional<std::uint32_t> priority{};
     friend bool operator==(const PlaceChange&, const PlaceChange&) = default;
 };
 
@@ -26,12 +30,25 @@ using Places = std::map<history::NodeId, Place>;
                                const std::vector<history::NodeId>& leaving,
                                const std::vector<history::NodeId>& learners);
 
+/// Replicated settings by their number in docs/reference/protocol.md.
+using ClusterSettings = std::map<std::uint8_t, std::uint64_t>;
+
+/// The rest of a node's configuration, by Raft id.
+struct MemberDetails {
+    bool committed = false;  ///< As `settled`, but members may wait to join or leave.
+    std::vector<ServerId> joining;
+    std::vector<ServerId> leaving;
+    std::map<ServerId, std::string> addresses;
+    std::map<ServerId, std::uint32_t> priorities;
+    ClusterSettings settings;
+};
+
 /// What a node says of the cluster's members.
 struct SeenMembers {
     Places places;
     bool settled = false;  ///< It is committed, and no change is under way.
     bool may_change = false;
-    history::Duration lease{};
+    MemberDetails details{};
 };
 
 }  // namespace squall::harness

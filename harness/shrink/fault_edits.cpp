@@ -8,6 +8,7 @@
 #include <fmt/format.h>
 
 #include "harness/overloaded.hpp"
+#include "nemesis/member_words.hpp"
 #include "nemesis/targets.hpp"
 
 namespace squall::harness::shrink {
@@ -256,10 +257,7 @@ std::string words_of(const Action& action) {
                                                  nemesis::to_text(fault.nodes),
                                                  fault.bit_flips > 0 ? ", bits flipped" : "");
                           },
-                          [](const MemberFault& fault) {
-                              return fmt::format(
-                                  "{} {}", nemesis::to_text(fault.nodes), to_string(fault.way));
-                          },
+                          [](const MemberFault& fault) { return nemesis::describe(fault); },
                       },
                       action);
 }

@@ -16,5 +16,6 @@ squall_library(squall_harness_sim SOURCES
   virtual_disk.cpp
   virtual_network.cpp
   virtual_node.cpp
+  virtual_peers.cpp
   DEPS squall_harness squall_raft_server squall_raft_storage squall_checker squall_nemesis
   THIRD_PARTY fmt::fmt)

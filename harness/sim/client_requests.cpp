@@ -3,8 +3,8 @@
 #include <utility>
 
 #include "harness/failure.hpp"
+#include "harness/run/server_ids.hpp"
 #include "harness/run/transactions.hpp"
-#include "harness/sim/server_ids.hpp"
 
 namespace squall::harness::sim {
 

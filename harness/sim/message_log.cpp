@@ -5,7 +5,7 @@
 #include <variant>
 
 #include "harness/overloaded.hpp"
-#include "harness/sim/server_ids.hpp"
+#include "harness/run/server_ids.hpp"
 
 namespace squall::harness::sim {
 namespace {

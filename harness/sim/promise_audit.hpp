@@ -46,6 +46,9 @@ class PromiseAudit {
     /// The node begins its `incarnation`-th life.
     void started(raft::NodeId node, std::uint64_t incarnation, const FoundOnDisk& found);
 
+    /// The node's disk was emptied on purpose: its earlier promises are void.
+    void forget(raft::NodeId node) { words_.erase(node); }
+
     /// Check "durable-acknowledgement".
     [[nodiscard]] checker::Check check() const;
 

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "harness/sim/server_ids.hpp"
+#include "harness/run/server_ids.hpp"
 #include "raft/membership.hpp"
 
 namespace squall::harness::sim {

@@ -3,8 +3,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "harness/run/server_ids.hpp"
 #include "harness/sim/between.hpp"
-#include "harness/sim/server_ids.hpp"
 
 namespace squall::harness::sim {
 
@@ -23,15 +23,21 @@ VirtualCluster::VirtualCluster(const Plan& plan,
                                bool assertions_off)
     : traces_(traces),
       messages_(messages),
-      lease_(plan.lease),
+      members_change_(changes_members(plan)),
+      founders_(founders_of(plan)),
       client_stream_(plan.seed, "client-links"),
       start_stream_(plan.seed, "starts"),
       power_stream_(plan.seed, "power"),
       members_stream_(plan.seed, "members"),
       network_(plan.seed, plan.nodes),
-      members_book_(plan.nodes) {
+      members_book_(plan, nemesis::ReplacementId::fresh, [](NodeId node, std::uint32_t address) {
+          return "n" + std::to_string(node) + "/" + std::to_string(address);
+      }) {
     for (NodeId id = 1; id <= plan.nodes; ++id) {
         members_.emplace_back(plan, id, assertions_off);
+        if (members_book_.identity(id).joins) {
+            members_.back().node.join_as(id);
+        }
         order_start(members_.back(), between(start_stream_.bits(id, 0), {}, first_start_max));
     }
     events_.push(poll_interval, NodesPolled{});

@@ -28,6 +28,7 @@
 #include "harness/sim/trace_records.hpp"
 #include "harness/sim/virtual_network.hpp"
 #include "harness/sim/virtual_node.hpp"
+#include "harness/sim/virtual_peers.hpp"
 #include "nemesis/active_faults.hpp"
 
 namespace squall::harness::sim {
@@ -153,6 +154,11 @@ class VirtualCluster : public Cluster {
         std::uint64_t incarnation = 0;
     };
 
+    struct SnapshotEncoded {
+        NodeId node = 0;
+        std::uint64_t incarnation = 0;
+    };
+
     struct NodeStarts {
         NodeId node = 0;
         std::uint64_t order = 0;
@@ -174,6 +180,7 @@ class VirtualCluster : public Cluster {
                                    TimerFires,
                                    NodeFree,
                                    WriteEnds,
+                                   SnapshotEncoded,
                                    NodeStarts,
                                    PowerFails,
                                    NodesPolled,
@@ -202,6 +209,12 @@ class VirtualCluster : public Cluster {
         std::optional<std::uint32_t> power_cut_due;  ///< In its next write; the bits to flip.
         std::vector<raft::server::RequestToken> unanswered;
         Told told;
+        std::size_t addresses_asked = 0;
+        bool admitted = false;     ///< It does not ask to join in this life.
+        bool knows_disks = false;  ///< It has committed a configuration that records disks.
+        /// Its latest response of each kind, and those of the server that it replaced.
+        std::map<std::size_t, raft::Envelope> responses;
+        std::vector<raft::Envelope> late_responses;
     };
 
     struct OpenOperation {
@@ -218,6 +231,7 @@ class VirtualCluster : public Cluster {
     void on(TimerFires&& event);
     void on(NodeFree&& event);
     void on(WriteEnds&& event);
+    void on(SnapshotEncoded&& event);
     void on(NodeStarts&& event);
     void on(PowerFails&& event);
     void on(NodesPolled&& event);
@@ -229,6 +243,7 @@ class VirtualCluster : public Cluster {
     void run_node(Member& member);
     void carry_out(Member& member, raft::server::Output& output);
     void send(raft::Envelope&& envelope);
+    void transmit(raft::Envelope&& envelope);
     void begin_write(Member& member);
     void await_disk(Member& member, std::optional<Time> end);
     void set_timer(Member& member);
@@ -266,7 +281,13 @@ class VirtualCluster : public Cluster {
 
     // Members.
     [[nodiscard]] std::vector<Member*> leaders();
-    [[nodiscard]] static LeaderView view_of(const Member& leader);
+    [[nodiscard]] LeaderView view_of(const Member& leader) const;
+    void start_network(Member& member);
+    void keep_response(const raft::Envelope& envelope);
+    void send_late_response(Member& member, const Member& leader);
+    void ask_for_addresses(Member& member);
+    void ask_to_join(Member& member, Member& leader);
+    void empty_disk(Member& member);
     void ask_for_members(Member& leader);
     void settle_members(const Member& leader);
 
@@ -282,7 +303,8 @@ class VirtualCluster : public Cluster {
 
     TraceFeed& traces_;
     MessageLog& messages_;
-    Duration lease_;
+    bool members_change_;  ///< Otherwise every node can connect to every other.
+    std::vector<NodeId> founders_;
     history::Stream client_stream_;
     history::Stream start_stream_;
     history::Stream power_stream_;
@@ -291,6 +313,7 @@ class VirtualCluster : public Cluster {
     EventQueue<Happening> events_;
     std::deque<Member> members_;
     VirtualNetwork network_;
+    VirtualPeers peers_;
     nemesis::ActiveFaults faults_;
     FaultLedger ledger_;
     PromiseAudit audit_;

@@ -2,9 +2,9 @@
 #include <algorithm>
 #include <utility>
 
+#include "harness/run/server_ids.hpp"
 #include "harness/sim/between.hpp"
 #include "harness/sim/client_requests.hpp"
-#include "harness/sim/server_ids.hpp"
 #include "harness/sim/virtual_cluster.hpp"
 
 namespace squall::harness::sim {
@@ -52,6 +52,12 @@ void VirtualCluster::carry_out(Member& member, raft::server::Output& output) {
         return;
     }
     traces_.add(node.id(), node.incarnation(), now_, std::move(output.trace));
+    if (const std::optional<Time> due = node.take_snapshot_due()) {
+        events_.push(*due, SnapshotEncoded{node.id(), node.incarnation()});
+    }
+    if (members_change_) {
+        peers_.follow(node.server(), node.members());
+    }
     for (raft::Envelope& envelope : output.messages) {
         send(std::move(envelope));
     }
@@ -70,6 +76,19 @@ void VirtualCluster::send(raft::Envelope&& envelope) {
     audit_.said(envelope);
     ++traffic_.messages;
     traffic_.payload_bytes += payload_of(envelope.message);
+    if (members_change_) {
+        if (!peers_.reaches(envelope.from, envelope.to)) {
+            if (node_of(envelope.to) <= members_.size()) {
+                messages_.sent(now_, envelope, Fate::nobody);
+            }
+            return;
+        }
+        keep_response(envelope);
+    }
+    transmit(std::move(envelope));
+}
+
+void VirtualCluster::transmit(raft::Envelope&& envelope) {
     const nemesis::Link link{.from = node_of(envelope.from), .to = node_of(envelope.to)};
     const auto sent = network_.send(now_, link, member(link.to).node.running());
     const auto deliveries = sent.all();
@@ -162,9 +181,21 @@ void VirtualCluster::on(NodeFree&& event) {
     }
 }
 
+void VirtualCluster::on(SnapshotEncoded&& event) {
+    Member& owner = member(event.node);
+    if (event.incarnation == owner.node.incarnation() && owner.node.up()) {
+        owner.node.snapshot_encoded();
+        if (owner.node.running()) {
+            begin_write(owner);
+        }
+    }
+}
+
 void VirtualCluster::on(WriteEnds&& event) {
     Member& owner = member(event.node);
-    if (event.incarnation != owner.node.incarnation() || !owner.node.up()) {
+    // A write that was sped up leaves its former event behind.
+    if (event.incarnation != owner.node.incarnation() || !owner.node.up() ||
+        now_ < owner.node.disk().idle_at()) {
         return;
     }
     owner.node.end_write();

@@ -31,6 +31,7 @@ void VirtualCluster::on(NodeStarts&& event) {
         return;
     }
     audit_.started(owner.node.server(), owner.node.incarnation(), owner.node.found());
+    start_network(owner);
     // The first step tells what recovery found.
     static_cast<void>(owner.node.offer<raft::server::TickInput>());
     if (faults_.paused(event.node)) {

@@ -150,6 +150,20 @@ void VirtualDisk::replace(Time now) {
 void VirtualDisk::set_rule(Time now, const nemesis::DiskRule& rule) {
     const bool released = rule_.stuck && !rule.stuck;
     rule_ = rule;
+    Time previous_end{};
+    for (DiskCall& each : calls_) {
+        if (each.start > now) {
+            const Duration saved = std::max(each.delay - rule.sync_delay, Duration::zero());
+            each.delay -= saved;
+            each.took -= saved;
+        }
+        if (each.start > now && each.end != Time::max()) {
+            each.start = previous_end;
+            each.end = each.start + each.took;
+        }
+        previous_end = each.end;
+    }
+    idle_at_ = calls_.empty() ? idle_at_ : previous_end;
     if (!released || idle_at_ != Time::max()) {
         return;
     }
@@ -195,7 +209,8 @@ void VirtualDisk::call(Kind kind, bool needs_room) {
     made.start = idle_at_;
     made.took = usual_duration(kind);
     if (sync && rule_.sync_delay > Duration::zero()) {
-        made.took += rule_.sync_delay;
+        made.delay = rule_.sync_delay;
+        made.took += made.delay;
         ++counters_.syncs_delayed;
     }
     const bool waits = idle_at_ == Time::max();

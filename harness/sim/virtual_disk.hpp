@@ -41,7 +41,8 @@ struct DiskCall {
     Kind kind = Kind::write;
     Time start{};
     Duration took{};
-    Time end{};  ///< The end of time while it is stuck.
+    Duration delay{};  ///< The part of `took` that a fault added.
+    Time end{};        ///< The end of time while it is stuck.
     bool failed = false;
 };
 
@@ -80,7 +81,8 @@ class VirtualDisk final : public raft::storage::Disk {
 
     // ---- for faults
 
-    /// Calls from now on obey it. A rule that lets syncs end again ends a stuck one soon.
+    /// Calls from now on obey it. A rule that lets syncs end again ends a stuck one soon, and
+    /// syncs that have not begun lose the delay of the former rule.
     void set_rule(Time now, const nemesis::DiskRule& rule);
 
     /// Flips one bit of what is synced, chosen by seed: of the logs and snapshots that are there.

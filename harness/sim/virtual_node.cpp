@@ -8,7 +8,7 @@
 
 #include "harness/failure.hpp"
 #include "harness/sim/between.hpp"
-#include "harness/sim/server_ids.hpp"
+#include "raft/storage/snapshot_file.hpp"
 
 namespace squall::harness::sim {
 
@@ -46,16 +46,18 @@ raft::zoo::Bugs bugs_of(const Plan& plan) {
 }  // namespace
 
 VirtualNode::VirtualNode(const Plan& plan, NodeId id, bool assertions_off)
-    : id_(id), stream_(plan.seed, "node"), disk_(plan.seed, id) {
+    : id_(id),
+      stream_(plan.seed, "node"),
+      disk_(plan.seed, id),
+      snapshot_stream_(plan.seed, "snapshots"),
+      snapshot_time_(plan.snapshot_time) {
     raft::zoo::Bugs bugs = bugs_of(plan);
     if (assertions_off) {
         bugs.switch_assertions_off();
     }
     raft::CoreConfig& core = server_config_.core;
     core.id = id;
-    for (NodeId voter = 1; voter <= plan.nodes; ++voter) {
-        core.voters.push_back(voter);
-    }
+    core.voters = founders_of(plan);
     core.heartbeat_interval = plan.timing.heartbeat;
     core.election_timeout_min = plan.timing.election_min;
     core.election_timeout_max = plan.timing.election_max;
@@ -123,10 +125,13 @@ raft::DiskId VirtualNode::next_disk() {
 
 void VirtualNode::replace_disk(Time now) {
     disk_.replace(now);
-    // It waits to be added, like any server that is new to the cluster.
-    server_config_.core.id = successor_of(server_config_.core.id);
-    storage_config_.node = server_config_.core.id;
     server_config_.core.disk = next_disk();
+    emptied_ = true;
+}
+
+void VirtualNode::join_as(raft::NodeId server) {
+    server_config_.core.id = server;
+    storage_config_.node = server;
     server_config_.core.voters.clear();
     server_config_.core.replaced = true;
 }
@@ -140,6 +145,8 @@ void VirtualNode::crash(Time now, VirtualDisk::Crash kind) {
     storage_.reset();
     write_error_.clear();
     doom_.clear();
+    snapshot_state_ = SnapshotState::waiting;
+    snapshot_due_.reset();
     paused_ = false;
     disk_.crash(now, kind);
 }
@@ -169,8 +176,15 @@ raft::server::Output& VirtualNode::step(Time now) {
     for (raft::Persist& persist : output_.persist) {
         queued_writes_.push_back(std::move(persist));
     }
-    if (output_.snapshot) {
+    if (std::exchange(emptied_, false)) {
+        // A founder that was wiped cannot know it, but the trace checker must.
+        std::get<raft::InitTrace>(output_.trace.front()).replaced = true;
+    }
+    if (output_.snapshot && snapshot_time_ == Duration::zero()) {
         inbox_.emplace_back(raft::server::SnapshotInput{make_snapshot(*output_.snapshot)});
+    } else if (output_.snapshot) {
+        snapshot_ = make_snapshot(*output_.snapshot);
+        snapshot_due_ = now + between(snapshot_stream_.bits(id_, steps_), {}, snapshot_time_);
     }
     const std::uint64_t bits = stream_.bits(id_ * draws + Draw::service, ++steps_);
     busy_until_ = now + between(bits, service_min, service_max);
@@ -191,10 +205,15 @@ std::optional<Time> VirtualNode::begin_write(Time now) {
     if (!can_write()) {
         return std::nullopt;
     }
-    writing_.swap(queued_writes_);
     disk_.begin(now);
     try {
-        storage_->write(writing_);
+        if (snapshot_state_ == SnapshotState::encoded) {
+            snapshot_state_ = SnapshotState::storing;
+            raft::storage::store_snapshot(disk_, snapshot_);
+        } else {
+            writing_.swap(queued_writes_);
+            storage_->write(writing_);
+        }
     } catch (const raft::storage::DiskError& error) {
         write_error_ = error.what();
     }
@@ -202,11 +221,16 @@ std::optional<Time> VirtualNode::begin_write(Time now) {
 }
 
 void VirtualNode::end_write() {
-    if (writing_.empty()) {
+    if (writing_.empty() && snapshot_state_ != SnapshotState::storing) {
         return;  // It was the recovery that was stuck.
     }
     if (!write_error_.empty()) {
         doom_ = std::exchange(write_error_, {});
+        return;
+    }
+    if (snapshot_state_ == SnapshotState::storing) {
+        snapshot_state_ = SnapshotState::waiting;
+        inbox_.emplace_back(raft::server::SnapshotInput{std::exchange(snapshot_, {}), true});
         return;
     }
     // Not through `offer`: what the log thread tells the Raft thread has room of its own.
@@ -215,9 +239,9 @@ void VirtualNode::end_write() {
 }
 
 std::optional<Time> VirtualNode::set_disk_rule(Time now, const nemesis::DiskRule& rule) {
-    const bool was_stuck = disk_.idle_at() == Time::max();
+    const Time before = disk_.idle_at();
     disk_.set_rule(now, rule);
-    if (!up() || !was_stuck || disk_.idle_at() == Time::max()) {
+    if (!up() || disk_.idle_at() == before) {
         return std::nullopt;
     }
     if (busy_until_ == Time::max()) {

@@ -51,6 +51,11 @@ class VirtualNode {
     /// Its disk is empty from now on. Only when not up.
     void replace_disk(Time now);
 
+    /// From its next start on it has this id and waits to be added. Only with an empty disk.
+    void join_as(raft::NodeId server);
+
+    [[nodiscard]] const raft::zoo::Bugs& bugs() const { return server_config_.core.bugs; }
+
     void pause() { paused_ = true; }
 
     /// Goes on with what has piled up, not necessarily all of it at once. Only when paused.
@@ -128,8 +133,17 @@ class VirtualNode {
 
     /// Whether `begin_write` has something to do.
     [[nodiscard]] bool can_write() const {
-        return !queued_writes_.empty() && writing_.empty() && doom_.empty();
+        return (!queued_writes_.empty() || snapshot_state_ == SnapshotState::encoded) &&
+               writing_.empty() && snapshot_state_ != SnapshotState::storing && doom_.empty();
     }
+
+    /// Returns when the snapshot that the last step began will be encoded, if it began one.
+    [[nodiscard]] std::optional<Time> take_snapshot_due() {
+        return std::exchange(snapshot_due_, std::nullopt);
+    }
+
+    /// That time has come: the next write stores the snapshot's file.
+    void snapshot_encoded() { snapshot_state_ = SnapshotState::encoded; }
 
     /// Hands the queued writes to the disk if it is idle: when that ends (the end of time while the
     /// disk is stuck), or nothing to do. Only when running.
@@ -142,7 +156,7 @@ class VirtualNode {
     /// What the disk said to it and it must not survive; empty: nothing.
     [[nodiscard]] const std::string& doom() const { return doom_; }
 
-    /// When something that was stuck ends now, if a write is under way: as `begin_write`.
+    /// When a write under way ends now, if the rule makes that sooner: as `begin_write`.
     [[nodiscard]] std::optional<Time> set_disk_rule(Time now, const nemesis::DiskRule& rule);
 
     [[nodiscard]] const VirtualDisk& disk() const { return disk_; }
@@ -187,6 +201,15 @@ class VirtualNode {
     std::vector<raft::Persist> writing_;
     std::string write_error_;  ///< That the write under way will end with.
     std::string doom_;
+
+    enum class SnapshotState : std::uint8_t { waiting, encoded, storing };
+
+    history::Stream snapshot_stream_;
+    Duration snapshot_time_;
+    raft::Snapshot snapshot_;
+    SnapshotState snapshot_state_ = SnapshotState::waiting;
+    std::optional<Time> snapshot_due_;
+    bool emptied_ = false;  ///< The disk was replaced since the last step.
 };
 
 }  // namespace squall::harness::sim

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <array>
+#include <cstdlib>
 #include <cstring>
 
 #include <boost/crc.hpp>
@@ -52,7 +53,7 @@ std::optional<NodeReply::Status> to_status(std::uint8_t code) {
 std::optional<FromNode> decode_key_value(std::uint64_t id, ByteReader& reader) {
     ClientReply message{id, {}};
     const auto status = to_status(reader.get<std::uint8_t>());
-    message.reply.leader = reader.get<std::uint32_t>();
+    message.reply.leader = node_of(reader.get<std::uint32_t>());
     message.reply.applied = reader.get<std::uint8_t>() != 0;
     if (reader.get<std::uint8_t>() != 0) {
         message.reply.value = from_wire(std::string(reader.get_bytes()));
@@ -67,6 +68,42 @@ std::optional<FromNode> decode_key_value(std::uint64_t id, ByteReader& reader) {
     return message;
 }
 
+template <typename Value>
+std::map<ServerId, Value> by_server(const nlohmann::json& members, const char* field) {
+    std::map<ServerId, Value> values;
+    for (const auto& [id, value] : members.value(field, std::map<std::string, Value>{})) {
+        values[static_cast<ServerId>(std::strtoul(id.c_str(), nullptr, 10))] = value;
+    }
+    return values;
+}
+
+ClusterSettings to_settings(const nlohmann::json& json) {
+    ClusterSettings settings;
+    std::uint8_t number = 0;
+    for (const char* name : {"heartbeat-ms",
+                             "election-min-ms",
+                             "election-max-ms",
+                             "lease-ms",
+                             "clock-drift-permille",
+                             "max-append-bytes",
+                             "max-uncommitted-bytes"}) {
+        settings[++number] = json.value(name, std::uint64_t{0});
+    }
+    return settings;
+}
+
+std::string settings_request(std::uint64_t id, const ClusterSettings& settings) {
+    std::string payload;
+    put(payload, std::uint8_t{4});
+    put(payload, id);
+    put(payload, static_cast<std::uint8_t>(settings.size()));
+    for (const auto& [setting, value] : settings) {
+        put(payload, setting);
+        put(payload, value);
+    }
+    return framed(payload);
+}
+
 /// Nothing where it is not as docs/reference/protocol.md says.
 std::optional<SeenMembers> to_members(const nlohmann::json& json) {
     constexpr int changing_level = 2;
@@ -79,8 +116,12 @@ std::optional<SeenMembers> to_members(const nlohmann::json& json) {
             places_of(nodes("voters"), nodes("joining"), nodes("leaving"), nodes("learners"));
         members.settled = json.at("settled").get<bool>();
         members.may_change = json.at("level").get<int>() >= changing_level;
-        members.lease = std::chrono::milliseconds(
-            json.value("settings", nlohmann::json::object()).value("lease-ms", std::int64_t{0}));
+        members.details = {json.value("committed", members.settled),
+                           nodes("joining"),
+                           nodes("leaving"),
+                           by_server<std::string>(json, "addresses"),
+                           by_server<std::uint32_t>(json, "priorities"),
+                           to_settings(json.value("settings", nlohmann::json::object()))};
         return members;
     } catch (const nlohmann::json::exception&) {
         return std::nullopt;
@@ -103,7 +144,7 @@ std::optional<FromNode> decode_status(std::uint64_t id, ByteReader& reader) {
                                                                   : std::uint64_t{0};
     };
     message.observed.term = number("term");
-    message.observed.leader = static_cast<NodeId>(number("leader"));
+    message.observed.leader = node_of(static_cast<ServerId>(number("leader")));
     if (const auto members = json.find("members"); members != json.end()) {
         message.observed.members = to_members(*members);
     }
@@ -314,14 +355,14 @@ class RaftNode : public SocketSystem {
         return arguments;
     }
 
-    [[nodiscard]] std::string greeting(NodeId node) const override {
+    [[nodiscard]] std::string greeting(NodeId /*node*/) const override {
         std::string hello;
         put(hello, magic);
         put(hello, std::uint8_t{1});   // version
         put(hello, std::uint8_t{2});   // a client
         put(hello, std::uint64_t{0});  // any cluster
         put(hello, std::uint32_t{0});  // from no node
-        put(hello, node);
+        put(hello, std::uint32_t{0});  // to any: a replaced node may have a new id
         return framed(hello);
     }
 
@@ -346,38 +387,28 @@ class RaftNode : public SocketSystem {
 
     [[nodiscard]] std::string members_request(std::uint64_t id,
                                               const MembersRequest& request) const override {
+        if (!request.settings.empty()) {
+            return settings_request(id, request.settings);
+        }
         constexpr std::uint8_t to_leader = 4;
         std::string payload;
         put(payload, std::uint8_t{3});
         put(payload, id);
         put(payload,
             static_cast<std::uint32_t>(request.changes.size() + (request.leader == 0 ? 0 : 1)));
-        const auto add = [&payload](NodeId node, std::uint8_t to) {
-            put(payload, node);
+        const auto add = [&payload](const PlaceChange& change, std::uint8_t to) {
+            put(payload, change.node);
             put(payload, to);
-            put_bytes(payload, {});         // Its address is as before...
-            put(payload, std::uint8_t{0});  // ...and so is its priority.
-            put(payload, std::uint32_t{0});
+            put_bytes(payload, change.address);
+            put(payload, static_cast<std::uint8_t>(change.priority ? 1 : 0));
+            put(payload, change.priority.value_or(0));
         };
         for (const PlaceChange& change : request.changes) {
-            add(change.node, static_cast<std::uint8_t>(static_cast<int>(change.to) + 1));
+            add(change, static_cast<std::uint8_t>(static_cast<int>(change.to) + 1));
         }
         if (request.leader != 0) {
-            add(request.leader, to_leader);
+            add({request.leader}, to_leader);
         }
-        return framed(payload);
-    }
-
-    [[nodiscard]] std::string lease_request(std::uint64_t id, Duration lease) const override {
-        constexpr std::uint8_t lease_ms = 4;
-        std::string payload;
-        put(payload, std::uint8_t{4});
-        put(payload, id);
-        put(payload, std::uint8_t{1});
-        put(payload, lease_ms);
-        put(payload,
-            static_cast<std::uint64_t>(
-                std::chrono::duration_cast<std::chrono::milliseconds>(lease).count()));
         return framed(payload);
     }
 

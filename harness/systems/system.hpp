@@ -23,11 +23,11 @@ namespace squall::harness::systems {
 
 /// Where one node listens, whom it dials and where it writes. Addresses are HOST:PORT.
 struct NodeLaunch {
-    NodeId node = 0;
+    NodeId node = 0;  ///< Its Raft id.
     std::string listen_peer;
     std::string listen_client;
     std::map<NodeId, std::string>
-        peers;  ///< Where to dial each node; its own entry is listen_peer.
+        peers;  ///< Where to dial each node; its own entry is the address that it advertises.
     std::string data_directory;
     std::string trace_directory;
     /// Members' addresses for clients: the node comes with an empty disk and is to be added. Empty:
@@ -105,16 +105,10 @@ class SocketSystem : public System {
     /// Bytes of the question for a node's role. The answer is also the sign that it is ready.
     [[nodiscard]] virtual std::string status_request(std::uint64_t id) const = 0;
 
-    /// Bytes that ask a leader for other members or for another leader. Only where the capabilities
-    /// say so, as the next one.
+    /// Bytes that ask a leader for other members, other settings or another leader. Only where the
+    /// capabilities say so.
     [[nodiscard]] virtual std::string members_request(std::uint64_t /*id*/,
                                                       const MembersRequest& /*request*/) const {
-        return {};
-    }
-
-    /// Bytes that ask it to have reads served by leases of that length; 0: by none.
-    [[nodiscard]] virtual std::string lease_request(std::uint64_t /*id*/,
-                                                    Duration /*lease*/) const {
         return {};
     }
 

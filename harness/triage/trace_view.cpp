@@ -76,6 +76,12 @@ bool TraceView::led_without_majority() const {
     for (NodeId node = 1; node <= nodes_; ++node) {
         first.voters.push_back(node);
     }
+    // A founder names the first voters only when it appends the first configuration entry.
+    for (const TraceRecord& record : records_) {
+        if (const auto* told = std::get_if<TraceConfiguration>(&record.body)) {
+            configurations.try_emplace(record.node, told->index == 0 ? *told : first);
+        }
+    }
     std::map<std::pair<std::uint64_t, NodeId>, std::set<NodeId>> votes;
     for (const TraceRecord& record : records_) {
         if (!whole_.contains(record.node)) {

@@ -87,6 +87,7 @@ class Member::Running {
     void begin(const MemberParts& parts, NodeId id, std::vector<NodeId> voters) {
         replica::ReplicaConfig config = parts.config;
         config.core.id = id;
+        config.core.replaced = voters.empty();
         config.core.voters = std::move(voters);
         node_ = std::make_unique<Node>(NodeParts{
             config, *log_, transport_, parts.make_state_machine, [this](const NodeStatus&) {

@@ -22,7 +22,7 @@ using std::chrono::steady_clock;
 namespace {
 
 /// Nobody has this id. In its name a node gets the first entry of a new cluster.
-constexpr NodeId founder = ~NodeId{0};
+constexpr NodeId founder = joining_mark;
 
 [[nodiscard]] Reply forward_to(NodeId leader) {
     return {.status = ReplyStatus::not_leader,
@@ -303,7 +303,11 @@ std::future<Reply> Raft::client_read(std::string question) {
 }
 
 Reply Raft::add_learner(NodeId id, std::string address, Patience patience) {
-    return impl_->change_members({{id, MemberChange::To::learner, std::move(address)}}, patience);
+    const Membership members = metrics().membership;
+    const bool votes = std::ranges::binary_search(members.voters, id) &&
+                       !std::ranges::binary_search(members.leaving, id);
+    const auto role = votes ? MemberChange::To::voter : MemberChange::To::learner;
+    return impl_->change_members({{id, role, std::move(address)}}, patience);
 }
 
 Reply Raft::change_membership(const std::set<NodeId>& voters, Patience patience) {

@@ -94,7 +94,6 @@ class TcpTransport::Impl {
     // On the transport's thread, once that runs.
     Receive receive_;
     OnQuestion answer_ = [](const std::string&, const Reply& reply) { reply(""); };
-    std::shared_ptr<const Membership> members_;
 
     mutable std::mutex mutex_;
     std::vector<Outgoing> outgoing_;  ///< Somebody has posted `carry` while there is something.
@@ -109,7 +108,6 @@ net::PeerNetwork::Callbacks TcpTransport::Impl::callbacks() {
                 receive_(std::move(envelope));
                 return true;
             },
-            [this] { return members_; },
             [this](NodeId node, bool connected) {
                 const std::scoped_lock lock(mutex_);
                 if (connected) {
@@ -158,10 +156,7 @@ void TcpTransport::Impl::carry() {
 void TcpTransport::Impl::know(const Membership& members) {
     const std::scoped_lock lock(mutex_);
     if (!stopped_) {
-        boost::asio::post(*io_, [this, known = std::make_shared<const Membership>(members)] {
-            members_ = known;
-            network_->follow(*known);
-        });
+        boost::asio::post(*io_, [this, members] { network_->follow(members); });
     }
 }
 

@@ -16,11 +16,11 @@ using boost::system::error_code;
 PeerLink::PeerLink(boost::asio::io_context& io,
                    const Address& peer,
                    std::string hello,
-                   std::function<void(bool connected)> on_change,
+                   Callbacks callbacks,
                    Traffic& traffic)
     : peer_(boost::asio::ip::make_address(peer.host), peer.port),
       hello_(std::move(hello)),
-      on_change_(std::move(on_change)),
+      callbacks_(std::move(callbacks)),
       traffic_(traffic),
       socket_(io),
       timer_(io) {}
@@ -39,7 +39,7 @@ void PeerLink::move_to(const Address& peer) {
 }
 
 void PeerLink::dial() {
-    if (!wanted_) {
+    if (!callbacks_.wanted()) {
         pause();
         return;
     }
@@ -80,14 +80,11 @@ void PeerLink::connected() {
     ::setsockopt(
         socket_.native_handle(), IPPROTO_TCP, TCP_USER_TIMEOUT, &timeout_ms, sizeof(timeout_ms));
     connection_ =
-        std::make_shared<Connection>(std::move(socket_), limits::hello_frame_bytes, traffic_);
-    connection_->on_frame([this](std::string_view) {
-        traffic_.frames_malformed.add();
-        return false;
-    });
+        std::make_shared<Connection>(std::move(socket_), limits::peer_frame_bytes, traffic_);
+    connection_->on_frame(callbacks_.on_frame);
     connection_->on_close([this] {
         connection_ = nullptr;
-        on_change_(false);
+        callbacks_.on_change(false);
         // What lets a connection come about only to cut it must not be dialled without pause.
         if (std::chrono::steady_clock::now() - connected_at_ > max_pause) {
             pause_ = min_pause;
@@ -98,17 +95,21 @@ void PeerLink::connected() {
     connection_->start();
     connection_->queue(hello_);
     connection_->flush();
-    on_change_(true);
+    callbacks_.on_change(true);
+}
+
+void queue_for_peer(Connection* connection, std::string_view message, Traffic& traffic) {
+    if (connection == nullptr || connection->closed() ||
+        connection->unsent_bytes() + message.size() > limits::peer_unsent_bytes) {
+        traffic.messages_dropped.add();
+        return;
+    }
+    traffic.messages_sent.add();
+    connection->queue(message);
 }
 
 void PeerLink::queue(std::string_view message) {
-    if (connection_ == nullptr || connection_->closed() ||
-        connection_->unsent_bytes() + message.size() > limits::peer_unsent_bytes) {
-        traffic_.messages_dropped.add();
-        return;
-    }
-    traffic_.messages_sent.add();
-    connection_->queue(message);
+    queue_for_peer(connection_.get(), message, traffic_);
 }
 
 void PeerLink::flush() {

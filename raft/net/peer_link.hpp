@@ -1,5 +1,5 @@
 // The connection on which this node sends to one peer: dialled again whenever it breaks, after a
-// short pause. Nothing comes back on it; answers arrive on the connection that the peer dialled.
+// short pause. Responses arrive on the connection that the peer dialled, or here if it cannot dial.
 //
 // Invariant: what was queued for a connection never travels on a later one.
 #pragma once
@@ -32,11 +32,18 @@ class PeerLink {
     static constexpr auto dial_timeout = std::chrono::milliseconds(500);
     static constexpr auto unacknowledged_timeout = std::chrono::milliseconds(1500);
 
-    /// `hello` goes first on every connection. `on_change`: one has come about, or has broken.
+    struct Callbacks {
+        std::function<void(bool connected)> on_change;
+        Connection::OnFrame on_frame;
+        /// Asked before each dial. An open connection stays, for the last messages may be on it.
+        std::function<bool()> wanted;
+    };
+
+    /// `hello` goes first on every connection.
     PeerLink(boost::asio::io_context& io,
              const Address& peer,
              std::string hello,
-             std::function<void(bool connected)> on_change,
+             Callbacks callbacks,
              Traffic& traffic);
 
     void start();
@@ -44,9 +51,7 @@ class PeerLink {
     /// The peer listens somewhere else now.
     void move_to(const Address& peer);
 
-    /// Whether to dial again when the connection breaks. It is not cut, for the last messages may
-    /// be on their way.
-    void redial(bool wanted) { wanted_ = wanted; }
+    [[nodiscard]] bool open() const { return connection_ != nullptr; }
 
     /// Drops the message when there is no connection or too much waits for it.
     void queue(std::string_view message);
@@ -61,14 +66,16 @@ class PeerLink {
 
     boost::asio::ip::tcp::endpoint peer_;
     std::string hello_;
-    std::function<void(bool)> on_change_;
+    Callbacks callbacks_;
     Traffic& traffic_;
     boost::asio::ip::tcp::socket socket_;  ///< While dialling.
     boost::asio::steady_timer timer_;
     std::shared_ptr<Connection> connection_;  ///< Null: not connected.
     std::chrono::steady_clock::time_point connected_at_;
     std::chrono::milliseconds pause_ = min_pause;
-    bool wanted_ = true;
 };
+
+/// Queues a message for a peer, or drops it when `connection` is null, closed or too far behind.
+void queue_for_peer(Connection* connection, std::string_view message, Traffic& traffic);
 
 }  // namespace squall::raft::net

@@ -1,25 +1,19 @@
 #include "raft/net/peer_network.hpp"
 
-#include <algorithm>
 #include <optional>
 #include <utility>
 
 #include <boost/asio/post.hpp>
 
-#include "raft/membership.hpp"
 #include "raft/net/hello.hpp"
 
 namespace squall::raft::net {
 
 namespace {
 
-/// Where the cluster says that a member listens.
-[[nodiscard]] std::optional<Address> told_address(const Membership& members, NodeId node) {
-    const auto found = members.addresses.find(node);
-    std::optional<Address> address =
-        found == members.addresses.end() ? std::nullopt : parse_address(found->second);
-    return address && address->port != 0 ? address : std::nullopt;
-}
+/// The time that a link gets to connect after its peer has. Released versions close a connection of
+/// theirs on which a message arrives, so the peer's connection is the last resort.
+constexpr auto dial_grace = 2 * PeerLink::max_pause;
 
 }  // namespace
 
@@ -32,68 +26,58 @@ PeerNetwork::PeerNetwork(boost::asio::io_context& io,
       cluster_(config.listener.cluster),
       callbacks_(std::move(callbacks)),
       traffic_(traffic),
-      listener_(io, std::move(config.listener), traffic) {
-    addresses_[self_] = to_string(listener_.address());
+      listener_(io, std::move(config.listener), traffic),
+      directory_(self_, config.bugs) {
     for (const auto& [id, address] : config.peers) {
         learn(id, address);
     }
 }
 
 void PeerNetwork::learn(NodeId node, const Address& address) {
-    if (node == self_ || links_.contains(node)) {
-        return;
-    }
-    const Hello hello{DiallerRole::peer, cluster_, self_, node};
-    const auto on_change = [this, node](bool connected) {
-        if (callbacks_.on_link) {
-            callbacks_.on_link(node, connected);
+    directory_.learn(node, to_string(address));
+    update_links();
+}
+
+void PeerNetwork::follow(const Membership& members) {
+    directory_.follow(members);
+    update_links();
+}
+
+void PeerNetwork::update_links() {
+    for (const auto& [node, text] : directory_.addresses()) {
+        const std::optional<Address> address = parse_address(text);
+        if (!address || std::exchange(dialled_[node], text) == text) {
+            continue;
         }
-    };
+        if (const auto link = links_.find(node); link != links_.end()) {
+            link->second.move_to(*address);
+        } else {
+            add_link(node, *address);
+        }
+    }
+}
+
+void PeerNetwork::add_link(NodeId node, const Address& address) {
+    const Hello hello{DiallerRole::peer, cluster_, self_, node};
+    PeerLink::Callbacks callbacks{
+        [this, node](bool connected) {
+            if (callbacks_.on_link) {
+                callbacks_.on_link(node, connected);
+            }
+        },
+        [this, node](std::string_view payload) { return receive(node, payload); },
+        [this, node] { return directory_.dials(node, connection_from(node) != nullptr); }};
     const auto link =
-        links_.try_emplace(node, io_, address, encode(hello), on_change, traffic_).first;
-    addresses_[node] = to_string(address);
+        links_.try_emplace(node, io_, address, encode(hello), std::move(callbacks), traffic_).first;
     if (started_) {
         link->second.start();
     }
 }
 
-/// Members that came later say in the log where they are.
-void PeerNetwork::learn_from_members(NodeId node) {
-    const auto members = callbacks_.members();
-    if (const auto address = members ? told_address(*members, node) : std::nullopt) {
-        learn(node, *address);
-    }
-}
-
-void PeerNetwork::follow(const Membership& members) {
-    const std::vector<NodeId> present = receivers(members);
-    for (const NodeId node : present) {
-        const std::optional<Address> address = told_address(members, node);
-        const auto link = links_.find(node);
-        if (address && link == links_.end()) {
-            learn(node, *address);
-        } else if (address && addresses_[node] != to_string(*address)) {
-            addresses_[node] = to_string(*address);
-            link->second.move_to(*address);
-        }
-    }
-    for (auto& [node, link] : links_) {
-        link.redial(present.empty() || std::ranges::binary_search(present, node));
-    }
-}
-
-/// Whoever waits to be added does not know yet who belongs to the cluster.
-bool PeerNetwork::may_speak(NodeId from) const {
-    if (links_.contains(from)) {
-        return true;
-    }
-    const auto members = callbacks_.members();
-    return members &&
-           (members->voters.empty() || std::ranges::binary_search(receivers(*members), from));
-}
-
-std::map<NodeId, std::string> PeerNetwork::addresses() const {
-    return addresses_;
+std::shared_ptr<Connection> PeerNetwork::connection_from(NodeId node) const {
+    const auto sender = senders_.find(node);
+    auto connection = sender == senders_.end() ? nullptr : sender->second.connection.lock();
+    return connection && !connection->closed() ? connection : nullptr;
 }
 
 void PeerNetwork::start() {
@@ -114,16 +98,21 @@ void PeerNetwork::start() {
 bool PeerNetwork::accepted(const std::shared_ptr<Connection>& connection,
                            NodeId from,
                            GuestId guest) {
-    if (!may_speak(from)) {
+    if (!directory_.accepts(from)) {
         return false;
     }
-    listener_.set_busy(guest);
+    // Unknown nodes count as idle, so that they cannot take all places from the members.
+    if (directory_.knows(from)) {
+        listener_.set_busy(guest);
+    }
     // A peer has one connection to us; when it dials again it has given the earlier one up, even if
     // its end never reached us.
-    if (const auto earlier = std::exchange(senders_[from], connection).lock()) {
-        traffic_.peers_replaced.add(earlier->closed() ? 0 : 1);
+    if (const auto earlier = connection_from(from)) {
+        traffic_.peers_replaced.add();
         earlier->close();
     }
+    std::erase_if(senders_, [](const auto& entry) { return entry.second.connection.expired(); });
+    senders_[from] = {connection, std::chrono::steady_clock::now()};
     connection->on_frame([this, from](std::string_view payload) { return receive(from, payload); });
     return true;
 }
@@ -165,18 +154,28 @@ bool PeerNetwork::receive(NodeId from, std::string_view payload) {
 }
 
 void PeerNetwork::send(NodeId to, std::string_view message) {
-    if (!links_.contains(to)) {
-        learn_from_members(to);
-    }
     const auto link = links_.find(to);
-    if (link != links_.end()) {
+    if (link != links_.end() && link->second.open()) {
         link->second.queue(message);
+        return;
+    }
+    auto connection = directory_.responds_on_accepted() ? connection_from(to) : nullptr;
+    if (connection && link != links_.end() &&
+        std::chrono::steady_clock::now() - senders_.at(to).since < dial_grace) {
+        connection = nullptr;
+    }
+    queue_for_peer(connection.get(), message, traffic_);
+    if (connection) {
+        unflushed_.push_back(std::move(connection));
     }
 }
 
 void PeerNetwork::flush() {
     for (auto& [id, link] : links_) {
         link.flush();
+    }
+    for (const auto& connection : std::exchange(unflushed_, {})) {
+        connection->flush();
     }
 }
 

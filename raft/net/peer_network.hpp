@@ -1,5 +1,5 @@
 // All traffic between the nodes of a cluster, on the network thread: one link to every peer for
-// sending, accepted connections for receiving. Knows nothing of what the node does with messages.
+// sending, accepted connections for receiving. PeerDirectory decides who is accepted and dialled.
 //
 // Programs that are no member may put questions to the same port, if the node answers any.
 #pragma once
@@ -11,6 +11,7 @@
 #include <memory>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include <boost/asio/io_context.hpp>
 
@@ -18,6 +19,7 @@
 #include "raft/net/listener.hpp"
 #include "raft/net/peer_link.hpp"
 #include "raft/net/traffic.hpp"
+#include "raft/peer_directory.hpp"
 
 namespace squall::raft::net {
 
@@ -26,6 +28,7 @@ class PeerNetwork {
     struct Config {
         Listener::Config listener;
         std::map<NodeId, Address> peers;
+        zoo::Bugs bugs{};
     };
 
     /// Takes the answer to a question; on any thread, while the io_context exists.
@@ -35,8 +38,6 @@ class PeerNetwork {
     struct Callbacks {
         /// False: there was no room, and the message is lost.
         std::function<bool(Envelope, std::size_t bytes)> receive;
-        /// As far as the node knows them; null: not at all.
-        std::function<std::shared_ptr<const Membership>()> members;
         /// Whenever a connection to a peer has come about or broken.
         std::function<void(NodeId, bool connected)> on_link{};
         std::function<void(std::string question, Reply)> answer{};
@@ -62,8 +63,10 @@ class PeerNetwork {
     /// Dials these members where the cluster says that they are, and nobody who has left it.
     void follow(const Membership& members);
 
-    /// Where each node is dialled, this one included.
-    [[nodiscard]] std::map<NodeId, std::string> addresses() const;
+    [[nodiscard]] const PeerDirectory& directory() const { return directory_; }
+
+    /// Where each other node is dialled.
+    [[nodiscard]] const std::map<NodeId, std::string>& addresses() const { return dialled_; }
 
     [[nodiscard]] std::size_t unsent_bytes() const;
 
@@ -73,8 +76,14 @@ class PeerNetwork {
                                 GuestId guest);
     void listen_to_guest(const std::shared_ptr<Connection>& connection);
     [[nodiscard]] bool receive(NodeId from, std::string_view payload);
-    [[nodiscard]] bool may_speak(NodeId from) const;
-    void learn_from_members(NodeId node);
+    void update_links();
+    void add_link(NodeId node, const Address& address);
+    [[nodiscard]] std::shared_ptr<Connection> connection_from(NodeId node) const;
+
+    struct Sender {
+        std::weak_ptr<Connection> connection;
+        std::chrono::steady_clock::time_point since;
+    };
 
     boost::asio::io_context& io_;
     NodeId self_;
@@ -84,8 +93,10 @@ class PeerNetwork {
     bool started_ = false;
     Listener listener_;
     std::map<NodeId, PeerLink> links_;
-    std::map<NodeId, std::string> addresses_;
-    std::map<NodeId, std::weak_ptr<Connection>> senders_;  ///< The last accepted of each.
+    PeerDirectory directory_;
+    std::map<NodeId, std::string> dialled_;               ///< The address of each link.
+    std::map<NodeId, Sender> senders_;                    ///< The last accepted connection of each.
+    std::vector<std::shared_ptr<Connection>> unflushed_;  ///< Accepted ones with queued messages.
 };
 
 }  // namespace squall::raft::net

@@ -63,12 +63,20 @@ constexpr auto pause = std::chrono::milliseconds(100);
     return words;
 }
 
+[[nodiscard]] bool lists(const nlohmann::json& members, const char* list, NodeId node) {
+    const auto nodes = members.at(list).get<std::vector<NodeId>>();
+    return std::ranges::find(nodes, node) != nodes.end();
+}
+
 class Admin {
   public:
     explicit Admin(AdminOptions options)
         : options_(std::move(options)), deadline_(Clock::now() + options_.patience) {}
 
     int run() {
+        if (const std::optional<int> refused = add_priorities()) {
+            return *refused;
+        }
         if (options_.changes.empty() && options_.settings.empty()) {
             const auto status = await_status([](const nlohmann::json&) { return true; });
             if (status) {
@@ -89,6 +97,34 @@ class Admin {
     }
 
   private:
+    /// A change always names a role, so a priority is sent with the member's present one. Returns
+    /// the exit code if that is impossible.
+    std::optional<int> add_priorities() {
+        if (options_.priorities.empty()) {
+            return std::nullopt;
+        }
+        const auto status =
+            await_status([](const nlohmann::json& found) { return found.at("leader") != no_node; });
+        if (!status) {
+            return give_up("no member knows a leader");
+        }
+        const nlohmann::json& members = status->at("members");
+        for (const auto& [node, priority] : options_.priorities) {
+            const bool learns = lists(members, "learners", node);
+            const bool votes = lists(members, "joining", node) ||
+                               (lists(members, "voters", node) && !lists(members, "leaving", node));
+            if (!learns && !votes) {
+                problem_ = in_words(*status);
+                return give_up(fmt::format(
+                    "--priority: node {} is not a member; check the id, or add it with --voter",
+                    node));
+            }
+            options_.changes.push_back(
+                {node, learns ? MemberChange::To::learner : MemberChange::To::voter, {}, priority});
+        }
+        return std::nullopt;
+    }
+
     /// Nothing once a member has taken the change.
     std::optional<int> request() {
         ClientRequest request;
@@ -137,15 +173,16 @@ class Admin {
             return status.at("leader") == options_.changes.front().node;
         }
         const nlohmann::json& members = status.at("members");
-        const auto listed = [&members](const char* list, NodeId node) {
-            const auto nodes = members.at(list).get<std::vector<NodeId>>();
-            return std::ranges::find(nodes, node) != nodes.end();
-        };
-        return members.at("settled").get<bool>() && status.at("leader") != no_node &&
-               std::ranges::all_of(options_.changes, [&listed](const MemberChange& change) {
-                   return listed("voters", change.node) == (change.to == MemberChange::To::voter) &&
-                          listed("learners", change.node) ==
-                              (change.to == MemberChange::To::learner);
+        // A joiner of an earlier request may never arrive. Older nodes report only `settled`.
+        const bool committed = members.value("committed", members.at("settled").get<bool>());
+        return committed && status.at("leader") != no_node &&
+               std::ranges::all_of(options_.changes, [&members](const MemberChange& change) {
+                   const NodeId node = change.node;
+                   return lists(members, "voters", node) ==
+                              (change.to == MemberChange::To::voter) &&
+                          lists(members, "learners", node) ==
+                              (change.to == MemberChange::To::learner) &&
+                          !lists(members, "joining", node) && !lists(members, "leaving", node);
                });
     }
 

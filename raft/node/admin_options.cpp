@@ -1,5 +1,6 @@
 #include "raft/node/admin_options.hpp"
 
+#include <algorithm>
 #include <array>
 #include <charconv>
 #include <optional>
@@ -73,7 +74,12 @@ struct Pair {
         if (!node || *node == no_node || !priority) {
             return fmt::format("--priority: '{}' is not ID=NUMBER", text);
         }
-        options.changes.push_back({*node, MemberChange::To::voter, {}, *priority});
+        const auto named = std::ranges::find(options.changes, *node, &MemberChange::node);
+        if (named != options.changes.end()) {
+            named->priority = *priority;
+        } else {
+            options.priorities[*node] = *priority;
+        }
     }
     return std::nullopt;
 }
@@ -128,8 +134,9 @@ struct Pair {
         }
         options.changes.push_back({*leader, MemberChange::To::leader});
     }
-    const int kinds = (options.settings.empty() ? 0 : 1) + (hands_over ? 1 : 0) +
-                      (options.changes.size() > (hands_over ? 1U : 0U) ? 1 : 0);
+    const int kinds =
+        (options.settings.empty() ? 0 : 1) + (hands_over ? 1 : 0) +
+        (options.changes.size() + options.priorities.size() > (hands_over ? 1U : 0U) ? 1 : 0);
     if (kinds > 1) {
         return "members, --leader and --set change one after the other: ask for each by itself";
     }

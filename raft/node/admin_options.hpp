@@ -15,6 +15,7 @@ struct AdminOptions {
     std::vector<net::Address> members;  ///< Their ports for clients.
     std::uint64_t cluster = 0;          ///< 0: whichever answers.
     std::vector<MemberChange> changes;
+    std::map<NodeId, std::uint32_t> priorities;  ///< Of members that keep their role.
     Settings settings;
     std::chrono::seconds patience{0};
 };

@@ -23,13 +23,13 @@ Admission::Admission(boost::asio::io_context& io,
                      net::Address own,
                      const StatusBoard& board,
                      Metrics& metrics,
-                     std::function<void(NodeId, const net::Address&)> learn)
+                     net::PeerNetwork& peers)
     : io_(io),
       options_(options),
       own_(std::move(own)),
       board_(board),
       metrics_(metrics),
-      learn_(std::move(learn)),
+      peers_(peers),
       socket_(io),
       timer_(io) {}
 
@@ -37,11 +37,6 @@ void Admission::start() {
     if (!options_.join.empty()) {
         ask_next();
     }
-}
-
-bool Admission::is_member() const {
-    const auto members = board_.read().members;
-    return members && std::ranges::binary_search(receivers(members->members), options_.id);
 }
 
 void Admission::ask_next() {
@@ -56,7 +51,7 @@ void Admission::ask_next() {
     socket_.close(ignored);
     socket_.async_connect({boost::asio::ip::make_address(member.host), member.port},
                           [this](const error_code& error) {
-                              if (error == boost::asio::error::operation_aborted || done_) {
+                              if (error == boost::asio::error::operation_aborted) {
                                   return;
                               }
                               if (error) {
@@ -83,24 +78,27 @@ void Admission::connected() {
 
 bool Admission::take(std::string_view payload) {
     const std::optional<ClientResponse> response = server::decode_response(payload);
-    if (!response || done_) {
+    if (!response) {
         return false;
     }
     if (response->kind == MessageKind::status) {
         learn(response->json);
-        if (is_member()) {
-            done_ = true;
-            timer_.cancel();
+        const auto known = board_.read().members;
+        const std::optional<MemberChange> change =
+            join_request(options_.id, to_string(own_), known ? known->members : Membership());
+        if (admitted_ || !change) {
+            admitted_ = true;
+            wait();
             return false;
         }
-        request_place();
+        request_place(*change);
         return true;
     }
     const server::Reply& reply = response->reply;
     if (reply.status == server::ReplyStatus::ok) {
         log_event(options_.id, "joined the cluster; becomes a voter once it has caught up");
-        done_ = true;
-        timer_.cancel();
+        admitted_ = true;
+        wait();
         return false;
     }
     later(reply.status == server::ReplyStatus::not_leader
@@ -119,34 +117,42 @@ void Admission::learn(const std::string& status) {
             text.is_string() ? net::parse_address(text.get<std::string>()) : std::nullopt;
         const auto node = static_cast<NodeId>(std::strtoul(name.c_str(), nullptr, 10));
         if (address && address->port != 0 && node != no_node && node != options_.id) {
-            learn_(node, *address);
+            peers_.learn(node, *address);
         }
     }
 }
 
-void Admission::request_place() {
+void Admission::request_place(const MemberChange& change) {
     ClientRequest request;
     request.kind = MessageKind::members;
     request.request_id = 1;
-    request.changes = {{options_.id, MemberChange::To::voter, to_string(own_)}};
+    request.changes = {change};
     connection_->queue(encode(request));
     connection_->flush();
 }
 
 void Admission::later(const std::string& why) {
-    if (std::exchange(last_reason_, why) != why) {
+    if (!admitted_ && std::exchange(last_reason_, why) != why) {
         log_event(options_.id, fmt::format("not admitted yet: {}", why));
     }
+    wait();
+}
+
+void Admission::wait() {
     timer_.expires_after(pause);
     timer_.async_wait([this](const error_code& cancelled) {
-        if (cancelled || done_) {
+        if (cancelled) {
             return;
         }
         if (connection_ != nullptr) {
             connection_->close();
             connection_ = nullptr;
         }
-        ask_next();
+        if (!admitted_ || peers_.directory().lacks_addresses()) {
+            ask_next();
+        } else {
+            wait();
+        }
     });
 }
 

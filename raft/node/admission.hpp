@@ -1,10 +1,9 @@
 // How a node gets into a cluster that exists (--join): it asks the members that it was told of
 // where everybody is, and then to become a voter, one after the other until one has agreed. A node
-// that is a member already only asks for the addresses.
+// that is a member already only asks for the addresses, and does so again whenever it lacks one.
 #pragma once
 
 #include <cstddef>
-#include <functional>
 #include <memory>
 #include <string_view>
 
@@ -13,6 +12,7 @@
 #include <boost/asio/steady_timer.hpp>
 
 #include "raft/net/connection.hpp"
+#include "raft/net/peer_network.hpp"
 #include "raft/node/metrics.hpp"
 #include "raft/node/options.hpp"
 #include "raft/node/status.hpp"
@@ -26,13 +26,13 @@ class Admission {
     /// For one of them to answer; a change that waits for another takes its time.
     static constexpr auto patience = std::chrono::seconds(3);
 
-    /// `own`: where peers dial this node. `learn` is told where each of them is.
+    /// `own`: where peers dial this node. `peers` is told where each of them is.
     Admission(boost::asio::io_context& io,
               const Options& options,
               net::Address own,
               const StatusBoard& board,
               Metrics& metrics,
-              std::function<void(NodeId, const net::Address&)> learn);
+              net::PeerNetwork& peers);
 
     void start();
 
@@ -41,22 +41,22 @@ class Admission {
     void connected();
     [[nodiscard]] bool take(std::string_view payload);
     void learn(const std::string& status);
-    void request_place();
+    void request_place(const MemberChange& change);
     void later(const std::string& why);
-    [[nodiscard]] bool is_member() const;
+    void wait();
 
     boost::asio::io_context& io_;
     const Options& options_;
     net::Address own_;
     const StatusBoard& board_;
     Metrics& metrics_;
-    std::function<void(NodeId, const net::Address&)> learn_;
+    net::PeerNetwork& peers_;
     boost::asio::ip::tcp::socket socket_;
     boost::asio::steady_timer timer_;
     std::shared_ptr<net::Connection> connection_;
     std::size_t next_ = 0;     ///< Of options_.join.
     std::string last_reason_;  ///< Said once, until it changes.
-    bool done_ = false;
+    bool admitted_ = false;
 };
 
 }  // namespace squall::raft::node

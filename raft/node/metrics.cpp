@@ -38,6 +38,7 @@ std::map<std::string, std::uint64_t> named_counters(const Metrics& metrics,
         {"messages_bad_content", refusals.bad_content},
         {"messages_contradictory", refusals.contradictory},
         {"messages_for_another_disk", refusals.other_disk},
+        {"heartbeats_beyond_log", refusals.lost_entries},
         {"snapshots_unusable", refusals.unusable_snapshots},
     };
     counters["frames_rejected"] = metrics.frames_too_long.value() +

@@ -130,6 +130,7 @@ void Node::run() {
                                 metrics_,
                                 network_->unsent_bytes()};
     loop_.emplace(options_.id, std::move(*server_), parts);
+    network_->carry({});  // Dials the members in the log before the first message is due.
     signals_.async_wait([this](const boost::system::error_code& error, int signal) {
         if (!error) {
             // A second signal finds the default action: the end, at once.

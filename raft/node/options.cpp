@@ -101,11 +101,12 @@ void add_stdio(CLI::App& app, Raw& raw) {
 void add_identity(CLI::App& app, Raw& raw) {
     app.add_option("--id", raw.id, "This node's id, from 1; required without --stdio")
         ->check(integer(1, max_u32));
-    app.add_option("--peers",
-                   raw.peers,
-                   "Where to dial every node: 1=HOST:PORT,2=HOST:PORT,... HOST is an IP address. "
-                   "These ids and --id are the voters of the cluster; an entry for --id itself is "
-                   "allowed and not dialled")
+    app.add_option(
+           "--peers",
+           raw.peers,
+           "Where to dial every node: 1=HOST:PORT,2=HOST:PORT,... HOST is an IP address. "
+           "Without --join, these ids and --id are the voters of a new cluster. An entry for "
+           "--id itself is the address that this node advertises instead of --listen-peer")
         ->delimiter(',');
     app.add_option(
            "--join",
@@ -253,7 +254,9 @@ void add_limits(CLI::App& app, Raw& raw) {
             return fmt::format("--peers: node {} is named twice; name each once", id);
         }
     }
-    peers.erase(raw.id);
+    if (auto own = peers.extract(raw.id)) {
+        options.advertised = std::move(own.mapped());
+    }
     options.peers = std::move(peers);
     return std::nullopt;
 }

@@ -23,7 +23,8 @@ struct Options {
     bool stdio = false;
     NodeId id = no_node;
     std::uint64_t cluster = 1;
-    std::map<NodeId, net::Address> peers;  ///< Everybody else.
+    std::map<NodeId, net::Address> peers;    ///< Everybody else.
+    std::optional<net::Address> advertised;  ///< This node's own entry in --peers.
     std::vector<net::Address> join;  ///< Members' ports for clients; none: it began the cluster.
     net::Address listen_peer;
     net::Address listen_client;

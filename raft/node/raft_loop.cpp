@@ -61,11 +61,21 @@ void RaftLoop::publish() {
         members_ = std::make_shared<const MembersStatus>(MembersStatus{server_.members(), settled});
     }
     const Status status = server_.status();
-    if (status.refusals.other_disk > 0 && !std::exchange(forgotten_, true)) {
+    if (status.refusals.lost_entries > 0 && !std::exchange(restored_, true)) {
+        log_event(id_,
+                  "entries that this node acknowledged are missing from its log; was it restored "
+                  "from a backup? It may also have forgotten votes. Stop it, remove it from the "
+                  "cluster (raft-node admin --remove), empty its data directory and start it with "
+                  "--join");
+    }
+    // A replaced node that has a leader still gets such messages from outdated candidates.
+    const bool refused =
+        std::exchange(other_disk_, status.refusals.other_disk) < status.refusals.other_disk;
+    if (refused && status.leader == no_node && !std::exchange(forgotten_, true)) {
         log_event(id_,
                   "the members know this node by another disk, on which was what it had promised: "
                   "it takes no part. Remove it from the cluster (raft-node admin), and let it join "
-                  "again");
+                  "again with an empty data directory and --join");
     }
     parts_.status.publish({status, members_, server_.applied(), server_.applied_hash()});
 }

@@ -55,7 +55,9 @@ class RaftLoop {
     Parts parts_;
     std::shared_ptr<const MembersStatus> members_;  ///< As last published.
     bool forgotten_ = false;                        ///< It has said that it lost its disk.
-    std::thread thread_;                            ///< Last: uses all of the above.
+    std::uint64_t other_disk_ = 0;                  ///< Refusals::other_disk after the last step.
+    bool restored_ = false;  ///< The warning about lost entries has been logged.
+    std::thread thread_;     ///< Last: uses all of the above.
 };
 
 }  // namespace squall::raft::node

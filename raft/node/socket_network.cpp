@@ -20,33 +20,26 @@ namespace {
              limits::peer_connections,
              limits::peer_frame_bytes,
              options.stall_timeout},
-            options.peers};
+            options.peers,
+            options.server.core.bugs};
 }
 
 [[nodiscard]] net::PeerNetwork::Callbacks peer_callbacks(const Network::Parts& parts) {
     return {[&inbox = parts.inbox](Envelope envelope, std::size_t bytes) {
-                return inbox.push_peer(std::move(envelope), bytes);
-            },
-            [&board = parts.board]() -> std::shared_ptr<const Membership> {
-                const auto status = board.read().members;
-                return status ? std::shared_ptr<const Membership>(status, &status->members)
-                              : nullptr;
-            }};
+        return inbox.push_peer(std::move(envelope), bytes);
+    }};
 }
 
 }  // namespace
 
 SocketNetwork::SocketNetwork(const Parts& parts)
     : max_clients_(parts.options.max_clients),
+      id_(parts.options.id),
+      board_(parts.board),
       peers_(parts.io, peer_config(parts.options), peer_callbacks(parts), parts.metrics),
+      advertised_(parts.options.advertised.value_or(peers_.address())),
       clients_(parts.io, parts.options, parts.inbox, parts.status, parts.metrics),
-      admission_(
-          parts.io,
-          parts.options,
-          peers_.address(),
-          parts.board,
-          parts.metrics,
-          [this](NodeId node, const net::Address& address) { peers_.learn(node, address); }) {
+      admission_(parts.io, parts.options, advertised_, parts.board, parts.metrics, peers_) {
     if (parts.options.listen_metrics) {
         metrics_server_.emplace(parts.io, *parts.options.listen_metrics, parts.metrics_text);
     }
@@ -66,7 +59,17 @@ void SocketNetwork::start() {
     }
 }
 
+std::map<NodeId, std::string> SocketNetwork::addresses() const {
+    std::map<NodeId, std::string> all = peers_.addresses();
+    all[id_] = to_string(advertised_);
+    return all;
+}
+
 void SocketNetwork::carry(Outgoing outgoing) {
+    if (auto members = board_.read().members; members != followed_) {
+        followed_ = std::move(members);
+        peers_.follow(followed_->members);
+    }
     for (const Outgoing::Message& message : outgoing.messages) {
         peers_.send(message.to, message.bytes);
     }

@@ -31,15 +31,17 @@ class SocketNetwork final : public Network {
         return clients_.unsent_bytes();
     }
 
-    [[nodiscard]] std::map<NodeId, std::string> addresses() const override {
-        return peers_.addresses();
-    }
+    [[nodiscard]] std::map<NodeId, std::string> addresses() const override;
 
     [[nodiscard]] std::map<std::string, std::uint64_t> gauges() const override;
 
   private:
     std::size_t max_clients_;
+    NodeId id_;
+    const StatusBoard& board_;
+    std::shared_ptr<const MembersStatus> followed_;
     net::PeerNetwork peers_;
+    net::Address advertised_;
     ClientNetwork clients_;
     Admission admission_;
     std::optional<MetricsServer> metrics_server_;

@@ -11,11 +11,11 @@ namespace squall::raft::node {
 
 namespace {
 
-template <class Number>
-[[nodiscard]] nlohmann::json numbers_by_node(const std::map<NodeId, Number>& numbers) {
+template <class Value>
+[[nodiscard]] nlohmann::json by_node(const std::map<NodeId, Value>& values) {
     nlohmann::json json = nlohmann::json::object();
-    for (const auto& [node, number] : numbers) {
-        json[std::to_string(node)] = number;
+    for (const auto& [node, value] : values) {
+        json[std::to_string(node)] = value;
     }
     return json;
 }
@@ -63,7 +63,9 @@ std::string status_json(const NodeStatus& status,
                            {"learners", members.learners},
                            {"joining", members.joining},
                            {"leaving", members.leaving},
-                           {"priorities", numbers_by_node(members.priorities)},
+                           {"priorities", by_node(members.priorities)},
+                           {"addresses", by_node(members.addresses)},
+                           {"committed", status.core.members_committed},
                            {"settings", named(members.settings)},
                            {"level", members.level},
                            {"settled", status.members->settled}};

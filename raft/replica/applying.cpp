@@ -15,6 +15,9 @@ namespace {
 constexpr Index canary_index = 4;
 constexpr std::uint64_t canary_odds = 100;
 
+/// Election timeouts that a snapshot may take before the log's growth counts against its bound.
+constexpr int snapshot_timeouts = 10;
+
 template <typename Value>
 void move_to_back(std::vector<Value>& to, std::vector<Value>& from) {
     if (to.empty()) {
@@ -130,7 +133,12 @@ bool Replica::Impl::take_snapshot(Time now) {
     }
     snapshot_index_ = last.index;
     bytes_since_snapshot_ = 0;
-    making_ = {true, last, state_.hash(), 0, 0};
+    making_ = {true,
+               last,
+               state_.hash(),
+               0,
+               0,
+               now + snapshot_timeouts * config_.core.election_timeout_max};
     if (config_.snapshots_aside) {
         if (std::optional<AppliedState> copy = state_.copy()) {
             out_.snapshot = {std::make_shared<const AppliedState>(std::move(*copy)),

@@ -67,7 +67,7 @@ void Replica::Impl::step(Time now,
         drain(now);
     } while (held_reads_.due(now));
     answer_lost_mutations();
-    tell_heights();
+    tell_heights(now);
     take_output(output);
 }
 
@@ -81,12 +81,16 @@ void Replica::Impl::take_output(Output& output) {
     output.snapshot.swap(out_.snapshot);
 }
 
-void Replica::Impl::tell_heights() {
+void Replica::Impl::tell_heights(Time now) {
     const Extent extent = core_.extent();
     kept_.forget_to(extent.base);
     // The log grows until a snapshot is made, but not while many others could have been made.
+    // A replica that catches up applies that many at once, so the snapshot must also be overdue.
     constexpr std::uint64_t patience = 8;
-    const bool in_time = making_.entries <= patience * interval();
+    if (now < making_.overdue_at) {
+        making_.timely_entries = making_.entries;
+    }
+    const bool in_time = making_.entries - making_.timely_entries <= patience * interval();
     if (!making_.ongoing || !in_time) {
         const auto above = [](std::uint64_t value, std::uint64_t floor) {
             return value > floor ? value - floor : 0;

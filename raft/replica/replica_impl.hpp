@@ -88,7 +88,7 @@ class Replica::Impl {
         return snapshot_index_ > base ? snapshot_index_ - base : 0;
     }
 
-    void tell_heights();
+    void tell_heights(Time now);
     void take_output(Output& output);
 
     ReplicaConfig config_;
@@ -105,6 +105,8 @@ class Replica::Impl {
         std::uint64_t hash = 0;
         Index entries = 0;
         std::size_t bytes = 0;
+        Time overdue_at{};
+        Index timely_entries = 0;  ///< Of `entries`, those applied before `overdue_at`.
     };
 
     Making making_;

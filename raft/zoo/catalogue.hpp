@@ -1,6 +1,6 @@
 // What the zoo holds: the first rows of the catalogue of documented Raft bugs that the features of
-// this Raft can express, in its order, then figure 8 and a canary. Data only; raft/zoo/README.md
-// says what was left out and why.
+// this Raft can express, in its order, then figure 8, a canary and this Raft's own former bugs.
+// Data only; raft/zoo/README.md says what was left out and why.
 #pragma once
 
 #include <array>
@@ -68,7 +68,13 @@ enum class Bug : std::uint8_t {
     txn_lost_compare,
     queue_delivers_first,
     lock_obeys_former_holder,
-    canary
+    canary,
+    rejoined_campaigns,
+    refuses_newcomers,
+    stuck_leader_stays,
+    former_server_reply,
+    absent_joiner_blocks,
+    address_ignored
 };
 
 struct Description {
@@ -443,6 +449,42 @@ inline constexpr std::array catalogue{
                 "none: it proves that what fails seldom is reported",
                 "linearizability",
                 "linearizability"},
+    Description{Bug::rejoined_campaigns,
+                "rejoined-campaigns",
+                "a node that reuses an id campaigns in an old configuration while it catches up",
+                "Squall 8f7b465",
+                "election safety",
+                "trace"},
+    Description{Bug::refuses_newcomers,
+                "refuses-newcomers",
+                "nodes refuse connections from members that joined while they were away",
+                "Squall 8f7b465; the rule of dissertation section 4.1",
+                "liveness",
+                "convergence"},
+    Description{Bug::stuck_leader_stays,
+                "stuck-leader-stays",
+                "a leader whose disk hangs keeps sending heartbeats and serves nothing",
+                "Squall 8f7b465",
+                "liveness",
+                "availability"},
+    Description{Bug::former_server_reply,
+                "former-server-reply",
+                "a late response of a removed node counts for the new node with its id",
+                "Squall 8f7b465",
+                "liveness",
+                "convergence"},
+    Description{Bug::absent_joiner_blocks,
+                "absent-joiner-blocks",
+                "a new member that never starts blocks all later joins and removals",
+                "Squall 8f7b465",
+                "liveness",
+                "convergence"},
+    Description{Bug::address_ignored,
+                "address-ignored",
+                "nodes reach a member only at the first address that they knew for it",
+                "Squall 8f7b465",
+                "liveness",
+                "convergence"},
 };
 #else
 inline constexpr std::array<Description, 0> catalogue{};

@@ -3,7 +3,8 @@
 // nothing can be switched on, every `has` folds to false, and the catalogue is empty.
 #pragma once
 
-#include <cstdint>
+#include <array>
+#include <cstddef>
 #include <optional>
 #include <string_view>
 
@@ -28,7 +29,7 @@ class Bugs {
 #ifdef SQUALL_ZOO
     static constexpr bool compiled_in = true;
 
-    constexpr void enable(Bug bug) { bits_ |= bit(bug); }
+    constexpr void enable(Bug bug) { on_[static_cast<std::size_t>(bug)] = true; }
 
     [[nodiscard]] constexpr bool has(Bug bug) const { return switched_on(bug); }
 
@@ -41,14 +42,10 @@ class Bugs {
   private:
     /// Kept as a symbol wherever bugs can be: its absence proves that there are none.
     [[gnu::used]] [[nodiscard]] constexpr bool switched_on(Bug bug) const {
-        return (bits_ & bit(bug)) != 0;
+        return on_[static_cast<std::size_t>(bug)];
     }
 
-    static constexpr std::uint64_t bit(Bug bug) {
-        return std::uint64_t{1} << static_cast<unsigned>(bug);
-    }
-
-    std::uint64_t bits_ = 0;
+    std::array<bool, catalogue.size()> on_{};
     bool unchecked_ = false;
 #else
     static constexpr bool compiled_in = false;

@@ -23,12 +23,22 @@ ScheduleParameters parameters(std::uint64_t seed, Duration length) {
     return parameters;
 }
 
+/// Without the network faults that `operator` schedules to disturb its procedures.
+std::vector<PlannedFault> own_schedule(const FaultClass& fault_class,
+                                       const ScheduleParameters& given) {
+    std::vector<PlannedFault> faults = fault_class.schedule(given);
+    std::erase_if(faults, [&](const PlannedFault& planned) {
+        return fault_class.name() == "operator" && planned.name != "operator";
+    });
+    return faults;
+}
+
 RC_GTEST_PROP(Schedule, EveryClassComesEarlyAndEndsBeforeTheMainPhase, (std::uint64_t seed)) {
     const ScheduleParameters given =
         parameters(seed, milliseconds(*rc::gen::inRange(1000, 90'000)));
 
     for (const FaultClass* fault_class : fault_classes()) {
-        const std::vector<PlannedFault> faults = fault_class->schedule(given);
+        const std::vector<PlannedFault> faults = own_schedule(*fault_class, given);
 
         RC_ASSERT(!faults.empty());
         RC_ASSERT(faults.front().at <= given.interval);
@@ -46,7 +56,7 @@ RC_GTEST_PROP(Schedule, EveryClassComesEarlyAndEndsBeforeTheMainPhase, (std::uin
 RC_GTEST_PROP(Schedule, InjectionsOfAClassDoNotOverlap, (std::uint64_t seed)) {
     for (const FaultClass* fault_class : fault_classes()) {
         const std::vector<PlannedFault> faults =
-            fault_class->schedule(parameters(seed, seconds(120)));
+            own_schedule(*fault_class, parameters(seed, seconds(120)));
 
         for (std::size_t i = 1; i < faults.size(); ++i) {
             const PlannedFault& before = faults[i - 1];
@@ -63,7 +73,7 @@ RC_GTEST_PROP(Schedule, InjectionsOfAClassDoNotOverlap, (std::uint64_t seed)) {
 TEST(Schedule, LeavesTheClusterTimeToWork) {
     for (std::uint64_t seed = 1; seed <= 100; ++seed) {
         for (const FaultClass* fault_class : fault_classes()) {
-            const auto faults = fault_class->schedule(parameters(seed, seconds(300)));
+            const auto faults = own_schedule(*fault_class, parameters(seed, seconds(300)));
             Duration busy{};
             Time until{};
             for (const PlannedFault& planned : faults) {
@@ -93,10 +103,11 @@ RC_GTEST_PROP(Schedule, OneClassDoesNotDependOnTheOthers, (std::uint64_t seed)) 
     const auto merged = make_schedule(fault_classes(), given);
 
     for (const FaultClass* fault_class : fault_classes()) {
-        const auto alone = fault_class->schedule(given);
+        const auto alone = own_schedule(*fault_class, given);
         std::size_t next = 0;
         for (const PlannedFault& planned : merged) {
-            if (planned.name == fault_class->name()) {
+            const bool disturbs = planned.action && planned.draw == 0;
+            if (planned.name == fault_class->name() && !disturbs) {
                 RC_ASSERT(next < alone.size());
                 RC_ASSERT(planned.at == alone[next].at);
                 RC_ASSERT(planned.draw == alone[next].draw);
@@ -119,13 +130,15 @@ TEST(Schedule, ShowsEveryShapeOfAClassWithinItsFirstRound) {
         {"duplicate", {"duplicate"}},
         {"member", {"remove", "replace", "demote", "shrink", "leader", "unheard"}},
         {"transfer", {"follower", "anybody"}},
+        {"operator", {"replace", "alone", "wipe", "move", "priority", "settings", "absent-joiner"}},
         {"disk", {"power-loss", "slow", "stuck", "sync-error", "write-error", "full", "bit-flip"}}};
 
     for (const FaultClass* fault_class : fault_classes()) {
         std::set<std::string> seen;
-        for (const PlannedFault& planned : fault_class->schedule(parameters(1, seconds(60)))) {
+        for (const PlannedFault& planned : own_schedule(*fault_class, parameters(1, seconds(60)))) {
             seen.insert(planned.shape);
         }
+        seen.erase("bootstrap");  // Only some seeds begin with it.
         EXPECT_EQ(seen, expected.at(std::string(fault_class->name())));
     }
 }

@@ -132,7 +132,7 @@ TEST_F(Command, SweepKeepsTheFirstUndecidedSeed) {
 }
 
 TEST_F(Command, AClassWithoutEffectIsRetriedUnlessThePlanIsOlder) {
-    const Outcome retried = squall("sim --seed 1 --nodes 3 --time-limit 10 --out run");
+    const Outcome retried = squall("sim --seed 2 --nodes 3 --time-limit 10 --out run");
     std::string plan = read("run/plan.json");
     const std::string field = ",\n  \"retry_faults\": true";
     write("old.json", plan.erase(plan.find(field), field.size()));

@@ -44,6 +44,33 @@ TEST_F(Storm, MembersAndLeadersChangeOnRequest) {
     EXPECT_NE(log().find("members changed"), std::string::npos) << log();
 }
 
+TEST_F(Storm, OperatorProceduresLeaveTheClusterValid) {
+    const std::string plan =
+        WrittenPlan(std::chrono::seconds(13))
+            .operate({{"nodes", {2, 3}}, {"way", "joining"}}, {0, 1500})
+            .operate({{"nodes", {1}}, {"way", "replaced"}, {"id", "same"}}, {2500, 1500})
+            .operate({{"nodes", {2}},
+                      {"way", "replaced"},
+                      {"id", "new"},
+                      {"new_address", true},
+                      {"priority", 2}},
+                     {4500, 1500})
+            .operate({{"nodes", {3}},
+                      {"way", "voter"},
+                      {"new_address", true},
+                      {"absent_joiner", true},
+                      {"timing_percent", 120}},
+                     {7000, 1500})
+            .operate({{"nodes", {3}}, {"way", "wiped"}}, {10000, 1500})
+            .save(directory_);
+
+    const int code = exit_code(start({"run", "--plan", plan, "--out", run_}));
+
+    EXPECT_EQ(code, 0) << log();
+    EXPECT_NE(content_of(run_ + "/nodes/1/log").find("members index=0 voters=1 "),
+              std::string::npos);
+}
+
 class StormOfWorkload : public Storm, public ::testing::WithParamInterface<const char*> {};
 
 TEST_P(StormOfWorkload, IsValidOnACorrectCluster) {

@@ -54,6 +54,11 @@ class WrittenPlan {
                    period);
     }
 
+    /// `members` is the action of an operator procedure.
+    WrittenPlan& operate(const nlohmann::json& members, Period period) {
+        return add("operator", {{"members", members}}, period);
+    }
+
     using Fault = WrittenPlan& (WrittenPlan::*)(int, Period);
 
     /// Applies the fault to one node after the other until the time limit.

@@ -19,10 +19,10 @@ using boost::asio::ip::tcp;
 std::set<std::string> all_addresses(const Subnet& subnet, history::NodeId nodes) {
     std::set<std::string> addresses;
     for (history::NodeId node = 1; node <= nodes; ++node) {
-        addresses.insert(to_string(subnet.peer(node)));
         addresses.insert(to_string(subnet.client(node)));
-        for (history::NodeId other = 1; other <= nodes; ++other) {
-            addresses.insert(to_string(subnet.proxy({node, other})));
+        for (std::uint32_t address = 0; address < 10; ++address) {
+            addresses.insert(to_string(subnet.peer(node, address)));
+            addresses.insert(to_string(subnet.proxy(node, address)));
         }
     }
     return addresses;
@@ -50,7 +50,7 @@ TEST(Subnet, PortsLieOutsideTheEphemeralRange) {
     const Subnet subnet(nodes_max);
 
     for (const Endpoint& endpoint :
-         {subnet.peer(1), subnet.client(1), subnet.proxy({1, nodes_max})}) {
+         {subnet.peer(1), subnet.client(1), subnet.proxy(nodes_max, 9)}) {
         EXPECT_TRUE(endpoint.port < low || endpoint.port > high) << to_string(endpoint);
     }
 }
@@ -60,7 +60,7 @@ TEST(Subnet, AddressesCanBeBoundAndSurviveAMove) {
     const Subnet moved(std::move(subnet));
     boost::asio::io_context io;
 
-    for (const Endpoint& endpoint : {moved.peer(3), moved.client(3), moved.proxy({3, 1})}) {
+    for (const Endpoint& endpoint : {moved.peer(3), moved.client(3), moved.proxy(3)}) {
         EXPECT_NO_THROW(
             tcp::acceptor(io, {boost::asio::ip::make_address(endpoint.host), endpoint.port}));
     }

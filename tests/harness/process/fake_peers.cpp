@@ -84,6 +84,12 @@ void FakeReceiver::set_reading(bool reading) {
     }
 }
 
+void FakeReceiver::respond(std::string_view bytes) {
+    for (const auto& connection : sockets_) {
+        asio::write(connection->socket, asio::buffer(bytes.data(), bytes.size()));
+    }
+}
+
 void FakeReceiver::hang_up() {
     for (const auto& connection : sockets_) {
         connection->socket.close();

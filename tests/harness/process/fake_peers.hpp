@@ -30,6 +30,9 @@ class FakeReceiver {
     /// Stops or resumes reading, as a paused node would.
     void set_reading(bool reading);
 
+    /// Sends on every connection that it accepted.
+    void respond(std::string_view bytes);
+
     /// Closes every connection.
     void hang_up();
 

@@ -22,6 +22,13 @@ using nemesis::LinkRule;
 constexpr Link there{1, 2};
 constexpr Link back{2, 1};
 
+/// The proxy reads only the dialler's id.
+std::string hello_from(char node) {
+    std::string hello(22, '\0');
+    hello[14] = node;
+    return hello;
+}
+
 std::vector<std::string> numbered(int count) {
     std::vector<std::string> payloads;
     for (int i = 0; i < count; ++i) {
@@ -43,16 +50,15 @@ class Links : public ::testing::Test {
   protected:
     Links()
         : receiver(io, subnet.peer(2)),
-          proxy(io,
-                {{there, subnet.proxy(there), subnet.peer(2)},
-                 {back, subnet.proxy(back), subnet.peer(1)}},
-                7) {}
+          proxy(
+              io, {{2, subnet.proxy(2), subnet.peer(2)}, {1, subnet.proxy(1), subnet.peer(1)}}, 7) {
+    }
 
     /// Dials and lets the hello through.
     std::unique_ptr<FakeSender> dial() {
-        auto sender = std::make_unique<FakeSender>(io, subnet.proxy(there));
+        auto sender = std::make_unique<FakeSender>(io, subnet.proxy(2));
         const std::size_t before = receiver.payloads().size();
-        sender->send(frame("hello"));
+        sender->send(frame(hello_from(1)));
         EXPECT_TRUE(until([&] { return receiver.payloads().size() == before + 1; }));
         return sender;
     }
@@ -62,7 +68,7 @@ class Links : public ::testing::Test {
     /// What came after the hello.
     [[nodiscard]] std::vector<std::string> received() const {
         std::vector<std::string> payloads = receiver.payloads();
-        std::erase(payloads, "hello");
+        std::erase(payloads, hello_from(1));
         return payloads;
     }
 
@@ -129,14 +135,25 @@ TEST_F(Links, HelloPassesThroughACut) {
     EXPECT_TRUE(received().empty());
 }
 
+TEST_F(Links, ResponsesOnTheSameConnectionObeyTheRuleOfTheirDirection) {
+    const auto sender = dial();
+    proxy.set_rule(there, {.cut = true});
+    receiver.respond(frame("passes"));
+    EXPECT_TRUE(until([&] { return counters(back).passed == 1; }));
+
+    proxy.set_rule(back, {.cut = true});
+    receiver.respond(frame("lost"));
+    EXPECT_TRUE(until([&] { return counters(back).cut == 1; }));
+}
+
 TEST_F(Links, CutInOneDirectionOnly) {
     FakeReceiver other(io, subnet.peer(1));
     const auto sender = dial();
-    FakeSender answering(io, subnet.proxy(back));
+    FakeSender answering(io, subnet.proxy(1));
     proxy.set_rule(there, {.cut = true});
 
     sender->send(frame("lost"));
-    answering.send(frames({"hello", "answer"}));
+    answering.send(frames({hello_from(2), "answer"}));
 
     EXPECT_TRUE(until([&] { return other.payloads().size() == 2 && counters().cut == 1; }));
     EXPECT_EQ(counters(back).cut, 0U);
@@ -227,7 +244,7 @@ TEST_F(Links, MessagesAfterADelayDoNotOvertakeTheDelayed) {
 }
 
 TEST_F(Links, SenderIsDisconnectedWhenTheReceiverCannotBeReached) {
-    FakeSender sender(io, subnet.proxy(back));  // Nobody listens at node 1.
+    FakeSender sender(io, subnet.proxy(1));  // Nobody listens at node 1.
 
     EXPECT_TRUE(until([&] { return sender.closed(); }));
 }
@@ -272,7 +289,7 @@ TEST_F(Links, SlowReceiverSlowsTheSenderAndNothingIsLost) {
     EXPECT_LT(sent, far_more_than_the_buffers);
     receiver.set_reading(true);
 
-    const std::size_t hello = frame("hello").size();
+    const std::size_t hello = frame(hello_from(1)).size();
     EXPECT_TRUE(until([&] { return receiver.bytes() >= hello + sent - sent % message.size(); }));
 }
 

@@ -152,6 +152,20 @@ TEST(Availability, ASuccessNowAndThenIsEnough) {
     EXPECT_EQ(story.verdict(), Verdict::valid);
 }
 
+TEST(Availability, IsOwedWhileOnlyAMinorityOfDisksIsUnusable) {
+    const auto verdict = [](std::map<NodeId, nemesis::DiskRule> rules) {
+        Story story;
+        story.begin(seconds(1), 1, nemesis::DiskFault{std::move(rules)})
+            .ask(seconds(1), seconds(20), "write")
+            .end(seconds(20), 1);
+        return story.verdict();
+    };
+    EXPECT_EQ(verdict({{1, {.stuck = true}}}), Verdict::invalid);
+    EXPECT_EQ(verdict({{1, {.sync_delay = seconds(1)}}}), Verdict::invalid);
+    EXPECT_EQ(verdict({{1, {.sync_delay = milliseconds(300)}}}), Verdict::valid);
+    EXPECT_EQ(verdict({{1, {.stuck = true}}, {3, {.full = true}}}), Verdict::valid);
+}
+
 TEST(Availability, WithoutAMajorityNothingIsOwed) {
     Story story;
     story.begin(seconds(1), 1, nemesis::KillFault{{1}})

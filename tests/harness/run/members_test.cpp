@@ -11,13 +11,20 @@ nemesis::Fault member_fault(NodeId node, nemesis::MemberWay way) {
     return fault;
 }
 
+MembersBook book_of_three(Plan plan = {}) {
+    plan.nodes = 3;
+    return {plan, nemesis::ReplacementId::same, [](NodeId node, std::uint32_t address) {
+                return std::to_string(node) + "/" + std::to_string(address);
+            }};
+}
+
 /// Nodes 1 to 3 are voters.
 LeaderView view(NodeId leader, std::uint64_t term, bool settled) {
     return {leader, term, settled, {{1, Place::voter}, {2, Place::voter}, {3, Place::voter}}};
 }
 
 TEST(MembersBook, ATransferCountsWhileAnotherChangeIsUnderWay) {
-    MembersBook book(3);
+    MembersBook book = book_of_three();
     book.begin(7, member_fault(2, nemesis::MemberWay::leader));
     EXPECT_EQ(book.next_request(view(1, 1, true)).leader, 2U);
 
@@ -30,7 +37,7 @@ TEST(MembersBook, ATransferCountsWhileAnotherChangeIsUnderWay) {
 }
 
 TEST(MembersBook, ATransferThatNobodyFollowedChangedNothing) {
-    MembersBook book(3);
+    MembersBook book = book_of_three();
     book.begin(7, member_fault(2, nemesis::MemberWay::leader));
     EXPECT_TRUE(book.see(view(1, 1, true)).ended.empty());
     book.heal(7);
@@ -42,7 +49,7 @@ TEST(MembersBook, ATransferThatNobodyFollowedChangedNothing) {
 
 // Node 2 is down, for example: the cluster can still lose node 3.
 TEST(MembersBook, WhatCannotBeDoneNowKeepsNothingElseWaiting) {
-    MembersBook book(3);
+    MembersBook book = book_of_three();
     book.begin(7, member_fault(2, nemesis::MemberWay::leader));
     book.begin(8, member_fault(3, nemesis::MemberWay::removed));
 

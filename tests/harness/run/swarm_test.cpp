@@ -65,10 +65,11 @@ TEST(Swarm, SeedsDifferInWhatMatters) {
                                      "clock",
                                      "disk",
                                      "member",
+                                     "operator",
                                      "transfer"}));
     EXPECT_EQ(quorum_only.size(), 2U);
     EXPECT_GE(*intervals.begin(), 20U);
-    EXPECT_LE(*intervals.rbegin(), 100U);
+    EXPECT_LE(*intervals.rbegin(), 2000U);
     EXPECT_GE(windows.size(), 5U);
     EXPECT_GE(mixes.size(), 20U);
     EXPECT_TRUE(mixes.contains({}));

@@ -4,6 +4,7 @@ squall_test(squall_harness_sim_test LABEL sim SOURCES
   invariants_test.cpp
   many_seeds_test.cpp
   members_test.cpp
+  operator_test.cpp
   promise_audit_test.cpp
   simulate_test.cpp
   trace_files_test.cpp

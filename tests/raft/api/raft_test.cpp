@@ -267,6 +267,9 @@ TEST(Raft, MembershipChanges) {
     cluster.ask([](Raft& leader) { return leader.add_learner(4, "host:4", minutes(1)); });
     EXPECT_TRUE(cluster[4].wait_for(
         [](const Metrics& now) { return now.membership.addresses.contains(4); }, minutes(1)));
+    cluster.ask([](Raft& leader) { return leader.add_learner(2, "", minutes(1)); });
+    EXPECT_EQ(cluster.leader().metrics().membership.learners, std::vector<NodeId>{4})
+        << "a voter stays one";
     EXPECT_GT(cluster.snapshot_calls, 0) << "the log no longer has its first entries";
     cluster.ask([](Raft& leader) { return leader.change_membership({2, 3, 4}, minutes(1)); });
     cluster.stop(1);

@@ -11,6 +11,7 @@ squall_test(raft_core_test LABEL unit SOURCES
             membership_test.cpp
             settings_test.cpp
             lease_test.cpp
+            identity_test.cpp
             DEPS squall_raft)
 squall_test(raft_core_property_test LABEL property SOURCES
             disk_model.cpp

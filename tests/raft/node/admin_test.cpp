@@ -122,6 +122,65 @@ TEST(Node, WhoseDiskIsGoneTakesNoPartUntilItJoinsAgain) {
         << cluster.process(3).stderr_text();
 }
 
+bool await_log(TestCluster& cluster, NodeId node, const std::string& words) {
+    return eventually(
+        [&] { return cluster.process(node).stderr_text().find(words) != std::string::npos; });
+}
+
+TEST(Node, ThatFoundedAloneAndWasWipedServesNothing) {
+    TestCluster cluster(1, {});
+    cluster.start(1);
+    for (const NodeId node : {2U, 3U}) {
+        cluster.join(node);
+    }
+    for (const NodeId node : {2U, 3U}) {
+        ASSERT_TRUE(await_members(cluster, node, "voters", std::vector<NodeId>{1, 2, 3}));
+    }
+    cluster.kill(1);
+    std::filesystem::remove_all(cluster.data_directory(1));
+
+    cluster.start(1);
+
+    ASSERT_TRUE(await_log(cluster, 1, "another disk"));
+    const auto reply = TestClient(cluster.host(1), TestCluster::client_port).call(put("k", "v"));
+    ASSERT_TRUE(reply);
+    EXPECT_EQ(reply->status, ReplyStatus::not_leader);
+}
+
+TEST(Node, ThatMissedAReplacementElectsTheNewcomer) {
+    TestCluster cluster(3, {});
+    cluster.start_all();
+    ASSERT_TRUE(await_cluster_level(cluster));
+    cluster.kill(3);
+    cluster.join(4);
+    ASSERT_TRUE(await_members(cluster, 4, "voters", std::vector<NodeId>{1, 2, 3, 4}));
+    ASSERT_EQ(admin(cluster, {"--remove", "1"}).first, 0);
+    ASSERT_TRUE(await_members(cluster, 4, "voters", std::vector<NodeId>{2, 3, 4}));
+    ASSERT_TRUE(await_members(cluster, 4, "outgoing", std::vector<NodeId>{}));
+    cluster.kill(1);
+    cluster.kill(2);
+
+    cluster.start(3);
+
+    EXPECT_TRUE(call_any(cluster, put("k", "v")));
+}
+
+TEST(Admin, APriorityChangesNoRoleAndAnAbsentJoinerBlocksNothing) {
+    TestCluster cluster(3, {});
+    cluster.start_all();
+    ASSERT_TRUE(await_cluster_level(cluster));
+
+    const auto [code, problem] = admin(cluster, {"--priority", "33=5"});
+    EXPECT_EQ(code, 1);
+    EXPECT_THAT(problem, HasSubstr("node 33 is not a member"));
+    EXPECT_EQ(admin(cluster, {"--voter", "9", "--timeout-s", "3"}).first, 1);
+    ASSERT_EQ(admin(cluster, {"--learner", "3"}).first, 0);
+    ASSERT_EQ(admin(cluster, {"--priority", "3=5"}).first, 0);
+
+    EXPECT_TRUE(await_members(cluster, 3, "priorities", nlohmann::json{{"3", 5}}));
+    EXPECT_TRUE(await_members(cluster, 3, "learners", std::vector<NodeId>{3}));
+}
+
 TEST(Node, TellsPrometheusHowItIs) {
     TestCluster cluster(1, {"--listen-metrics", "127.0.0.1:0"});
     cluster.start(1);

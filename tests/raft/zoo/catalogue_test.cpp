@@ -13,13 +13,12 @@ TEST(Catalogue, EveryBugIsDescribedOnce) {
         EXPECT_TRUE(catalogue.empty());
         return;
     }
-    constexpr auto bugs = static_cast<std::size_t>(Bug::canary) + 1;
+    constexpr auto bugs = static_cast<std::size_t>(Bug::address_ignored) + 1;
     ASSERT_EQ(catalogue.size(), bugs);
     for (std::size_t i = 0; i < bugs; ++i) {
         EXPECT_EQ(catalogue[i].bug, static_cast<Bug>(i)) << catalogue[i].slug;
     }
     EXPECT_GE(catalogue.size(), 30U);
-    EXPECT_LE(catalogue.size(), 64U) << "Bugs keeps a bit for each";
 }
 
 TEST(Catalogue, EveryEntryIsComplete) {

@@ -22,6 +22,7 @@ export function assignRows(faults) {
 
 /** The colour of a class of faults. @param {string} name */
 export function faultColour(name) {
+  if (name === "operator") return "fault-member";
   return CLASSES.includes(name) ? "fault-" + name : "fault";
 }
 

@@ -48,8 +48,9 @@ Driver::Driver(zoo::Bugs bugs)
 void Driver::tell(const Node& node, const Ready& ready) {
     for (const Persist& write : ready.persist) {
         if (write.hard_state) {
+            const NodeId vote = write.hard_state->voted_for;
             hard_state_ = fmt::format(
-                "term {}, vote {}", write.hard_state->term, write.hard_state->voted_for);
+                "term {}, vote {}", write.hard_state->term, vote == joining_mark ? no_node : vote);
         }
         for (const Entry& entry : write.append) {
             add(node.id(), Kind::append, text_of(entry));

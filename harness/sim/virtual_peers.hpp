@@ -1,0 +1,48 @@
+// The connections between simulated nodes. Each node has a raft::PeerDirectory, as in raft-node,
+// and a message passes only if the directories allow a connection that could carry it. Connections
+// open and close instantly.
+#pragma once
+
+#include <map>
+#include <string>
+
+#include "harness/run/server_ids.hpp"
+#include "raft/peer_directory.hpp"
+
+namespace squall::harness::sim {
+
+class VirtualPeers {
+  public:
+    /// A node starts at `address`, with the addresses that its command line gives it.
+    void start(raft::NodeId server,
+               std::string address,
+               const std::map<raft::NodeId, std::string>& given,
+               const raft::zoo::Bugs& bugs);
+
+    /// The membership in the log of a node that has started. Cheap when it is unchanged.
+    void follow(raft::NodeId server, const raft::Membership& members);
+
+    /// A node asks another one for the addresses that it knows, including its own.
+    void ask(raft::NodeId server, raft::NodeId asked);
+
+    [[nodiscard]] bool lacks_addresses(raft::NodeId server) const {
+        return peers_.at(node_of(server)).directory.lacks_addresses();
+    }
+
+    /// Returns whether a connection could carry a message, link faults aside.
+    [[nodiscard]] bool reaches(raft::NodeId from, raft::NodeId to) const;
+
+  private:
+    struct Peer {
+        raft::NodeId server;
+        std::string address;
+        raft::PeerDirectory directory;
+        raft::Membership followed{};
+    };
+
+    [[nodiscard]] static bool connects(const Peer& from, const Peer& to, bool dialled_back);
+
+    std::map<history::NodeId, Peer> peers_;
+};
+
+}  // namespace squall::harness::sim

@@ -1,0 +1,57 @@
+// The decisions of a node's network layer: which peers may connect, which are dialled, and at which
+// address. Pure, so that the simulator runs the same code as net::PeerNetwork.
+//
+// A node's configuration can be arbitrarily old, so it must hear and answer servers outside it
+// (dissertation §4.1). If it has no working address for one, it responds on the connection that the
+// server opened.
+#pragma once
+
+#include <map>
+#include <string>
+#include <vector>
+
+#include "raft/types.hpp"
+#include "raft/zoo/zoo.hpp"
+
+namespace squall::raft {
+
+class PeerDirectory {
+  public:
+    explicit PeerDirectory(NodeId self, const zoo::Bugs& bugs = {}) : self_(self), bugs_(bugs) {}
+
+    /// Records an address from the command line or from another node, unless one is known already.
+    void learn(NodeId node, const std::string& address);
+
+    /// Adopts the membership in the node's log. Its addresses replace those from `learn`, except
+    /// for wildcard addresses, which say nothing about the host.
+    void follow(const Membership& members);
+
+    /// The addresses of other nodes, including former members.
+    [[nodiscard]] const std::map<NodeId, std::string>& addresses() const { return addresses_; }
+
+    /// Returns whether the node has an address here or is a member, or no members are known yet.
+    [[nodiscard]] bool knows(NodeId node) const;
+
+    /// Returns whether some member has no address here. The log lacks those of the founders, so a
+    /// node that joined asks the members in `--join` until it has them.
+    [[nodiscard]] bool lacks_addresses() const;
+
+    /// Returns whether a node that names the right cluster may connect.
+    [[nodiscard]] bool accepts(NodeId node) const;
+
+    /// Returns whether to dial the node. `connected`: it has a connection to this one.
+    [[nodiscard]] bool dials(NodeId node, bool connected) const;
+
+    /// Returns whether messages may use the connection that a peer opened when dialling it fails.
+    [[nodiscard]] bool responds_on_accepted() const;
+
+  private:
+    [[nodiscard]] bool may_be_member(NodeId node) const;
+
+    NodeId self_;
+    zoo::Bugs bugs_;
+    std::map<NodeId, std::string> addresses_;
+    std::vector<NodeId> members_;
+};
+
+}  // namespace squall::raft

@@ -1,0 +1,167 @@
+// Operator procedures and slow disks: each takes effect and the correct Raft passes. The bugs that
+// they exposed are detected by the ordinary swarm.
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include "harness/judge/availability.hpp"
+#include "harness/plan/swarm.hpp"
+#include "harness/sim/simulate.hpp"
+#include "nemesis/member_words.hpp"
+#include "tests/harness/sim/plans.hpp"
+
+namespace squall::harness::sim {
+namespace {
+
+using nemesis::MemberFault;
+using nemesis::MemberWay;
+using nemesis::ReplacementId;
+using ::testing::IsEmpty;
+
+std::vector<MemberFault> all_procedures() {
+    return {{{2, 3, 4, 5}, MemberWay::joining},
+            {{1, 2, 3, 4}, MemberWay::replaced, {.id = ReplacementId::same}},
+            {{2}, MemberWay::replaced, {.id = ReplacementId::same, .new_address = true}},
+            {{2},
+             MemberWay::replaced,
+             {.id = ReplacementId::fresh, .new_address = true, .priority = 3}},
+            {{2}, MemberWay::wiped, {.id = ReplacementId::same}},
+            {{2}, MemberWay::voter, {.new_address = true}},
+            {{2}, MemberWay::voter, {.absent_joiner = true}},
+            {{2},
+             MemberWay::voter,
+             {.timing_percent = 150,
+              .clock_drift_permille = 100,
+              .max_append_bytes = 64,
+              .max_uncommitted_bytes = 512}}};
+}
+
+TEST(Procedures, TakeEffectAndSurviveThePlanFormat) {
+    for (const MemberFault& fault : all_procedures()) {
+        SCOPED_TRACE(nemesis::describe(fault));
+        Plan plan = plan_with("operator", fault);
+        if (fault.way == MemberWay::joining) {
+            plan.faults.front().at = {};
+        }
+        EXPECT_EQ(plan_from_json(to_json(plan), "plan").faults.front().action,
+                  nemesis::Action(fault));
+
+        const RunRecord record = simulate(plan).record;
+
+        EXPECT_THAT(problems(record), IsEmpty());
+        const history::FaultRecord* end = find_fault(record, 1, history::FaultPhase::end);
+        ASSERT_NE(end, nullptr);
+        EXPECT_EQ(end->effect.at("members_changed"), std::ssize(fault.nodes));
+        EXPECT_EQ(founders_of(record.realised), founders_of(plan));
+    }
+}
+
+TEST(Procedures, APriorityMakesItsNodeTheLeader) {
+    for (NodeId node = 1; node <= 5; ++node) {
+        const Simulation simulation =
+            simulate(plan_with("operator", MemberFault{{node}, MemberWay::voter, {.priority = 1}}),
+                     {.keep_traces = true});
+        NodeId leader = 0;
+        for (const checker::TraceRecord& record : simulation.traces) {
+            const auto* role = std::get_if<checker::TraceRole>(&record.body);
+            leader = role != nullptr && role->role == "leader" ? record.node : leader;
+        }
+        EXPECT_EQ(leader, node);
+    }
+}
+
+/// Three nodes, of which `nodes` have the rule from `at` until the end of the run.
+Plan with_disks(const std::vector<NodeId>& nodes, const nemesis::DiskRule& rule, Time at) {
+    nemesis::DiskFault disks;
+    for (const NodeId node : nodes) {
+        disks.rules[node] = rule;
+    }
+    Plan plan = plan_with("disk", disks);
+    plan.nodes = 3;
+    plan.time_limit = seconds(25);
+    plan.faults.front().at = at;
+    plan.faults.front().duration = plan.time_limit - at;
+    return plan;
+}
+
+TEST(FaultyDisk, OfAnyOneNodeLeavesTheClusterAvailable) {
+    for (const nemesis::DiskRule& rule :
+         {nemesis::DiskRule{.stuck = true}, {.sync_delay = seconds(2)}}) {
+        int detected = 0;
+        for (NodeId node = 1; node <= 3; ++node) {
+            Plan plan = with_disks({node}, rule, seconds(2));
+            const checker::Check check = availability_check(simulate(plan).record);
+            EXPECT_EQ(check.verdict, checker::Verdict::valid) << check.reason;
+            EXPECT_FALSE(check.idle);
+            plan.bug = "stuck-leader-stays";
+            detected +=
+                availability_check(simulate(plan).record).verdict == checker::Verdict::invalid ? 1
+                                                                                               : 0;
+        }
+        EXPECT_EQ(detected, 1) << "one of the three leads";
+    }
+}
+
+TEST(FaultyDisk, AllSlowerThanTheElectionTimeoutStillServeWrites) {
+    for (const int delay_ms : {320, 700}) {
+        Plan plan =
+            with_disks({1, 2, 3}, {.sync_delay = milliseconds(delay_ms)}, milliseconds(100));
+        plan.operation_timeout = seconds(5);
+        const RunRecord record = simulate(plan).record;
+
+        EXPECT_GT(std::ranges::count_if(record.events,
+                                        [](const history::Event& event) {
+                                            return event.type == history::EventType::ok &&
+                                                   event.function == "write" &&
+                                                   event.time < seconds(25);
+                                        }),
+                  10)
+            << delay_ms;
+    }
+}
+
+TEST(SnapshotThread, DelaysEverySnapshot) {
+    const auto first_snapshot = [](Duration snapshot_time) {
+        Plan plan = calm_plan(1);
+        plan.snapshot_time = snapshot_time;
+        const Simulation simulation = simulate(plan, {.keep_traces = true});
+        EXPECT_THAT(problems(simulation.record), IsEmpty());
+        const auto found =
+            std::ranges::find_if(simulation.traces, [](const checker::TraceRecord& record) {
+                return record.node == 1 &&
+                       std::holds_alternative<checker::TraceSnapshot>(record.body);
+            });
+        return found == simulation.traces.end() ? 0 : found->raw_time_ns;
+    };
+    EXPECT_GT(first_snapshot(milliseconds(500)), first_snapshot({}));
+}
+
+class FormerBug : public ::testing::TestWithParam<const char*> {};
+
+TEST_P(FormerBug, IsDetectedByTheSwarmInAPlanThatTheCorrectBuildPasses) {
+    const auto fails = [](const Plan& plan) {
+        const RunRecord record = simulate(plan).record;
+        return !problems(record).empty() ||
+               availability_check(record).verdict == checker::Verdict::invalid;
+    };
+    for (std::uint64_t seed = 1; seed <= 2000; ++seed) {
+        Plan plan = swarm_plan(seed);
+        plan.bug = GetParam();
+        if (fails(plan)) {
+            EXPECT_FALSE(fails(swarm_plan(seed))) << "seed " << seed;
+            return;
+        }
+    }
+    FAIL() << "not detected";
+}
+
+INSTANTIATE_TEST_SUITE_P(,
+                         FormerBug,
+                         ::testing::Values("rejoined-campaigns",
+                                           "refuses-newcomers",
+                                           "stuck-leader-stays",
+                                           "former-server-reply",
+                                           "absent-joiner-blocks",
+                                           "address-ignored"));
+
+}  // namespace
+}  // namespace squall::harness::sim

@@ -1,0 +1,207 @@
+// Reused ids, joiners that never arrive, and the choice of peers.
+#include <gtest/gtest.h>
+
+#include "raft/peer_directory.hpp"
+#include "tests/raft/core/host.hpp"
+
+namespace squall::raft::test {
+namespace {
+
+constexpr DiskId old_disk = 11;
+constexpr DiskId new_disk = 12;
+
+Entry configuration_entry(LogId id, Membership members, std::map<NodeId, DiskId> disks = {}) {
+    members.level = newest_level;
+    members.disks = std::move(disks);
+    return {id.term, id.index, EntryKind::configuration, encode(members)};
+}
+
+CoreConfig joiner_config(DiskId disk) {
+    CoreConfig config = config_of(1, {});
+    config.replaced = true;
+    config.disk = disk;
+    return config;
+}
+
+bool campaigns(Host& host) {
+    const Outputs outputs = host.advance(ms(10'000));
+    return !outputs.sent<VoteRequest>().empty() || host.core.status().role == Role::leader;
+}
+
+TEST(ReusedId, DoesNotCampaignInAConfigurationOfItsPredecessor) {
+    // Without disk ids, with a configuration that records none, and with one that records the old.
+    for (const auto& [own, recorded] : std::vector<std::pair<DiskId, std::map<NodeId, DiskId>>>{
+             {0, {}}, {new_disk, {}}, {new_disk, {{1, old_disk}}}}) {
+        Host host(joiner_config(own));
+        host.step(2, AppendRequest{3, {}, {configuration_entry({1, 1}, {1}, recorded)}, 50});
+        EXPECT_FALSE(campaigns(host));
+
+        CoreConfig as_founder = config_of(1, {1});
+        as_founder.disk = own;
+        Host restarted(as_founder, host.disk.recovered());
+        EXPECT_FALSE(campaigns(restarted));
+    }
+}
+
+TEST(ReusedId, CampaignsOnceItHasCaughtUpAndAfterEveryRestart) {
+    Host host(joiner_config(0));
+    host.step(
+        2,
+        AppendRequest{
+            3, {}, {configuration_entry({1, 1}, {1}), configuration_entry({3, 2}, {1, 2})}, 2});
+    Host restarted(joiner_config(0), host.disk.recovered());
+
+    EXPECT_TRUE(campaigns(host));
+    EXPECT_TRUE(campaigns(restarted));
+}
+
+TEST(ReusedId, StaysANewcomerIfACrashLosesTheEntriesThatEndedThat) {
+    Host host(joiner_config(0));
+    host.step(2, AppendRequest{3, {}, {configuration_entry({1, 1}, {1})}, 2});
+    host.core.step(host.now,
+                   {2, 1, AppendRequest{3, {1, 1}, {configuration_entry({3, 2}, {1, 2})}, 2}});
+    static_cast<void>(host.take());
+
+    for (std::size_t parts = 0; parts < 6; ++parts) {
+        DiskModel torn = host.disk;
+        torn.write(host.writes.front(), parts);
+        Host restarted(joiner_config(0), torn.recovered());
+        restarted.advance(ms(10'000));
+        EXPECT_NE(restarted.core.status().role, Role::leader) << parts;
+    }
+}
+
+TEST(ReusedId, VotesOnlyForACandidateThatKnowsItsDisk) {
+    Host host(joiner_config(new_disk));
+    EXPECT_TRUE(host.step(3, VoteRequest{1, {}, false}).messages.empty());
+
+    host.core.step(host.now, {3, 1, VoteRequest{1, {}, false}, new_disk});
+    EXPECT_TRUE(host.settle().sent<VoteReply>().at(0).granted);
+}
+
+TEST(ReusedId, LeadsAFollowerThatStillKnowsItsFormerDisk) {
+    CoreConfig config = config_of();
+    config.disk = new_disk;
+    Host host(config);
+    host.lead();
+
+    host.core.step(host.now, {2, 1, AppendReply{1, true, 0, 1, {}}, old_disk});
+
+    EXPECT_EQ(host.core.status().commit, 1U);
+}
+
+TEST(WipedFounder, StopsServingWhenAPeerKnowsItByAnotherDisk) {
+    CoreConfig config = config_of(1, {1});
+    config.disk = new_disk;
+    Host host(config);
+    ASSERT_TRUE(campaigns(host));
+
+    host.core.step(host.now, {2, 1, Heartbeat{1, 0, 0}, old_disk});
+
+    EXPECT_EQ(host.core.status().role, Role::follower);
+    EXPECT_FALSE(campaigns(host));
+}
+
+TEST(RestoredBackup, IsCountedWhenTheLeaderReliesOnMissingEntries) {
+    Host host(config_of(), recovered_of({1, 1}, {1, 2}));
+    host.step(2, Heartbeat{1, 2, 0});
+    EXPECT_EQ(host.core.status().refusals.lost_entries, 0U);
+
+    host.step(2, Heartbeat{1, 3, 0});
+    EXPECT_EQ(host.core.status().refusals.lost_entries, 1U);
+}
+
+/// Node 1 leads {1, 2, 3} and has committed the entry that adds node 4.
+Host leader_with_joiner() {
+    CoreConfig config = config_of();
+    config.begins_at = newest_level;
+    config.disk = 1;
+    Host host(config);
+    host.lead();
+    host.acknowledge();
+    host.acknowledge();  // The entry that records the leader's disk.
+    LogId entry;
+    EXPECT_FALSE(host.core.change_members(host.now, {{4}}, &entry));
+    host.acknowledge();
+    return host;
+}
+
+TEST(FormerServer, CannotSetTheMatchOrTheDiskOfItsSuccessor) {
+    Host host = leader_with_joiner();
+    host.step(4, AppendReply{1, true, 0, 1, {}});
+    host.step(4, HeartbeatReply{1, 0, newest_level, old_disk});
+    EXPECT_FALSE(host.core.members().disks.contains(4));
+
+    const auto probes = host.step(4, AppendReply{1, false, 1, 0, {0, 1}}).sent<AppendRequest>(4);
+    ASSERT_FALSE(probes.empty());
+    EXPECT_EQ(probes.front().previous.index, 0U);
+}
+
+TEST(AbsentJoiner, DelaysNoLaterRemoval) {
+    Host host = leader_with_joiner();
+    LogId entry;
+    ASSERT_FALSE(host.core.change_members(host.now, {{3, MemberChange::To::nobody}}, &entry));
+    host.acknowledge();
+    host.acknowledge();
+
+    EXPECT_EQ(host.core.members().voters, (std::vector<NodeId>{1, 2}));
+    EXPECT_EQ(host.core.members().joining, std::vector<NodeId>{4});
+    EXPECT_TRUE(host.core.status().members_committed);
+    EXPECT_FALSE(host.core.members_settled());
+}
+
+TEST(AbsentJoiner, StillDelaysTheRemovalOfTheVoterThatItReplaces) {
+    Membership now{1, 2, 3};
+    now.joining = {4, 5};
+    now.leaving = {2, 3};
+    const auto only = [](NodeId wanted) {
+        return [wanted](NodeId node) { return node == wanted; };
+    };
+
+    EXPECT_FALSE(next_step(now, only(5)));
+    EXPECT_FALSE(independent_step(now, {{4}, {3, MemberChange::To::nobody}}));
+    const std::optional<Membership> next = next_step(now, only(5), only(4));
+    ASSERT_TRUE(next);
+    EXPECT_EQ(next->voters, (std::vector<NodeId>{1, 2, 3, 5}));
+    EXPECT_EQ(next->joining, std::vector<NodeId>{4});
+    EXPECT_EQ(next->leaving, now.leaving);
+}
+
+TEST(NewLeader, DoesNotCallItsMembersSettledBeforeItsFirstCommit) {
+    Host host(config_of());
+    host.lead();
+    EXPECT_FALSE(host.core.members_settled());
+
+    host.acknowledge();
+    EXPECT_TRUE(host.core.members_settled());
+}
+
+TEST(PeerDirectory, PrefersTheAddressInTheLogUnlessItIsAWildcard) {
+    PeerDirectory directory(1);
+    directory.learn(2, "10.0.0.2:7000");
+    directory.learn(3, "10.0.0.3:7000");
+    Membership members{1, 2, 3, 4};
+    members.addresses = {{1, "10.0.0.1:7000"}, {2, "10.0.9.2:7000"}, {3, "0.0.0.0:7000"}};
+
+    directory.follow(members);
+    directory.learn(2, "10.0.0.2:7000");
+
+    EXPECT_EQ(directory.addresses(),
+              (std::map<NodeId, std::string>{{2, "10.0.9.2:7000"}, {3, "10.0.0.3:7000"}}));
+    EXPECT_TRUE(directory.lacks_addresses());
+    directory.learn(4, "10.0.0.4:7000");
+    EXPECT_FALSE(directory.lacks_addresses());
+}
+
+TEST(PeerDirectory, AcceptsUnknownNodesAndDialsFormerMembersOnlyWhileTheyAreConnected) {
+    PeerDirectory directory(1);
+    directory.follow({1, 2});
+
+    EXPECT_TRUE(directory.accepts(7));
+    EXPECT_TRUE(directory.dials(2, false));
+    EXPECT_FALSE(directory.dials(3, false));
+    EXPECT_TRUE(directory.dials(3, true));
+}
+
+}  // namespace
+}  // namespace squall::raft::test
