@@ -193,7 +193,7 @@ bool Core::Impl::plausible(const Envelope& envelope) {
     }
     if (is_for_other_disk(envelope)) {
         ++refusals_.other_disk;
-        met_other_disk();
+        met_other_disk(envelope.message);
         return false;
     }
     if (displaced_ || abstains(envelope)) {
@@ -306,6 +306,7 @@ Status Core::Impl::status() const {
     status.uncommitted_bytes = leading() != nullptr ? leading()->uncommitted_bytes : 0;
     status.refusals = refusals_;
     status.members_committed = members_committed();
+    status.displaced = displaced_;
     return status;
 }
 

@@ -147,6 +147,9 @@ struct Status {
     /// The configuration is committed and not joint. On a leader, so is an entry of its own term.
     /// Unlike Core::members_settled, this holds while members wait to join or leave.
     bool members_committed = false;
+    /// It founded a cluster alone, although an existing one knows its id by another disk. It takes
+    /// no part until it restarts.
+    bool displaced = false;
 };
 
 /// The part of a Status that drivers ask for at every step.

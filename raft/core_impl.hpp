@@ -237,7 +237,7 @@ class Core::Impl {
     // identity.cpp
     void recover_identity();
     [[nodiscard]] bool is_for_other_disk(const Envelope& envelope) const;
-    void met_other_disk();
+    void met_other_disk(const Message& message);
     void end_catching_up(NodeId from, const AppendRequest& request, Index matched);
     [[nodiscard]] bool catching_up() const;
     [[nodiscard]] bool is_named_member() const;

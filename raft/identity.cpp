@@ -44,15 +44,19 @@ bool Core::Impl::is_for_other_disk(const Envelope& envelope) const {
 }
 
 /// A peer knows this id by another disk. A founder learns from it that its data was lost.
-void Core::Impl::met_other_disk() {
-    const std::vector<NodeId> alone{config_.id};
-    if (!newcomer_ && config_.voters == alone && receivers(members()) == alone) {
+void Core::Impl::met_other_disk(const Message& message) {
+    // The rightful only server of a cluster hears this just from leaders that came before it.
+    const Term term = term_of(message);
+    const bool rival = std::holds_alternative<Heartbeat>(message) &&
+                       (term > hard_state_.term ||
+                        (term == hard_state_.term && hard_state_.voted_for == config_.id));
+    if (rival && !newcomer_ && receivers(members()) == std::vector{config_.id}) {
         displaced_ = true;
         become_follower(hard_state_.term, no_node);
-    } else if (log_.last().index == 0 && !newcomer_) {
+    } else if (log_.last().index == 0 && config_.voters.size() != 1) {
         newcomer_ = true;
         successor_ = true;
-        become_follower(hard_state_.term, no_node);
+        become_follower(hard_state_.term, leader());
     }
 }
 
@@ -60,7 +64,7 @@ void Core::Impl::met_other_disk() {
 /// contains the predecessor's removal. A leader promotes nobody before that.
 void Core::Impl::end_catching_up(NodeId from, const AppendRequest& request, Index matched) {
     // api::Raft::initialize makes a node a founder with an append from the reserved id.
-    if (newcomer_ && (from == joining_mark ||
+    if (newcomer_ && ((from == joining_mark && !successor_) ||
                       (matched >= request.commit && log_.term_at(matched) == request.term))) {
         cut_persist();  // Within one write, the hard state would precede the entries.
         newcomer_ = false;

@@ -174,7 +174,7 @@ void Core::Impl::read_image(image::Reader& reader) {
         reader(peer.admitted);
         reader(peer.admitted_round);
         peer.progress_at = intervals_ago(reader.number(), now_, interval);
-        peer.contact = now_;
+        peer.contact = peer.known_since = now_;
         if (peer.transfer) {
             peer.transfer->sent_at = intervals_ago(reader.number(), now_, interval);
             peer.transfer->rewound_at = intervals_ago(reader.number(), now_, interval);

@@ -1,6 +1,7 @@
 #include "raft/peer_directory.hpp"
 
 #include <algorithm>
+#include <array>
 
 #include "raft/membership.hpp"
 
@@ -8,6 +9,7 @@ namespace squall::raft {
 
 void PeerDirectory::learn(NodeId node, const std::string& address) {
     if (node != self_ && !address.ends_with(":0")) {
+        learned_.try_emplace(node, address);
         addresses_.try_emplace(node, address);
     }
 }
@@ -17,11 +19,30 @@ void PeerDirectory::follow(const Membership& members) {
     for (const auto& [node, address] : members.addresses) {
         const bool vague = address.starts_with("0.0.0.0:") || address.starts_with("[::]:") ||
                            address.ends_with(":0");
-        if (!vague && !bugs_.has(zoo::Bug::address_ignored)) {
-            addresses_.erase(node);
+        const bool overrides = !vague && !bugs_.has(zoo::Bug::address_ignored);
+        if (node != self_ && !address.ends_with(":0") &&
+            (overrides || !addresses_.contains(node))) {
+            addresses_[node] = address;
         }
-        learn(node, address);
     }
+}
+
+std::vector<std::string> PeerDirectory::routes(NodeId node) const {
+    std::vector<std::string> all;
+    for (const auto* known : {&addresses_, &learned_}) {
+        const auto found = known->find(node);
+        if (found != known->end() && (all.empty() || all.front() != found->second)) {
+            all.push_back(found->second);
+        }
+    }
+    return all;
+}
+
+bool PeerDirectory::has_route(NodeId node, const std::string& address) const {
+    return std::ranges::any_of(std::array{&addresses_, &learned_}, [&](const auto* known) {
+        const auto found = known->find(node);
+        return found != known->end() && found->second == address;
+    });
 }
 
 bool PeerDirectory::may_be_member(NodeId node) const {

@@ -22,12 +22,19 @@ class PeerDirectory {
     /// Records an address from the command line or from another node, unless one is known already.
     void learn(NodeId node, const std::string& address);
 
-    /// Adopts the membership in the node's log. Its addresses replace those from `learn`, except
-    /// for wildcard addresses, which say nothing about the host.
+    /// Adopts the membership in the node's log. Its addresses take precedence over those from
+    /// `learn`, except for wildcard addresses, which say nothing about the host.
     void follow(const Membership& members);
 
     /// The addresses of other nodes, including former members.
     [[nodiscard]] const std::map<NodeId, std::string>& addresses() const { return addresses_; }
+
+    /// Returns the addresses to try in turn: the one in the log, then a different one from `learn`,
+    /// which may be newer or lead through a proxy.
+    [[nodiscard]] std::vector<std::string> routes(NodeId node) const;
+
+    /// Returns whether `address` is among them.
+    [[nodiscard]] bool has_route(NodeId node, const std::string& address) const;
 
     /// Returns whether the node has an address here or is a member, or no members are known yet.
     [[nodiscard]] bool knows(NodeId node) const;
@@ -51,6 +58,7 @@ class PeerDirectory {
     NodeId self_;
     zoo::Bugs bugs_;
     std::map<NodeId, std::string> addresses_;
+    std::map<NodeId, std::string> learned_;
     std::vector<NodeId> members_;
 };
 

@@ -42,6 +42,7 @@ struct Progress {
     /// after it. A response about anything earlier may come from a former server with the same id.
     Index admitted = 0;
     std::uint64_t admitted_round = 0;
+    Time known_since{};  ///< When the leader began to send to it.
 
     void start_probe(Index from) {
         state = State::probe;

@@ -9,6 +9,13 @@
 
 namespace squall::raft {
 
+namespace {
+
+/// Election timeouts after which a joiner that responds but has not caught up delays no other.
+constexpr int catch_up_timeouts = 10;
+
+}  // namespace
+
 std::pair<Index, Membership> Core::Impl::members_at(Index index) const {
     const Index at = log_.last_configuration(index);
     if (at > snapshot_.last.index) {
@@ -80,7 +87,7 @@ void Core::Impl::know_peers(Leader& self) {
         Progress peer;
         peer.id = node;
         peer.start_probe(log_.last().index + 1);
-        peer.contact = now_;
+        peer.contact = peer.known_since = now_;
         if (self.term_start != 0) {
             peer.admitted = configuration_index_;
             peer.admitted_round = ++round_;
@@ -248,7 +255,9 @@ std::optional<Membership> Core::Impl::step_for_joiners() {
     };
     const auto overdue = [this](NodeId node) {
         const Progress* peer = find_peer(node);
-        return peer != nullptr && now_ - peer->contact >= config_.election_timeout_max &&
+        return peer != nullptr &&
+               (now_ - peer->contact >= config_.election_timeout_max ||
+                now_ - peer->known_since >= catch_up_timeouts * config_.election_timeout_max) &&
                !config_.bugs.has(zoo::Bug::absent_joiner_blocks);
     };
     return next_step(members(), caught_up, overdue);
@@ -258,7 +267,13 @@ void Core::Impl::advance_settled(Leader& self) {
     const Membership& now = members();
     const bool rises =
         config_.raises_level && now.level < config_.level && all_know(self, config_.level, {});
-    if (rises || (now.level > first_level && disks_of(self, now) != now.disks)) {
+    // A joiner may still start over with another disk. Its promotion records the one that counts.
+    const bool new_disk = now.level > first_level &&
+                          std::ranges::any_of(disks_of(self, now), [&now](const auto& entry) {
+                              return !now.disks.contains(entry.first) &&
+                                     !std::ranges::binary_search(now.joining, entry.first);
+                          });
+    if (rises || new_disk) {
         Membership next = now;
         next.level = std::max(now.level, rises ? config_.level : first_level);
         append_configuration(std::move(next));

@@ -45,6 +45,17 @@ bool only_simulated(const nemesis::Action& action) {
            (power != nullptr && power->bit_flips > 0);
 }
 
+bool is_procedure(const nemesis::PlannedFault& fault) {
+    using nemesis::MemberWay;
+    if (!fault.action) {
+        return fault.name == "operator";
+    }
+    const auto* member = std::get_if<nemesis::MemberFault>(&*fault.action);
+    return member != nullptr &&
+           (member->procedure != nemesis::Procedure{} || member->way == MemberWay::voter ||
+            member->way == MemberWay::wiped || member->way == MemberWay::joining);
+}
+
 /// Why a class cannot be injected here; empty when it can.
 std::string obstacle(const nemesis::FaultClass& fault,
                      const systems::System& system,
@@ -312,6 +323,12 @@ void check_plan(const PlanSource& source, const Plan& plan, Tier tier) {
                         fmt::format("there is no fault \"{}\"; choose from {}, or give an action",
                                     printable(fault.name),
                                     fmt::join(names_of(nemesis::fault_classes()), ", ")));
+        }
+        if (system.over_sockets() == nullptr && is_procedure(fault)) {
+            source.fail("faults",
+                        fmt::format("faults[{}]", i),
+                        "operator procedures are those of raft-node; use the class member with a "
+                        "service that defines members");
         }
         if (fault.action && tier == Tier::processes && only_simulated(*fault.action)) {
             source.fail("faults",

@@ -50,7 +50,7 @@ void MembersOperator::see(const Observed& observed) {
     if (!observed.members) {
         return;
     }
-    if (observed.members->may_change) {
+    if (observed.members->knows_disks) {
         informed_.insert(observed.node);
     }
     if (observed.role == "leader") {

@@ -46,8 +46,8 @@ struct MemberDetails {
 /// What a node says of the cluster's members.
 struct SeenMembers {
     Places places;
-    bool settled = false;  ///< It is committed, and no change is under way.
-    bool may_change = false;
+    bool settled = false;      ///< It is committed, and no change is under way.
+    bool knows_disks = false;  ///< Of all voters.
     MemberDetails details{};
 };
 

@@ -14,6 +14,14 @@ namespace {
 
 constexpr Duration watch_interval = std::chrono::milliseconds(50);
 
+bool has_all_disks(const VirtualNode& node) {
+    const raft::Membership& members = node.members();
+    return !members.voters.empty() && node.status().members_committed &&
+           std::ranges::all_of(members.voters, [&members](raft::NodeId voter) {
+               return members.disks.contains(voter);
+           });
+}
+
 raft::MemberChange::To to_of(Place place) {
     switch (place) {
         case Place::voter:
@@ -50,9 +58,7 @@ void VirtualCluster::on(MembersWatched&&) {
         return;
     }
     for (Member& each : members_) {
-        each.knows_disks =
-            each.knows_disks || (each.node.up() && !each.node.members().disks.empty() &&
-                                 each.node.status().members_committed);
+        each.knows_disks = each.knows_disks || (each.node.up() && has_all_disks(each.node));
     }
     settle_members(*found.back());
     Member& asked = *found[members_stream_.below(found.size(), 0, ++members_watched_)];

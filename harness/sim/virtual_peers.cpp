@@ -33,8 +33,7 @@ void VirtualPeers::ask(raft::NodeId server, raft::NodeId asked) {
 }
 
 bool VirtualPeers::connects(const Peer& from, const Peer& to, bool dialled_back) {
-    const auto known = from.directory.addresses().find(to.server);
-    return known != from.directory.addresses().end() && known->second == to.address &&
+    return from.directory.has_route(to.server, to.address) &&
            from.directory.dials(to.server, dialled_back) && to.directory.accepts(from.server);
 }
 

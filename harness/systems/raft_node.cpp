@@ -115,7 +115,12 @@ std::optional<SeenMembers> to_members(const nlohmann::json& json) {
         members.places =
             places_of(nodes("voters"), nodes("joining"), nodes("leaving"), nodes("learners"));
         members.settled = json.at("settled").get<bool>();
-        members.may_change = json.at("level").get<int>() >= changing_level;
+        // Released versions report no disks, and record them when the level rises.
+        members.knows_disks =
+            json.at("level").get<int>() >= changing_level &&
+            std::ranges::all_of(nodes("voters"), [&json](NodeId voter) {
+                return !json.contains("disks") || json["disks"].contains(std::to_string(voter));
+            });
         members.details = {json.value("committed", members.settled),
                            nodes("joining"),
                            nodes("leaving"),

@@ -26,6 +26,8 @@ class LogStore {
     virtual void write(std::span<const Persist> writes) = 0;
 
     /// Tells this disk from every other, so that a node that lost its own is noticed. 0: unknown.
+    /// Then a node that reuses an id must set CoreConfig::replaced, or it may vote as its
+    /// predecessor.
     [[nodiscard]] virtual DiskId disk() const { return 0; }
 };
 

@@ -220,7 +220,7 @@ Reply Raft::Impl::initialize(Membership members, Patience patience) {
     // A node that has voted before hears of the members soon, from whomever it voted for.
     bool begins = now.term == 0;
     do {
-        reply.applied = begins && !belongs(now);
+        reply.applied = begins && !belongs(now) && now.leader == no_node;
         if (reply.applied) {
             found(members, now.term + 1);
         }

@@ -74,7 +74,8 @@ class Raft {
 
     /// Begins a cluster with these voters, and the addresses that `members` has for them. One of
     /// them calls it, or several do with the same members. `applied` is false in a node that
-    /// belongs to a cluster already, where it changes nothing: so every start may call it.
+    /// belongs to a cluster already, where it changes nothing: so every start may call it,
+    /// except that of a node which lost its data: it would begin a second cluster.
     replica::Reply initialize(Membership members, Patience patience = default_patience);
 
     /// Has the state machine apply a command, if this node leads. Otherwise nothing happens, and

@@ -14,11 +14,11 @@ namespace squall::raft::net {
 using boost::system::error_code;
 
 PeerLink::PeerLink(boost::asio::io_context& io,
-                   const Address& peer,
+                   std::vector<Address> routes,
                    std::string hello,
                    Callbacks callbacks,
                    Traffic& traffic)
-    : peer_(boost::asio::ip::make_address(peer.host), peer.port),
+    : routes_(std::move(routes)),
       hello_(std::move(hello)),
       callbacks_(std::move(callbacks)),
       traffic_(traffic),
@@ -29,8 +29,14 @@ void PeerLink::start() {
     dial();
 }
 
-void PeerLink::move_to(const Address& peer) {
-    peer_ = {boost::asio::ip::make_address(peer.host), peer.port};
+void PeerLink::move_to(std::vector<Address> routes) {
+    const bool same_first = to_string(routes.front()) == to_string(routes_.front());
+    routes_ = std::move(routes);
+    if (same_first) {
+        return;
+    }
+    route_ = 0;
+    connected_at_ = {};  // Closing the connection is no failure of the new route.
     error_code ignored;
     socket_.close(ignored);
     if (connection_ != nullptr) {
@@ -43,14 +49,17 @@ void PeerLink::dial() {
         pause();
         return;
     }
-    socket_.async_connect(peer_, [this](const error_code& error) {
-        timer_.cancel();
-        if (error) {
-            pause();
-        } else {
-            connected();
-        }
-    });
+    const Address& peer = routes_[route_ % routes_.size()];
+    socket_.async_connect({boost::asio::ip::make_address(peer.host), peer.port},
+                          [this](const error_code& error) {
+                              timer_.cancel();
+                              if (error) {
+                                  ++route_;
+                                  pause();
+                              } else {
+                                  connected();
+                              }
+                          });
     timer_.expires_after(dial_timeout);
     timer_.async_wait([this](const error_code& cancelled) {
         if (!cancelled && connection_ == nullptr) {
@@ -88,6 +97,8 @@ void PeerLink::connected() {
         // What lets a connection come about only to cut it must not be dialled without pause.
         if (std::chrono::steady_clock::now() - connected_at_ > max_pause) {
             pause_ = min_pause;
+        } else {
+            ++route_;
         }
         pause();
     });

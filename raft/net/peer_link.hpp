@@ -10,6 +10,7 @@
 #include <memory>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include <boost/asio/io_context.hpp>
 #include <boost/asio/ip/tcp.hpp>
@@ -41,15 +42,15 @@ class PeerLink {
 
     /// `hello` goes first on every connection.
     PeerLink(boost::asio::io_context& io,
-             const Address& peer,
+             std::vector<Address> routes,
              std::string hello,
              Callbacks callbacks,
              Traffic& traffic);
 
     void start();
 
-    /// The peer listens somewhere else now.
-    void move_to(const Address& peer);
+    /// The peer listens somewhere else now. `routes` is not empty.
+    void move_to(std::vector<Address> routes);
 
     [[nodiscard]] bool open() const { return connection_ != nullptr; }
 
@@ -64,7 +65,8 @@ class PeerLink {
     void pause();
     void connected();
 
-    boost::asio::ip::tcp::endpoint peer_;
+    std::vector<Address> routes_;  ///< Tried in turn while connections do not last.
+    std::size_t route_ = 0;
     std::string hello_;
     Callbacks callbacks_;
     Traffic& traffic_;

@@ -45,19 +45,24 @@ void PeerNetwork::follow(const Membership& members) {
 
 void PeerNetwork::update_links() {
     for (const auto& [node, text] : directory_.addresses()) {
-        const std::optional<Address> address = parse_address(text);
-        if (!address || std::exchange(dialled_[node], text) == text) {
+        std::vector<Address> routes;
+        for (const std::string& route : directory_.routes(node)) {
+            if (std::optional<Address> address = parse_address(route)) {
+                routes.push_back(std::move(*address));
+            }
+        }
+        if (routes.empty()) {
             continue;
         }
         if (const auto link = links_.find(node); link != links_.end()) {
-            link->second.move_to(*address);
+            link->second.move_to(std::move(routes));
         } else {
-            add_link(node, *address);
+            add_link(node, std::move(routes));
         }
     }
 }
 
-void PeerNetwork::add_link(NodeId node, const Address& address) {
+void PeerNetwork::add_link(NodeId node, std::vector<Address> routes) {
     const Hello hello{DiallerRole::peer, cluster_, self_, node};
     PeerLink::Callbacks callbacks{
         [this, node](bool connected) {
@@ -68,7 +73,10 @@ void PeerNetwork::add_link(NodeId node, const Address& address) {
         [this, node](std::string_view payload) { return receive(node, payload); },
         [this, node] { return directory_.dials(node, connection_from(node) != nullptr); }};
     const auto link =
-        links_.try_emplace(node, io_, address, encode(hello), std::move(callbacks), traffic_).first;
+        links_
+            .try_emplace(
+                node, io_, std::move(routes), encode(hello), std::move(callbacks), traffic_)
+            .first;
     if (started_) {
         link->second.start();
     }

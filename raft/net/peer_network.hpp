@@ -65,9 +65,6 @@ class PeerNetwork {
 
     [[nodiscard]] const PeerDirectory& directory() const { return directory_; }
 
-    /// Where each other node is dialled.
-    [[nodiscard]] const std::map<NodeId, std::string>& addresses() const { return dialled_; }
-
     [[nodiscard]] std::size_t unsent_bytes() const;
 
   private:
@@ -77,7 +74,7 @@ class PeerNetwork {
     void listen_to_guest(const std::shared_ptr<Connection>& connection);
     [[nodiscard]] bool receive(NodeId from, std::string_view payload);
     void update_links();
-    void add_link(NodeId node, const Address& address);
+    void add_link(NodeId node, std::vector<Address> routes);
     [[nodiscard]] std::shared_ptr<Connection> connection_from(NodeId node) const;
 
     struct Sender {
@@ -94,7 +91,6 @@ class PeerNetwork {
     Listener listener_;
     std::map<NodeId, PeerLink> links_;
     PeerDirectory directory_;
-    std::map<NodeId, std::string> dialled_;               ///< The address of each link.
     std::map<NodeId, Sender> senders_;                    ///< The last accepted connection of each.
     std::vector<std::shared_ptr<Connection>> unflushed_;  ///< Accepted ones with queued messages.
 };

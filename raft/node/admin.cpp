@@ -103,8 +103,13 @@ class Admin {
         if (options_.priorities.empty()) {
             return std::nullopt;
         }
-        const auto status =
-            await_status([](const nlohmann::json& found) { return found.at("leader") != no_node; });
+        // A follower may lag, so it is believed only if the leader is not among the addresses.
+        std::size_t asked = 0;
+        const auto status = await_status([&](const nlohmann::json& found) {
+            return found.at("role") == "leader" ||
+                   (++asked > options_.members.size() && found.at("leader") != no_node &&
+                    found.at("commit") == found.at("last"));
+        });
         if (!status) {
             return give_up("no member knows a leader");
         }

@@ -68,10 +68,11 @@ void RaftLoop::publish() {
                   "cluster (raft-node admin --remove), empty its data directory and start it with "
                   "--join");
     }
-    // A replaced node that has a leader still gets such messages from outdated candidates.
+    // A node that was replaced properly still gets such messages from outdated candidates.
     const bool refused =
         std::exchange(other_disk_, status.refusals.other_disk) < status.refusals.other_disk;
-    if (refused && status.leader == no_node && !std::exchange(forgotten_, true)) {
+    if (refused && (status.displaced || (status.last == 0 && status.leader == no_node)) &&
+        !std::exchange(forgotten_, true)) {
         log_event(id_,
                   "the members know this node by another disk, on which was what it had promised: "
                   "it takes no part. Remove it from the cluster (raft-node admin), and let it join "

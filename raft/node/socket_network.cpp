@@ -60,7 +60,7 @@ void SocketNetwork::start() {
 }
 
 std::map<NodeId, std::string> SocketNetwork::addresses() const {
-    std::map<NodeId, std::string> all = peers_.addresses();
+    std::map<NodeId, std::string> all = peers_.directory().addresses();
     all[id_] = to_string(advertised_);
     return all;
 }

@@ -30,10 +30,10 @@ std::set<std::string> all_addresses(const Subnet& subnet, history::NodeId nodes)
 
 }  // namespace
 
-TEST(Subnet, GivesEveryNodeAndLinkItsOwnAddress) {
+TEST(Subnet, GivesEveryNodeItsOwnAddresses) {
     const Subnet subnet(nodes_max);
 
-    EXPECT_EQ(all_addresses(subnet, nodes_max).size(), nodes_max * (nodes_max + 2));
+    EXPECT_EQ(all_addresses(subnet, nodes_max).size(), nodes_max * 21);
 }
 
 TEST(Subnet, TwoAtOnceDoNotMeet) {

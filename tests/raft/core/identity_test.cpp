@@ -102,6 +102,18 @@ TEST(WipedFounder, StopsServingWhenAPeerKnowsItByAnotherDisk) {
     EXPECT_FALSE(campaigns(host));
 }
 
+TEST(OnlyServer, IgnoresEarlierLeadersAndCandidatesThatKnowItsFormerDisk) {
+    CoreConfig config = config_of(1, {1});
+    config.disk = new_disk;
+    Host host(config, recovered_of({1, 2}, {2, 2}));
+    ASSERT_TRUE(campaigns(host));
+
+    host.core.step(host.now, {2, 1, Heartbeat{2, 0, 0}, old_disk});
+    host.core.step(host.now, {3, 1, VoteRequest{9, {}, true}, old_disk});
+
+    EXPECT_EQ(host.core.status().role, Role::leader);
+}
+
 TEST(RestoredBackup, IsCountedWhenTheLeaderReliesOnMissingEntries) {
     Host host(config_of(), recovered_of({1, 1}, {1, 2}));
     host.step(2, Heartbeat{1, 2, 0});
@@ -150,6 +162,22 @@ TEST(AbsentJoiner, DelaysNoLaterRemoval) {
     EXPECT_FALSE(host.core.members_settled());
 }
 
+TEST(StalledJoiner, DelaysAnotherOneOnlyForAWhile) {
+    Host host = leader_with_joiner();
+    LogId entry;
+    ASSERT_FALSE(host.core.change_members(host.now, {{5}}, &entry));
+    for (int beat = 0; beat < 130; ++beat) {
+        EXPECT_TRUE(beat > 100 || host.core.members().joining.size() == 2) << beat;
+        const auto round = host.advance(ms(50)).sent<Heartbeat>(4).at(0).round;
+        for (const NodeId node : {2U, 4U, 5U}) {
+            host.step(node, HeartbeatReply{1, round, newest_level, node});
+        }
+        host.acknowledge(2);
+        host.acknowledge(5);
+    }
+    EXPECT_EQ(host.core.members().joining, std::vector<NodeId>{4});
+}
+
 TEST(AbsentJoiner, StillDelaysTheRemovalOfTheVoterThatItReplaces) {
     Membership now{1, 2, 3};
     now.joining = {4, 5};
@@ -188,6 +216,7 @@ TEST(PeerDirectory, PrefersTheAddressInTheLogUnlessItIsAWildcard) {
 
     EXPECT_EQ(directory.addresses(),
               (std::map<NodeId, std::string>{{2, "10.0.9.2:7000"}, {3, "10.0.0.3:7000"}}));
+    EXPECT_EQ(directory.routes(2), (std::vector<std::string>{"10.0.9.2:7000", "10.0.0.2:7000"}));
     EXPECT_TRUE(directory.lacks_addresses());
     directory.learn(4, "10.0.0.4:7000");
     EXPECT_FALSE(directory.lacks_addresses());

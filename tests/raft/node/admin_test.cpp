@@ -165,6 +165,20 @@ TEST(Node, ThatMissedAReplacementElectsTheNewcomer) {
     EXPECT_TRUE(call_any(cluster, put("k", "v")));
 }
 
+TEST(Node, FallsBackToItsPeersFlagWhenTheAddressInTheLogIsDead) {
+    TestCluster cluster(2, {});
+    cluster.start_all();
+    ASSERT_TRUE(await_cluster_level(cluster));
+    const auto dead = [&](NodeId node) {
+        return fmt::format("{}={}:7009", node, cluster.host(node));
+    };
+
+    ASSERT_EQ(admin(cluster, {"--voter", dead(1) + "," + dead(2)}).first, 0);
+    cluster.start_all();
+
+    EXPECT_TRUE(call_any(cluster, put("k", "v")));
+}
+
 TEST(Admin, APriorityChangesNoRoleAndAnAbsentJoinerBlocksNothing) {
     TestCluster cluster(3, {});
     cluster.start_all();

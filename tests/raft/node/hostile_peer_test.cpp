@@ -32,10 +32,10 @@ class HostilePeer : public testing::Test {
     TestCluster cluster{3, {"--stall-timeout-ms", "400"}};
 };
 
-TEST_F(HostilePeer, WhoIsUnknownOrMeansSomebodyElseIsRefused) {
+TEST_F(HostilePeer, WhoMeansSomebodyElseIsRefused) {
     const std::uint64_t before = metric(cluster, 1, "hellos_refused");
 
-    for (const std::string& hello : {peer_hello(9, 1),
+    for (const std::string& hello : {peer_hello(0, 1),
                                      peer_hello(2, 1, 77),
                                      peer_hello(2, 3),
                                      peer_hello(1, 1),
