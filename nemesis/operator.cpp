@@ -3,6 +3,7 @@
 // undisturbed is over within milliseconds.
 #include <algorithm>
 #include <array>
+#include <iterator>
 #include <numeric>
 
 #include <fmt/format.h>
@@ -101,36 +102,55 @@ LinkFault links_of(NodeId node, const Nodes& all, const LinkRule& rule) {
     return links;
 }
 
-/// Either the target returns over a lossy network, or another node misses the whole procedure.
-std::optional<PlannedFault> disturbance_of(const PlannedFault& procedure,
-                                           const Nodes& all,
-                                           const ScheduleParameters& parameters) {
+/// The target returns over a lossy link, or over a slow one that then fails, or another node misses
+/// the whole procedure.
+std::vector<PlannedFault> disturbances_of(const PlannedFault& procedure,
+                                          const Nodes& all,
+                                          const ScheduleParameters& parameters) {
+    std::vector<PlannedFault> faults;
+    const auto add =
+        [&](NodeId node, Time at, Duration length, const LinkRule& rule, const std::string& words) {
+            if (at < parameters.length) {
+                faults.push_back({.name = rule.cut ? "partition" : "packet",
+                                  .shape = rule.cut        ? "one"
+                                           : rule.drop > 0 ? "drop"
+                                                           : "delay",
+                                  .at = at,
+                                  .duration = std::min(length, parameters.length - at),
+                                  .nodes = {node},
+                                  .action = links_of(node, all, rule),
+                                  .detail = fmt::format("{} n{}", words, node)});
+            }
+        };
     const Choices choices(procedure.draw);
     const std::uint32_t kind = choices.between("disturbance", 0, 99);
-    const Duration overlap = parameters.election_timeout * choices.between("overlap", 2, 6);
+    const Duration timeout = parameters.election_timeout;
+    const Duration overlap = timeout * choices.between("overlap", 2, 5);
     const NodeId target = procedure.nodes[procedure.draw % procedure.nodes.size()];
-    PlannedFault fault;
-    if (kind < 45) {
+    const Time end = procedure.at + procedure.duration;
+    if (kind < 15) {
         const std::uint32_t loss = choices.between("loss", 40, 80);
-        fault.name = "packet";
-        fault.shape = "drop";
-        fault.at = procedure.at + procedure.duration;
-        fault.duration = overlap;
-        fault.nodes = {target};
-        fault.detail = fmt::format("drop {} % of the messages of n{}", loss, target);
-        fault.action = links_of(target, all, {.drop = loss / 100.0});
-    } else if (kind < 80) {
-        const NodeId bystander = shuffled(others(all, {target}), procedure.draw).front();
-        fault.name = "partition";
-        fault.shape = "one";
-        fault.at = procedure.at;
-        fault.duration = procedure.duration + overlap;
-        fault.nodes = {bystander};
-        fault.detail = fmt::format("cut off n{}", bystander);
-        fault.action = links_of(bystander, all, {.cut = true});
+        add(target,
+            end,
+            overlap,
+            {.drop = loss / 100.0},
+            fmt::format("drop {} % of the messages of", loss));
+    } else if (kind < 55) {
+        const Duration slow = timeout * choices.between("slow", 8, 16) / 10;
+        add(target,
+            end,
+            slow,
+            {.delay = timeout * choices.between("delay", 5, 12) / 100},
+            "delay the messages of");
+        add(target, end + slow, overlap / 2 + timeout / 4, {.cut = true}, "cut off");
+    } else if (kind < 85) {
+        add(shuffled(others(all, {target}), procedure.draw).front(),
+            procedure.at,
+            procedure.duration + overlap,
+            {.cut = true},
+            "cut off");
     }
-    fault.duration = std::min(fault.duration, parameters.length - fault.at);
-    return fault.duration > Duration::zero() ? std::optional(fault) : std::nullopt;
+    return faults;
 }
 
 class Operator final : public FaultClass {
@@ -174,12 +194,13 @@ class Operator final : public FaultClass {
                 choices.percent("first", 45) ? 1 : choices.between("node", 1, parameters.nodes);
             planned.nodes = shape == "alone" ? others(all, {node}) : Nodes{node};
             faults.push_back(planned);
-            if (auto disturbance =
-                    parameters.episode ? std::nullopt : disturbance_of(planned, all, parameters)) {
-                faults.push_back(std::move(*disturbance));
+            if (!parameters.episode) {
+                std::ranges::copy(disturbances_of(planned, all, parameters),
+                                  std::back_inserter(faults));
             }
             timetable.advance(planned.duration);
         }
+        std::ranges::stable_sort(faults, {}, &PlannedFault::at);
         for (std::size_t i = 0; i < faults.size(); ++i) {
             faults[i].id = parameters.first_id + i;
         }

@@ -133,7 +133,9 @@ class Watch {
             // Whoever asks one of the others, or one node alone, may never hear of those that could
             // serve.
             const bool of_majority = event.node > 0 && ((members_ >> (event.node - 1)) & 1U) != 0;
-            silence_of(event).asked += of_majority && !slots_.pinned(event.client) ? 1U : 0U;
+            if (of_majority && !slots_.pinned(event.client)) {
+                count_request(silence_of(event), event);
+            }
         } else if (event.type == EventType::ok || is_refused_session(event)) {
             end(silence_of(event), event.time);
             silence_of(event) = {event.time, event.index, 0};
@@ -152,6 +154,18 @@ class Watch {
                     begin(event);
                 }
             }
+        }
+    }
+
+    /// An idle leader cannot notice that its disk hangs, so then the time counts from the first
+    /// request.
+    void count_request(Silence& silence, const Event& event) {
+        const bool disk_fault = std::ranges::any_of(faults_.active(), [](const auto& entry) {
+            return std::holds_alternative<nemesis::DiskFault>(entry.second.action);
+        });
+        if (silence.asked++ == 0 && disk_fault) {
+            silence.since = event.time;
+            silence.event = event.index;
         }
     }
 

@@ -74,7 +74,12 @@ void TraceTeller::restarted(const checker::TraceInit& init) {
             ? fmt::format(" ({} had not been durable yet)", entries(unsynced + 1, known.last))
             : "";
     std::string text = fmt::format("n{} restarts", record_->node);
-    if (lost.empty()) {
+    if (init.replaced) {
+        // An operator emptied the disk, so the loss is no violation.
+        lost.clear();
+        marks.clear();
+        text += " with an empty disk";
+    } else if (lost.empty()) {
         text += fmt::format(
             ": term {}, {}, log up to {}{}",
             init.term,

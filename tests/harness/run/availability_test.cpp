@@ -166,6 +166,15 @@ TEST(Availability, IsOwedWhileOnlyAMinorityOfDisksIsUnusable) {
     EXPECT_EQ(verdict({{1, {.stuck = true}}, {3, {.full = true}}}), Verdict::valid);
 }
 
+TEST(Availability, WithAHangingDiskCountsFromTheFirstRequest) {
+    Story story;
+    story.begin(seconds(1), 1, nemesis::DiskFault{{{1, {.stuck = true}}}})
+        .ask(seconds(19), seconds(20), "write")
+        .end(seconds(20), 1);
+
+    EXPECT_EQ(story.verdict(), Verdict::valid);
+}
+
 TEST(Availability, WithoutAMajorityNothingIsOwed) {
     Story story;
     story.begin(seconds(1), 1, nemesis::KillFault{{1}})
