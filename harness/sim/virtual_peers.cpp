@@ -1,5 +1,6 @@
 #include "harness/sim/virtual_peers.hpp"
 
+#include <algorithm>
 #include <utility>
 
 namespace squall::harness::sim {
@@ -13,6 +14,7 @@ void VirtualPeers::start(raft::NodeId server,
         peer.directory.learn(other, known);
     }
     peers_.insert_or_assign(node_of(server), std::move(peer));
+    reached_.clear();
 }
 
 void VirtualPeers::follow(raft::NodeId server, const raft::Membership& members) {
@@ -20,6 +22,7 @@ void VirtualPeers::follow(raft::NodeId server, const raft::Membership& members) 
     if (peer.followed != members) {
         peer.followed = members;
         peer.directory.follow(members);
+        reached_.clear();
     }
 }
 
@@ -37,7 +40,20 @@ bool VirtualPeers::connects(const Peer& from, const Peer& to, bool dialled_back)
            from.directory.dials(to.server, dialled_back) && to.directory.accepts(from.server);
 }
 
-bool VirtualPeers::reaches(raft::NodeId from, raft::NodeId to) const {
+bool VirtualPeers::reaches(raft::NodeId from, raft::NodeId to) {
+    reached_.resize(std::max<std::size_t>(reached_.size(), node_of(from)));
+    std::vector<raft::NodeId>& reached = reached_[node_of(from) - 1];
+    if (std::ranges::find(reached, to) != reached.end()) {
+        return true;
+    }
+    if (!has_connection(from, to)) {
+        return false;
+    }
+    reached.push_back(to);
+    return true;
+}
+
+bool VirtualPeers::has_connection(raft::NodeId from, raft::NodeId to) const {
     const auto receiver = peers_.find(node_of(to));
     if (receiver == peers_.end() || receiver->second.server != to) {
         return false;

@@ -5,6 +5,7 @@
 
 #include <map>
 #include <string>
+#include <vector>
 
 #include "harness/run/server_ids.hpp"
 #include "raft/peer_directory.hpp"
@@ -30,7 +31,7 @@ class VirtualPeers {
     }
 
     /// Returns whether a connection could carry a message, link faults aside.
-    [[nodiscard]] bool reaches(raft::NodeId from, raft::NodeId to) const;
+    [[nodiscard]] bool reaches(raft::NodeId from, raft::NodeId to);
 
   private:
     struct Peer {
@@ -42,7 +43,11 @@ class VirtualPeers {
 
     [[nodiscard]] static bool connects(const Peer& from, const Peer& to, bool dialled_back);
 
+    [[nodiscard]] bool has_connection(raft::NodeId from, raft::NodeId to) const;
+
     std::map<history::NodeId, Peer> peers_;
+    /// By sending node: the servers that it was found to reach since any directory last changed.
+    std::vector<std::vector<raft::NodeId>> reached_;
 };
 
 }  // namespace squall::harness::sim
