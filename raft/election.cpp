@@ -83,7 +83,9 @@ void Core::Impl::ask_for_votes(const VoteRequest& request, PersistId after) {
 /// from then on the servers differ as much as they do without leases.
 Time Core::Impl::stands_at() const {
     if (durable_hard_state_ != hard_state_) {
-        return Time::max();  // Another term would only queue behind the one that is being written.
+        // Another term would only queue behind the one that is being written. The result is always
+        // in the future but finite, because drivers may move their clock to next_deadline().
+        return std::max(election_at_, now_ + config_.heartbeat_interval);
     }
     const bool bound = value_of(members().settings, Setting::lease_ms) != 0 &&
                        !config_.bugs.has(zoo::Bug::lease_no_sticky);

@@ -357,6 +357,22 @@ TEST(Deadline, TickingBeforeItChangesNothing) {
     EXPECT_GT(host.core.next_deadline(), host.now);
 }
 
+TEST(Deadline, IsFiniteAndStartsNoElectionWhileTheVoteIsBeingWritten) {
+    Host host(config_of(1, {1}));
+    for (int i = 0; i < 100; ++i) {
+        ASSERT_GT(host.core.next_deadline(), host.now);
+        ASSERT_LE(host.core.next_deadline(), host.now + config_of().election_timeout_max);
+        host.now = host.core.next_deadline();
+        host.core.tick(host.now);
+        static_cast<void>(host.take());
+    }
+
+    host.settle();
+
+    EXPECT_EQ(host.core.status().role, Role::leader);
+    EXPECT_EQ(host.core.status().term, 1);
+}
+
 TEST(RoleTrace, TellsEveryChange) {
     Host host(config_of());
     host.advance_to_deadline();
