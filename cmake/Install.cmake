@@ -2,7 +2,7 @@
 # installation (find_package, pkg-config) or take the sources in (FetchContent), and the files that `cmake --install`
 # copies. cmake/Package.cmake makes packages of the same files.
 #
-# The programs find lib/squall and share/squall from their own place (harness/process/own_program.cpp), so that an
+# The programs find lib/squall and share/squall from their own place (harness/os/own_program.cpp), so that an
 # installation can be moved.
 
 if(SQUALL_INSTALL)

@@ -1,10 +1,6 @@
 squall_library(
   squall_harness_cli COLD
   SOURCES check_command.cpp
-          check_file.cpp
-          check_jobs.cpp
-          check_page.cpp
-          check_transactions.cpp
           bisect_command.cpp
           command_line.cpp
           compare_command.cpp
@@ -16,7 +12,6 @@ squall_library(
           format_options.cpp
           help_command.cpp
           help_format.cpp
-          initial_value.cpp
           list_command.cpp
           maelstrom_flags.cpp
           man_page.cpp
@@ -39,11 +34,10 @@ squall_library(
           sweep_progress.cpp
           system_command.cpp
           traces_command.cpp
-          transactions_page.cpp
           typed_values.cpp
           whole_number.cpp
           zoo_command.cpp
-  DEPS squall_checker_transactions squall_history_formats squall_harness_compare_work squall_harness_experiment squall_harness_explore
+  DEPS squall_harness_check squall_harness_compare_work squall_harness_experiment squall_harness_explore
        squall_harness_scorecard squall_harness_suite_work
   THIRD_PARTY CLI11::CLI11 fmt::fmt Boost::filesystem nlohmann_json::nlohmann_json)
 

@@ -8,8 +8,8 @@
 #include "harness/compare/work/bisect.hpp"
 #include "harness/exit_code.hpp"
 #include "harness/experiment/read_files.hpp"
-#include "harness/experiment/tool.hpp"
-#include "harness/process/reaper.hpp"
+#include "harness/os/reaper.hpp"
+#include "harness/os/tool.hpp"
 
 namespace squall::harness::cli {
 namespace {
@@ -22,10 +22,10 @@ struct BisectFlags {
 int run_bisect(const BisectFlags& flags) {
     const Plan plan = experiment::read_plan(flags.plan);
     const std::atomic<int>& stop_requests = watch_stop_signals();
-    process::live_under_a_reaper();
+    os::live_under_a_reaper();
     try {
         return compare::work::bisect(flags.options, plan, stop_requests);
-    } catch (const experiment::Interrupted&) {
+    } catch (const os::Interrupted&) {
         return exit_unknown;
     }
 }

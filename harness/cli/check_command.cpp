@@ -9,7 +9,7 @@
 #include "checker/model.hpp"
 #include "checker/transactions/consistency.hpp"
 #include "checker/transactions/sessions.hpp"
-#include "harness/cli/check_jobs.hpp"
+#include "harness/check/check_jobs.hpp"
 #include "harness/cli/commands.hpp"
 #include "harness/cli/format_options.hpp"
 #include "harness/cli/typed_values.hpp"
@@ -48,7 +48,7 @@ bool is_model(const std::string& name) {
            name == to_string(TransactionKind::rw_register);
 }
 
-CheckFileOptions file_options(const CheckCommand& command) {
+check::CheckFileOptions file_options(const CheckCommand& command) {
     if (!command.model.empty() && !is_model(command.model)) {
         throw UsageError(
             fmt::format("--model: there is no model \"{}\"; squall list shows all models",
@@ -57,9 +57,9 @@ CheckFileOptions file_options(const CheckCommand& command) {
     if (command.budget.steps < 1 || command.budget.bytes < 1) {
         throw UsageError("--steps and --bytes must be at least 1");
     }
-    CheckFileOptions options;
+    check::CheckFileOptions options;
     options.model = command.model;
-    if (!command.consistency.empty() && !choose_consistency(command.consistency, options)) {
+    if (!command.consistency.empty() && !check::choose_consistency(command.consistency, options)) {
         throw UsageError(
             fmt::format("--consistency-model: there is no model \"{}\"; choose one of {}, or for "
                         "registers sequential, causal, read-your-writes or monotonic-reads",
@@ -69,7 +69,7 @@ CheckFileOptions file_options(const CheckCommand& command) {
     options.read = read_options(command.format);
     options.read.transactions = true;
     if (!command.initial.empty()) {
-        options.read.initial = value_from_flag(command.initial);
+        options.read.initial = check::value_from_flag(command.initial);
     }
     const auto engine = checker::engine_named(command.engine);
     if (!engine) {
@@ -88,7 +88,7 @@ CheckFileOptions file_options(const CheckCommand& command) {
     return options;
 }
 
-CheckJobs jobs_of(const CheckCommand& command) {
+check::CheckJobs jobs_of(const CheckCommand& command) {
     constexpr std::size_t jobs_max = 256;
     constexpr double time_max = 1e6;
     if (command.jobs < 1 || command.jobs > jobs_max) {
@@ -97,7 +97,7 @@ CheckJobs jobs_of(const CheckCommand& command) {
     if (!std::isfinite(command.time_s) || command.time_s < 0 || command.time_s > time_max) {
         throw UsageError("--time: must be from 0 (no limit) to 1000000 seconds for each file");
     }
-    CheckJobs jobs;
+    check::CheckJobs jobs;
     jobs.at_once = command.jobs;
     if (command.time_s > 0) {
         jobs.time = std::chrono::duration_cast<std::chrono::nanoseconds>(
@@ -118,7 +118,7 @@ std::vector<std::string> indented(const std::vector<std::string>& details) {
     return lines;
 }
 
-void print(const CheckedFile& checked) {
+void print(const check::CheckedFile& checked) {
     for (const std::string& warning : checked.warnings) {
         remark("squall: warning: {}\n", warning);
     }
@@ -164,20 +164,22 @@ void print(const CheckedFile& checked) {
 int run(const CheckCommand& command) {
     bool refused = false;
     checker::Verdict verdict = checker::Verdict::valid;
-    check_files(
-        command.files, file_options(command), jobs_of(command), [&](const CheckedFile& checked) {
-            if (command.json) {
-                write_out(to_json(checked) + "\n");
-            } else {
-                print(checked);
-            }
-            std::fflush(stdout);
-            if (!checked.error.empty()) {
-                refused = true;
-            } else {
-                verdict = checker::worst(verdict, checked.verdict);
-            }
-        });
+    check::check_files(command.files,
+                       file_options(command),
+                       jobs_of(command),
+                       [&](const check::CheckedFile& checked) {
+                           if (command.json) {
+                               write_out(to_json(checked) + "\n");
+                           } else {
+                               print(checked);
+                           }
+                           std::fflush(stdout);
+                           if (!checked.error.empty()) {
+                               refused = true;
+                           } else {
+                               verdict = checker::worst(verdict, checked.verdict);
+                           }
+                       });
     if (verdict == checker::Verdict::invalid) {
         return exit_code(RunVerdict::invalid);
     }

@@ -27,10 +27,10 @@
 #include "harness/experiment/run_directory.hpp"
 #include "harness/experiment/shrink_run.hpp"
 #include "harness/experiment/stopwatch.hpp"
-#include "harness/experiment/tool.hpp"
 #include "harness/experiment/version.hpp"
 #include "harness/failure.hpp"
-#include "harness/process/reaper.hpp"
+#include "harness/os/reaper.hpp"
+#include "harness/os/tool.hpp"
 #include "harness/remark.hpp"
 #include "harness/tier.hpp"
 
@@ -162,7 +162,7 @@ int run(const compare::work::CompareOptions& options) {
     compare::work::check_compare_options(options);
     std::optional<std::vector<std::string>> fault_classes = compare::work::chosen_faults(options);
     const std::atomic<int>& stop_requests = watch_stop_signals();
-    process::live_under_a_reaper();
+    os::live_under_a_reaper();
     std::string directory = new_directory(options.out);
     compare::Comparison nothing_yet;
     compare::Target no_target;
@@ -196,7 +196,7 @@ int run(const compare::work::CompareOptions& options) {
                session.directory,
                error.what());
         return compare::exit_code(compare::Verdict::not_built);
-    } catch (const experiment::Interrupted&) {
+    } catch (const os::Interrupted&) {
         remark("squall: void: interrupted before anything was compared\n");
         return exit_void;
     }

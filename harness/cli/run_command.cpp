@@ -26,8 +26,8 @@
 #include "harness/experiment/tested_system.hpp"
 #include "harness/failure.hpp"
 #include "harness/judge/live_judge.hpp"
+#include "harness/os/reaper.hpp"
 #include "harness/process/process_cluster.hpp"
-#include "harness/process/reaper.hpp"
 #include "harness/remark.hpp"
 #include "harness/report/terminal.hpp"
 #include "harness/report/words.hpp"
@@ -211,13 +211,13 @@ int run(RunOptions options) {
     if (options.seeds > 1) {
         experiment::require_new_directory(options.out);
         const std::atomic<int>& stop_requests = watch_stop_signals();
-        process::live_under_a_reaper();
+        os::live_under_a_reaper();
         time_faults(stop_requests);
         return run_seeds(options, base, stop_requests);
     }
     const std::string directory = experiment::make_run_directory(plan, options.out);
     const std::atomic<int>& stop_requests = watch_stop_signals();
-    process::live_under_a_reaper();
+    os::live_under_a_reaper();
     time_faults(stop_requests);
     return conduct(options, plan, directory, stop_requests).code;
 }

@@ -11,7 +11,7 @@
 #include "harness/experiment/shrink_run.hpp"
 #include "harness/failure.hpp"
 #include "harness/judge/results.hpp"
-#include "harness/process/reaper.hpp"
+#include "harness/os/reaper.hpp"
 #include "harness/remark.hpp"
 
 namespace squall::harness::cli {
@@ -35,7 +35,7 @@ int run(const Options& options) {
     }
     const std::atomic<int>& stop_requests = watch_stop_signals();
     if (failed->command != "sim") {
-        process::live_under_a_reaper();
+        os::live_under_a_reaper();
     }
     return experiment::shrink_run(*failed,
                                   {.budget = budget,

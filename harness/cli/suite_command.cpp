@@ -22,7 +22,7 @@
 #include "harness/experiment/run_directory.hpp"
 #include "harness/experiment/version.hpp"
 #include "harness/failure.hpp"
-#include "harness/process/own_program.hpp"
+#include "harness/os/own_program.hpp"
 #include "harness/remark.hpp"
 #include "harness/store/sqlite_store.hpp"
 #include "harness/suite/mute.hpp"
@@ -272,7 +272,7 @@ int run(const SuiteOptions& options) {
         .process_jobs = suite.file.process_jobs,
         .stop_on_failure = options.stop_on_failure,
         .whole_runs = options.whole_runs,
-        .program = process::own_program(),
+        .program = os::own_program(),
         .programs = programs,
         .stop_requests = &stop_requests,
         .counts =

@@ -14,9 +14,9 @@
 #include "harness/exit_code.hpp"
 #include "harness/experiment/make_plan.hpp"
 #include "harness/experiment/run_directory.hpp"
-#include "harness/experiment/tool.hpp"
 #include "harness/failure.hpp"
-#include "harness/process/own_program.hpp"
+#include "harness/os/own_program.hpp"
+#include "harness/os/tool.hpp"
 #include "harness/remark.hpp"
 #include "harness/store/sqlite_store.hpp"
 #include "harness/suite/schedule.hpp"
@@ -107,7 +107,7 @@ int run_on_slurm(const PartedSuite& suite) {
     const std::size_t cells = suite.expansion.cells.size();
     experiment::write_file(
         parts + "/job.sh",
-        suite::slurm_script({.squall = process::own_program(),
+        suite::slurm_script({.squall = os::own_program(),
                              .file = fs::absolute(suite.path).lexically_normal().string(),
                              .folder = parts,
                              .seed = suite.file.seed.value_or(experiment::fresh_seed()),
@@ -119,24 +119,24 @@ int run_on_slurm(const PartedSuite& suite) {
            directory);
     const std::string log = directory + "/sbatch.log";
     try {
-        const experiment::ToolResult result =
-            experiment::run_tool({.words = {"sbatch",
-                                            "--wait",
-                                            fmt::format("--array=1-{}%{}", cells, suite.file.jobs),
-                                            "--job-name=squall-" + suite.file.name,
-                                            "--output=" + parts + "/%a.log",
-                                            parts + "/job.sh"},
-                                  .log = log,
-                                  .limit = std::chrono::hours(24 * 14),
-                                  .stop_requests = &stop_requests});
+        const os::ToolResult result =
+            os::run_tool({.words = {"sbatch",
+                                    "--wait",
+                                    fmt::format("--array=1-{}%{}", cells, suite.file.jobs),
+                                    "--job-name=squall-" + suite.file.name,
+                                    "--output=" + parts + "/%a.log",
+                                    parts + "/job.sh"},
+                          .log = log,
+                          .limit = std::chrono::hours(24 * 14),
+                          .stop_requests = &stop_requests});
         if (job_in(log).empty()) {
             throw Failure(fmt::format(
                 "sbatch ended with exit code {}: {}", result.code, result.output.substr(0, 500)));
         }
-    } catch (const experiment::Interrupted&) {
+    } catch (const os::Interrupted&) {
         if (const std::string job = job_in(log); !job.empty()) {
-            static_cast<void>(experiment::run_tool(
-                {.words = {"scancel", job}, .log = directory + "/scancel.log"}));
+            static_cast<void>(
+                os::run_tool({.words = {"scancel", job}, .log = directory + "/scancel.log"}));
         }
         remark("squall: interrupted; the jobs are cancelled\n");
         return exit_void;

@@ -20,7 +20,7 @@
 #include "harness/experiment/tested_system.hpp"
 #include "harness/failure.hpp"
 #include "harness/maelstrom/leader_pattern.hpp"
-#include "harness/process/reaper.hpp"
+#include "harness/os/reaper.hpp"
 #include "harness/remark.hpp"
 #include "harness/services/description.hpp"
 #include "harness/services/trial.hpp"
@@ -85,7 +85,7 @@ int check(const CheckOptions& options) {
         services::read_description(plan.service, plan.service_file);
     plan.operations = services::trial_operations(service, plan.nodes);
     const std::string directory = experiment::make_run_directory(plan, options.out);
-    process::live_under_a_reaper();
+    os::live_under_a_reaper();
     remark("squall: starting {} x {}\n", plan.nodes, service.name);
     bool told = false;
     const experiment::ProcessRun done = experiment::run_on_processes(

@@ -20,7 +20,7 @@
 #include "harness/experiment/shrink_run.hpp"
 #include "harness/experiment/version.hpp"
 #include "harness/failure.hpp"
-#include "harness/process/reaper.hpp"
+#include "harness/os/reaper.hpp"
 #include "harness/remark.hpp"
 #include "harness/scorecard/inspector.hpp"
 #include "harness/scorecard/json.hpp"
@@ -124,7 +124,7 @@ int run(const Typed& typed) {
     const scorecard::KeptScores kept(typed.out, settings_of(options), judged);
     const std::atomic<int>& stop_requests = watch_stop_signals();
     if (!options.simulated()) {
-        process::live_under_a_reaper();
+        os::live_under_a_reaper();
     }
     scorecard::ZooSweep sweep(bugs, options, kept, stop_requests);
     Scorecard card{.tier = options.tier,

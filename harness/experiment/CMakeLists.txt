@@ -31,7 +31,6 @@ squall_library(
           side_by_side.cpp
           simulated_run.cpp
           tested_system.cpp
-          tool.cpp
           ${CMAKE_CURRENT_BINARY_DIR}/version.cpp
   DEPS squall_harness squall_harness_maelstrom squall_harness_process squall_harness_report squall_harness_shrink
        squall_harness_services squall_harness_sim squall_harness_systems

@@ -10,7 +10,7 @@
 #include <fmt/format.h>
 #include <nlohmann/json.hpp>
 
-#include "harness/process/own_program.hpp"
+#include "harness/os/own_program.hpp"
 #include "history/random.hpp"
 
 namespace squall::harness::experiment {
@@ -69,7 +69,7 @@ std::string hash_of_file(const std::filesystem::path& path) {
 }
 
 Fingerprint::Fingerprint() {
-    const fs::path self = process::own_program();
+    const fs::path self = os::own_program();
     hashes_[squall_itself] = hash_of_file(self);
     if (const fs::path clock = self.parent_path() / "libsquall_clock.so"; fs::exists(clock)) {
         hashes_[squall_itself] += hash_of_file(clock);

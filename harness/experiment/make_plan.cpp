@@ -13,9 +13,9 @@
 #include "harness/experiment/read_files.hpp"
 #include "harness/experiment/service.hpp"
 #include "harness/failure.hpp"
+#include "harness/os/user_namespace.hpp"
 #include "harness/plan/limits.hpp"
 #include "harness/plan/swarm.hpp"
-#include "harness/process/user_namespace.hpp"
 #include "harness/remark.hpp"
 #include "harness/systems/system.hpp"
 
@@ -111,7 +111,7 @@ void choose_network(const PlanOptions& options, Plan& plan) {
         return;
     }
     const std::string obstacle =
-        options.network.empty() ? process::obstacle_to_networks() : std::string();
+        options.network.empty() ? os::obstacle_to_networks() : std::string();
     if (!obstacle.empty()) {
         remark("squall: the nodes share the loopback network: {}\n", obstacle);
     }

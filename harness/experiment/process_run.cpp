@@ -12,7 +12,7 @@
 #include "harness/experiment/run_directory.hpp"
 #include "harness/experiment/version.hpp"
 #include "harness/judge/judge.hpp"
-#include "harness/process/own_program.hpp"
+#include "harness/os/own_program.hpp"
 #include "harness/process/run_processes.hpp"
 #include "harness/remark.hpp"
 #include "harness/report/story_messages.hpp"
@@ -66,7 +66,7 @@ std::vector<std::string> node_command(const Plan& plan, const std::string& node_
     if (!plan.program.empty()) {
         return plan.program;
     }
-    return {node_binary.empty() ? process::beside_own_program("raft-node") : node_binary};
+    return {node_binary.empty() ? os::beside_own_program("raft-node") : node_binary};
 }
 
 ProcessRun run_on_processes(const Plan& plan,

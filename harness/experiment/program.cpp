@@ -12,8 +12,8 @@
 
 #include "harness/failure.hpp"
 #include "harness/maelstrom/leader_pattern.hpp"
-#include "harness/process/clock_support.hpp"
-#include "harness/process/find_program.hpp"
+#include "harness/os/find_program.hpp"
+#include "harness/process/node/clock_support.hpp"
 #include "harness/remark.hpp"
 
 namespace squall::harness::experiment {
@@ -88,7 +88,7 @@ void apply_program_options(const ProgramOptions& options,
             throw UsageError(failure.what());
         }
     }
-    const std::string found = process::find_program(options.program, ".");
+    const std::string found = os::find_program(options.program, ".");
     // What cannot be run says so when it is started, under its whole name.
     plan.program = {found.empty() ? std::filesystem::absolute(options.program).string() : found};
     plan.program.insert(plan.program.end(), options.arguments.begin(), options.arguments.end());

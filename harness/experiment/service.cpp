@@ -10,8 +10,8 @@
 #include "harness/experiment/program.hpp"
 #include "harness/experiment/read_files.hpp"
 #include "harness/failure.hpp"
-#include "harness/process/find_program.hpp"
-#include "harness/process/own_program.hpp"
+#include "harness/os/find_program.hpp"
+#include "harness/os/own_program.hpp"
 #include "harness/services/description.hpp"
 #include "harness/services/launch.hpp"
 #include "harness/services/settings.hpp"
@@ -25,7 +25,7 @@ namespace fs = std::filesystem;
 constexpr std::size_t file_bytes_max = std::size_t{1} << 20U;
 
 [[nodiscard]] fs::path folder_of_descriptions() {
-    return process::shipped_folder("systems", "harness/systems");
+    return os::shipped_folder("systems", "harness/systems");
 }
 
 /// Throws with the install command if `file` is a shipped definition whose program is missing. The
@@ -41,8 +41,8 @@ void require_package(const fs::path& file) {
         std::istringstream(row) >> system >> program >> source >> package;
         std::error_code ignored;
         if (!fs::equivalent(file, folder / (system + ".toml"), ignored) ||
-            !process::find_program(program, folder).empty() ||
-            fs::exists(process::beside_own_program(program), ignored)) {
+            !os::find_program(program, folder).empty() ||
+            fs::exists(os::beside_own_program(program), ignored)) {
             continue;
         }
         const std::string command =
@@ -92,10 +92,10 @@ void apply_description(const std::string& file,
     require_package(file);
     const std::string folder = fs::absolute(file).parent_path().string();
     const auto found = [&](const char* field, const std::string& program) {
-        std::string path = process::find_program(program, folder);
+        std::string path = os::find_program(program, folder);
         if (path.empty()) {
             // raft-node, which is built with Squall.
-            path = process::find_program(program, fs::path(process::own_program()).parent_path());
+            path = os::find_program(program, fs::path(os::own_program()).parent_path());
         }
         if (path.empty()) {
             throw UsageError(

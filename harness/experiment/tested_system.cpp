@@ -10,9 +10,9 @@
 #include <fmt/ranges.h>
 
 #include "harness/experiment/fingerprint.hpp"
-#include "harness/experiment/tool.hpp"
 #include "harness/failure.hpp"
-#include "harness/process/find_program.hpp"
+#include "harness/os/find_program.hpp"
+#include "harness/os/tool.hpp"
 #include "harness/services/description.hpp"
 #include "harness/services/launch.hpp"
 #include "history/text_input.hpp"
@@ -31,15 +31,15 @@ constexpr std::size_t line_bytes_max = 200;
 constexpr const char* bounded = R"sh(exec 3>&1
 exit "$({ { "$0" "$@" 2>&1 4>&-; echo $? >&4; } | head -c 1000000 >&3; } 4>&1)")sh";
 
-[[nodiscard]] ToolResult run_bounded(const std::vector<std::string>& words,
-                                     const std::string& directory) {
+[[nodiscard]] os::ToolResult run_bounded(const std::vector<std::string>& words,
+                                         const std::string& directory) {
     std::vector<std::string> all{"sh", "-c", bounded};
     all.insert(all.end(), words.begin(), words.end());
     const std::string log = directory + "/version.log";
-    ToolResult result = run_tool({.words = all,
-                                  .environment = {{"GIT_OPTIONAL_LOCKS", "0"}},
-                                  .log = log,
-                                  .limit = patience});
+    os::ToolResult result = os::run_tool({.words = all,
+                                          .environment = {{"GIT_OPTIONAL_LOCKS", "0"}},
+                                          .log = log,
+                                          .limit = patience});
     std::error_code ignored;
     fs::remove(log, ignored);
     return result;
@@ -57,7 +57,7 @@ exit "$({ { "$0" "$@" 2>&1 4>&-; echo $? >&4; } | head -c 1000000 >&3; } 4>&1)")
         services::read_description(plan.service, plan.service_file);
     std::vector<std::string> words = services::version_command(service);
     if (!words.empty()) {
-        const std::string found = process::find_program(words.front(), service.folder);
+        const std::string found = os::find_program(words.front(), service.folder);
         words.front() = found.empty() ? words.front() : found;
     }
     return words;
@@ -91,7 +91,7 @@ exit "$({ { "$0" "$@" 2>&1 4>&-; echo $? >&4; } | head -c 1000000 >&3; } 4>&1)")
         return {};
     }
     try {
-        const ToolResult git = run_bounded(
+        const os::ToolResult git = run_bounded(
             {"git", "-C", files.back().parent_path().string(), "describe", "--always", "--dirty"},
             directory);
         return git.code == 0 ? git.output.substr(0, git.output.find('\n')) : "";
@@ -134,7 +134,7 @@ TestedSystem find_tested_system(const Plan& plan, const std::string& directory) 
     std::string problem;
     if (!command.empty()) {
         try {
-            const ToolResult said = run_bounded(command, directory);
+            const os::ToolResult said = run_bounded(command, directory);
             tested.version = said.code == 0 ? version_line(said.output) : "";
             problem = !tested.version.empty()
                           ? ""

@@ -1,68 +1,63 @@
 # The real-time driver and the cluster of real processes. Talks to nodes over the wire only.
 squall_library(
   squall_harness_process WARM
-  SOURCES addresses.cpp
-          carried_messages.cpp
-          child.cpp
-          clock_control.cpp
-          clock_support.cpp
-          client_connection.cpp
-          courier.cpp
-          cpu_waits.cpp
+  SOURCES cpu_waits.cpp
           fault_injector.cpp
-          find_program.cpp
-          http_connection.cpp
-          http_transport.cpp
-          leader_claims.cpp
-          link_proxy.cpp
-          link_queue.cpp
-          link_thread.cpp
+          link/addresses.cpp
+          link/client_connection.cpp
+          link/link_queue.cpp
+          link/link_thread.cpp
+          link/members_operator.cpp
           live_judging.cpp
-          lock_session.cpp
-          lock_transport.cpp
-          members_operator.cpp
-          log_tail.cpp
-          network_cable.cpp
-          node_disks.cpp
-          node_logs.cpp
-          node_network.cpp
-          node_process.cpp
-          own_program.cpp
-          packet_port.cpp
-          packet_switch.cpp
-          preload.cpp
+          netns/network_cable.cpp
+          netns/node_network.cpp
+          netns/packet_port.cpp
+          netns/packet_switch.cpp
+          node/clock_control.cpp
+          node/clock_support.cpp
+          node/leader_claims.cpp
+          node/log_tail.cpp
+          node/node_disks.cpp
+          node/node_logs.cpp
+          node/node_process.cpp
+          node/preload.cpp
+          node/unsynced_data.cpp
           process_cluster.cpp
-          program_transport.cpp
           real_time_driver.cpp
-          reaper.cpp
-          redis_connection.cpp
           run_follower.cpp
           run_processes.cpp
-          service_clients.cpp
-          service_members.cpp
-          service_logs.cpp
-          service_network.cpp
-          service_start.cpp
-          service_wiring.cpp
-          socket_wiring.cpp
-          sparse_files.cpp
-          status_poller.cpp
-          stdio_node.cpp
-          stdio_pipes.cpp
-          stdio_wiring.cpp
+          service/http_connection.cpp
+          service/http_transport.cpp
+          service/lock_session.cpp
+          service/lock_transport.cpp
+          service/program_transport.cpp
+          service/redis_connection.cpp
+          service/service_clients.cpp
+          service/service_logs.cpp
+          service/service_members.cpp
+          service/service_network.cpp
+          service/service_start.cpp
+          service/service_wiring.cpp
+          socket/courier.cpp
+          socket/link_proxy.cpp
+          socket/socket_wiring.cpp
+          socket/status_poller.cpp
+          stdio/carried_messages.cpp
+          stdio/stdio_node.cpp
+          stdio/stdio_pipes.cpp
+          stdio/stdio_wiring.cpp
           thread_times.cpp
           trace_follower.cpp
           trace_numbers.cpp
-          unsynced_data.cpp
-          user_namespace.cpp
   DEPS squall_harness
        squall_harness_maelstrom
+       squall_harness_os
        squall_harness_services
        squall_harness_systems
        squall_nemesis
        squall_checker
        squall_history
-  THIRD_PARTY fmt::fmt nlohmann_json::nlohmann_json Boost::headers Boost::filesystem Threads::Threads)
+  THIRD_PARTY fmt::fmt nlohmann_json::nlohmann_json Boost::headers Threads::Threads)
 
 add_subdirectory(clock_shim)
 add_subdirectory(disk_shim)

@@ -15,9 +15,9 @@
 #include <optional>
 #include <set>
 
-#include "harness/process/clock_control.hpp"
-#include "harness/process/links.hpp"
-#include "harness/process/node_change.hpp"
+#include "harness/process/link/links.hpp"
+#include "harness/process/node/clock_control.hpp"
+#include "harness/process/node/node_change.hpp"
 #include "harness/run/run.hpp"
 #include "nemesis/active_faults.hpp"
 

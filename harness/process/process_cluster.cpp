@@ -13,16 +13,16 @@
 
 #include "checker/progress.hpp"
 #include "harness/failure.hpp"
-#include "harness/process/clock_control.hpp"
-#include "harness/process/clock_support.hpp"
 #include "harness/process/cpu_waits.hpp"
 #include "harness/process/fault_injector.hpp"
-#include "harness/process/node_disks.hpp"
-#include "harness/process/node_logs.hpp"
-#include "harness/process/node_process.hpp"
-#include "harness/process/service_wiring.hpp"
-#include "harness/process/socket_wiring.hpp"
-#include "harness/process/stdio_wiring.hpp"
+#include "harness/process/node/clock_control.hpp"
+#include "harness/process/node/clock_support.hpp"
+#include "harness/process/node/node_disks.hpp"
+#include "harness/process/node/node_logs.hpp"
+#include "harness/process/node/node_process.hpp"
+#include "harness/process/service/service_wiring.hpp"
+#include "harness/process/socket/socket_wiring.hpp"
+#include "harness/process/stdio/stdio_wiring.hpp"
 #include "harness/process/thread_times.hpp"
 #include "harness/run/exits.hpp"
 
@@ -247,8 +247,8 @@ class ProcessCluster::Impl final : private FaultSurface {
                    : make_stdio_wiring(io_, plan, {.show_logs = options.show_logs}, news);
     }
 
-    Command command(const Options& options, NodeId node, const std::string& directory) {
-        Command command = wiring_->command(node, directory);
+    os::Command command(const Options& options, NodeId node, const std::string& directory) {
+        os::Command command = wiring_->command(node, directory);
         // A plan without clock faults runs the nodes as they are.
         if (const auto clock = clocks_.find(node); clock != clocks_.end()) {
             command.environment.merge(clock_environment(options.clock_shim, clock->second->path()));
@@ -259,7 +259,7 @@ class ProcessCluster::Impl final : private FaultSurface {
 
     NodeProcess::Events node_events() {
         return {.spawning =
-                    [this](NodeId node, Command& command) {
+                    [this](NodeId node, os::Command& command) {
                         if (empty_.erase(node) > 0) {
                             empty_data(node);
                         }
@@ -386,7 +386,7 @@ class ProcessCluster::Impl final : private FaultSurface {
     }
 
     [[nodiscard]] std::string about(NodeId node, const std::string& what) const {
-        const Command& command = nodes_.at(node)->command();
+        const os::Command& command = nodes_.at(node)->command();
         return fmt::format("node n{} {}\n  command: {}\n  last output ({}):\n{}",
                            node,
                            what,

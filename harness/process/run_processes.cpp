@@ -13,13 +13,13 @@
 
 #include "checker/trace/trace.hpp"
 #include "harness/failure.hpp"
-#include "harness/process/clock_support.hpp"
+#include "harness/os/sparse_files.hpp"
+#include "harness/os/user_namespace.hpp"
+#include "harness/process/node/clock_support.hpp"
 #include "harness/process/process_cluster.hpp"
 #include "harness/process/real_time_driver.hpp"
 #include "harness/process/run_follower.hpp"
-#include "harness/process/sparse_files.hpp"
 #include "harness/process/trace_numbers.hpp"
-#include "harness/process/user_namespace.hpp"
 #include "harness/run/early_end.hpp"
 #include "harness/run/fault_retries.hpp"
 #include "harness/systems/system.hpp"
@@ -118,7 +118,7 @@ RunRecord run_processes(const Plan& plan, const ProcessOptions& options) {
     const systems::System& system = system_of(plan);
     require_program(plan.program.empty() ? options.node_binary : plan.program.front());
     if (!plan.service.empty() && !plan.loopback) {
-        gain_network_rights();  // No thread exists yet.
+        os::gain_network_rights();  // No thread exists yet.
     }
     Run run(plan);
     RunFollower follower(plan, options);
@@ -176,7 +176,7 @@ RunRecord run_processes(const Plan& plan, const ProcessOptions& options) {
         record.wiring_checks = cluster.checks();
         record.unplanned_exits = cluster.crashed_at_start();
     }
-    free_trailing_zeros(options.run_directory + "/nodes");
+    os::free_trailing_zeros(options.run_directory + "/nodes");
     record.realised = run.realised();
     record.events = recorder.take_events();
     follower.end(record);

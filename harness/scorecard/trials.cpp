@@ -5,8 +5,8 @@
 
 #include "harness/failure.hpp"
 #include "harness/judge/judge.hpp"
+#include "harness/os/own_program.hpp"
 #include "harness/plan/swarm.hpp"
-#include "harness/process/own_program.hpp"
 #include "harness/process/run_processes.hpp"
 #include "harness/sim/simulate.hpp"
 
@@ -77,7 +77,7 @@ RunRecord run_on_real_processes(const Plan& plan, const std::atomic<int>& stop_r
     const TemporaryDirectory directory;
     return process::run_processes(plan,
                                   {.run_directory = directory.path(),
-                                   .node_binary = process::beside_own_program("raft-node"),
+                                   .node_binary = os::beside_own_program("raft-node"),
                                    .stop_requests = &stop_requests});
 }
 

@@ -9,10 +9,10 @@
 #include <boost/asio/io_context.hpp>
 #include <fmt/format.h>
 
-#include "harness/process/link_thread.hpp"
-#include "harness/process/node_network.hpp"
-#include "harness/process/packet_switch.hpp"
-#include "harness/process/user_namespace.hpp"
+#include "harness/os/user_namespace.hpp"
+#include "harness/process/link/link_thread.hpp"
+#include "harness/process/netns/node_network.hpp"
+#include "harness/process/netns/packet_switch.hpp"
 
 namespace {
 
@@ -42,7 +42,7 @@ double time_ms(const Work& work) {
 }  // namespace
 
 int main() {
-    gain_network_rights();
+    squall::harness::os::gain_network_rights();
     std::unique_ptr<NodeNetwork> network;
     std::vector<double> times;
     for (int i = 0; i < set_ups; ++i) {

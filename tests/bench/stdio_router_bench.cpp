@@ -14,7 +14,7 @@
 #include <fmt/format.h>
 
 #include "harness/maelstrom/messages.hpp"
-#include "harness/process/boost_process.hpp"
+#include "harness/os/boost_process.hpp"
 #include "harness/process/process_cluster.hpp"
 #include "harness/systems/system.hpp"
 
@@ -108,7 +108,7 @@ class Bench {
 };
 
 double bare_latency(const std::string& program) {
-    namespace bp = process::boost_process;
+    namespace bp = os::boost_process;
     bp::pipe input;
     bp::pipe output;
     bp::child child(program, bp::std_in<input, bp::std_out> output);

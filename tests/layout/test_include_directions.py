@@ -43,9 +43,7 @@ MAY_INCLUDE = {
     # Of the Raft only the names of its switchable bugs.
     "harness/systems": PLANNED | {"raft/zoo"},
     "harness/maelstrom": JUDGED | {"harness/run"},
-    # It judges a run while the run goes on.
-    "harness/process": PLANNED | {
-        "checker/trace", "harness/judge", "harness/maelstrom", "harness/services", "harness/systems"},
+    "harness/os": {"harness"},
     "harness/sim": PLANNED | {"checker/trace", "raft", "raft/storage", "raft/replica", "raft/server", "raft/zoo"},
     "harness/explore": {"history", "harness", "harness/sim", "raft", "raft/zoo"},
     "harness/report": RUN | {"checker/trace", "checker/transactions"},
@@ -57,12 +55,18 @@ MAY_INCLUDE = {
     "harness/compare": RUN | {"checker/trace", "harness/report"},
     "harness/compare/runner": RUN | {"harness/compare", "harness/sim"},
 }
+# The parts of the process driver, from the bottom up. Parts on one level do not include each other.
+below = RUN | {"checker/trace", "harness/maelstrom", "harness/os", "harness/services", "harness/systems"}
+for level in (["/clock_shim", "/disk_shim"], ["/node"], ["/link"], ["/socket", "/stdio", "/netns"], ["/service"], [""]):
+    MAY_INCLUDE |= {"harness/process" + part: below for part in level}
+    below = below | {"harness/process" + part for part in level}
 # What runs an experiment, and what runs many: each knows what stands before it.
 MAY_INCLUDE["harness/experiment"] = RUN | {
-    "checker/trace", "harness/maelstrom", "harness/process", "harness/report", "harness/shrink", "harness/sim",
-    "harness/services", "harness/systems", "harness/triage",
+    "checker/trace", "harness/maelstrom", "harness/os", "harness/process", "harness/process/node", "harness/report",
+    "harness/shrink", "harness/sim", "harness/services", "harness/systems", "harness/triage",
 }
 WITH_EXPERIMENTS = MAY_INCLUDE["harness/experiment"] | {"harness/experiment"}
+MAY_INCLUDE["harness/check"] = WITH_EXPERIMENTS | {"checker/transactions", "history/formats"}
 MAY_INCLUDE["harness/scorecard"] = WITH_EXPERIMENTS | {"raft/zoo"}
 MAY_INCLUDE["harness/suite/work"] = WITH_EXPERIMENTS | {"harness/suite", "harness/store", "harness/toml", "harness/triage"}
 MAY_INCLUDE["harness/compare/work"] = WITH_EXPERIMENTS | {"harness/compare"}
@@ -85,7 +89,7 @@ IMPURE = re.compile(
 IMPURE_ALLOWED = {"history/recorder.cpp", "checker/dispatch.cpp"}
 HEAVY = re.compile(r"#\s*include\s+<(boost/(asio|beast|process)[^>]*|nlohmann/json\.hpp|CLI/[^>]*)>")
 # What these headers are for needs them; few files include one.
-HEAVY_ALLOWED = ("harness/process/", "raft/api/examples/", "raft/net/", "raft/node/")
+HEAVY_ALLOWED = ("harness/os/", "harness/process/", "raft/api/examples/", "raft/net/", "raft/node/")
 
 
 def folder_of(path: str) -> str:

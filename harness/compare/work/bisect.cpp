@@ -14,8 +14,8 @@
 #include "harness/compare/work/scratch.hpp"
 #include "harness/exit_code.hpp"
 #include "harness/experiment/process_run.hpp"
-#include "harness/experiment/tool.hpp"
 #include "harness/failure.hpp"
+#include "harness/os/tool.hpp"
 #include "harness/remark.hpp"
 
 namespace squall::harness::compare::work {
@@ -81,11 +81,11 @@ class Repository {
     [[nodiscard]] std::optional<std::string> build(const Commit& commit,
                                                    const std::string& command) {
         git({"-C", tree_, "checkout", "--quiet", "--force", "--detach", commit.id}, "git checkout");
-        const experiment::ToolResult result =
-            experiment::run_tool({.words = {"sh", "-c", "cd \"$0\" && " + command, tree_},
-                                  .log = log_,
-                                  .limit = commit_build_limit,
-                                  .stop_requests = &stop_requests_});
+        const os::ToolResult result =
+            os::run_tool({.words = {"sh", "-c", "cd \"$0\" && " + command, tree_},
+                          .log = log_,
+                          .limit = commit_build_limit,
+                          .stop_requests = &stop_requests_});
         return result.code == 0 ? std::nullopt : std::optional(result.output);
     }
 
@@ -97,7 +97,7 @@ class Repository {
   private:
     std::string git(std::vector<std::string> words, const std::string& problem) {
         words.insert(words.begin(), "git");
-        const experiment::ToolResult result = experiment::run_tool(
+        const os::ToolResult result = os::run_tool(
             {.words = std::move(words), .log = log_, .stop_requests = &stop_requests_});
         if (result.code != 0) {
             throw UsageError(fmt::format("{}: {}", problem, result.output));
@@ -253,7 +253,7 @@ class Search {
                                           .until_violation = true,
                                           .until_check = check_});
         if (stop_requests_ > 0) {
-            throw experiment::Interrupted();  // What was cut short is no clean run.
+            throw os::Interrupted();  // What was cut short is no clean run.
         }
         void_ = run.results.verdict == RunVerdict::void_run;
         for (const checker::Check& check : run.results.checks) {

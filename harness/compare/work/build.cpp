@@ -13,8 +13,8 @@
 #include <fmt/format.h>
 
 #include "harness/compare/work/scratch.hpp"
-#include "harness/experiment/tool.hpp"
 #include "harness/failure.hpp"
+#include "harness/os/tool.hpp"
 #include "history/random.hpp"
 
 namespace squall::harness::compare::work {
@@ -96,12 +96,12 @@ class Builder {
         } else {
             write_graft(*options_.finished);
         }
-        experiment::ToolResult node = ninja("raft-node");
+        os::ToolResult node = ninja("raft-node");
         if (node.code != 0) {
             require_same_checkout();
             throw failed(node, "raft-node");
         }
-        const experiment::ToolResult simulator = ninja("squall-runner");
+        const os::ToolResult simulator = ninja("squall-runner");
         require_same_checkout();
         keep(simulator.code == 0 ? "" : problem_with(simulator, "squall-runner"));
         drop_oldest();
@@ -167,32 +167,31 @@ class Builder {
         }
         std::error_code ignored;
         fs::remove(note, ignored);
-        const experiment::ToolResult result = call(std::move(words));
+        const os::ToolResult result = call(std::move(words));
         if (result.code != 0) {
             throw failed(result, "");
         }
         std::ofstream(note, std::ios::binary) << wanted;
     }
 
-    [[nodiscard]] std::string problem_with(const experiment::ToolResult& result,
+    [[nodiscard]] std::string problem_with(const os::ToolResult& result,
                                            const std::string& target) const {
         return !target.empty() && result.output.find("unknown target") != std::string::npos
                    ? fmt::format("this revision is too old: it has no {}\n", target)
                    : complaints(result.output, source_.string());
     }
 
-    [[nodiscard]] BuildError failed(const experiment::ToolResult& result,
-                                    const std::string& target) const {
+    [[nodiscard]] BuildError failed(const os::ToolResult& result, const std::string& target) const {
         return {fmt::format("the {}, {},", options_.role, side_.name),
                 problem_with(result, target)};
     }
 
-    experiment::ToolResult ninja(const std::string& target) {
+    os::ToolResult ninja(const std::string& target) {
         return call({"ninja", "-C", build_.string(), "-j", std::to_string(options_.jobs), target});
     }
 
-    experiment::ToolResult call(std::vector<std::string> words) {
-        experiment::ToolResult result = experiment::run_tool(
+    os::ToolResult call(std::vector<std::string> words) {
+        os::ToolResult result = os::run_tool(
             {.words = std::move(words),
              // Equal sources are compiled once, wherever the tree stands. Paths outside
              // stay as they are: made relative they would depend on how deep it stands.
@@ -271,9 +270,9 @@ std::optional<compare::FinishedBuild> finished_build(GitCheckout& checkout,
     }
     const auto ask = [&](std::vector<std::string> words) {
         words.insert(words.begin(), {"ninja", "-C", finished.build});
-        return experiment::run_tool({.words = std::move(words),
-                                     .log = scratch + "/ninja.log",
-                                     .stop_requests = &stop_requests});
+        return os::run_tool({.words = std::move(words),
+                             .log = scratch + "/ninja.log",
+                             .stop_requests = &stop_requests});
     };
     const auto with_programs = [](std::vector<std::string> words) {
         words.insert(words.end(), programs.begin(), programs.end());

@@ -5,7 +5,7 @@
 #include <utility>
 
 #include "harness/compare/turns.hpp"
-#include "harness/experiment/tool.hpp"
+#include "harness/os/tool.hpp"
 
 namespace squall::harness::compare::work {
 namespace {
@@ -73,7 +73,7 @@ void CompareLanes::work() {
         CompareRunner base(simulators_.base, simulators_.base_log, stop_requests_);
         CompareRunner patch(simulators_.patch, simulators_.patch_log, stop_requests_);
         serve(base, patch);
-    } catch (const experiment::Interrupted&) {
+    } catch (const os::Interrupted&) {
         // What it had under way is lost; the others see the request, too.
     } catch (...) {
         problem = std::current_exception();

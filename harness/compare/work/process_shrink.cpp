@@ -15,9 +15,9 @@
 #include "harness/experiment/process_run.hpp"
 #include "harness/experiment/read_files.hpp"
 #include "harness/experiment/run_directory.hpp"
-#include "harness/experiment/tool.hpp"
 #include "harness/failure.hpp"
-#include "harness/process/own_program.hpp"
+#include "harness/os/own_program.hpp"
+#include "harness/os/tool.hpp"
 #include "harness/remark.hpp"
 #include "harness/shrink/size.hpp"
 
@@ -38,7 +38,7 @@ std::string run_squall_shrink(const CompareSession& session,
                               const std::string& check,
                               std::chrono::nanoseconds search_time) {
     const double seconds = std::chrono::duration<double>(search_time).count();
-    std::vector<std::string> words{process::own_program(),
+    std::vector<std::string> words{os::own_program(),
                                    "shrink",
                                    directory,
                                    "--check",
@@ -51,7 +51,7 @@ std::string run_squall_shrink(const CompareSession& session,
         words.insert(words.end(), {"--node-binary", patch.node_binary});
     }
     const std::string log = directory + "/shrink.log";
-    const experiment::ToolResult result = experiment::run_tool(
+    const os::ToolResult result = os::run_tool(
         {.words = std::move(words),
          .environment = experiment::called_the_same(),
          .log = log,
@@ -82,7 +82,7 @@ std::uint64_t failures_of_base(const CompareSession& session,
                                           .until_violation = true,
                                           .until_check = check});
         if (session.stop_requests > 0) {
-            throw experiment::Interrupted();
+            throw os::Interrupted();
         }
         const checker::Check* found = find_check(run.results, check);
         const bool fails = found != nullptr && found->verdict == checker::Verdict::invalid;

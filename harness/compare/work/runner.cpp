@@ -14,9 +14,9 @@
 #include <nlohmann/json.hpp>
 
 #include "harness/compare/recorded_run.hpp"
-#include "harness/experiment/tool.hpp"
 #include "harness/failure.hpp"
-#include "harness/process/child.hpp"
+#include "harness/os/child.hpp"
+#include "harness/os/tool.hpp"
 #include "harness/run/members.hpp"
 #include "history/text_input.hpp"
 #include "workloads/workload.hpp"
@@ -57,11 +57,11 @@ class CompareRunner::Pipes {
         ::fcntl(out_, F_SETFL, O_NONBLOCK);
         try {
             child_.emplace(io_,
-                           process::Command{.program = program,
-                                            .arguments = {},
-                                            .log_file = log,
-                                            .input = to[0],
-                                            .output = from[1]},
+                           os::Command{.program = program,
+                                       .arguments = {},
+                                       .log_file = log,
+                                       .input = to[0],
+                                       .output = from[1]},
                            [](int /*status*/) {});
         } catch (...) {
             close_all(to[0], from[1]);
@@ -118,7 +118,7 @@ class CompareRunner::Pipes {
     /// After it is gone.
     std::string describe_end() {
         if (child_->wait(std::chrono::seconds(5)) && child_->status()) {
-            return process::describe_exit(*child_->status());
+            return os::describe_exit(*child_->status());
         }
         return "no answer";
     }
@@ -140,7 +140,7 @@ class CompareRunner::Pipes {
         pollfd poller{file, what, 0};
         ::poll(&poller, 1, 200);
         if (stop_requests_ > 0) {
-            throw experiment::Interrupted();
+            throw os::Interrupted();
         }
         if (Clock::now() > deadline) {
             throw Late();
@@ -159,7 +159,7 @@ class CompareRunner::Pipes {
     boost::asio::io_context io_;
     int in_ = -1;
     int out_ = -1;
-    std::optional<process::Child> child_;
+    std::optional<os::Child> child_;
     std::string buffer_;
 };
 

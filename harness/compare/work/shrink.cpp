@@ -9,7 +9,7 @@
 #include "harness/compare/work/process_shrink.hpp"
 #include "harness/experiment/failed_run.hpp"
 #include "harness/experiment/live_line.hpp"
-#include "harness/experiment/tool.hpp"
+#include "harness/os/tool.hpp"
 #include "harness/remark.hpp"
 #include "harness/shrink/session.hpp"
 #include "harness/shrink/size.hpp"
@@ -127,7 +127,7 @@ void shrink_failures(CompareSession& session,
                 shrink_on_processes(session, sides.real_base, sides.real_patch, failure, left);
             }
         }
-    } catch (const experiment::Interrupted&) {
+    } catch (const os::Interrupted&) {
         session.found.interrupted = true;
     }
     CompareSession::hide_progress();

@@ -10,7 +10,7 @@
 
 #include "harness/compare/work/scratch.hpp"
 #include "harness/failure.hpp"
-#include "harness/process/find_program.hpp"
+#include "harness/os/find_program.hpp"
 #include "harness/remark.hpp"
 #include "harness/shell_word.hpp"
 
@@ -20,7 +20,7 @@ namespace {
 namespace fs = std::filesystem;
 
 std::string program_path(const std::string& flag, const std::string& name) {
-    std::string found = process::find_program(name, ".");
+    std::string found = os::find_program(name, ".");
     if (found.empty()) {
         throw UsageError(fmt::format("{}: there is no program \"{}\"", flag, name));
     }

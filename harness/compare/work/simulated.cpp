@@ -5,7 +5,7 @@
 
 #include "harness/compare/profiles.hpp"
 #include "harness/compare/work/faults.hpp"
-#include "harness/experiment/tool.hpp"
+#include "harness/os/tool.hpp"
 #include "harness/tier.hpp"
 
 namespace squall::harness::compare::work {
@@ -59,7 +59,7 @@ void SimulatedPairs::go(CompareSession::Clock::time_point until) {
             take(std::move(*done));
             show();
         }
-    } catch (const experiment::Interrupted&) {
+    } catch (const os::Interrupted&) {
         session_.found.interrupted = true;
     }
 }

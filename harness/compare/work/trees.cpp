@@ -12,8 +12,8 @@
 #include <fmt/ranges.h>
 
 #include "harness/compare/patch_text.hpp"
-#include "harness/experiment/tool.hpp"
 #include "harness/failure.hpp"
+#include "harness/os/tool.hpp"
 #include "history/text_input.hpp"
 
 namespace squall::harness::compare::work {
@@ -86,10 +86,10 @@ GitCheckout::Answer GitCheckout::git(std::vector<std::string> words,
                                      const std::string& index,
                                      const std::string& files) {
     words.insert(words.begin(), {"git", "-C", root_, "-c", "core.quotePath=false"});
-    experiment::ToolCall call{.words = std::move(words),
-                              .environment = {{"LC_ALL", "C"}, {"GIT_OPTIONAL_LOCKS", "0"}},
-                              .log = scratch_ + "/git.log",
-                              .stop_requests = &stop_requests_};
+    os::ToolCall call{.words = std::move(words),
+                      .environment = {{"LC_ALL", "C"}, {"GIT_OPTIONAL_LOCKS", "0"}},
+                      .log = scratch_ + "/git.log",
+                      .stop_requests = &stop_requests_};
     if (!objects_.empty()) {
         call.environment["GIT_OBJECT_DIRECTORY"] = scratch_ + "/objects";
         call.environment["GIT_ALTERNATE_OBJECT_DIRECTORIES"] = objects_;
@@ -101,7 +101,7 @@ GitCheckout::Answer GitCheckout::git(std::vector<std::string> words,
     if (!files.empty()) {
         call.environment["GIT_WORK_TREE"] = files;
     }
-    experiment::ToolResult result = experiment::run_tool(call);
+    os::ToolResult result = os::run_tool(call);
     if (result.code == 127) {
         throw Failure("git is not installed; apt-get install git");
     }

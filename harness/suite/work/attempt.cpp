@@ -17,7 +17,7 @@
 #include "harness/experiment/run_directory.hpp"
 #include "harness/failure.hpp"
 #include "harness/judge/results.hpp"
-#include "harness/process/child.hpp"
+#include "harness/os/child.hpp"
 #include "harness/report/words.hpp"
 #include "harness/suite/fault_states.hpp"
 #include "harness/suite/sweep_summary.hpp"
@@ -199,9 +199,8 @@ store::AttemptEnd read_attempt(const AttemptOrder& order, const AttemptExit& exi
                                  last_words(log));
     } else if (!WIFEXITED(exit.wait_status) || WEXITSTATUS(exit.wait_status) > 2) {
         end.verdict = "void";
-        end.reason = fmt::format("{}; {}",
-                                 process::describe_exit(exit.wait_status),
-                                 why_void(order.directory + "/run", log));
+        end.reason = fmt::format(
+            "{}; {}", os::describe_exit(exit.wait_status), why_void(order.directory + "/run", log));
     } else {
         end.verdict = verdict_of_code(WEXITSTATUS(exit.wait_status));
         try {

@@ -19,13 +19,13 @@ void SuiteChildren::start(std::uint32_t cell,
                           std::chrono::milliseconds timeout) {
     const auto now = SuiteClock::Steady::now();
     Running running{.task = std::move(task), .begun = now, .killed_at = now + timeout};
-    running.child = std::make_unique<process::Child>(
-        io_,
-        process::Command{.program = program_,
-                         .arguments = std::move(arguments),
-                         .log_file = log,
-                         .environment = experiment::called_the_same()},
-        [this, cell](int status) { ended(cell, status); });
+    running.child =
+        std::make_unique<os::Child>(io_,
+                                    os::Command{.program = program_,
+                                                .arguments = std::move(arguments),
+                                                .log_file = log,
+                                                .environment = experiment::called_the_same()},
+                                    [this, cell](int status) { ended(cell, status); });
     running_.emplace(cell, std::move(running));
 }
 

@@ -11,7 +11,7 @@
 #include <string>
 #include <vector>
 
-#include "harness/process/child.hpp"
+#include "harness/os/child.hpp"
 #include "harness/suite/cell_course.hpp"
 #include "harness/suite/work/clock.hpp"
 #include "harness/suite/work/ledger.hpp"
@@ -71,7 +71,7 @@ class SuiteChildren {
         SuiteClock::Steady::time_point begun;
         SuiteClock::Steady::time_point killed_at;
         bool timed_out = false;
-        std::unique_ptr<process::Child> child = nullptr;
+        std::unique_ptr<os::Child> child = nullptr;
     };
 
     void ended(std::uint32_t cell, int status);

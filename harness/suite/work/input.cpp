@@ -17,8 +17,8 @@
 #include "harness/experiment/service.hpp"
 #include "harness/failure.hpp"
 #include "harness/judge/workload_checks.hpp"
-#include "harness/process/find_program.hpp"
-#include "harness/process/own_program.hpp"
+#include "harness/os/find_program.hpp"
+#include "harness/os/own_program.hpp"
 #include "harness/remark.hpp"
 #include "harness/systems/service.hpp"
 #include "harness/systems/system.hpp"
@@ -41,7 +41,7 @@ bool is_there(const fs::path& path) {
 /// The folders that may have suites/: scripts/ of the working directory, then the one that came
 /// with this program.
 std::vector<fs::path> folders_with_suites() {
-    return {"scripts", fs::path(process::shipped_folder("suites", "scripts/suites")).parent_path()};
+    return {"scripts", fs::path(os::shipped_folder("suites", "scripts/suites")).parent_path()};
 }
 
 std::vector<std::string> names_of_suites() {
@@ -113,7 +113,7 @@ suite::Vocabulary suite_vocabulary(const std::string& suite_file) {
     suite::Vocabulary vocabulary;
     vocabulary.find_program = [folder =
                                    fs::absolute(suite_file).parent_path()](const std::string& bin) {
-        return process::find_program(bin, folder.string());
+        return os::find_program(bin, folder.string());
     };
     vocabulary.describe = [folder = fs::absolute(suite_file).parent_path()](
                               const std::string& system, const std::vector<std::string>& settings) {

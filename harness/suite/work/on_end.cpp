@@ -3,8 +3,8 @@
 #include <chrono>
 #include <filesystem>
 
-#include "harness/experiment/tool.hpp"
 #include "harness/failure.hpp"
+#include "harness/os/tool.hpp"
 #include "harness/remark.hpp"
 #include "history/text_input.hpp"
 
@@ -26,7 +26,7 @@ void run_on_end(const suite::SuiteFile& file,
     const std::string folder =
         std::filesystem::absolute(suite_path).parent_path().lexically_normal().string();
     try {
-        const experiment::ToolResult result = experiment::run_tool(
+        const os::ToolResult result = os::run_tool(
             {.words = {"sh",
                        "-c",
                        R"(cd "$0" || exit; command=$2; set -- "$1"; eval "$command")",

@@ -6,7 +6,7 @@
 
 #include <fmt/format.h>
 
-#include "harness/process/child.hpp"
+#include "harness/os/child.hpp"
 #include "harness/suite/process_shrink.hpp"
 #include "harness/suite/work/failure.hpp"
 #include "harness/tier.hpp"
@@ -95,9 +95,8 @@ std::optional<store::NewFailure> SuiteShrinker::result(const suite::FailedIn& wh
             const bool unknown = WIFEXITED(wait_status) && WEXITSTATUS(wait_status) == 2;
             say_not_shrunk(failure,
                            timed_out ? "shrinking took too long"
-                           : unknown
-                               ? "it did not fail again"
-                               : "shrinking ended with " + process::describe_exit(wait_status));
+                           : unknown ? "it did not fail again"
+                                     : "shrinking ended with " + os::describe_exit(wait_status));
         }
         groups_.add(where, failure);
         return failure;

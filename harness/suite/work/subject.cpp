@@ -15,10 +15,10 @@
 
 #include "harness/experiment/process_run.hpp"
 #include "harness/experiment/tested_system.hpp"
-#include "harness/experiment/tool.hpp"
 #include "harness/experiment/version.hpp"
 #include "harness/failure.hpp"
-#include "harness/process/own_program.hpp"
+#include "harness/os/own_program.hpp"
+#include "harness/os/tool.hpp"
 #include "harness/tier.hpp"
 #include "history/text_input.hpp"
 
@@ -32,14 +32,14 @@ std::string version_said(const suite::Program& program, const std::string& suite
     constexpr std::size_t shown_max = 300;
     const fs::path log =
         fs::temp_directory_path() / fmt::format("squall-version-{}.log", ::getpid());
-    const experiment::ToolResult result =
-        experiment::run_tool({.words = {"sh",
-                                        "-c",
-                                        "cd \"$0\" && eval \"$1\"",
-                                        fs::absolute(suite_path).parent_path().string(),
-                                        program.version_command},
-                              .log = log.string(),
-                              .limit = patience});
+    const os::ToolResult result =
+        os::run_tool({.words = {"sh",
+                                "-c",
+                                "cd \"$0\" && eval \"$1\"",
+                                fs::absolute(suite_path).parent_path().string(),
+                                program.version_command},
+                      .log = log.string(),
+                      .limit = patience});
     std::error_code ignored;
     fs::remove(log, ignored);
     if (result.code != 0) {
@@ -98,7 +98,7 @@ std::string identity_of(const suite::Cell& cell,
     std::string all = version + "\n" + said + "\n" + cell.like.bug + "\n" + cell.like.service;
     const std::vector<std::string> words = cell.tier == Tier::processes
                                                ? experiment::node_command(cell.like, "")
-                                               : std::vector{process::own_program()};
+                                               : std::vector{os::own_program()};
     for (const std::string& word : words) {
         std::error_code ignored;
         all += "\n" + word;
@@ -113,7 +113,7 @@ JudgedProgram judged_program(const suite::Cell& cell,
                              const std::string& said,
                              const std::string& directory) {
     JudgedProgram program;
-    program.folder = fs::path(process::own_program()).parent_path().string();
+    program.folder = fs::path(os::own_program()).parent_path().string();
     for (const std::string& word : cell.like.program) {
         std::error_code ignored;
         if (fs::is_regular_file(word, ignored)) {
@@ -191,7 +191,7 @@ std::optional<std::uint64_t> commits_between(const std::string& earlier,
     }
     try {
         const std::string log = directory + "/git.log";
-        const experiment::ToolResult git = experiment::run_tool(
+        const os::ToolResult git = os::run_tool(
             {.words = {"git", "-C", folder, "rev-list", "--count", from + ".." + to, "--"},
              .environment = {{"GIT_OPTIONAL_LOCKS", "0"}},
              .log = log,

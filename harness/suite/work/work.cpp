@@ -9,7 +9,7 @@
 #include <fmt/format.h>
 
 #include "checker/progress.hpp"
-#include "harness/process/child.hpp"
+#include "harness/os/child.hpp"
 #include "harness/run/exits.hpp"
 #include "harness/suite/work/attempt.hpp"
 #include "harness/suite/work/failure.hpp"
@@ -144,7 +144,7 @@ bool SuiteWork::stopped_with(int wait_status) const {
     // The child may have heard of it before we do.
     const auto deadline = SuiteClock::Steady::now() + stop_takes_at_most;
     const bool asked =
-        WIFSIGNALED(wait_status) && checker::ended_on_request(process::describe_exit(wait_status));
+        WIFSIGNALED(wait_status) && checker::ended_on_request(os::describe_exit(wait_status));
     while (asked && *options_.stop_requests == 0 && SuiteClock::Steady::now() < deadline) {
         std::this_thread::sleep_for(std::chrono::milliseconds(10));
     }

@@ -1,4 +1,4 @@
-#include "harness/process/addresses.hpp"
+#include "harness/process/link/addresses.hpp"
 
 #include <fstream>
 #include <set>

@@ -41,7 +41,7 @@ def main():
         with tempfile.TemporaryDirectory() as scratch:
             lay_out(Path(scratch) / "boost", inner_namespace)
             command = [compiler, "-std=c++20", "-fsyntax-only", "-isystem", scratch, "-I", str(root)]
-            subprocess.run([*command, str(root / "harness/process/child.cpp")], check=True)
+            subprocess.run([*command, str(root / "harness/os/child.cpp")], check=True)
 
 
 if __name__ == "__main__":

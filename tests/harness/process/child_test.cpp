@@ -1,4 +1,4 @@
-#include "harness/process/child.hpp"
+#include "harness/os/child.hpp"
 
 #include <csignal>
 #include <poll.h>
@@ -27,15 +27,16 @@ namespace {
 
 class Children : public ::testing::Test {
   protected:
-    std::unique_ptr<Child> spawn(const std::string& script) {
+    std::unique_ptr<os::Child> spawn(const std::string& script) {
         return spawn_program("/bin/sh", {"-c", script});
     }
 
-    std::unique_ptr<Child> spawn_program(const std::string& program,
-                                         std::vector<std::string> arguments) {
-        return std::make_unique<Child>(io,
-                                       Command{program, std::move(arguments), directory / "log"},
-                                       [this](int status) { exited = status; });
+    std::unique_ptr<os::Child> spawn_program(const std::string& program,
+                                             std::vector<std::string> arguments) {
+        return std::make_unique<os::Child>(
+            io, os::Command{program, std::move(arguments), directory / "log"}, [this](int status) {
+                exited = status;
+            });
     }
 
     bool until(const std::function<bool()>& condition) { return run_until(io, condition); }
@@ -53,7 +54,7 @@ TEST_F(Children, ReportTheirExit) {
     const auto child = spawn("exit 3");
 
     EXPECT_TRUE(until([&] { return exited.has_value(); }));
-    EXPECT_EQ(describe_exit(*exited), "exit code 3");
+    EXPECT_EQ(os::describe_exit(*exited), "exit code 3");
     EXPECT_FALSE(child->running());
 }
 
@@ -66,7 +67,7 @@ TEST_F(Children, AreNotLostForAnEventThatWasNotTheirs) {
     stream_descriptor handled(io, first[0]);
     stream_descriptor closed(io, second[0]);
     closed.async_wait(stream_descriptor::wait_read, [](const auto&) {});
-    std::unique_ptr<Child> child;
+    std::unique_ptr<os::Child> child;
     handled.async_wait(stream_descriptor::wait_read, [&](const auto&) {
         closed.close();
         child = spawn("exec sleep 60");
@@ -86,7 +87,7 @@ TEST_F(Children, ReportTheSignalThatEndedThem) {
     const auto child = spawn("kill -ABRT $$");
 
     EXPECT_TRUE(until([&] { return exited.has_value(); }));
-    EXPECT_EQ(describe_exit(*exited), "signal 6 (Aborted)");
+    EXPECT_EQ(os::describe_exit(*exited), "signal 6 (Aborted)");
 }
 
 TEST_F(Children, AppendBothOutputsToTheLog) {
@@ -138,7 +139,7 @@ TEST_F(Children, DieWhileStopped) {
     child->signal(SIGKILL);
 
     EXPECT_TRUE(until([&] { return exited.has_value(); }));
-    EXPECT_EQ(describe_exit(*exited), "signal 9 (Killed)");
+    EXPECT_EQ(os::describe_exit(*exited), "signal 9 (Killed)");
 }
 
 TEST_F(Children, AreGoneWhenTheirOwnerIs) {
@@ -155,7 +156,7 @@ TEST_F(Children, TakeTheirOwnChildrenWithThem) {
     const auto child = spawn("sleep 1000 & echo $!; exit 4");
 
     EXPECT_TRUE(until([&] { return exited.has_value(); }));
-    EXPECT_EQ(describe_exit(*exited), "exit code 4");
+    EXPECT_EQ(os::describe_exit(*exited), "exit code 4");
     // A zombie may stay until somebody reaps it.
     const std::string grandchild = "/proc/" + log().substr(0, log().size() - 1) + "/cmdline";
     EXPECT_TRUE(until([&] { return read_file(grandchild).empty(); }));

@@ -1,4 +1,4 @@
-#include "harness/process/http_connection.hpp"
+#include "harness/process/service/http_connection.hpp"
 
 #include <array>
 #include <memory>

@@ -1,4 +1,4 @@
-#include "harness/process/link_proxy.hpp"
+#include "harness/process/socket/link_proxy.hpp"
 
 #include <algorithm>
 #include <chrono>

@@ -1,4 +1,4 @@
-#include "harness/process/link_queue.hpp"
+#include "harness/process/link/link_queue.hpp"
 
 #include <chrono>
 #include <string>

@@ -1,4 +1,4 @@
-#include "harness/process/node_logs.hpp"
+#include "harness/process/node/node_logs.hpp"
 
 #include <fstream>
 #include <string>
@@ -6,7 +6,7 @@
 #include <boost/asio/io_context.hpp>
 #include <gtest/gtest.h>
 
-#include "harness/process/child.hpp"
+#include "harness/os/child.hpp"
 #include "support.hpp"
 
 namespace squall::harness::process::test {
@@ -52,7 +52,7 @@ TEST(Logs, AreTrimmedWhenTheyGrowTooLong) {
 TEST(LastWords, AreBoundedWhileTheNodeWrites) {
     const TemporaryDirectory directory;
     boost::asio::io_context io;
-    const Child writer(
+    const os::Child writer(
         io, {"/bin/sh", {"-c", "exec head -c 300000000 /dev/zero"}, directory / "log"}, [](int) {});
     ASSERT_TRUE(run_until(io, [&] { return !read_file(directory / "log").empty(); }));
 

@@ -1,4 +1,4 @@
-#include "harness/process/node_network.hpp"
+#include "harness/process/netns/node_network.hpp"
 
 #include <algorithm>
 #include <arpa/inet.h>
@@ -15,9 +15,9 @@
 #include <gtest/gtest.h>
 
 #include "harness/failure.hpp"
-#include "harness/process/child.hpp"
-#include "harness/process/link_thread.hpp"
-#include "harness/process/packet_switch.hpp"
+#include "harness/os/child.hpp"
+#include "harness/process/link/link_thread.hpp"
+#include "harness/process/netns/packet_switch.hpp"
 #include "support.hpp"
 
 namespace squall::harness::process::test {
@@ -40,7 +40,7 @@ class Mailbox {
     Mailbox(const NodeNetwork& network, history::NodeId member) {
         std::thread([&] {
             ASSERT_EQ(::setns(network.name_space(member), CLONE_NEWNET), 0);
-            socket_ = Descriptor(::socket(AF_INET, SOCK_DGRAM | SOCK_CLOEXEC, 0));
+            socket_ = os::Descriptor(::socket(AF_INET, SOCK_DGRAM | SOCK_CLOEXEC, 0));
             const sockaddr_in own = address_of(member);
             ASSERT_EQ(
                 ::bind(socket_.number(), reinterpret_cast<const sockaddr*>(&own), sizeof(own)), 0);
@@ -71,7 +71,7 @@ class Mailbox {
     }
 
   private:
-    Descriptor socket_;
+    os::Descriptor socket_;
 };
 
 class PrivateNetwork : public ::testing::Test {
@@ -144,12 +144,12 @@ TEST_F(PrivateNetwork, ADelayHoldsPacketsBack) {
 TEST_F(PrivateNetwork, ProcessesRunInIt) {
     const TemporaryDirectory directory;
     std::optional<int> exited;
-    const Child child(io,
-                      {.program = "/bin/sh",
-                       .arguments = {"-c", "cat /proc/net/fib_trie"},
-                       .log_file = directory / "log",
-                       .network = network->name_space(2)},
-                      [&](int status) { exited = status; });
+    const os::Child child(io,
+                          {.program = "/bin/sh",
+                           .arguments = {"-c", "cat /proc/net/fib_trie"},
+                           .log_file = directory / "log",
+                           .network = network->name_space(2)},
+                          [&](int status) { exited = status; });
 
     ASSERT_TRUE(run_until(io, [&] { return exited.has_value(); }));
     EXPECT_NE(read_file(directory / "log").find(NodeNetwork::host(2)), std::string::npos);

@@ -1,4 +1,4 @@
-#include "harness/process/node_process.hpp"
+#include "harness/process/node/node_process.hpp"
 
 #include <array>
 #include <string>
@@ -20,7 +20,7 @@ class Nodes : public ::testing::Test {
         return std::make_unique<NodeProcess>(
             io,
             7,
-            Command{"/bin/sh", {"-c", script}, directory / "log"},
+            os::Command{"/bin/sh", {"-c", script}, directory / "log"},
             NodeProcess::Events{.changed = [this](auto, NodeChange change, const std::string& how) {
                 constexpr std::array names{"started", "paused", "resumed", "killed", "died: "};
                 events.push_back(names.at(static_cast<std::size_t>(change)) + how);

@@ -14,7 +14,7 @@
 #include <gtest/gtest.h>
 
 #include "harness/failure.hpp"
-#include "harness/process/child.hpp"
+#include "harness/os/child.hpp"
 #include "history/jsonl.hpp"
 #include "history/operation.hpp"
 #include "support.hpp"
@@ -297,7 +297,7 @@ TEST_F(Runs, NodeThatCrashesAtItsStartIsReported) {
 // The helper runs a plan that pauses nodes for ever; it is killed while they are paused.
 TEST_F(Runs, KilledControllerLeavesNoProcessAndACheckableHistory) {
     boost::asio::io_context io;
-    Child controller(
+    os::Child controller(
         io, {RUN_HELPER, {RAFT_NODE, directory.path()}, directory / "log"}, [](int) {});
     const std::string history_file = directory / "history.jsonl";
     ASSERT_TRUE(run_until(io, [&] {

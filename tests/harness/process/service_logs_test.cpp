@@ -1,4 +1,4 @@
-#include "harness/process/service_logs.hpp"
+#include "harness/process/service/service_logs.hpp"
 
 #include <filesystem>
 #include <fstream>

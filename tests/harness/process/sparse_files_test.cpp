@@ -1,4 +1,4 @@
-#include "harness/process/sparse_files.hpp"
+#include "harness/os/sparse_files.hpp"
 
 #include <filesystem>
 #include <fstream>
@@ -31,7 +31,7 @@ TEST(SparseFiles, WhatWasReservedAndNeverWrittenIsGivenBack) {
     const std::string content = std::string(5000, 'x') + std::string(4 << 20, '\0');
     std::ofstream(path, std::ios::binary) << content;
 
-    const std::uint64_t freed = free_trailing_zeros(directory.path());
+    const std::uint64_t freed = os::free_trailing_zeros(directory.path());
 
     EXPECT_EQ(read(path), content);
     // Not every file system has holes.
@@ -48,10 +48,10 @@ TEST(SparseFiles, FilesWithoutZerosAtTheirEndStay) {
         const std::string content = std::string(size, '\0') + "end";
         std::ofstream(path, std::ios::binary) << content;
 
-        EXPECT_EQ(free_trailing_zeros(directory.path()), 0U);
+        EXPECT_EQ(os::free_trailing_zeros(directory.path()), 0U);
         EXPECT_EQ(read(path), content);
     }
-    EXPECT_EQ(free_trailing_zeros(directory.path() + "/missing"), 0U);
+    EXPECT_EQ(os::free_trailing_zeros(directory.path() + "/missing"), 0U);
 }
 
 }  // namespace

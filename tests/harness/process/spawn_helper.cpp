@@ -5,14 +5,14 @@
 
 #include <boost/asio/io_context.hpp>
 
-#include "harness/process/child.hpp"
+#include "harness/os/child.hpp"
 
 int main(int argc, char** argv) {
     if (argc != 2) {
         return 64;
     }
     boost::asio::io_context io;
-    squall::harness::process::Child child(io, {"/bin/sleep", {"1000"}, argv[1]}, [](int) {});
+    squall::harness::os::Child child(io, {"/bin/sleep", {"1000"}, argv[1]}, [](int) {});
     child.signal(SIGSTOP);
     while (!child.stopped()) {
         ::usleep(1000);

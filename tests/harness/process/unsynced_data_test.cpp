@@ -1,4 +1,4 @@
-#include "harness/process/unsynced_data.hpp"
+#include "harness/process/node/unsynced_data.hpp"
 
 #include <cstdint>
 #include <filesystem>
@@ -7,9 +7,9 @@
 #include <boost/asio/io_context.hpp>
 #include <gtest/gtest.h>
 
-#include "harness/process/child.hpp"
+#include "harness/os/child.hpp"
 #include "harness/process/disk_shim/undo_record.hpp"
-#include "harness/process/preload.hpp"
+#include "harness/process/node/preload.hpp"
 #include "support.hpp"
 
 namespace squall::harness::process::test {
@@ -68,15 +68,15 @@ class UnsyncedData : public ::testing::Test {
     }
 
     void run(const std::string& script) {
-        Command command{"/usr/bin/env",
-                        {"python3", "-c", "import os\npath = '" + file + "'\n" + script},
-                        directory / "out"};
+        os::Command command{"/usr/bin/env",
+                            {"python3", "-c", "import os\npath = '" + file + "'\n" + script},
+                            directory / "out"};
         command.environment = {{disk_shim::folder_variable, directory / "data"},
                                {disk_shim::lists_variable, directory / "lists"}};
         preload(command.environment, DISK_SHIM);
         boost::asio::io_context io;
         std::optional<int> exited;
-        const Child child(io, command, [&](int status) { exited = status; });
+        const os::Child child(io, command, [&](int status) { exited = status; });
         ASSERT_TRUE(run_until(io, [&] { return exited.has_value(); }));
         ASSERT_EQ(*exited, 0) << read_file(directory / "out");
     }

@@ -1,5 +1,5 @@
 // What becomes of each message that Squall carries, with the time as an argument.
-#include "harness/process/carried_messages.hpp"
+#include "harness/process/stdio/carried_messages.hpp"
 
 #include <string>
 #include <vector>

@@ -1,5 +1,5 @@
 // Programs that speak Maelstrom's protocol, well and badly, under the whole harness.
-#include "harness/process/stdio_wiring.hpp"
+#include "harness/process/stdio/stdio_wiring.hpp"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

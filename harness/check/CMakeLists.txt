@@ -1,0 +1,10 @@
+squall_library(
+  squall_harness_check COLD
+  SOURCES check_file.cpp
+          check_jobs.cpp
+          check_page.cpp
+          check_transactions.cpp
+          initial_value.cpp
+          transactions_page.cpp
+  DEPS squall_checker_transactions squall_history_formats squall_harness_experiment
+  THIRD_PARTY fmt::fmt nlohmann_json::nlohmann_json)

@@ -1,0 +1,313 @@
+#include "harness/check/check_file.hpp"
+
+#include <algorithm>
+#include <chrono>
+#include <filesystem>
+#include <system_error>
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+#include <nlohmann/json.hpp>
+
+#include "checker/bank.hpp"
+#include "checker/model.hpp"
+#include "harness/check/check_page.hpp"
+#include "harness/check/check_transactions.hpp"
+#include "harness/check/initial_value.hpp"
+#include "harness/experiment/read_files.hpp"
+#include "harness/failure.hpp"
+#include "harness/judge/workload_checks.hpp"
+#include "history/formats/beginning.hpp"
+#include "history/formats/import.hpp"
+#include "history/text_input.hpp"
+
+namespace squall::harness::check {
+namespace {
+
+namespace fs = std::filesystem;
+namespace formats = history::formats;
+using Json = nlohmann::ordered_json;
+using Clock = std::chrono::steady_clock;
+
+double milliseconds_since(Clock::time_point begin) {
+    return std::chrono::duration<double, std::milli>(Clock::now() - begin).count();
+}
+
+std::string initial_of(const history::CompactHistory& history, const checker::Model& model) {
+    return history::to_text(history.initial.value_or(model.initial()));
+}
+
+/// Another beginning would explain what the first operations found.
+std::string hint_of_beginning(const formats::Imported& imported, const checker::Model& model) {
+    const checker::ObjectShape shape = model.traits().shape;
+    if (shape != checker::ObjectShape::cell && shape != checker::ObjectShape::text) {
+        return "";
+    }
+    const history::CompactHistory& history = imported.history;
+    const history::Value initial = history.initial.value_or(model.initial());
+    for (const history::ValueId found : formats::found_before_written(history)) {
+        const history::Value value = history.values.value(found);
+        if (value != initial) {
+            return hint_of_initial(value);
+        }
+    }
+    return "";
+}
+
+/// `convicted` is called when it is certain that the history is invalid.
+checker::Check judge(formats::Imported& imported,
+                     const checker::Model& model,
+                     const checker::CheckOptions& options,
+                     const std::function<void()>& convicted) {
+    history::CompactHistory& history = imported.history;
+    checker::CheckOptions telling = options;
+    telling.violation_found = [&] {
+        if (!may_begin_with_zero(imported)) {
+            convicted();
+        }
+    };
+    checker::Check check = checker::linearizability_check(history, model, telling);
+    if (check.verdict != checker::Verdict::invalid || !may_begin_with_zero(imported)) {
+        return check;
+    }
+    history.initial = history::Value(0);
+    telling.violation_found = convicted;
+    checker::Check from_zero = checker::linearizability_check(history, model, telling);
+    if (from_zero.verdict != checker::Verdict::invalid) {
+        return from_zero;
+    }
+    history.initial.reset();
+    return check;
+}
+
+/// What the verdict rests on beside the operations, for whoever knows better.
+void add_doubts(const formats::Imported& imported,
+                const checker::Model& model,
+                const CheckFileOptions& options,
+                checker::Check& check) {
+    if (check.verdict != checker::Verdict::invalid) {
+        return;
+    }
+    if (imported.open_line != 0 && !check.evidence.empty() &&
+        check.evidence.back() + 1 == imported.events) {
+        check.details.push_back(
+            fmt::format("this verdict depends only on line {}, the last one; it has no newline and "
+                        "may be incomplete",
+                        imported.open_line));
+    }
+    // Squall's own runs know what their objects begin with.
+    if (options.read.initial || imported.format == formats::Format::jsonl) {
+        return;
+    }
+    if (std::string hint = hint_of_beginning(imported, model); !hint.empty()) {
+        check.details.insert(check.details.begin(), std::move(hint));
+    }
+}
+
+/// The plan of the run that the history is part of; nothing when it is part of none.
+std::optional<Plan> plan_of_run(const std::string& file) {
+    const fs::path plan = fs::path(file).parent_path() / "plan.json";
+    std::error_code ignored;
+    if (fs::path(file).filename() != "history.jsonl" || !fs::exists(plan, ignored)) {
+        return std::nullopt;
+    }
+    try {
+        return experiment::read_plan(plan.string());
+    } catch (const UsageError&) {
+        return std::nullopt;  // A history is judged without its plan as well.
+    }
+}
+
+/// With what the run promised, where no flag says anything else.
+CheckFileOptions completed(CheckFileOptions options, const std::optional<Plan>& run) {
+    if (run && options.model.empty() && !options.consistency && !options.sessions) {
+        static_cast<void>(choose_consistency(run->consistency_model, options));
+    }
+    return options;
+}
+
+std::string model_name(const CheckFileOptions& options,
+                       const std::optional<Plan>& run,
+                       const formats::Imported& imported) {
+    if (!options.model.empty()) {
+        return options.model;
+    }
+    const std::string_view of_run = run ? model_of(*run) : "";
+    return of_run.empty() ? imported.model : std::string(of_run);
+}
+
+void take_over(checker::Check check,
+               const history::CompactHistory& history,
+               const CheckFileOptions& options,
+               CheckedFile& checked) {
+    checked.verdict = check.verdict;
+    if (!options.page.empty()) {
+        write_check_page(options.page, checked, history, check);
+    }
+    checked.engine = std::move(check.detector);
+    checked.reason = std::move(check.reason);
+    checked.details = std::move(check.details);
+}
+
+std::string no_model(const formats::Imported& imported, const std::string& name) {
+    std::vector<std::string> functions;
+    for (std::uint32_t id = 0; id < imported.history.functions.size(); ++id) {
+        functions.push_back(history::printable(imported.history.functions.at(id)));
+    }
+    return fmt::format(
+        "{}: there is no model {}for its functions ({}); name one with --model (squall list shows "
+        "all models)",
+        imported.name,
+        name.empty() ? "" : "\"" + history::printable(name) + "\" ",
+        fmt::join(functions, ", "));
+}
+
+}  // namespace
+
+bool choose_consistency(std::string_view name, CheckFileOptions& options) {
+    using checker::transactions::Consistency;
+    options.sessions = checker::transactions::find_session_model(name);
+    // For single operations this is the same.
+    options.consistency = name == "sequential" ? Consistency::strong_session_serializable
+                                               : checker::transactions::find_consistency(name);
+    return options.sessions || options.consistency;
+}
+
+CheckedFile check_file(const std::string& path,
+                       const CheckFileOptions& asked,
+                       const std::function<void(const CheckedFile&)>& progress) {
+    CheckedFile checked;
+    checked.file = formats::history_in(path);
+    const std::optional<Plan> run = plan_of_run(checked.file);
+    const CheckFileOptions options = completed(asked, run);
+    const Clock::time_point begin = Clock::now();
+    formats::Imported imported = formats::read_history_file(checked.file, options.read);
+    checked.read_ms = milliseconds_since(begin);
+    checked.warnings = imported.warnings;
+    if (imported.error) {
+        checked.error = imported.error->message();
+        return checked;
+    }
+    checked.format = formats::to_string(imported.format);
+    if (imported.transactions) {
+        check_transactions(*imported.transactions, options, progress, checked);
+        return checked;
+    }
+    if (options.consistency || options.sessions) {
+        check_registers(imported, options, progress, checked);
+        return checked;
+    }
+    checked.operations = imported.history.operations.size();
+    checked.keys = imported.history.keys.size();
+    if (checked.operations == 0) {
+        checked.warnings.push_back(imported.name + ": the file contains no operation");
+    }
+    checked.model = model_name(options, run, imported);
+    if (checked.model == "bank" && imported.model != "bank") {
+        checked.error = fmt::format(
+            "{}: --model: bank is for histories of transfer and read; leave it out", imported.name);
+        return checked;
+    }
+    if (checked.model == "bank") {
+        progress(checked);
+        take_over(checker::totals_check(imported.history), imported.history, options, checked);
+        return checked;
+    }
+    const checker::Model* model = checker::find_model(checked.model);
+    if (model == nullptr) {
+        checked.error = no_model(imported, checked.model);
+        return checked;
+    }
+    checked.initial = initial_of(imported.history, *model);
+    progress(checked);
+    const Clock::time_point judging = Clock::now();
+    checker::Check check = judge(imported, *model, options.check, [&] {
+        CheckedFile convicted = checked;
+        convicted.verdict = checker::Verdict::invalid;
+        progress(convicted);
+    });
+    checked.initial = initial_of(imported.history, *model);
+    checked.check_ms = milliseconds_since(judging);
+    add_doubts(imported, *model, options, check);
+    take_over(std::move(check), imported.history, options, checked);
+    return checked;
+}
+
+std::string to_json(const CheckedFile& checked) {
+    Json json;
+    json["squall_check"] = 1;
+    json["file"] = checked.file;
+    json["verdict"] = checked.error.empty() ? Json(checker::to_string(checked.verdict)) : Json();
+    if (!checked.error.empty()) {
+        json["error"] = checked.error;
+    }
+    json["format"] = checked.format;
+    json["model"] = checked.model;
+    json["init"] = checked.initial;
+    json["operations"] = checked.operations;
+    json["keys"] = checked.keys;
+    json["engine"] = checked.engine;
+    json["read_ms"] = checked.read_ms;
+    json["check_ms"] = checked.check_ms;
+    json["peak_mb"] = checked.peak_mb;
+    json["reason"] = checked.reason;
+    json["details"] = checked.details;
+    json["warnings"] = checked.warnings;
+    if (!checked.transactions.empty()) {
+        json.update(Json::parse(checked.transactions));
+    }
+    return json.dump(-1, ' ', false, Json::error_handler_t::replace);
+}
+
+CheckedFile checked_file_of(std::string_view text) {
+    const Json json = Json::parse(text);
+    CheckedFile checked;
+    checked.file = json.at("file").get<std::string>();
+    checked.error = json.value("error", "");
+    const std::string verdict = json.at("verdict").is_string() ? json.at("verdict") : "unknown";
+    for (const checker::Verdict candidate :
+         {checker::Verdict::valid, checker::Verdict::unknown, checker::Verdict::invalid}) {
+        if (verdict == checker::to_string(candidate)) {
+            checked.verdict = candidate;
+        }
+    }
+    checked.format = json.at("format").get<std::string>();
+    checked.model = json.at("model").get<std::string>();
+    checked.initial = json.at("init").get<std::string>();
+    checked.operations = json.at("operations").get<std::size_t>();
+    checked.keys = json.at("keys").get<std::size_t>();
+    checked.engine = json.at("engine").get<std::string>();
+    checked.read_ms = json.at("read_ms").get<double>();
+    checked.check_ms = json.at("check_ms").get<double>();
+    checked.peak_mb = json.at("peak_mb").get<double>();
+    checked.reason = json.at("reason").get<std::string>();
+    checked.details = json.at("details").get<std::vector<std::string>>();
+    checked.warnings = json.at("warnings").get<std::vector<std::string>>();
+    if (json.contains("consistency_model")) {
+        checked.consistency = json.at("consistency_model").get<std::string>();
+        Json more;
+        for (const char* field : {"consistency_model", "findings", "violated", "may_hold"}) {
+            more[field] = json.at(field);
+        }
+        checked.transactions = more.dump();
+    }
+    return checked;
+}
+
+history::Value value_from_flag(const std::string& text) {
+    formats::TextBuffer buffer(text);
+    formats::EdnReader reader(buffer, formats::EdnReader::Outermost::is_a_form);
+    try {
+        const std::optional<formats::Edn> form = reader.next();
+        if (form && !reader.next()) {
+            return formats::value_of(*form, "--init");
+        }
+    } catch (const formats::NotEdn&) {
+    } catch (const formats::BadInput&) {
+    }
+    throw UsageError(
+        fmt::format("--init: {} is not a value; write for example 0, nil, '\"text\"' or '[1 2]'",
+                    history::printable(text)));
+}
+
+}  // namespace squall::harness::check

@@ -1,0 +1,74 @@
+// `squall check` for one file: what to judge it by, and what came out. The JSON of the result is
+// what `--json` prints.
+#pragma once
+
+#include <cstddef>
+#include <functional>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "checker/check.hpp"
+#include "checker/linearizability.hpp"
+#include "checker/transactions/consistency.hpp"
+#include "checker/transactions/sessions.hpp"
+#include "history/formats/format.hpp"
+#include "history/value.hpp"
+
+namespace squall::harness::check {
+
+struct CheckFileOptions {
+    std::string model;  ///< Empty: the file's own.
+    history::formats::ReadOptions read;
+    checker::CheckOptions check;
+    /// For transactions; nothing: strict serializability. For single operations on registers;
+    /// nothing: linearizability.
+    std::optional<checker::transactions::Consistency> consistency;
+    /// In place of it, for single operations.
+    std::optional<checker::transactions::SessionModel> sessions;
+    std::string page;  ///< Not empty: where a page of the history is written.
+};
+
+struct CheckedFile {
+    std::string file;
+    std::string error;  ///< Not empty: it could not be read, or not be judged.
+    std::vector<std::string> warnings;
+    checker::Verdict verdict = checker::Verdict::unknown;
+    std::string format;
+    std::string model;
+    std::string initial;  ///< What objects begin with, as --init has it.
+    std::string engine;
+    std::size_t operations = 0;
+    std::size_t keys = 0;
+    double read_ms = 0;
+    double check_ms = 0;
+    double peak_mb = 0;  ///< Of the process that judged it.
+    std::string reason;
+    std::vector<std::string> details;
+    // Of transactions.
+    std::string consistency;   ///< The model that they were judged by; empty for other histories.
+    std::string transactions;  ///< More fields of the JSON, as an object.
+};
+
+/// A folder stands for the history in it. `progress` is told when the file is read and not judged
+/// yet, and when a violation is certain and not explained yet. Never throws for what is wrong with
+/// the file.
+[[nodiscard]] CheckedFile check_file(const std::string& path,
+                                     const CheckFileOptions& options,
+                                     const std::function<void(const CheckedFile&)>& progress);
+
+/// One line.
+[[nodiscard]] std::string to_json(const CheckedFile& checked);
+
+/// Of what `to_json` wrote.
+[[nodiscard]] CheckedFile checked_file_of(std::string_view json);
+
+/// Judges by the consistency model of this name, which may be one for registers. False: there is
+/// none.
+[[nodiscard]] bool choose_consistency(std::string_view name, CheckFileOptions& options);
+
+/// `0`, `nil`, `"text"`, `[1 2]` or a word. Throws UsageError.
+[[nodiscard]] history::Value value_from_flag(const std::string& text);
+
+}  // namespace squall::harness::check

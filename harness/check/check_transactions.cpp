@@ -1,0 +1,283 @@
+#include "harness/check/check_transactions.hpp"
+
+#include <algorithm>
+#include <chrono>
+#include <utility>
+
+#include <fmt/format.h>
+#include <nlohmann/json.hpp>
+
+#include "checker/model.hpp"
+#include "checker/transactions/check.hpp"
+#include "checker/transactions/summary.hpp"
+#include "harness/check/initial_value.hpp"
+#include "harness/check/transactions_page.hpp"
+#include "harness/experiment/run_directory.hpp"
+#include "history/formats/import.hpp"
+#include "history/input_file.hpp"
+#include "history/value.hpp"
+
+namespace squall::harness::check {
+namespace {
+
+namespace formats = history::formats;
+namespace transactions = checker::transactions;
+using Json = nlohmann::ordered_json;
+using formats::Format;
+using transactions::Finding;
+using transactions::TransactionsResult;
+
+std::vector<std::string_view> names_of(const std::vector<transactions::Consistency>& models) {
+    std::vector<std::string_view> names;
+    names.reserve(models.size());
+    for (const transactions::Consistency model : models) {
+        names.push_back(transactions::name_of(model));
+    }
+    return names;
+}
+
+Json to_json(const Finding& finding, bool excluded) {
+    Json told = Json::array();
+    for (const transactions::ToldTransaction& each : finding.transactions) {
+        told.push_back({{"name", each.name},
+                        {"index", each.event},
+                        {"client", each.client},
+                        {"steps", each.steps},
+                        {"witness", each.witness}});
+    }
+    Json cycle = Json::array();
+    for (const transactions::ToldDependency& each : finding.dependencies) {
+        cycle.push_back({{"from", finding.transactions[each.from].name},
+                         {"to", finding.transactions[each.to].name},
+                         {"kind", each.kind}});
+    }
+    return {{"anomaly", finding.name},
+            {"meaning", finding.meaning},
+            {"excluded", excluded},
+            {"excludes", names_of(finding.excludes)},
+            {"count", finding.count},
+            {"transactions", told},
+            {"cycle", cycle},
+            {"why", finding.sentences}};
+}
+
+std::string json_text(const TransactionsResult& judged, std::string_view model) {
+    Json findings = Json::array();
+    for (std::size_t i = 0; i < judged.findings.size(); ++i) {
+        findings.push_back(to_json(judged.findings[i], i < judged.excluded));
+    }
+    const Json json = {{"consistency_model", model},
+                       {"findings", findings},
+                       {"violated", names_of(judged.violated)},
+                       {"may_hold", names_of(judged.may_hold)}};
+    return json.dump(-1, ' ', false, Json::error_handler_t::replace);
+}
+
+/// Registers: whether the clients alone show it, or only together with what the system reports.
+void add_doubt_of_positions(const history::TransactionHistory& history,
+                            transactions::TransactionsOptions options,
+                            CheckedFile& checked) {
+    if (checked.verdict != checker::Verdict::invalid || history.positions.empty() ||
+        history.kind != history::TransactionKind::rw_register) {
+        return;
+    }
+    options.positions = false;
+    if (transactions::check_transactions(history, options).verdict != checker::Verdict::invalid) {
+        checked.details.emplace_back(
+            "this follows only from the log positions that the system reports; without them, "
+            "nothing contradicts the model");
+    }
+}
+
+/// Where no transaction wrote what a register held, it may have begun with that.
+void add_doubt_of_initial(const history::TransactionHistory& history,
+                          const CheckFileOptions& options,
+                          CheckedFile& checked) {
+    if (checked.verdict != checker::Verdict::invalid || options.read.initial ||
+        history.kind != history::TransactionKind::rw_register ||
+        checked.format == to_string(Format::jsonl)) {
+        return;
+    }
+    const auto unwritten =
+        std::ranges::find_if(history.steps, [&](const history::TransactionStep& step) {
+            return step.what != history::nothing &&
+                   history.elements[step.what].writer == history::nothing;
+        });
+    if (unwritten != history.steps.end()) {
+        checked.details.push_back(hint_of_initial(history.value_of(unwritten->what)));
+    }
+}
+
+transactions::TransactionsOptions judging_of(const CheckFileOptions& options) {
+    return {.model = options.consistency.value_or(transactions::Consistency::strict_serializable),
+            .budget = options.check.budget};
+}
+
+TransactionsResult judge(const history::TransactionHistory& history,
+                         const CheckFileOptions& options) {
+    return options.sessions
+               ? transactions::check_sessions(history, *options.sessions, options.check.budget)
+               : transactions::check_transactions(history, judging_of(options));
+}
+
+void begin(const history::TransactionHistory& history,
+           const std::function<void(const CheckedFile&)>& tell,
+           CheckedFile& checked) {
+    checked.operations = history.size();
+    checked.keys = history.keys.size();
+    checked.initial =
+        history.kind == history::TransactionKind::list_append ? "[]" : history.initial;
+    tell(checked);
+}
+
+void report(const history::TransactionHistory& history,
+            const CheckFileOptions& options,
+            const TransactionsResult& judged,
+            std::chrono::steady_clock::time_point began,
+            CheckedFile& checked) {
+    const transactions::TransactionsOptions judging = judging_of(options);
+    checked.consistency = options.sessions ? transactions::name_of(*options.sessions)
+                                           : transactions::name_of(judging.model);
+    checked.initial =
+        history.kind == history::TransactionKind::list_append ? "[]" : history.initial;
+    checked.engine = "transactions";
+    checked.verdict = judged.verdict;
+    transactions::Summary summary = transactions::summary_of(judged, checked.consistency);
+    checked.reason = std::move(summary.reason);
+    checked.details = std::move(summary.details);
+    if (!options.sessions) {
+        add_doubt_of_positions(history, judging, checked);
+    }
+    add_doubt_of_initial(history, options, checked);
+    checked.transactions = json_text(judged, checked.consistency);
+    const std::chrono::duration<double, std::milli> took = std::chrono::steady_clock::now() - began;
+    checked.check_ms = took.count();
+    if (!options.page.empty()) {
+        experiment::write_file(options.page, transactions_page(checked, judged));
+    }
+}
+
+/// What is wrong with flags that would change nothing; or empty.
+std::string ignored_flag(const CheckFileOptions& options) {
+    return options.check.engine == checker::EngineChoice::automatic
+               ? ""
+               : "--engine: engines judge linearizability, not transactions or "
+                 "--consistency-model; leave --engine out";
+}
+
+bool reads_nil(const history::CompactHistory& history) {
+    return std::ranges::any_of(history.operations, [&](const history::CompactOperation& operation) {
+        return history.functions.at(operation.function) == "read" &&
+               operation.outcome == history::Outcome::ok && !operation.any_result &&
+               operation.result == history::null_value;
+    });
+}
+
+/// Registers that are judged as if they had begun with 0, and not with nil. `judged` changes if
+/// that is better for them.
+void begin_with_zero(formats::Imported& imported,
+                     const CheckFileOptions& options,
+                     history::TransactionHistory& history,
+                     TransactionsResult& judged) {
+    imported.history.initial = history::Value(0);
+    try {
+        history::TransactionHistory from_zero =
+            formats::registers_as_transactions(imported.history);
+        TransactionsResult other = judge(from_zero, options);
+        if (other.verdict == checker::worst(other.verdict, judged.verdict)) {
+            return;
+        }
+        history = std::move(from_zero);
+        judged = std::move(other);
+    } catch (const formats::BadInput&) {
+        // A client wrote 0 as well, and reads do not tell the two apart. What is linearizable keeps
+        // every weaker promise, too.
+        const bool linearizable =
+            checker::linearizability_check(
+                imported.history, *checker::find_model(imported.model), options.check)
+                .verdict == checker::Verdict::valid;
+        judged = {};
+        if (linearizable && !options.sessions) {
+            judged.may_hold = transactions::strongest_beside({});
+        } else if (!linearizable) {
+            judged.verdict = checker::Verdict::unknown;
+            judged.reason =
+                "a register may have begun with 0, which a client wrote as well, so that reads of "
+                "0 do not tell the two apart; if it began with nil, add --init nil";
+        }
+        history.initial = "0";
+    }
+}
+
+}  // namespace
+
+void check_transactions(history::TransactionHistory& history,
+                        const CheckFileOptions& options,
+                        const std::function<void(const CheckedFile&)>& tell,
+                        CheckedFile& checked) {
+    checked.model = to_string(history.kind);
+    const auto refuse = [&](std::string_view problem) {
+        checked.error = fmt::format("{}: {}", history::name_of_input(checked.file), problem);
+    };
+    if (!options.model.empty() && options.model != checked.model) {
+        return refuse(
+            fmt::format("--model: the file contains {} transactions, which --consistency-model "
+                        "judges; leave --model out",
+                        checked.model));
+    }
+    if (options.sessions) {
+        return refuse(
+            fmt::format("--consistency-model: {} is only for reads, writes and cas "
+                        "on registers; the file contains transactions",
+                        transactions::name_of(*options.sessions)));
+    }
+    if (const std::string ignored = ignored_flag(options); !ignored.empty()) {
+        return refuse(ignored);
+    }
+    if (options.read.initial && history.kind == history::TransactionKind::list_append) {
+        return refuse("--init: lists begin empty; leave --init out");
+    }
+    if (options.read.initial && !history.begin_with(*options.read.initial)) {
+        return refuse(
+            fmt::format("--init: a transaction writes {} as well, so that reads do not tell the "
+                        "two apart; write every value only once to a key",
+                        history::to_text(*options.read.initial)));
+    }
+    begin(history, tell, checked);
+    const auto began = std::chrono::steady_clock::now();
+    report(history, options, judge(history, options), began, checked);
+}
+
+void check_registers(formats::Imported& imported,
+                     const CheckFileOptions& options,
+                     const std::function<void(const CheckedFile&)>& tell,
+                     CheckedFile& checked) {
+    checked.model = "register";
+    const auto refuse = [&](std::string_view problem) {
+        checked.error = fmt::format("{}: {}", history::name_of_input(checked.file), problem);
+    };
+    if (!options.model.empty() && options.model != "register" && options.model != "cas-register") {
+        return refuse(
+            fmt::format("--model: --consistency-model judges read, write and cas on registers, "
+                        "not the model {}; leave one of the two out",
+                        options.model));
+    }
+    if (const std::string ignored = ignored_flag(options); !ignored.empty()) {
+        return refuse(ignored);
+    }
+    try {
+        history::TransactionHistory history = formats::registers_as_transactions(imported.history);
+        begin(history, tell, checked);
+        const auto began = std::chrono::steady_clock::now();
+        TransactionsResult judged = judge(history, options);
+        if (judged.verdict != checker::Verdict::valid && may_begin_with_zero(imported) &&
+            !reads_nil(imported.history)) {
+            begin_with_zero(imported, options, history, judged);
+        }
+        report(history, options, judged, began, checked);
+    } catch (const formats::BadInput& bad) {
+        refuse(fmt::format("{}: {}", bad.field, bad.problem));
+    }
+}
+
+}  // namespace squall::harness::check

@@ -1,0 +1,22 @@
+#include "harness/check/initial_value.hpp"
+
+#include <fmt/format.h>
+
+#include "history/formats/beginning.hpp"
+
+namespace squall::harness::check {
+
+bool may_begin_with_zero(const history::formats::Imported& imported) {
+    return !imported.history.initial && history::formats::is_jepsens(imported.format) &&
+           imported.model == "cas-register" &&
+           history::formats::may_begin_with_zero(imported.history);
+}
+
+std::string hint_of_initial(const history::Value& found) {
+    return fmt::format(
+        "a read returned {0}, which no operation had written; if that is the initial value, add "
+        "--init '{0}'",
+        history::to_text(found));
+}
+
+}  // namespace squall::harness::check

@@ -1,0 +1,11 @@
+squall_library(
+  squall_harness_os COLD
+  SOURCES child.cpp
+          find_program.cpp
+          own_program.cpp
+          reaper.cpp
+          sparse_files.cpp
+          tool.cpp
+          user_namespace.cpp
+  DEPS squall_harness
+  THIRD_PARTY fmt::fmt Boost::headers Boost::filesystem Threads::Threads)

@@ -1,0 +1,18 @@
+// How whoever is not root gets networks of his own: in a user namespace, where his programs go on
+// under his own name.
+#pragma once
+
+#include <string>
+
+namespace squall::harness::os {
+
+/// What keeps this process from making network namespaces, with a remedy; empty: nothing. Tries it
+/// in a process of its own.
+[[nodiscard]] std::string obstacle_to_networks();
+
+/// From here on this process may make network namespaces, if there is no obstacle, and reaches
+/// nothing but those. Does nothing for those who may already. Call it while there is one thread
+/// only. Throws Failure.
+void gain_network_rights();
+
+}  // namespace squall::harness::os

@@ -1,0 +1,34 @@
+// The links between nodes as faults see them, whatever carries the messages.
+#pragma once
+
+#include <map>
+
+#include "harness/process/link/link_queue.hpp"
+
+namespace boost::asio {
+class io_context;
+}
+
+namespace squall::harness::process {
+
+using LinkReadings = std::map<nemesis::Link, LinkCounters>;
+
+class Links {
+  public:
+    Links() = default;
+    Links(const Links&) = delete;
+    Links& operator=(const Links&) = delete;
+    virtual ~Links() = default;
+
+    virtual void set_rule(nemesis::Link link, const nemesis::LinkRule& rule) = 0;
+
+    /// Does the node run, neither killed nor paused? True at first. A message that is cut on its
+    /// way to a node that is down or paused is not counted: that node's own fault, not the cut,
+    /// keeps it from being heard. Nothing need be said of senders: those that do not run send
+    /// nothing.
+    virtual void set_running(history::NodeId node, bool running) = 0;
+
+    [[nodiscard]] virtual LinkReadings readings() const = 0;
+};
+
+}  // namespace squall::harness::process

@@ -1,0 +1,89 @@
+// How the nodes of a kind of system are reached: by clients, by one another, and when they start.
+// Over sockets (SocketWiring) or over their standard input and output (StdioWiring). Calls return
+// at once; news comes through the callbacks, from the io_context or from within a call.
+#pragma once
+
+#include <functional>
+#include <map>
+#include <string>
+#include <vector>
+
+#include "checker/check.hpp"
+#include "harness/os/child.hpp"
+#include "harness/process/link/links.hpp"
+#include "harness/process/link/members_operator.hpp"
+#include "harness/process/node/node_change.hpp"
+#include "harness/run/cluster.hpp"
+#include "harness/run/node_message.hpp"
+#include "harness/run/run.hpp"
+
+namespace squall::harness::process {
+
+class Wiring {
+  public:
+    struct News {
+        std::function<void(OpId, const Answer&)> answered;
+        std::function<void(const Observed&)> observed;
+        MembersOperator::Events members{};
+        /// What the user should know at once.
+        std::function<void(const std::string&)> remark = [](const std::string&) {};
+    };
+
+    Wiring() = default;
+    Wiring(const Wiring&) = delete;
+    Wiring& operator=(const Wiring&) = delete;
+    virtual ~Wiring() = default;
+
+    /// How the node is started, but for what the cluster adds. `directory` is its own.
+    [[nodiscard]] virtual os::Command command(NodeId node, const std::string& directory) = 0;
+
+    /// A new life of a node is about to be spawned by this command.
+    virtual void spawning(NodeId /*node*/, os::Command& /*command*/) {}
+
+    /// May another node start after this one? Asked again after everything that happens.
+    [[nodiscard]] virtual bool admits_next(NodeId /*latest*/) { return true; }
+
+    /// What must yet be done before the nodes can be used; empty: nothing.
+    [[nodiscard]] virtual std::string awaits() { return {}; }
+
+    /// Asks the nodes how they are, from now on.
+    virtual void start() = 0;
+
+    /// Do nodes say who leads? If not, nobody need wait for a leader.
+    [[nodiscard]] virtual bool leaders_are_seen() const = 0;
+
+    /// What may have kept it from seeing a leader, for the user; empty: it does not know.
+    [[nodiscard]] virtual std::string doubt() const { return {}; }
+
+    virtual void on_change(NodeId node, NodeChange change) = 0;
+
+    virtual void invoke(const Invocation& invocation) = 0;
+    virtual void abandon(OpId op) = 0;
+
+    /// Reads all links, then puts the rules in force, then calls back, later.
+    virtual void apply_links(std::map<nemesis::Link, nemesis::LinkRule> rules,
+                             std::function<void(LinkReadings)> done) = 0;
+
+    /// How late its own threads were at worst, since this was last asked.
+    [[nodiscard]] virtual Duration take_lag() { return {}; }
+
+    /// Member faults, where the system's members can change. They report their begin and end.
+    virtual void change_members(FaultId /*id*/, const nemesis::Fault& /*fault*/) {}
+
+    virtual void restore_members(FaultId /*id*/) {}
+
+    /// Whether the node may end by itself now, and is then started again a little later.
+    [[nodiscard]] virtual bool may_end(NodeId /*node*/) const { return false; }
+
+    /// What the user should know of the nodes, before they are stopped. `origin`: when the run
+    /// began.
+    [[nodiscard]] virtual std::vector<std::string> remarks(Time /*origin*/) const { return {}; }
+
+    /// What nodes said to each other, where the wiring can read it. `origin`: when the run began.
+    [[nodiscard]] virtual std::vector<NodeMessage> messages(Time /*origin*/) const { return {}; }
+
+    /// What the wiring itself has seen go wrong, at the end.
+    [[nodiscard]] virtual std::vector<checker::Check> checks() const { return {}; }
+};
+
+}  // namespace squall::harness::process

@@ -1,0 +1,158 @@
+#include "harness/process/netns/packet_switch.hpp"
+
+#include <cerrno>
+#include <chrono>
+#include <cstring>
+#include <unistd.h>
+
+#include <boost/asio/io_context.hpp>
+#include <boost/asio/posix/stream_descriptor.hpp>
+#include <boost/asio/steady_timer.hpp>
+#include <fmt/format.h>
+
+#include "harness/failure.hpp"
+
+namespace squall::harness::process {
+
+namespace {
+
+namespace asio = boost::asio;
+using boost::system::error_code;
+using Clock = std::chrono::steady_clock;
+
+/// So that one busy member does not keep the others waiting.
+constexpr int frames_in_a_row = 64;
+
+}  // namespace
+
+/// One direction between two nodes.
+struct PacketSwitch::Lane {
+    Lane(asio::io_context& io, nemesis::Link link, std::uint64_t seed)
+        : state{link, history::Stream(seed, "links")}, timer(io) {}
+
+    LinkState state;
+    LinkQueue queue{state, LinkQueue::Begins::with_a_message};
+    asio::steady_timer timer;
+};
+
+/// Reads what a member sends.
+class PacketSwitch::Port {
+  public:
+    Port(asio::io_context& io, PacketSwitch& owner, history::NodeId member)
+        : owner_(owner), member_(member), port_(owner.network_.port(member)), device_(io) {
+        const int own = ::dup(port_.number());
+        if (own < 0) {
+            throw Failure(fmt::format("dup: {}", std::strerror(errno)));
+        }
+        device_.assign(own);
+        wait();
+    }
+
+  private:
+    void wait() {
+        device_.async_wait(asio::posix::stream_descriptor::wait_read,
+                           [this](const error_code& error) {
+                               if (!error) {
+                                   read();
+                                   wait();
+                               }
+                           });
+    }
+
+    void read() {
+        for (int i = 0; i < frames_in_a_row; ++i) {
+            const std::string_view frame = port_.next();
+            if (frame.empty()) {
+                return;
+            }
+            owner_.receive(member_, frame);
+        }
+    }
+
+    PacketSwitch& owner_;
+    history::NodeId member_;
+    PacketPort& port_;
+    asio::posix::stream_descriptor device_;
+};
+
+PacketSwitch::PacketSwitch(asio::io_context& io,
+                           const NodeNetwork& network,
+                           history::NodeId nodes,
+                           std::uint64_t seed)
+    : network_(network) {
+    for (history::NodeId from = 1; from <= nodes; ++from) {
+        for (history::NodeId to = 1; to <= nodes; ++to) {
+            if (from != to) {
+                const nemesis::Link link{from, to};
+                lanes_.emplace(link, std::make_unique<Lane>(io, link, seed));
+            }
+        }
+    }
+    for (history::NodeId member = 0; member <= nodes; ++member) {
+        ports_.push_back(std::make_unique<Port>(io, *this, member));
+    }
+}
+
+PacketSwitch::~PacketSwitch() = default;
+
+void PacketSwitch::set_rule(nemesis::Link link, const nemesis::LinkRule& rule) {
+    Lane& lane = *lanes_.at(link);
+    lane.state.rule = rule;
+    if (rule.cut) {
+        lane.queue.cut();
+    }
+}
+
+void PacketSwitch::set_running(history::NodeId node, bool running) {
+    for (const auto& [link, lane] : lanes_) {
+        if (link.to == node) {
+            lane->state.receiver_running = running;
+        }
+    }
+}
+
+LinkReadings PacketSwitch::readings() const {
+    LinkReadings readings;
+    for (const auto& [link, lane] : lanes_) {
+        readings.emplace(link, lane->state.counters);
+    }
+    return readings;
+}
+
+void PacketSwitch::receive(history::NodeId from, std::string_view frame) {
+    const auto to = receiver_of(frame);
+    if (!to) {
+        return;
+    }
+    if (from == NodeNetwork::clients || *to == NodeNetwork::clients) {
+        write(*to, frame);
+        return;
+    }
+    const auto lane = lanes_.find({from, *to});
+    // A full queue loses packets, like any switch.
+    if (lane != lanes_.end() && !lane->second->queue.full()) {
+        lane->second->queue.arrive(frame, Clock::now());
+        forward(*lane->second);
+    }
+}
+
+void PacketSwitch::forward(Lane& lane) {
+    lane.queue.advance(Clock::now());
+    for (const std::string& frame : lane.queue.take_messages()) {
+        write(lane.state.link.to, frame);
+    }
+    if (const auto due = lane.queue.next_due()) {
+        lane.timer.expires_at(*due);
+        lane.timer.async_wait([this, &lane](const error_code& error) {
+            if (!error) {
+                forward(lane);
+            }
+        });
+    }
+}
+
+void PacketSwitch::write(history::NodeId to, std::string_view frame) const {
+    network_.port(to).send(frame);
+}
+
+}  // namespace squall::harness::process

@@ -1,0 +1,134 @@
+#include "harness/process/node/node_logs.hpp"
+
+#include <algorithm>
+#include <chrono>
+#include <filesystem>
+#include <fstream>
+#include <string_view>
+#include <system_error>
+#include <utility>
+
+#include <fmt/format.h>
+
+#include "harness/run/telling_line.hpp"
+
+namespace squall::harness::process {
+
+namespace {
+
+std::string end_of(const std::string& log_file, std::streamoff size_max) {
+    std::ifstream file(log_file, std::ios::binary | std::ios::ate);
+    if (!file) {
+        return {};
+    }
+    // No further than the end as it was: a node may write faster than we read.
+    const std::streamoff size = file.tellg();
+    const std::streamoff wanted = std::min(size, size_max);
+    std::string text(static_cast<std::size_t>(wanted), '\0');
+    file.seekg(size - wanted);
+    file.read(text.data(), wanted);
+    text.resize(static_cast<std::size_t>(file.gcount()));
+    while (!text.empty() && text.back() == '\n') {
+        text.pop_back();
+    }
+    return text;
+}
+
+std::string lines_at_the_end(const std::string& text, std::size_t lines_max) {
+    std::size_t from = text.size();
+    for (std::size_t lines = 0; lines < lines_max && from != 0 && from != std::string::npos;
+         ++lines) {
+        from = text.rfind('\n', from - 1);
+    }
+    return from == std::string::npos || from == 0 ? text : text.substr(from + 1);
+}
+
+}  // namespace
+
+std::string last_words(const std::string& log_file, std::size_t lines_max) {
+    constexpr std::streamoff bytes_max = 4096;
+    std::string words = lines_at_the_end(end_of(log_file, bytes_max), lines_max);
+    // A stack can be longer than that, with the reason above it.
+    const bool stack = words.starts_with('\t') || words.find("\n\t") != std::string::npos;
+    if (!stack || tells_why(words)) {
+        return words;
+    }
+    constexpr std::streamoff stack_max = 256 << 10;
+    const std::string before = end_of(log_file, stack_max);
+    for (std::size_t end = before.size(); end != std::string::npos && end > 0;) {
+        const std::size_t begin = before.rfind('\n', end - 1);
+        const std::size_t first = begin == std::string::npos ? 0 : begin + 1;
+        const std::string_view line = std::string_view(before).substr(first, end - first);
+        if (tells_why(line)) {
+            constexpr std::size_t line_max = 500;
+            const std::string reason = std::string(line.substr(0, line_max)) + "\n...\n";
+            return reason + words.substr(std::min(reason.size(), words.size()));
+        }
+        end = begin;
+    }
+    return words;
+}
+
+bool trim_log(const std::string& log_file, std::uintmax_t bytes_max) {
+    std::error_code error;
+    const std::uintmax_t size = std::filesystem::file_size(log_file, error);
+    if (error || size <= bytes_max) {
+        return false;
+    }
+    // The node appends, so that it goes on at the new end.
+    constexpr std::streamoff bytes_kept = 4096;
+    const std::string end = end_of(log_file, bytes_kept);
+    std::filesystem::resize_file(log_file, 0, error);
+    std::ofstream(log_file, std::ios::binary | std::ios::app)
+        << "squall: " << size << " bytes of this log were dropped here; it continues:\n"
+        << end << '\n';
+    return !error;
+}
+
+NodeLogs::NodeLogs(boost::asio::io_context& io, std::uintmax_t bytes_max)
+    : bytes_max_(bytes_max), timer_(io) {}
+
+void NodeLogs::add(history::NodeId node, std::string file) {
+    logs_.emplace(node, Log{.file = std::move(file)});
+}
+
+void NodeLogs::watch() {
+    trim();
+    constexpr auto interval = std::chrono::milliseconds(100);
+    timer_.expires_after(interval);
+    timer_.async_wait([this](const boost::system::error_code& error) {
+        if (!error) {
+            watch();
+        }
+    });
+}
+
+void NodeLogs::trim() {
+    for (auto& [node, log] : logs_) {
+        if (trim_log(log.file, bytes_max_)) {
+            ++log.trimmed;
+        }
+    }
+}
+
+std::string NodeLogs::last_words_of(history::NodeId node) const {
+    constexpr std::size_t lines_max = 20;
+    return last_words(logs_.at(node).file, lines_max);
+}
+
+std::vector<std::string> NodeLogs::remarks() const {
+    std::vector<std::string> remarks;
+    for (const auto& [node, log] : logs_) {
+        if (log.trimmed > 0) {
+            remarks.push_back(
+                fmt::format("n{} wrote more than {} MiB to its log, so all but the end of the log "
+                            "was deleted {} times",
+                            node,
+                            bytes_max_ >> 20U,
+                            log.trimmed));
+        }
+    }
+    return remarks;
+}
+
+}  // namespace squall::harness::process

@@ -1,0 +1,226 @@
+#include "harness/process/node/node_process.hpp"
+
+#include <algorithm>
+#include <chrono>
+#include <csignal>
+#include <sys/wait.h>
+#include <utility>
+
+#include <boost/asio/io_context.hpp>
+#include <boost/asio/steady_timer.hpp>
+
+#include "checker/progress.hpp"
+
+namespace squall::harness::process {
+
+namespace asio = boost::asio;
+
+namespace {
+
+constexpr auto pause_before_restart = std::chrono::milliseconds(500);
+
+}  // namespace
+
+class NodeProcess::Impl {
+  public:
+    Impl(asio::io_context& io, history::NodeId node, os::Command command, Events events)
+        : command_(std::move(command)),
+          io_(io),
+          node_(node),
+          events_(std::move(events)),
+          timer_(io) {}
+
+    void want(bool down, bool paused) {
+        want_down_ = down;
+        want_paused_ = paused;
+        reconcile();
+    }
+
+    [[nodiscard]] bool up() const { return child_ && child_->running(); }
+
+    [[nodiscard]] bool paused() const { return up() && pause_ == Pause::confirmed; }
+
+    [[nodiscard]] std::optional<pid_t> id() const {
+        return up() ? std::optional(child_->id()) : std::nullopt;
+    }
+
+    void ask_to_end() {
+        ending_ = true;
+        if (child_) {
+            // Nobody has run the io_context since the run ended.
+            ended_unasked_ = child_->wait(std::chrono::milliseconds(0)) && !killing_;
+            // A stopped process sees the SIGTERM only after SIGCONT.
+            child_->signal(SIGCONT);
+            child_->signal(SIGTERM);
+        }
+    }
+
+    Ending finish(std::chrono::milliseconds grace) {
+        ending_ = true;
+        Ending ending;
+        if (child_) {
+            ending.had_to_die = !child_->wait(grace) && !killing_;
+            if (const auto status = child_->status();
+                status && (ended_unasked_ || !as_asked(*status))) {
+                ending.crash = os::describe_exit(*status);
+                ending.with_code = !ended_unasked_ && WIFEXITED(*status);
+            }
+        }
+        timer_.cancel();
+        child_.reset();
+        return ending;
+    }
+
+    const os::Command command_;
+
+  private:
+    enum class Pause : std::uint8_t { none, asked, confirmed };
+
+    /// Is this how a program ends on SIGTERM, or on the SIGKILL that was already on its way?
+    [[nodiscard]] bool as_asked(int status) const {
+        return checker::ended_on_request(os::describe_exit(status)) ||
+               (WIFSIGNALED(status) && WTERMSIG(status) == SIGKILL && killing_);
+    }
+
+    void reconcile() {
+        if (ending_ || died_) {
+            return;
+        }
+        if (up()) {
+            if (want_down_ && !killing_) {
+                killing_ = true;
+                child_->signal(SIGKILL);  // Works on a stopped process, too.
+            }
+            if (!killing_) {
+                reconcile_pause();
+            }
+        } else if (!want_down_) {
+            start();
+            reconcile_pause();
+        }
+    }
+
+    void reconcile_pause() {
+        if (want_paused_ && pause_ == Pause::none) {
+            pause_ = Pause::asked;
+            child_->signal(SIGSTOP);
+            confirm_pause();
+        } else if (!want_paused_ && pause_ != Pause::none) {
+            pause_ = Pause::none;
+            timer_.cancel();
+            child_->signal(SIGCONT);
+            events_.changed(node_, NodeChange::resumed, {});
+        }
+    }
+
+    /// Until the last thread has stopped; ends with a resumption or an exit at the latest.
+    void confirm_pause() {
+        if (pause_ != Pause::asked || !up()) {
+            return;
+        }
+        if (child_->stopped()) {
+            pause_ = Pause::confirmed;
+            events_.changed(node_, NodeChange::paused, {});
+            return;
+        }
+        timer_.expires_after(std::chrono::milliseconds(1));
+        timer_.async_wait([this](const boost::system::error_code& error) {
+            if (!error) {
+                confirm_pause();
+            }
+        });
+    }
+
+    void start() {
+        killing_ = false;
+        pause_ = Pause::none;
+        os::Command command = command_;
+        events_.spawning(node_, command);
+        child_ = std::make_unique<os::Child>(io_, command, [this](int status) { on_exit(status); });
+        events_.changed(node_, NodeChange::started, {});
+    }
+
+    void on_exit(int status) {
+        timer_.cancel();
+        child_.reset();
+        pause_ = Pause::none;
+        if (ending_) {
+            return;
+        }
+        // A node that crashed just before our signal has crashed.
+        const bool by_us = killing_ && WIFSIGNALED(status) && WTERMSIG(status) == SIGKILL;
+        if (!by_us && WIFEXITED(status) && events_.may_end(node_)) {
+            events_.changed(node_, NodeChange::killed, {});
+            start_later();
+            return;
+        }
+        if (!by_us) {
+            died_ = true;
+            events_.changed(node_, NodeChange::died, os::describe_exit(status));
+            return;
+        }
+        events_.changed(node_, NodeChange::killed, {});
+        reconcile();
+    }
+
+    /// What made it end may need time to pass.
+    void start_later() {
+        timer_.expires_after(pause_before_restart);
+        timer_.async_wait([this](const boost::system::error_code& error) {
+            if (!error) {
+                reconcile();
+            }
+        });
+    }
+
+    asio::io_context& io_;
+    const history::NodeId node_;
+    const Events events_;
+    asio::steady_timer timer_;
+    std::unique_ptr<os::Child> child_;
+    bool want_down_ = false;
+    bool want_paused_ = false;
+    bool killing_ = false;
+    bool died_ = false;
+    bool ending_ = false;
+    bool ended_unasked_ = false;
+    Pause pause_ = Pause::none;
+};
+
+NodeProcess::NodeProcess(asio::io_context& io,
+                         history::NodeId node,
+                         os::Command command,
+                         Events events)
+    : impl_(std::make_unique<Impl>(io, node, std::move(command), std::move(events))) {}
+
+NodeProcess::~NodeProcess() = default;
+
+void NodeProcess::want(bool down, bool paused) {
+    impl_->want(down, paused);
+}
+
+bool NodeProcess::up() const {
+    return impl_->up();
+}
+
+bool NodeProcess::paused() const {
+    return impl_->paused();
+}
+
+std::optional<pid_t> NodeProcess::id() const {
+    return impl_->id();
+}
+
+const os::Command& NodeProcess::command() const {
+    return impl_->command_;
+}
+
+void NodeProcess::ask_to_end() {
+    impl_->ask_to_end();
+}
+
+NodeProcess::Ending NodeProcess::finish(std::chrono::milliseconds grace) {
+    return impl_->finish(grace);
+}
+
+}  // namespace squall::harness::process

@@ -1,0 +1,70 @@
+// One node of the cluster through all its incarnations: kept down while something holds it down,
+// stopped while something holds it paused, running otherwise. Every call states what is wanted and
+// is idempotent; the wanted state is reached later, and reported when it is. A node that ended
+// though nobody ended it is never started again.
+#pragma once
+
+#include <functional>
+#include <memory>
+#include <optional>
+#include <string>
+#include <sys/types.h>
+
+#include "harness/os/child.hpp"
+#include "harness/process/node/node_change.hpp"
+#include "nemesis/fault.hpp"
+
+namespace squall::harness::process {
+
+class NodeProcess {
+  public:
+    struct Events {
+        /// A new incarnation is about to be spawned by this command, which may still be changed.
+        std::function<void(history::NodeId, os::Command&)> spawning =
+            [](history::NodeId /*node*/, os::Command& /*command*/) {};
+        /// Asked when it has exited by itself: whether that is right, so that it is started again.
+        std::function<bool(history::NodeId)> may_end = [](history::NodeId /*node*/) {
+            return false;
+        };
+        /// `how` it ended, if it died.
+        std::function<void(history::NodeId, NodeChange, const std::string& how)> changed;
+    };
+
+    /// Starts nothing yet. `io` must outlive it.
+    NodeProcess(boost::asio::io_context& io,
+                history::NodeId node,
+                os::Command command,
+                Events events);
+    ~NodeProcess();
+    NodeProcess(const NodeProcess&) = delete;
+    NodeProcess& operator=(const NodeProcess&) = delete;
+
+    /// Throws Failure when it is to run and cannot be spawned.
+    void want(bool down, bool paused);
+
+    /// Spawned and not ended. True for a paused one.
+    [[nodiscard]] bool up() const;
+    [[nodiscard]] bool paused() const;
+    /// Of the incarnation that runs, if one does.
+    [[nodiscard]] std::optional<pid_t> id() const;
+    [[nodiscard]] const os::Command& command() const;
+
+    /// How a node came to its end at teardown.
+    struct Ending {
+        std::string crash;  ///< Not empty: it ended by itself, or not as asked: how.
+        bool with_code =
+            false;  ///< It ended because it was asked to, with an exit code of its own.
+        bool had_to_die = false;  ///< It did not end on request and was killed.
+    };
+
+    /// For teardown, in this order. No event comes afterwards. `finish` blocks at most for `grace`,
+    /// then kills.
+    void ask_to_end();
+    Ending finish(std::chrono::milliseconds grace);
+
+  private:
+    class Impl;
+    std::unique_ptr<Impl> impl_;
+};
+
+}  // namespace squall::harness::process

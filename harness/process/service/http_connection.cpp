@@ -1,0 +1,186 @@
+#include "harness/process/service/http_connection.hpp"
+
+#include <optional>
+#include <utility>
+
+#include <boost/asio/io_context.hpp>
+#include <boost/asio/ip/tcp.hpp>
+#include <boost/beast/core/flat_buffer.hpp>
+#include <boost/beast/http.hpp>
+
+namespace squall::harness::process {
+
+namespace {
+
+namespace asio = boost::asio;
+namespace http = boost::beast::http;
+using asio::ip::tcp;
+using boost::system::error_code;
+
+constexpr unsigned http_1_1 = 11;
+constexpr std::uint64_t answer_bytes_max = std::uint64_t{8} << 20U;
+
+class Connection final : public HttpConnection, public std::enable_shared_from_this<Connection> {
+  public:
+    Connection(asio::io_context& io, int socket, const Endpoint& endpoint, HttpHeaders headers)
+        : socket_(io, tcp::v4(), socket),
+          node_(asio::ip::make_address(endpoint.host), endpoint.port),
+          host_(to_string(endpoint)),
+          headers_(std::move(headers)) {}
+
+    [[nodiscard]] bool idle() const override { return !done_ && !closed_; }
+
+    void ask(const services::HttpRequest& request,
+             std::function<void(const Outcome&)> done) override {
+        done_ = std::move(done);
+        enough_ = request.enough;
+        request_ = {};
+        request_.version(http_1_1);
+        request_.method_string(request.method);
+        request_.target(request.path);
+        request_.set(http::field::host, host_);
+        request_.set(http::field::user_agent, "squall");
+        request_.body() = request.body;
+        if (!request.body.empty()) {
+            request_.set(http::field::content_type, "application/json");
+        }
+        for (const auto& [name, value] : headers_) {
+            request_.set(name, value);
+        }
+        request_.prepare_payload();
+        if (connected_) {
+            write();
+            return;
+        }
+        socket_.async_connect(node_, [self = shared_from_this()](const error_code& error) {
+            if (error) {
+                self->end(Refused{});
+                return;
+            }
+            self->connected_ = true;
+            error_code ignored;
+            self->socket_.set_option(tcp::no_delay(true), ignored);
+            self->write();
+        });
+    }
+
+    void close() override {
+        closed_ = true;
+        done_ = nullptr;
+        error_code ignored;
+        socket_.close(ignored);
+    }
+
+  private:
+    using Parser = http::response_parser<http::string_body>;
+
+    void write() {
+        http::async_write(
+            socket_, request_, [self = shared_from_this()](const error_code& error, std::size_t) {
+                if (error) {
+                    self->end(Lost{});
+                } else if (!self->closed_) {
+                    self->read();
+                }
+            });
+    }
+
+    void read() {
+        auto& parser = parser_.emplace();
+        parser.body_limit(answer_bytes_max);
+        if (enough_) {
+            read_on(parser);
+            return;
+        }
+        http::async_read(
+            socket_,
+            buffer_,
+            parser,
+            [self = shared_from_this()](const error_code& error, std::size_t) {
+                if (error) {
+                    self->end(Lost{});
+                    return;
+                }
+                auto answer = self->parser_->release();
+                self->end(services::HttpAnswer{answer.result_int(), std::move(answer.body())},
+                          answer.keep_alive());
+            });
+    }
+
+    /// An answer that does not end is read until there is enough of it. What would still come
+    /// belongs to nobody, so the connection ends with it.
+    void read_on(Parser& parser) {
+        http::async_read_some(
+            socket_,
+            buffer_,
+            parser,
+            [self = shared_from_this(), &parser](const error_code& error, std::size_t) {
+                if (self->closed_) {
+                    return;
+                }
+                if (error) {
+                    self->end(Lost{});
+                } else if (parser.is_done() ||
+                           (parser.is_header_done() && self->enough_(parser.get().body()))) {
+                    auto answer = parser.release();
+                    self->end(services::HttpAnswer{answer.result_int(), std::move(answer.body())});
+                } else {
+                    self->read_on(parser);
+                }
+            });
+    }
+
+    /// The connection is of use afterwards only if it is kept.
+    void end(const Outcome& outcome, bool kept = false) {
+        const auto done = std::exchange(done_, nullptr);
+        if (!kept) {
+            close();
+        } else {
+            watch();
+        }
+        if (done) {
+            done(outcome);
+        }
+    }
+
+    /// What comes while nobody waits can only be the end.
+    void watch() {
+        socket_.async_wait(tcp::socket::wait_read,
+                           [self = shared_from_this()](const error_code& error) {
+                               if (!error && self->idle()) {
+                                   self->close();
+                               }
+                           });
+    }
+
+    tcp::socket socket_;
+    tcp::endpoint node_;
+    std::string host_;
+    HttpHeaders headers_;
+    bool connected_ = false;
+    bool closed_ = false;
+    std::function<void(const Outcome&)> done_;  ///< Set while somebody waits.
+    std::function<bool(const std::string&)> enough_;
+    http::request<http::string_body> request_;
+    std::optional<Parser> parser_;
+    boost::beast::flat_buffer buffer_;
+};
+
+}  // namespace
+
+std::shared_ptr<HttpConnection> open_http(asio::io_context& io,
+                                          int socket,
+                                          const Endpoint& endpoint,
+                                          HttpHeaders headers) {
+    return std::make_shared<Connection>(io, socket, endpoint, std::move(headers));
+}
+
+std::shared_ptr<HttpConnection> open_to(const services::Description& service,
+                                        asio::io_context& io,
+                                        int socket,
+                                        const Endpoint& endpoint) {
+    return service.redis ? open_redis(io, socket, endpoint)
+                         : open_http(io, socket, endpoint, service.headers);
+}
+
+}  // namespace squall::harness::process

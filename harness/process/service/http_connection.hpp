@@ -1,0 +1,62 @@
+// One connection over which a client asks a node by HTTP/1.1 or RESP, one request at a time. Never
+// sends a request twice and follows no redirection: both would make history untrue.
+#pragma once
+
+#include <functional>
+#include <memory>
+#include <string>
+#include <utility>
+#include <variant>
+#include <vector>
+
+#include "harness/process/link/addresses.hpp"
+#include "harness/services/exchange.hpp"
+
+namespace boost::asio {
+class io_context;
+}
+
+namespace squall::harness::process {
+
+class HttpConnection {
+  public:
+    /// Nothing was sent.
+    struct Refused {};
+
+    /// The request, or a part of it, was sent, and no answer came.
+    struct Lost {};
+
+    using Outcome = std::variant<services::HttpAnswer, Refused, Lost>;
+
+    virtual ~HttpConnection() = default;
+
+    /// Whether it can be asked: nobody waits, and the node has not closed it.
+    [[nodiscard]] virtual bool idle() const = 0;
+
+    /// `done` is called once from the io_context, unless it is closed before.
+    virtual void ask(const services::HttpRequest& request,
+                     std::function<void(const Outcome&)> done) = 0;
+
+    virtual void close() = 0;
+};
+
+/// Names and values, for every request of a connection.
+using HttpHeaders = std::vector<std::pair<std::string, std::string>>;
+
+/// `socket`: a TCP socket, not connected, that now belongs to the connection.
+[[nodiscard]] std::shared_ptr<HttpConnection> open_http(boost::asio::io_context& io,
+                                                        int socket,
+                                                        const Endpoint& endpoint,
+                                                        HttpHeaders headers = {});
+
+[[nodiscard]] std::shared_ptr<HttpConnection> open_redis(boost::asio::io_context& io,
+                                                         int socket,
+                                                         const Endpoint& endpoint);
+
+/// As the service is spoken to.
+[[nodiscard]] std::shared_ptr<HttpConnection> open_to(const services::Description& service,
+                                                      boost::asio::io_context& io,
+                                                      int socket,
+                                                      const Endpoint& endpoint);
+
+}  // namespace squall::harness::process

@@ -1,0 +1,131 @@
+// The same connection for services that speak RESP, as Redis does.
+#include <array>
+#include <string>
+#include <utility>
+
+#include <boost/asio/buffer.hpp>
+#include <boost/asio/io_context.hpp>
+#include <boost/asio/ip/tcp.hpp>
+#include <boost/asio/write.hpp>
+
+#include "harness/process/service/http_connection.hpp"
+#include "harness/services/resp.hpp"
+
+namespace squall::harness::process {
+
+namespace {
+
+namespace asio = boost::asio;
+using asio::ip::tcp;
+using boost::system::error_code;
+
+class RedisConnection final : public HttpConnection,
+                              public std::enable_shared_from_this<RedisConnection> {
+  public:
+    RedisConnection(asio::io_context& io, int socket, const Endpoint& endpoint)
+        : socket_(io, tcp::v4(), socket),
+          node_(asio::ip::make_address(endpoint.host), endpoint.port) {}
+
+    [[nodiscard]] bool idle() const override { return !done_ && !closed_; }
+
+    void ask(const services::HttpRequest& request,
+             std::function<void(const Outcome&)> done) override {
+        done_ = std::move(done);
+        written_ = services::to_resp(request.words);
+        if (connected_) {
+            write();
+            return;
+        }
+        socket_.async_connect(node_, [self = shared_from_this()](const error_code& error) {
+            if (error) {
+                self->end(Refused{});
+                return;
+            }
+            self->connected_ = true;
+            error_code ignored;
+            self->socket_.set_option(tcp::no_delay(true), ignored);
+            self->write();
+        });
+    }
+
+    void close() override {
+        closed_ = true;
+        done_ = nullptr;
+        error_code ignored;
+        socket_.close(ignored);
+    }
+
+  private:
+    void write() {
+        if (closed_) {
+            return;
+        }
+        asio::async_write(socket_,
+                          asio::buffer(written_),
+                          [self = shared_from_this()](const error_code& error, std::size_t) {
+                              if (error) {
+                                  self->end(Lost{});
+                              }
+                          });
+        if (!reading_) {
+            read();
+        }
+    }
+
+    /// Always under way, so that the end of the connection is noticed.
+    void read() {
+        reading_ = true;
+        socket_.async_read_some(
+            asio::buffer(chunk_),
+            [self = shared_from_this()](const error_code& error, std::size_t size) {
+                if (error) {
+                    self->end(Lost{});
+                    return;
+                }
+                self->received_.append(self->chunk_.data(), size);
+                self->take();
+                if (!self->closed_) {
+                    self->read();
+                }
+            });
+    }
+
+    void take() {
+        const services::RespAnswer found = services::read_resp(received_);
+        // What comes while nobody waits is nobody's answer.
+        if (found.malformed || (found.consumed > 0 && !done_)) {
+            end(Lost{});
+        } else if (found.consumed > 0) {
+            received_.erase(0, found.consumed);
+            std::exchange(done_, nullptr)(found.answer);
+        }
+    }
+
+    void end(const Outcome& outcome) {
+        const auto done = std::exchange(done_, nullptr);
+        close();
+        if (done) {
+            done(outcome);
+        }
+    }
+
+    tcp::socket socket_;
+    tcp::endpoint node_;
+    bool connected_ = false;
+    bool reading_ = false;
+    bool closed_ = false;
+    std::function<void(const Outcome&)> done_;  ///< Set while somebody waits.
+    std::string written_;
+    std::string received_;
+    std::array<char, std::size_t{16} << 10U> chunk_{};
+};
+
+}  // namespace
+
+std::shared_ptr<HttpConnection> open_redis(asio::io_context& io,
+                                           int socket,
+                                           const Endpoint& endpoint) {
+    return std::make_shared<RedisConnection>(io, socket, endpoint);
+}
+
+}  // namespace squall::harness::process

@@ -1,0 +1,57 @@
+#include "harness/process/service/service_clients.hpp"
+
+#include <utility>
+
+#include "harness/overloaded.hpp"
+
+namespace squall::harness::process {
+
+ServiceClients::ServiceClients(ServiceTransport& transport, NodeId nodes, OnAnswer on_answer)
+    : transport_(transport), nodes_(nodes), on_answer_(std::move(on_answer)) {}
+
+void ServiceClients::invoke(const Invocation& invocation) {
+    // Nothing tells a service that a request is an earlier one again.
+    Invocation once = invocation;
+    once.sequence = 0;
+    const auto entry = open_.emplace(once.op, Open{Attempts(once, nodes_), 0}).first;
+    take(once.op, entry->second.attempts.start());
+}
+
+void ServiceClients::abandon(OpId op) {
+    const auto found = open_.find(op);
+    if (found != open_.end()) {
+        transport_.drop(found->second.attempts.invocation().client, found->second.node);
+        open_.erase(found);
+    }
+}
+
+void ServiceClients::take(OpId op, const Attempts::Step& step) {
+    const auto* next = std::get_if<Attempts::Send>(&step);
+    if (next == nullptr) {
+        open_.erase(op);
+        on_answer_(op, std::get<Answer>(step));
+        return;
+    }
+    Open& open = open_.at(op);
+    open.node = next->node;
+    const Invocation& invocation = open.attempts.invocation();
+    transport_.ask(invocation.client,
+                   next->node,
+                   invocation.request,
+                   [this, op](const ServiceTransport::Outcome& outcome) { heard(op, outcome); });
+}
+
+void ServiceClients::heard(OpId op, const ServiceTransport::Outcome& outcome) {
+    const auto found = open_.find(op);
+    if (found == open_.end()) {
+        return;
+    }
+    Attempts& attempts = found->second.attempts;
+    take(op,
+         std::visit(Overloaded{[&](const NodeReply& reply) { return attempts.on_reply(reply); },
+                               [&](ServiceTransport::Refused) { return attempts.on_refused(); },
+                               [&](ServiceTransport::Lost) { return attempts.on_lost(); }},
+                    outcome));
+}
+
+}  // namespace squall::harness::process

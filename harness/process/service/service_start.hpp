@@ -1,0 +1,64 @@
+// Makes one cluster of the nodes of a described service: lets them join one after the other, and
+// asks for what the description wants to be asked once.
+#pragma once
+
+#include <map>
+#include <memory>
+#include <string>
+
+#include <boost/asio/steady_timer.hpp>
+
+#include "harness/process/service/http_connection.hpp"
+#include "harness/process/service/service_network.hpp"
+#include "harness/process/service/service_transport.hpp"
+#include "harness/services/description.hpp"
+#include "harness/services/launch.hpp"
+
+namespace squall::harness::process {
+
+class ServiceStart {
+  public:
+    /// References must outlive it.
+    ServiceStart(boost::asio::io_context& io,
+                 const services::Description& service,
+                 const ServiceNetwork& network,
+                 ServiceTransport& transport,
+                 std::map<NodeId, services::NodePlace> places);
+    ~ServiceStart();
+    ServiceStart(const ServiceStart&) = delete;
+    ServiceStart& operator=(const ServiceStart&) = delete;
+
+    /// Whether the node that started last belongs to the cluster: a value that was written since is
+    /// read there.
+    [[nodiscard]] bool has_joined(NodeId latest);
+
+    /// What is not done yet, with its last answer; empty: nothing. The first call begins it.
+    [[nodiscard]] std::string awaits();
+
+  private:
+    struct Step {
+        NodeId node = 0;
+        services::HttpRequest request;
+        services::Pattern answer;
+    };
+
+    void write();
+    void read();
+    void later(void (ServiceStart::*what)());
+    void ask();
+
+    boost::asio::io_context& io_;
+    const services::Description& service_;
+    const ServiceNetwork& network_;
+    ServiceTransport& transport_;
+    std::map<NodeId, services::NodePlace> places_;
+    boost::asio::steady_timer timer_;
+    NodeId latest_ = 0;
+    bool joined_ = false;
+    std::vector<Step> steps_;  ///< Those that are left, the next one last.
+    bool begun_ = false;
+    std::string said_ = "no answer";  ///< To the step that is next.
+    std::shared_ptr<HttpConnection> connection_;
+};
+
+}  // namespace squall::harness::process

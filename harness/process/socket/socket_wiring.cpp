@@ -1,0 +1,154 @@
+#include "harness/process/socket/socket_wiring.hpp"
+
+#include <utility>
+
+#include "harness/process/link/addresses.hpp"
+#include "harness/process/link/link_thread.hpp"
+#include "harness/process/socket/courier.hpp"
+#include "harness/process/socket/link_proxy.hpp"
+#include "harness/process/socket/status_poller.hpp"
+
+namespace squall::harness::process {
+
+namespace {
+
+std::map<NodeId, Endpoint> client_endpoints(const Subnet& subnet, NodeId nodes) {
+    std::map<NodeId, Endpoint> endpoints;
+    for (NodeId node = 1; node <= nodes; ++node) {
+        endpoints.emplace(node, subnet.client(node));
+    }
+    return endpoints;
+}
+
+std::vector<Route> routes(const Subnet& subnet, NodeId nodes) {
+    std::vector<Route> routes;
+    for (NodeId node = 1; node <= nodes; ++node) {
+        for (std::uint32_t address = 0; address < addresses_per_node; ++address) {
+            routes.push_back({node, subnet.proxy(node, address), subnet.peer(node, address)});
+        }
+    }
+    return routes;
+}
+
+class SocketWiring final : public Wiring {
+  public:
+    SocketWiring(boost::asio::io_context& io,
+                 const Plan& plan,
+                 const systems::SocketSystem& system,
+                 std::string node_binary,
+                 News news)
+        : plan_(plan),
+          system_(system),
+          node_binary_(std::move(node_binary)),
+          subnet_(plan.nodes),
+          links_(io,
+                 [this](boost::asio::io_context& thread) {
+                     return std::make_unique<LinkProxy>(
+                         thread, routes(subnet_, plan_.nodes), plan_.seed);
+                 }),
+          courier_(
+              io, system, client_endpoints(subnet_, plan.nodes), strays_, std::move(news.answered)),
+          operator_(
+              io,
+              plan,
+              system,
+              client_endpoints(subnet_, plan.nodes),
+              [this](NodeId node, std::uint32_t address) {
+                  return to_string(subnet_.proxy(node, address));
+              },
+              std::move(news.members)),
+          observed_(std::move(news.observed)),
+          poller_(io,
+                  system,
+                  client_endpoints(subnet_, plan.nodes),
+                  strays_,
+                  [this](const auto& observed) {
+                      observed_(observed);
+                      operator_.see(observed);
+                  }) {}
+
+    [[nodiscard]] os::Command command(NodeId node, const std::string& directory) override {
+        directories_[node] = directory;
+        systems::NodeLaunch launch;
+        const MembersBook& book = operator_.book();
+        const NodeIdentity& identity = book.identity(node);
+        launch.node = identity.server;
+        launch.listen_peer = to_string(subnet_.peer(node, identity.address));
+        launch.listen_client = to_string(subnet_.client(node));
+        // Released versions keep the first address that they learn and advertise their listener, so
+        // a joiner is given the founders' addresses too. Otherwise it could bypass the proxy.
+        for (const NodeId founder : founders_of(plan_)) {
+            launch.peers[founder] = book.first_address(founder);
+        }
+        launch.peers.erase(node);
+        launch.peers[identity.server] = book.address(node);
+        launch.data_directory = directory + "/data";
+        // A wiped member cannot know that it has forgotten its votes, so its trace is not judged.
+        launch.trace_directory = directory + (identity.wiped ? "/wiped-trace" : "/trace");
+        if (identity.joins) {
+            for (NodeId other = 1; other <= plan_.nodes; ++other) {
+                if (other != node) {
+                    launch.join.push_back(to_string(subnet_.client(other)));
+                }
+            }
+        }
+        return {node_binary_, system_.arguments(plan_, launch), directory + "/log"};
+    }
+
+    void spawning(NodeId node, os::Command& command) override {
+        command.arguments = this->command(node, directories_.at(node)).arguments;
+    }
+
+    void change_members(FaultId id, const nemesis::Fault& fault) override {
+        operator_.begin(id, fault);
+    }
+
+    void restore_members(FaultId id) override { operator_.heal(id); }
+
+    void start() override { poller_.start(); }
+
+    [[nodiscard]] bool leaders_are_seen() const override { return true; }
+
+    void on_change(NodeId node, NodeChange change) override {
+        links_.set_running(node, change == NodeChange::started || change == NodeChange::resumed);
+    }
+
+    void invoke(const Invocation& invocation) override { courier_.invoke(invocation); }
+
+    void abandon(OpId op) override { courier_.abandon(op); }
+
+    void apply_links(std::map<nemesis::Link, nemesis::LinkRule> rules,
+                     std::function<void(LinkReadings)> done) override {
+        links_.apply(std::move(rules), std::move(done));
+    }
+
+    [[nodiscard]] Duration take_lag() override { return links_.take_lag(); }
+
+    [[nodiscard]] std::vector<checker::Check> checks() const override { return {strays_.check()}; }
+
+  private:
+    const Plan& plan_;
+    const systems::SocketSystem& system_;
+    std::string node_binary_;
+    Subnet subnet_;
+    LinkThread links_;
+    std::map<NodeId, std::string> directories_;
+    AnswerLog strays_;
+    Courier courier_;
+    MembersOperator operator_;
+    std::function<void(const Observed&)> observed_;
+    StatusPoller poller_;
+};
+
+}  // namespace
+
+std::unique_ptr<Wiring> make_socket_wiring(boost::asio::io_context& io,
+                                           const Plan& plan,
+                                           const systems::SocketSystem& system,
+                                           std::string node_binary,
+                                           Wiring::News news) {
+    return std::make_unique<SocketWiring>(
+        io, plan, system, std::move(node_binary), std::move(news));
+}
+
+}  // namespace squall::harness::process

@@ -1,0 +1,408 @@
+#include "harness/process/stdio/stdio_wiring.hpp"
+
+#include <algorithm>
+#include <chrono>
+#include <optional>
+#include <utility>
+
+#include <boost/asio/io_context.hpp>
+#include <boost/asio/post.hpp>
+#include <boost/asio/steady_timer.hpp>
+#include <fmt/format.h>
+
+#include "harness/maelstrom/exchange.hpp"
+#include "harness/maelstrom/messages.hpp"
+#include "harness/maelstrom/remarks.hpp"
+#include "harness/process/link/link_queue.hpp"
+#include "harness/process/stdio/carried_messages.hpp"
+#include "harness/process/stdio/stdio_node.hpp"
+
+namespace squall::harness::process {
+
+namespace {
+
+namespace asio = boost::asio;
+using Clock = std::chrono::steady_clock;
+using maelstrom::Breach;
+using nemesis::Link;
+using nemesis::LinkRule;
+
+constexpr auto look_interval = std::chrono::milliseconds(50);
+/// The first election may take that long: Maelstrom's tutorial waits up to 4 s for each.
+constexpr auto silence_bound = std::chrono::seconds(10);
+
+/// One direction between two nodes.
+struct Lane {
+    Lane(Link link, std::uint64_t seed) : state{link, history::Stream(seed, "links")} {}
+
+    LinkState state;
+    LinkQueue queue{state, LinkQueue::Begins::with_a_message};
+};
+
+class StdioWiring final : public Wiring {
+  public:
+    StdioWiring(asio::io_context& io, const Plan& plan, const StdioOptions& options, News news)
+        : io_(io),
+          plan_(plan),
+          options_(options),
+          news_(std::move(news)),
+          names_(plan),
+          exchange_(names_),
+          lane_timer_(io),
+          look_timer_(io) {
+        if (!plan.leader_pattern.empty()) {
+            pattern_.emplace(plan.leader_pattern);
+        }
+        for (NodeId from = 1; from <= plan.nodes; ++from) {
+            for (NodeId to = 1; to <= plan.nodes; ++to) {
+                if (from != to) {
+                    const Link link{from, to};
+                    lanes_.try_emplace(link, link, plan.seed).first->second.state.rule = standing();
+                }
+            }
+        }
+    }
+
+    [[nodiscard]] os::Command command(NodeId node, const std::string& directory) override {
+        nodes_.try_emplace(
+            node, node, names_, directory, pattern_ ? &*pattern_ : nullptr, options_.show_logs);
+        os::Command command{plan_.program.front(),
+                            {plan_.program.begin() + 1, plan_.program.end()},
+                            directory + "/log"};
+        command.environment["SQUALL_DATA_DIR"] = directory + "/data";
+        command.environment["RAFT_DATA_DIR"] = directory + "/data";
+        if (!pattern_ || !pattern_->tells_terms()) {
+            command.environment["SQUALL_TRACE_DIR"] = directory + "/trace";
+        }
+        return command;
+    }
+
+    void start() override { look(); }
+
+    [[nodiscard]] bool leaders_are_seen() const override { return false; }
+
+    void spawning(NodeId node, os::Command& command) override {
+        nodes_.at(node).spawning(
+            io_,
+            {.line = [this, node](std::string_view line) { on_line(node, line); },
+             .line_too_long =
+                 [this, node](std::string_view start) {
+                     const bool message = start.starts_with('{');
+                     breaches_.add(
+                         node, message ? Breach::message_too_long : Breach::line_too_long, start);
+                 },
+             .cut_off =
+                 [this, node](std::string_view start) {
+                     breaches_.add(node, Breach::cut_off, start);
+                 },
+             .flood = [this, node] { breaches_.add(node, Breach::flood, {}); },
+             .closed = [this, node] { nodes_.at(node).output_ended(); }},
+            command);
+    }
+
+    void on_change(NodeId node, NodeChange change) override {
+        StdioNode& changed = nodes_.at(node);
+        switch (change) {
+            case NodeChange::started:
+                changed.started();
+                break;
+            case NodeChange::paused:
+            case NodeChange::resumed:
+                changed.set_paused(change == NodeChange::paused);
+                break;
+            case NodeChange::killed:
+            case NodeChange::died:
+                changed.ended();
+                for (const auto& step : exchange_.node_ended(node)) {
+                    take(step);
+                }
+                break;
+        }
+        for (auto& [link, lane] : lanes_) {
+            if (link.to == node) {
+                lane.state.receiver_running =
+                    change == NodeChange::started || change == NodeChange::resumed;
+            }
+        }
+    }
+
+    void invoke(const Invocation& invocation) override { take(exchange_.invoke(invocation)); }
+
+    void abandon(OpId op) override { exchange_.abandon(op); }
+
+    void apply_links(std::map<Link, LinkRule> rules,
+                     std::function<void(LinkReadings)> done) override {
+        LinkReadings readings;
+        for (const auto& [link, lane] : lanes_) {
+            readings.emplace(link, lane.state.counters);
+        }
+        for (const auto& [link, rule] : rules) {
+            Lane& lane = lanes_.at(link);
+            lane.state.rule = nemesis::combine(standing(), rule);
+            if (rule.cut) {
+                lane.queue.cut();
+                carried_.cut(link);
+            }
+        }
+        asio::post(io_, [done = std::move(done), readings = std::move(readings)]() mutable {
+            done(std::move(readings));
+        });
+    }
+
+    [[nodiscard]] std::vector<checker::Check> checks() const override {
+        std::uint64_t duplicated = 0;
+        for (const auto& [link, lane] : lanes_) {
+            duplicated += lane.state.counters.duplicated;
+        }
+        std::vector<checker::Check> found{breaches_.check(duplicated > 0)};
+        if (auto services = maelstrom::service_check(habits_, names_)) {
+            found.push_back(std::move(*services));
+        }
+        return found;
+    }
+
+    [[nodiscard]] std::vector<std::string> remarks(Time origin) const override {
+        maelstrom::ProgramHabits habits = habits_;
+        for (const auto& [id, node] : nodes_) {
+            habits.nodes[id] = node.habits(origin);
+        }
+        habits.leaders_unseen =
+            pattern_ &&
+            std::ranges::none_of(habits.nodes, [](const auto& node) { return node.second.led; });
+        return maelstrom::remarks(habits, names_);
+    }
+
+    [[nodiscard]] std::vector<NodeMessage> messages(Time origin) const override {
+        return carried_.messages(origin);
+    }
+
+  private:
+    [[nodiscard]] LinkRule standing() const {
+        LinkRule rule;
+        rule.delay = plan_.latency;
+        return rule;
+    }
+
+    void on_line(NodeId from, std::string_view line) {
+        const auto read = maelstrom::read_envelope(line);
+        if (const auto* problem = std::get_if<std::string>(&read)) {
+            const bool cut_off = nodes_.at(from).may_have_cut(line);
+            breaches_.add(from,
+                          cut_off ? Breach::cut_off : Breach::not_a_message,
+                          fmt::format("{}: {}", *problem, line));
+            return;
+        }
+        const auto& envelope = std::get<maelstrom::Envelope>(read);
+        if (maelstrom::is_service(envelope.dest)) {
+            if (habits_.services.emplace(envelope.dest, from).second) {
+                news_.remark(maelstrom::service_remark(envelope.dest, names_.name(from)));
+            }
+            return;
+        }
+        if (envelope.size < line.size()) {
+            breaches_.add(from, Breach::more_on_a_line, line);
+            line = line.substr(0, envelope.size);
+        }
+        if (!may_send_as(from, envelope.src)) {
+            breaches_.add(from, Breach::no_such_sender, line);
+            return;
+        }
+        if (const NodeId to = maelstrom::node_of(envelope.dest, names_); to != 0) {
+            pass_on(from, to, envelope.type, fmt::format("{}\n", line));
+        } else if (envelope.dest == maelstrom::init_sender) {
+            if (nodes_.at(from).initialised_by(envelope.type, envelope.in_reply_to)) {
+                report_state(from);
+            }
+        } else {
+            const maelstrom::Exchange::Heard heard = exchange_.heard(envelope, line);
+            if (heard.breach) {
+                breaches_.add(from, *heard.breach, line);
+            }
+            if (heard.step) {
+                take(*heard.step);
+            }
+        }
+    }
+
+    /// Whoever exists may be named as the sender: requests are handed on in their clients' names.
+    [[nodiscard]] bool may_send_as(NodeId from, std::string_view name) {
+        if (const NodeId node = maelstrom::node_of(name, names_); node != 0) {
+            if (node != from) {
+                breaches_.add(from, Breach::false_sender, name);
+            }
+            return true;
+        }
+        const auto client = maelstrom::client_of(name);
+        return name == maelstrom::init_sender || (client && exchange_.knows(*client));
+    }
+
+    void pass_on(NodeId from, NodeId to, const std::string& type, const std::string& message) {
+        habits_.messages = habits_.messages || from != to;
+        if (from == to) {
+            deliver(to, message);
+            return;
+        }
+        Lane& lane = lanes_.at({from, to});
+        if (lane.queue.full()) {
+            breaches_.add(from, Breach::flood, {});
+            return;
+        }
+        const Clock::time_point now = Clock::now();
+        const LinkCounters before = lane.state.counters;
+        lane.queue.arrive(message, now);
+        const Fate fate = lane.state.rule.cut                            ? Fate::cut
+                          : lane.state.counters.dropped > before.dropped ? Fate::dropped
+                                                                         : Fate::under_way;
+        carried_.sent(lane.state.link, type, fate, now);
+        forward(lane, now);
+        arm_lane_timer();
+    }
+
+    void forward(Lane& lane, Clock::time_point now) {
+        // What is due at once may be more than the queue hands over in one go.
+        while (true) {
+            lane.queue.advance(now);
+            const std::string bytes = lane.queue.take();
+            if (bytes.empty()) {
+                return;
+            }
+            const bool arrives = deliver(lane.state.link.to, bytes);
+            carried_.handed_over(lane.state.link,
+                                 static_cast<std::uint64_t>(std::ranges::count(bytes, '\n')),
+                                 arrives ? Fate::arrived : Fate::nobody,
+                                 now);
+        }
+    }
+
+    /// False: there was nobody to receive it.
+    bool deliver(NodeId to, std::string_view bytes) {
+        StdioNode& receiver = nodes_.at(to);
+        const StdioNode::Delivery delivery = receiver.deliver(bytes);
+        if (delivery == StdioNode::Delivery::unread && !receiver.paused()) {
+            breaches_.add(to, Breach::input_unread, {});
+        }
+        return delivery != StdioNode::Delivery::no_receiver;
+    }
+
+    void arm_lane_timer() {
+        std::optional<Clock::time_point> due;
+        for (const auto& [link, lane] : lanes_) {
+            const auto next = lane.queue.next_due();
+            due = due && (!next || *due <= *next) ? due : next;
+        }
+        if (!due || (lane_due_ && *lane_due_ <= *due)) {
+            return;
+        }
+        lane_due_ = due;
+        lane_timer_.expires_at(*due);
+        lane_timer_.async_wait([this](const boost::system::error_code& error) {
+            if (error) {
+                return;
+            }
+            lane_due_.reset();
+            const Clock::time_point now = Clock::now();
+            for (auto& [link, lane] : lanes_) {
+                forward(lane, now);
+            }
+            arm_lane_timer();
+        });
+    }
+
+    /// Carries a request to its node, or from node to node until one takes it or none is left.
+    void take(maelstrom::Exchange::Step step) {
+        while (const auto* send = std::get_if<maelstrom::Exchange::Send>(&step)) {
+            StdioNode& node = nodes_.at(send->node);
+            // Clients come when the node has answered `init`, its peers before that.
+            if (node.serving() && node.deliver(send->line) == StdioNode::Delivery::done) {
+                return;
+            }
+            step = exchange_.refused(send->op);
+        }
+        const auto& done = std::get<maelstrom::Exchange::Done>(step);
+        news_.answered(done.op, done.answer);
+    }
+
+    void look() {
+        for (auto& [id, node] : nodes_) {
+            if (node.look()) {
+                breaches_.add(id, Breach::output_closed, {});
+            }
+        }
+        for (const auto& [id, node] : nodes_) {
+            report_state(id);
+        }
+        notice_silence();
+        look_timer_.expires_after(look_interval);
+        look_timer_.async_wait([this](const boost::system::error_code& error) {
+            if (!error) {
+                look();
+            }
+        });
+    }
+
+    /// Nodes of a Raft hear of one another within an election timeout. Whoever uses sockets of his
+    /// own has to know before he waits for the end of a long run.
+    void notice_silence() {
+        const bool all_serve =
+            std::ranges::all_of(nodes_, [](const auto& entry) { return entry.second.serving(); });
+        if (!all_serve && !served_since_) {
+            return;
+        }
+        const Clock::time_point now = Clock::now();
+        served_since_ = served_since_.value_or(now);
+        if (!habits_.messages && !silence_told_ && nodes_.size() > 1 &&
+            now - *served_since_ >= silence_bound) {
+            silence_told_ = true;
+            news_.remark(maelstrom::no_messages_remark());
+        }
+    }
+
+    void report_state(NodeId id) {
+        const StdioNode& node = nodes_.at(id);
+        Observed observed;
+        observed.node = id;
+        observed.up = node.serving() && !node.paused();
+        observed.role = "unknown";
+        if (node.reign()) {
+            observed.term = node.reign()->term;
+            observed.role = leads(id) ? "leader" : "unknown";
+        }
+        news_.observed(observed);
+    }
+
+    /// Nobody claims a later reign.
+    [[nodiscard]] bool leads(NodeId id) const {
+        return std::none_of(nodes_.begin(), nodes_.end(), [&](const auto& entry) {
+            return entry.second.reign() > nodes_.at(id).reign();
+        });
+    }
+
+    asio::io_context& io_;
+    const Plan& plan_;
+    const StdioOptions options_;
+    const News news_;
+    std::optional<maelstrom::LeaderPattern> pattern_;
+    const NodeNames names_;
+    maelstrom::Exchange exchange_;
+    maelstrom::BreachLog breaches_;
+    std::map<Link, Lane> lanes_;
+    CarriedMessages carried_;
+    asio::steady_timer lane_timer_;
+    std::optional<Clock::time_point> lane_due_;
+    asio::steady_timer look_timer_;
+    std::map<NodeId, StdioNode> nodes_;
+    maelstrom::ProgramHabits habits_;                ///< But for what is looked up at the end.
+    std::optional<Clock::time_point> served_since_;  ///< All nodes at once, for the first time.
+    bool silence_told_ = false;
+};
+
+}  // namespace
+
+std::unique_ptr<Wiring> make_stdio_wiring(asio::io_context& io,
+                                          const Plan& plan,
+                                          const StdioOptions& options,
+                                          Wiring::News news) {
+    return std::make_unique<StdioWiring>(io, plan, options, std::move(news));
+}
+
+}  // namespace squall::harness::process
