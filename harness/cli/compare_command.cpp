@@ -13,6 +13,7 @@
 #include <fmt/chrono.h>
 #include <fmt/format.h>
 
+#include "harness/campaign/shrink_run.hpp"
 #include "harness/cli/compare_flags.hpp"
 #include "harness/cli/stop_signals.hpp"
 #include "harness/compare/work/course.hpp"
@@ -25,7 +26,6 @@
 #include "harness/experiment/fingerprint.hpp"
 #include "harness/experiment/make_plan.hpp"
 #include "harness/experiment/run_directory.hpp"
-#include "harness/experiment/shrink_run.hpp"
 #include "harness/experiment/stopwatch.hpp"
 #include "harness/experiment/version.hpp"
 #include "harness/failure.hpp"

@@ -10,6 +10,8 @@
 #include <CLI/CLI.hpp>
 #include <fmt/format.h>
 
+#include "harness/campaign/failed_run.hpp"
+#include "harness/campaign/shrink_run.hpp"
 #include "harness/cli/commands.hpp"
 #include "harness/cli/plan_flags.hpp"
 #include "harness/cli/progress_line.hpp"
@@ -19,10 +21,8 @@
 #include "harness/cli/whole_number.hpp"
 #include "harness/experiment/budget.hpp"
 #include "harness/experiment/election_time.hpp"
-#include "harness/experiment/failed_run.hpp"
 #include "harness/experiment/process_run.hpp"
 #include "harness/experiment/run_directory.hpp"
-#include "harness/experiment/shrink_run.hpp"
 #include "harness/experiment/tested_system.hpp"
 #include "harness/failure.hpp"
 #include "harness/judge/live_judge.hpp"
@@ -77,11 +77,11 @@ void shrink_it(const RunOptions& options,
                const std::string& directory,
                const experiment::ProcessRun& done,
                const std::atomic<int>& stop_requests) {
-    const auto failed = experiment::failed_run(
-        directory, done.results, done.record.realised, done.record.events, "");
+    const auto failed =
+        campaign::failed_run(directory, done.results, done.record.realised, done.record.events, "");
     if (failed) {
         remark("squall: shrinking the run for up to {}\n", options.budget);
-        static_cast<void>(experiment::shrink_run(
+        static_cast<void>(campaign::shrink_run(
             *failed,
             {.budget = experiment::read_budget("--shrink-budget", options.budget),
              .node_binary = options.node_binary,

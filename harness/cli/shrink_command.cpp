@@ -4,11 +4,11 @@
 #include <CLI/CLI.hpp>
 #include <fmt/format.h>
 
+#include "harness/campaign/failed_run.hpp"
+#include "harness/campaign/shrink_run.hpp"
 #include "harness/cli/commands.hpp"
 #include "harness/cli/stop_signals.hpp"
 #include "harness/experiment/budget.hpp"
-#include "harness/experiment/failed_run.hpp"
-#include "harness/experiment/shrink_run.hpp"
 #include "harness/failure.hpp"
 #include "harness/judge/results.hpp"
 #include "harness/os/reaper.hpp"
@@ -27,7 +27,7 @@ struct Options {
 
 int run(const Options& options) {
     const auto budget = experiment::read_budget("--budget", options.budget);
-    const auto failed = experiment::read_failed_run(options.directory, options.check);
+    const auto failed = campaign::read_failed_run(options.directory, options.check);
     if (!failed) {
         remark("squall: {}: no check failed in this run, so there is nothing to shrink\n",
                options.directory);
@@ -37,11 +37,11 @@ int run(const Options& options) {
     if (failed->command != "sim") {
         os::live_under_a_reaper();
     }
-    return experiment::shrink_run(*failed,
-                                  {.budget = budget,
-                                   .node_binary = options.node_binary,
-                                   .confirm_runs = options.confirm,
-                                   .stop_requests = &stop_requests});
+    return campaign::shrink_run(*failed,
+                                {.budget = budget,
+                                 .node_binary = options.node_binary,
+                                 .confirm_runs = options.confirm,
+                                 .stop_requests = &stop_requests});
 }
 
 }  // namespace

@@ -9,6 +9,9 @@
 #include <CLI/CLI.hpp>
 #include <fmt/format.h>
 
+#include "harness/campaign/failed_run.hpp"
+#include "harness/campaign/shrink_run.hpp"
+#include "harness/campaign/side_by_side.hpp"
 #include "harness/cli/commands.hpp"
 #include "harness/cli/crash_signal.hpp"
 #include "harness/cli/plan_flags.hpp"
@@ -16,11 +19,8 @@
 #include "harness/cli/sweep_progress.hpp"
 #include "harness/cli/whole_number.hpp"
 #include "harness/experiment/budget.hpp"
-#include "harness/experiment/failed_run.hpp"
 #include "harness/experiment/live_line.hpp"
 #include "harness/experiment/run_directory.hpp"
-#include "harness/experiment/shrink_run.hpp"
-#include "harness/experiment/side_by_side.hpp"
 #include "harness/experiment/simulated_run.hpp"
 #include "harness/experiment/version.hpp"
 #include "harness/failure.hpp"
@@ -181,8 +181,8 @@ int keep_one(const Plan& plan, const SimOptions& options) {
     return experiment::exit_after_writing(code, [&] {
         const RunRecord& record = run.simulation.record;
         const auto failed =
-            experiment::failed_run(directory, run.results, record.realised, record.events, "");
-        static_cast<void>(experiment::shrink_run(
+            campaign::failed_run(directory, run.results, record.realised, record.events, "");
+        static_cast<void>(campaign::shrink_run(
             *failed,
             {.budget = experiment::read_budget("--shrink-budget", options.budget),
              .stop_requests = &watch_stop_signals()}));
@@ -250,7 +250,7 @@ int run(SimOptions options) {
     if (time) {
         sweep.until = std::chrono::steady_clock::now() + *time;
     }
-    experiment::side_by_side(options.jobs, [&] { work(options, base, sweep); });
+    campaign::side_by_side(options.jobs, [&] { work(options, base, sweep); });
     if (experiment::on_terminal()) {
         experiment::clear_in_place();
     }

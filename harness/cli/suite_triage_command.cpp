@@ -9,8 +9,8 @@
 #include <CLI/CLI.hpp>
 #include <fmt/format.h>
 
+#include "harness/campaign/side_by_side.hpp"
 #include "harness/cli/commands.hpp"
-#include "harness/experiment/side_by_side.hpp"
 #include "harness/remark.hpp"
 #include "harness/suite/work/failure.hpp"
 
@@ -26,7 +26,7 @@ struct TriageOptions {
 std::vector<std::string> signatures_of(const std::vector<std::string>& directories) {
     std::vector<std::string> signatures(directories.size());
     std::atomic<std::size_t> next = 0;
-    experiment::side_by_side(std::thread::hardware_concurrency(), [&] {
+    campaign::side_by_side(std::thread::hardware_concurrency(), [&] {
         for (std::size_t i = next++; i < directories.size(); i = next++) {
             signatures[i] = suite::work::failure_of(directories[i]).signature;
         }

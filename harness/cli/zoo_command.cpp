@@ -11,13 +11,13 @@
 #include <CLI/CLI.hpp>
 #include <fmt/format.h>
 
+#include "harness/campaign/shrink_run.hpp"
 #include "harness/cli/commands.hpp"
 #include "harness/cli/stop_signals.hpp"
 #include "harness/cli/whole_number.hpp"
 #include "harness/experiment/plan_check.hpp"
 #include "harness/experiment/process_run.hpp"
 #include "harness/experiment/run_directory.hpp"
-#include "harness/experiment/shrink_run.hpp"
 #include "harness/experiment/version.hpp"
 #include "harness/failure.hpp"
 #include "harness/os/reaper.hpp"

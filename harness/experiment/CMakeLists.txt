@@ -6,13 +6,11 @@ add_custom_target(
 
 squall_library(
   squall_harness_experiment COLD
-  SOURCES attempts_log.cpp
-          called_as.cpp
+  SOURCES called_as.cpp
           budget.cpp
           cause.cpp
           described.cpp
           election_time.cpp
-          failed_run.cpp
           fingerprint.cpp
           live_line.cpp
           make_plan.cpp
@@ -23,16 +21,10 @@ squall_library(
           read_files.cpp
           run_directory.cpp
           service.cpp
-          shrink_record.cpp
-          shrink_processes.cpp
-          shrink_run.cpp
-          shrink_summary.cpp
-          shrink_work.cpp
-          side_by_side.cpp
           simulated_run.cpp
           tested_system.cpp
           ${CMAKE_CURRENT_BINARY_DIR}/version.cpp
-  DEPS squall_harness squall_harness_maelstrom squall_harness_process squall_harness_report squall_harness_shrink
+  DEPS squall_harness squall_harness_maelstrom squall_harness_process squall_harness_report
        squall_harness_services squall_harness_sim squall_harness_systems
        squall_harness_triage
   THIRD_PARTY fmt::fmt Boost::filesystem nlohmann_json::nlohmann_json)

@@ -7,5 +7,5 @@ squall_library(
           shrink.cpp
           sweep.cpp
           trials.cpp
-  DEPS squall_harness_experiment
+  DEPS squall_harness_campaign
   THIRD_PARTY fmt::fmt nlohmann_json::nlohmann_json)

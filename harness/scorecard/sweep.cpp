@@ -4,7 +4,7 @@
 
 #include <fmt/format.h>
 
-#include "harness/experiment/side_by_side.hpp"
+#include "harness/campaign/side_by_side.hpp"
 #include "harness/failure.hpp"
 
 namespace squall::harness::scorecard {
@@ -36,7 +36,7 @@ ZooSweep::ZooSweep(std::vector<systems::Bug> bugs,
 
 std::vector<BugScore> ZooSweep::go() {
     take_over_what_was_kept();
-    experiment::side_by_side(options_.jobs, [this] { work(); });
+    campaign::side_by_side(options_.jobs, [this] { work(); });
     if (!error_.empty()) {
         throw Failure(error_);
     }

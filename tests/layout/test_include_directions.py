@@ -63,13 +63,15 @@ for level in (["/clock_shim", "/disk_shim"], ["/node"], ["/link"], ["/socket", "
 # What runs an experiment, and what runs many: each knows what stands before it.
 MAY_INCLUDE["harness/experiment"] = RUN | {
     "checker/trace", "harness/maelstrom", "harness/os", "harness/process", "harness/process/node", "harness/report",
-    "harness/shrink", "harness/sim", "harness/services", "harness/systems", "harness/triage",
+    "harness/sim", "harness/services", "harness/systems", "harness/triage",
 }
 WITH_EXPERIMENTS = MAY_INCLUDE["harness/experiment"] | {"harness/experiment"}
 MAY_INCLUDE["harness/check"] = WITH_EXPERIMENTS | {"checker/transactions", "history/formats"}
-MAY_INCLUDE["harness/scorecard"] = WITH_EXPERIMENTS | {"raft/zoo"}
-MAY_INCLUDE["harness/suite/work"] = WITH_EXPERIMENTS | {"harness/suite", "harness/store", "harness/toml", "harness/triage"}
-MAY_INCLUDE["harness/compare/work"] = WITH_EXPERIMENTS | {"harness/compare"}
+MAY_INCLUDE["harness/campaign"] = WITH_EXPERIMENTS | {"harness/shrink"}
+WITH_CAMPAIGNS = MAY_INCLUDE["harness/campaign"] | {"harness/campaign"}
+MAY_INCLUDE["harness/scorecard"] = WITH_CAMPAIGNS | {"raft/zoo"}
+MAY_INCLUDE["harness/suite/work"] = WITH_CAMPAIGNS | {"harness/suite", "harness/store", "harness/toml", "harness/triage"}
+MAY_INCLUDE["harness/compare/work"] = WITH_CAMPAIGNS | {"harness/compare"}
 MAY_INCLUDE["harness/cli"] = {folder for folder in MAY_INCLUDE if not folder.startswith("raft")}
 # The headers of the checker's face that its parts may include: what a check, a model and an engine are.
 SHARED_BY_THE_CHECKER = {f"checker/{name}.hpp" for name in

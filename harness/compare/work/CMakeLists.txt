@@ -16,5 +16,5 @@ squall_library(
           sides.cpp
           simulated.cpp
           trees.cpp
-  DEPS squall_harness_compare squall_harness_experiment
+  DEPS squall_harness_compare squall_harness_campaign
   THIRD_PARTY fmt::fmt Boost::filesystem nlohmann_json::nlohmann_json)

@@ -6,8 +6,8 @@
 
 #include <fmt/format.h>
 
+#include "harness/campaign/shrink_run.hpp"
 #include "harness/experiment/called_as.hpp"
-#include "harness/experiment/shrink_run.hpp"
 #include "harness/failure.hpp"
 #include "harness/shell_word.hpp"
 #include "history/text_input.hpp"

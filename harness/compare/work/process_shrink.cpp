@@ -9,9 +9,9 @@
 
 #include <fmt/format.h>
 
+#include "harness/campaign/failed_run.hpp"
 #include "harness/compare/work/judged.hpp"
 #include "harness/experiment/called_as.hpp"
-#include "harness/experiment/failed_run.hpp"
 #include "harness/experiment/process_run.hpp"
 #include "harness/experiment/read_files.hpp"
 #include "harness/experiment/run_directory.hpp"
@@ -102,7 +102,7 @@ void shrink_one(CompareSession& session,
                 compare::KeptFailure& failure,
                 std::chrono::nanoseconds search_time) {
     const std::string directory = session.directory + "/" + failure.directory;
-    const auto failed = experiment::read_failed_run(directory, failure.check);
+    const auto failed = campaign::read_failed_run(directory, failure.check);
     if (!failed) {
         return;
     }

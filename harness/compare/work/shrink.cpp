@@ -5,9 +5,9 @@
 
 #include <fmt/format.h>
 
+#include "harness/campaign/failed_run.hpp"
 #include "harness/compare/work/judged.hpp"
 #include "harness/compare/work/process_shrink.hpp"
-#include "harness/experiment/failed_run.hpp"
 #include "harness/experiment/live_line.hpp"
 #include "harness/os/tool.hpp"
 #include "harness/remark.hpp"
@@ -27,7 +27,7 @@ class FailureShrinking {
 
     void shrink(compare::KeptFailure& failure, Clock::time_point until) {
         const std::string directory = session_.directory + "/" + failure.directory;
-        const auto failed = experiment::read_failed_run(directory, failure.check);
+        const auto failed = campaign::read_failed_run(directory, failure.check);
         if (!failed) {
             return;
         }
@@ -60,7 +60,7 @@ class FailureShrinking {
     }
 
   private:
-    shrink::Shrunk search(const experiment::FailedRun& failed,
+    shrink::Shrunk search(const campaign::FailedRun& failed,
                           const std::string& check,
                           Clock::time_point until) {
         shrink::SessionOptions options = shrink::exact();

@@ -18,5 +18,5 @@ squall_library(
           shrinker.cpp
           subject.cpp
           work.cpp
-  DEPS squall_harness_experiment squall_harness_store squall_harness_suite squall_harness_triage
+  DEPS squall_harness_campaign squall_harness_store squall_harness_suite squall_harness_triage
   THIRD_PARTY fmt::fmt nlohmann_json::nlohmann_json)

@@ -3,10 +3,10 @@
 
 #include <functional>
 
-namespace squall::harness::experiment {
+namespace squall::harness::campaign {
 
 /// Calls `work` in so many threads at once and returns when all have ended. Throws what the first
 /// of them threw that did.
 void side_by_side(unsigned workers, const std::function<void()>& work);
 
-}  // namespace squall::harness::experiment
+}  // namespace squall::harness::campaign

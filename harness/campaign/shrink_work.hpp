@@ -6,12 +6,12 @@
 #include <chrono>
 #include <string>
 
-#include "harness/experiment/failed_run.hpp"
-#include "harness/experiment/shrink_run.hpp"
+#include "harness/campaign/failed_run.hpp"
+#include "harness/campaign/shrink_run.hpp"
 #include "harness/shrink/session.hpp"
 #include "harness/shrink/size.hpp"
 
-namespace squall::harness::experiment {
+namespace squall::harness::campaign {
 
 /// In shrunk/: what is known of plans that were tried.
 inline constexpr const char* attempts_file = "attempts.log";
@@ -82,4 +82,4 @@ class ShrinkWork {
     bool terminal_;
 };
 
-}  // namespace squall::harness::experiment
+}  // namespace squall::harness::campaign

@@ -2,12 +2,12 @@
 // in a directory of its own.
 #pragma once
 
-#include "harness/experiment/failed_run.hpp"
-#include "harness/experiment/shrink_run.hpp"
+#include "harness/campaign/failed_run.hpp"
+#include "harness/campaign/shrink_run.hpp"
 
-namespace squall::harness::experiment {
+namespace squall::harness::campaign {
 
 /// As shrink_run. Under a reaper only.
 [[nodiscard]] int shrink_on_processes(const FailedRun& run, const ShrinkOptions& options);
 
-}  // namespace squall::harness::experiment
+}  // namespace squall::harness::campaign

@@ -4,9 +4,9 @@
 #include "harness/judge/results.hpp"
 #include "harness/shrink/session.hpp"
 
-namespace squall::harness::experiment {
+namespace squall::harness::campaign {
 
 /// `told`: the run that was shrunk, with `shrunk_to`, `reproduction` and its directory.
 void print_shrunk(const Results& told, const shrink::Shrunk& shrunk, double seconds);
 
-}  // namespace squall::harness::experiment
+}  // namespace squall::harness::campaign

@@ -1,4 +1,4 @@
-#include "harness/experiment/shrink_work.hpp"
+#include "harness/campaign/shrink_work.hpp"
 
 #include <filesystem>
 #include <optional>
@@ -6,15 +6,15 @@
 
 #include <fmt/format.h>
 
+#include "harness/campaign/shrink_record.hpp"
+#include "harness/campaign/shrink_summary.hpp"
 #include "harness/experiment/called_as.hpp"
 #include "harness/experiment/live_line.hpp"
-#include "harness/experiment/shrink_record.hpp"
-#include "harness/experiment/shrink_summary.hpp"
 #include "harness/failure.hpp"
 #include "harness/remark.hpp"
 #include "harness/shrink/size.hpp"
 
-namespace squall::harness::experiment {
+namespace squall::harness::campaign {
 
 namespace fs = std::filesystem;
 using shrink::Shrunk;
@@ -24,14 +24,14 @@ ShrinkWork::ShrinkWork(const FailedRun& run, const ShrinkOptions& options)
       options_(options),
       directory_(run.directory + "/shrunk"),
       work_(run.directory + "/shrunk.new"),
-      terminal_(on_terminal()) {
+      terminal_(experiment::on_terminal()) {
     prepare();
 }
 
 int ShrinkWork::go() {
     const Shrunk shrunk = search();
     if (terminal_) {
-        clear_in_place();
+        experiment::clear_in_place();
     }
     if (shrunk.base.failed == 0 && shrunk.confirmed.failed == 0) {
         return nothing_found(shrunk);
@@ -85,7 +85,7 @@ void ShrinkWork::show(const std::string& text) {
     const Clock::time_point now = Clock::now();
     if (terminal_ && now - shown_ >= std::chrono::milliseconds(200)) {
         shown_ = now;
-        show_in_place(text);
+        experiment::show_in_place(text);
     }
 }
 
@@ -156,7 +156,7 @@ Reproduction ShrinkWork::measured(const Shrunk& shrunk) const {
 void ShrinkWork::print(const Shrunk& shrunk) const {
     Results told;
     told.command = run_.command;
-    told.squall = called_as();
+    told.squall = experiment::called_as();
     told.plan = run_.observed.plan;
     told.directory = run_.directory;
     told.verdict = RunVerdict::invalid;
@@ -165,4 +165,4 @@ void ShrinkWork::print(const Shrunk& shrunk) const {
     print_shrunk(told, shrunk, history::to_seconds(elapsed()));
 }
 
-}  // namespace squall::harness::experiment
+}  // namespace squall::harness::campaign

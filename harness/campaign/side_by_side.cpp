@@ -1,10 +1,10 @@
-#include "harness/experiment/side_by_side.hpp"
+#include "harness/campaign/side_by_side.hpp"
 
 #include <algorithm>
 #include <future>
 #include <vector>
 
-namespace squall::harness::experiment {
+namespace squall::harness::campaign {
 
 void side_by_side(unsigned workers, const std::function<void()>& work) {
     std::vector<std::future<void>> running;
@@ -19,4 +19,4 @@ void side_by_side(unsigned workers, const std::function<void()>& work) {
     }
 }
 
-}  // namespace squall::harness::experiment
+}  // namespace squall::harness::campaign

@@ -1,4 +1,4 @@
-#include "harness/experiment/failed_run.hpp"
+#include "harness/campaign/failed_run.hpp"
 
 #include <algorithm>
 #include <filesystem>
@@ -12,7 +12,7 @@
 #include "harness/failure.hpp"
 #include "history/text_input.hpp"
 
-namespace squall::harness::experiment {
+namespace squall::harness::campaign {
 namespace {
 
 std::string require_file(const std::string& directory,
@@ -67,19 +67,20 @@ std::optional<FailedRun> failed_run(const std::string& directory,
 std::optional<FailedRun> read_failed_run(const std::string& directory, const std::string& check) {
     const std::string plan_path =
         require_file(directory, "plan.json", "name the directory of a run, such as runs/latest");
-    const Plan plan = read_plan(plan_path);
+    const Plan plan = experiment::read_plan(plan_path);
     const std::string results_path = require_file(
         directory, "results.json", "the run did not finish, so there is no failure to shrink");
-    const Results results = read_results(results_path, plan);
-    check_plan(
-        PlanSource(plan_path), plan, results.command == "sim" ? Tier::simulation : Tier::processes);
-    const Plan realised = read_plan(
+    const Results results = experiment::read_results(results_path, plan);
+    experiment::check_plan(experiment::PlanSource(plan_path),
+                           plan,
+                           results.command == "sim" ? Tier::simulation : Tier::processes);
+    const Plan realised = experiment::read_plan(
         require_file(directory,
                      "realised.json",
                      "this file records the faults that were injected, and shrinking needs it"));
-    const std::vector<history::Event> events = read_history(
+    const std::vector<history::Event> events = experiment::read_history(
         require_file(directory, "history.jsonl", "shrinking needs the history of the run"));
     return failed_run(directory, results, realised, events, check);
 }
 
-}  // namespace squall::harness::experiment
+}  // namespace squall::harness::campaign

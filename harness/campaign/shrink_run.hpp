@@ -8,10 +8,10 @@
 #include <cstdint>
 #include <string>
 
+#include "harness/campaign/failed_run.hpp"
 #include "harness/experiment/budget.hpp"
-#include "harness/experiment/failed_run.hpp"
 
-namespace squall::harness::experiment {
+namespace squall::harness::campaign {
 
 struct ShrinkOptions {
     /// On real processes the runs that measure the result count, too.
@@ -27,4 +27,4 @@ struct ShrinkOptions {
 /// *unknown* when the failure did not come again. For real processes under a reaper only.
 [[nodiscard]] int shrink_run(const FailedRun& run, const ShrinkOptions& options);
 
-}  // namespace squall::harness::experiment
+}  // namespace squall::harness::campaign

@@ -7,7 +7,7 @@
 
 #include "harness/judge/results.hpp"
 
-namespace squall::harness::experiment {
+namespace squall::harness::campaign {
 
 /// Writes results and reports of the run again. Whoever is killed in between leaves the earlier or
 /// the later text of each file, whole; `squall report` makes them one again. What is wrong is said
@@ -19,4 +19,4 @@ void record_shrinkage(const std::string& directory,
 /// Takes the link away before what it leads to is emptied. Does nothing where there is none.
 void forget_shrinkage(const std::string& directory);
 
-}  // namespace squall::harness::experiment
+}  // namespace squall::harness::campaign

@@ -9,7 +9,7 @@
 #include "harness/shrink/observed_run.hpp"
 #include "history/event.hpp"
 
-namespace squall::harness::experiment {
+namespace squall::harness::campaign {
 
 struct FailedRun {
     std::string directory;
@@ -30,4 +30,4 @@ struct FailedRun {
 [[nodiscard]] std::optional<FailedRun> read_failed_run(const std::string& directory,
                                                        const std::string& check);
 
-}  // namespace squall::harness::experiment
+}  // namespace squall::harness::campaign

@@ -1,19 +1,19 @@
-#include "harness/experiment/shrink_run.hpp"
+#include "harness/campaign/shrink_run.hpp"
 
 #include <cstdint>
 #include <utility>
 
 #include <fmt/format.h>
 
-#include "harness/experiment/shrink_processes.hpp"
-#include "harness/experiment/shrink_work.hpp"
+#include "harness/campaign/shrink_processes.hpp"
+#include "harness/campaign/shrink_work.hpp"
 #include "harness/experiment/simulated_run.hpp"
 #include "harness/experiment/version.hpp"
 #include "harness/judge/judge.hpp"
 #include "harness/shrink/session.hpp"
 #include "harness/shrink/size.hpp"
 
-namespace squall::harness::experiment {
+namespace squall::harness::campaign {
 namespace {
 
 using shrink::SessionOptions;
@@ -27,8 +27,8 @@ class SimulatedShrinking final : public ShrinkWork {
     [[nodiscard]] Shrunk search() override {
         SessionOptions session = shrink::exact();
         session.run = [this](const Plan& plan) {
-            return fails(
-                judge(sim::simulate(plan).record, {.version = version(), .command = "sim"}));
+            return fails(judge(sim::simulate(plan).record,
+                               {.version = experiment::version(), .command = "sim"}));
         };
         session.out_of_time = [this] { return elapsed() >= options().budget; };
         session.stop = [this] { return interrupted(); };
@@ -44,9 +44,9 @@ class SimulatedShrinking final : public ShrinkWork {
     }
 
     void keep(const Shrunk& shrunk) override {
-        SimulatedRun smallest = simulate_with_traces(shrunk.plan);
+        experiment::SimulatedRun smallest = experiment::simulate_with_traces(shrunk.plan);
         note(shrunk, smallest.results);
-        write_simulated_run(directory(), smallest);
+        experiment::write_simulated_run(directory(), smallest);
     }
 };
 
@@ -57,4 +57,4 @@ int shrink_run(const FailedRun& run, const ShrinkOptions& options) {
                                 : shrink_on_processes(run, options);
 }
 
-}  // namespace squall::harness::experiment
+}  // namespace squall::harness::campaign

@@ -1,4 +1,4 @@
-#include "harness/experiment/shrink_processes.hpp"
+#include "harness/campaign/shrink_processes.hpp"
 
 #include <atomic>
 #include <condition_variable>
@@ -13,19 +13,19 @@
 
 #include <fmt/format.h>
 
-#include "harness/experiment/attempts_log.hpp"
+#include "harness/campaign/attempts_log.hpp"
+#include "harness/campaign/shrink_work.hpp"
+#include "harness/campaign/side_by_side.hpp"
 #include "harness/experiment/live_line.hpp"
 #include "harness/experiment/process_run.hpp"
 #include "harness/experiment/read_files.hpp"
 #include "harness/experiment/run_directory.hpp"
-#include "harness/experiment/shrink_work.hpp"
-#include "harness/experiment/side_by_side.hpp"
 #include "harness/remark.hpp"
 #include "harness/shrink/search.hpp"
 #include "harness/shrink/size.hpp"
 #include "history/random.hpp"
 
-namespace squall::harness::experiment {
+namespace squall::harness::campaign {
 namespace {
 
 namespace fs = std::filesystem;
@@ -97,7 +97,8 @@ class ProcessShrinking final : public ShrinkWork {
                       .runs = search_.runs()};
         const std::string kept = failed_ + name_of(shrunk.plan) + "/history.jsonl";
         if (std::error_code ignored; !shrunk.plan.operations && fs::exists(kept, ignored)) {
-            shrunk.operations = shrink::operations_of(read_history(kept), shrunk.plan).size();
+            shrunk.operations =
+                shrink::operations_of(experiment::read_history(kept), shrunk.plan).size();
         }
         return shrunk;
     }
@@ -125,23 +126,25 @@ class ProcessShrinking final : public ShrinkWork {
                 fs::remove_all(entry.path(), error);
             }
         }
-        write_file(directory() + "/plan.json", to_json(shrunk.plan));
+        experiment::write_file(directory() + "/plan.json", to_json(shrunk.plan));
         const std::string kept = directory() + "/results.json";
         if (!fs::exists(kept, error)) {
             return;  // No run failed again: there is only the plan.
         }
-        Results results = read_results(kept, shrunk.plan);
+        Results results = experiment::read_results(kept, shrunk.plan);
         note(shrunk, results);
-        write_reports(directory(),
-                      results,
-                      read_history(directory() + "/history.jsonl"),
-                      load_node_traces(directory(), NodeNames(shrunk.plan)));
+        experiment::write_reports(
+            directory(),
+            results,
+            experiment::read_history(directory() + "/history.jsonl"),
+            experiment::load_node_traces(directory(), NodeNames(shrunk.plan)));
     }
 
   private:
-    static Fingerprint fingerprint_of(const FailedRun& run, const ShrinkOptions& options) {
-        Fingerprint fingerprint;
-        fingerprint.add_command(node_command(run.observed.plan, options.node_binary));
+    static experiment::Fingerprint fingerprint_of(const FailedRun& run,
+                                                  const ShrinkOptions& options) {
+        experiment::Fingerprint fingerprint;
+        fingerprint.add_command(experiment::node_command(run.observed.plan, options.node_binary));
         return fingerprint;
     }
 
@@ -182,9 +185,9 @@ class ProcessShrinking final : public ShrinkWork {
     RunResult carry_out(const NextRun& trial) {
         const Clock::duration begun = elapsed();
         std::atomic<int> stop{0};
-        const std::string directory = make_run_directory(
+        const std::string directory = experiment::make_run_directory(
             trial.plan, fmt::format("{}/trial-{}", this->directory(), trial.number));
-        const ProcessRun tried = run_on_processes(
+        const experiment::ProcessRun tried = experiment::run_on_processes(
             trial.plan,
             directory,
             {.node_binary = options().node_binary,
@@ -209,7 +212,7 @@ class ProcessShrinking final : public ShrinkWork {
                                              run().check)) {
                 result.seen = seen->observed;
             }
-            write_process_run(directory, tried);
+            experiment::write_process_run(directory, tried);
             const std::lock_guard lock(mutex_);
             keep_failed(directory, failed_ + name_of(trial.plan));
         }
@@ -245,7 +248,7 @@ class ProcessShrinking final : public ShrinkWork {
 
     /// A line of progress: in place on a terminal, and else one for each stage.
     void report() {
-        if (!on_terminal()) {
+        if (!experiment::on_terminal()) {
             if (told_ != search_.stage() && !search_.over()) {
                 told_ = search_.stage();
                 remark("squall: {} ({:.0f} s)\n", doing(*told_), history::to_seconds(elapsed()));
@@ -278,4 +281,4 @@ int shrink_on_processes(const FailedRun& run, const ShrinkOptions& options) {
     return ProcessShrinking(run, options).go();
 }
 
-}  // namespace squall::harness::experiment
+}  // namespace squall::harness::campaign

@@ -1,4 +1,4 @@
-#include "harness/experiment/attempts_log.hpp"
+#include "harness/campaign/attempts_log.hpp"
 
 #include <algorithm>
 #include <sstream>
@@ -8,7 +8,7 @@
 #include "harness/failure.hpp"
 #include "history/random.hpp"
 
-namespace squall::harness::experiment {
+namespace squall::harness::campaign {
 namespace {
 
 constexpr const char* format = "squall_attempts 1 ";
@@ -16,7 +16,7 @@ constexpr const char* format = "squall_attempts 1 ";
 /// Why the first line of a log is not the one that is wanted.
 std::string difference(const std::string& line,
                        const std::string& subject,
-                       const Fingerprint& fingerprint) {
+                       const experiment::Fingerprint& fingerprint) {
     const std::size_t end = std::min(line.find(" {"), line.size());
     const std::string why = fingerprint.change_since(line.substr(end));
     const bool same = line.substr(0, end) == format + subject;
@@ -31,7 +31,7 @@ std::uint64_t hash_of(const Plan& plan) {
 
 AttemptsLog::AttemptsLog(const std::string& path,
                          const std::string& subject,
-                         const Fingerprint& fingerprint) {
+                         const experiment::Fingerprint& fingerprint) {
     const std::string header = format + subject + " " + fingerprint.text();
     {
         std::ifstream before(path);
@@ -78,4 +78,4 @@ void AttemptsLog::learn(const Plan& plan, const shrink::Tried& tried) {
     file_.flush();
 }
 
-}  // namespace squall::harness::experiment
+}  // namespace squall::harness::campaign

@@ -13,7 +13,7 @@
 #include "harness/plan/plan.hpp"
 #include "harness/shrink/session.hpp"
 
-namespace squall::harness::experiment {
+namespace squall::harness::campaign {
 
 class AttemptsLog {
   public:
@@ -22,7 +22,7 @@ class AttemptsLog {
     /// cannot be written.
     AttemptsLog(const std::string& path,
                 const std::string& subject,
-                const Fingerprint& fingerprint);
+                const experiment::Fingerprint& fingerprint);
 
     [[nodiscard]] std::optional<shrink::Tried> recall(const Plan& plan) const;
 
@@ -41,4 +41,4 @@ class AttemptsLog {
     std::ofstream file_;
 };
 
-}  // namespace squall::harness::experiment
+}  // namespace squall::harness::campaign

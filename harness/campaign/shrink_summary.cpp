@@ -1,4 +1,4 @@
-#include "harness/experiment/shrink_summary.hpp"
+#include "harness/campaign/shrink_summary.hpp"
 
 #include <algorithm>
 #include <filesystem>
@@ -11,7 +11,7 @@
 #include "harness/report/reproduction.hpp"
 #include "harness/shrink/fault_edits.hpp"
 
-namespace squall::harness::experiment {
+namespace squall::harness::campaign {
 namespace {
 
 void print_faults_left(const Plan& plan) {
@@ -53,4 +53,4 @@ void print_shrunk(const Results& told, const shrink::Shrunk& shrunk, double seco
     print_out("  kept in     {}\n", directory);
 }
 
-}  // namespace squall::harness::experiment
+}  // namespace squall::harness::campaign

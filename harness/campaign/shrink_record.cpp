@@ -1,4 +1,4 @@
-#include "harness/experiment/shrink_record.hpp"
+#include "harness/campaign/shrink_record.hpp"
 
 #include <filesystem>
 #include <functional>
@@ -11,20 +11,20 @@
 #include "harness/failure.hpp"
 #include "harness/remark.hpp"
 
-namespace squall::harness::experiment {
+namespace squall::harness::campaign {
 namespace {
 
 /// `change`: false when there is nothing to write.
 void rewrite(const std::string& directory, const std::function<bool(Results&)>& change) {
     try {
-        const Plan plan = read_plan(directory + "/plan.json");
-        Results results = read_results(directory + "/results.json", plan);
+        const Plan plan = experiment::read_plan(directory + "/plan.json");
+        Results results = experiment::read_results(directory + "/results.json", plan);
         results.directory = directory;
         if (change(results)) {
-            write_reports(directory,
-                          results,
-                          read_history(directory + "/history.jsonl"),
-                          load_node_traces(directory, NodeNames(plan)));
+            experiment::write_reports(directory,
+                                      results,
+                                      experiment::read_history(directory + "/history.jsonl"),
+                                      experiment::load_node_traces(directory, NodeNames(plan)));
         }
     } catch (const Failure& failure) {
         remark("squall: the reports in {} could not be updated: {}\n", directory, failure.what());
@@ -60,4 +60,4 @@ void forget_shrinkage(const std::string& directory) {
     });
 }
 
-}  // namespace squall::harness::experiment
+}  // namespace squall::harness::campaign
