@@ -4,6 +4,7 @@
 
 #include "harness/report/cycle_ring.hpp"
 #include "harness/report/escape.hpp"
+#include "harness/report/page_frame.hpp"
 #include "history/input_file.hpp"
 
 namespace squall::harness::check {
@@ -14,20 +15,7 @@ using checker::transactions::ToldTransaction;
 using report::escape_markup;
 
 constexpr std::string_view style = R"(
-:root { color-scheme: light dark;
-  --page: #ffffff; --panel: #f6f7f9; --text: #1c2126; --dim: #667078; --line: #d5d9dd;
-  --good: #24793f; --bad: #cf2f2f; --doubt: #94600a; --data: #2f74c0; --missed: #cf2f2f; --order: #667078; }
-@media (prefers-color-scheme: dark) { :root {
-  --page: #14171a; --panel: #1d2126; --text: #e4e7ea; --dim: #929ba4; --line: #363c43;
-  --good: #46b06c; --bad: #ff6b63; --doubt: #e0a030; --data: #5b9fe6; --missed: #ff6b63; --order: #929ba4; } }
-* { box-sizing: border-box; }
-body { margin: 0; background: var(--page); color: var(--text); font: 15px/1.5 system-ui, sans-serif; }
-main { max-width: 1200px; margin: 0 auto; padding: 16px 16px 48px; overflow-wrap: anywhere; }
-h1 { font-size: 22px; line-height: 1.35; margin: 0 0 10px; padding: 14px 18px; border-radius: 8px;
-  border-left: 8px solid var(--good); background: var(--panel); }
-h1.invalid { border-color: var(--bad); }
-h1.unknown { border-color: var(--doubt); }
-h2 { font-size: 18px; margin: 28px 0 4px; }
+main { max-width: 1200px; padding: 16px 16px 48px; overflow-wrap: anywhere; }
 p { margin: 4px 0; }
 .dim { color: var(--dim); }
 .finding { display: flex; flex-wrap: wrap; gap: 8px 28px; align-items: flex-start;
@@ -43,10 +31,10 @@ svg text { fill: var(--text); font: 13px ui-monospace, monospace; text-anchor: m
   paint-order: stroke; stroke: var(--page); stroke-width: 4px; }
 svg circle { fill: var(--panel); stroke: var(--text); stroke-width: 1.5; }
 svg .name { font-weight: 700; font-size: 14px; stroke: none; }
-svg path { fill: none; stroke: var(--data); stroke-width: 2; }
-svg .head { fill: var(--data); stroke: none; }
-svg .missed path { stroke: var(--missed); stroke-dasharray: 6 3; } svg .missed .head { fill: var(--missed); }
-svg .order path { stroke: var(--order); } svg .order .head { fill: var(--order); }
+svg path { fill: none; stroke: var(--ok); stroke-width: 2; }
+svg .head { fill: var(--ok); stroke: none; }
+svg .missed path { stroke: var(--bad); stroke-dasharray: 6 3; } svg .missed .head { fill: var(--bad); }
+svg .order path { stroke: var(--dim); } svg .order .head { fill: var(--dim); }
 )";
 
 std::string svg_of(const Finding& finding) {
@@ -117,20 +105,12 @@ std::string told(const Finding& finding, bool allowed) {
 std::string transactions_page(const CheckedFile& checked,
                               const checker::transactions::TransactionsResult& result) {
     const std::string_view verdict = checker::to_string(checked.verdict);
-    const std::string headline = escape_markup(fmt::format(
+    const std::string headline = fmt::format(
         "{}: {}",
         verdict,
-        checked.reason.empty() ? "nothing contradicts " + checked.consistency : checked.reason));
-    std::string page = fmt::format(
-        "<!doctype html>\n<html lang=\"en\">\n<head>\n<meta charset=\"utf-8\">\n"
-        "<meta http-equiv=\"Content-Security-Policy\" content=\"default-src 'none'; style-src "
-        "'unsafe-inline'\">\n<meta name=\"viewport\" content=\"width=device-width, "
-        "initial-scale=1\">\n<meta name=\"color-scheme\" content=\"light dark\">\n"
-        "<title>{0}</title>\n<style>{1}</style>\n</head>\n<body>\n<main>\n<h1 "
-        "class=\"{2}\">{0}</h1>\n",
-        headline,
-        style,
-        verdict);
+        checked.reason.empty() ? "nothing contradicts " + checked.consistency : checked.reason);
+    std::string page = report::page_begin(headline, style);
+    page += fmt::format("<main>\n<h1 class=\"{}\">{}</h1>\n", verdict, escape_markup(headline));
     page += fmt::format("<p>{}: {} {} transactions on {} keys</p>\n",
                         escape_markup(history::name_of_input(checked.file)),
                         checked.operations,
@@ -142,7 +122,7 @@ std::string transactions_page(const CheckedFile& checked,
     for (std::size_t i = 0; i < result.findings.size(); ++i) {
         page += told(result.findings[i], i >= result.excluded) + "\n";
     }
-    return page + "</main>\n</body>\n</html>\n";
+    return page + "</main>\n" + std::string(report::page_end);
 }
 
 }  // namespace squall::harness::check

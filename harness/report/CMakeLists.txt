@@ -11,11 +11,13 @@ squall_library(
           happenings_trace.cpp
           html.cpp
           junit.cpp
+          junit_suite.cpp
           markdown.cpp
           markdown_text.cpp
           message_sequence.cpp
           page_cycle.cpp
           page_data.cpp
+          page_frame.cpp
           page_moments.cpp
           page_nodes.cpp
           page_operations.cpp

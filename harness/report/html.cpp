@@ -3,6 +3,7 @@
 #include "harness/report/escape.hpp"
 #include "harness/report/markdown.hpp"
 #include "harness/report/page_data.hpp"
+#include "harness/report/page_frame.hpp"
 #include "harness/report/page_plan.hpp"
 #include "harness/report/web_bundle.hpp"
 #include "harness/report/words.hpp"
@@ -10,18 +11,14 @@
 namespace squall::harness::report {
 
 std::string html(const Results& results, const Material& material, const Story& story) {
-    const std::string sentence = escape_markup(shortened(headline(results), 2000));
-    std::string page =
-        "<!doctype html>\n<html lang=\"en\">\n<head>\n<meta charset=\"utf-8\">\n"
-        "<meta http-equiv=\"Content-Security-Policy\" content=\"default-src 'none'; "
-        "style-src 'unsafe-inline'; script-src 'unsafe-inline'; img-src data:\">\n"
-        "<meta name=\"viewport\" content=\"width=device-width, initial-scale=1\">\n"
-        "<meta name=\"color-scheme\" content=\"light dark\">\n";
-    page += "<title>" + sentence + "</title>\n<style>\n";
+    const std::string title = shortened(headline(results), 2000);
+    const std::string sentence = escape_markup(title);
+    std::string style;
     for (const std::string_view part : web_style()) {
-        page += part;
+        style += part;
     }
-    page += "</style>\n</head>\n<body>\n<main id=\"report\">\n<h1 class=\"verdict " +
+    std::string page = page_begin(title, style);
+    page += "<main id=\"report\">\n<h1 class=\"verdict " +
             escape_markup(to_string(results.verdict)) + "\">" + sentence + "</h1>\n";
     if (web_script().empty()) {
         page +=
@@ -42,7 +39,8 @@ std::string html(const Results& results, const Material& material, const Story& 
     for (const std::string_view part : web_script()) {
         page += part;
     }
-    page += "</script>\n</body>\n</html>\n";
+    page += "</script>\n";
+    page += page_end;
     return page;
 }
 

@@ -8,6 +8,7 @@
 #include <fmt/format.h>
 
 #include "harness/report/escape.hpp"
+#include "harness/report/page_frame.hpp"
 #include "harness/suite/cell_notes.hpp"
 #include "harness/suite/index_style.hpp"
 #include "harness/suite/index_words.hpp"
@@ -32,7 +33,7 @@ class Page {
         matrix();
         trend();
         rest();
-        out_ += "</main></body></html>\n";
+        add("</main>{}", report::page_end);
         return std::move(out_);
     }
 
@@ -44,12 +45,7 @@ class Page {
 
     void head() {
         const store::SuiteRow& suite = summary_.suite;
-        add("<!DOCTYPE html>\n<html lang=\"en\"><head><meta charset=\"utf-8\">"
-            "<meta name=\"viewport\" content=\"width=device-width\"><title>{}: {}</title>"
-            "<style>{}</style></head><body><main>\n",
-            escape_markup(suite.name),
-            escape_markup(summary_.verdict),
-            index_style);
+        add("{}<main>\n", report::page_begin(suite.name + ": " + summary_.verdict, index_style));
         add("<h1 class=\"{}\">{}</h1>\n",
             escape_markup(summary_.verdict),
             escape_markup(index_title(summary_)));

@@ -11,6 +11,7 @@
 #include <nlohmann/json.hpp>
 
 #include "harness/report/escape.hpp"
+#include "harness/report/page_frame.hpp"
 #include "harness/suite/runs_web.hpp"
 #include "harness/triage/group_names.hpp"
 
@@ -186,11 +187,7 @@ std::string nights_json(const std::vector<NightRow>& nights,
 
 std::string runs_page(const RunsPage& page) {
     std::string text = fmt::format(
-        "<!DOCTYPE html>\n<html lang=\"en\"><head><meta charset=\"utf-8\"><meta name=\"viewport\" "
-        "content=\"width=device-width\"><title>Runs</title><style>{}</style></head><body>"
-        "<main></main>\n{}",
-        runs_style(),
-        runs_begin);
+        "{}<main></main>\n{}", report::page_begin("Runs", runs_style(), true), runs_begin);
     for (const std::string& line : page.runs) {
         text += line;
         text += ",\n";
@@ -199,7 +196,7 @@ std::string runs_page(const RunsPage& page) {
     text += nights_begin;
     text += page.nights.empty() ? nights_json({}, {}, 0) : page.nights;
     text += nights_end;
-    text += fmt::format("<script>{}</script></body></html>\n", runs_program());
+    text += fmt::format("<script>{}</script>{}", runs_program(), report::page_end);
     return text;
 }
 

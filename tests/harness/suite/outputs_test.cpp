@@ -90,7 +90,7 @@ TEST(Outputs, PageEscapesAndLinksRelatively) {
     EXPECT_FALSE(has(page, "<bad>"));
     EXPECT_TRUE(has(page, "href=\"cells/0/1/run/report.html\"")) << page;
     EXPECT_FALSE(has(page, "file://"));
-    EXPECT_FALSE(has(page, "http"));
+    EXPECT_FALSE(has(page, "://"));
 }
 
 TEST(Outputs, TitleOfThePageTellsThisNightFromThoseBefore) {

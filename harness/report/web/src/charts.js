@@ -3,7 +3,7 @@ import uPlot from "uplot";
 import { colours, h } from "./dom.js";
 import { classesOf, faultColour, shade } from "./faults.js";
 import { OUTCOMES, SHAPES, functionsOf, pointsOf } from "./points.js";
-import { LEFT, RIGHT } from "./timeline.js";
+import { LEFT, RIGHT } from "./view.js";
 
 /** @typedef {import("./model.js").Run} Run */
 /** @typedef {import("./view.js").View} View */

@@ -1,7 +1,7 @@
 // What mouse, touch and keys do to the timeline.
 import { remember } from "./address.js";
 import { h } from "./dom.js";
-import { LEFT } from "./timeline.js";
+import { LEFT } from "./view.js";
 
 /** @typedef {import("./timeline.js").Timeline} Timeline */
 

@@ -4,11 +4,9 @@ import { describeFault, faultColour, faultTitle, measured, shade } from "./fault
 import { Lanes } from "./lanes.js";
 import { describeNode, drawNodes, nodeHeight, nodeLanes } from "./nodes.js";
 import { listen } from "./pointer.js";
-import { ticks } from "./view.js";
+import { LEFT, RIGHT, ticks } from "./view.js";
 import { nodeName } from "./words.js";
 
-export const LEFT = 84;
-export const RIGHT = 12;
 const AXIS = 24;
 const FAULT = 18;
 const GAP = 10;

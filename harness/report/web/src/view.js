@@ -1,5 +1,9 @@
 // The stretch of time that every drawing shows, and the moment pointed at; they all move together.
 
+// The margins of every drawing with a time axis, in pixels.
+export const LEFT = 84;
+export const RIGHT = 12;
+
 export class View {
   /** @param {number} end the last moment of the run, in seconds */
   constructor(end) {
