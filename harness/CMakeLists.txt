@@ -15,6 +15,7 @@ squall_library(
           judge/run_size.cpp
           judge/severity.cpp
           judge/sweep_coverage.cpp
+          judge/trial_verdict.cpp
           judge/workload_checks.cpp
           plan/client_slots.cpp
           plan/faults_read.cpp

@@ -45,36 +45,34 @@ AttemptsLog::AttemptsLog(const std::string& path,
                 }
                 std::istringstream words(line);
                 std::uint64_t hash = 0;
-                shrink::Tried tried;
+                shrink::Rate rate;
                 std::string end;
-                words >> std::hex >> hash >> std::dec >> tried.rate.failed >> tried.rate.runs >>
-                    end;
-                tried.fails = tried.rate.failed > 0;
-                if (end == "." && tried.rate.runs > 0) {  // Else a line that was cut short.
-                    known_[hash] = tried;
+                words >> std::hex >> hash >> std::dec >> rate.failed >> rate.runs >> end;
+                if (end == "." && rate.runs > 0) {  // Else a line that was cut short.
+                    known_[hash] = rate;
                 }
             }
         }
     }
     file_.open(path, std::ios::trunc);
     file_ << header << '\n';
-    for (const auto& [hash, tried] : known_) {
-        file_ << fmt::format("{:016x} {} {} .\n", hash, tried.rate.failed, tried.rate.runs);
+    for (const auto& [hash, rate] : known_) {
+        file_ << fmt::format("{:016x} {} {} .\n", hash, rate.failed, rate.runs);
     }
     if (!file_.flush()) {
         throw Failure("cannot write " + path);
     }
 }
 
-std::optional<shrink::Tried> AttemptsLog::recall(const Plan& plan) const {
+shrink::Rate AttemptsLog::recall(const Plan& plan) const {
     const auto found = known_.find(hash_of(plan));
-    return found == known_.end() ? std::nullopt : std::optional(found->second);
+    return found == known_.end() ? shrink::Rate{} : found->second;
 }
 
-void AttemptsLog::learn(const Plan& plan, const shrink::Tried& tried) {
+void AttemptsLog::learn(const Plan& plan, const shrink::Rate& rate) {
     const std::uint64_t hash = hash_of(plan);
-    known_[hash] = tried;
-    file_ << fmt::format("{:016x} {} {} .\n", hash, tried.rate.failed, tried.rate.runs);
+    known_[hash] = rate;
+    file_ << fmt::format("{:016x} {} {} .\n", hash, rate.failed, rate.runs);
     file_.flush();
 }
 

@@ -6,12 +6,11 @@
 #include <cstdint>
 #include <fstream>
 #include <map>
-#include <optional>
 #include <string>
 
 #include "harness/experiment/fingerprint.hpp"
 #include "harness/plan/plan.hpp"
-#include "harness/shrink/session.hpp"
+#include "harness/shrink/race.hpp"
 
 namespace squall::harness::campaign {
 
@@ -24,11 +23,11 @@ class AttemptsLog {
                 const std::string& subject,
                 const experiment::Fingerprint& fingerprint);
 
-    [[nodiscard]] std::optional<shrink::Tried> recall(const Plan& plan) const;
+    [[nodiscard]] shrink::Rate recall(const Plan& plan) const;
 
     /// In place of what was known of the plan. On disk when it returns, short of a crash of the
     /// machine.
-    void learn(const Plan& plan, const shrink::Tried& tried);
+    void learn(const Plan& plan, const shrink::Rate& rate);
 
     [[nodiscard]] std::size_t size() const { return known_.size(); }
 
@@ -36,7 +35,7 @@ class AttemptsLog {
     [[nodiscard]] const std::string& forgotten() const { return forgotten_; }
 
   private:
-    std::map<std::uint64_t, shrink::Tried> known_;
+    std::map<std::uint64_t, shrink::Rate> known_;
     std::string forgotten_;
     std::ofstream file_;
 };

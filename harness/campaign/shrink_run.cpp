@@ -1,60 +1,195 @@
 #include "harness/campaign/shrink_run.hpp"
 
-#include <cstdint>
-#include <utility>
+#include <filesystem>
+#include <system_error>
 
 #include <fmt/format.h>
 
-#include "harness/campaign/shrink_processes.hpp"
-#include "harness/campaign/shrink_work.hpp"
-#include "harness/experiment/simulated_run.hpp"
-#include "harness/experiment/version.hpp"
-#include "harness/judge/judge.hpp"
-#include "harness/shrink/session.hpp"
+#include "harness/campaign/shrink_record.hpp"
+#include "harness/campaign/shrink_summary.hpp"
+#include "harness/experiment/called_as.hpp"
+#include "harness/experiment/read_files.hpp"
+#include "harness/experiment/stopwatch.hpp"
+#include "harness/failure.hpp"
+#include "harness/remark.hpp"
 #include "harness/shrink/size.hpp"
 
 namespace squall::harness::campaign {
 namespace {
 
-using shrink::SessionOptions;
+namespace fs = std::filesystem;
 using shrink::Shrunk;
 
-class SimulatedShrinking final : public ShrinkWork {
+class ShrinkWork {
   public:
-    using ShrinkWork::ShrinkWork;
+    ShrinkWork(const FailedRun& run, const ShrinkOptions& options) : run_(run), options_(options) {}
 
-  protected:
-    [[nodiscard]] Shrunk search() override {
-        SessionOptions session = shrink::exact();
-        session.run = [this](const Plan& plan) {
-            return fails(judge(sim::simulate(plan).record,
-                               {.version = experiment::version(), .command = "sim"}));
-        };
-        session.out_of_time = [this] { return elapsed() >= options().budget; };
-        session.stop = [this] { return interrupted(); };
-        std::uint64_t tried = 0;
-        session.learn = [&](const Plan&, const shrink::Tried&, const Plan& best) {
-            ++tried;
-            show(fmt::format("  shrinking for {:.0f} s, {} plans tried, smallest so far: {}",
-                             history::to_seconds(elapsed()),
-                             tried,
-                             shrink::to_text(size(best))));
-        };
-        return shrink::shrink(run().observed, session);
-    }
+    [[nodiscard]] Shrunk go(Executor& executor);
 
-    void keep(const Shrunk& shrunk) override {
-        experiment::SimulatedRun smallest = experiment::simulate_with_traces(shrunk.plan);
-        note(shrunk, smallest.results);
-        experiment::write_simulated_run(directory(), smallest);
-    }
+  private:
+    void prepare() const;
+    void publish() const;
+    [[nodiscard]] bool keep_earlier() const;
+    void nothing_found(const Shrunk& shrunk, bool deterministic) const;
+    void note(const Shrunk& shrunk) const;
+    [[nodiscard]] Reproduction measured(const Shrunk& shrunk) const;
+    [[nodiscard]] Shrinkage shrinkage(const Shrunk& shrunk) const;
+    void print(const Shrunk& shrunk) const;
+
+    const FailedRun& run_;
+    const ShrinkOptions& options_;
+    std::string directory_ = run_.directory + "/shrunk";
+    std::string work_ = directory_ + ".new";
+    std::chrono::steady_clock::time_point begun_ = std::chrono::steady_clock::now();
 };
+
+Shrunk ShrinkWork::go(Executor& executor) {
+    prepare();
+    Shrunk shrunk = shrink_plan(executor, run_, work_, options_);
+    if (!shrunk.reproduced()) {
+        nothing_found(shrunk, executor.deterministic());
+        return shrunk;
+    }
+    // Without a run that failed again, there is only the plan.
+    std::error_code ignored;
+    if (fs::exists(work_ + "/results.json", ignored)) {
+        note(shrunk);
+        publish();
+        record_shrinkage(run_.directory, measured(shrunk), shrinkage(shrunk));
+    } else {
+        publish();
+        forget_shrinkage(run_.directory);
+    }
+    if (!options_.quiet) {
+        print(shrunk);
+    }
+    return shrunk;
+}
+
+void ShrinkWork::nothing_found(const Shrunk& shrunk, bool deterministic) const {
+    const bool earlier = keep_earlier();
+    if (shrunk.runs > 0 && !earlier) {
+        record_shrinkage(run_.directory, measured(shrunk), std::nullopt);
+    }
+    if (options_.quiet) {
+        return;
+    }
+    const std::uint64_t runs = measured(shrunk).runs;
+    print_out("\nnot shrunk: {} did not fail again {}\n",
+              run_.check,
+              runs == 0 ? std::string("before the time ran out")
+                        : fmt::format("in {} runs of the same plan", runs));
+    if (!deterministic && shrunk.base.runs == 0) {
+        print_out("  allow more time with --budget\n");
+    } else if (!deterministic) {
+        print_out(
+            "  it comes in fewer than one of {} runs, which is too rare for a budget of {:.0f} s; "
+            "allow more with --budget\n",
+            shrunk.base.runs,
+            history::to_seconds(options_.budget));
+    }
+    if (earlier) {
+        print_out("  the earlier result stays in {}\n", directory_);
+    }
+}
+
+/// Adds the origin and the failure rate to the reports of the reduced run.
+void ShrinkWork::note(const Shrunk& shrunk) const {
+    Results results = experiment::read_results(work_ + "/results.json", shrunk.plan);
+    results.plan_given = true;
+    results.directory = directory_;
+    results.shrunk_from = shrinkage(shrunk);
+    results.reproduction = Reproduction{.check = run_.check,
+                                        .failed = shrunk.confirmed.failed,
+                                        .runs = shrunk.confirmed.runs,
+                                        .failed_before = shrunk.base.failed,
+                                        .runs_before = shrunk.base.runs};
+    experiment::write_reports(work_,
+                              results,
+                              experiment::read_history(work_ + "/history.jsonl"),
+                              experiment::load_node_traces(work_, NodeNames(shrunk.plan)));
+}
+
+Shrinkage ShrinkWork::shrinkage(const Shrunk& shrunk) const {
+    return {.before = shrink::size_of(run_.observed.plan, run_.observed.operations.size()),
+            .after = shrink::size_of(shrunk.plan,
+                                     shrunk.operations.value_or(run_.observed.operations.size())),
+            .complete = shrunk.complete,
+            .failed = shrunk.confirmed.failed,
+            .runs = shrunk.confirmed.runs};
+}
+
+/// Of a shrinking that was killed, or ended, only what it has learnt is used.
+void ShrinkWork::prepare() const {
+    std::error_code error;
+    fs::create_directories(work_, error);
+    for (const auto& entry : fs::directory_iterator(work_, error)) {
+        if (entry.path().filename() != attempts_file) {
+            fs::remove_all(entry.path(), error);
+        }
+    }
+    if (error) {
+        throw Failure("cannot make the directory " + work_ + ": " + error.message());
+    }
+    fs::copy_file(fs::path(directory_) / attempts_file,
+                  fs::path(work_) / attempts_file,
+                  fs::copy_options::skip_existing,
+                  error);  // Mostly there is none.
+}
+
+/// The new result takes the place of the earlier one.
+void ShrinkWork::publish() const {
+    const std::string old = run_.directory + "/shrunk.old";
+    std::error_code error;
+    fs::remove_all(old, error);
+    fs::rename(directory_, old, error);
+    fs::rename(work_, directory_, error);
+    if (error) {
+        const std::string why = error.message();
+        fs::rename(old, directory_, error);
+        throw Failure(fmt::format("the result could not be moved and stays in {}: {}", work_, why));
+    }
+    fs::remove_all(old, error);
+}
+
+/// There is no new result. What was learnt stays, beside the earlier one if there is one: true.
+bool ShrinkWork::keep_earlier() const {
+    std::error_code error;
+    if (!fs::exists(directory_ + "/plan.json", error)) {
+        publish();
+        return false;
+    }
+    if (fs::exists(fs::path(work_) / attempts_file, error)) {
+        fs::rename(fs::path(work_) / attempts_file, fs::path(directory_) / attempts_file, error);
+    }
+    fs::remove_all(work_, error);
+    return true;
+}
+
+/// How often the run itself failed when what happened in it was run again.
+Reproduction ShrinkWork::measured(const Shrunk& shrunk) const {
+    const bool tried = shrunk.base.runs > 0;
+    return {.check = run_.check,
+            .failed = shrunk.base.failed,
+            .runs = tried ? shrunk.base.runs : shrunk.runs};
+}
+
+void ShrinkWork::print(const Shrunk& shrunk) const {
+    Results told;
+    told.command = run_.command;
+    told.squall = experiment::called_as();
+    told.plan = run_.observed.plan;
+    told.directory = run_.directory;
+    told.verdict = RunVerdict::invalid;
+    told.reproduction = measured(shrunk);
+    told.shrunk_to = shrinkage(shrunk);
+    print_shrunk(told, shrunk, experiment::seconds_since(begun_));
+}
 
 }  // namespace
 
-int shrink_run(const FailedRun& run, const ShrinkOptions& options) {
-    return run.command == "sim" ? SimulatedShrinking(run, options).go()
-                                : shrink_on_processes(run, options);
+Shrunk shrink_run(Executor& executor, const FailedRun& run, const ShrinkOptions& options) {
+    return ShrinkWork(run, options).go(executor);
 }
 
 }  // namespace squall::harness::campaign

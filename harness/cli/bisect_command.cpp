@@ -4,10 +4,11 @@
 #include <CLI/CLI.hpp>
 
 #include "harness/cli/commands.hpp"
+#include "harness/cli/plan_flags.hpp"
 #include "harness/cli/stop_signals.hpp"
 #include "harness/compare/work/bisect.hpp"
 #include "harness/exit_code.hpp"
-#include "harness/experiment/read_files.hpp"
+#include "harness/failure.hpp"
 #include "harness/os/reaper.hpp"
 #include "harness/os/tool.hpp"
 
@@ -16,11 +17,16 @@ namespace {
 
 struct BisectFlags {
     compare::work::BisectOptions options;
-    std::string plan;
+    experiment::PlanOptions plan;
 };
 
 int run_bisect(const BisectFlags& flags) {
-    const Plan plan = experiment::read_plan(flags.plan);
+    const experiment::PlanOptions& asked = flags.plan;
+    if (asked.plan_file.empty() && !asked.seed) {
+        throw UsageError(
+            "--plan: is missing; name the plan of a failing run, or give its flags and --seed");
+    }
+    const Plan plan = experiment::make_plan(asked, 0);
     const std::atomic<int>& stop_requests = watch_stop_signals();
     os::live_under_a_reaper();
     try {
@@ -38,12 +44,7 @@ void add_bisect_command(CLI::App& app, Command* chosen) {
     auto flags = std::make_shared<BisectFlags>();
     command->add_option("good", flags->options.good, "A commit without the failure")->required();
     command->add_option("bad", flags->options.bad, "A later commit that has it")->required();
-    command
-        ->add_option("--plan",
-                     flags->plan,
-                     "The plan.json, realised.json or report.html of a run that failed on real "
-                     "processes, best of a shrunk one")
-        ->required();
+    add_plan_options(*command, flags->plan, Tier::processes);
     command->add_option(
         "--build",
         flags->options.build,

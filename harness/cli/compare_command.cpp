@@ -13,7 +13,6 @@
 #include <fmt/chrono.h>
 #include <fmt/format.h>
 
-#include "harness/campaign/shrink_run.hpp"
 #include "harness/cli/compare_flags.hpp"
 #include "harness/cli/stop_signals.hpp"
 #include "harness/compare/work/course.hpp"
@@ -23,8 +22,10 @@
 #include "harness/compare/work/shrink.hpp"
 #include "harness/compare/work/sides.hpp"
 #include "harness/exit_code.hpp"
+#include "harness/experiment/budget.hpp"
 #include "harness/experiment/fingerprint.hpp"
 #include "harness/experiment/make_plan.hpp"
+#include "harness/experiment/read_files.hpp"
 #include "harness/experiment/run_directory.hpp"
 #include "harness/experiment/stopwatch.hpp"
 #include "harness/experiment/version.hpp"
@@ -64,7 +65,7 @@ void name_replays(const compare::work::CompareOptions& options,
         const std::string directory = session.directory + "/" + failure.directory;
         compare::work::CompareOptions again = options;
         const bool real = failure.tier == Tier::processes;
-        if (!real && options.plan_file.empty() && options.pair.empty()) {
+        if (!real && !options.described() && options.plan_file.empty() && options.pair.empty()) {
             compare::work::CompareOptions pair = options;
             pair.tier = "sim";
             pair.pair = fmt::format("{}:{}", failure.profile, failure.seed);
@@ -72,6 +73,7 @@ void name_replays(const compare::work::CompareOptions& options,
                 compare::work::compare_command_line(fixed(pair, session), session.found.seed);
         }
         again.pair.clear();
+        again.plan.given.clear();
         again.tier = real && !options.commands() ? "process" : "both";
         // What was really injected, where that and the plan are two things.
         const bool as_injected = real && failure.shrunk.empty();
@@ -158,9 +160,17 @@ int compare_sides(const compare::work::CompareOptions& options,
                                           [&] { write_all(session); });
 }
 
-int run(const compare::work::CompareOptions& options) {
+int run(compare::work::CompareOptions options) {
+    if (!options.plan.like_file.empty()) {
+        const Plan like = experiment::read_plan(options.plan.like_file);
+        options.system = like.service.empty() ? like.system : like.service_file;
+    }
     compare::work::check_compare_options(options);
     std::optional<std::vector<std::string>> fault_classes = compare::work::chosen_faults(options);
+    if (options.described() && options.plan_file.empty()) {
+        // Wrong flags are reported before anything is built.
+        static_cast<void>(experiment::make_plan(compare::work::plan_options(options), 0));
+    }
     const std::atomic<int>& stop_requests = watch_stop_signals();
     os::live_under_a_reaper();
     std::string directory = new_directory(options.out);

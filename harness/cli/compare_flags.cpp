@@ -2,6 +2,7 @@
 
 #include <CLI/CLI.hpp>
 
+#include "harness/cli/plan_flags.hpp"
 #include "harness/cli/whole_number.hpp"
 
 namespace squall::harness::cli {
@@ -17,8 +18,10 @@ void add_compare_options(CLI::App& command, compare::work::CompareOptions& optio
                        "Instead of a revision: the command that starts a node, with its arguments");
     command.add_option("--patch-cmd", options.patch_command, "The same, with the patch");
     command
-        .add_option(
-            "--system", options.system, "What the two commands start: raft-node or maelstrom")
+        .add_option("--system",
+                    options.system,
+                    "What the two commands start: raft-node, maelstrom, or the file that describes "
+                    "a service")
         ->capture_default_str();
     command
         .add_option("--budget", options.budget, "Time for the comparison, such as 90s, 10m or 1h")
@@ -56,6 +59,7 @@ void add_compare_options(CLI::App& command, compare::work::CompareOptions& optio
         "--pair", options.pair, "Run only this simulated pair, MIX:SEED, as compare.md names it");
     command.add_option(
         "--out", options.out, "New directory for the results; default: one under runs/");
+    add_description_options(command, options.plan)->excludes("--faults");
 }
 
 }  // namespace squall::harness::cli

@@ -10,10 +10,10 @@
 #include <CLI/CLI.hpp>
 #include <fmt/format.h>
 
-#include "harness/campaign/shrink_run.hpp"
 #include "harness/cli/commands.hpp"
 #include "harness/cli/stop_signals.hpp"
 #include "harness/cli/whole_number.hpp"
+#include "harness/experiment/budget.hpp"
 #include "harness/explore/report.hpp"
 #include "harness/failure.hpp"
 #include "harness/remark.hpp"

@@ -1,5 +1,6 @@
 #include "harness/cli/plan_flags.hpp"
 
+#include <algorithm>
 #include <string>
 #include <vector>
 
@@ -11,26 +12,86 @@
 
 namespace squall::harness::cli {
 
-void add_plan_options(CLI::App& command, experiment::PlanOptions& options, Tier tier) {
-    command
-        .add_option("--system",
-                    options.system,
-                    "System under test (see squall list), or the file that describes a service "
-                    "(docs/guides/service.md); default with --bin: maelstrom")
-        ->default_str(std::string(experiment::usual_system));
-    if (tier == Tier::processes) {
-        command
-            .add_option("--set",
-                        options.service_settings,
-                        "Another value for a setting of the described service: NAME=VALUE")
-            ->allow_extra_args(false);
-        command
-            .add_option("--network",
-                        options.network,
-                        "Where the nodes of a described service live: netns (a network of their "
-                        "own), or loopback (no faults of links); default: netns where possible")
-            ->check(CLI::IsMember({"netns", "loopback"}));
+namespace {
+
+/// The flags that a command gets after this object was created.
+class AddedFlags {
+  public:
+    explicit AddedFlags(CLI::App& command)
+        : command_(command), first_(command.get_options().size()) {}
+
+    [[nodiscard]] std::vector<CLI::Option*> all() const {
+        const std::vector<CLI::Option*> flags = command_.get_options();
+        return {flags.begin() + static_cast<std::ptrdiff_t>(first_), flags.end()};
     }
+
+    void record_in(experiment::PlanOptions& options) const {
+        for (CLI::Option* flag : all()) {
+            flag->each([&options, name = "--" + flag->get_lnames().front()](
+                           const std::string& value) { options.given.emplace_back(name, value); });
+        }
+    }
+
+    /// `flag` decides the same fields as these flags, except for the `allowed` ones.
+    void exclude(CLI::Option* flag, const std::vector<std::string>& allowed) const {
+        for (CLI::Option* other : all()) {
+            const auto is = [other](const std::string& name) { return other->check_lname(name); };
+            if (other != flag && std::ranges::none_of(allowed, is)) {
+                flag->excludes(other);
+            }
+        }
+    }
+
+  private:
+    CLI::App& command_;
+    std::size_t first_;
+};
+
+void add_fault_timing(CLI::App& command, experiment::PlanOptions& options) {
+    const AddedFlags added(command);
+    takes_time(command.add_option("--interval,--nemesis-interval",
+                                  options.interval_s,
+                                  "Mean time between two faults of one class"))
+        ->capture_default_str();
+    command
+        .add_option("--heal",
+                    options.heal,
+                    "What is healed at the end: all, quorum (the other nodes stay broken "
+                    "permanently), or drawn (the seed decides)")
+        ->check(CLI::IsMember({"all", "quorum", "drawn"}))
+        ->capture_default_str();
+    added.record_in(options);
+}
+
+CLI::Option* add_like(CLI::App& command, experiment::PlanOptions& options) {
+    return command.add_option("--like",
+                              options.like_file,
+                              "Take the configuration from this plan.json, and draw new operations "
+                              "and faults from --seed");
+}
+
+}  // namespace
+
+void add_system_options(CLI::App& command, experiment::PlanOptions& options) {
+    const AddedFlags added(command);
+    command
+        .add_option("--set",
+                    options.service_settings,
+                    "Another value for a setting of the described service: NAME=VALUE")
+        ->allow_extra_args(false);
+    command
+        .add_option("--network",
+                    options.network,
+                    "Where the nodes of a described service live: netns (a network of their "
+                    "own), or loopback (no faults of links); default: netns where possible")
+        ->check(CLI::IsMember({"netns", "loopback"}));
+    add_program_hints(command, options.program);
+    added.record_in(options);
+}
+
+std::vector<CLI::Option*> add_workload_options(CLI::App& command,
+                                               experiment::PlanOptions& options) {
+    const AddedFlags added(command);
     command.add_option("--nodes", options.nodes, "Number of nodes")->capture_default_str();
     command
         .add_option("--node-count",
@@ -45,25 +106,6 @@ void add_plan_options(CLI::App& command, experiment::PlanOptions& options, Tier 
                        options.consistency_model,
                        "What the system promises its clients, if that is less than linearizability "
                        "or strict serializability (docs/reference/transactions.md)");
-    command
-        .add_option("--faults,--nemesis",
-                    options.faults,
-                    "Fault classes: all, none, or a list such as partition,kill")
-        ->capture_default_str();
-    takes_time(command.add_option("--interval,--nemesis-interval",
-                                  options.interval_s,
-                                  "Mean time between two faults of one class"))
-        ->capture_default_str();
-    if (tier == Tier::simulation) {
-        options.heal = "drawn";
-    }
-    command
-        .add_option("--heal",
-                    options.heal,
-                    "What is healed at the end: all, quorum (the other nodes stay broken "
-                    "permanently), or drawn (the seed decides)")
-        ->check(CLI::IsMember({"all", "quorum", "drawn"}))
-        ->capture_default_str();
     takes_time(command.add_option(
                    "--time-limit", options.time_limit_s, "Duration of operations and faults"))
         ->capture_default_str();
@@ -86,6 +128,39 @@ void add_plan_options(CLI::App& command, experiment::PlanOptions& options, Tier 
                     "Log entries between two snapshots of a node")
         ->check(whole_number_problem)
         ->capture_default_str();
+    added.record_in(options);
+    return added.all();
+}
+
+CLI::Option* add_description_options(CLI::App& command, experiment::PlanOptions& options) {
+    const AddedFlags added(command);
+    add_workload_options(command, options);
+    add_fault_timing(command, options);
+    add_system_options(command, options);
+    CLI::Option* like = add_like(command, options);
+    added.exclude(like, {"heal", "network"});
+    return like->each(
+        [&options](const std::string& file) { options.given.emplace_back("--like", file); });
+}
+
+void add_plan_options(CLI::App& command, experiment::PlanOptions& options, Tier tier) {
+    const AddedFlags added(command);
+    command
+        .add_option("--system",
+                    options.system,
+                    "System under test (see squall list), or the file that describes a service "
+                    "(docs/guides/service.md); default with --bin: maelstrom")
+        ->default_str(std::string(experiment::usual_system));
+    add_workload_options(command, options);
+    command
+        .add_option("--faults,--nemesis",
+                    options.faults,
+                    "Fault classes: all, none, or a list such as partition,kill")
+        ->capture_default_str();
+    if (tier == Tier::simulation) {
+        options.heal = "drawn";
+    }
+    add_fault_timing(command, options);
     command
         .add_option(
             "--seed", options.seed, "Determines operations and faults; default: a new random seed")
@@ -95,39 +170,21 @@ void add_plan_options(CLI::App& command, experiment::PlanOptions& options, Tier 
     options.tier = tier;
     if (tier == Tier::processes) {
         add_program_options(command, options.program);
+        add_system_options(command, options);
     }
-    const std::vector<CLI::Option*> drawn = command.get_options([](const CLI::Option* option) {
-        return !option->check_lname("help") && !option->check_lname("seed") &&
-               !option->check_lname("bug");
-    });
-    CLI::Option* swarm = command.add_flag(
-        "--swarm",
-        options.swarm,
-        "Draw the whole configuration, except --bug, from the seed (docs/internals/swarm.md)");
-    for (CLI::Option* option : drawn) {
-        swarm->excludes(option);
-    }
-    const std::vector<CLI::Option*> alike = command.get_options([](const CLI::Option* option) {
-        return !option->check_lname("help") && !option->check_lname("seed") &&
-               !option->check_lname("heal");
-    });
-    CLI::Option* like = command.add_option("--like",
-                                           options.like_file,
-                                           "Take the configuration from this plan.json, and draw "
-                                           "new operations and faults from --seed");
-    for (CLI::Option* option : alike) {
-        like->excludes(option);
-    }
-    const std::vector<CLI::Option*> decided =
-        command.get_options([](const CLI::Option* option) { return !option->check_lname("help"); });
-    CLI::Option* plan = command.add_option(
-        "--plan",
-        options.plan_file,
-        "Run this plan.json or realised.json, or the plan of this report.html, which contains all "
-        "settings above");
-    for (CLI::Option* option : decided) {
-        plan->excludes(option);
-    }
+    added.exclude(
+        command.add_flag(
+            "--swarm",
+            options.swarm,
+            "Draw the whole configuration, except --bug, from the seed (docs/internals/swarm.md)"),
+        {"seed", "bug"});
+    added.exclude(add_like(command, options), {"seed", "heal", "network"});
+    added.exclude(command.add_option("--plan",
+                                     options.plan_file,
+                                     "Run this plan.json or realised.json, or the plan of this "
+                                     "report.html, which contains all "
+                                     "settings above"),
+                  {"network"});
 }
 
 }  // namespace squall::harness::cli

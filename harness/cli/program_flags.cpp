@@ -7,49 +7,55 @@
 
 namespace squall::harness::cli {
 
+constexpr const char* program_group =
+    "Your own program (--system maelstrom; docs/guides/program.md)";
+
 void add_program_options(CLI::App& command, experiment::ProgramOptions& options) {
-    const char* group = "Your own program (--system maelstrom; docs/guides/program.md)";
-    command.add_option("--bin", options.program, "Program that each node runs")->group(group);
+    command.add_option("--bin", options.program, "Program that each node runs")
+        ->group(program_group);
     command
         .add_option(
             "arguments", options.arguments, "After --: arguments for the program given with --bin")
-        ->group(group);
+        ->group(program_group);
+    add_maelstrom_flags(command, options.remarks);
+}
+
+void add_program_hints(CLI::App& command, experiment::ProgramOptions& options) {
     takes_time(
         command.add_option("--latency",
                            options.latency_ms,
                            "Delay of messages between nodes; a plain number means milliseconds"),
         PlainUnit::milliseconds)
-        ->group(group);
+        ->group(program_group);
     takes_time(
         command.add_option(
             "--election-timeout",
             options.election_timeout_s,
             "The program's longest election timeout, which faults are timed by; default: measured "
             "before runs of more than 10s, else 1s"))
-        ->group(group);
+        ->group(program_group);
     takes_time(
         command.add_option(
             "--operation-timeout",
             options.operation_timeout_s,
             "How long a client waits for an answer; default: ten times --latency, but at least 1s"))
-        ->group(group);
+        ->group(program_group);
     takes_time(
         command.add_option("--init-timeout",
                            options.init_timeout_s,
                            "How long a node may take to answer init at the start; default: 10s"))
-        ->group(group);
+        ->group(program_group);
     command
         .add_option("--leader-pattern",
                     options.leader_pattern,
                     "Regular expression for the line that a node logs when it becomes leader, if "
                     "possible with a group for the term: 'became leader.*term (\\d+)'")
-        ->group(group);
+        ->group(program_group);
     command
         .add_option("--version-command",
                     options.version_command,
                     "Shell command that prints the program's version; default: its commit or hash")
-        ->group(group);
-    add_maelstrom_flags(command, options.remarks);
+        ->group(program_group);
 }
 
 }  // namespace squall::harness::cli

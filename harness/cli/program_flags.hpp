@@ -9,6 +9,10 @@ class App;
 
 namespace squall::harness::cli {
 
+/// The program and its arguments, and Maelstrom's flags that have no effect.
 void add_program_options(CLI::App& command, experiment::ProgramOptions& options);
+
+/// Timeouts, latency, leader pattern and version command.
+void add_program_hints(CLI::App& command, experiment::ProgramOptions& options);
 
 }  // namespace squall::harness::cli

@@ -2,7 +2,9 @@
 #include <atomic>
 #include <cstdio>
 #include <filesystem>
+#include <map>
 #include <memory>
+#include <mutex>
 #include <string>
 #include <system_error>
 #include <vector>
@@ -12,6 +14,7 @@
 
 #include "harness/campaign/failed_run.hpp"
 #include "harness/campaign/shrink_run.hpp"
+#include "harness/campaign/sweep.hpp"
 #include "harness/cli/commands.hpp"
 #include "harness/cli/plan_flags.hpp"
 #include "harness/cli/progress_line.hpp"
@@ -21,7 +24,6 @@
 #include "harness/cli/whole_number.hpp"
 #include "harness/experiment/budget.hpp"
 #include "harness/experiment/election_time.hpp"
-#include "harness/experiment/process_run.hpp"
 #include "harness/experiment/run_directory.hpp"
 #include "harness/experiment/tested_system.hpp"
 #include "harness/failure.hpp"
@@ -51,6 +53,7 @@ constexpr std::array judged_early{"linearizable",
 struct RunOptions {
     experiment::PlanOptions plan;
     std::uint64_t seeds = 1;
+    unsigned jobs = 1;
     std::string out;
     std::string node_binary;
     bool log_stderr = false;
@@ -73,33 +76,11 @@ void drop_data_of_passed_run(const std::string& directory, const Results& result
     }
 }
 
-void shrink_it(const RunOptions& options,
-               const std::string& directory,
-               const experiment::ProcessRun& done,
-               const std::atomic<int>& stop_requests) {
-    const auto failed =
-        campaign::failed_run(directory, done.results, done.record.realised, done.record.events, "");
-    if (failed) {
-        remark("squall: shrinking the run for up to {}\n", options.budget);
-        static_cast<void>(campaign::shrink_run(
-            *failed,
-            {.budget = experiment::read_budget("--shrink-budget", options.budget),
-             .node_binary = options.node_binary,
-             .stop_requests = &stop_requests}));
-    }
-}
-
-struct Ended {
-    Results results;
-    int code = 0;  ///< The exit code of a run of its own.
-};
-
-/// Runs the plan and says what came of it. What is written to the directory comes after that: the
-/// disk may be what failed.
-Ended conduct(const RunOptions& options,
-              const Plan& plan,
-              const std::string& directory,
-              const std::atomic<int>& stop_requests) {
+/// Runs the plan in `directory`. Concurrent runs show no progress line.
+campaign::Trial conduct(const RunOptions& options,
+                        const Plan& plan,
+                        const std::string& directory,
+                        const std::atomic<bool>& abandoned) {
     remark("squall: starting {} x {}, workload {}, {} faults planned, seed {}\n",
            plan.nodes,
            plan.service.empty() ? plan.system : fs::path(plan.service_file).stem().string(),
@@ -107,90 +88,141 @@ Ended conduct(const RunOptions& options,
            plan.faults.size(),
            plan.seed);
     experiment::TestedSystem system = experiment::find_tested_system(plan, directory);
-    experiment::ProcessRun done;
-    {
-        ProgressLine line{NodeNames(plan)};
-        done = experiment::run_on_processes(
-            plan,
-            directory,
-            {.node_binary = options.node_binary,
-             .show_logs = options.log_stderr,
-             .on_progress =
-                 [&line](Time now, const Progress& progress) {
-                     if (errors_are_taken()) {
-                         line.show(now, progress);
-                     }
-                 },
-             .on_remark = [&line](const std::string& said) { line.say("squall: " + said); },
-             .on_judging =
-                 [&options] {
-                     if (options.seeds == 1) {
-                         only_judging_is_left();
-                     }
-                 },
-             .stop_requests = &stop_requests,
-             .on_finding =
-                 [&line, &plan](const LiveFinding& finding) {
-                     line.say(to_text(finding, NodeNames(plan)));
-                 },
-             .until_violation = options.until_violation || !options.until_check.empty(),
-             .until_check = options.until_check});
-    }
-    done.results.plan_given = !options.plan.plan_file.empty();
-    done.results.directory = directory;
-    done.results.tested = std::move(system.tested);
+    const std::atomic<int>& stop_requests = watch_stop_signals();
+    std::atomic<int> own_requests = 0;
+    ProgressLine line{NodeNames(plan)};
+    const std::string seed = options.jobs > 1 ? fmt::format("seed {}: ", plan.seed) : "";
+    const experiment::ProcessRunOptions process{
+        .show_logs = options.log_stderr,
+        .on_progress =
+            [&](Time now, const Progress& progress) {
+                // Two requests end a run at once.
+                own_requests = abandoned ? 2 : stop_requests.load();
+                if (options.jobs == 1 && errors_are_taken()) {
+                    line.show(now, progress);
+                }
+            },
+        .on_remark = [&](const std::string& said) { line.say("squall: " + seed + said); },
+        .on_judging =
+            [&options] {
+                if (options.seeds == 1) {
+                    only_judging_is_left();
+                }
+            },
+        .stop_requests = options.jobs == 1 ? &stop_requests : &own_requests,
+        .on_finding =
+            [&](const LiveFinding& finding) { line.say(seed + to_text(finding, NodeNames(plan))); },
+        .until_violation = options.until_violation || !options.until_check.empty(),
+        .until_check = options.until_check};
+    campaign::Trial trial = campaign::Processes({.node_binary = options.node_binary})
+                                .run(plan, {.directory = directory, .process = process});
+    Results& results = trial.results();
+    results.plan_given = !options.plan.plan_file.empty();
+    results.directory = directory;
+    results.tested = std::move(system.tested);
     if (!system.problem.empty()) {
-        done.results.remarks.push_back(std::move(system.problem));
+        results.remarks.push_back(std::move(system.problem));
     }
-    const Results& results = done.results;
+    return trial;
+}
+
+/// Returns the exit code. The verdict is printed before anything is written, because the disk may
+/// be the part that failed.
+int report_run(const RunOptions& options,
+               campaign::Trial& trial,
+               const std::atomic<int>& stop_requests) {
+    const Results& results = trial.results();
+    const std::string& directory = results.directory;
     if (options.seeds == 1 || results.verdict != RunVerdict::valid) {
         print_out("{}", report::terminal_summary(results, directory));
     }
     const int code = experiment::exit_after_writing(exit_code(results.verdict), [&] {
-        experiment::write_process_run(directory, done);
+        trial.keep(directory);
         drop_data_of_passed_run(directory, results);
-        if (options.shrink && results.verdict == RunVerdict::invalid && stop_requests == 0) {
-            shrink_it(options, directory, done, stop_requests);
+        if (options.shrink && trial.verdict() == TrialVerdict::failed && stop_requests == 0) {
+            remark("squall: shrinking the run for up to {}\n", options.budget);
+            const RunRecord& record = trial.record();
+            campaign::Processes processes({.node_binary = options.node_binary});
+            campaign::shrink_run(
+                processes,
+                *campaign::failed_run(directory, results, record.realised, record.events, ""),
+                {.budget = experiment::read_budget("--shrink-budget", options.budget),
+                 .stop_requests = &stop_requests});
         }
     });
     if (options.out.empty()) {
         suite::work::list_run(directory);
     }
-    return {results, code};
+    return code;
 }
 
-/// One seed after the other, until one is bad or somebody has had enough. Of runs that pass only
-/// the last is kept.
+/// Runs seeds until one is bad or the user interrupts. Keeps only the last run that passed, and
+/// none that started after the bad one.
 int run_seeds(const RunOptions& options,
               std::uint64_t base,
               const std::atomic<int>& stop_requests) {
     SeedTally tally{.first = base, .wanted = options.seeds};
+    std::optional<int> bad;
+    std::atomic<bool> abandoned = false;
     std::string passed;
-    while (tally.begun < options.seeds && stop_requests == 0) {
+    std::string last;
+    std::mutex mutex;
+    std::map<std::uint64_t, std::string> unreported;  // Directories by seed, guarded by the mutex.
+    const auto take = [&](campaign::Trial& trial) {
+        const Results& results = trial.results();
+        {
+            const std::scoped_lock lock(mutex);
+            unreported.erase(results.plan.seed);
+        }
+        ++tally.begun;
+        abandoned = results.verdict == RunVerdict::invalid;
+        std::error_code ignored;
+        fs::remove_all(passed, ignored);
+        const int code = report_run(options, trial, stop_requests);
+        if (tally.count(results, code, stop_requests > 0) == SeedTally::Next::end) {
+            bad = code;
+        } else if (code == 0) {
+            remark("squall: seed {} ({} of {}): {}\n",
+                   results.plan.seed,
+                   tally.begun,
+                   options.seeds,
+                   report::headline(results));
+        }
+        last = results.directory;
+        passed = code == 0 ? last : "";
+        abandoned = bad.has_value();
+        return !bad;
+    };
+    const auto job = [&](std::uint64_t number) {
         experiment::PlanOptions next = options.plan;
-        next.seed = base + tally.begun++;
+        next.seed = base + number;
         const Plan plan = experiment::make_plan(next, 0);
         const std::string directory = experiment::make_run_directory(
             plan, options.out.empty() ? "" : fmt::format("{}/{}", options.out, plan.seed));
-        if (!passed.empty()) {
-            std::error_code ignored;
-            fs::remove_all(passed, ignored);
+        {
+            const std::scoped_lock lock(mutex);
+            unreported.emplace(plan.seed, directory);
         }
-        const Ended ended = conduct(options, plan, directory, stop_requests);
-        if (tally.count(ended.results, ended.code, stop_requests > 0) == SeedTally::Next::end) {
-            return ended.code;
-        }
-        passed = ended.code == 0 ? directory : "";
-        if (ended.code == 0) {
-            remark("squall: seed {} ({} of {}): {}\n",
-                   plan.seed,
-                   tally.begun,
-                   options.seeds,
-                   report::headline(ended.results));
-        }
+        auto trial =
+            std::make_shared<campaign::Trial>(conduct(options, plan, directory, abandoned));
+        return [&take, trial] { return take(*trial); };
+    };
+    campaign::sweep({.count = options.seeds,
+                     .threads = options.jobs,
+                     .ahead = options.jobs,
+                     .stop_requests = &stop_requests},
+                    job);
+    for (const auto& [seed, directory] : unreported) {
+        std::error_code ignored;
+        fs::remove_all(directory, ignored);
     }
-    print_out("\n{}\n", tally.summary());
-    return tally.exit_code();
+    if (options.out.empty() && !last.empty()) {
+        experiment::point_latest_at(last);
+    }
+    if (!bad) {
+        print_out("\n{}\n", tally.summary());
+    }
+    return bad.value_or(tally.exit_code());
 }
 
 int run(RunOptions options) {
@@ -208,18 +240,21 @@ int run(RunOptions options) {
     const auto time_faults = [&](const std::atomic<int>& stop_requests) {
         experiment::time_faults_by_elections(options.plan, plan, {.stop_requests = &stop_requests});
     };
+    options.jobs = options.seeds > 1 ? options.jobs : 1;
     if (options.seeds > 1) {
         experiment::require_new_directory(options.out);
         const std::atomic<int>& stop_requests = watch_stop_signals();
         os::live_under_a_reaper();
         time_faults(stop_requests);
+        campaign::Processes().prepare(plan);
         return run_seeds(options, base, stop_requests);
     }
     const std::string directory = experiment::make_run_directory(plan, options.out);
     const std::atomic<int>& stop_requests = watch_stop_signals();
     os::live_under_a_reaper();
     time_faults(stop_requests);
-    return conduct(options, plan, directory, stop_requests).code;
+    campaign::Trial trial = conduct(options, plan, directory, false);
+    return report_run(options, trial, stop_requests);
 }
 
 }  // namespace
@@ -236,6 +271,9 @@ void add_run_command(CLI::App& app, Command* chosen) {
         ->capture_default_str()
         ->check(whole_number_problem)
         ->excludes("--plan");
+    command->add_option("--jobs", options->jobs, "Number of clusters in parallel, with --seeds")
+        ->check(CLI::Range(1, 64))
+        ->capture_default_str();
     command->add_option("--out",
                         options->out,
                         "New directory for the run, or with --seeds for one directory per seed; "

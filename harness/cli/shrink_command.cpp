@@ -7,6 +7,7 @@
 #include "harness/campaign/failed_run.hpp"
 #include "harness/campaign/shrink_run.hpp"
 #include "harness/cli/commands.hpp"
+#include "harness/cli/plan_flags.hpp"
 #include "harness/cli/stop_signals.hpp"
 #include "harness/experiment/budget.hpp"
 #include "harness/failure.hpp"
@@ -23,25 +24,29 @@ struct Options {
     std::string budget = "5m";
     std::uint64_t confirm = 10;
     std::string node_binary;
+    experiment::PlanOptions system;
 };
 
 int run(const Options& options) {
     const auto budget = experiment::read_budget("--budget", options.budget);
-    const auto failed = campaign::read_failed_run(options.directory, options.check);
+    auto failed = campaign::read_failed_run(options.directory, options.check);
     if (!failed) {
         remark("squall: {}: no check failed in this run, so there is nothing to shrink\n",
                options.directory);
         return exit_code(RunVerdict::unknown);
     }
     const std::atomic<int>& stop_requests = watch_stop_signals();
+    const campaign::ShrinkOptions shrinking{
+        .budget = budget, .confirm_runs = options.confirm, .stop_requests = &stop_requests};
+    experiment::apply_system_options(options.system, failed->observed.plan);
+    std::unique_ptr<campaign::Executor> executor = std::make_unique<campaign::Simulator>();
     if (failed->command != "sim") {
         os::live_under_a_reaper();
+        executor = std::make_unique<campaign::Processes>(
+            campaign::NodeProgram{.node_binary = options.node_binary});
     }
-    return campaign::shrink_run(*failed,
-                                {.budget = budget,
-                                 .node_binary = options.node_binary,
-                                 .confirm_runs = options.confirm,
-                                 .stop_requests = &stop_requests});
+    const bool fails = campaign::shrink_run(*executor, *failed, shrinking).confirmed.failed > 0;
+    return exit_code(fails ? RunVerdict::invalid : RunVerdict::unknown);
 }
 
 }  // namespace
@@ -66,6 +71,7 @@ void add_shrink_command(CLI::App& app, Command* chosen) {
     command->add_option("--node-binary",
                         options->node_binary,
                         "The raft-node program to test; default: the one built with Squall");
+    add_system_options(*command, options->system);
     command->callback([chosen, options] { *chosen = [options] { return run(*options); }; });
 }
 

@@ -3,7 +3,6 @@
 #include <cstdio>
 #include <ctime>
 #include <memory>
-#include <mutex>
 #include <vector>
 
 #include <CLI/CLI.hpp>
@@ -11,7 +10,7 @@
 
 #include "harness/campaign/failed_run.hpp"
 #include "harness/campaign/shrink_run.hpp"
-#include "harness/campaign/side_by_side.hpp"
+#include "harness/campaign/sweep.hpp"
 #include "harness/cli/commands.hpp"
 #include "harness/cli/crash_signal.hpp"
 #include "harness/cli/plan_flags.hpp"
@@ -21,14 +20,10 @@
 #include "harness/experiment/budget.hpp"
 #include "harness/experiment/live_line.hpp"
 #include "harness/experiment/run_directory.hpp"
-#include "harness/experiment/simulated_run.hpp"
-#include "harness/experiment/version.hpp"
 #include "harness/failure.hpp"
-#include "harness/judge/judge.hpp"
 #include "harness/judge/sweep_coverage.hpp"
 #include "harness/remark.hpp"
 #include "harness/report/terminal.hpp"
-#include "harness/sim/simulate.hpp"
 #include "harness/suite/fault_states.hpp"
 #include "harness/suite/sweep_summary.hpp"
 #include "harness/suite/work/runs_folder.hpp"
@@ -48,16 +43,12 @@ struct SimOptions {
     std::string summary;
 };
 
-/// What several workers find together.
+/// The totals of the seeds up to the first bad one.
 struct Sweep {
-    std::atomic<std::uint64_t> next{0};
-    std::atomic<bool> stop{false};
     const std::atomic<int>& stop_requests = watch_stop_signals();
     std::optional<std::chrono::steady_clock::time_point> until;  ///< No seed is begun after it.
     std::uint64_t seeds = 0;                                     ///< Asked for.
     std::chrono::steady_clock::time_point begun = std::chrono::steady_clock::now();
-    std::mutex mutex;
-    // Guarded by mutex:
     std::chrono::steady_clock::time_point shown = begun;
     SweepCoverage total;
     std::uint64_t ok_operations_min = UINT64_MAX;
@@ -67,15 +58,10 @@ struct Sweep {
     /// The unknown seed to keep: one with an undecided check if possible, then the smallest
     /// ordinal. The first member tells whether the seed lacks only coverage.
     std::optional<std::pair<bool, std::uint64_t>> undecided;
-    std::string error;
     suite::Coverage covered;  ///< Gathered for a summary only.
 };
 
-bool time_is_up(const Sweep& sweep) {
-    return sweep.until && std::chrono::steady_clock::now() >= *sweep.until;
-}
-
-/// Four times a second on a terminal, else twice a minute. Under the mutex.
+/// Four times a second on a terminal, else twice a minute.
 void show_progress(Sweep& sweep) {
     const auto now = std::chrono::steady_clock::now();
     const bool terminal = experiment::on_terminal();
@@ -104,7 +90,6 @@ void note_result(Sweep& sweep,
                  const Results& results,
                  std::uint64_t core_steps,
                  const suite::Coverage& covered) {
-    const std::scoped_lock lock(sweep.mutex);
     sweep.total.add(results);
     sweep.core_steps += core_steps;
     for (const auto& [pair, times] : covered) {
@@ -117,75 +102,71 @@ void note_result(Sweep& sweep,
         sweep.undecided = std::min(sweep.undecided.value_or(rank), rank);
     }
     if (results.verdict == RunVerdict::invalid || results.verdict == RunVerdict::void_run) {
-        sweep.bad = std::min(sweep.bad.value_or(ordinal), ordinal);
-        sweep.stop = true;
+        sweep.bad = ordinal;
     }
     show_progress(sweep);
 }
 
-void work(const SimOptions& options, std::uint64_t base, Sweep& sweep) {
-    try {
-        // A worker finishes the seed it took, so every seed before the first bad one is judged:
-        // which seed is reported does not depend on the number of jobs.
-        while (!sweep.stop && sweep.stop_requests == 0) {
-            const std::uint64_t ordinal = sweep.next++;
-            if (ordinal >= options.seeds || (ordinal > 0 && time_is_up(sweep))) {
-                return;
-            }
-            experiment::PlanOptions plan_options = options.plan;
-            plan_options.seed = base + ordinal;
-            const Plan plan = experiment::make_plan(plan_options, 0);
-            now_simulating(plan.seed);
-            const sim::Simulation simulation = sim::simulate(plan);
-            const Results results =
-                judge(simulation.record, {.version = experiment::version(), .command = "sim"});
-            note_result(sweep,
-                        ordinal,
-                        results,
-                        simulation.core_steps,
-                        options.summary.empty() ? suite::Coverage()
-                                                : suite::fault_states(simulation.record.events));
-        }
-    } catch (const std::exception& error) {
-        const std::scoped_lock lock(sweep.mutex);
-        sweep.error = error.what();
-        sweep.stop = true;
-    }
+void simulate_seeds(const SimOptions& options, std::uint64_t base, Sweep& sweep) {
+    campaign::Simulator simulator;
+    const auto job = [&](std::uint64_t ordinal) {
+        experiment::PlanOptions plan_options = options.plan;
+        plan_options.seed = base + ordinal;
+        now_simulating(base + ordinal);
+        campaign::Trial trial = simulator.run(experiment::make_plan(plan_options, 0), {});
+        return [&sweep,
+                ordinal,
+                results = std::move(trial.results()),
+                core_steps = trial.simulation()->core_steps,
+                covered = options.summary.empty() ? suite::Coverage()
+                                                  : suite::fault_states(trial.record().events)] {
+            note_result(sweep, ordinal, results, core_steps, covered);
+            return !sweep.bad;
+        };
+    };
+    campaign::sweep({.count = options.seeds,
+                     .threads = options.jobs,
+                     .ahead = std::uint64_t{64} * options.jobs,
+                     .until = sweep.until.value_or(std::chrono::steady_clock::time_point::max()),
+                     .stop_requests = &sweep.stop_requests},
+                    job);
 }
 
 /// Runs one plan once more and keeps everything about it; if it fails, also what is left of it.
 int keep_one(const Plan& plan, const SimOptions& options) {
     now_simulating(plan.seed);
-    experiment::SimulatedRun run = experiment::simulate_with_traces(plan);
-    run.results.plan_given = !options.plan.plan_file.empty();
-    const int judged = exit_code(run.results.verdict);
+    campaign::Simulator simulator;
+    campaign::Trial trial = simulator.run(plan, {.traces = true});
+    Results& results = trial.results();
+    results.plan_given = !options.plan.plan_file.empty();
+    const int judged = exit_code(results.verdict);
     const int without_directory = experiment::exit_after_writing(
-        judged, [&] { run.results.directory = experiment::make_run_directory(plan, options.out); });
-    const std::string& directory = run.results.directory;
-    print_out("{}", report::terminal_summary(run.results, directory));
+        judged, [&] { results.directory = experiment::make_run_directory(plan, options.out); });
+    const std::string& directory = results.directory;
+    print_out("{}", report::terminal_summary(results, directory));
     if (directory.empty()) {
         return without_directory;
     }
     bool kept = false;
     const int code = experiment::exit_after_writing(judged, [&] {
-        experiment::write_simulated_run(directory, run);
+        trial.keep(directory);
         kept = true;
         if (options.out.empty()) {
             suite::work::list_run(directory);
         }
     });
     const bool shrunk_before = plan.operations.has_value();
-    if (!kept || options.no_shrink || shrunk_before || run.results.verdict != RunVerdict::invalid) {
+    if (!kept || options.no_shrink || shrunk_before || results.verdict != RunVerdict::invalid) {
         return code;
     }
     return experiment::exit_after_writing(code, [&] {
-        const RunRecord& record = run.simulation.record;
+        const RunRecord& record = trial.record();
         const auto failed =
-            campaign::failed_run(directory, run.results, record.realised, record.events, "");
-        static_cast<void>(campaign::shrink_run(
-            *failed,
-            {.budget = experiment::read_budget("--shrink-budget", options.budget),
-             .stop_requests = &watch_stop_signals()}));
+            campaign::failed_run(directory, results, record.realised, record.events, "");
+        campaign::shrink_run(simulator,
+                             *failed,
+                             {.budget = experiment::read_budget("--shrink-budget", options.budget),
+                              .stop_requests = &watch_stop_signals()});
     });
 }
 
@@ -200,8 +181,7 @@ int keep_one(const Plan& plan, const SimOptions& options) {
     }
     suite::SweepSummary summary;
     summary.first_seed = base;
-    // Seeds after the first bad one may have been judged, too; what comes next begins behind it.
-    summary.seeds = sweep.bad ? *sweep.bad + 1 : sweep.total.runs;
+    summary.seeds = sweep.total.runs;
     summary.unknown = sweep.total.unknown;
     summary.hollow = sweep.total.uncovered;
     summary.ok_operations = sweep.total.ok_operations;
@@ -250,12 +230,9 @@ int run(SimOptions options) {
     if (time) {
         sweep.until = std::chrono::steady_clock::now() + *time;
     }
-    campaign::side_by_side(options.jobs, [&] { work(options, base, sweep); });
+    simulate_seeds(options, base, sweep);
     if (experiment::on_terminal()) {
         experiment::clear_in_place();
-    }
-    if (!sweep.error.empty()) {
-        throw Failure(sweep.error);
     }
     const double cpu = std::max(static_cast<double>(std::clock() - began) / CLOCKS_PER_SEC, 1e-6);
     const bool undecided = !sweep.total.gap(first).empty();

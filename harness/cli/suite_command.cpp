@@ -13,6 +13,7 @@
 #include <fmt/format.h>
 
 #include "harness/cli/commands.hpp"
+#include "harness/cli/plan_flags.hpp"
 #include "harness/cli/stop_signals.hpp"
 #include "harness/cli/suite_commands.hpp"
 #include "harness/cli/suite_conclusion.hpp"
@@ -57,6 +58,7 @@ struct SuiteOptions {
     bool whole_runs = false;
     bool dry_run = false;
     bool fresh = false;
+    experiment::PlanOptions plan;
 };
 
 /// The suite as it is to be run.
@@ -79,19 +81,21 @@ std::string changed_since(const std::string& kept, const Suite& suite) {
     return kept.substr(0, end) == suite.fingerprint
                ? suite.subject->fingerprint.change_since(
                      kept.substr(std::min(end + 1, kept.size())))
-               : "the suite file or --budget has changed since then";
+               : "the suite file or a flag has changed since then";
 }
 
 Suite read(const SuiteOptions& options) {
     Suite suite;
     suite.path = suite::work::find_suite_file(options.file);
     const std::string text = suite::work::read_suite_text(suite.path);
-    const suite::Vocabulary vocabulary = suite::work::suite_vocabulary(suite.path);
+    const suite::Vocabulary vocabulary = suite::work::suite_vocabulary(suite.path, options.plan);
     suite.file = suite::read_suite(text, suite.path, vocabulary);
+    suite::work::override_matrices(options.plan, suite.file);
     suite.expansion = suite::expand(suite.file, suite.path, vocabulary);
     suite.fingerprint = fmt::format(
         "{:016x}",
         history::stream_hash(suite::without_quarantine(text) + options.budget + options.shard +
+                             options.plan.given_words() +
                              (options.seed ? std::to_string(*options.seed) : std::string())));
     if (options.seed) {
         suite.file.seed = options.seed;
@@ -244,7 +248,8 @@ int run(const SuiteOptions& options) {
                              .expansion = std::move(suite.expansion),
                              .store_path = store_path,
                              .out = options.out,
-                             .whole_runs = options.whole_runs});
+                             .whole_runs = options.whole_runs,
+                             .flags = options.plan.given_words()});
     }
     suite.subject = suite::work::subject_of(suite.file, suite.path, suite.expansion.cells);
     const std::atomic<int>& stop_requests = watch_stop_signals();
@@ -360,6 +365,13 @@ void add_suite_command(CLI::App& app, Command* chosen) {
     command->add_flag("--dry-run", options->dry_run, "Only print what would run, and for how long");
     command->add_flag(
         "--fresh", options->fresh, "Start a new suite even if an unfinished one can be resumed");
+    for (CLI::Option* flag : add_workload_options(*command, options->plan)) {
+        flag->default_str("");
+        if (!flag->get_group().empty()) {
+            flag->group("Instead of the values in the suite file");
+        }
+    }
+    add_system_options(*command, options->plan);
     add_suite_merge_command(*command, chosen);
     add_suite_mute_command(*command, chosen);
     command->callback([chosen, options, command] {

@@ -112,7 +112,8 @@ int run_on_slurm(const PartedSuite& suite) {
                              .folder = parts,
                              .seed = suite.file.seed.value_or(experiment::fresh_seed()),
                              .budgets_s = budgets_of(suite),
-                             .whole_runs = suite.whole_runs}));
+                             .whole_runs = suite.whole_runs,
+                             .flags = suite.flags}));
     remark("squall: {} cells become a job array of Slurm, {} at once, in {}\n",
            cells,
            suite.file.jobs,

@@ -16,6 +16,7 @@ struct PartedSuite {
     std::string store_path;  ///< Absolute.
     std::string out;         ///< Empty: a new directory under runs/.
     bool whole_runs = false;
+    std::string flags = {};  ///< Shell words for every part.
 };
 
 /// Makes one suite of the parts in these folders, and ends it as if one machine had run it.

@@ -1,5 +1,4 @@
 #include <algorithm>
-#include <atomic>
 #include <map>
 #include <memory>
 #include <string>
@@ -9,7 +8,7 @@
 #include <CLI/CLI.hpp>
 #include <fmt/format.h>
 
-#include "harness/campaign/side_by_side.hpp"
+#include "harness/campaign/sweep.hpp"
 #include "harness/cli/commands.hpp"
 #include "harness/remark.hpp"
 #include "harness/suite/work/failure.hpp"
@@ -25,12 +24,11 @@ struct TriageOptions {
 /// Of each run; several are read at once, since that takes all the time.
 std::vector<std::string> signatures_of(const std::vector<std::string>& directories) {
     std::vector<std::string> signatures(directories.size());
-    std::atomic<std::size_t> next = 0;
-    campaign::side_by_side(std::thread::hardware_concurrency(), [&] {
-        for (std::size_t i = next++; i < directories.size(); i = next++) {
-            signatures[i] = suite::work::failure_of(directories[i]).signature;
-        }
-    });
+    campaign::sweep({.count = directories.size(), .threads = std::thread::hardware_concurrency()},
+                    [&](std::uint64_t i) {
+                        signatures[i] = suite::work::failure_of(directories[i]).signature;
+                        return [] { return true; };
+                    });
     return signatures;
 }
 

@@ -11,11 +11,12 @@
 #include <CLI/CLI.hpp>
 #include <fmt/format.h>
 
+#include "harness/campaign/executor.hpp"
 #include "harness/cli/commands.hpp"
+#include "harness/cli/plan_flags.hpp"
 #include "harness/cli/stop_signals.hpp"
 #include "harness/exit_code.hpp"
 #include "harness/experiment/make_plan.hpp"
-#include "harness/experiment/process_run.hpp"
 #include "harness/experiment/run_directory.hpp"
 #include "harness/experiment/tested_system.hpp"
 #include "harness/failure.hpp"
@@ -34,10 +35,11 @@ struct CheckOptions {
     std::string system;
     std::uint32_t nodes = 3;
     std::string out;
+    experiment::PlanOptions plan;
 };
 
 Plan trial_plan(const CheckOptions& options) {
-    experiment::PlanOptions asked;
+    experiment::PlanOptions asked = options.plan;
     asked.system = options.system;
     asked.nodes = options.nodes;
     asked.concurrency = std::to_string(options.nodes);
@@ -88,17 +90,18 @@ int check(const CheckOptions& options) {
     os::live_under_a_reaper();
     remark("squall: starting {} x {}\n", plan.nodes, service.name);
     bool told = false;
-    const experiment::ProcessRun done = experiment::run_on_processes(
+    const campaign::Trial trial = campaign::Processes().run(
         plan,
-        directory,
-        {.on_progress = [&](Time, const Progress& progress) { told |= progress.leader != 0; },
-         .on_remark = [](const std::string& said) { remark("squall: {}\n", said); },
-         .stop_requests = &watch_stop_signals()});
-    if (!done.record.void_reason.empty()) {
-        throw Failure(
-            fmt::format("{}; what the nodes said: {}/nodes", done.record.void_reason, directory));
+        {.directory = directory,
+         .process = {
+             .on_progress = [&](Time, const Progress& progress) { told |= progress.leader != 0; },
+             .on_remark = [](const std::string& said) { remark("squall: {}\n", said); },
+             .stop_requests = &watch_stop_signals()}});
+    if (!trial.record().void_reason.empty()) {
+        throw Failure(fmt::format(
+            "{}; what the nodes said: {}/nodes", trial.record().void_reason, directory));
     }
-    const auto operations = history::pair(done.record.events).operations;
+    const auto operations = history::pair(trial.record().events).operations;
     const std::vector<services::TrialLine> lines =
         services::read_trial(service,
                              {.nodes = plan.nodes,
@@ -140,6 +143,7 @@ void add_system_command(CLI::App& app, Command* chosen) {
     check_command->add_option("--nodes", options->nodes, "Number of nodes")->capture_default_str();
     check_command->add_option(
         "--out", options->out, "New directory for logs; default: a new one under runs/");
+    add_system_options(*check_command, options->plan);
     check_command->callback([chosen, options] { *chosen = [options] { return check(*options); }; });
 }
 

@@ -12,6 +12,7 @@
 #include <fmt/format.h>
 
 #include "harness/campaign/shrink_run.hpp"
+#include "harness/campaign/sweep.hpp"
 #include "harness/cli/commands.hpp"
 #include "harness/cli/stop_signals.hpp"
 #include "harness/cli/whole_number.hpp"
@@ -25,7 +26,7 @@
 #include "harness/scorecard/inspector.hpp"
 #include "harness/scorecard/json.hpp"
 #include "harness/scorecard/kept.hpp"
-#include "harness/scorecard/sweep.hpp"
+#include "harness/scorecard/progress.hpp"
 #include "harness/scorecard/text.hpp"
 #include "harness/systems/system.hpp"
 
@@ -114,6 +115,52 @@ std::string settings_of(const scorecard::ZooOptions& options) {
                            : std::string());
 }
 
+/// Stores each score at once and reuses stored ones. Bugs that were interrupted are missing.
+std::vector<BugScore> scores_of(const std::vector<systems::Bug>& bugs,
+                                const scorecard::ZooOptions& options,
+                                const scorecard::KeptScores& kept,
+                                const std::atomic<int>& stop_requests) {
+    scorecard::ZooProgress progress(bugs.size());
+    const auto show = [&progress](const BugScore& score, bool fresh) {
+        progress.done(score.slug,
+                      score.convicted() ? fmt::format("convicted, median {} seeds",
+                                                      *seeds_quantile(score, half_of_tries))
+                                        : std::string("NOT CONVICTED in at least one try"),
+                      fresh);
+    };
+    std::vector<std::optional<BugScore>> scores;
+    for (const systems::Bug& bug : bugs) {
+        if (scores.emplace_back(kept.find(std::string(bug.slug)))) {
+            show(*scores.back(), false);
+        }
+    }
+    campaign::Simulator simulator(campaign::short_run_budget);
+    campaign::Processes processes;
+    const scorecard::ZooInspector inspector(
+        options.simulated() ? static_cast<campaign::Executor&>(simulator) : processes,
+        options,
+        stop_requests,
+        {.on_step = [&](const std::string& what) { progress.step(what); },
+         .on_plan = [&](const std::string& name,
+                        const Plan& plan) { kept.keep_plan(name, plan); }});
+    campaign::sweep(
+        {.count = bugs.size(), .threads = options.jobs, .stop_requests = &stop_requests},
+        [&](std::uint64_t i) {
+            if (!scores[i] && (scores[i] = inspector.inspect(bugs[i]))) {
+                kept.keep(*scores[i]);
+                show(*scores[i], true);
+            }
+            return [] { return true; };
+        });
+    std::vector<BugScore> done;
+    for (std::optional<BugScore>& score : scores) {
+        if (score) {
+            done.push_back(std::move(*score));
+        }
+    }
+    return done;
+}
+
 int run(const Typed& typed) {
     const scorecard::ZooOptions options = checked(typed);
     const std::vector<systems::Bug> bugs = chosen_bugs(options.bug);
@@ -126,12 +173,11 @@ int run(const Typed& typed) {
     if (!options.simulated()) {
         os::live_under_a_reaper();
     }
-    scorecard::ZooSweep sweep(bugs, options, kept, stop_requests);
     Scorecard card{.tier = options.tier,
                    .base = options.seed,
                    .seeds_max = options.seeds,
                    .seconds_max = options.seconds_max,
-                   .bugs = sweep.go()};
+                   .bugs = scores_of(bugs, options, kept, stop_requests)};
     if (card.bugs.size() < bugs.size()) {
         remark("squall: interrupted; {}\n",
                typed.out.empty()

@@ -122,6 +122,9 @@ std::string shrinking_words(const KeptFailure& failure) {
                    : fmt::format(
                          "{}; on the reduced run, the base {}", text, failure.base_on_shrunk);
     }
+    if (failure.reproduced->base_runs == 0) {
+        return text + "; every run of the base on the reduced plan was inconclusive";
+    }
     // One-sided limits, so that few runs do not look like certainty.
     constexpr double level = 0.95;
     const Reproduced& measured = *failure.reproduced;

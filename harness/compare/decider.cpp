@@ -44,7 +44,7 @@ bool of_service(const Confirmation& each) {
 
 bool proved(const Confirmation& each) {
     return of_service(each) ? convicts(each.around, each.alpha_around)
-                            : each.patch_again > 0 && each.base_failed == 0;
+                            : each.patch_again > 0 && each.base_failed == 0 && each.base_runs > 0;
 }
 
 std::string proof_words(const Confirmation& each) {
@@ -201,6 +201,9 @@ std::string Decider::unsettled_words(const std::string& check) const {
     std::uint64_t failed = 0;
     std::uint64_t runs = 0;
     for (const Confirmation& each : confirmations_) {
+        if (each.check == check && each.patch_again > 0 && each.base_runs == 0) {
+            return check + ": the patch failed this check, but no run of the base could judge it";
+        }
         failed += each.check == check ? each.around_failed : 0;
         runs += each.check == check ? each.around_runs : 0;
     }

@@ -32,10 +32,10 @@ struct DeciderOptions {
 struct Confirmation {
     std::string check;
     Tier tier = Tier::simulation;
-    std::uint64_t patch_again = 0;  ///< How often it came again...
-    std::uint64_t patch_runs = 0;   ///< ...in how many runs of the same plan, after the first.
-    std::uint64_t base_failed = 0;  ///< On the same plan and around it.
-    std::uint64_t base_runs = 0;
+    std::uint64_t patch_again = 0;    ///< How often it came again...
+    std::uint64_t patch_runs = 0;     ///< ...in how many runs of the same plan, after the first.
+    std::uint64_t base_failed = 0;    ///< On the same plan and around it.
+    std::uint64_t base_runs = 0;      ///< Without inconclusive runs.
     std::uint64_t around_failed = 0;  ///< The patch, on the plans around it.
     std::uint64_t around_runs = 0;
     Discordant around{};  ///< Of the same runs, in pairs: the patch alone failed, the base alone.

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "checker/catalogue.hpp"
+#include "harness/judge/trial_verdict.hpp"
 #include "harness/report/words.hpp"
 #include "harness/tier.hpp"
 
@@ -33,8 +34,8 @@ SideOutcome outcome_of(const Results& results) {
     if (results.command == "sim" && results.verdict == RunVerdict::void_run) {
         outcome.service.emplace_back(never_ended);
     }
-    outcome.judged = results.verdict == RunVerdict::valid ||
-                     results.verdict == RunVerdict::invalid || !outcome.service.empty();
+    outcome.judged =
+        trial_verdict(results) != TrialVerdict::inconclusive || !outcome.service.empty();
     if (!outcome.judged) {
         outcome.problem = harness::to_string(results.verdict);
         if (!results.reasons.empty()) {

@@ -11,6 +11,7 @@
 #include <fmt/format.h>
 
 #include "harness/failure.hpp"
+#include "harness/os/files.hpp"
 #include "harness/process/run_processes.hpp"
 #include "harness/remark.hpp"
 #include "workloads/workload.hpp"
@@ -25,30 +26,6 @@ constexpr std::array<Duration, 2> pauses{milliseconds(1200), milliseconds(5000)}
 
 /// A measurement takes about half as long.
 constexpr Duration worth_it = std::chrono::seconds(10);
-
-/// A directory that is gone when the measurement is over.
-class TemporaryDirectory {
-  public:
-    TemporaryDirectory()
-        : path_((std::filesystem::temp_directory_path() / "squall-election-XXXXXX").string()) {
-        if (::mkdtemp(path_.data()) == nullptr) {
-            throw Failure(path_ + ": cannot be made");
-        }
-    }
-
-    ~TemporaryDirectory() {
-        std::error_code ignored;
-        std::filesystem::remove_all(path_, ignored);
-    }
-
-    TemporaryDirectory(const TemporaryDirectory&) = delete;
-    TemporaryDirectory& operator=(const TemporaryDirectory&) = delete;
-
-    [[nodiscard]] const std::string& path() const { return path_; }
-
-  private:
-    std::string path_;
-};
 
 }  // namespace
 
@@ -118,7 +95,7 @@ std::optional<Duration> election_time(std::span<const history::Event> events) {
 
 std::optional<Duration> measure_election_time(const Plan& plan, const ProcessRunOptions& options) {
     for (const Duration pause : pauses) {
-        const TemporaryDirectory directory;
+        const os::ScratchDirectory directory("");
         const RunRecord record =
             process::run_processes(election_time_plan(plan, pause),
                                    {.run_directory = directory.path(),

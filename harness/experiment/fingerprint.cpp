@@ -10,6 +10,7 @@
 #include <fmt/format.h>
 #include <nlohmann/json.hpp>
 
+#include "harness/os/find_program.hpp"
 #include "harness/os/own_program.hpp"
 #include "history/random.hpp"
 
@@ -19,25 +20,6 @@ namespace {
 namespace fs = std::filesystem;
 
 constexpr const char* squall_itself = "squall";
-
-/// As execvp would find it.
-fs::path in_path(const std::string& program) {
-    std::error_code ignored;
-    const char* path = std::getenv("PATH");
-    if (program.find('/') != std::string::npos || path == nullptr) {
-        return program;
-    }
-    std::string_view left = path;
-    while (!left.empty()) {
-        const std::size_t end = std::min(left.find(':'), left.size());
-        const fs::path candidate = fs::path(left.substr(0, end)) / program;
-        if (fs::is_regular_file(candidate, ignored)) {
-            return candidate;
-        }
-        left.remove_prefix(std::min(end + 1, left.size()));
-    }
-    return program;
-}
 
 }  // namespace
 
@@ -80,7 +62,8 @@ void Fingerprint::add_command(const std::vector<std::string>& words) {
     if (words.empty()) {
         return;
     }
-    hashes_[words.front()] = hash_of_file(in_path(words.front()));
+    const std::string program = os::find_program(words.front(), ".");
+    hashes_[words.front()] = hash_of_file(program.empty() ? words.front() : program);
     for (std::size_t i = 1; i < words.size(); ++i) {
         // Also in --config=FILE.
         for (const std::string& name : {words[i], words[i].substr(words[i].find('=') + 1)}) {

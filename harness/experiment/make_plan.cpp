@@ -17,6 +17,7 @@
 #include "harness/plan/limits.hpp"
 #include "harness/plan/swarm.hpp"
 #include "harness/remark.hpp"
+#include "harness/shell_word.hpp"
 #include "harness/systems/system.hpp"
 
 namespace squall::harness::experiment {
@@ -29,6 +30,110 @@ void require_range(const char* flag, Number value, Number least, Number most, co
         throw UsageError(fmt::format(
             "{}: {} is not in the range from {} to {}{}", flag, value, least, most, unit));
     }
+}
+
+void require_tier(const PlanSource& source, Tier tier, const std::string& system) {
+    if (tier == Tier::simulation && systems::find_system(system)->over_sockets() == nullptr) {
+        source.fail(
+            "system",
+            "system",
+            fmt::format("{} runs your own program, which cannot be simulated; use squall run",
+                        system));
+    }
+}
+
+bool heals_quorum_only(const PlanOptions& options, const Plan& plan) {
+    return options.heal == "quorum" || (options.heal == "drawn" && !plan.fault_classes.empty() &&
+                                        draw_heal_quorum_only(plan.seed));
+}
+
+void draw_from_seed(const PlanOptions& options, Plan& plan) {
+    plan.heal_quorum_only = heals_quorum_only(options, plan);
+    materialise_faults(plan);
+    plan.retry_faults = !plan.fault_classes.empty();
+    plan.followers_serve =
+        plan.service.empty() && changes_members(plan) && draw_followers_serve(plan.seed);
+    plan.snapshot_time =
+        plan.program.empty() && plan.service.empty() ? usual_snapshot_time(plan) : Duration{};
+    plan.repeated_values = draw_repeated_values(plan);
+}
+
+void choose_network(const std::string& network, Plan& plan) {
+    if (!network.empty()) {
+        plan.loopback = network == "loopback";
+    } else if (!plan.loopback && !has_link_faults(plan)) {
+        const std::string obstacle = os::obstacle_to_networks();
+        plan.loopback = !obstacle.empty();
+        if (plan.loopback) {
+            remark("squall: the nodes share the loopback network: {}\n", obstacle);
+        }
+    }
+    require_links(PlanSource(), plan);
+}
+
+Plan stored_plan(const PlanOptions& options, const std::string& file) {
+    Plan plan = read_plan(file);
+    check_plan(PlanSource(file), plan, options.tier);
+    require_tier(PlanSource(file), options.tier, plan.system);
+    PlanOptions environment;
+    environment.network = options.network;
+    apply_system_options(environment, plan);
+    return plan;
+}
+
+Plan make_plan_like(const PlanOptions& options, std::uint64_t fallback_seed) {
+    Plan plan = stored_plan(options, options.like_file);
+    const PlanSource source(options.like_file);
+    if (plan.operations || !plan.deleted_operations.empty()) {
+        source.fail(
+            "like",
+            "operations",
+            "this plan lists its operations, so new ones cannot be drawn from a seed; use --plan");
+    }
+    if (plan.swarm) {
+        source.fail("like",
+                    "swarm",
+                    "the whole plan was drawn from its seed; use --swarm with another --seed");
+    }
+    plan.seed = options.seed.value_or(fallback_seed);
+    leave_out_clocks_out_of_reach(plan);
+    draw_from_seed(options, plan);
+    return plan;
+}
+
+/// With what is not said filled in.
+PlanOptions completed(PlanOptions options) {
+    if (options.system.empty()) {
+        options.system = options.program.program.empty() ? usual_system : "maelstrom";
+    }
+    options.nodes = options.node_count.value_or(options.nodes);
+    if (systems::find_system(options.system) == nullptr) {
+        if (auto file = find_description(options.system)) {
+            options.system = "service";
+            options.service_file = std::move(*file);
+        }
+    }
+    return options;
+}
+
+}  // namespace
+
+std::string workload_named(const std::string& name) {
+    return name == "txn-list-append"   ? "list-append"
+           : name == "txn-rw-register" ? "rw-register"
+                                       : name;
+}
+
+bool PlanOptions::has(std::string_view flag) const {
+    return std::ranges::any_of(given, [flag](const auto& each) { return each.first == flag; });
+}
+
+std::string PlanOptions::given_words() const {
+    std::string words;
+    for (const auto& [flag, value] : given) {
+        words += fmt::format(" {} {}", flag, as_shell_word(value));
+    }
+    return words;
 }
 
 void check_ranges(const PlanOptions& options) {
@@ -68,124 +173,68 @@ void check_ranges(const PlanOptions& options) {
     }
 }
 
-void require_tier(const PlanSource& source, Tier tier, const std::string& system) {
-    if (tier == Tier::simulation && systems::find_system(system)->over_sockets() == nullptr) {
-        source.fail(
-            "system",
-            "system",
-            fmt::format("{} runs your own program, which cannot be simulated; use squall run",
-                        system));
-    }
-}
-
-bool heals_quorum_only(const PlanOptions& options, const Plan& plan) {
-    return options.heal == "quorum" || (options.heal == "drawn" && !plan.fault_classes.empty() &&
-                                        draw_heal_quorum_only(plan.seed));
-}
-
-void draw_from_seed(const PlanOptions& options, Plan& plan) {
-    plan.heal_quorum_only = heals_quorum_only(options, plan);
-    materialise_faults(plan);
-    plan.retry_faults = !plan.fault_classes.empty();
-    plan.followers_serve =
-        plan.service.empty() && changes_members(plan) && draw_followers_serve(plan.seed);
-    plan.snapshot_time =
-        plan.program.empty() && plan.service.empty() ? usual_snapshot_time(plan) : Duration{};
-    plan.repeated_values = draw_repeated_values(plan);
-}
-
-/// The names of Maelstrom, which has two workloads in common with Squall under others.
-std::string workload_named(const std::string& name) {
-    return name == "txn-list-append"   ? "list-append"
-           : name == "txn-rw-register" ? "rw-register"
-                                       : name;
-}
-
-/// Where the nodes of a described service live.
-void choose_network(const PlanOptions& options, Plan& plan) {
-    if (options.service_file.empty()) {
-        if (!options.network.empty()) {
-            throw UsageError(
-                "--network is for services that a file describes (--system FILE.toml)");
-        }
-        return;
-    }
-    const std::string obstacle =
-        options.network.empty() ? os::obstacle_to_networks() : std::string();
-    if (!obstacle.empty()) {
-        remark("squall: the nodes share the loopback network: {}\n", obstacle);
-    }
-    plan.loopback = options.network == "loopback" || !obstacle.empty();
-}
-
-Plan make_plan_like(const PlanOptions& options, std::uint64_t fallback_seed) {
-    Plan plan = read_plan(options.like_file);
-    const PlanSource source(options.like_file);
-    check_plan(source, plan, options.tier);
-    require_tier(source, options.tier, plan.system);
-    if (plan.operations || !plan.deleted_operations.empty()) {
-        source.fail(
-            "like",
-            "operations",
-            "this plan lists its operations, so new ones cannot be drawn from a seed; use --plan");
-    }
-    if (plan.swarm) {
-        source.fail("like",
-                    "swarm",
-                    "the whole plan was drawn from its seed; use --swarm with another --seed");
-    }
-    plan.seed = options.seed.value_or(fallback_seed);
-    leave_out_clocks_out_of_reach(plan);
-    draw_from_seed(options, plan);
-    return plan;
-}
-
-/// One client for each node, but half of the clients at most: the others find whoever serves.
-std::uint32_t share_of_pinned_clients(const Plan& plan) {
-    return std::min(plan.nodes, plan.concurrency / 2);
-}
-
-/// With what is not said filled in.
-PlanOptions completed(PlanOptions options) {
-    if (options.system.empty()) {
-        options.system = options.program.program.empty() ? usual_system : "maelstrom";
-    }
-    options.nodes = options.node_count.value_or(options.nodes);
-    if (systems::find_system(options.system) == nullptr) {
-        if (auto file = find_description(options.system)) {
-            options.system = "service";
-            options.service_file = std::move(*file);
-        }
-    }
-    return options;
-}
-
-/// The program of the user's, whichever way it is given, and what its clients do.
-void apply_program(const PlanOptions& options, const systems::System& system, Plan& plan) {
+void apply_system_options(const PlanOptions& options, Plan& plan) {
     const PlanSource flags;
+    if (plan.system == "service") {
+        if (plan.service.empty() && options.service_file.empty()) {
+            flags.fail("system",
+                       "system",
+                       "service needs a description; name its file, such as ./my-service.toml");
+        }
+        const std::string file = plan.service.empty() ? options.service_file : plan.service_file;
+        if (plan.service.empty() || !options.service_settings.empty()) {
+            apply_description(file, options.service_settings, plan);
+        }
+        apply_service_options(options.program, file, plan);
+        choose_network(options.network, plan);
+    } else if (!options.service_settings.empty() || !options.network.empty()) {
+        throw UsageError(
+            fmt::format("{} is for services that a file describes (--system FILE.toml)",
+                        options.service_settings.empty() ? "--network" : "--set"));
+    } else {
+        apply_program_options(options.program, require_system(flags, plan.system), plan);
+    }
+    if (!options.program.version_command.empty()) {
+        plan.version_command = options.program.version_command;
+    }
+}
+
+Plan plan_of_system(const PlanOptions& typed) {
+    const PlanOptions options = completed(typed);
+    const PlanSource flags;
+    const systems::System& system = require_system(flags, options.system);
+    Plan plan;
+    plan.system = options.system;
     plan.workload = options.workload.empty() ? std::string(system.workloads().front())
                                              : workload_named(options.workload);
     require_workload(flags, system, plan.workload);
-    if (options.system == "service" && options.service_file.empty()) {
-        flags.fail("system",
-                   "system",
-                   "service needs a description; name its file, such as ./my-service.toml");
+    apply_system_options(options, plan);
+    if (!plan.service.empty() && options.workload.empty()) {
+        plan.workload = usual_workload(plan);
     }
-    if (options.service_file.empty()) {
-        if (!options.service_settings.empty()) {
-            throw UsageError("--set is for services that a file describes (--system FILE.toml)");
-        }
-        apply_program_options(options.program, system, plan);
-    } else {
-        apply_description(options.service_file, options.service_settings, plan);
-        apply_service_options(options.program, options.service_file, plan);
-        if (options.workload.empty()) {
-            plan.workload = usual_workload(plan);
-        }
-    }
+    return plan;
 }
 
-}  // namespace
+void apply_client_options(const PlanOptions& options, Plan& plan) {
+    if (!options.consistency_model.empty()) {
+        plan.consistency_model =
+            read_consistency_model(PlanSource(), plan.workload, options.consistency_model);
+    }
+    if (options.has("--concurrency")) {
+        plan.concurrency = read_concurrency(options.concurrency, plan.nodes);
+    }
+    plan.rate = options.has("--rate") ? options.rate : plan.rate;
+    plan.keys = options.has("--keys") ? options.keys : plan.keys;
+    if (options.has("--snapshot-interval")) {
+        plan.snapshot_interval = options.snapshot_interval;
+    }
+    if (!plan.program.empty()) {
+        plan.nodes_from_zero = options.node_count.has_value();
+        // One client for each node, but half of the clients at most: the others find the leader.
+        plan.pinned_clients = std::min(plan.nodes, plan.concurrency / 2);
+        plan.leader_by_writes = plan.leader_pattern.empty();
+    }
+}
 
 Plan make_plan(const PlanOptions& typed, std::uint64_t fallback_seed) {
     const PlanOptions options = completed(typed);
@@ -193,10 +242,7 @@ Plan make_plan(const PlanOptions& typed, std::uint64_t fallback_seed) {
         return make_plan_like(options, fallback_seed);
     }
     if (!options.plan_file.empty()) {
-        Plan plan = read_plan(options.plan_file);
-        check_plan(PlanSource(options.plan_file), plan, options.tier);
-        require_tier(PlanSource(options.plan_file), options.tier, plan.system);
-        return plan;
+        return stored_plan(options, options.plan_file);
     }
     if (options.swarm) {
         require_bug(PlanSource(), require_system(PlanSource(), options.system), options.bug);
@@ -210,26 +256,16 @@ Plan make_plan(const PlanOptions& typed, std::uint64_t fallback_seed) {
     const systems::System& system = require_system(flags, options.system);
     require_tier(flags, options.tier, options.system);
     require_bug(flags, system, options.bug);
-    Plan plan;
-    apply_program(options, system, plan);
-    plan.consistency_model =
-        read_consistency_model(flags, plan.workload, options.consistency_model);
-    choose_network(options, plan);
-    plan.version_command = options.program.version_command;
+    Plan plan = plan_of_system(options);
     plan.seed = options.seed.value_or(fallback_seed);
-    plan.system = options.system;
     plan.nodes = options.nodes;
-    plan.nodes_from_zero = options.node_count && system.over_sockets() == nullptr;
     plan.concurrency = read_concurrency(options.concurrency, options.nodes);
-    if (system.over_sockets() == nullptr) {
-        plan.pinned_clients = share_of_pinned_clients(plan);
-        plan.leader_by_writes = plan.leader_pattern.empty();
-    }
     plan.rate = options.rate;
     plan.keys = options.keys;
     plan.time_limit = history::from_seconds(options.time_limit_s);
     plan.fault_interval = history::from_seconds(options.interval_s);
     plan.snapshot_interval = options.snapshot_interval;
+    apply_client_options(options, plan);
     plan.bug = options.bug;
     plan.fault_classes = read_fault_classes(
         flags, options.faults, require_described(flags, system, plan), options.tier, options.nodes);

@@ -5,6 +5,7 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include "harness/experiment/plan_check.hpp"
@@ -42,11 +43,36 @@ struct PlanOptions {
     Tier tier = Tier::processes;
     std::string plan_file;  ///< Not empty: the plan itself; all else is ignored.
     std::string like_file;  ///< Not empty: a plan that gives all but seed, faults and healing.
+    /// The flags about the system and the workload that the user gave, with their values.
+    std::vector<std::pair<std::string, std::string>> given;
+
+    [[nodiscard]] bool has(std::string_view flag) const;
+
+    /// Returns `given` as shell words, each after a space.
+    [[nodiscard]] std::string given_words() const;
 };
 
 /// Throws UsageError naming the flag and what it may be. Without a seed flag `fallback_seed` is
 /// used.
 [[nodiscard]] Plan make_plan(const PlanOptions& options, std::uint64_t fallback_seed);
+
+// The steps of make_plan, for commands that get the rest of a plan elsewhere. All throw UsageError.
+
+/// Returns a plan with only the system, its program, its network and its workload.
+[[nodiscard]] Plan plan_of_system(const PlanOptions& options);
+
+/// Applies the flags about the program and its network. Fields without a flag keep their values.
+/// A service falls back to the loopback network if this machine allows no namespaces and the plan
+/// has no link faults.
+void apply_system_options(const PlanOptions& options, Plan& plan);
+
+/// Applies the given flags about clients and snapshots, and assigns the clients to nodes.
+void apply_client_options(const PlanOptions& options, Plan& plan);
+
+void check_ranges(const PlanOptions& options);
+
+/// Translates the two workloads that have other names in Maelstrom.
+[[nodiscard]] std::string workload_named(const std::string& name);
 
 /// From the operating system; printed with every run.
 [[nodiscard]] std::uint64_t fresh_seed();

@@ -251,14 +251,24 @@ std::vector<std::string> read_fault_classes(const PlanSource& source,
     return chosen;
 }
 
-namespace {
-
 bool harms_links(const std::string& name) {
     const nemesis::FaultClass* entry = nemesis::find_fault_class(name);
     return entry != nullptr && entry->needs() == nemesis::Needs::links;
 }
 
+namespace {
+
+bool is_link_fault(const nemesis::PlannedFault& fault) {
+    return fault.action ? std::holds_alternative<nemesis::LinkFault>(*fault.action)
+                        : harms_links(fault.name);
+}
+
 }  // namespace
+
+bool has_link_faults(const Plan& plan) {
+    return std::ranges::any_of(plan.fault_classes, harms_links) ||
+           std::ranges::any_of(plan.faults, is_link_fault);
+}
 
 void leave_out_links_out_of_reach(Plan& plan) {
     std::vector<std::string> left_out;
@@ -284,8 +294,7 @@ void require_links(const PlanSource& source, const Plan& plan) {
     }
     for (std::size_t i = 0; i < plan.faults.size(); ++i) {
         const nemesis::PlannedFault& fault = plan.faults[i];
-        if (fault.action ? std::holds_alternative<nemesis::LinkFault>(*fault.action)
-                         : harms_links(fault.name)) {
+        if (is_link_fault(fault)) {
             source.fail("faults", fmt::format("faults[{}]", i), fmt::format(why, fault.name));
         }
     }

@@ -68,6 +68,9 @@ void require_fault_class(const PlanSource& source,
                                                           Tier tier,
                                                           std::uint32_t nodes);
 
+[[nodiscard]] bool harms_links(const std::string& name);
+[[nodiscard]] bool has_link_faults(const Plan& plan);
+
 /// Takes the classes that harm links from a plan whose nodes share the loopback network, and says
 /// so.
 void leave_out_links_out_of_reach(Plan& plan);

@@ -75,29 +75,39 @@ void apply_program_options(const ProgramOptions& options,
                             system.name()));
         return;
     }
-    require(!options.program.empty(), "--bin: is missing; name the program that each node runs");
+    const bool fresh = plan.program.empty();
+    require(!fresh || !options.program.empty(),
+            "--bin: is missing; name the program that each node runs");
     require(options.latency_ms >= 0 && options.latency_ms <= 10'000,
             fmt::format("--latency: {} is not in the range from 0 to 10000 milliseconds",
                         options.latency_ms));
-    const Duration timeout = election_timeout_within_bounds(
-        options.election_timeout_s == 0 ? 1 : options.election_timeout_s);
+    if (fresh || options.election_timeout_s != 0) {
+        plan.timing = timing_for(election_timeout_within_bounds(
+            options.election_timeout_s == 0 ? 1 : options.election_timeout_s));
+    }
     if (!options.leader_pattern.empty()) {
         try {
             static_cast<void>(maelstrom::LeaderPattern(options.leader_pattern));
         } catch (const Failure& failure) {
             throw UsageError(failure.what());
         }
+        plan.leader_pattern = options.leader_pattern;
     }
-    const std::string found = os::find_program(options.program, ".");
-    // What cannot be run says so when it is started, under its whole name.
-    plan.program = {found.empty() ? std::filesystem::absolute(options.program).string() : found};
-    plan.program.insert(plan.program.end(), options.arguments.begin(), options.arguments.end());
-    plan.latency = history::from_seconds(options.latency_ms / 1000);
-    set_patience(plan, time_within_bounds("--operation-timeout", options.operation_timeout_s));
+    if (fresh) {
+        const std::string found = os::find_program(options.program, ".");
+        // What cannot be run says so when it is started, under its whole name.
+        plan.program = {found.empty() ? std::filesystem::absolute(options.program).string()
+                                      : found};
+        plan.program.insert(plan.program.end(), options.arguments.begin(), options.arguments.end());
+    }
+    if (options.latency_ms != 0) {
+        plan.latency = history::from_seconds(options.latency_ms / 1000);
+    }
+    if (options.latency_ms != 0 || options.operation_timeout_s) {
+        set_patience(plan, time_within_bounds("--operation-timeout", options.operation_timeout_s));
+    }
     plan.start_bound =
         time_within_bounds("--init-timeout", options.init_timeout_s).value_or(plan.start_bound);
-    plan.timing = timing_for(timeout);
-    plan.leader_pattern = options.leader_pattern;
 }
 
 void apply_service_options(const ProgramOptions& options, const std::string& file, Plan& plan) {

@@ -26,7 +26,7 @@ struct ProgramOptions {
 [[nodiscard]] NodeTiming timing_for(Duration election_timeout);
 
 /// Puts them into the plan. Throws UsageError when the system does not take them, or needs one that
-/// is not given.
+/// is not given. A plan that has a program keeps it, and every field without an option.
 void apply_program_options(const ProgramOptions& options,
                            const systems::System& system,
                            Plan& plan);

@@ -57,7 +57,10 @@ std::string profile_of(const Plan& plan) {
     return fmt::format("{}", fmt::join(plan.fault_classes, "+"));
 }
 
-void point_latest_at(const fs::path& directory) {
+}  // namespace
+
+void point_latest_at(const std::string& run) {
+    const fs::path directory = run;
     const fs::path link = directory.parent_path() / "latest";
     // In the run's own directory, so that a squall that is killed here litters nothing else.
     const fs::path temporary = directory / "latest";
@@ -65,8 +68,6 @@ void point_latest_at(const fs::path& directory) {
     fs::create_directory_symlink(directory.filename(), temporary, ignored);
     fs::rename(temporary, link, ignored);
 }
-
-}  // namespace
 
 void require_new_directory(const std::string& out) {
     if (out.empty()) {

@@ -28,6 +28,9 @@ void require_new_directory(const std::string& out);
 /// The same for a run; one under runs/ is what runs/latest points at from then on.
 [[nodiscard]] std::string make_run_directory(const Plan& plan, const std::string& out);
 
+/// Points the link `latest` beside this run directory at it.
+void point_latest_at(const std::string& run);
+
 /// Writes what belongs to a verdict that has been said, since the disk may be what fails. Returns
 /// the exit code: `code`, or that of *void* when something cannot be written, which is said;
 /// *invalid* stays.

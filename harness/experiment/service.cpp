@@ -86,8 +86,8 @@ std::vector<std::string> described_services() {
 void apply_description(const std::string& file,
                        const std::vector<std::string>& settings,
                        Plan& plan) {
-    const std::string text =
-        services::with_settings(read_document(file, file_bytes_max), file, settings);
+    const std::string text = services::with_settings(
+        plan.service.empty() ? read_document(file, file_bytes_max) : plan.service, file, settings);
     const services::Description service = services::read_description(text, file);
     require_package(file);
     const std::string folder = fs::absolute(file).parent_path().string();

@@ -18,7 +18,7 @@ namespace squall::harness::experiment {
 
 /// Puts what the file says into the plan, whose other fields are not touched by it. `settings`:
 /// NAME=VALUE, for those of the description. Throws UsageError when the file is wrong or its
-/// program cannot be found.
+/// program cannot be found. A plan that has a description keeps its own text instead of the file's.
 void apply_description(const std::string& file,
                        const std::vector<std::string>& settings,
                        Plan& plan);

@@ -3,23 +3,12 @@
 #include <algorithm>
 #include <tuple>
 
-#include "harness/experiment/called_as.hpp"
 #include "harness/experiment/cause.hpp"
 #include "harness/experiment/run_directory.hpp"
-#include "harness/experiment/version.hpp"
-#include "harness/judge/judge.hpp"
 #include "harness/sim/trace_files.hpp"
 #include "history/jsonl.hpp"
 
 namespace squall::harness::experiment {
-
-SimulatedRun simulate_with_traces(const Plan& plan) {
-    SimulatedRun run{.simulation = sim::simulate(plan, {.keep_traces = true}), .results = {}};
-    run.results = judge(run.simulation.record, {.version = version(), .command = "sim"});
-    run.results.squall = called_as();
-    name_cause(run);
-    return run;
-}
 
 void name_cause(SimulatedRun& run) {
     std::ranges::stable_sort(run.simulation.traces, {}, [](const checker::TraceRecord& record) {

@@ -16,9 +16,6 @@ struct SimulatedRun {
     Results results;
 };
 
-/// With the traces of all nodes.
-[[nodiscard]] SimulatedRun simulate_with_traces(const Plan& plan);
-
 /// Puts the traces into the order in which files of them are read, and says what caused a failure.
 void name_cause(SimulatedRun& run);
 

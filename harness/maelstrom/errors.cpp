@@ -27,10 +27,6 @@ constexpr std::array<ErrorCode, 11> table{{
 
 }  // namespace
 
-std::span<const ErrorCode> error_codes() {
-    return table;
-}
-
 ErrorCode find_error(std::int64_t code) {
     const auto* const found = std::find_if(
         table.begin(), table.end(), [&](const ErrorCode& entry) { return entry.code == code; });

@@ -2,7 +2,6 @@
 // docs/reference/maelstrom.md shows the table.
 #pragma once
 
-#include <span>
 #include <string_view>
 
 #include "harness/run/attempts.hpp"
@@ -14,8 +13,6 @@ struct ErrorCode {
     std::string_view slug;  ///< As the history has it.
     NodeReply::Status status = NodeReply::Status::unknown;
 };
-
-[[nodiscard]] std::span<const ErrorCode> error_codes();
 
 /// A code that is not in the table is indefinite, as Maelstrom has it.
 [[nodiscard]] ErrorCode find_error(std::int64_t code);

@@ -1,6 +1,7 @@
 squall_library(
   squall_harness_os COLD
   SOURCES child.cpp
+          files.cpp
           find_program.cpp
           own_program.cpp
           reaper.cpp

@@ -4,8 +4,5 @@ squall_library(
   SOURCES inspector.cpp
           kept.cpp
           progress.cpp
-          shrink.cpp
-          sweep.cpp
-          trials.cpp
   DEPS squall_harness_campaign
   THIRD_PARTY fmt::fmt nlohmann_json::nlohmann_json)

@@ -6,11 +6,12 @@
 
 #include <fmt/format.h>
 
+#include "harness/campaign/shrink.hpp"
 #include "harness/experiment/stopwatch.hpp"
 #include "harness/failure.hpp"
 #include "harness/judge/judge.hpp"
-#include "harness/scorecard/shrink.hpp"
-#include "harness/scorecard/trials.hpp"
+#include "harness/plan/swarm.hpp"
+#include "harness/shrink/size.hpp"
 
 namespace squall::harness::scorecard {
 namespace {
@@ -24,13 +25,42 @@ constexpr std::uint64_t patience = 100;
 constexpr int runs_max = 3;
 /// The canary is no bug that anybody had: it shows that what fails seldom is reported.
 constexpr const char* canary = "canary";
+/// Simulated runs are shrunk within a number of plans, not a time, so that equal builds give equal
+/// sizes.
+constexpr std::uint64_t plans_max = 4000;
+/// Runs of a shrunk plan.
+constexpr std::uint64_t confirmations = 3;
+
+/// Returns the first violation of each detector that finds one.
+std::vector<Finding> findings_of(const campaign::Trial& trial) {
+    if (trial.verdict() != TrialVerdict::failed) {
+        return {};
+    }
+    const history::Pairing pairing = history::pair(trial.record().events);
+    const Evidence evidence{trial.record(), pairing.operations, campaign::short_run_budget};
+    std::vector<Finding> found;
+    for (const Detector& detector : detectors()) {
+        for (const checker::Check& check : detector.run(evidence)) {
+            if (check.verdict == checker::Verdict::invalid &&
+                trial.verdict(check.name) == TrialVerdict::failed) {
+                found.push_back({std::string(detector.name), check.name, check.reason});
+                break;
+            }
+        }
+    }
+    return found;
+}
 
 }  // namespace
 
-ZooInspector::ZooInspector(const ZooOptions& options,
+ZooInspector::ZooInspector(campaign::Executor& executor,
+                           const ZooOptions& options,
                            const std::atomic<int>& stop_requests,
                            Callbacks callbacks)
-    : options_(options), stop_requests_(stop_requests), callbacks_(std::move(callbacks)) {}
+    : executor_(executor),
+      options_(options),
+      stop_requests_(stop_requests),
+      callbacks_(std::move(callbacks)) {}
 
 std::optional<BugScore> ZooInspector::inspect(const systems::Bug& bug) const {
     BugScore score;
@@ -60,11 +90,12 @@ std::optional<Conviction> ZooInspector::one_try(BugScore& score, std::uint64_t n
             break;
         }
         callbacks_.on_step(fmt::format("{}, try {}, seed {}", score.slug, number + 1, first + i));
-        const Trial trial = run(score, first + i);
+        const campaign::Trial trial = run(executor_, score, first + i);
         ++score.seeds_run;
         longest = std::max(longest, experiment::seconds_since(begun) - before);
-        if (!trial.findings.empty()) {
+        if (const std::vector<Finding> findings = findings_of(trial); !findings.empty()) {
             return convicted(trial,
+                             findings,
                              fmt::format("{}-{}", score.slug, number + 1),
                              i + 1,
                              experiment::seconds_since(begun));
@@ -73,51 +104,94 @@ std::optional<Conviction> ZooInspector::one_try(BugScore& score, std::uint64_t n
     return std::nullopt;
 }
 
-Trial ZooInspector::run(BugScore& score, std::uint64_t seed) const {
-    if (options_.simulated()) {
-        return simulated_trial(score.slug, seed, false);
-    }
+campaign::Trial ZooInspector::run(campaign::Executor& executor,
+                                  BugScore& score,
+                                  std::uint64_t seed) const {
+    Plan plan = swarm_plan(seed, {.real_time = !executor.deterministic()});
+    plan.bug = score.slug;
     for (int runs = 1;; ++runs) {
-        Trial trial = process_trial(score.slug, seed, stop_requests_);
-        if (trial.void_reason.empty() || !trial.findings.empty() || stopped()) {
+        campaign::Trial trial = executor.run(plan, {.process = {.stop_requests = &stop_requests_}});
+        if (trial.results().verdict != RunVerdict::void_run || stopped()) {
             return trial;
         }
         ++score.void_runs;
-        if (runs == runs_max) {
-            throw Failure(fmt::format(
-                "bug '{}', seed {}: void {} times: {}", score.slug, seed, runs, trial.void_reason));
+        if (runs == runs_max || executor.deterministic()) {
+            throw Failure(fmt::format("bug '{}', seed {}: void {} times: {}",
+                                      score.slug,
+                                      seed,
+                                      runs,
+                                      trial.record().void_reason));
         }
     }
 }
 
-Conviction ZooInspector::convicted(const Trial& trial,
+Conviction ZooInspector::convicted(const campaign::Trial& trial,
+                                   const std::vector<Finding>& findings,
                                    const std::string& name,
                                    std::uint64_t seeds,
                                    double seconds) const {
-    Conviction conviction{.finding = trial.findings.front(),
-                          .seed = trial.plan.seed,
+    const Plan& plan = trial.record().plan;
+    Conviction conviction{.finding = findings.front(),
+                          .seed = plan.seed,
                           .seeds = seeds,
                           .seconds = seconds,
                           .detectors = {},
                           .shrunk = {}};
-    for (const Finding& finding : trial.findings) {
+    for (const Finding& finding : findings) {
         conviction.detectors.push_back(finding.detector);
     }
-    callbacks_.on_plan(name, trial.plan);
-    if (!options_.shrinks()) {
-        return conviction;
-    }
-    callbacks_.on_step(fmt::format("{}, shrinking seed {}", name, trial.plan.seed));
-    const std::string& check = conviction.finding.check;
-    const std::chrono::duration<double> budget(options_.shrink_seconds_max);
-    const std::optional<ShrunkTrial> shrunk =
-        options_.simulated() ? shrink_trial(trial.record, check)
-                             : shrink_on_processes(trial.record, check, budget, stop_requests_);
-    if (shrunk) {
-        conviction.shrunk = shrunk->sizes;
-        callbacks_.on_plan(name + "-shrunk", shrunk->plan);
+    callbacks_.on_plan(name, plan);
+    if (options_.shrinks()) {
+        callbacks_.on_step(fmt::format("{}, shrinking seed {}", name, plan.seed));
+        conviction.shrunk = shrink_trial(trial, conviction.finding.check, name);
     }
     return conviction;
+}
+
+std::optional<ShrunkRun> ZooInspector::shrink_trial(const campaign::Trial& trial,
+                                                    const std::string& check,
+                                                    const std::string& name) const {
+    const Clock::time_point begun = Clock::now();
+    const RunRecord& record = trial.record();
+    const auto run =
+        campaign::failed_run("", trial.results(), record.realised, record.events, check);
+    campaign::ShrinkOptions options{.confirm_runs = confirmations,
+                                    .attempts_max = plans_max,
+                                    .stop_requests = &stop_requests_,
+                                    .quiet = true};
+    os::ScratchDirectory scratch;
+    if (!executor_.deterministic()) {
+        options.budget = history::from_seconds(options_.shrink_seconds_max);
+        scratch = os::ScratchDirectory("");
+    }
+    shrink::Shrunk shrunk = campaign::shrink_plan(executor_, *run, scratch.path(), options);
+    if (!shrunk.reproduced()) {
+        return std::nullopt;
+    }
+    callbacks_.on_plan(name + "-shrunk", shrunk.plan);
+    if (executor_.deterministic()) {
+        // Users replay the file, which must fail like the plan in memory.
+        const Plan stored = plan_from_json(to_json(shrunk.plan), "plan.json");
+        for (shrunk.confirmed = {}; shrunk.confirmed.runs < confirmations;
+             ++shrunk.confirmed.runs) {
+            const TrialVerdict again = executor_.run(stored, {}).verdict(check);
+            shrunk.confirmed.failed += again == TrialVerdict::failed ? 1U : 0U;
+        }
+    }
+    const std::size_t operations = run->observed.operations.size();
+    const shrink::Size before = shrink::size_of(run->observed.plan, operations);
+    const shrink::Size after = shrink::size_of(shrunk.plan, shrunk.operations.value_or(operations));
+    return ShrunkRun{.faults_before = before.faults,
+                     .operations_before = before.operations,
+                     .faults = after.faults,
+                     .operations = after.operations,
+                     .nodes = after.nodes,
+                     .simulated_seconds = history::to_seconds(after.length),
+                     .plans = shrunk.attempts,
+                     .seconds = experiment::seconds_since(begun),
+                     .complete = shrunk.complete && shrunk.attempts < plans_max,
+                     .again = shrunk.confirmed.runs,
+                     .failed_again = shrunk.confirmed.failed};
 }
 
 void ZooInspector::each_alone(BugScore& score) const {
@@ -125,6 +199,7 @@ void ZooInspector::each_alone(BugScore& score) const {
         score.alone.try_emplace(std::string(detector.name));
     }
     const Clock::time_point begun = Clock::now();
+    campaign::Simulator unchecked(campaign::short_run_budget, true);
     std::uint64_t last_news = 0;
     for (std::uint64_t i = 0; i < options_.alone_seeds && !stopped(); ++i) {
         if (score.alone.at("linearizability") && i >= last_news + patience) {
@@ -133,8 +208,7 @@ void ZooInspector::each_alone(BugScore& score) const {
         callbacks_.on_step(
             fmt::format("{}, detectors alone, seed {}", score.slug, options_.seed + i));
         score.alone_seeds = i + 1;
-        const Trial trial = simulated_trial(score.slug, options_.seed + i, true);
-        for (const Finding& finding : trial.findings) {
+        for (const Finding& finding : findings_of(run(unchecked, score, options_.seed + i))) {
             std::optional<Conviction>& first = score.alone.at(finding.detector);
             if (!first) {
                 first = Conviction{.finding = finding,

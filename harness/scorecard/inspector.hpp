@@ -5,15 +5,15 @@
 #include <functional>
 #include <optional>
 #include <string>
+#include <vector>
 
+#include "harness/campaign/executor.hpp"
 #include "harness/plan/plan.hpp"
 #include "harness/scorecard/options.hpp"
 #include "harness/scorecard/scorecard.hpp"
 #include "harness/systems/system.hpp"
 
 namespace squall::harness::scorecard {
-
-struct Trial;
 
 class ZooInspector {
   public:
@@ -25,8 +25,9 @@ class ZooInspector {
         std::function<void(const std::string& name, const Plan& plan)> on_plan;
     };
 
-    /// `options` and `stop_requests` live longer.
-    ZooInspector(const ZooOptions& options,
+    /// The references must outlive the object.
+    ZooInspector(campaign::Executor& executor,
+                 const ZooOptions& options,
                  const std::atomic<int>& stop_requests,
                  Callbacks callbacks);
 
@@ -36,15 +37,22 @@ class ZooInspector {
 
   private:
     [[nodiscard]] std::optional<Conviction> one_try(BugScore& score, std::uint64_t number) const;
-    [[nodiscard]] Conviction convicted(const Trial& trial,
+    [[nodiscard]] Conviction convicted(const campaign::Trial& trial,
+                                       const std::vector<Finding>& findings,
                                        const std::string& name,
                                        std::uint64_t seeds,
                                        double seconds) const;
-    [[nodiscard]] Trial run(BugScore& score, std::uint64_t seed) const;
+    [[nodiscard]] std::optional<ShrunkRun> shrink_trial(const campaign::Trial& trial,
+                                                        const std::string& check,
+                                                        const std::string& name) const;
+    [[nodiscard]] campaign::Trial run(campaign::Executor& executor,
+                                      BugScore& score,
+                                      std::uint64_t seed) const;
     void each_alone(BugScore& score) const;
 
     [[nodiscard]] bool stopped() const { return stop_requests_ > 0; }
 
+    campaign::Executor& executor_;
     const ZooOptions& options_;
     const std::atomic<int>& stop_requests_;
     Callbacks callbacks_;

@@ -12,6 +12,7 @@
 
 #include "harness/experiment/run_directory.hpp"
 #include "harness/failure.hpp"
+#include "harness/os/files.hpp"
 #include "harness/remark.hpp"
 #include "harness/scorecard/json.hpp"
 #include "harness/scorecard/text.hpp"
@@ -19,11 +20,6 @@
 namespace squall::harness::scorecard {
 
 namespace {
-
-std::string content_of(const std::string& path) {
-    std::ifstream file(path, std::ios::binary);
-    return {std::istreambuf_iterator<char>(file), {}};
-}
 
 /// Another version of squall is another program, not another setting.
 std::string without_version(const std::string& settings) {
@@ -46,7 +42,7 @@ KeptScores::KeptScores(std::string directory,
     }
     for (const auto& entry : std::filesystem::directory_iterator(directory_, error)) {
         const std::string why =
-            entry.path().extension() == ".json" ? outdated(content_of(entry.path())) : "";
+            entry.path().extension() == ".json" ? outdated(os::content_of(entry.path())) : "";
         if (!why.empty()) {
             remark(
                 "squall: the scores in {} are outdated and are measured again; the old ones are "
@@ -80,7 +76,7 @@ std::optional<BugScore> KeptScores::find(const std::string& slug) const {
     if (directory_.empty() || !std::filesystem::exists(score_file(slug), ignored)) {
         return std::nullopt;
     }
-    const std::string text = content_of(score_file(slug));
+    const std::string text = os::content_of(score_file(slug));
     if (!outdated(text).empty()) {
         return std::nullopt;
     }

@@ -81,10 +81,12 @@ std::string with_settings(const std::string& text,
                                              ? name + " has no [settings]"
                                              : "write NAME=VALUE; there are " + known));
         }
-        added += fmt::format("[{}.{}]\nvalue = {}\n",
-                             chosen_by_the_user,
-                             setting,
-                             nlohmann::json(choice.substr(equals + 1)).dump());
+        // A later choice replaces an earlier one, which TOML would refuse as a duplicate.
+        const std::string table = fmt::format("[{}.{}]\nvalue = ", chosen_by_the_user, setting);
+        if (const std::size_t earlier = added.find(table); earlier != std::string::npos) {
+            added.erase(earlier, added.find('\n', earlier + table.size()) + 1 - earlier);
+        }
+        added += table + nlohmann::json(choice.substr(equals + 1)).dump() + "\n";
     }
     return added;
 }

@@ -10,7 +10,6 @@ squall_library(squall_harness_shrink COLD SOURCES
   plan_edits.cpp
   race.cpp
   redrawn.cpp
-  repetition.cpp
   search.cpp
   session.cpp
   shrinker.cpp

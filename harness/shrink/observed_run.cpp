@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <set>
 
+#include "harness/judge/trial_verdict.hpp"
 #include "harness/plan/client_slots.hpp"
 
 namespace squall::harness::shrink {
@@ -29,8 +30,7 @@ std::string failing_check(const Results& results) {
 }
 
 bool fails(const Results& results, const std::string& check) {
-    return std::ranges::any_of(
-        results.checks, [&](const Check& each) { return is_invalid(each) && each.name == check; });
+    return trial_verdict(results, check) == TrialVerdict::failed;
 }
 
 std::optional<Time> violation_time(const Results& results,

@@ -8,9 +8,12 @@
 #include <optional>
 #include <vector>
 
-#include "harness/shrink/repetition.hpp"
-
 namespace squall::harness::shrink {
+
+struct Rate {
+    std::uint64_t failed = 0;
+    std::uint64_t runs = 0;
+};
 
 /// A plan wins with `failures` in at most `runs` runs. A low bar lets plans win that fail rarely; a
 /// high one refuses some that fail often enough.

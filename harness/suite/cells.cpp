@@ -98,6 +98,7 @@ class Expander {
             done_.left_out.push_back({cell.name, std::move(obstacle)});
             return;
         }
+        vocabulary_.complete(cell.like);
         cell.run_s = tier == Tier::processes ? matrix.time_limit_s + around_a_run_s : 0;
         add(matrix, std::move(cell));
     }
@@ -113,7 +114,7 @@ class Expander {
             return *system;
         }
         const Program* own = program(name);
-        const bool described = own != nullptr && own->service;
+        const bool described = own != nullptr && !own->system.empty();
         return *std::ranges::find_if(vocabulary_.systems, [&](const Vocabulary::System& system) {
             return system.needs_program && system.is_described == described;
         });
@@ -125,8 +126,7 @@ class Expander {
             return matrix.workloads;
         }
         const Program* own = program(system);
-        return {own != nullptr && own->service ? own->service->workload
-                                               : kind_of(system).workloads.front()};
+        return {own != nullptr ? own->plan.workload : kind_of(system).workloads.front()};
     }
 
     [[nodiscard]] std::string obstacle_to(const Cell& cell, const std::string& system_name) const {
@@ -142,11 +142,12 @@ class Expander {
         const std::vector<std::string> possible = vocabulary_.faults_of(plan, cell.tier).possible;
         for (const std::string& fault : plan.fault_classes) {
             if (std::ranges::find(possible, fault) == possible.end()) {
-                return fmt::format("{} is not possible with {} {} of {}",
+                return fmt::format("{} is not possible with {} {} of {}{}",
                                    fault,
                                    plan.nodes,
                                    simulated ? "simulated nodes" : "processes",
-                                   system_name);
+                                   system_name,
+                                   plan.loopback ? " on the loopback network" : "");
             }
         }
         return "";
@@ -157,27 +158,11 @@ class Expander {
                   const std::string& system,
                   const Point& point) const {
         Plan& plan = cell.like;
-        plan.system = kind_of(system).name;
-        plan.timing = point.configuration.timing;
-        const Program* own = program(system);
-        if (own != nullptr && own->service) {
-            const Plan& service = *own->service;
-            plan.service = service.service;
-            plan.service_file = service.service_file;
-            plan.program = service.program;
-            plan.leader_pattern = service.leader_pattern;
-            plan.timing = service.timing;
-            plan.start_bound = service.start_bound;
-            plan.operation_timeout = service.operation_timeout;
-            plan.recovery_bound = service.recovery_bound;
-        } else if (own != nullptr) {
-            plan.program = own->command;
-            plan.leader_pattern = own->leader_pattern;
-            plan.latency = history::from_seconds(own->latency_ms / 1000);
-            set_patience(plan);
-            plan.timing.election_max = history::from_seconds(own->election_timeout_s);
-            plan.timing.election_min = plan.timing.election_max / 2;
-            plan.timing.heartbeat = plan.timing.election_max / 12;
+        if (const Program* own = program(system)) {
+            plan = own->plan;
+        } else {
+            plan.system = system;
+            plan.timing = point.configuration.timing;
         }
         plan.nodes = point.nodes;
         plan.concurrency = matrix.clients_per_node * point.nodes;
@@ -200,6 +185,9 @@ class Expander {
             return;
         }
         if (!names_.insert(cell.name).second) {
+            if (file_.overridden) {
+                return;
+            }
             throw UsageError(
                 fmt::format("{}: matrix: the cell {} occurs twice; give one of the two its own "
                             "[profile.NAME] or [configuration.NAME]",

@@ -49,6 +49,9 @@ class Page {
         add("<h1 class=\"{}\">{}</h1>\n",
             escape_markup(summary_.verdict),
             escape_markup(index_title(summary_)));
+        if (summary_.loopback) {
+            add("<p>Services had no link faults, because they shared the loopback network.</p>\n");
+        }
         add("<p class=\"dim\">started {} UTC, ran for {}, squall {}, seed {}; <a "
             "href=\"summary.md\">summary.md</a> <a href=\"summary.json\">summary.json</a> <a "
             "href=\"junit.xml\">junit.xml</a></p>\n",

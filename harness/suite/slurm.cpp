@@ -37,7 +37,7 @@ exit "$code"
                        as_shell_word(order.file),
                        order.budgets_s.size(),
                        order.seed,
-                       order.whole_runs ? " --whole-runs" : "");
+                       (order.whole_runs ? " --whole-runs" : "") + order.flags);
 }
 
 }  // namespace squall::harness::suite

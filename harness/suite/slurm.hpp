@@ -15,6 +15,7 @@ struct SlurmOrder {
     std::uint64_t seed = 0;
     std::vector<double> budgets_s;  ///< One for each cell.
     bool whole_runs = false;
+    std::string flags = {};  ///< More shell words, each after a space.
 };
 
 /// For sbatch.

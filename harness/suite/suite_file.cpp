@@ -153,8 +153,7 @@ void read_head(TomlFields& root, SuiteFile& file) {
 
 /// Says everything about its nodes but their version.
 void read_service(TomlFields& fields, const Vocabulary& vocabulary, Program& program) {
-    std::string system;
-    fields.read("system", system);
+    fields.read("system", program.system);
     for (const char* other : {"bin", "arguments", "leader_pattern", "election_timeout_s"}) {
         if (fields.has(other)) {
             fields.fail(other, "is said by the description that system names");
@@ -162,26 +161,18 @@ void read_service(TomlFields& fields, const Vocabulary& vocabulary, Program& pro
     }
     std::vector<Placed> settings;
     fields.read_list("set", settings, limits::list_max);
-    std::vector<std::string> chosen;
     for (const Placed& setting : settings) {
-        chosen.push_back(setting.text);
+        program.settings.push_back(setting.text);
     }
-    if (!vocabulary.describe) {
-        fields.fail("system", "services are not offered here");
-    }
-    program.service = vocabulary.describe(system, chosen);
-    program.command = program.service->program;
+    program.plan = vocabulary.describe(program);
+    program.command = program.plan.program;
     fields.read("version_command", program.version_command);
     fields.finish();
 }
 
 void read_programs(TomlFields& root, SuiteFile& file, const Vocabulary& vocabulary) {
     for (auto& [name, fields] : root.named_tables("program", limits::tables_max)) {
-        Program program{.name = name,
-                        .command = {},
-                        .leader_pattern = {},
-                        .service = {},
-                        .version_command = {}};
+        Program program{.name = name, .command = {}, .leader_pattern = {}, .version_command = {}};
         require_plain_name(fields, "", name);
         if (vocabulary.find(name) != nullptr) {
             fields.fail("", "is the name of a built-in system; choose another");
@@ -219,6 +210,7 @@ void read_programs(TomlFields& root, SuiteFile& file, const Vocabulary& vocabula
         fields.read_number("latency_ms", program.latency_ms, 0, 10'000);
         fields.read_number("election_timeout_s", program.election_timeout_s, 0.05, 60);
         fields.finish();
+        program.plan = vocabulary.describe(program);
         file.programs.push_back(std::move(program));
     }
 }

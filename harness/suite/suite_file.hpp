@@ -24,6 +24,8 @@ inline constexpr double budget_max_s = 7 * 24 * 3600;
 inline constexpr unsigned jobs_max = 256;
 }  // namespace limits
 
+struct Program;
+
 /// What the harness offers, by name.
 struct Vocabulary {
     struct System {
@@ -52,10 +54,10 @@ struct Vocabulary {
     /// Where a `bin` of the suite file is, absolute; empty: there is no program that can be run.
     /// Nothing: paths stay as they are.
     std::function<std::string(const std::string& bin)> find_program = {};
-    /// What a description of a service (docs/reference/services.md) says of a plan; `settings` are
-    /// NAME=VALUE. Throws UsageError.
-    std::function<Plan(const std::string& system, const std::vector<std::string>& settings)>
-        describe = {};
+    /// Returns the plan that `squall run` starts from for this program. Throws UsageError.
+    std::function<Plan(const Program& program)> describe = {};
+    /// Applies the command's flags and assigns clients to nodes, as `squall run` does.
+    std::function<void(Plan& plan)> complete = [](Plan&) {};
     /// Those that runs of a workload can be judged by, the strictest first.
     std::function<std::vector<std::string_view>(std::string_view workload)> consistency_models = {};
 
@@ -85,7 +87,9 @@ struct Program {
     std::string leader_pattern;
     double latency_ms = 0;
     double election_timeout_s = 1;
-    std::optional<Plan> service;  ///< What its description says, if it is a service.
+    std::string system = {};  ///< The description of a service; empty for a Maelstrom program.
+    std::vector<std::string> settings = {};  ///< NAME=VALUE, for that description.
+    Plan plan = {};                          ///< From Vocabulary::describe.
     /// For sh: prints what tells versions apart beyond the content of the command's files.
     std::string version_command;
 };
@@ -142,6 +146,8 @@ struct SuiteFile {
     unsigned process_jobs = 0;    ///< 0: half of the jobs, at least one.
     std::string on_end;           ///< For sh, when the suite has ended; empty: nothing.
     double on_end_limit_s = 120;  ///< How long that may take.
+    /// Flags replaced axes of the matrices, so that they may have cells in common.
+    bool overridden = false;
     std::vector<Program> programs;
     std::vector<Matrix> matrices;
     std::vector<std::string> include;  ///< Patterns; empty: all cells.

@@ -149,6 +149,8 @@ SuiteSummary summarise(const std::vector<SuitePast>& nights,
     SuiteSummary summary;
     summary.suite = past.suite;
     summary.left_out = left_out;
+    summary.loopback =
+        std::ranges::any_of(file.programs, [](const Program& each) { return each.plan.loopback; });
     summary.cells = cell_lines(past);
     std::map<std::string, std::string> quarantined;  // By signature, when all of it is.
     std::map<std::string, std::pair<std::size_t, std::string>> by_cell;

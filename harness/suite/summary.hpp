@@ -56,8 +56,9 @@ struct SuiteSummary {
     std::vector<SuiteGroup> groups;
     std::vector<Night> nights;  ///< Oldest first; the last one is this suite.
     std::vector<LeftOut> left_out;
-    std::string command;  ///< That runs the suite again.
-    std::string changed;  ///< Not empty: what was judged changed while the suite ran, and how.
+    std::string command;    ///< That runs the suite again.
+    std::string changed;    ///< Not empty: what was judged changed while the suite ran, and how.
+    bool loopback = false;  ///< A service ran on the loopback network, so without link faults.
 
     [[nodiscard]] std::size_t count(const std::string& verdict) const;
     [[nodiscard]] std::uint64_t seeds() const;

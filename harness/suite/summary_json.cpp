@@ -68,6 +68,7 @@ std::string to_json(const SuiteSummary& summary) {
               {"seed", summary.suite.seed},
               {"version", summary.suite.version},
               {"finished", summary.suite.state == store::SuiteState::finished},
+              {"loopback", summary.loopback},
               {"groups", Json::array()},
               {"cells", Json::array()},
               {"nights", Json::array()},

@@ -53,6 +53,9 @@ std::string headline(const SuiteSummary& summary) {
                 "; {} {}", count, std::string_view(verdict) == "not_run" ? "not run" : verdict);
         }
     }
+    if (summary.loopback) {
+        text += "; services had no link faults, because they shared the loopback network";
+    }
     if (!summary.changed.empty()) {
         text += fmt::format("; a tested program changed while the suite ran: {}", summary.changed);
     }

@@ -51,7 +51,7 @@ std::optional<Outcome> shrink_storm(const Plan& plan, std::string& check) {
                             shrink::operations_of(record.events, plan),
                             record.realised.faults,
                             shrink::violation_time(results, check, record.events)};
-    shrink::SessionOptions options = shrink::exact();
+    shrink::SessionOptions options;
     options.run = [&](const Plan& smaller) { return shrink::fails(judged(smaller), check); };
     const auto begin = std::chrono::steady_clock::now();
     const shrink::Shrunk shrunk = shrink::shrink(run, options);

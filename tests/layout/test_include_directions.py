@@ -1,9 +1,10 @@
 #!/usr/bin/env python3
 """Enforces which folder may know which, on #include lines, since link rules do not.
 
-The table is that of docs/internals/architecture.md. It first checks itself: a forbidden include in a made-up file
-must be found, an allowed one must not.
+An include must point downwards in the diagram of docs/internals/architecture.md, and be allowed by the stricter table
+below. It first checks itself: a forbidden include in a made-up file must be found, an allowed one must not.
 """
+import graphlib
 import re
 import sys
 from pathlib import Path
@@ -92,6 +93,12 @@ IMPURE_ALLOWED = {"history/recorder.cpp", "checker/dispatch.cpp"}
 HEAVY = re.compile(r"#\s*include\s+<(boost/(asio|beast|process)[^>]*|nlohmann/json\.hpp|CLI/[^>]*)>")
 # What these headers are for needs them; few files include one.
 HEAVY_ALLOWED = ("harness/os/", "harness/process/", "raft/api/examples/", "raft/net/", "raft/node/")
+# Plans are run through a campaign::Executor. Only these files call the drivers themselves.
+RUNS_A_PLAN = re.compile(r"\b(run_on_processes|run_processes|sim::simulate)\(")
+MAY_RUN_A_PLAN = ("harness/campaign/executor.cpp", "harness/experiment/process_run.", "harness/process/run_processes.",
+                  "harness/experiment/election_time.cpp", "harness/compare/runner/")
+# The diagram shows these folders without their subfolders, and harness/plan as a part of harness.
+DRAWN_WHOLE = ("checker", "history", "harness/process")
 
 
 def folder_of(path: str) -> str:
@@ -119,12 +126,47 @@ def problems_in(path: str, text: str) -> list[str]:
                 found.append(f"{path}:{number}: {folder} may not know the checker's {match.group(1)}")
         if folder in PURE and path not in IMPURE_ALLOWED and IMPURE.search(line):
             found.append(f"{path}:{number}: {folder} decides, so it may not touch: {line.strip()}")
+        if RUNS_A_PLAN.search(line) and not path.startswith(MAY_RUN_A_PLAN):
+            found.append(f"{path}:{number}: use a campaign::Executor: {line.strip()}")
         if path.endswith(".hpp") and HEAVY.search(line) and not path.startswith(HEAVY_ALLOWED):
             found.append(f"{path}:{number}: heavy headers stay in .cpp files: {line.strip()}")
     return found
 
 
+def drawn_as(path: str) -> str:
+    folder = folder_of(path)
+    return next((whole for whole in DRAWN_WHOLE if folder.startswith(whole)), folder.replace("harness/plan", "harness"))
+
+
+def diagram_problems(page: str, sources: dict[str, str]) -> list[str]:
+    diagram = page.split("```")[1]
+    row_of = {folder: row for row, line in enumerate(diagram.splitlines()) for folder in line.partition("|")[2].split()}
+    folders = {drawn_as(path) for path in sources}
+    found = [f"the diagram and the sources disagree about {folder}" for folder in sorted(folders ^ set(row_of))]
+    for path, text in sources.items():
+        own = drawn_as(path)
+        for target in {drawn_as(match.group(1)) for match in map(INCLUDE.match, text.splitlines()) if match} - {own}:
+            if row_of.get(target, 0) <= row_of.get(own, 0):
+                found.append(f"{path}: {target} is not below {own} in the diagram")
+    return found
+
+
+def import_cycles(modules: dict[str, str]) -> list[str]:
+    imports = {name: re.findall(r'^import .*"\./(.+)";', text, re.MULTILINE) for name, text in modules.items()}
+    try:
+        graphlib.TopologicalSorter(imports).prepare()
+    except graphlib.CycleError as cycle:
+        return ["the report's modules import each other: " + " -> ".join(cycle.args[1])]
+    return []
+
+
 def check_the_checker() -> None:
+    sources = {"nemesis/a.cpp": '#include "history/a.hpp"', "history/a.hpp": ""}
+    assert not diagram_problems("```\n| nemesis\n| history\n```", sources)
+    assert diagram_problems("```\n| nemesis history\n```", sources)
+    assert diagram_problems("```\n| nemesis\n| history raft\n```", sources)
+    assert import_cycles({"a.js": 'import { b } from "./b.js";', "b.js": 'import { a } from "./a.js";'})
+    assert problems_in("harness/cli/a.cpp", "sim::simulate(plan);\n")
     assert problems_in("raft/core.cpp", '#include "raft/server/server.hpp"\n')
     assert problems_in("harness/process/a.cpp", '#include "raft/core.hpp"\n')
     assert problems_in("harness/plan/a.cpp", '#include "harness/judge/judge.hpp"\n')
@@ -139,14 +181,17 @@ def check_the_checker() -> None:
 def main() -> int:
     check_the_checker()
     root = Path(sys.argv[1])
-    found, files = [], 0
+    found, sources = [], {}
     for top in ("history", "raft", "checker", "workloads", "nemesis", "harness"):
         for file in sorted((root / top).rglob("*")):
             if file.suffix in {".cpp", ".hpp"}:
-                files += 1
-                found += problems_in(file.relative_to(root).as_posix(), file.read_text())
+                path = file.relative_to(root).as_posix()
+                sources[path] = file.read_text()
+                found += problems_in(path, sources[path])
+    found += diagram_problems((root / "docs/internals/architecture.md").read_text(), sources)
+    found += import_cycles({file.name: file.read_text() for file in (root / "harness/report/web/src").glob("*.js")})
     print("\n".join(found))
-    if files == 0:
+    if not sources:
         print("no source file found")
         return 1
     return 1 if found else 0

@@ -2,12 +2,11 @@ squall_library(
   squall_harness_compare_work COLD
   SOURCES bisect.cpp
           build.cpp
+          confirm.cpp
           course.cpp
           faults.cpp
           judged.cpp
-          lanes.cpp
           options.cpp
-          process_shrink.cpp
           processes.cpp
           runner.cpp
           scratch.cpp

@@ -2,7 +2,6 @@
 
 #include <cstdio>
 #include <ctime>
-#include <filesystem>
 #include <optional>
 #include <sstream>
 #include <vector>
@@ -13,26 +12,22 @@
 #include "harness/compare/bisection.hpp"
 #include "harness/compare/work/scratch.hpp"
 #include "harness/exit_code.hpp"
-#include "harness/experiment/process_run.hpp"
 #include "harness/failure.hpp"
 #include "harness/os/tool.hpp"
 #include "harness/remark.hpp"
+#include "harness/report/words.hpp"
+#include "harness/shrink/observed_run.hpp"
 
 namespace squall::harness::compare::work {
 namespace {
 
-namespace fs = std::filesystem;
-
 constexpr const char* own_build =
     "cmake --preset release -DSQUALL_TESTS=OFF && cmake --build build/release --target raft-node";
 constexpr std::chrono::hours commit_build_limit{2};
+/// A commit is skipped when its inconclusive runs outnumber its clean runs by this many.
+constexpr std::uint64_t inconclusive_lead = 2;
 
-struct Commit {
-    std::string id;
-    std::string subject;
-
-    [[nodiscard]] std::string words() const { return id.substr(0, 10) + " " + subject; }
-};
+using Commit = BisectCommits::Commit;
 
 class Repository {
   public:
@@ -120,36 +115,18 @@ class Repository {
 
 class Search {
   public:
-    Search(const BisectOptions& options, const Plan& plan, const std::atomic<int>& stop_requests)
+    Search(const BisectOptions& options,
+           const Plan& plan,
+           const BisectCommits& subject,
+           const std::atomic<int>& stop_requests)
         : options_(options),
           plan_(plan),
+          subject_(subject),
           stop_requests_(stop_requests),
-          scratch_(compare_cache_directory()),
-          repository_(scratch_.path(), stop_requests),
-          check_(options.check),
-          out_(experiment::make_output_directory(
-              fmt::format("{:%Y%m%dT%H%M%S}-bisect", fmt::gmtime(std::time(nullptr))),
-              options.out)) {
-        for (std::string& word : plan_.program) {
-            own_ = own_ || repository_.moved(word) != word;
-            word = repository_.moved(word);
-        }
-        plan_.service_file = repository_.moved(plan_.service_file);
-        if (plan.program.empty()) {
-            node_binary_ = scratch_.path() + "/bisect/build/release/bin/raft-node";
-        } else if (!own_) {
-            throw UsageError(fmt::format("--plan: its program {} does not lie in this repository",
-                                         plan.program.front()));
-        }
-        if (!plan.program.empty() && options.build.empty()) {
-            throw UsageError(
-                "--build: is missing; name the command that builds the program, or "
-                "true if nothing has to be built");
-        }
-    }
+          check_(options.check) {}
 
     int go() {
-        const std::vector<Commit> commits = repository_.commits(options_.good, options_.bad);
+        const std::vector<Commit>& commits = subject_.commits;
         Bisection bisection(commits.size());
         if (!measure_rate(commits.back())) {
             return exit_unknown;
@@ -157,7 +134,8 @@ class Search {
         const Bisection::Commit before = judge(commits.front());
         if (before == Bisection::Commit::untestable) {
             throw UsageError(fmt::format(
-                "GOOD: {} cannot be built or does not run; name another commit", options_.good));
+                "GOOD: {} cannot be built, or its runs are inconclusive; name another commit",
+                options_.good));
         }
         if (before == Bisection::Commit::bad) {
             throw UsageError(fmt::format("GOOD: {} fails in the same way; name an earlier commit",
@@ -173,7 +151,7 @@ class Search {
         for (std::size_t i = 0; i + 1 < suspects.size(); ++i) {
             print_out("  or one that could not be tested: {}\n", commits[suspects[i]].words());
         }
-        print_out("  failing runs are kept in {}\n", out_);
+        print_out("  failing runs are kept in {}\n", subject_.out);
         return exit_valid;
     }
 
@@ -186,7 +164,7 @@ class Search {
         std::uint64_t runs = 0;
         while (failed < enough && runs < options_.runs) {
             ++runs;
-            failed += fails(bad) ? 1U : 0U;
+            failed += run(bad) == TrialVerdict::failed ? 1U : 0U;
         }
         const auto needed = clean_runs_needed(failed, runs);
         if (!needed) {
@@ -211,7 +189,7 @@ class Search {
     std::optional<std::string> build(const Commit& commit) {
         std::fflush(stdout);  // Whoever reads a file would wait for minutes.
         remark("squall: building {}\n", commit.words());
-        return repository_.build(commit, options_.build.empty() ? own_build : options_.build);
+        return subject_.build(commit);
     }
 
     void require_built(const Commit& commit) {
@@ -225,13 +203,20 @@ class Search {
             print_out("?     {}: cannot be built\n", commit.words());
             return Bisection::Commit::untestable;
         }
-        for (std::uint64_t run = 1; run <= clean_runs_; ++run) {
-            if (fails(commit)) {
-                print_out("bad   {}: failed in run {}\n", commit.words(), run);
+        std::uint64_t clean = 0;
+        for (std::uint64_t runs = 1; clean < clean_runs_; ++runs) {
+            const TrialVerdict verdict = run(commit);
+            if (verdict == TrialVerdict::failed) {
+                print_out("bad   {}: failed in run {}\n", commit.words(), runs);
                 return Bisection::Commit::bad;
             }
-            if (void_) {
-                print_out("?     {}: does not run\n", commit.words());
+            clean += verdict == TrialVerdict::passed ? 1U : 0U;
+            if (runs - clean >= clean + inconclusive_lead) {
+                print_out("?     {}: {} of {} runs were inconclusive: {}\n",
+                          commit.words(),
+                          runs - clean,
+                          runs,
+                          doubt_);
                 return Bisection::Commit::untestable;
             }
         }
@@ -239,57 +224,69 @@ class Search {
         return Bisection::Commit::good;
     }
 
-    bool fails(const Commit& commit) {
-        const std::string kept = out_ + "/" + commit.id.substr(0, 10);
-        const std::string directory = kept + ".now";
-        std::error_code ignored;
-        fs::remove_all(directory, ignored);
-        fs::create_directories(directory);
-        const experiment::ProcessRun run =
-            experiment::run_on_processes(plan_,
-                                         directory,
-                                         {.node_binary = node_binary_,
-                                          .stop_requests = &stop_requests_,
-                                          .until_violation = true,
-                                          .until_check = check_});
+    TrialVerdict run(const Commit& commit) {
+        campaign::Trial trial = subject_.executor.run(
+            plan_, campaign::until_violation(check_, subject_.out, &stop_requests_));
         if (stop_requests_ > 0) {
-            throw os::Interrupted();  // What was cut short is no clean run.
+            throw os::Interrupted();
         }
-        void_ = run.results.verdict == RunVerdict::void_run;
-        for (const checker::Check& check : run.results.checks) {
-            if (check.verdict == checker::Verdict::invalid &&
-                (check_.empty() || check.name == check_)) {
-                check_ = check.name;
-                fs::remove_all(kept, ignored);
-                fs::rename(directory, kept);
-                experiment::write_process_run(kept, run);
-                return true;
-            }
-            // A program that ends by itself proves nothing about another failure.
-            void_ =
-                void_ || (check.verdict == checker::Verdict::invalid && check.name == "no-crash");
+        const Results& results = trial.results();
+        const TrialVerdict verdict = trial.verdict(check_);
+        doubt_ = results.reasons.empty() ? check_ + " was not judged"
+                                         : report::without_commands(results.reasons.front());
+        if (verdict == TrialVerdict::failed) {
+            check_ = check_.empty() ? shrink::failing_check(results) : check_;
+            trial.keep(subject_.out + "/" + commit.id.substr(0, 10));
         }
-        fs::remove_all(directory, ignored);
-        return false;
+        return verdict;
     }
 
     const BisectOptions& options_;
-    Plan plan_;
+    const Plan& plan_;
+    const BisectCommits& subject_;
     const std::atomic<int>& stop_requests_;
-    CompareScratch scratch_;
-    Repository repository_;
     std::string check_;
-    std::string out_;
-    std::string node_binary_;
-    bool own_ = false;
-    bool void_ = false;  ///< The last run said nothing.
+    std::string doubt_;  ///< Why the last run was inconclusive.
     std::uint64_t clean_runs_ = 0;
 };
 
 }  // namespace
 
+int bisect_commits(const BisectOptions& options,
+                   const Plan& plan,
+                   const BisectCommits& subject,
+                   const std::atomic<int>& stop_requests) {
+    return Search(options, plan, subject, stop_requests).go();
+}
+
 int bisect(const BisectOptions& options, const Plan& plan, const std::atomic<int>& stop_requests) {
-    return Search(options, plan, stop_requests).go();
+    const CompareScratch scratch(compare_cache_directory());
+    Repository repository(scratch.path(), stop_requests);
+    Plan moved = plan;
+    for (std::string& word : moved.program) {
+        word = repository.moved(word);
+    }
+    moved.service_file = repository.moved(plan.service_file);
+    if (!plan.program.empty() && moved.program == plan.program &&
+        moved.service_file == plan.service_file) {
+        throw UsageError(fmt::format("--plan: its program {} does not lie in this repository",
+                                     plan.program.front()));
+    }
+    if (!plan.program.empty() && options.build.empty()) {
+        throw UsageError(
+            "--build: is missing; name the command that builds the program, or true if nothing has "
+            "to be built");
+    }
+    campaign::Processes processes(
+        {.node_binary = scratch.path() + "/bisect/build/release/bin/raft-node"});
+    const std::string command = options.build.empty() ? own_build : options.build;
+    const BisectCommits subject{
+        .commits = repository.commits(options.good, options.bad),
+        .build = [&](const Commit& commit) { return repository.build(commit, command); },
+        .executor = processes,
+        .out = experiment::make_output_directory(
+            fmt::format("{:%Y%m%dT%H%M%S}-bisect", fmt::gmtime(std::time(nullptr))), options.out)};
+    return bisect_commits(options, moved, subject, stop_requests);
 }
 
 }  // namespace squall::harness::compare::work

@@ -3,8 +3,12 @@
 #pragma once
 
 #include <atomic>
+#include <functional>
+#include <optional>
 #include <string>
+#include <vector>
 
+#include "harness/campaign/executor.hpp"
 #include "harness/plan/plan.hpp"
 
 namespace squall::harness::compare::work {
@@ -17,6 +21,28 @@ struct BisectOptions {
     std::string out;
     std::uint64_t runs = 20;  ///< At most, to see the failure in the bad commit.
 };
+
+/// The commits under test, from the good one to the bad one.
+struct BisectCommits {
+    struct Commit {
+        std::string id;
+        std::string subject;
+
+        [[nodiscard]] std::string words() const { return id.substr(0, 10) + " " + subject; }
+    };
+
+    std::vector<Commit> commits;
+    /// Makes `executor` run this commit. Returns the build's output if that failed.
+    std::function<std::optional<std::string>(const Commit&)> build;
+    campaign::Executor& executor;
+    std::string out;  ///< An existing directory for failing runs.
+};
+
+/// As bisect, on any commits.
+[[nodiscard]] int bisect_commits(const BisectOptions& options,
+                                 const Plan& plan,
+                                 const BisectCommits& subject,
+                                 const std::atomic<int>& stop_requests);
 
 /// Prints what each commit came to and the first bad one. Returns the exit code. Under a reaper
 /// only. Throws UsageError, Failure, Interrupted.

@@ -14,6 +14,7 @@
 
 #include "harness/compare/work/scratch.hpp"
 #include "harness/failure.hpp"
+#include "harness/os/files.hpp"
 #include "harness/os/tool.hpp"
 #include "history/random.hpp"
 
@@ -61,14 +62,6 @@ std::string complaints(const std::string& output, const std::string& source) {
         text += (line.starts_with("../../") ? line.substr(6) : line) + "\n";
     }
     return text.empty() ? output.substr(output.size() > 2000 ? output.size() - 2000 : 0) : text;
-}
-
-/// Empty when there is none.
-std::string content_of(const fs::path& path) {
-    std::ifstream file(path, std::ios::binary);
-    std::ostringstream content;
-    content << file.rdbuf();
-    return content.str();
 }
 
 class Builder {
@@ -148,7 +141,7 @@ class Builder {
         for (const std::string& name : graft.generated) {
             fs::create_directories((build_ / name).parent_path());
             std::ofstream(build_ / name, std::ios::binary) << compare::moved_source(
-                content_of(fs::path(finished.build) / name), finished, source_.string());
+                os::content_of(fs::path(finished.build) / name), finished, source_.string());
         }
     }
 
@@ -162,7 +155,7 @@ class Builder {
             wanted += word + "\n";
         }
         const fs::path note = tree_ / "configured";
-        if (content_of(note) == wanted) {
+        if (os::content_of(note) == wanted) {
             return;
         }
         std::error_code ignored;
@@ -224,7 +217,7 @@ class Builder {
         if (fs::exists(kept_ / "squall-runner")) {
             built.simulator = (kept_ / "squall-runner").string();
         }
-        built.problem = content_of(kept_ / "done");
+        built.problem = os::content_of(kept_ / "done");
         return built;
     }
 
@@ -263,7 +256,7 @@ std::optional<compare::FinishedBuild> finished_build(GitCheckout& checkout,
                                     .deps = {}};
     // A checkout that was configured under another name knows its files by that.
     const bool here =
-        content_of(finished.build + "/CMakeCache.txt")
+        os::content_of(finished.build + "/CMakeCache.txt")
             .find("CMAKE_HOME_DIRECTORY:INTERNAL=" + finished.root + "\n") != std::string::npos;
     if (!here || !fs::exists(finished.build + "/build.ninja") || !checkout.stands_at(tree)) {
         return std::nullopt;

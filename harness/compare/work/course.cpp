@@ -14,6 +14,7 @@
 #include "harness/compare/work/faults.hpp"
 #include "harness/compare/work/processes.hpp"
 #include "harness/compare/work/simulated.hpp"
+#include "harness/experiment/election_time.hpp"
 #include "harness/experiment/make_plan.hpp"
 #include "harness/experiment/read_files.hpp"
 #include "harness/failure.hpp"
@@ -31,16 +32,7 @@ constexpr auto real_length_min = std::chrono::seconds(4);
 constexpr auto real_length_max = std::chrono::seconds(10);
 constexpr double real_runs = 12;
 
-/// What clients do to the user's own program, and what is done to it.
-Plan maelstrom_plan(const RealSide& side, const std::string& faults, std::uint64_t seed) {
-    experiment::PlanOptions options;
-    options.system = "maelstrom";
-    options.program.program = side.program.front();
-    options.program.arguments = {side.program.begin() + 1, side.program.end()};
-    options.time_limit_s = 10;
-    options.rate = 100;
-    options.faults = faults.empty() ? options.faults : faults;
-    options.seed = seed;
+Plan described_plan(const experiment::PlanOptions& options, std::uint64_t seed) {
     Plan plan = experiment::make_plan(options, seed);
     plan.retry_faults = false;  // Both sides get the same faults.
     return plan;
@@ -66,8 +58,16 @@ class Comparing {
         const bool simulated = options_.simulates() && sides_.simulated();
         std::optional<SimulatedPairs> simulations;
         if (simulated) {
-            simulations.emplace(
-                session_, sides_.base.simulator, sides_.patch.simulator, options_.jobs);
+            std::function<Plan(std::uint64_t)> described;
+            if (options_.described()) {
+                described = [asked = plan_options(options_)](std::uint64_t seed) {
+                    return described_plan(asked, seed);
+                };
+            }
+            simulations.emplace(session_,
+                                Simulators{sides_.base.simulator, sides_.patch.simulator},
+                                options_.jobs,
+                                described);
         }
         if (!options_.plan_file.empty()) {
             replay(simulations ? &*simulations : nullptr);
@@ -119,8 +119,9 @@ class Comparing {
 
     /// In the simulators, if there are any and nothing else is asked for.
     void replay(SimulatedPairs* simulations) {
-        const Plan plan = experiment::read_plan(options_.plan_file);
-        if (plan.system != (sides_.real_base.program.empty() ? "raft-node" : "maelstrom")) {
+        Plan plan = experiment::read_plan(options_.plan_file);
+        const bool service = options_.system != "raft-node" && options_.system != "maelstrom";
+        if (plan.system != (service ? "service" : options_.system)) {
             throw UsageError(
                 fmt::format("--plan: {} is for the system {}, but both sides run another one",
                             options_.plan_file,
@@ -135,37 +136,43 @@ class Comparing {
                 "the plan cannot be replayed in the simulator, because it could not be built for "
                 "both sides; see the notes");
         }
-        RealPairs(session_, sides_.real_base, sides_.real_patch, nullptr).go_once(plan);
+        experiment::apply_system_options({}, plan);
+        RealPairs(session_, {base_, patch_}, nullptr).go_once(plan);
     }
 
     void processes(Clock::time_point end) {
-        RealPairs pairs(
-            session_, sides_.real_base, sides_.real_patch, [this](auto& mix, auto seed) {
-                if (!sides_.real_base.program.empty()) {
-                    return maelstrom_plan(sides_.real_base, options_.faults, seed);
-                }
-                Plan plan = compare::plan_of(*mix.profile, seed, true, mix.narrowing);
-                plan.time_limit = std::clamp<Duration>(
-                    std::chrono::duration_cast<Duration>(
-                        std::chrono::duration<double>(session_.found.budget_seconds / real_runs)),
-                    real_length_min,
-                    real_length_max);
-                keep_to_faults(session_.fault_classes, true, plan);
-                std::erase_if(plan.faults, [&](const nemesis::PlannedFault& fault) {
-                    return fault.at + fault.duration > plan.time_limit;
-                });
-                return plan;
-            });
-        if (sides_.real_base.program.empty()) {
-            pairs.go(end, targeted());
-        } else {
-            pairs.go(end, [](std::uint64_t) { return compare::Mix{.name = "all faults"}; });
+        if (options_.described()) {
+            experiment::PlanOptions asked = plan_options(options_);
+            Plan first = described_plan(asked, session_.found.seed);
+            experiment::time_faults_by_elections(
+                asked, first, {.stop_requests = &session_.stop_requests});
+            const char* name = options_.plan.given.empty() ? "all faults" : described_profile;
+            RealPairs(session_, {base_, patch_}, [&](auto&, auto seed) {
+                return described_plan(asked, seed);
+            }).go(end, [name](std::uint64_t) { return compare::Mix{.name = name}; });
+            return;
         }
+        RealPairs pairs(session_, {base_, patch_}, [this](auto& mix, auto seed) {
+            Plan plan = compare::plan_of(*mix.profile, seed, true, mix.narrowing);
+            plan.time_limit = std::clamp<Duration>(
+                std::chrono::duration_cast<Duration>(
+                    std::chrono::duration<double>(session_.found.budget_seconds / real_runs)),
+                real_length_min,
+                real_length_max);
+            keep_to_faults(session_.fault_classes, true, plan);
+            std::erase_if(plan.faults, [&](const nemesis::PlannedFault& fault) {
+                return fault.at + fault.duration > plan.time_limit;
+            });
+            return plan;
+        });
+        pairs.go(end, targeted());
     }
 
     const CompareOptions& options_;
     CompareSession& session_;
     const ComparedSides& sides_;
+    campaign::Processes base_{sides_.real_base};
+    campaign::Processes patch_{sides_.real_patch};
 };
 
 }  // namespace

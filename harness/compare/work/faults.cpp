@@ -10,7 +10,7 @@
 namespace squall::harness::compare::work {
 
 std::optional<std::vector<std::string>> chosen_faults(const CompareOptions& options) {
-    if (options.faults.empty()) {
+    if (options.faults.empty() || options.described()) {
         return std::nullopt;
     }
     constexpr std::uint32_t usual_nodes = 5;

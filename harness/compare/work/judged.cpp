@@ -1,15 +1,12 @@
 #include "harness/compare/work/judged.hpp"
 
 #include <algorithm>
-#include <filesystem>
 #include <utility>
 
 #include <fmt/format.h>
 
-#include "harness/compare/pair_outcome.hpp"
 #include "harness/experiment/simulated_run.hpp"
 #include "harness/experiment/version.hpp"
-#include "harness/failure.hpp"
 #include "harness/judge/judge.hpp"
 #include "harness/report/story.hpp"
 #include "history/operation.hpp"
@@ -17,85 +14,92 @@
 namespace squall::harness::compare::work {
 namespace {
 
-/// Simulated runs are short; a search that takes longer would hold up thousands of others.
-constexpr checker::Budget budget{.steps = 5'000'000, .bytes = std::uint64_t{256} << 20U};
-
 /// Of the story that a reviewer reads.
 constexpr std::size_t sentences = 10;
 
-void tell(const experiment::SimulatedRun& run, compare::KeptFailure& failure) {
-    const RunRecord& record = run.simulation.record;
-    report::Material material;
-    material.events = record.events;
-    material.traces = run.simulation.traces;
-    material.messages = run.simulation.messages;
-    const report::Story story =
-        report::tell(run.results, material, history::pair(record.events).operations, sentences);
-    failure.cause = run.results.cause ? run.results.cause->sentence : "";
-    failure.story.clear();
-    for (const report::Happening& line : story.lines) {
-        failure.story.push_back(
-            fmt::format("{:.3f} s: {}", history::to_seconds(line.at), report::words_in_list(line)));
-    }
-}
-
-}  // namespace
-
-std::string recording_of(CompareRunner& runner, const SimulatedHead& head) {
-    return head.died.empty() ? runner.recording() : "";
-}
-
-JudgedRun judge_simulated(const std::string& recording,
-                          const SimulatedHead& head,
-                          const Plan& plan) {
-    JudgedRun judged;
+/// Fetches the recording of the runner's last plan. Throws Failure if it is none.
+JudgedRun judge_simulated(CompareRunner& runner, const SimulatedHead& head, const Plan& plan) {
+    experiment::SimulatedRun run;
     if (!head.died.empty()) {
-        judged.run.record.plan = plan;
-        judged.run.record.realised = plan;
+        run.simulation.record.plan = plan;
+        run.simulation.record.realised = plan;
         checker::Check check;
         check.name = head.hung ? compare::never_ended : "no-crash";
         check.detector = simulator_crash;
         check.verdict = checker::Verdict::invalid;
         check.reason =
             "the simulator of this build itself failed while it ran the plan: " + head.died;
-        judged.results.plan = plan;
-        judged.results.command = "sim";
-        judged.results.version = experiment::version();
-        judged.results.verdict = RunVerdict::invalid;
-        judged.results.reasons = {check.name + ": " + check.reason};
-        judged.results.checks = {std::move(check)};
-        return judged;
+        run.results.plan = plan;
+        run.results.command = "sim";
+        run.results.version = experiment::version();
+        run.results.verdict = RunVerdict::invalid;
+        run.results.reasons = {check.name + ": " + check.reason};
+        run.results.checks = {std::move(check)};
+        return {campaign::Trial(std::move(run)), {}};
     }
-    judged.run = compare::decode(recording, plan);
-    judged.results = judge(judged.run.record,
-                           {.budget = budget, .version = experiment::version(), .command = "sim"});
+    compare::RecordedRun recorded = compare::decode(runner.recording(), plan);
+    run.results = judge(
+        recorded.record,
+        {.budget = campaign::short_run_budget, .version = experiment::version(), .command = "sim"});
     const compare::SimulatorFacts facts{
-        judged.run.traffic.messages, judged.run.traffic.payload_bytes, head.processor_time};
-    judged.measured = compare::measure(judged.run.record, judged.run.traces, &facts);
-    return judged;
+        recorded.traffic.messages, recorded.traffic.payload_bytes, head.processor_time};
+    const compare::Measured measured = compare::measure(recorded.record, recorded.traces, &facts);
+    run.simulation.record = std::move(recorded.record);
+    run.simulation.traces = std::move(recorded.traces);
+    return {campaign::Trial(std::move(run)), measured};
 }
 
-JudgedRun simulate_on(CompareRunner& runner, const Plan& plan) {
-    runner.start(plan);
-    const SimulatedHead head = runner.await();
-    return judge_simulated(recording_of(runner, head), head, plan);
+}  // namespace
+
+campaign::Trial RunnerExecutor::run(const Plan& plan, const campaign::TrialOptions& options) {
+    runner_.start(plan);
+    campaign::Trial trial = judge_simulated(runner_, runner_.await(), plan).trial;
+    if (options.traces) {
+        trial.explain();
+    }
+    return trial;
 }
 
-void write_judged(const std::string& directory, JudgedRun&& judged, compare::KeptFailure* failure) {
-    std::error_code error;
-    std::filesystem::create_directories(directory, error);
-    if (error) {
-        throw Failure("cannot create " + directory + ": " + error.message());
+JudgedPair simulate_pair(CompareRunner& base_runner,
+                         CompareRunner& patch_runner,
+                         compare::PairOutcome outcome,
+                         Plan plan) {
+    base_runner.start(plan);
+    patch_runner.start(plan);
+    const SimulatedHead base = base_runner.await();
+    const SimulatedHead patch = patch_runner.await();
+    JudgedRun base_run = judge_simulated(base_runner, base, plan);
+    JudgedPair pair{std::move(outcome), std::move(plan), std::move(base_run)};
+    pair.outcome.identical = base.died.empty() && patch.died.empty() && base.digest == patch.digest;
+    pair.outcome.base = compare::outcome_of(pair.base.trial.results());
+    if (pair.outcome.identical) {
+        pair.outcome.patch = pair.outcome.base;
+        pair.patch_measured = pair.base.measured;
+        // All that can differ is how long it took.
+        auto& took = pair.patch_measured.back();
+        took = took.value_or(0) * static_cast<double>(patch.processor_time.count()) /
+               std::max(1.0, static_cast<double>(base.processor_time.count()));
+        return pair;
     }
-    experiment::SimulatedRun run;
-    run.simulation.record = std::move(judged.run.record);
-    run.simulation.traces = std::move(judged.run.traces);
-    run.results = std::move(judged.results);
-    experiment::name_cause(run);
-    if (failure != nullptr) {
-        tell(run, *failure);
+    pair.patch = judge_simulated(patch_runner, patch, pair.plan);
+    pair.outcome.patch = compare::outcome_of(pair.patch->trial.results());
+    pair.patch_measured = pair.patch->measured;
+    return pair;
+}
+
+void tell(const campaign::Trial& trial, compare::KeptFailure& failure) {
+    const Results& results = trial.results();
+    report::Material material;
+    material.events = trial.record().events;
+    material.traces = trial.simulation()->traces;
+    const report::Story story =
+        report::tell(results, material, history::pair(material.events).operations, sentences);
+    failure.cause = results.cause ? results.cause->sentence : "";
+    failure.story.clear();
+    for (const report::Happening& line : story.lines) {
+        failure.story.push_back(
+            fmt::format("{:.3f} s: {}", history::to_seconds(line.at), report::words_in_list(line)));
     }
-    experiment::write_simulated_run(directory, run);
 }
 
 const checker::Check* find_check(const Results& results, const std::string& name) {

@@ -3,8 +3,10 @@
 
 #include <string>
 
+#include "harness/campaign/executor.hpp"
 #include "harness/compare/comparison.hpp"
 #include "harness/compare/metrics.hpp"
+#include "harness/compare/pair_outcome.hpp"
 #include "harness/compare/recorded_run.hpp"
 #include "harness/compare/work/runner.hpp"
 #include "harness/judge/results.hpp"
@@ -14,27 +16,46 @@ namespace squall::harness::compare::work {
 /// The detector that reports a simulator which ended by itself and left no run.
 inline constexpr const char* simulator_crash = "crash";
 
+/// The simulator of another build, as a child process of the thread that creates this object. A
+/// simulator that crashed counts as a crashed node, and one that hung as a run without an end.
+class RunnerExecutor final : public campaign::Executor {
+  public:
+    RunnerExecutor(std::string program, std::string log, const std::atomic<int>& stop_requests)
+        : runner_(std::move(program), std::move(log), stop_requests) {}
+
+    /// Throws Failure, Interrupted.
+    [[nodiscard]] campaign::Trial run(const Plan& plan,
+                                      const campaign::TrialOptions& options) override;
+
+    [[nodiscard]] bool deterministic() const override { return true; }
+
+    [[nodiscard]] CompareRunner& runner() { return runner_; }
+
+  private:
+    CompareRunner runner_;
+};
+
 struct JudgedRun {
-    compare::RecordedRun run;
-    Results results;
+    campaign::Trial trial;
     compare::Measured measured;
 };
 
-/// What a simulator said of the plan, as bytes; nothing to read when it died of it. Empty then.
-[[nodiscard]] std::string recording_of(CompareRunner& runner, const SimulatedHead& head);
+struct JudgedPair {
+    compare::PairOutcome outcome;
+    Plan plan;
+    JudgedRun base;
+    std::optional<JudgedRun> patch = {};    ///< Nothing: the same as the base's, byte for byte.
+    compare::Measured patch_measured = {};  ///< Also then.
+};
 
-/// A simulator that crashed is a node that crashed, one that hung a run without an end. Throws
-/// Failure when the bytes are no recording.
-[[nodiscard]] JudgedRun judge_simulated(const std::string& recording,
-                                        const SimulatedHead& head,
-                                        const Plan& plan);
+/// Both sides of one plan, at the same time. Throws Failure, Interrupted.
+[[nodiscard]] JudgedPair simulate_pair(CompareRunner& base,
+                                       CompareRunner& patch,
+                                       compare::PairOutcome outcome,
+                                       Plan plan);
 
-/// Starts the plan, waits, judges.
-[[nodiscard]] JudgedRun simulate_on(CompareRunner& runner, const Plan& plan);
-
-/// Everything about it, into a new directory; the failure is told what caused it, and how it
-/// happened. Throws Failure.
-void write_judged(const std::string& directory, JudgedRun&& judged, compare::KeptFailure* failure);
+/// Gives the failure the cause and the story of a simulated trial, after Trial::explain.
+void tell(const campaign::Trial& trial, compare::KeptFailure& failure);
 
 /// Of the check of that name: its reason and its details. Null when there is none.
 [[nodiscard]] const checker::Check* find_check(const Results& results, const std::string& name);

@@ -6,7 +6,7 @@
 
 #include <fmt/format.h>
 
-#include "harness/campaign/shrink_run.hpp"
+#include "harness/experiment/budget.hpp"
 #include "harness/experiment/called_as.hpp"
 #include "harness/failure.hpp"
 #include "harness/shell_word.hpp"
@@ -36,8 +36,9 @@ void check_compare_options(const CompareOptions& options) {
             "--system: revisions always run raft-node; for other systems, name two programs with "
             "--base-cmd and --patch-cmd");
     }
-    if (options.system != "raft-node" && options.system != "maelstrom") {
-        throw UsageError("--system: is neither raft-node nor maelstrom");
+    if (!options.plan.given.empty() && !(options.plan_file.empty() && options.pair.empty())) {
+        throw UsageError(fmt::format("{}: --plan and --pair decide the whole plan; leave it out",
+                                     options.plan.given.front().first));
     }
     if (options.tier != "sim" && options.tier != "process" && options.tier != "both") {
         throw UsageError("--tier: is neither sim, process nor both");
@@ -61,6 +62,19 @@ void check_compare_options(const CompareOptions& options) {
     }
     static_cast<void>(experiment::read_budget("--budget", options.budget));
     static_cast<void>(experiment::read_budget("--shrink-budget", options.shrink_budget));
+}
+
+experiment::PlanOptions plan_options(const CompareOptions& options) {
+    experiment::PlanOptions plan = options.plan;
+    plan.system = options.system;
+    plan.faults = options.faults.empty() ? plan.faults : options.faults;
+    plan.tier = options.runs_processes() ? Tier::processes : Tier::simulation;
+    if (options.system == "maelstrom") {
+        const std::vector<std::string> words = split_command("--base-cmd", options.base_command);
+        plan.program.program = words.front();
+        plan.program.arguments = {words.begin() + 1, words.end()};
+    }
+    return plan;
 }
 
 PairName read_pair(const std::string& text) {
@@ -96,6 +110,7 @@ std::string compare_command_line(const CompareOptions& options, std::uint64_t se
     add("--budget", options.budget, usual.budget);
     add("--tier", options.tier, usual.tier);
     add("--faults", options.faults, usual.faults);
+    line += options.plan.given_words();
     if (options.alpha != usual.alpha) {
         line += fmt::format(" --alpha {}", options.alpha);
     }

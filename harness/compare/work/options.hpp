@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "harness/compare/profiles.hpp"
+#include "harness/experiment/make_plan.hpp"
 
 namespace squall::harness::compare::work {
 
@@ -27,6 +28,11 @@ struct CompareOptions {
     double alpha = 0.01;
     unsigned jobs = 2;
     std::optional<std::uint64_t> seed;
+    /// Short runs at a low rate, so that a budget has room for many pairs.
+    experiment::PlanOptions plan = {.time_limit_s = 10, .rate = 100};
+
+    /// Whether plans come from the flags, as in `squall run`, instead of from profiles.
+    [[nodiscard]] bool described() const { return system != "raft-node" || !plan.given.empty(); }
 
     [[nodiscard]] bool commands() const { return !base_command.empty(); }
 
@@ -46,6 +52,9 @@ struct PairName {
 
 /// Throws UsageError on flags that contradict one another.
 void check_compare_options(const CompareOptions& options);
+
+/// Returns the options of `squall run` for the base of a described comparison.
+[[nodiscard]] experiment::PlanOptions plan_options(const CompareOptions& options);
 
 /// For the line that repeats the comparison.
 [[nodiscard]] std::string compare_command_line(const CompareOptions& options, std::uint64_t seed);

@@ -25,6 +25,9 @@ enum class ComparePhase : std::uint8_t { general, real, targeted };
 
 [[nodiscard]] const char* to_string(ComparePhase phase);
 
+/// The profile name of pairs whose plans come from flags.
+inline constexpr const char* described_profile = "as described";
+
 struct CompareSession {
     using Clock = std::chrono::steady_clock;
 

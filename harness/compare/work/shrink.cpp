@@ -1,17 +1,15 @@
 #include "harness/compare/work/shrink.hpp"
 
-#include <cstdio>
 #include <utility>
 
 #include <fmt/format.h>
 
 #include "harness/campaign/failed_run.hpp"
+#include "harness/campaign/shrink_run.hpp"
 #include "harness/compare/work/judged.hpp"
-#include "harness/compare/work/process_shrink.hpp"
-#include "harness/experiment/live_line.hpp"
+#include "harness/experiment/read_files.hpp"
 #include "harness/os/tool.hpp"
 #include "harness/remark.hpp"
-#include "harness/shrink/session.hpp"
 #include "harness/shrink/size.hpp"
 #include "harness/tier.hpp"
 
@@ -20,93 +18,101 @@ namespace {
 
 using Clock = std::chrono::steady_clock;
 
-class FailureShrinking {
-  public:
-    FailureShrinking(CompareSession& session, CompareRunner& base, CompareRunner& patch)
-        : session_(session), base_(base), patch_(patch) {}
+/// Of either side, of the shrunk plan. Five of five and none of five: chance does not do that.
+constexpr std::uint64_t confirm_runs_of_each = 5;
 
-    void shrink(compare::KeptFailure& failure, Clock::time_point until) {
-        const std::string directory = session_.directory + "/" + failure.directory;
-        const auto failed = campaign::read_failed_run(directory, failure.check);
-        if (!failed) {
-            return;
+/// Keeps the first run that fails, or the last. Inconclusive runs are not counted.
+void run_on_base(const CompareSession& session,
+                 campaign::Executor& base,
+                 const Plan& plan,
+                 const std::string& directory,
+                 compare::KeptFailure& failure) {
+    compare::Reproduced& counts = *failure.reproduced;
+    const std::uint64_t runs = base.deterministic() ? 1 : confirm_runs_of_each;
+    for (std::uint64_t i = 1; i <= runs; ++i) {
+        campaign::Trial trial = base.run(
+            plan,
+            campaign::until_violation(failure.check, session.directory, &session.stop_requests));
+        if (session.stop_requests > 0) {
+            throw os::Interrupted();
         }
-        const shrink::Shrunk shrunk = search(*failed, failure.check, until);
-        if (shrunk.confirmed.failed == 0) {
-            return;
+        const TrialVerdict verdict = trial.verdict(failure.check);
+        const bool fails = verdict == TrialVerdict::failed;
+        if (counts.base_failed == 0 && (fails || i == runs)) {
+            trial.keep(directory);
         }
-        JudgedRun patch = simulate_on(patch_, shrunk.plan);
-        if (const checker::Check* check = find_check(patch.results, failure.check)) {
-            failure.reason = check->reason;
-            failure.details = check->details;
-        }
-        JudgedRun base = simulate_on(base_, shrunk.plan);
-        const bool base_fails = shrink::fails(base.results, failure.check);
-        failure.base_on_shrunk =
-            base_fails ? "fails, too"
-                       : fmt::format("is {}", harness::to_string(base.results.verdict));
-        failure.reproduced = compare::Reproduced{.failed = shrunk.confirmed.failed,
-                                                 .runs = shrunk.confirmed.runs,
-                                                 .base_failed = base_fails ? 1U : 0U,
-                                                 .base_runs = 1};
-        failure.shrunk = fmt::format(
-            "{} (from {})",
-            shrink::to_text(shrink::size_of(shrunk.plan, failed->observed.operations.size())),
-            shrink::to_text(
-                shrink::size_of(failed->observed.plan, failed->observed.operations.size())));
-        failure.directory += "/shrunk";
-        write_judged(directory + "/shrunk", std::move(patch), &failure);
-        write_judged(directory + "/shrunk-on-base", std::move(base), nullptr);
-    }
-
-  private:
-    shrink::Shrunk search(const campaign::FailedRun& failed,
-                          const std::string& check,
-                          Clock::time_point until) {
-        shrink::SessionOptions options = shrink::exact();
-        std::uint64_t tried = 0;
-        options.run = [&](const Plan& plan) {
-            show(++tried);
-            return shrink::fails(simulate_on(patch_, plan).results, check);
-        };
-        options.out_of_time = [until] { return Clock::now() >= until; };
-        options.stop = [this] { return session_.stop_requests > 0; };
-        return shrink::shrink(failed.observed, options);
-    }
-
-    void show(std::uint64_t tried) {
-        if (experiment::on_terminal() && tried % 20 == 0) {
-            experiment::show_in_place(fmt::format("  shrinking, {} plans tried", tried));
+        counts.base_runs += verdict == TrialVerdict::inconclusive ? 0U : 1U;
+        counts.base_failed += fails ? 1U : 0U;
+        if (base.deterministic()) {
+            failure.base_on_shrunk =
+                fails ? "fails, too"
+                      : fmt::format("is {}", harness::to_string(trial.results().verdict));
         }
     }
-
-    CompareSession& session_;
-    CompareRunner& base_;
-    CompareRunner& patch_;
-};
-
-bool can_be_shrunk(const compare::KeptFailure& failure) {
-    return failure.patch && failure.tier == Tier::simulation && !failure.simulator_died;
 }
 
-void shrink_simulated(CompareSession& session,
-                      const ComparedSides& sides,
-                      Clock::time_point until) {
-    const std::string log = session.directory + "/shrink-runner.log";
-    CompareRunner base(sides.base.simulator, log, session.stop_requests);
-    CompareRunner patch(sides.patch.simulator, log, session.stop_requests);
-    // What convicts the patch comes first.
+/// What convicts the patch comes first.
+void shrink_tier(CompareSession& session, const SideExecutors& sides, Clock::time_point until) {
+    const Tier tier = sides.patch.deterministic() ? Tier::simulation : Tier::processes;
     for (const bool convicting : {true, false}) {
         for (compare::KeptFailure& failure : session.found.failures) {
-            if (can_be_shrunk(failure) && Clock::now() < until &&
-                session.found.decider.convicted_by(failure.check) == convicting) {
-                FailureShrinking(session, base, patch).shrink(failure, until);
+            const Clock::duration left = until - Clock::now();
+            if (!failure.patch || failure.tier != tier || failure.simulator_died ||
+                failure.check == compare::never_ended || left <= Clock::duration::zero() ||
+                session.stop_requests > 0 ||
+                session.found.decider.convicted_by(failure.check) != convicting) {
+                continue;
+            }
+            remark("squall: shrinking the failure of {} {}, for up to {:.0f} s\n",
+                   failure.check,
+                   tier == Tier::simulation ? "in the simulator" : "on real processes",
+                   history::to_seconds(left));
+            try {
+                shrink_failure(session, sides, failure, left);
+            } catch (const std::exception& error) {
+                failure.not_shrunk = error.what();  // The verdict stands without it.
             }
         }
     }
 }
 
 }  // namespace
+
+void shrink_failure(CompareSession& session,
+                    const SideExecutors& sides,
+                    compare::KeptFailure& failure,
+                    std::chrono::nanoseconds budget) {
+    const std::string directory = session.directory + "/" + failure.directory;
+    const auto failed = campaign::read_failed_run(directory, failure.check);
+    const shrink::Shrunk shrunk = campaign::shrink_run(sides.patch,
+                                                       failed.value(),
+                                                       {.budget = budget,
+                                                        .confirm_runs = confirm_runs_of_each,
+                                                        .stop_requests = &session.stop_requests,
+                                                        .quiet = true});
+    if (shrunk.confirmed.failed == 0) {
+        failure.not_shrunk = "it did not fail again before the time ran out";
+        return;
+    }
+    const Results results =
+        experiment::read_results(directory + "/shrunk/results.json", shrunk.plan);
+    if (const checker::Check* check = find_check(results, failure.check)) {
+        failure.reason = check->reason;
+        failure.details = check->details;
+    }
+    if (sides.patch.deterministic()) {
+        campaign::Trial trial = sides.patch.run(shrunk.plan, {.traces = true});
+        tell(trial, failure);
+    }
+    const std::size_t operations = failed->observed.operations.size();
+    failure.shrunk = fmt::format(
+        "{} (from {})",
+        shrink::to_text(shrink::size_of(shrunk.plan, shrunk.operations.value_or(operations))),
+        shrink::to_text(shrink::size_of(failed->observed.plan, operations)));
+    failure.directory += "/shrunk";
+    failure.reproduced = {.failed = shrunk.confirmed.failed, .runs = shrunk.confirmed.runs};
+    run_on_base(session, sides.base, shrunk.plan, directory + "/shrunk-on-base", failure);
+}
 
 void shrink_failures(CompareSession& session,
                      const ComparedSides& sides,
@@ -117,20 +123,17 @@ void shrink_failures(CompareSession& session,
     const Clock::time_point until = Clock::now() + budget;
     try {
         if (sides.simulated()) {
-            shrink_simulated(session, sides, until);
+            const std::string log = session.directory + "/shrink-runner.log";
+            RunnerExecutor base(sides.base.simulator, log, session.stop_requests);
+            RunnerExecutor patch(sides.patch.simulator, log, session.stop_requests);
+            shrink_tier(session, {base, patch}, until);
         }
-        CompareSession::hide_progress();
-        for (compare::KeptFailure& failure : session.found.failures) {
-            const auto left = until - Clock::now();
-            if (failure.patch && failure.tier == Tier::processes &&
-                left > Clock::duration::zero()) {
-                shrink_on_processes(session, sides.real_base, sides.real_patch, failure, left);
-            }
-        }
+        campaign::Processes base(sides.real_base);
+        campaign::Processes patch(sides.real_patch);
+        shrink_tier(session, {base, patch}, until);
     } catch (const os::Interrupted&) {
         session.found.interrupted = true;
     }
-    CompareSession::hide_progress();
 }
 
 }  // namespace squall::harness::compare::work

@@ -44,13 +44,13 @@ std::string wrapper(const std::string& path, const std::vector<std::string>& wor
     return path;
 }
 
-RealSide side_of(const CompareOptions& options,
-                 const std::string& flag,
-                 const std::string& command,
-                 const std::string& wrapper_path) {
+campaign::NodeProgram side_of(const CompareOptions& options,
+                              const std::string& flag,
+                              const std::string& command,
+                              const std::string& wrapper_path) {
     std::vector<std::string> words = split_command(flag, command);
     words.front() = program_path(flag, words.front());
-    if (options.system == "maelstrom") {
+    if (options.system != "raft-node") {
         return {.node_binary = "", .program = std::move(words)};
     }
     return {.node_binary = words.size() == 1 ? words.front()

@@ -13,8 +13,8 @@ namespace squall::harness::compare::work {
 struct ComparedSides {
     BuiltSide base;
     BuiltSide patch;
-    RealSide real_base;
-    RealSide real_patch;
+    campaign::NodeProgram real_base;
+    campaign::NodeProgram real_patch;
 
     /// Both have a simulator.
     [[nodiscard]] bool simulated() const {

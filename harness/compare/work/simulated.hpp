@@ -2,19 +2,30 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <mutex>
 #include <string>
 
 #include "harness/compare/turns.hpp"
-#include "harness/compare/work/lanes.hpp"
+#include "harness/compare/work/judged.hpp"
 #include "harness/compare/work/session.hpp"
 
 namespace squall::harness::compare::work {
 
+/// The simulators of both sides, each run as a process of its own.
+struct Simulators {
+    std::string base;
+    std::string patch;
+};
+
 class SimulatedPairs {
   public:
-    /// `lanes`: pairs that are simulated side by side.
-    SimulatedPairs(CompareSession& session, std::string base, std::string patch, unsigned lanes);
+    /// `lanes`: pairs that are simulated side by side. `described` returns the plan of a seed; if
+    /// it is empty, plans are drawn from profiles.
+    SimulatedPairs(CompareSession& session,
+                   Simulators simulators,
+                   unsigned lanes,
+                   std::function<Plan(std::uint64_t)> described);
 
     /// Pairs until that time, a conviction, or a signal; at least one pair. A second call goes on
     /// where the first one ended. Throws Failure when one of the programs is no simulator.
@@ -24,14 +35,14 @@ class SimulatedPairs {
     void go_once(const Plan& plan);
 
   private:
-    [[nodiscard]] compare::Turns::Turn turn_of(std::uint64_t number);
-    void take(JudgedPair&& pair);
-    void keep(JudgedPair&& pair);
-    void look_into(const std::string& check, const Plan& plan);
+    [[nodiscard]] std::pair<compare::PairOutcome, Plan> pair_of(std::uint64_t number);
+    [[nodiscard]] RunnerExecutor start(bool patch) const;
+    void take(JudgedPair& pair);
 
     CompareSession& session_;
     Simulators simulators_;
     unsigned lanes_;
+    std::function<Plan(std::uint64_t)> described_;
     std::mutex mutex_;  ///< Of what follows: lanes ask for their plans by themselves.
     compare::Turns turns_;
     std::uint64_t taken_ = 0;

@@ -18,6 +18,7 @@
 #include "harness/failure.hpp"
 #include "harness/judge/results.hpp"
 #include "harness/os/child.hpp"
+#include "harness/os/files.hpp"
 #include "harness/report/words.hpp"
 #include "harness/suite/fault_states.hpp"
 #include "harness/suite/sweep_summary.hpp"
@@ -32,24 +33,14 @@ namespace {
 namespace fs = std::filesystem;
 using suite::Cell;
 
-constexpr std::size_t file_bytes_max = std::size_t{16} << 20U;
-
 bool exists(const std::string& path) {
     std::error_code ignored;
     return fs::exists(path, ignored);
 }
 
-std::string content_of(const std::string& path) {
-    std::ifstream file(path, std::ios::binary);
-    std::string text(file_bytes_max, '\0');
-    file.read(text.data(), static_cast<std::streamsize>(text.size()));
-    text.resize(static_cast<std::size_t>(file.gcount()));
-    return text;
-}
-
 /// What the command said last, for a reason of one line.
 std::string last_words(const std::string& log) {
-    std::istringstream lines(content_of(log));
+    std::istringstream lines(os::content_of(log));
     std::string last;
     for (std::string line; std::getline(lines, line);) {
         if (!line.empty()) {
@@ -95,7 +86,7 @@ void read_files(const AttemptOrder& order, store::AttemptEnd& end) {
     const std::string run = order.directory + "/run";
     const std::string sweep = order.directory + "/sweep.json";
     if (order.cell.tier == Tier::simulation) {
-        const suite::SweepSummary summary = suite::sweep_from_json(content_of(sweep), sweep);
+        const suite::SweepSummary summary = suite::sweep_from_json(os::content_of(sweep), sweep);
         end.seeds = summary.seeds;
         end.ok_operations = summary.ok_operations;
         end.covered = summary.covered;

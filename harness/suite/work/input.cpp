@@ -61,8 +61,47 @@ std::vector<std::string> names_of_suites() {
 suite::Vocabulary::Faults faults_of_cluster(const Plan& plan, Tier tier) {
     const systems::System& system =
         experiment::described_system(*systems::find_system(plan.system), plan);
-    return {.possible = experiment::possible_fault_classes(system, tier, plan.nodes),
-            .usual = experiment::usual_fault_classes(system, tier, plan.nodes)};
+    suite::Vocabulary::Faults faults{
+        .possible = experiment::possible_fault_classes(system, tier, plan.nodes),
+        .usual = experiment::usual_fault_classes(system, tier, plan.nodes)};
+    if (plan.loopback) {
+        std::erase_if(faults.possible, experiment::harms_links);
+        std::erase_if(faults.usual, experiment::harms_links);
+    }
+    return faults;
+}
+
+/// Flags take precedence over the file, and each applies to the kind of program that has it.
+Plan plan_of_program(const suite::Program& program,
+                     const fs::path& folder,
+                     const experiment::PlanOptions& flags) {
+    experiment::PlanOptions options{.program = flags.program};
+    experiment::ProgramOptions& own = options.program;
+    if (program.system.empty()) {
+        own.program = program.command.front();
+        own.arguments = {program.command.begin() + 1, program.command.end()};
+        own.latency_ms = flags.has("--latency") ? own.latency_ms : program.latency_ms;
+        if (!flags.has("--election-timeout")) {
+            own.election_timeout_s = program.election_timeout_s;
+        }
+        if (!flags.has("--leader-pattern")) {
+            own.leader_pattern = program.leader_pattern;
+        }
+        return experiment::plan_of_system(options);
+    }
+    const auto file = experiment::find_description(program.system);
+    if (!file) {
+        throw UsageError(fmt::format(
+            "{}: there is no such description of a service; name a file that ends in .toml",
+            history::printable(program.system)));
+    }
+    options.system = (folder / *file).string();
+    options.network = flags.network;
+    options.service_settings = program.settings;
+    std::ranges::copy(flags.service_settings, std::back_inserter(options.service_settings));
+    own.latency_ms = 0;
+    own.leader_pattern.clear();
+    return experiment::plan_of_system(options);
 }
 
 /// Applies the checks of the command that runs the cell, which reads the plan from a file.
@@ -109,25 +148,37 @@ std::string read_suite_text(const std::string& path) {
     return text;
 }
 
-suite::Vocabulary suite_vocabulary(const std::string& suite_file) {
+void override_matrices(const experiment::PlanOptions& flags, suite::SuiteFile& file) {
+    experiment::check_ranges(flags);
+    file.overridden = !flags.given.empty();
+    for (suite::Matrix& matrix : file.matrices) {
+        if (flags.has("--nodes") || flags.node_count) {
+            matrix.nodes = {flags.node_count.value_or(flags.nodes)};
+        }
+        if (flags.has("--workload")) {
+            matrix.workloads = {experiment::workload_named(flags.workload)};
+        }
+        matrix.time_limit_s = flags.has("--time-limit") ? flags.time_limit_s : matrix.time_limit_s;
+    }
+    for (suite::Program& program : file.programs) {
+        if (flags.has("--version-command")) {
+            program.version_command = flags.program.version_command;
+        }
+    }
+}
+
+suite::Vocabulary suite_vocabulary(const std::string& suite_file,
+                                   const experiment::PlanOptions& flags) {
     suite::Vocabulary vocabulary;
     vocabulary.find_program = [folder =
                                    fs::absolute(suite_file).parent_path()](const std::string& bin) {
         return os::find_program(bin, folder.string());
     };
-    vocabulary.describe = [folder = fs::absolute(suite_file).parent_path()](
-                              const std::string& system, const std::vector<std::string>& settings) {
-        const auto file = experiment::find_description(system);
-        if (!file) {
-            throw UsageError(fmt::format(
-                "{}: there is no such description of a service; name a file that ends in .toml",
-                history::printable(system)));
-        }
-        Plan plan;
-        experiment::apply_description((folder / *file).string(), settings, plan);
-        plan.workload = experiment::usual_workload(plan);
-        return plan;
+    vocabulary.describe = [folder = fs::absolute(suite_file).parent_path(),
+                           flags](const suite::Program& program) {
+        return plan_of_program(program, folder, flags);
     };
+    vocabulary.complete = [flags](Plan& plan) { experiment::apply_client_options(flags, plan); };
     vocabulary.consistency_models = consistency_models;
     vocabulary.faults_of = faults_of_cluster;
     vocabulary.check_plan = check_cell_plan;

@@ -3,6 +3,7 @@
 
 #include <string>
 
+#include "harness/experiment/make_plan.hpp"
 #include "harness/suite/suite_file.hpp"
 
 namespace squall::harness::suite::work {
@@ -16,6 +17,10 @@ namespace squall::harness::suite::work {
 [[nodiscard]] std::string read_suite_text(const std::string& path);
 
 /// Of every system that there is. Programs of the user's are looked for from the file's directory.
-[[nodiscard]] suite::Vocabulary suite_vocabulary(const std::string& suite_file);
+[[nodiscard]] suite::Vocabulary suite_vocabulary(const std::string& suite_file,
+                                                 const experiment::PlanOptions& flags = {});
+
+/// Lets the given flags replace the corresponding values of every matrix. Throws UsageError.
+void override_matrices(const experiment::PlanOptions& flags, suite::SuiteFile& file);
 
 }  // namespace squall::harness::suite::work

@@ -38,7 +38,7 @@ target_compile_definitions(
 squall_test(
   test_services_run
   LABEL process
-  SOURCES service_test.cpp
+  SOURCES environment_test.cpp service_test.cpp
   DEPS squall_harness_cli)
 add_dependencies(test_services_run squall)
 target_compile_definitions(

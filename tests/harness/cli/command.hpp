@@ -35,12 +35,12 @@ class Command : public ::testing::Test {
         fs::remove_all(directory_, ignored);
     }
 
-    /// A command that hangs is ended after four minutes, with code 124.
-    [[nodiscard]] Outcome squall(const std::string& arguments) const {
+    /// A command that hangs is ended after four minutes, with code 124. `wrapper` runs the program.
+    [[nodiscard]] Outcome squall(const std::string& arguments,
+                                 const std::string& wrapper = "") const {
         const std::string line = "cd " + directory_ +
-                                 " && SQUALL_CALLED_AS=scripts/squall timeout 240 " SQUALL_PROGRAM
-                                 " " +
-                                 arguments + " 2>&1";
+                                 " && SQUALL_CALLED_AS=scripts/squall timeout 240 " + wrapper +
+                                 " " SQUALL_PROGRAM " " + arguments + " 2>&1";
         Outcome outcome;
         FILE* pipe = ::popen(line.c_str(), "r");
         std::array<char, 4096> buffer{};

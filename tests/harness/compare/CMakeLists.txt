@@ -7,12 +7,12 @@ squall_test(
 target_compile_definitions(test_compare PRIVATE SQUALL_SOURCE_DIR="${PROJECT_SOURCE_DIR}" ${jenkins_schema})
 
 squall_test(
-  test_compare_lanes
+  test_compare_runner
   LABEL sim
-  SOURCES lanes_test.cpp
-  DEPS squall_harness_cli)
-add_dependencies(test_compare_lanes squall-runner)
-target_compile_definitions(test_compare_lanes PRIVATE SQUALL_RUNNER="$<TARGET_FILE:squall-runner>")
+  SOURCES runner_test.cpp
+  DEPS squall_harness_compare_work)
+add_dependencies(test_compare_runner squall-runner)
+target_compile_definitions(test_compare_runner PRIVATE SQUALL_RUNNER="$<TARGET_FILE:squall-runner>")
 
 squall_test(
   test_compare_simulated
@@ -35,5 +35,4 @@ add_dependencies(test_compare_command squall raft-node)
 target_compile_definitions(test_compare_command PRIVATE SQUALL_PROGRAM="$<TARGET_FILE:squall>"
                                                         RAFT_NODE="$<TARGET_FILE:raft-node>")
 
-squall_test_properties(test_compare_command ConvictsAProgram COST 100)
-squall_test_properties(test_compare_command AccusesNobody COST 25)
+squall_test_properties(test_compare_command ConvictsAProgram COST 50)

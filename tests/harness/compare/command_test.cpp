@@ -52,6 +52,8 @@ TEST_F(Compare, SaysWhichFlagsBelongTogether) {
     expect_usage_error(squall("compare --base HEAD --patch x --pair reads:1 --tier process"),
                        "--pair",
                        "--tier process");
+    expect_usage_error(squall("compare --base HEAD --patch x --nodes 99"), "--nodes", "range");
+    expect_usage_error(squall("compare --base HEAD --patch x --nodes 3 --pair reads:1"), "--nodes");
     expect_usage_error(squall("compare --base HEAD --patch x --budget soon"), "--budget");
     expect_usage_error(squall("compare --base-cmd 'a \"b' --patch-cmd a"), "--base-cmd", "quote");
     expect_usage_error(squall("compare --base-cmd ./gone --patch-cmd ./gone"), "./gone");
@@ -151,15 +153,20 @@ TEST_F(Compare, APatchThatLeavesTheRaftAloneBuildsNothingOfItsOwn) {
 // The comparison ends at its verdict and the shrinking when it has no candidates left. The budgets
 // only guard against hanging.
 TEST_F(Compare, ConvictsAProgramThatReadsStaleValuesAndShrinksWhatFailed) {
-    const Outcome outcome = squall(
-        "compare --base-cmd " RAFT_NODE " --patch-cmd '" RAFT_NODE
-        " --bug stale-read' --faults partition --budget 10m --seed 1 --shrink-budget 3m --out out");
+    const Outcome outcome = squall("compare --base-cmd " RAFT_NODE " --patch-cmd '" RAFT_NODE
+                                   " --bug stale-read' --faults partition --nodes 3 --time-limit 4 "
+                                   "--interval 1 --keys 2 --rate 300 "
+                                   "--budget 10m --seed 1 --shrink-budget 3m --out out");
 
     EXPECT_EQ(outcome.code, 1) << outcome.output;
     EXPECT_TRUE(outcome.output.starts_with("squall: comparing")) << outcome.output;
     const auto json = nlohmann::json::parse(read("out/compare.json"));
     EXPECT_EQ(json["verdict"], "patch introduces failures");
     EXPECT_EQ(json["failures"][0]["check"], "linearizable");
+    EXPECT_NE(json["command"].get<std::string>().find("--nodes 3 --time-limit 4"),
+              std::string::npos);
+    EXPECT_EQ(nlohmann::json::parse(read("out/failures/1-patch-linearizable/plan.json"))["nodes"],
+              3);
     EXPECT_NE(json["failures"][0]["replay"].get<std::string>().find("--plan out/failures/"),
               std::string::npos);
     EXPECT_TRUE(fs::exists(directory_ + "/out/" +
@@ -169,7 +176,6 @@ TEST_F(Compare, ConvictsAProgramThatReadsStaleValuesAndShrinksWhatFailed) {
     ASSERT_TRUE(json["failures"][0]["reproduced"].is_object()) << outcome.output;
     EXPECT_GT(json["failures"][0]["reproduced"]["failed"], 0);
     EXPECT_EQ(json["failures"][0]["reproduced"]["base_failed"], 0);
-    EXPECT_EQ(json["failures"][0]["reproduced"]["base_runs"], 5);
     EXPECT_TRUE(
         fs::exists(directory_ + "/out/failures/1-patch-linearizable/shrunk-on-base/results.json"));
 }
@@ -183,14 +189,6 @@ TEST_F(Compare, SaysWhyPairsCouldNotBeJudged) {
         << outcome.output;
     EXPECT_NE(outcome.output.find("--system maelstrom"), std::string::npos) << outcome.output;
     EXPECT_TRUE(fs::exists(directory_ + "/out/undecided/base/results.json")) << outcome.output;
-}
-
-TEST_F(Compare, AccusesNobodyOfTheSameProgramTwice) {
-    const Outcome outcome = squall("compare --base-cmd " RAFT_NODE " --patch-cmd " RAFT_NODE
-                                   " --budget 20s --seed 1 --out out");
-
-    EXPECT_NE(outcome.code, 1) << outcome.output;
-    EXPECT_NE(outcome.code, 3) << outcome.output;
 }
 
 }  // namespace

@@ -140,7 +140,8 @@ std::string pairs_to_conviction(const std::string& bug,
         pair.patch = simulated(plan_of(*mix.profile, pair.seed, false, mix.narrowing), bug);
         decider.add(pair);
         if (const auto check = decider.suspicious(pair)) {
-            decider.add(Confirmation{.check = *check, .patch_again = 1, .patch_runs = 1});
+            decider.add(
+                Confirmation{.check = *check, .patch_again = 1, .patch_runs = 1, .base_runs = 1});
         }
         if (decider.settled()) {
             return std::to_string(n + 1);

@@ -34,7 +34,7 @@ ObservedRun observed(const RunRecord& record, const Results& results) {
 
 Shrunk shrink_simulated(const RunRecord& record, const Results& results) {
     const std::string check = failing_check(results);
-    SessionOptions options = exact();
+    SessionOptions options;
     options.run = [&](const Plan& plan) {
         return fails(judged(sim::simulate(plan).record), check);
     };

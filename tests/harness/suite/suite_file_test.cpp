@@ -256,9 +256,10 @@ TEST(Program, MayBeAServiceThatAFileDescribes) {
                              "[program.mine]\nsystem = \"etcd\"\nset = [\"a=b\"]\n[[matrix]]\n"
                              "tiers = [\"process\"]\nsystems = [\"mine\"]\n";
     Vocabulary vocabulary = words();
-    vocabulary.describe = [](const std::string& system, const std::vector<std::string>& settings) {
+    vocabulary.describe = [](const Program& program) {
         Plan plan;
-        plan.service = system + " with " + settings.at(0);
+        plan.system = "service";
+        plan.service = program.system + " with " + program.settings.at(0);
         plan.program = {"/usr/bin/etcd"};
         plan.workload = "queue";
         return plan;

@@ -38,11 +38,17 @@ inline Vocabulary words() {
                   .bugs = {}}},
             .fault_classes = {"disk", "kill", "partition"},
             .faults_of = faults_in_tests,
-            .consistency_models = [](std::string_view workload) {
-                return workload == "register"
-                           ? std::vector<std::string_view>{"linearizable", "causal"}
-                           : std::vector<std::string_view>{};
-            }};
+            .describe =
+                [](const Program& program) {
+                    return Plan{
+                        .system = "maelstrom", .program = program.command, .workload = "lin-kv"};
+                },
+            .consistency_models =
+                [](std::string_view workload) {
+                    return workload == "register"
+                               ? std::vector<std::string_view>{"linearizable", "causal"}
+                               : std::vector<std::string_view>{};
+                }};
 }
 
 /// The message of the UsageError; "" when there is none.

@@ -1,0 +1,126 @@
+#include "harness/campaign/executor.hpp"
+
+#include <filesystem>
+#include <system_error>
+#include <utility>
+
+#include "harness/experiment/called_as.hpp"
+#include "harness/experiment/version.hpp"
+#include "harness/failure.hpp"
+#include "harness/judge/judge.hpp"
+#include "harness/os/user_namespace.hpp"
+
+namespace squall::harness::campaign {
+
+namespace fs = std::filesystem;
+
+Trial::Trial(experiment::SimulatedRun run) : run_(std::move(run)) {}
+
+Trial::Trial(experiment::ProcessRun run, std::string directory, os::ScratchDirectory scratch)
+    : run_(std::move(run)), directory_(std::move(directory)), scratch_(std::move(scratch)) {}
+
+Results& Trial::results() {
+    return std::visit([](auto& run) -> Results& { return run.results; }, run_);
+}
+
+const Results& Trial::results() const {
+    return std::visit([](const auto& run) -> const Results& { return run.results; }, run_);
+}
+
+const sim::Simulation* Trial::simulation() const {
+    const auto* run = std::get_if<experiment::SimulatedRun>(&run_);
+    return run == nullptr ? nullptr : &run->simulation;
+}
+
+const RunRecord& Trial::record() const {
+    const sim::Simulation* simulated = simulation();
+    return simulated != nullptr ? simulated->record : std::get<experiment::ProcessRun>(run_).record;
+}
+
+std::vector<checker::TraceRecord> Trial::traces() const {
+    const sim::Simulation* simulated = simulation();
+    return simulated != nullptr
+               ? simulated->traces
+               : experiment::load_node_traces(directory_, NodeNames(record().plan)).records;
+}
+
+void Trial::explain() {
+    auto* simulated = std::get_if<experiment::SimulatedRun>(&run_);
+    if (simulated != nullptr && !simulated->results.cause) {
+        simulated->results.squall = experiment::called_as();
+        experiment::name_cause(*simulated);
+    }
+}
+
+void Trial::keep(const std::string& directory) {
+    std::error_code error;
+    auto* simulated = std::get_if<experiment::SimulatedRun>(&run_);
+    if (simulated == nullptr && directory != directory_) {
+        fs::remove_all(directory, error);
+    }
+    fs::create_directories(directory, error);
+    if (!error && simulated == nullptr && directory != directory_) {
+        fs::rename(directory_, directory, error);
+    }
+    if (error) {
+        throw Failure("cannot create the directory " + directory + ": " + error.message());
+    }
+    directory_ = directory;
+    if (simulated == nullptr) {
+        experiment::write_process_run(directory, std::get<experiment::ProcessRun>(run_));
+        return;
+    }
+    explain();
+    experiment::write_simulated_run(directory, *simulated);
+}
+
+TrialOptions until_violation(const std::string& check,
+                             const std::string& parent,
+                             const std::atomic<int>* stop_requests) {
+    return {
+        .parent = parent,
+        .process = {.stop_requests = stop_requests, .until_violation = true, .until_check = check}};
+}
+
+Trial Simulator::run(const Plan& plan, const TrialOptions& options) {
+    experiment::SimulatedRun done;
+    done.simulation =
+        sim::simulate(plan, {.keep_traces = options.traces, .assertions_off = assertions_off_});
+    done.results = judge(done.simulation.record,
+                         {.budget = budget_, .version = experiment::version(), .command = "sim"});
+    Trial trial(std::move(done));
+    if (options.traces) {
+        trial.explain();
+    }
+    return trial;
+}
+
+Trial Processes::run(const Plan& plan, const TrialOptions& options) {
+    os::ScratchDirectory scratch;
+    std::string directory = options.directory;
+    if (directory.empty()) {
+        scratch = os::ScratchDirectory(options.parent);
+        // A subdirectory has ordinary permissions, which it keeps when it is moved.
+        directory = experiment::make_output_directory("", scratch.path() + "/run");
+    }
+    Plan own = plan;
+    own.program = nodes_.program.empty() ? plan.program : nodes_.program;
+    experiment::ProcessRunOptions process = options.process;
+    process.node_binary = nodes_.node_binary;
+    experiment::ProcessRun done = experiment::run_on_processes(own, directory, process);
+    return {std::move(done), std::move(directory), std::move(scratch)};
+}
+
+void Processes::prepare(const Plan& plan) {
+    // Only a process with one thread can enter a user namespace.
+    if (!plan.service.empty() && !plan.loopback) {
+        os::gain_network_rights();
+    }
+}
+
+std::vector<std::string> Processes::command(const Plan& plan) const {
+    return nodes_.program.empty() ? experiment::node_command(plan, nodes_.node_binary)
+                                  : nodes_.program;
+}
+
+}  // namespace squall::harness::campaign

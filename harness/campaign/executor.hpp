@@ -1,0 +1,126 @@
+// Runs one plan somewhere and judges it. Commands that run many plans know only this interface, so
+// their tests can use a scripted executor.
+#pragma once
+
+#include <atomic>
+#include <string>
+#include <variant>
+#include <vector>
+
+#include "checker/check.hpp"
+#include "harness/experiment/process_run.hpp"
+#include "harness/experiment/simulated_run.hpp"
+#include "harness/judge/trial_verdict.hpp"
+#include "harness/os/files.hpp"
+
+namespace squall::harness::campaign {
+
+/// A judged run. Its temporary files are deleted with it unless `keep` is called.
+class Trial {
+  public:
+    explicit Trial(experiment::SimulatedRun run);
+    Trial(experiment::ProcessRun run, std::string directory, os::ScratchDirectory scratch);
+
+    [[nodiscard]] Results& results();
+    [[nodiscard]] const Results& results() const;
+    [[nodiscard]] const RunRecord& record() const;
+
+    [[nodiscard]] TrialVerdict verdict(const std::string& check = "") const {
+        return trial_verdict(results(), check);
+    }
+
+    /// Returns null for a run on real processes.
+    [[nodiscard]] const sim::Simulation* simulation() const;
+
+    /// Returns the nodes' traces. A simulation has them only with TrialOptions::traces.
+    [[nodiscard]] std::vector<checker::TraceRecord> traces() const;
+
+    /// Names the cause of a simulated failure, which needs the traces. Other trials have theirs.
+    void explain();
+
+    /// Makes `directory` a complete run directory with reports. A run on real processes that ran
+    /// elsewhere replaces its content. Throws Failure.
+    void keep(const std::string& directory);
+
+  private:
+    std::variant<experiment::SimulatedRun, experiment::ProcessRun> run_;
+    std::string directory_;
+    os::ScratchDirectory scratch_;
+};
+
+struct TrialOptions {
+    /// An existing directory in which real processes run. If empty, they get a temporary one.
+    std::string directory = {};
+    /// The parent of the temporary directory; it must share a file system with the target of
+    /// Trial::keep. Empty: the system's temporary directory.
+    std::string parent = {};
+    bool traces = false;  ///< A simulation keeps traces and messages, which reports need.
+    experiment::ProcessRunOptions process = {};
+};
+
+/// Returns options for a trial that may end as soon as `check` is violated; empty means any check.
+[[nodiscard]] TrialOptions until_violation(const std::string& check,
+                                           const std::string& parent,
+                                           const std::atomic<int>* stop_requests);
+
+class Executor {
+  public:
+    virtual ~Executor() = default;
+
+    /// Throws Failure if the run cannot be started.
+    [[nodiscard]] virtual Trial run(const Plan& plan, const TrialOptions& options) = 0;
+
+    /// Whether equal plans give equal runs. If not, `run` must allow concurrent calls.
+    [[nodiscard]] virtual bool deterministic() const = 0;
+
+    /// Prepares this process for concurrent runs of such plans. Call it before starting threads.
+    virtual void prepare(const Plan& /*plan*/) {}
+
+    /// Returns the command under test, so that stored results can be tied to its files.
+    [[nodiscard]] virtual std::vector<std::string> command(const Plan& /*plan*/) const {
+        return {};
+    }
+};
+
+/// The simulator in this process. Allows concurrent calls.
+class Simulator final : public Executor {
+  public:
+    explicit Simulator(checker::Budget budget = {}, bool assertions_off = false)
+        : budget_(budget), assertions_off_(assertions_off) {}
+
+    [[nodiscard]] Trial run(const Plan& plan, const TrialOptions& options) override;
+
+    [[nodiscard]] bool deterministic() const override { return true; }
+
+  private:
+    checker::Budget budget_;
+    bool assertions_off_;
+};
+
+/// Simulated runs are short, and a longer search would delay thousands of others.
+inline constexpr checker::Budget short_run_budget{.steps = 5'000'000,
+                                                  .bytes = std::uint64_t{256} << 20U};
+
+/// The program that real nodes run instead of the plan's. Empty members change nothing.
+struct NodeProgram {
+    std::string node_binary = {};           ///< Replaces raft-node.
+    std::vector<std::string> program = {};  ///< Replaces Plan::program.
+};
+
+/// Real processes. The caller must run under a reaper.
+class Processes final : public Executor {
+  public:
+    explicit Processes(NodeProgram nodes = {}) : nodes_(std::move(nodes)) {}
+
+    [[nodiscard]] Trial run(const Plan& plan, const TrialOptions& options) override;
+
+    [[nodiscard]] bool deterministic() const override { return false; }
+
+    void prepare(const Plan& plan) override;
+    [[nodiscard]] std::vector<std::string> command(const Plan& plan) const override;
+
+  private:
+    NodeProgram nodes_;
+};
+
+}  // namespace squall::harness::campaign

@@ -1,0 +1,24 @@
+// Examines a failure that only the patch showed in a pair: whether it repeats, and whether the base
+// has it too. Inconclusive runs count for neither side.
+#pragma once
+
+#include <string>
+
+#include "harness/campaign/executor.hpp"
+#include "harness/compare/work/session.hpp"
+
+namespace squall::harness::compare::work {
+
+struct SideExecutors {
+    campaign::Executor& base;
+    campaign::Executor& patch;
+};
+
+/// Runs `plan`, or plans around it if the executors are deterministic, on both sides, and reports
+/// the result to the session's decider.
+void confirm(CompareSession& session,
+             const SideExecutors& sides,
+             const std::string& check,
+             const Plan& plan);
+
+}  // namespace squall::harness::compare::work

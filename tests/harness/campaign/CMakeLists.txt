@@ -1,0 +1,5 @@
+squall_test(
+  test_campaign
+  LABEL unit
+  SOURCES bisect_test.cpp compare_test.cpp shrink_test.cpp sweep_test.cpp trial_verdict_test.cpp
+  DEPS squall_harness_compare_work fmt::fmt)

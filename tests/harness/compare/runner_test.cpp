@@ -1,0 +1,50 @@
+// The simulator of another build as an executor.
+#include <gtest/gtest.h>
+
+#include "harness/compare/profiles.hpp"
+#include "harness/compare/work/simulated.hpp"
+#include "harness/failure.hpp"
+
+namespace squall::harness::compare::work {
+namespace {
+
+class Runner : public ::testing::Test {
+  protected:
+    Runner() { session.target = target_of({}, {}); }
+
+    os::ScratchDirectory out{""};
+    std::atomic<int> stop = 0;
+    CompareSession session{
+        .found = compare::Comparison(), .directory = out.path(), .stop_requests = stop};
+};
+
+TEST_F(Runner, RunsAPlanLikeTheSimulatorInThisProcess) {
+    RunnerExecutor runner(SQUALL_RUNNER, out.path() + "/log", stop);
+    const Plan plan = plan_of(profiles().front(), 100, false);
+
+    const campaign::Trial there = runner.run(plan, {});
+    const campaign::Trial here = campaign::Simulator().run(plan, {});
+
+    EXPECT_EQ(there.verdict(), TrialVerdict::passed);
+    EXPECT_EQ(there.record().events.size(), here.record().events.size());
+}
+
+TEST_F(Runner, GivesIdenticalPairsOnEveryLane) {
+    // A stop request would interrupt running pairs, so the source of plans ends the sweep.
+    SimulatedPairs pairs(session, {SQUALL_RUNNER, SQUALL_RUNNER}, 3, [](std::uint64_t seed) {
+        return seed < 10 ? plan_of(profiles().front(), seed, false) : throw Failure("enough");
+    });
+
+    EXPECT_THROW(pairs.go(CompareSession::Clock::time_point::max()), Failure);
+
+    EXPECT_EQ(session.found.decider.total().identical, 10U);
+}
+
+TEST_F(Runner, RefusesAProgramThatIsNoSimulator) {
+    SimulatedPairs pairs(session, {"/bin/echo", "/bin/echo"}, 2, nullptr);
+
+    EXPECT_THROW(pairs.go(CompareSession::Clock::time_point::max()), Failure);
+}
+
+}  // namespace
+}  // namespace squall::harness::compare::work
