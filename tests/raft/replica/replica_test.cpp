@@ -13,7 +13,7 @@
 namespace squall::raft::replica {
 namespace {
 
-class Sum final : public StateMachine {
+class Sum : public StateMachine {
   public:
     std::optional<Outcome> apply(std::string_view command) override {
         int number = 0;
@@ -44,7 +44,15 @@ std::unique_ptr<StateMachine> make_sum() {
     return std::make_unique<Sum>();
 }
 
-/// The only member of its cluster, whose disk is this object.
+class CopiedSum final : public Sum {
+  public:
+    [[nodiscard]] std::unique_ptr<StateMachine> copy() const override {
+        return std::make_unique<CopiedSum>(*this);
+    }
+};
+
+/// The only member of its cluster, whose disk is this object. It never finishes a snapshot from a
+/// copy.
 class Alone {
   public:
     Alone(Index snapshot_interval, MakeStateMachine make) : make_(std::move(make)) {
@@ -77,6 +85,10 @@ class Alone {
 
     [[nodiscard]] const Recovered& disk() const { return disk_; }
 
+    void wait_election_timeouts(int count) { now_ += count * config_.core.election_timeout_max; }
+
+    bool log_exceeded_its_bound = false;
+
   private:
     void settle(std::vector<Input> inputs, std::size_t room = 1000) {
         while (!inputs.empty()) {
@@ -84,6 +96,11 @@ class Alone {
             for (const Persist& persist : output.persist) {
                 keep(persist);
                 inputs.emplace_back(PersistedInput{persist.id});
+            }
+            for (const TraceEvent& event : output.trace) {
+                const auto* bound = std::get_if<BoundTrace>(&event);
+                log_exceeded_its_bound |= bound != nullptr && bound->value > bound->limit &&
+                                          std::string_view(bound->what) == "log_entries";
             }
             for (ClientReply& reply : output.replies) {
                 replies_.push_back(std::move(reply));
@@ -173,6 +190,22 @@ class Echo final : public StateMachine {
 };
 
 // "Overloaded" would say that nothing happened.
+TEST(Replica, ALogThatGrowsBehindASnapshotExceedsItsBoundOnceTheSnapshotIsOverdue) {
+    Alone alone(4, [] { return std::make_unique<CopiedSum>(); });
+    const auto add_many = [&alone] {
+        for (int i = 0; i < 100; ++i) {
+            alone.add("1");
+        }
+    };
+
+    add_many();
+    EXPECT_FALSE(alone.log_exceeded_its_bound);
+
+    alone.wait_election_timeouts(11);
+    add_many();
+    EXPECT_TRUE(alone.log_exceeded_its_bound);
+}
+
 TEST(Replica, ACommandWhoseResultHasNoRoomMayHaveHappened) {
     Alone alone(100, [] { return std::make_unique<Echo>(); });
     const std::string large(limits::small_value_bytes + 1, 'x');
