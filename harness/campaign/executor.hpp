@@ -25,8 +25,10 @@ class Trial {
     [[nodiscard]] const Results& results() const;
     [[nodiscard]] const RunRecord& record() const;
 
-    [[nodiscard]] TrialVerdict verdict(const std::string& check = "") const {
-        return trial_verdict(results(), check);
+    [[nodiscard]] TrialVerdict verdict(
+        const std::string& check = "",
+        const std::optional<FaultClassSet>& needed = std::nullopt) const {
+        return trial_verdict(results(), check, needed);
     }
 
     /// Returns null for a run on real processes.

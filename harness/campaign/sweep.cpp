@@ -106,7 +106,7 @@ void sweep(const SweepOptions& options, const std::function<SweepJob()>& make_jo
 }
 
 void sweep(const SweepOptions& options, const SweepJob& job) {
-    Sweep(options).run([&job] { return job; });
+    sweep(options, std::function<SweepJob()>([&job] { return job; }));
 }
 
 }  // namespace squall::harness::campaign

@@ -47,6 +47,47 @@ class AddedFlags {
     std::size_t first_;
 };
 
+void add_workload_options(CLI::App& command, experiment::PlanOptions& options) {
+    const AddedFlags added(command);
+    command.add_option("--nodes", options.nodes, "Number of nodes")->capture_default_str();
+    command
+        .add_option("--node-count",
+                    options.node_count,
+                    "Like --nodes, but nodes are called n0, n1, ..., as in Maelstrom")
+        ->group("");
+    command.add_option(
+        "-w,--workload",
+        options.workload,
+        "Operations that clients issue (see squall list); default: depends on the system");
+    command.add_option("--consistency-model,--consistency-models",
+                       options.consistency_model,
+                       "What the system promises its clients, if that is less than linearizability "
+                       "or strict serializability (docs/reference/transactions.md)");
+    takes_time(command.add_option(
+                   "--time-limit", options.time_limit_s, "Duration of operations and faults"))
+        ->capture_default_str();
+    command
+        .add_option("--rate",
+                    options.rate,
+                    "Operations per second, all clients together; 0: as many as possible")
+        ->capture_default_str();
+    command
+        .add_option(
+            "--concurrency", options.concurrency, "Number of clients; 2n: two for each node")
+        ->capture_default_str();
+    command
+        .add_option(
+            "--keys,--key-count", options.keys, "Number of independent keys in use at any time")
+        ->capture_default_str();
+    command
+        .add_option("--snapshot-interval",
+                    options.snapshot_interval,
+                    "Log entries between two snapshots of a node")
+        ->check(whole_number_problem)
+        ->capture_default_str();
+    added.record_in(options);
+}
+
 void add_fault_timing(CLI::App& command, experiment::PlanOptions& options) {
     const AddedFlags added(command);
     takes_time(command.add_option("--interval,--nemesis-interval",
@@ -89,47 +130,16 @@ void add_system_options(CLI::App& command, experiment::PlanOptions& options) {
     added.record_in(options);
 }
 
-std::vector<CLI::Option*> add_workload_options(CLI::App& command,
-                                               experiment::PlanOptions& options) {
+void add_suite_overrides(CLI::App& command, experiment::PlanOptions& options) {
     const AddedFlags added(command);
-    command.add_option("--nodes", options.nodes, "Number of nodes")->capture_default_str();
-    command
-        .add_option("--node-count",
-                    options.node_count,
-                    "Like --nodes, but nodes are called n0, n1, ..., as in Maelstrom")
-        ->group("");
-    command.add_option(
-        "-w,--workload",
-        options.workload,
-        "Operations that clients issue (see squall list); default: depends on the system");
-    command.add_option("--consistency-model,--consistency-models",
-                       options.consistency_model,
-                       "What the system promises its clients, if that is less than linearizability "
-                       "or strict serializability (docs/reference/transactions.md)");
-    takes_time(command.add_option(
-                   "--time-limit", options.time_limit_s, "Duration of operations and faults"))
-        ->capture_default_str();
-    command
-        .add_option("--rate",
-                    options.rate,
-                    "Operations per second, all clients together; 0: as many as possible")
-        ->capture_default_str();
-    command
-        .add_option(
-            "--concurrency", options.concurrency, "Number of clients; 2n: two for each node")
-        ->capture_default_str();
-    command
-        .add_option(
-            "--keys,--key-count", options.keys, "Number of independent keys in use at any time")
-        ->capture_default_str();
-    command
-        .add_option("--snapshot-interval",
-                    options.snapshot_interval,
-                    "Log entries between two snapshots of a node")
-        ->check(whole_number_problem)
-        ->capture_default_str();
-    added.record_in(options);
-    return added.all();
+    add_workload_options(command, options);
+    for (CLI::Option* flag : added.all()) {
+        flag->default_str("");
+        if (!flag->get_group().empty()) {
+            flag->group("Instead of the values in the suite file");
+        }
+    }
+    add_system_options(command, options);
 }
 
 CLI::Option* add_description_options(CLI::App& command, experiment::PlanOptions& options) {

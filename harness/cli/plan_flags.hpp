@@ -1,8 +1,6 @@
 // The flags that describe a system and its workload, for every command that starts one.
 #pragma once
 
-#include <vector>
-
 #include "harness/experiment/make_plan.hpp"
 #include "harness/tier.hpp"
 
@@ -16,10 +14,10 @@ namespace squall::harness::cli {
 /// How the user's program or service runs.
 void add_system_options(CLI::App& command, experiment::PlanOptions& options);
 
-/// The size of the cluster and the operations of its clients. Returns the flags.
-std::vector<CLI::Option*> add_workload_options(CLI::App& command, experiment::PlanOptions& options);
+/// The above and the workload, for a suite, whose file has the defaults.
+void add_suite_overrides(CLI::App& command, experiment::PlanOptions& options);
 
-/// Both of the above, the timing of faults, and --like, which is returned.
+/// The system, the workload, the timing of faults, and --like, which is returned.
 CLI::Option* add_description_options(CLI::App& command, experiment::PlanOptions& options);
 
 /// All flags of a plan.

@@ -365,13 +365,7 @@ void add_suite_command(CLI::App& app, Command* chosen) {
     command->add_flag("--dry-run", options->dry_run, "Only print what would run, and for how long");
     command->add_flag(
         "--fresh", options->fresh, "Start a new suite even if an unfinished one can be resumed");
-    for (CLI::Option* flag : add_workload_options(*command, options->plan)) {
-        flag->default_str("");
-        if (!flag->get_group().empty()) {
-            flag->group("Instead of the values in the suite file");
-        }
-    }
-    add_system_options(*command, options->plan);
+    add_suite_overrides(*command, options->plan);
     add_suite_merge_command(*command, chosen);
     add_suite_mute_command(*command, chosen);
     command->callback([chosen, options, command] {

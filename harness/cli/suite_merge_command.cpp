@@ -6,6 +6,7 @@
 
 #include <CLI/CLI.hpp>
 
+#include "harness/cli/plan_flags.hpp"
 #include "harness/cli/suite_commands.hpp"
 #include "harness/cli/suite_parts.hpp"
 #include "harness/suite/work/input.hpp"
@@ -18,15 +19,17 @@ struct MergeOptions {
     std::vector<std::string> folders;
     std::string store;
     std::string out;
+    experiment::PlanOptions plan;
 };
 
 int merge(const MergeOptions& options) {
     PartedSuite suite;
     suite.path = suite::work::find_suite_file(options.file);
-    suite::Vocabulary vocabulary = suite::work::suite_vocabulary(suite.path);
+    suite::Vocabulary vocabulary = suite::work::suite_vocabulary(suite.path, options.plan);
     vocabulary.find_program = nullptr;  // The programs ran elsewhere.
     suite.file =
         suite::read_suite(suite::work::read_suite_text(suite.path), suite.path, vocabulary);
+    suite::work::override_matrices(options.plan, suite.file);
     suite.expansion = suite::expand(suite.file, suite.path, vocabulary);
     suite.store_path = std::filesystem::absolute(options.store).lexically_normal().string();
     suite.out = options.out;
@@ -46,6 +49,7 @@ void add_suite_merge_command(CLI::App& suite, Command* chosen) {
         ->default_val("runs/suites.db");
     command->add_option(
         "--out", options->out, "New directory for runs and reports; default: one under runs/");
+    add_suite_overrides(*command, options->plan);
     command->callback([chosen, options] { *chosen = [options] { return merge(*options); }; });
 }
 

@@ -61,10 +61,10 @@ std::string proof_words(const Confirmation& each) {
     return each.tier == Tier::simulation
                ? fmt::format(
                      "{}: the patch fails this check in the simulator, and again at every replay "
-                     "of the plan; the base does not fail it there, nor in {} similar plans, while "
-                     "the patch fails {} of {}",
+                     "of the plan; the base fails it in none of {} runs of this and similar plans, "
+                     "while the patch fails {} of {} similar ones",
                      each.check,
-                     each.base_runs - 1,
+                     each.base_runs,
                      each.around_failed,
                      each.around_runs)
                : fmt::format(

@@ -43,6 +43,12 @@ void require_tier(const PlanSource& source, Tier tier, const std::string& system
 }
 
 bool heals_quorum_only(const PlanOptions& options, const Plan& plan) {
+    if (plan.loopback) {
+        if (options.heal == "quorum") {
+            remark("squall: all nodes are healed, because loopback links cannot stay broken\n");
+        }
+        return false;
+    }
     return options.heal == "quorum" || (options.heal == "drawn" && !plan.fault_classes.empty() &&
                                         draw_heal_quorum_only(plan.seed));
 }
@@ -50,6 +56,10 @@ bool heals_quorum_only(const PlanOptions& options, const Plan& plan) {
 void draw_from_seed(const PlanOptions& options, Plan& plan) {
     plan.heal_quorum_only = heals_quorum_only(options, plan);
     materialise_faults(plan);
+    // This shape of the class member cuts the leader's links.
+    std::erase_if(plan.faults, [&plan](const nemesis::PlannedFault& fault) {
+        return plan.loopback && fault.name == "member" && fault.shape == "unheard";
+    });
     plan.retry_faults = !plan.fault_classes.empty();
     plan.followers_serve =
         plan.service.empty() && changes_members(plan) && draw_followers_serve(plan.seed);
@@ -182,8 +192,14 @@ void apply_system_options(const PlanOptions& options, Plan& plan) {
                        "service needs a description; name its file, such as ./my-service.toml");
         }
         const std::string file = plan.service.empty() ? options.service_file : plan.service_file;
-        if (plan.service.empty() || !options.service_settings.empty()) {
+        if (plan.service.empty()) {
             apply_description(file, options.service_settings, plan);
+        } else if (!options.service_settings.empty()) {
+            // The stored timeouts stay, because flags may have set them.
+            Plan described = plan;
+            apply_description(file, options.service_settings, described);
+            plan.service = described.service;
+            plan.program = described.program;
         }
         apply_service_options(options.program, file, plan);
         choose_network(options.network, plan);

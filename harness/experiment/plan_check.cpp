@@ -266,7 +266,7 @@ bool is_link_fault(const nemesis::PlannedFault& fault) {
 }  // namespace
 
 bool has_link_faults(const Plan& plan) {
-    return std::ranges::any_of(plan.fault_classes, harms_links) ||
+    return plan.heal_quorum_only || std::ranges::any_of(plan.fault_classes, harms_links) ||
            std::ranges::any_of(plan.faults, is_link_fault);
 }
 

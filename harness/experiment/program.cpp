@@ -92,6 +92,7 @@ void apply_program_options(const ProgramOptions& options,
             throw UsageError(failure.what());
         }
         plan.leader_pattern = options.leader_pattern;
+        plan.leader_by_writes = false;
     }
     if (fresh) {
         const std::string found = os::find_program(options.program, ".");

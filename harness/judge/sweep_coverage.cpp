@@ -8,6 +8,7 @@
 
 #include "checker/coverage.hpp"
 #include "harness/judge/judge.hpp"
+#include "harness/judge/trial_verdict.hpp"
 
 namespace squall::harness {
 
@@ -23,11 +24,7 @@ void SweepCoverage::add(const Results& results) {
     unknown += results.verdict == RunVerdict::unknown ? 1U : 0U;
     uncovered += lacks_only_coverage(results) ? 1U : 0U;
     ok_operations += results.operations.ok;
-    for (const auto& [name, fault] : results.faults) {
-        if (checker::took_effect(fault.effect)) {
-            effective.insert(name);
-        }
-    }
+    effective.merge(effective_classes(results));
 }
 
 std::string SweepCoverage::gap(const Plan& plan) const {

@@ -1,17 +1,47 @@
 #include "harness/judge/trial_verdict.hpp"
 
+#include <algorithm>
+
+#include "checker/coverage.hpp"
+#include "harness/judge/judge.hpp"
+
 namespace squall::harness {
 
-TrialVerdict trial_verdict(const Results& results, const std::string& check) {
+namespace {
+
+bool covers(const Results& results, const FaultClassSet& needed) {
+    // A correct system may leave all of a few listed operations unanswered, for example on a node
+    // that is cut off. Its final reads show that it serves.
+    const Plan& plan = results.plan;
+    const bool served = plan.operations ? plan.operations->empty() ||
+                                              results.operations.ok + results.final_reads.ok > 0
+                                        : results.operations.ok >= answers_wanted(plan);
+    return served && std::ranges::includes(effective_classes(results), needed);
+}
+
+}  // namespace
+
+FaultClassSet effective_classes(const Results& results) {
+    FaultClassSet classes;
+    for (const auto& [name, fault] : results.faults) {
+        if (checker::took_effect(fault.effect)) {
+            classes.insert(name);
+        }
+    }
+    return classes;
+}
+
+TrialVerdict trial_verdict(const Results& results,
+                           const std::string& check,
+                           const std::optional<FaultClassSet>& needed) {
     if (check.empty()) {
         return results.verdict == RunVerdict::invalid ? TrialVerdict::failed
                : results.verdict == RunVerdict::valid ? TrialVerdict::passed
                                                       : TrialVerdict::inconclusive;
     }
     bool judged = false;
-    // A void run has no coverage check, and a run that ended at a violation has an idle one.
-    bool covered = false;
-    bool complete = !results.interrupted_after;
+    bool covered = false;  // A void run has no coverage check.
+    bool complete = !results.interrupted_after && !results.ended_at_violation;
     for (const checker::Check& each : results.checks) {
         const bool violated = each.verdict == checker::Verdict::invalid;
         if (violated && each.name == check) {
@@ -19,7 +49,8 @@ TrialVerdict trial_verdict(const Results& results, const std::string& check) {
         }
         const bool holds = each.verdict == checker::Verdict::valid && !each.idle;
         judged = judged || (holds && each.name == check);
-        covered = covered || (holds && each.name == "coverage");
+        covered =
+            covered || (each.name == "coverage" && (holds || (needed && covers(results, *needed))));
         complete = complete && !(violated && (each.name == "no-crash" || each.name == "progress"));
     }
     return judged && covered && complete ? TrialVerdict::passed : TrialVerdict::inconclusive;

@@ -343,13 +343,13 @@ class Run::Impl {
     }
 
     /// At least one election timeout, so that whoever was cut off has noticed that it is back.
-    [[nodiscard]] Time settle_earliest() const { return entered_ + plan_.timing.election_max; }
+    [[nodiscard]] Time settle_earliest() const {
+        return std::min(entered_ + plan_.timing.election_max, settle_latest());
+    }
 
     /// Half of the recovery bound, so that the final reads are asked within it: only an answer can
     /// show whether the cluster has recovered.
-    [[nodiscard]] Time settle_latest() const {
-        return std::max(settle_earliest(), entered_ + plan_.recovery_bound / 2);
-    }
+    [[nodiscard]] Time settle_latest() const { return entered_ + plan_.recovery_bound / 2; }
 
     [[nodiscard]] bool settled(Time now) const {
         return now >= settle_latest() ||

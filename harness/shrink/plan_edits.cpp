@@ -7,6 +7,7 @@
 
 #include "harness/overloaded.hpp"
 #include "harness/shrink/fault_edits.hpp"
+#include "nemesis/fault_class.hpp"
 
 namespace squall::harness::shrink {
 namespace {
@@ -167,6 +168,14 @@ std::optional<Plan> without_node(const Plan& plan, NodeId node) {
     }
     if (smaller.nodes == 1 && !smaller.faults.empty()) {
         return std::nullopt;  // One node has no links, and no peers that its death could matter to.
+    }
+    if (smaller.nodes < 3) {
+        // A plan that asks for a class which its cluster is too small for would be refused.
+        std::erase_if(smaller.fault_classes, [&](const std::string& name) {
+            const nemesis::FaultClass* fault = nemesis::find_fault_class(name);
+            return smaller.nodes == 1 ||
+                   (fault != nullptr && fault->needs() == nemesis::Needs::members);
+        });
     }
     if (smaller.operations) {
         for (PlannedOperation& operation : *smaller.operations) {

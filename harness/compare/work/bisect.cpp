@@ -231,11 +231,16 @@ class Search {
             throw os::Interrupted();
         }
         const Results& results = trial.results();
-        const TrialVerdict verdict = trial.verdict(check_);
+        const TrialVerdict verdict = trial.verdict(check_, needed_);
         doubt_ = results.reasons.empty() ? check_ + " was not judged"
                                          : report::without_commands(results.reasons.front());
         if (verdict == TrialVerdict::failed) {
             check_ = check_.empty() ? shrink::failing_check(results) : check_;
+            // A class without effect in one failing run is not needed for the failure.
+            const FaultClassSet effective = effective_classes(results);
+            needed_ = needed_.value_or(effective);
+            std::erase_if(*needed_,
+                          [&](const std::string& name) { return !effective.contains(name); });
             trial.keep(subject_.out + "/" + commit.id.substr(0, 10));
         }
         return verdict;
@@ -246,6 +251,7 @@ class Search {
     const BisectCommits& subject_;
     const std::atomic<int>& stop_requests_;
     std::string check_;
+    std::optional<FaultClassSet> needed_;
     std::string doubt_;  ///< Why the last run was inconclusive.
     std::uint64_t clean_runs_ = 0;
 };

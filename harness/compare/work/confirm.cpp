@@ -27,40 +27,49 @@ ConfirmationLimits limits_of(bool deterministic, bool service) {
 void confirm(CompareSession& session,
              const SideExecutors& sides,
              const std::string& check,
-             const Plan& plan) {
+             const Plan& plan,
+             const PairResults& pair) {
     const bool exact = sides.patch.deterministic();
     const ConfirmationLimits limits = limits_of(exact, kind_of(check) == FindingKind::service);
     Confirmation found{.check = check,
                        .tier = exact ? Tier::simulation : Tier::processes,
                        .alpha_around = session.found.decider.alpha_of_next_around()};
-    const auto run = [&](campaign::Executor& side, const Plan& tried) {
-        const campaign::Trial trial = side.run(
-            tried, campaign::until_violation(check, session.directory, &session.stop_requests));
+    const auto verdict_of = [&](const Results& results,
+                                const std::optional<FaultClassSet>& needed) {
         if (check == never_ended) {
-            return failed(outcome_of(trial.results()), check) ? TrialVerdict::failed
-                                                              : TrialVerdict::passed;
+            return failed(outcome_of(results), check) ? TrialVerdict::failed : TrialVerdict::passed;
         }
-        return trial.verdict(check);
+        return trial_verdict(results, check, needed);
+    };
+    // The neighbours of a plan have other faults, and need their own coverage.
+    const auto needed = exact ? std::nullopt : std::optional(effective_classes(pair.patch));
+    const auto run = [&](campaign::Executor& side, const Plan& tried) {
+        const auto options =
+            campaign::until_violation(check, session.directory, &session.stop_requests);
+        return verdict_of(side.run(tried, options).results(), needed);
     };
     const auto count_base = [&found](TrialVerdict verdict) {
         found.base_runs += verdict == TrialVerdict::inconclusive ? 0U : 1U;
         found.base_failed += verdict == TrialVerdict::failed ? 1U : 0U;
     };
+    count_base(verdict_of(pair.base, effective_classes(pair.patch)));
     while (found.patch_runs < limits.repeats && found.base_failed == 0 &&
            (found.patch_again == 0 || found.base_runs == 0) && session.stop_requests == 0) {
-        count_base(run(sides.base, plan));
+        if (!exact) {
+            count_base(run(sides.base, plan));
+        }
         ++found.patch_runs;
         found.patch_again += run(sides.patch, plan) == TrialVerdict::failed ? 1U : 0U;
     }
     // Half of the pairs may be inconclusive.
-    for (std::uint64_t pair = 1; pair <= 2 * limits.around_max; ++pair) {
+    for (std::uint64_t number = 1; number <= 2 * limits.around_max; ++number) {
         if (!worth_going_on(found, limits.around_min, limits.around_max) ||
             session.stop_requests > 0 || (!exact && session.budget_spent())) {
             break;
         }
-        const Plan around = exact ? neighbour(plan, pair) : plan;
+        const Plan around = exact ? neighbour(plan, number) : plan;
         // The order alternates, so that a machine that slows down affects both sides.
-        const bool base_first = pair % 2 == 1;
+        const bool base_first = number % 2 == 1;
         const TrialVerdict first = run(base_first ? sides.base : sides.patch, around);
         const TrialVerdict second = run(base_first ? sides.patch : sides.base, around);
         const TrialVerdict base = base_first ? first : second;

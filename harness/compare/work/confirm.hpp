@@ -14,11 +14,17 @@ struct SideExecutors {
     campaign::Executor& patch;
 };
 
-/// Runs `plan`, or plans around it if the executors are deterministic, on both sides, and reports
-/// the result to the session's decider.
+struct PairResults {
+    const Results& base;
+    const Results& patch;
+};
+
+/// Runs the pair's `plan`, or plans around it if the executors are deterministic, on both sides,
+/// and reports the result to the session's decider.
 void confirm(CompareSession& session,
              const SideExecutors& sides,
              const std::string& check,
-             const Plan& plan);
+             const Plan& plan,
+             const PairResults& pair);
 
 }  // namespace squall::harness::compare::work

@@ -136,7 +136,7 @@ class Comparing {
                 "the plan cannot be replayed in the simulator, because it could not be built for "
                 "both sides; see the notes");
         }
-        experiment::apply_system_options({}, plan);
+        experiment::apply_system_options(options_.plan, plan);
         RealPairs(session_, {base_, patch_}, nullptr).go_once(plan);
     }
 

@@ -36,9 +36,11 @@ void check_compare_options(const CompareOptions& options) {
             "--system: revisions always run raft-node; for other systems, name two programs with "
             "--base-cmd and --patch-cmd");
     }
-    if (!options.plan.given.empty() && !(options.plan_file.empty() && options.pair.empty())) {
-        throw UsageError(fmt::format("{}: --plan and --pair decide the whole plan; leave it out",
-                                     options.plan.given.front().first));
+    for (const auto& [flag, value] : options.plan.given) {
+        if (!options.pair.empty() || (!options.plan_file.empty() && flag != "--network")) {
+            throw UsageError(
+                fmt::format("{}: --plan and --pair decide the whole plan; leave it out", flag));
+        }
     }
     if (options.tier != "sim" && options.tier != "process" && options.tier != "both") {
         throw UsageError("--tier: is neither sim, process nor both");

@@ -64,7 +64,7 @@ void RealPairs::pair(const std::string& profile, std::uint64_t seed, const Plan&
     keep(outcome, base, false);
     keep(outcome, patch, true);
     if (const auto check = session_.found.decider.suspicious(outcome)) {
-        confirm(session_, sides_, *check, plan);
+        confirm(session_, sides_, *check, plan, {base.results(), patch.results()});
     }
 }
 

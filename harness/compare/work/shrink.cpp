@@ -24,19 +24,19 @@ constexpr std::uint64_t confirm_runs_of_each = 5;
 /// Keeps the first run that fails, or the last. Inconclusive runs are not counted.
 void run_on_base(const CompareSession& session,
                  campaign::Executor& base,
-                 const Plan& plan,
+                 const Results& shrunk,
                  const std::string& directory,
                  compare::KeptFailure& failure) {
     compare::Reproduced& counts = *failure.reproduced;
     const std::uint64_t runs = base.deterministic() ? 1 : confirm_runs_of_each;
     for (std::uint64_t i = 1; i <= runs; ++i) {
         campaign::Trial trial = base.run(
-            plan,
+            shrunk.plan,
             campaign::until_violation(failure.check, session.directory, &session.stop_requests));
         if (session.stop_requests > 0) {
             throw os::Interrupted();
         }
-        const TrialVerdict verdict = trial.verdict(failure.check);
+        const TrialVerdict verdict = trial.verdict(failure.check, effective_classes(shrunk));
         const bool fails = verdict == TrialVerdict::failed;
         if (counts.base_failed == 0 && (fails || i == runs)) {
             trial.keep(directory);
@@ -111,7 +111,7 @@ void shrink_failure(CompareSession& session,
         shrink::to_text(shrink::size_of(failed->observed.plan, operations)));
     failure.directory += "/shrunk";
     failure.reproduced = {.failed = shrunk.confirmed.failed, .runs = shrunk.confirmed.runs};
-    run_on_base(session, sides.base, shrunk.plan, directory + "/shrunk-on-base", failure);
+    run_on_base(session, sides.base, results, directory + "/shrunk-on-base", failure);
 }
 
 void shrink_failures(CompareSession& session,

@@ -100,10 +100,15 @@ void SimulatedPairs::take(JudgedPair& pair) {
     session_.add_metrics(Tier::simulation, pair.base.measured, pair.patch_measured);
     session_.found.decider.add(pair.outcome);
     if (const auto check = session_.found.decider.suspicious(pair.outcome)) {
+        const JudgedRun& failing = pair.patch ? *pair.patch : pair.base;
         // The simulators of the lanes are busy.
         RunnerExecutor base = start(false);
         RunnerExecutor patch = start(true);
-        confirm(session_, {base, patch}, *check, pair.plan);
+        confirm(session_,
+                {base, patch},
+                *check,
+                pair.plan,
+                {pair.base.trial.results(), failing.trial.results()});
     }
     const auto keep = [&](campaign::Trial& trial, bool patch) {
         const std::string directory = session_.keep(pair.outcome, trial.results(), patch);

@@ -50,12 +50,22 @@ std::map<NodeId, Endpoint> client_endpoints(const ServiceNetwork& network, NodeI
     return endpoints;
 }
 
+/// The plan's command replaces node.command, so that compare can run two commands on one
+/// definition.
+services::Description description_of(const Plan& plan) {
+    services::Description service = services::read_description(plan.service, plan.service_file);
+    if (plan.program.size() > 1) {
+        service.command = plan.program;
+    }
+    return service;
+}
+
 class ServiceWiring final : public Wiring {
   public:
     ServiceWiring(boost::asio::io_context& io, const Plan& plan, News news)
         : io_(io),
           plan_(plan),
-          service_(services::read_description(plan.service, plan.service_file)),
+          service_(description_of(plan)),
           news_(std::move(news)),
           logs_(service_),
           network_(make_service_network(plan)),

@@ -320,6 +320,12 @@ store::RowId merge_shards(store::ResultsStore& store, const MergeOrder& order) {
     for (const suite::Cell& cell : order.cells) {
         whole.cells.push_back(cell.name);
     }
+    // A part that ran with other flags or another network has cells that this expansion lacks.
+    for (const auto& [name, source] : ran) {
+        if (std::ranges::find(whole.cells, name) == whole.cells.end()) {
+            whole.cells.push_back(name);
+        }
+    }
     const store::Owner me = this_process();
     const store::RowId id = store.begin_suite(whole, me);
     Merge merge(store, order);

@@ -28,6 +28,26 @@ TEST(TrialVerdict, PassesBesideAnUnrelatedViolation) {
     EXPECT_EQ(trial_verdict(results_of(Behaviour::loses_writes), "no-crash"), TrialVerdict::passed);
 }
 
+TEST(TrialVerdict, AReplayNeedsOnlyTheClassesOfTheFailingRunAndEnoughAnswers) {
+    Results results = results_of(Behaviour::correct);
+    results.checks[3].verdict = checker::Verdict::unknown;
+    results.faults = {{"kill", {.effect = {{"down_ms", 5}}}}, {"transfer", {}}};
+    results.operations.ok = 100;
+    const auto verdict = [&](const FaultClassSet& needed) {
+        return trial_verdict(results, "linearizable", needed);
+    };
+
+    EXPECT_EQ(verdict({"kill"}), TrialVerdict::passed);
+    EXPECT_EQ(verdict({"kill", "transfer"}), TrialVerdict::inconclusive);
+    results.operations.ok = 0;
+    results.final_reads.ok = 1;
+    EXPECT_EQ(verdict({"kill"}), TrialVerdict::inconclusive);
+    results.plan.operations.emplace(1);
+    EXPECT_EQ(verdict({"kill"}), TrialVerdict::passed);
+    results.final_reads.ok = 0;
+    EXPECT_EQ(verdict({"kill"}), TrialVerdict::inconclusive);
+}
+
 TEST(TrialVerdict, IsInconclusiveIfTheRunCouldNotHaveShownTheViolation) {
     using checker::Verdict;
     const std::vector<std::function<void(Results&)>> gaps{

@@ -92,6 +92,43 @@ TEST_F(Environment, ASuiteFallsBackToLoopbackAndTakesFlags) {
                    "partition is not possible with 3 processes of store on the loopback network");
 }
 
+TEST_F(Environment, OnLoopbackNoNodeStaysCutOff) {
+    const Outcome outcome = squall(
+        "run --system ./store.toml --set missing= --nodes 3 --faults none --time-limit 1 --rate 50 "
+        "--heal quorum --network loopback --out run");
+
+    expect_refused(1, outcome, "all nodes are healed");
+    EXPECT_EQ(read("run/history.jsonl").find("a quorum only"), std::string::npos);
+}
+
+TEST_F(Environment, MergeKeepsTheFailureOfAPartThatHadOtherFlags) {
+    ASSERT_EQ(
+        squall(
+            "suite suite.toml --nodes 2 --time-limit 1 --keys 1 --set missing= --network loopback "
+            "--shard 1/1 --store part/suites.db --out part/suite")
+            .code,
+        1);
+
+    expect_refused(1, squall("suite merge suite.toml part --store a.db"), "INVALID", "not run");
+    const Outcome same =
+        squall("suite merge suite.toml part --store b.db --nodes 2 --network loopback");
+    expect_refused(1, same, "INVALID: 1 cells");
+    EXPECT_EQ(same.output.find("not run"), std::string::npos) << same.output;
+}
+
+TEST_F(Environment, CompareRunsEachCommandOnTheServicesDefinition) {
+    const Outcome outcome =
+        squall("compare --system ./store.toml --set missing= --base-cmd '" HTTP_STORE
+               " {host} {client_port}' "
+               "--patch-cmd '" HTTP_STORE
+               " {host} no-port' --nodes 1 --faults none --time-limit 1 --init-timeout 5 --budget "
+               "1s --seed 2 --out out");
+
+    EXPECT_EQ(outcome.code, 2) << outcome.output;
+    EXPECT_TRUE(fs::exists(directory_ + "/out/undecided/patch")) << outcome.output;
+    EXPECT_FALSE(fs::exists(directory_ + "/out/undecided/base")) << outcome.output;
+}
+
 TEST_F(Environment, SystemCheckTakesSettingsOfWhichTheLastCounts) {
     EXPECT_EQ(squall("system check ./store.toml --nodes 1").code, 1);
     EXPECT_EQ(squall("system check ./store.toml --nodes 1 --set missing=x --set missing=").code, 0);

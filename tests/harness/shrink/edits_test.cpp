@@ -63,6 +63,16 @@ TEST(PlanEdits, ANodeGoesWithItsPartOfEveryFault) {
     expect_readable(*smaller);
 }
 
+TEST(PlanEdits, TwoNodesAskForNoClassThatNeedsThree) {
+    Plan plan = some_plan();
+    plan.fault_classes = {"kill", "member", "transfer"};
+
+    const Plan three = without_node(without_node(plan, 1).value(), 1).value();
+
+    EXPECT_EQ(three.fault_classes, plan.fault_classes);
+    EXPECT_EQ(without_node(three, 1).value().fault_classes, std::vector<std::string>{"kill"});
+}
+
 TEST(PlanEdits, AFaultGoesWithItsLastTarget) {
     Plan plan = some_plan();
     plan.faults[0].action = nemesis::KillFault{{3}};

@@ -66,6 +66,13 @@ TEST(Simulate, OneOperationGoesAllTheWayThrough) {
     EXPECT_GE(simulation.record.elapsed, plan.time_limit);
 }
 
+TEST(Simulate, AsksTheFinalReadsInTimeWhenTheRecoveryBoundIsOneElectionTimeout) {
+    Plan plan = calm_plan(1);
+    plan.recovery_bound = plan.timing.election_max;
+
+    EXPECT_EQ(joined(problems(simulate(plan).record)), "");
+}
+
 TEST(Simulate, KeepingMessagesChangesNothing) {
     const Plan plan = calm_plan(1);
 
