@@ -8,20 +8,20 @@ squall_library(squall_raft_node SOURCES
   client_network.cpp
   descriptors.cpp
   event_log.cpp
-  inbox.cpp
-  log_thread.cpp
+  ../runtime/inbox.cpp
+  ../runtime/log_thread.cpp
   metrics.cpp
   metrics_page.cpp
   node.cpp
   outbox.cpp
-  raft_loop.cpp
-  snapshot_thread.cpp
+  ../runtime/raft_loop.cpp
+  ../runtime/snapshot_thread.cpp
   socket_network.cpp
   status.cpp
   stdio_network.cpp
   stdio_start.cpp
   temporary_data.cpp
-  trace_writer.cpp
+  ../runtime/trace_writer.cpp
   DEPS squall_raft_maelstrom squall_raft_net squall_raft_node_options squall_raft_server squall_raft_storage
        Threads::Threads
   THIRD_PARTY Boost::headers fmt::fmt nlohmann_json::nlohmann_json)

@@ -17,9 +17,9 @@
 #include <boost/asio/io_context.hpp>
 
 #include "raft/net/listener.hpp"
-#include "raft/node/inbox.hpp"
 #include "raft/node/metrics.hpp"
 #include "raft/node/options.hpp"
+#include "raft/runtime/inbox.hpp"
 #include "raft/server/client_protocol.hpp"
 
 namespace squall::raft::node {

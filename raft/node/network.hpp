@@ -11,11 +11,11 @@
 
 #include <boost/asio/io_context.hpp>
 
-#include "raft/node/inbox.hpp"
 #include "raft/node/metrics.hpp"
 #include "raft/node/options.hpp"
 #include "raft/node/outbox.hpp"
 #include "raft/node/status.hpp"
+#include "raft/runtime/inbox.hpp"
 
 namespace squall::raft::node {
 

@@ -19,7 +19,7 @@ add_library(
   ${PROJECT_SOURCE_DIR}/harness/report/results_json.cpp
   ${PROJECT_SOURCE_DIR}/harness/report/results_load.cpp
   ${PROJECT_SOURCE_DIR}/raft/net/hello.cpp
-  ${PROJECT_SOURCE_DIR}/raft/node/trace_writer.cpp)
+  ${PROJECT_SOURCE_DIR}/raft/runtime/trace_writer.cpp)
 target_link_libraries(
   fuzz_targets
   PUBLIC squall_test_options squall_history squall_history_formats squall_checker squall_checker_transactions squall_harness squall_harness_systems

@@ -3,7 +3,7 @@
 
 #include "checker/trace/trace.hpp"
 #include "history/visible_text.hpp"
-#include "raft/node/trace_writer.hpp"
+#include "raft/runtime/trace_writer.hpp"
 #include "tests/fuzz/target.hpp"
 
 namespace squall::fuzz {

@@ -23,8 +23,10 @@ MAY_INCLUDE = {
     "raft/server": {"raft", "raft/replica", "raft/zoo"},
     "raft/maelstrom": {"raft", "raft/replica", "raft/server", "raft/zoo"},
     "raft/net": {"raft", "raft/zoo"},
+    "raft/runtime": {"raft", "raft/node", "raft/server", "raft/storage"},
     "raft/api": {"raft", "raft/maelstrom", "raft/net", "raft/storage", "raft/replica", "raft/zoo"},
-    "raft/node": {"raft", "raft/maelstrom", "raft/net", "raft/storage", "raft/replica", "raft/server", "raft/zoo"},
+    "raft/node": {"raft", "raft/maelstrom", "raft/net", "raft/storage", "raft/replica", "raft/runtime", "raft/server",
+                  "raft/zoo"},
     # The face puts the parts together; none of them knows another.
     "checker": {"history", "checker/explain", "checker/models", "checker/search", "checker/zones"},
     "checker/explain": {"history", "checker"},

@@ -1,8 +1,8 @@
 #include <gtest/gtest.h>
 
 #include "raft/node/event_log.hpp"
-#include "raft/node/inbox.hpp"
 #include "raft/node/outbox.hpp"
+#include "raft/runtime/inbox.hpp"
 
 namespace squall::raft::node {
 namespace {

@@ -1,4 +1,4 @@
-#include "raft/node/log_thread.hpp"
+#include "raft/runtime/log_thread.hpp"
 
 #include <iterator>
 #include <utility>

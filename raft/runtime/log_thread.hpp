@@ -11,9 +11,9 @@
 #include <thread>
 #include <vector>
 
-#include "raft/node/inbox.hpp"
 #include "raft/node/metrics.hpp"
 #include "raft/persist.hpp"
+#include "raft/runtime/inbox.hpp"
 #include "raft/storage/storage.hpp"
 
 namespace squall::raft::node {

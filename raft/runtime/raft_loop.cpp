@@ -1,4 +1,4 @@
-#include "raft/node/raft_loop.hpp"
+#include "raft/runtime/raft_loop.hpp"
 
 #include <algorithm>
 #include <system_error>

@@ -7,7 +7,7 @@
 #include <optional>
 #include <thread>
 
-#include "raft/node/inbox.hpp"
+#include "raft/runtime/inbox.hpp"
 #include "raft/server/server.hpp"
 #include "raft/storage/disk.hpp"
 

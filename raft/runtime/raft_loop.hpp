@@ -8,13 +8,13 @@
 #include <cstddef>
 #include <thread>
 
-#include "raft/node/inbox.hpp"
-#include "raft/node/log_thread.hpp"
 #include "raft/node/metrics.hpp"
 #include "raft/node/outbox.hpp"
-#include "raft/node/snapshot_thread.hpp"
 #include "raft/node/status.hpp"
-#include "raft/node/trace_writer.hpp"
+#include "raft/runtime/inbox.hpp"
+#include "raft/runtime/log_thread.hpp"
+#include "raft/runtime/snapshot_thread.hpp"
+#include "raft/runtime/trace_writer.hpp"
 #include "raft/server/server.hpp"
 
 namespace squall::raft::node {

@@ -1,4 +1,4 @@
-#include "raft/node/inbox.hpp"
+#include "raft/runtime/inbox.hpp"
 
 #include <utility>
 

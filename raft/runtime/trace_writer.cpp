@@ -1,4 +1,4 @@
-#include "raft/node/trace_writer.hpp"
+#include "raft/runtime/trace_writer.hpp"
 
 #include <cerrno>
 #include <fcntl.h>

@@ -1,4 +1,4 @@
-#include "raft/node/snapshot_thread.hpp"
+#include "raft/runtime/snapshot_thread.hpp"
 
 #include <sys/resource.h>
 #include <unistd.h>
