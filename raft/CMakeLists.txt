@@ -24,6 +24,7 @@ squall_library(squall_raft SOURCES
 
 add_subdirectory(storage)
 add_subdirectory(replica)
+add_subdirectory(runtime)
 add_subdirectory(server)
 add_subdirectory(maelstrom)
 add_subdirectory(net)

@@ -34,7 +34,7 @@ namespace {
 
 ClientNetwork::ClientNetwork(boost::asio::io_context& io,
                              const Options& options,
-                             Inbox& inbox,
+                             runtime::Inbox& inbox,
                              std::function<std::string()> status,
                              Metrics& metrics)
     : inbox_(inbox),

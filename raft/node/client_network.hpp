@@ -30,7 +30,7 @@ class ClientNetwork {
     /// reply.
     ClientNetwork(boost::asio::io_context& io,
                   const Options& options,
-                  Inbox& inbox,
+                  runtime::Inbox& inbox,
                   std::function<std::string()> status,
                   Metrics& metrics);
 
@@ -84,7 +84,7 @@ class ClientNetwork {
     void adjust_reading(Client& client) const;
     void limit_partial(ClientId id);
 
-    Inbox& inbox_;
+    runtime::Inbox& inbox_;
     std::function<std::string()> status_;
     Metrics& metrics_;
     net::Listener listener_;

@@ -25,7 +25,7 @@ class Network {
     struct Parts {
         boost::asio::io_context& io;
         const Options& options;
-        Inbox& inbox;
+        runtime::Inbox& inbox;
         const StatusBoard& board;
         Metrics& metrics;
         std::function<std::string()> status;        ///< The JSON of a status reply.

@@ -25,16 +25,19 @@
 #include "raft/node/metrics_page.hpp"
 #include "raft/node/network.hpp"
 #include "raft/node/outbox.hpp"
+#include "raft/node/server_host.hpp"
 #include "raft/node/socket_network.hpp"
 #include "raft/node/status.hpp"
 #include "raft/node/stdio_network.hpp"
 #include "raft/node/stdio_start.hpp"
+#include "raft/runtime/clock.hpp"
 #include "raft/runtime/inbox.hpp"
-#include "raft/runtime/log_thread.hpp"
 #include "raft/runtime/raft_loop.hpp"
 #include "raft/runtime/trace_writer.hpp"
 #include "raft/storage/disk_id.hpp"
 #include "raft/storage/posix_disk.hpp"
+#include "raft/storage/snapshot_file.hpp"
+#include "raft/storage/storage.hpp"
 
 namespace squall::raft::node {
 
@@ -57,6 +60,16 @@ constexpr auto leave_patience = std::chrono::seconds(10);
     return directory;
 }
 
+/// A disk that fails ends the process at once: after a failed fsync nothing is known.
+template <typename Work>
+void on_disk(const Work& work) noexcept {
+    try {
+        work();
+    } catch (const storage::DiskError& error) {
+        fatal(exit_disk, error.what());
+    }
+}
+
 using MakeNetwork = std::function<std::unique_ptr<Network>(const Network::Parts&)>;
 
 /// Members stand in the order in which they need each other: the threads come last, so that they
@@ -68,6 +81,7 @@ class Node {
     void run();
 
   private:
+    [[nodiscard]] runtime::RaftLoop::Parts loop_parts();
     void stop(const std::string& why);
     void stop_taking();
     void leave(std::chrono::steady_clock::time_point deadline);
@@ -78,7 +92,7 @@ class Node {
     Options options_;
     Metrics metrics_;
     StatusBoard board_;
-    Inbox inbox_;
+    runtime::Inbox inbox_;
     boost::asio::io_context io_{1};
     boost::asio::signal_set signals_{io_, SIGTERM, SIGINT};
     boost::asio::steady_timer stop_timer_{io_};
@@ -86,11 +100,9 @@ class Node {
     std::unique_ptr<Network> network_;
     storage::PosixDisk disk_;
     storage::Storage storage_;
-    std::optional<TraceWriter> trace_;
-    std::optional<server::Server> server_;  ///< Until the loop has it.
-    std::optional<LogThread> log_;
-    std::optional<SnapshotThread> snapshots_;
-    std::optional<RaftLoop> loop_;
+    std::optional<runtime::TraceWriter> trace_;
+    std::optional<ServerHost> host_;
+    std::optional<runtime::RaftLoop> loop_;
     bool stopping_ = false;
 };
 
@@ -113,23 +125,44 @@ Node::Node(Options options, const MakeNetwork& make_network)
     }
     options_.server.core.disk = storage::identify(disk_, drawn_seed());
     options_.server.snapshots_aside = true;
-    server_.emplace(options_.server, storage_.take_recovered(), monotonic_now());
+    host_.emplace(
+        options_.id,
+        server::Server(options_.server, storage_.take_recovered(), runtime::monotonic_now()),
+        ServerHost::Parts{outbox_, board_, metrics_, network_->unsent_bytes()});
+}
+
+/// Any exception but those of disk and trace is a bug, which `noexcept` turns into an abort.
+runtime::RaftLoop::Parts Node::loop_parts() {
+    return {.inbox = inbox_,
+            .trace = trace_ ? &*trace_ : nullptr,
+            .step = [this](Time now,
+                           auto inputs) noexcept { return host_->step(now, std::move(inputs)); },
+            .next_deadline = [this] { return host_->next_deadline(); },
+            .deliver = [this](server::Output& output) noexcept { host_->deliver(output); },
+            .stopped =
+                [](const std::string& failure) {
+                    if (!failure.empty()) {
+                        fatal(exit_disk, failure);
+                    }
+                },
+            .write =
+                [this](std::span<const Persist> batch) {
+                    on_disk([&] { storage_.write(batch); });
+                    metrics_.persists.add(batch.size());
+                    metrics_.log_writes.add();
+                },
+            .store_snapshot =
+                [this](const Snapshot& snapshot) {
+                    on_disk([&] {
+                        storage::store_snapshot(disk_, snapshot, limits::snapshot_portion_bytes);
+                    });
+                }};
 }
 
 void Node::run() {
     // Nothing comes in before io_ runs.
     network_->start();
-    log_.emplace(storage_, inbox_, metrics_);
-    snapshots_.emplace(disk_, inbox_);
-    const RaftLoop::Parts parts{inbox_,
-                                *log_,
-                                *snapshots_,
-                                outbox_,
-                                trace_ ? &*trace_ : nullptr,
-                                board_,
-                                metrics_,
-                                network_->unsent_bytes()};
-    loop_.emplace(options_.id, std::move(*server_), parts);
+    loop_.emplace(loop_parts());
     network_->carry({});  // Dials the members in the log before the first message is due.
     signals_.async_wait([this](const boost::system::error_code& error, int signal) {
         if (!error) {
@@ -142,8 +175,6 @@ void Node::run() {
     ::pthread_setname_np(::pthread_self(), "raft-net");
     io_.run();
     loop_.reset();
-    snapshots_.reset();
-    log_.reset();
     log_event(options_.id, "stopped");
 }
 
@@ -205,7 +236,7 @@ std::map<std::string, std::uint64_t> Node::gauges() const {
                    {"inbox_bytes", inbox_.waiting_bytes()},
                    {"outbox_bytes", outbox_.waiting_bytes()},
                    {"outbox_reply_bytes", outbox_.reply_bytes()},
-                   {"log_queue_bytes", log_->waiting_bytes()}});
+                   {"log_queue_bytes", loop_->unwritten_bytes()}});
     return gauges;
 }
 

@@ -69,7 +69,7 @@ class StdioNetwork final : public Network {
 
     [[nodiscard]] const std::string& self() const { return names_.name_of(names_.self()); }
 
-    Inbox& inbox_;
+    runtime::Inbox& inbox_;
     const StatusBoard& board_;
     Metrics& metrics_;
     std::function<std::string()> status_;

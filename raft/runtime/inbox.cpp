@@ -2,11 +2,11 @@
 
 #include <utility>
 
-namespace squall::raft::node {
+namespace squall::raft::runtime {
 
 template <typename Item>
 bool Inbox::push(Item item, std::size_t bytes, std::size_t& total) {
-    bytes += sizeof(server::Input);
+    bytes += sizeof(replica::Input);
     {
         const std::scoped_lock lock(mutex_);
         if (total != 0 && total + bytes > max_bytes) {
@@ -20,14 +20,14 @@ bool Inbox::push(Item item, std::size_t bytes, std::size_t& total) {
 }
 
 bool Inbox::push_peer(Envelope envelope, std::size_t bytes) {
-    return push(server::PeerInput{std::move(envelope)}, bytes, peer_bytes_);
+    return push(replica::PeerInput{std::move(envelope)}, bytes, peer_bytes_);
 }
 
 bool Inbox::push_client(replica::ClientInput request, std::size_t bytes) {
     return push(std::move(request), bytes, client_bytes_);
 }
 
-bool Inbox::push_client(server::MembersInput request, std::size_t bytes) {
+bool Inbox::push_client(replica::MembersInput request, std::size_t bytes) {
     return push(std::move(request), bytes, client_bytes_);
 }
 
@@ -39,7 +39,7 @@ void Inbox::push_persisted(PersistId id) {
     changed_.notify_one();
 }
 
-void Inbox::push_snapshot(server::SnapshotInput made) {
+void Inbox::push_snapshot(replica::SnapshotInput made) {
     {
         const std::scoped_lock lock(mutex_);
         made_ = std::move(made);
@@ -47,37 +47,52 @@ void Inbox::push_snapshot(server::SnapshotInput made) {
     changed_.notify_one();
 }
 
-void Inbox::close() {
+void Inbox::wake() {
     {
         const std::scoped_lock lock(mutex_);
-        closed_ = true;
+        woken_ = true;
     }
     changed_.notify_one();
 }
 
-std::optional<std::vector<server::Input>> Inbox::take(Time deadline, bool persisted_only) {
+void Inbox::close(const std::string& failure) {
+    {
+        const std::scoped_lock lock(mutex_);
+        closed_ = true;
+        failure_ = failure_.empty() ? failure : failure_;
+    }
+    changed_.notify_one();
+}
+
+std::string Inbox::failure() const {
+    const std::scoped_lock lock(mutex_);
+    return failure_;
+}
+
+std::optional<std::vector<replica::Input>> Inbox::take(Time deadline, bool persisted_only) {
     std::unique_lock lock(mutex_);
     const auto until = std::chrono::steady_clock::time_point(deadline);
     changed_.wait_until(lock, until, [&] {
-        return closed_ || persisted_ || made_ || (!persisted_only && !inputs_.empty());
+        return closed_ || woken_ || persisted_ || made_ || (!persisted_only && !inputs_.empty());
     });
     if (closed_) {
         return std::nullopt;
     }
-    std::vector<server::Input> taken;
+    woken_ = false;
+    std::vector<replica::Input> taken;
     if (!persisted_only) {
         taken = std::exchange(inputs_, {});
         peer_bytes_ = 0;
         client_bytes_ = 0;
     }
     if (const auto id = std::exchange(persisted_, std::nullopt)) {
-        taken.emplace_back(server::PersistedInput{*id});
+        taken.emplace_back(replica::PersistedInput{*id});
     }
     if (auto made = std::exchange(made_, std::nullopt)) {
         taken.emplace_back(std::move(*made));
     }
     if (taken.empty()) {
-        taken.emplace_back(server::TickInput{});
+        taken.emplace_back(replica::TickInput{});
     }
     return taken;
 }
@@ -87,4 +102,4 @@ std::size_t Inbox::waiting_bytes() const {
     return peer_bytes_ + client_bytes_;
 }
 
-}  // namespace squall::raft::node
+}  // namespace squall::raft::runtime

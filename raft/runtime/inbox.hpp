@@ -9,11 +9,12 @@
 #include <cstddef>
 #include <mutex>
 #include <optional>
+#include <string>
 #include <vector>
 
-#include "raft/server/server.hpp"
+#include "raft/replica/replica.hpp"
 
-namespace squall::raft::node {
+namespace squall::raft::runtime {
 
 class Inbox {
   public:
@@ -24,21 +25,28 @@ class Inbox {
     /// place here, which for small ones is more. False: full, nothing was taken.
     [[nodiscard]] bool push_peer(Envelope envelope, std::size_t bytes);
     [[nodiscard]] bool push_client(replica::ClientInput request, std::size_t bytes);
-    [[nodiscard]] bool push_client(server::MembersInput request, std::size_t bytes);
+    [[nodiscard]] bool push_client(replica::MembersInput request, std::size_t bytes);
 
     /// Never blocks, is never refused: confirmations replace each other.
     void push_persisted(PersistId id);
 
     /// Never blocks, is never refused: there is one at a time.
-    void push_snapshot(server::SnapshotInput made);
+    void push_snapshot(replica::SnapshotInput made);
 
-    /// `take` yields nothing from now on.
-    void close();
+    /// Makes `take` return, with a tick if nothing else waits. For callers with a queue of their
+    /// own.
+    void wake();
+
+    /// `take` yields nothing from now on. The first failure is kept.
+    void close(const std::string& failure = {});
+
+    /// Empty: none.
+    [[nodiscard]] std::string failure() const;
 
     /// Waits for input, but not beyond `deadline`; a tick stands for "nothing came". With
     /// `persisted_only` peers and clients are left waiting. Nothing: closed.
-    [[nodiscard]] std::optional<std::vector<server::Input>> take(Time deadline,
-                                                                 bool persisted_only);
+    [[nodiscard]] std::optional<std::vector<replica::Input>> take(Time deadline,
+                                                                  bool persisted_only);
 
     /// Bytes waiting, of peers and of clients.
     [[nodiscard]] std::size_t waiting_bytes() const;
@@ -49,12 +57,14 @@ class Inbox {
 
     mutable std::mutex mutex_;
     std::condition_variable changed_;
-    std::vector<server::Input> inputs_;
+    std::vector<replica::Input> inputs_;
     std::size_t peer_bytes_ = 0;
     std::size_t client_bytes_ = 0;
     std::optional<PersistId> persisted_;
-    std::optional<server::SnapshotInput> made_;
+    std::optional<replica::SnapshotInput> made_;
+    bool woken_ = false;
     bool closed_ = false;
+    std::string failure_;
 };
 
-}  // namespace squall::raft::node
+}  // namespace squall::raft::runtime

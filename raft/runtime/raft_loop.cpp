@@ -1,119 +1,115 @@
 #include "raft/runtime/raft_loop.hpp"
 
-#include <algorithm>
-#include <system_error>
+#include <exception>
+#include <sys/resource.h>
+#include <unistd.h>
 #include <utility>
-#include <variant>
 
-#include <fmt/format.h>
-#include <fmt/ranges.h>
 #include <pthread.h>
 
 #include "raft/limits.hpp"
-#include "raft/node/event_log.hpp"
+#include "raft/runtime/clock.hpp"
 
-namespace squall::raft::node {
+namespace squall::raft::runtime {
 
-RaftLoop::RaftLoop(NodeId id, server::Server server, const Parts& parts)
-    : id_(id), server_(std::move(server)), parts_(parts) {
-    publish();  // Whoever asks before the first step learns the members, too.
-    thread_ = std::thread([this] { run(); });
+namespace {
+
+constexpr int lowest_priority = 19;
+
+[[nodiscard]] std::size_t size_of(std::span<const Persist> writes) {
+    std::size_t bytes = 0;
+    for (const Persist& write : writes) {
+        bytes += sizeof(Persist);
+        bytes += write.snapshot && !write.snapshot_stored ? write.snapshot->data->size() : 0;
+        for (const Entry& entry : write.append) {
+            bytes += sizeof(Entry) + entry.data.size();
+        }
+    }
+    return bytes;
 }
 
-RaftLoop::~RaftLoop() {
+/// False: `work` threw, and the inbox is closed with that failure.
+template <typename Work>
+bool attempt(Inbox& inbox, const Work& work) {
+    try {
+        work();
+        return true;
+    } catch (const std::exception& error) {
+        inbox.close(*error.what() == '\0' ? "an exception without a message" : error.what());
+        return false;
+    }
+}
+
+}  // namespace
+
+RaftLoop::RaftLoop(Parts parts)
+    : parts_(std::move(parts)),
+      log_("raft-log",
+           [this](const std::vector<Persist>& batch) {
+               return attempt(parts_.inbox, [&] { write(batch); });
+           }),
+      snapshots_("raft-snapshot",
+                 [this](std::vector<replica::SnapshotOrder> orders) {
+                     // A replica orders one snapshot at a time.
+                     return attempt(parts_.inbox, [&] { make_snapshot(std::move(orders.back())); });
+                 }),
+      thread_([this] { run(); }) {}
+
+void RaftLoop::stop() {
     parts_.inbox.close();
-    thread_.join();
+    const std::scoped_lock lock(stop_mutex_);
+    if (thread_.joinable()) {
+        thread_.join();
+    }
+    snapshots_.stop();
+    log_.stop();
 }
 
 void RaftLoop::run() {
     ::pthread_setname_np(::pthread_self(), "raft-loop");
-    step({server::TickInput{}});
-    // While the disk lags, peers and clients wait in the inbox: it fills up and refuses, instead of
-    // the log's queue growing without bound. Timers and confirmations go on.
-    while (auto inputs = parts_.inbox.take(server_.next_deadline(), parts_.log.backlogged())) {
-        step(std::move(*inputs));
-    }
+    attempt(parts_.inbox, [this] {
+        step({replica::TickInput{}});
+        // While the disk lags, peers and clients wait in the inbox: it fills up and refuses,
+        // instead of the log's queue growing without bound. Timers and confirmations go on.
+        while (auto inputs = parts_.inbox.take(parts_.next_deadline(),
+                                               unwritten_bytes() > limits::log_queue_bytes)) {
+            step(std::move(*inputs));
+        }
+    });
+    parts_.stopped(parts_.inbox.failure());
 }
 
-void RaftLoop::step(std::vector<server::Input> inputs) {
-    const Time now = monotonic_now();
-    server::Output output = server_.step(now, std::move(inputs), reply_room());
-    parts_.metrics.values_withheld.add(output.values_withheld);
-    parts_.log.submit(std::move(output.persist));
+void RaftLoop::step(std::vector<replica::Input> inputs) {
+    replica::Output output = parts_.step(monotonic_now(), std::move(inputs));
+    if (!output.persist.empty()) {
+        unwritten_bytes_ += size_of(output.persist);
+        log_.submit(std::move(output.persist));
+    }
     if (output.snapshot) {
-        parts_.snapshots.submit(std::move(*output.snapshot));
+        snapshots_.submit({*std::exchange(output.snapshot, std::nullopt)});
     }
     if (parts_.trace != nullptr) {
-        try {
-            parts_.trace->write(true_now(), output.trace);
-        } catch (const std::system_error& error) {
-            fatal(exit_disk, error.what());
-        }
+        parts_.trace->write(true_now(), output.trace);
     }
-    publish();
-    parts_.outbox.push(output.messages, std::move(output.replies));
-    note(output.trace);
+    parts_.deliver(output);
 }
 
-void RaftLoop::publish() {
-    const bool settled = server_.members_settled();
-    if (!members_ || members_->settled != settled || members_->members != server_.members()) {
-        members_ = std::make_shared<const MembersStatus>(MembersStatus{server_.members(), settled});
-    }
-    const Status status = server_.status();
-    if (status.refusals.lost_entries > 0 && !std::exchange(restored_, true)) {
-        log_event(id_,
-                  "entries that this node acknowledged are missing from its log; was it restored "
-                  "from a backup? It may also have forgotten votes. Stop it, remove it from the "
-                  "cluster (raft-node admin --remove), empty its data directory and start it with "
-                  "--join");
-    }
-    // A node that was replaced properly still gets such messages from outdated candidates.
-    const bool refused =
-        std::exchange(other_disk_, status.refusals.other_disk) < status.refusals.other_disk;
-    if (refused && (status.displaced || (status.last == 0 && status.leader == no_node)) &&
-        !std::exchange(forgotten_, true)) {
-        log_event(id_,
-                  "the members know this node by another disk, on which was what it had promised: "
-                  "it takes no part. Remove it from the cluster (raft-node admin), and let it join "
-                  "again with an empty data directory and --join");
-    }
-    parts_.status.publish({status, members_, server_.applied(), server_.applied_hash()});
+void RaftLoop::write(std::span<const Persist> batch) {
+    parts_.write(batch);
+    unwritten_bytes_ -= size_of(batch);
+    parts_.inbox.push_persisted(batch.back().id);
 }
 
-std::size_t RaftLoop::reply_room() const {
-    // Replies that are just being moved from the one to the other are missing in both, once.
-    const std::size_t taken = parts_.outbox.reply_bytes() + parts_.client_unsent_bytes.load();
-    return limits::reply_bytes - std::min(taken, limits::reply_bytes);
-}
-
-void RaftLoop::note(const std::vector<TraceEvent>& events) {
-    for (const TraceEvent& event : events) {
-        if (const auto* role = std::get_if<RoleTrace>(&event)) {
-            log_event(id_,
-                      fmt::format(
-                          "{} term={} leader={}", to_string(role->role), role->term, role->leader));
-            if (role->role == Role::leader) {
-                log_event(id_, fmt::format("became leader of term {}", role->term));
-            }
-        } else if (const auto* change = std::get_if<ConfigurationTrace>(&event)) {
-            log_event(id_,
-                      fmt::format("members index={} voters={} outgoing={} learners={}",
-                                  change->index,
-                                  fmt::join(change->members->voters, ","),
-                                  fmt::join(change->members->outgoing, ","),
-                                  fmt::join(non_voters(change->members), ",")));
-        } else if (const auto* snapshot = std::get_if<SnapshotTrace>(&event)) {
-            (snapshot->installed ? parts_.metrics.snapshots_installed
-                                 : parts_.metrics.snapshots_taken)
-                .add();
-            log_event(id_,
-                      fmt::format("{} term={} index={}",
-                                  snapshot->installed ? "snapshot_installed" : "snapshot_taken",
-                                  snapshot->last.term,
-                                  snapshot->last.index));
-        }
+void RaftLoop::make_snapshot(replica::SnapshotOrder order) {
+    // This affects the calling thread alone. Where processors are few, those that serve go first.
+    ::setpriority(PRIO_PROCESS, static_cast<id_t>(::gettid()), lowest_priority);
+    Snapshot snapshot = replica::make_snapshot(order);
+    order.state.reset();
+    const bool stored = parts_.store_snapshot != nullptr;
+    if (stored) {
+        parts_.store_snapshot(snapshot);
     }
+    parts_.inbox.push_snapshot({std::move(snapshot), stored});
 }
 
-}  // namespace squall::raft::node
+}  // namespace squall::raft::runtime

@@ -1,63 +1,75 @@
-// The thread that owns the replica: hands it everything that waits, then carries out what follows
-// from it, in the order persist, trace, send. Nobody else touches the server.
+// The threads that drive a replica. The loop takes everything that waits in the inbox, steps, and
+// carries out the output in the order persist, trace, send. The log thread makes queued writes
+// durable together, and the snapshot thread encodes copies of the state.
 //
 // Invariant: an event is in the trace file before anything that others can see because of it.
 #pragma once
 
 #include <atomic>
 #include <cstddef>
+#include <functional>
+#include <mutex>
+#include <span>
+#include <string>
 #include <thread>
+#include <vector>
 
-#include "raft/node/metrics.hpp"
-#include "raft/node/outbox.hpp"
-#include "raft/node/status.hpp"
+#include "raft/replica/replica.hpp"
 #include "raft/runtime/inbox.hpp"
-#include "raft/runtime/log_thread.hpp"
-#include "raft/runtime/snapshot_thread.hpp"
 #include "raft/runtime/trace_writer.hpp"
-#include "raft/server/server.hpp"
+#include "raft/runtime/worker.hpp"
 
-namespace squall::raft::node {
+namespace squall::raft::runtime {
 
 class RaftLoop {
   public:
-    /// What the loop works with; all of it outlives the loop.
+    /// All of it outlives the loop. An exception on any thread ends the loop for good, because a
+    /// node that does not know what its disk holds must promise nothing.
     struct Parts {
         Inbox& inbox;
-        LogThread& log;
-        SnapshotThread& snapshots;
-        Outbox& outbox;
-        TraceWriter* trace;  ///< Null: no trace.
-        StatusBoard& status;
-        Metrics& metrics;
-        /// What clients have not taken yet; written by the network thread.
-        const std::atomic<std::size_t>& client_unsent_bytes;
+        TraceWriter* trace = nullptr;  ///< Null: no trace.
+
+        /// These four run on the loop's thread. `step` and `next_deadline` are the replica's.
+        std::function<replica::Output(Time, std::vector<replica::Input>)> step;
+        std::function<Time()> next_deadline;
+        /// Sends messages and replies; the writes are queued and the trace is written by then.
+        std::function<void(replica::Output&)> deliver;
+        /// The last call; must not throw. `failure` is empty after a regular stop.
+        std::function<void(const std::string& failure)> stopped;
+
+        /// Runs on the log thread, and returns when the writes are durable.
+        std::function<void(std::span<const Persist>)> write;
+        /// Runs on the snapshot thread, concurrently with `write`. Empty: `write` stores snapshots.
+        std::function<void(const Snapshot&)> store_snapshot{};
     };
 
-    /// Starts the thread.
-    RaftLoop(NodeId id, server::Server server, const Parts& parts);
+    /// Starts the threads.
+    explicit RaftLoop(Parts parts);
 
-    /// Closes the inbox and joins.
-    ~RaftLoop();
+    ~RaftLoop() { stop(); }
 
     RaftLoop(const RaftLoop&) = delete;
     RaftLoop& operator=(const RaftLoop&) = delete;
 
+    /// Closes the inbox, finishes queued writes and joins. Any thread but these three may call it,
+    /// repeatedly.
+    void stop();
+
+    /// Bytes that are queued for the log or being written.
+    [[nodiscard]] std::size_t unwritten_bytes() const { return unwritten_bytes_.load(); }
+
   private:
     void run();
-    void step(std::vector<server::Input> inputs);
-    [[nodiscard]] std::size_t reply_room() const;
-    void note(const std::vector<TraceEvent>& events);
-    void publish();
+    void step(std::vector<replica::Input> inputs);
+    void write(std::span<const Persist> batch);
+    void make_snapshot(replica::SnapshotOrder order);
 
-    NodeId id_;
-    server::Server server_;
     Parts parts_;
-    std::shared_ptr<const MembersStatus> members_;  ///< As last published.
-    bool forgotten_ = false;                        ///< It has said that it lost its disk.
-    std::uint64_t other_disk_ = 0;                  ///< Refusals::other_disk after the last step.
-    bool restored_ = false;  ///< The warning about lost entries has been logged.
-    std::thread thread_;     ///< Last: uses all of the above.
+    std::atomic<std::size_t> unwritten_bytes_ = 0;
+    std::mutex stop_mutex_;  ///< Only one caller can join a thread.
+    Worker<Persist> log_;
+    Worker<replica::SnapshotOrder> snapshots_;
+    std::thread thread_;  ///< Last: uses all of the above.
 };
 
-}  // namespace squall::raft::node
+}  // namespace squall::raft::runtime

@@ -13,7 +13,7 @@
 
 #include "raft/membership.hpp"
 
-namespace squall::raft::node {
+namespace squall::raft::runtime {
 
 namespace {
 
@@ -203,4 +203,4 @@ void TraceWriter::write_all(std::string_view bytes) {
     }
 }
 
-}  // namespace squall::raft::node
+}  // namespace squall::raft::runtime

@@ -10,7 +10,7 @@
 
 #include "raft/trace.hpp"
 
-namespace squall::raft::node {
+namespace squall::raft::runtime {
 
 /// Which life of which node an event belongs to.
 struct TraceSource {
@@ -52,4 +52,4 @@ class TraceWriter {
     std::string buffer_;
 };
 
-}  // namespace squall::raft::node
+}  // namespace squall::raft::runtime

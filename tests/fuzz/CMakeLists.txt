@@ -18,12 +18,11 @@ add_library(
   wal_target.cpp
   ${PROJECT_SOURCE_DIR}/harness/report/results_json.cpp
   ${PROJECT_SOURCE_DIR}/harness/report/results_load.cpp
-  ${PROJECT_SOURCE_DIR}/raft/net/hello.cpp
-  ${PROJECT_SOURCE_DIR}/raft/runtime/trace_writer.cpp)
+  ${PROJECT_SOURCE_DIR}/raft/net/hello.cpp)
 target_link_libraries(
   fuzz_targets
   PUBLIC squall_test_options squall_history squall_history_formats squall_checker squall_checker_transactions squall_harness squall_harness_systems
-         squall_raft_server squall_raft_storage
+         squall_raft_runtime squall_raft_server squall_raft_storage
   PRIVATE fmt::fmt nlohmann_json::nlohmann_json)
 
 squall_test(

@@ -29,7 +29,7 @@ bool run_trace(std::string_view text) {
 
 std::vector<std::string> trace_seeds() {
     using namespace raft;  // NOLINT(google-build-using-namespace)
-    const node::TraceSource source{2, 1};
+    const runtime::TraceSource source{2, 1};
     const std::vector<TraceEvent> events{InitTrace{{1, 0}, {1, 4}, {1, 6}, 0xabc},
                                          HardStateTrace{{2, 2}},
                                          RoleTrace{Role::leader, 2, 2},
@@ -39,9 +39,9 @@ std::vector<std::string> trace_seeds() {
                                          ApplyTrace{5, {1, 1, 2, 2}, {1, 2, 3, 4}},
                                          SnapshotTrace{true, {2, 20}, 77},
                                          AppendTrace{21, {2}}};
-    std::string text = node::format_trace_header(source);
+    std::string text = runtime::format_trace_header(source);
     for (std::size_t i = 0; i < events.size(); ++i) {
-        node::append_trace_line(text, source, i, Time(100 * i), events[i]);
+        runtime::append_trace_line(text, source, i, Time(100 * i), events[i]);
     }
     return {text, text + "{\"seq\":9"};
 }

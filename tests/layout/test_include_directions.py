@@ -23,7 +23,7 @@ MAY_INCLUDE = {
     "raft/server": {"raft", "raft/replica", "raft/zoo"},
     "raft/maelstrom": {"raft", "raft/replica", "raft/server", "raft/zoo"},
     "raft/net": {"raft", "raft/zoo"},
-    "raft/runtime": {"raft", "raft/node", "raft/server", "raft/storage"},
+    "raft/runtime": {"raft", "raft/replica"},
     "raft/api": {"raft", "raft/maelstrom", "raft/net", "raft/storage", "raft/replica", "raft/zoo"},
     "raft/node": {"raft", "raft/maelstrom", "raft/net", "raft/storage", "raft/replica", "raft/runtime", "raft/server",
                   "raft/zoo"},

@@ -1,11 +1,13 @@
 #include <gtest/gtest.h>
 
-#include "raft/node/event_log.hpp"
 #include "raft/node/outbox.hpp"
+#include "raft/runtime/clock.hpp"
 #include "raft/runtime/inbox.hpp"
 
 namespace squall::raft::node {
 namespace {
+
+using runtime::Inbox;
 
 constexpr Time long_ago{1};
 
@@ -68,7 +70,27 @@ TEST(Inbox, YieldsNothingOnceClosed) {
     Inbox inbox;
     inbox.close();
 
-    EXPECT_FALSE(inbox.take(monotonic_now() + std::chrono::hours(1), false));
+    EXPECT_FALSE(inbox.take(runtime::monotonic_now() + std::chrono::hours(1), false));
+}
+
+TEST(Inbox, AWakeUpYieldsATickBeforeTheDeadline) {
+    Inbox inbox;
+    inbox.wake();
+
+    const auto taken = inbox.take(Time::max(), true);
+
+    ASSERT_TRUE(taken);
+    EXPECT_TRUE(std::holds_alternative<server::TickInput>(taken->front()));
+}
+
+TEST(Inbox, KeepsTheFirstFailure) {
+    Inbox inbox;
+
+    inbox.close();
+    inbox.close("first");
+    inbox.close("second");
+
+    EXPECT_EQ(inbox.failure(), "first");
 }
 
 TEST(Outbox, WakesOncePerTake) {

@@ -7,10 +7,11 @@
 
 #include "tests/raft/node/node_process.hpp"
 
-namespace squall::raft::node {
+namespace squall::raft::runtime {
 namespace {
 
 using nlohmann::json;
+namespace test = node::test;
 
 std::string line(const TraceEvent& event) {
     std::string out;
@@ -92,4 +93,4 @@ TEST(TraceWriter, EveryLifeGetsTheNextFile) {
 }
 
 }  // namespace
-}  // namespace squall::raft::node
+}  // namespace squall::raft::runtime
