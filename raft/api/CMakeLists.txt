@@ -22,7 +22,8 @@ squall_library(squall_raft_api SOURCES
   raft.cpp
   submissions.cpp
   tcp_transport.cpp
-  DEPS squall_raft_replica squall_raft_maelstrom squall_raft_net squall_raft_storage Threads::Threads
+  DEPS squall_raft_replica squall_raft_maelstrom squall_raft_net squall_raft_runtime squall_raft_storage
+       Threads::Threads
   THIRD_PARTY Boost::headers fmt::fmt nlohmann_json::nlohmann_json
   INSTALL raft)
 

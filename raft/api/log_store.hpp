@@ -22,7 +22,8 @@ class LogStore {
     [[nodiscard]] virtual Recovered recover() = 0;
 
     /// Returns when all of it is durable, in this order. Throws when that fails: the node then
-    /// stops for good, because it no longer knows what it has promised.
+    /// stops for good, because it no longer knows what it has promised. One thread calls it at a
+    /// time, concurrently with the state machine, the transport and the callbacks of the node.
     virtual void write(std::span<const Persist> writes) = 0;
 
     /// Tells this disk from every other, so that a node that lost its own is noticed. 0: unknown.

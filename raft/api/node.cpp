@@ -1,15 +1,13 @@
 #include "raft/api/node.hpp"
 
 #include <algorithm>
-#include <condition_variable>
 #include <deque>
+#include <iterator>
 #include <map>
 #include <mutex>
-#include <thread>
+#include <optional>
 #include <tuple>
 #include <utility>
-
-#include <pthread.h>
 
 #include "raft/api/batch.hpp"
 #include "raft/api/drawn.hpp"
@@ -17,6 +15,7 @@
 #include "raft/api/payload_bytes.hpp"
 #include "raft/replica/applied_state.hpp"
 #include "raft/replica/command.hpp"
+#include "raft/runtime/raft_loop.hpp"
 
 namespace squall::raft::api {
 
@@ -34,6 +33,7 @@ constexpr replica::RequestToken submission = 0;
     // Every member runs this program or a later one, so nothing has to wait for them to say so.
     config.core.begins_at = newest_level;
     config.core.traces = false;
+    config.snapshots_aside = true;
     return config;
 }
 
@@ -76,43 +76,40 @@ class Node::Impl {
         replica::RequestToken token = 0;
     };
 
-    /// What waits for the node's thread.
-    struct Inbox {
+    /// Requests that wait for the node's thread.
+    struct Requests {
         std::vector<replica::Input> inputs;
         std::vector<Submitted> submitted;
-        std::size_t peer_bytes = 0;
     };
 
-    void run();
-    [[nodiscard]] std::optional<Inbox> take(Time deadline);
-    [[nodiscard]] bool step(Inbox inbox);
-    [[nodiscard]] bool write(std::span<const Persist> writes);
+    [[nodiscard]] Time next_deadline() const;
+    [[nodiscard]] replica::Output step(Time now, std::vector<replica::Input> inputs);
+    void take_requests(std::vector<replica::Input>& inputs);
+    void deliver(const replica::Output& output);
     void answer(const replica::ClientReply& reply);
     void ask_again(Time now, std::vector<replica::Input>& inputs);
     void tell();
-    void give_up();
-    void receive(Envelope message);
-    /// False: it is refused at once, for nothing more fits.
-    [[nodiscard]] bool reserve(std::size_t bytes);
+    void give_up(const std::string& failure);
+    /// Unless the request is refused, calls `add` under the mutex and wakes the node's thread.
+    void enqueue(std::size_t bytes, Done done, const std::function<void(Done)>& add);
     /// `done`, once what was reserved has been given back.
     [[nodiscard]] Done released(std::size_t bytes, Done done);
 
     NodeParts parts_;
     replica::Replica replica_;
     Submissions submissions_{drawn()};
-    std::deque<Retry> retries_;         ///< In the order of their times.
-    std::optional<PersistId> durable_;  ///< Not yet told to the replica.
+    std::deque<Retry> retries_;  ///< In the order of their times.
     LogId told_applied_;
+    runtime::Inbox inbox_;
 
     mutable std::mutex mutex_;
-    std::condition_variable changed_;
-    Inbox inbox_;
+    Requests requests_;
     std::size_t unanswered_bytes_ = 0;  ///< Of requests, wherever they wait.
     std::map<replica::RequestToken, Asked> asked_;
     replica::RequestToken tokens_ = submission;
     NodeStatus status_;
     bool stopping_ = false;
-    std::thread thread_;  ///< Last: uses all of the above.
+    std::optional<runtime::RaftLoop> loop_;  ///< Last: uses all of the above.
 };
 
 Node::Impl::Impl(NodeParts parts)
@@ -122,31 +119,38 @@ Node::Impl::Impl(NodeParts parts)
           [make = parts_.make_state_machine] { return std::make_unique<BatchMachine>(make()); },
           parts_.log.recover(),
           monotonic_now()) {
-    parts_.transport.start([this](Envelope message) { receive(std::move(message)); });
-    thread_ = std::thread([this] { run(); });
+    parts_.transport.start([this](Envelope message) {
+        const std::size_t bytes = payload_bytes(message.message);
+        // A message that finds no room is lost, as on any network.
+        static_cast<void>(inbox_.push_peer(std::move(message), bytes));
+    });
+    loop_.emplace(
+        runtime::RaftLoop::Parts{.inbox = inbox_,
+                                 .step = std::bind_front(&Impl::step, this),
+                                 .next_deadline = std::bind_front(&Impl::next_deadline, this),
+                                 .deliver = std::bind_front(&Impl::deliver, this),
+                                 .stopped = std::bind_front(&Impl::give_up, this),
+                                 .write = std::bind_front(&LogStore::write, &parts_.log)});
 }
 
 void Node::Impl::stop() {
     parts_.transport.stop();
-    {
-        const std::scoped_lock lock(mutex_);
-        stopping_ = true;
-    }
-    changed_.notify_one();
-    if (thread_.joinable()) {
-        thread_.join();
-    }
+    loop_->stop();
 }
 
 // ---- on any thread
 
-bool Node::Impl::reserve(std::size_t bytes) {
-    const bool fits = unanswered_bytes_ == 0 || unanswered_bytes_ + bytes <= limits::inbox_bytes;
-    if (stopping_ || !fits) {
-        return false;
+void Node::Impl::enqueue(std::size_t bytes, Done done, const std::function<void(Done)>& add) {
+    std::unique_lock lock(mutex_);
+    const bool stopped = stopping_;
+    if (stopped || (unanswered_bytes_ != 0 && unanswered_bytes_ + bytes > limits::inbox_bytes)) {
+        lock.unlock();
+        done(refusal(ReplyStatus::overloaded, stopped ? "the node has stopped" : "too much waits"));
+        return;
     }
     unanswered_bytes_ += bytes;
-    return true;
+    add(released(bytes, std::move(done)));
+    inbox_.wake();
 }
 
 Done Node::Impl::released(std::size_t bytes, Done done) {
@@ -160,37 +164,19 @@ Done Node::Impl::released(std::size_t bytes, Done done) {
 }
 
 void Node::Impl::submit(std::string command, Done done) {
-    const std::size_t bytes = command.size() + sizeof(Submitted);
-    bool stopped = false;
-    {
-        const std::scoped_lock lock(mutex_);
-        stopped = stopping_;
-        if (reserve(bytes)) {
-            inbox_.submitted.push_back({std::move(command), released(bytes, std::move(done))});
-            changed_.notify_one();
-            return;
-        }
-    }
-    done(refusal(ReplyStatus::overloaded, stopped ? "the node has stopped" : "too much waits"));
+    enqueue(command.size() + sizeof(Submitted), std::move(done), [&](Done accepted) {
+        requests_.submitted.push_back({std::move(command), std::move(accepted)});
+    });
 }
 
 void Node::Impl::ask(std::size_t bytes,
                      Done done,
                      const std::function<replica::Input(replica::RequestToken)>& make) {
-    bytes += sizeof(replica::Input);
-    bool stopped = false;
-    {
-        const std::scoped_lock lock(mutex_);
-        stopped = stopping_;
-        if (reserve(bytes)) {
-            const replica::RequestToken token = ++tokens_;
-            asked_.emplace(token, Asked{released(bytes, std::move(done))});
-            inbox_.inputs.push_back(make(token));
-            changed_.notify_one();
-            return;
-        }
-    }
-    done(refusal(ReplyStatus::overloaded, stopped ? "the node has stopped" : "too much waits"));
+    enqueue(bytes + sizeof(replica::Input), std::move(done), [&](Done accepted) {
+        const replica::RequestToken token = ++tokens_;
+        asked_.emplace(token, Asked{std::move(accepted)});
+        requests_.inputs.push_back(make(token));
+    });
 }
 
 void Node::Impl::query(replica::Question question, Done done) {
@@ -203,21 +189,6 @@ void Node::Impl::query(replica::Question question, Done done) {
     });
 }
 
-void Node::Impl::receive(Envelope message) {
-    const std::size_t bytes = payload_bytes(message.message);
-    {
-        const std::scoped_lock lock(mutex_);
-        // A message that finds no room is lost, as on any network.
-        if (stopping_ ||
-            (inbox_.peer_bytes != 0 && inbox_.peer_bytes + bytes > limits::inbox_bytes)) {
-            return;
-        }
-        inbox_.peer_bytes += bytes;
-        inbox_.inputs.emplace_back(replica::PeerInput{std::move(message)});
-    }
-    changed_.notify_one();
-}
-
 NodeStatus Node::Impl::status() const {
     const std::scoped_lock lock(mutex_);
     return status_;
@@ -225,48 +196,34 @@ NodeStatus Node::Impl::status() const {
 
 // ---- on the node's thread
 
-void Node::Impl::run() {
-    ::pthread_setname_np(::pthread_self(), "raft-node");
-    bool goes_on = step({});
-    while (goes_on) {
-        Time deadline = std::min(replica_.next_deadline(), submissions_.next_deadline());
-        if (!retries_.empty()) {
-            deadline = std::min(deadline, retries_.front().at);
-        }
-        std::optional<Inbox> inbox = take(durable_ ? Time::min() : deadline);
-        goes_on = inbox && step(std::move(*inbox));
-    }
-    give_up();
+Time Node::Impl::next_deadline() const {
+    const Time retry = retries_.empty() ? Time::max() : retries_.front().at;
+    return std::min({replica_.next_deadline(), submissions_.next_deadline(), retry});
 }
 
-std::optional<Node::Impl::Inbox> Node::Impl::take(Time deadline) {
-    std::unique_lock lock(mutex_);
-    const auto something = [this] {
-        return stopping_ || !inbox_.inputs.empty() || !inbox_.submitted.empty();
-    };
-    while (!something() && monotonic_now() < deadline) {
-        // An hour from now stands for the end of time, which the library's sum would overflow.
-        changed_.wait_for(lock,
-                          std::min<Duration>(deadline - monotonic_now(), std::chrono::hours(1)));
-    }
-    return stopping_ ? std::nullopt : std::optional(std::exchange(inbox_, {}));
-}
-
-bool Node::Impl::step(Inbox inbox) {
-    const Time now = monotonic_now();
-    std::vector<replica::Input> inputs = std::move(inbox.inputs);
-    if (const std::optional<PersistId> durable = std::exchange(durable_, std::nullopt)) {
-        inputs.emplace_back(replica::PersistedInput{*durable});
-    }
+replica::Output Node::Impl::step(Time now, std::vector<replica::Input> inputs) {
+    take_requests(inputs);
     ask_again(now, inputs);
-    for (Submitted& submitted : inbox.submitted) {
-        submissions_.add(std::move(submitted.command), std::move(submitted.done));
-    }
     if (std::optional<std::string> entry = submissions_.next(now)) {
         inputs.emplace_back(
             replica::ClientInput{submission, replica::Proposal{std::move(*entry), true}});
     }
-    const replica::Output output = replica_.step(now, std::move(inputs));
+    return replica_.step(now, std::move(inputs));
+}
+
+void Node::Impl::take_requests(std::vector<replica::Input>& inputs) {
+    Requests requests;
+    {
+        const std::scoped_lock lock(mutex_);
+        requests = std::exchange(requests_, {});
+    }
+    std::ranges::move(requests.inputs, std::back_inserter(inputs));
+    for (Submitted& submitted : requests.submitted) {
+        submissions_.add(std::move(submitted.command), std::move(submitted.done));
+    }
+}
+
+void Node::Impl::deliver(const replica::Output& output) {
     for (const Envelope& message : output.messages) {
         parts_.transport.send(message);
     }
@@ -274,23 +231,6 @@ bool Node::Impl::step(Inbox inbox) {
     for (const replica::ClientReply& reply : output.replies) {
         answer(reply);
     }
-    return write(output.persist);
-}
-
-bool Node::Impl::write(std::span<const Persist> writes) {
-    if (writes.empty()) {
-        return true;
-    }
-    try {
-        parts_.log.write(writes);
-    } catch (const std::exception& error) {
-        // What is on the disk is not known any more, so this node must promise nothing.
-        const std::scoped_lock lock(mutex_);
-        status_.failure = error.what();
-        return false;
-    }
-    durable_ = writes.back().id;
-    return true;
 }
 
 void Node::Impl::answer(const replica::ClientReply& reply) {
@@ -351,24 +291,22 @@ void Node::Impl::tell() {
     }
 }
 
-void Node::Impl::give_up() {
+void Node::Impl::give_up(const std::string& failure) {
     std::map<replica::RequestToken, Asked> asked;
-    Inbox inbox;
     {
         const std::scoped_lock lock(mutex_);
         stopping_ = true;
+        status_.failure = failure;
         asked = std::exchange(asked_, {});
-        inbox = std::exchange(inbox_, {});
     }
-    for (Submitted& submitted : inbox.submitted) {
-        submissions_.add(std::move(submitted.command), std::move(submitted.done));
-    }
+    std::vector<replica::Input> dropped;  // Their callers are in `asked`.
+    take_requests(dropped);
     submissions_.give_up();
     for (const auto& [token, one] : asked) {
         one.done(refusal(ReplyStatus::unknown, "the node has stopped"));
     }
-    if (const NodeStatus last = status(); !last.failure.empty() && parts_.on_status) {
-        parts_.on_status(last);
+    if (!failure.empty() && parts_.on_status) {
+        parts_.on_status(status());
     }
 }
 

@@ -1,6 +1,6 @@
-// A member of a cluster that replicates your state machine: a thread that drives a replica, and
-// what it needs from outside, each of which can be your own. The other faces of raft/api stand on
-// it.
+// A member of a cluster that replicates your state machine: the threads that drive a replica, and
+// what it needs from outside, each of which can be your own. `Broadcaster`, `Member` and `Raft`
+// stand on it.
 //
 //     MemoryLogStore log;                                   // or DiskLogStore, or yours
 //     Node node({config, log, transport, make_my_state_machine});
@@ -8,7 +8,8 @@
 //     node.query("any bytes").get();                        // linearizable
 //
 // Everything may be called on any thread. `Done` and the two callbacks run on the node's thread:
-// they must return soon, and may call the node, but not wait for it.
+// they must return soon, and may call the node, but not wait for it. The log is written on a second
+// thread, and a third takes snapshots of state machines that implement `copy`.
 #pragma once
 
 #include <functional>

@@ -1,5 +1,6 @@
 #include "raft/runtime/inbox.hpp"
 
+#include <algorithm>
 #include <utility>
 
 namespace squall::raft::runtime {
@@ -71,7 +72,7 @@ std::string Inbox::failure() const {
 
 std::optional<std::vector<replica::Input>> Inbox::take(Time deadline, bool persisted_only) {
     std::unique_lock lock(mutex_);
-    const auto until = std::chrono::steady_clock::time_point(deadline);
+    const auto until = std::chrono::steady_clock::time_point(std::max(deadline, Time{}));
     changed_.wait_until(lock, until, [&] {
         return closed_ || woken_ || persisted_ || made_ || (!persisted_only && !inputs_.empty());
     });

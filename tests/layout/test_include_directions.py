@@ -24,7 +24,7 @@ MAY_INCLUDE = {
     "raft/maelstrom": {"raft", "raft/replica", "raft/server", "raft/zoo"},
     "raft/net": {"raft", "raft/zoo"},
     "raft/runtime": {"raft", "raft/replica"},
-    "raft/api": {"raft", "raft/maelstrom", "raft/net", "raft/storage", "raft/replica", "raft/zoo"},
+    "raft/api": {"raft", "raft/maelstrom", "raft/net", "raft/storage", "raft/replica", "raft/runtime", "raft/zoo"},
     "raft/node": {"raft", "raft/maelstrom", "raft/net", "raft/storage", "raft/replica", "raft/runtime", "raft/server",
                   "raft/zoo"},
     # The face puts the parts together; none of them knows another.
