@@ -27,12 +27,14 @@ namespace {
 /// Of the node's own submissions.
 constexpr replica::RequestToken submission = 0;
 
-[[nodiscard]] replica::ReplicaConfig completed(replica::ReplicaConfig config, DiskId disk) {
+[[nodiscard]] replica::ReplicaConfig completed(replica::ReplicaConfig config,
+                                               DiskId disk,
+                                               bool traces) {
     config.core.seed = config.core.seed == 0 ? drawn() : config.core.seed;
     config.core.disk = disk;
     // Every member runs this program or a later one, so nothing has to wait for them to say so.
     config.core.begins_at = newest_level;
-    config.core.traces = false;
+    config.core.traces = traces;
     config.snapshots_aside = true;
     return config;
 }
@@ -96,6 +98,7 @@ class Node::Impl {
     [[nodiscard]] Done released(std::size_t bytes, Done done);
 
     NodeParts parts_;
+    std::unique_ptr<runtime::TraceWriter> trace_;  ///< Null: no trace.
     replica::Replica replica_;
     Submissions submissions_{drawn()};
     std::deque<Retry> retries_;  ///< In the order of their times.
@@ -114,8 +117,11 @@ class Node::Impl {
 
 Node::Impl::Impl(NodeParts parts)
     : parts_(std::move(parts)),
+      trace_(parts_.config.core.traces
+                 ? runtime::TraceWriter::from_environment(parts_.config.core.id)
+                 : nullptr),
       replica_(
-          completed(parts_.config, parts_.log.disk()),
+          completed(parts_.config, parts_.log.disk(), trace_ != nullptr),
           [make = parts_.make_state_machine] { return std::make_unique<BatchMachine>(make()); },
           parts_.log.recover(),
           monotonic_now()) {
@@ -126,6 +132,7 @@ Node::Impl::Impl(NodeParts parts)
     });
     loop_.emplace(
         runtime::RaftLoop::Parts{.inbox = inbox_,
+                                 .trace = trace_.get(),
                                  .step = std::bind_front(&Impl::step, this),
                                  .next_deadline = std::bind_front(&Impl::next_deadline, this),
                                  .deliver = std::bind_front(&Impl::deliver, this),
@@ -292,6 +299,7 @@ void Node::Impl::tell() {
 }
 
 void Node::Impl::give_up(const std::string& failure) {
+    trace_.reset();  // The next incarnation may start while this object still exists.
     std::map<replica::RequestToken, Asked> asked;
     {
         const std::scoped_lock lock(mutex_);

@@ -10,6 +10,9 @@
 // Everything may be called on any thread. `Done` and the two callbacks run on the node's thread:
 // they must return soon, and may call the node, but not wait for it. The log is written on a second
 // thread, and a third takes snapshots of state machines that implement `copy`.
+//
+// The node writes a trace (docs/reference/trace-format.md) if SQUALL_TRACE_DIR is set, unless
+// `core.traces` is false or another running node writes there.
 #pragma once
 
 #include <functional>

@@ -1,9 +1,11 @@
 #include "raft/runtime/trace_writer.hpp"
 
 #include <cerrno>
+#include <cstdlib>
 #include <fcntl.h>
 #include <filesystem>
 #include <iterator>
+#include <sys/file.h>
 #include <system_error>
 #include <type_traits>
 #include <unistd.h>
@@ -178,6 +180,31 @@ TraceWriter::TraceWriter(const std::string& directory, NodeId node) : source_{no
 
 TraceWriter::~TraceWriter() {
     ::close(file_);
+    if (directory_lock_ >= 0) {
+        ::close(directory_lock_);
+    }
+}
+
+std::unique_ptr<TraceWriter> TraceWriter::from_environment(NodeId node) {
+    const char* directory = std::getenv("SQUALL_TRACE_DIR");
+    if (directory == nullptr || *directory == '\0') {
+        return nullptr;
+    }
+    std::filesystem::create_directories(directory);
+    const int lock = ::open(directory, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+    try {
+        // A file system without locks still gets its trace.
+        if (::flock(lock, LOCK_EX | LOCK_NB) == 0 || errno != EWOULDBLOCK) {
+            auto writer = std::make_unique<TraceWriter>(directory, node);
+            writer->directory_lock_ = lock;
+            return writer;
+        }
+    } catch (...) {
+        ::close(lock);
+        throw;
+    }
+    ::close(lock);
+    return nullptr;
 }
 
 void TraceWriter::write(Time now, std::span<const TraceEvent> events) {

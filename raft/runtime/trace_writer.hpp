@@ -5,6 +5,7 @@
 #pragma once
 
 #include <cstdint>
+#include <memory>
 #include <span>
 #include <string>
 
@@ -37,6 +38,11 @@ class TraceWriter {
     TraceWriter(const TraceWriter&) = delete;
     TraceWriter& operator=(const TraceWriter&) = delete;
 
+    /// Writes to SQUALL_TRACE_DIR. Null if that is not set, or if another such writer has the
+    /// directory: a checker would take two nodes there for incarnations of one. Throws
+    /// std::system_error.
+    [[nodiscard]] static std::unique_ptr<TraceWriter> from_environment(NodeId node);
+
     /// All events in one write(2); they are in the kernel when it returns. Throws
     /// std::system_error.
     void write(Time now, std::span<const TraceEvent> events);
@@ -48,6 +54,7 @@ class TraceWriter {
 
     TraceSource source_;
     int file_ = -1;
+    int directory_lock_ = -1;
     std::uint64_t next_sequence_ = 0;
     std::string buffer_;
 };

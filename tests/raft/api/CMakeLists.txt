@@ -1,8 +1,8 @@
 squall_test(raft_api_test LABEL unit
             SOURCES broadcaster_test.cpp calls_test.cpp commands_test.cpp election_test.cpp elector_test.cpp
                     kept_messages_test.cpp line_server_test.cpp maelstrom_test.cpp mailbox_test.cpp node_test.cpp
-                    node_threads_test.cpp raft_test.cpp tcp_transport_test.cpp
-            DEPS squall_raft_api Boost::headers fmt::fmt nlohmann_json::nlohmann_json)
+                    node_threads_test.cpp node_trace_test.cpp raft_test.cpp tcp_transport_test.cpp
+            DEPS squall_checker squall_raft_api Boost::headers fmt::fmt nlohmann_json::nlohmann_json)
 
 find_package(Python3 REQUIRED COMPONENTS Interpreter)
 foreach(example core_three_nodes raft_register)
