@@ -1,14 +1,15 @@
 #include "raft/api/command_log.hpp"
 
 #include <algorithm>
+#include <functional>
+#include <iterator>
 #include <stdexcept>
 #include <utility>
-
-#include <pthread.h>
 
 #include "raft/api/drawn.hpp"
 #include "raft/api/monotonic_clock.hpp"
 #include "raft/api/payload_bytes.hpp"
+#include "raft/runtime/raft_loop.hpp"
 
 namespace squall::raft::api::commands {
 
@@ -16,10 +17,21 @@ CommandLog::CommandLog(Config config)
     : config_(std::move(config)),
       kept_(config_.keep),
       core_(start(config_.log.recover())),
-      deliveries_(config_.first) {
+      deliveries_(config_.first),
+      inbox_(std::make_unique<runtime::Inbox>()) {
     deliveries_.offer(kept_);
-    config_.transport.start([this](Envelope message) { receive(std::move(message)); });
-    thread_ = std::thread([this] { run(); });
+    config_.transport.start([this](Envelope message) {
+        const std::size_t bytes = payload_bytes(message.message);
+        // A message that finds no room is lost, as on any network.
+        static_cast<void>(inbox_->push_peer(std::move(message), bytes));
+    });
+    loop_ = std::make_unique<runtime::RaftLoop>(
+        runtime::RaftLoop::Parts{.inbox = *inbox_,
+                                 .step = std::bind_front(&CommandLog::step, this),
+                                 .next_deadline = std::bind_front(&Core::next_deadline, &core_),
+                                 .deliver = std::bind_front(&CommandLog::deliver, this),
+                                 .stopped = std::bind_front(&CommandLog::give_up, this),
+                                 .write = std::bind_front(&LogStore::write, &config_.log)});
 }
 
 CommandLog::~CommandLog() {
@@ -48,15 +60,7 @@ Core CommandLog::start(Recovered recovered) {
 
 void CommandLog::stop() {
     config_.transport.stop();
-    {
-        const std::scoped_lock lock(mutex_);
-        stopping_ = true;
-    }
-    changed_.notify_one();
-    const std::scoped_lock lock(join_mutex_);
-    if (thread_.joinable()) {
-        thread_.join();
-    }
+    loop_->stop();
 }
 
 // ---- on any thread
@@ -68,8 +72,8 @@ std::future<AppendResponse> CommandLog::append(std::string command, Until until)
     if (stopping_) {
         append.answer.set_value(Error{"the node has stopped"});
     } else {
-        inbox_.appends.push_back(std::move(append));
-        changed_.notify_one();
+        new_appends_.push_back(std::move(append));
+        inbox_->wake();
     }
     return answer;
 }
@@ -81,8 +85,8 @@ std::future<CurrentResponse> CommandLog::current() {
     if (stopping_) {
         question.set_value(Error{"the node has stopped"});
     } else {
-        inbox_.questions.push_back(std::move(question));
-        changed_.notify_one();
+        new_questions_.push_back(std::move(question));
+        inbox_->wake();
     }
     return answer;
 }
@@ -92,65 +96,38 @@ Status CommandLog::status() const {
     return status_;
 }
 
-void CommandLog::receive(Envelope message) {
-    const std::size_t bytes = payload_bytes(message.message);
-    const std::scoped_lock lock(mutex_);
-    // A message that finds no room is lost, as on any network.
-    if (inbox_.message_bytes == 0 || inbox_.message_bytes + bytes <= limits::inbox_bytes) {
-        inbox_.message_bytes += bytes;
-        inbox_.messages.push_back(std::move(message));
-        changed_.notify_one();
-    }
-}
-
 // ---- on the node's thread
 
-void CommandLog::run() {
-    ::pthread_setname_np(::pthread_self(), "command-log");
-    std::string failure;
-    try {
-        Inbox inbox;
-        do {
-            step(std::exchange(inbox, {}));
-        } while (take(inbox));
-    } catch (const std::exception& error) {
-        // The log store has failed. What it holds is not known any more, so this node must promise
-        // nothing from here on.
-        failure = error.what();
+replica::Output CommandLog::step(Time now, std::vector<replica::Input> inputs) {
+    for (replica::Input& input : inputs) {
+        if (auto* peer = std::get_if<replica::PeerInput>(&input)) {
+            core_.step(now, std::move(peer->envelope));
+        } else if (const auto* persisted = std::get_if<replica::PersistedInput>(&input)) {
+            durable_ = persisted->id;
+            core_.on_persisted(now, durable_);
+        }
     }
-    give_up();
-    deliveries_.end(failure);
+    core_.tick(now);
+    take_requests();
+    replica::Output output;
+    do {
+        carry_out(core_.take_ready(), output);
+    } while (take_snapshot());
+    return output;
 }
 
-bool CommandLog::take(Inbox& inbox) {
-    const Time deadline = core_.next_deadline();
+void CommandLog::take_requests() {
+    // A leader appends only between writes. `append_cmd` does not wait for the commit, so its
+    // callers would otherwise outrun the disk and be refused.
+    const bool writing = core_.standing().role == Role::leader && durable_ < last_write_;
     std::unique_lock lock(mutex_);
-    const auto something = [this] {
-        return stopping_ || !inbox_.messages.empty() || !inbox_.appends.empty() ||
-               !inbox_.questions.empty();
-    };
-    // An hour stands for the end of time, which the library's sum would overflow.
-    changed_.wait_for(
-        lock, std::min<Duration>(deadline - monotonic_now(), std::chrono::hours(1)), something);
-    if (stopping_) {
-        return false;  // `give_up` answers what has come by now.
-    }
-    inbox = std::exchange(inbox_, {});
-    return true;
-}
-
-void CommandLog::step(Inbox inbox) {
-    for (const Envelope& message : inbox.messages) {
-        core_.step(monotonic_now(), message);
-    }
-    append(std::move(inbox.appends));
-    for (Question& question : inbox.questions) {
+    std::vector<Append> appends = writing ? std::vector<Append>() : std::exchange(new_appends_, {});
+    std::vector<Question> questions = std::exchange(new_questions_, {});
+    lock.unlock();
+    append(std::move(appends));
+    for (Question& question : questions) {
         ask(std::move(question));
     }
-    core_.tick(monotonic_now());
-    while (carry_out(core_.take_ready())) {
-    }
-    tell();
 }
 
 void CommandLog::append(std::vector<Append> appends) {
@@ -185,11 +162,10 @@ NotLeader CommandLog::not_leader() const {
     return {address == config_.addresses.end() ? std::nullopt : std::optional(address->second)};
 }
 
-/// True: something new may follow from it.
-bool CommandLog::carry_out(const Ready& ready) {
-    for (const Envelope& message : ready.messages) {
-        config_.transport.send(message);
-    }
+void CommandLog::carry_out(Ready ready, replica::Output& output) {
+    last_write_ = ready.persist.empty() ? last_write_ : ready.persist.back().id;
+    std::ranges::move(ready.persist, std::back_inserter(output.persist));
+    std::ranges::move(ready.messages, std::back_inserter(output.messages));
     if (ready.restore) {
         restore(*ready.restore);
     }
@@ -198,12 +174,6 @@ bool CommandLog::carry_out(const Ready& ready) {
     deliveries_.offer(kept_);
     settle_commits(ready.committed);
     settle_questions(ready.reads);
-    const bool snapshot = take_snapshot();
-    if (!ready.persist.empty()) {
-        config_.log.write(ready.persist);
-        core_.on_persisted(monotonic_now(), ready.persist.back().id);
-    }
-    return snapshot || !ready.persist.empty();
 }
 
 void CommandLog::restore(const Snapshot& snapshot) {
@@ -278,7 +248,10 @@ bool CommandLog::take_snapshot() {
     return true;
 }
 
-void CommandLog::tell() {
+void CommandLog::deliver(const replica::Output& output) {
+    for (const Envelope& message : output.messages) {
+        config_.transport.send(message);
+    }
     if (core_.members() != members_) {
         members_ = core_.members();
         config_.transport.know(members_);
@@ -287,20 +260,18 @@ void CommandLog::tell() {
     status_ = core_.status();
 }
 
-void CommandLog::give_up() {
-    Inbox inbox;
+void CommandLog::give_up(const std::string& failure) {
     {
         const std::scoped_lock lock(mutex_);
-        stopping_ = true;
-        inbox = std::exchange(inbox_, {});
+        stopping_ = true;  // From here on, no other thread touches the new requests.
     }
-    for (Append& append : inbox.appends) {
+    for (Append& append : new_appends_) {
         append.answer.set_value(Error{"the node has stopped"});
     }
     for (auto& [entry, answer] : commits_) {
         answer.set_value(Error{"the node has stopped", true});
     }
-    for (Question& question : inbox.questions) {
+    for (Question& question : new_questions_) {
         question.set_value(Error{"the node has stopped"});
     }
     for (auto& [read, question] : questions_) {
@@ -309,6 +280,7 @@ void CommandLog::give_up() {
     for (auto& [index, question] : confirmed_) {
         question.set_value(Error{"the node has stopped"});
     }
+    deliveries_.end(failure);
 }
 
 }  // namespace squall::raft::api::commands

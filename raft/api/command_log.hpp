@@ -1,18 +1,23 @@
-// The node behind `run` (raft/api/commands.hpp): a thread that drives a `Core`, because only the
-// core tells at which index a command was appended before it is committed. The state is nothing but
+// The node behind `run` (raft/api/commands.hpp). It drives a `Core` and no `Replica`, because its
+// entries and snapshots have an encoding of their own, without sessions. The state is nothing but
 // the last commands themselves.
 #pragma once
 
-#include <condition_variable>
 #include <future>
 #include <map>
+#include <memory>
 #include <mutex>
 #include <string>
-#include <thread>
 #include <vector>
 
 #include "raft/api/commands.hpp"
 #include "raft/api/kept_messages.hpp"
+#include "raft/replica/replica.hpp"
+
+namespace squall::raft::runtime {
+class Inbox;
+class RaftLoop;
+}  // namespace squall::raft::runtime
 
 namespace squall::raft::api::commands {
 
@@ -42,30 +47,18 @@ class CommandLog {
 
     using Question = std::promise<CurrentResponse>;
 
-    /// What waits for the node's thread.
-    struct Inbox {
-        std::vector<Envelope> messages;
-        std::size_t message_bytes = 0;
-        std::vector<Append> appends;
-        std::vector<Question> questions;
-    };
-
-    void receive(Envelope message);
-
-    void run();
-    /// Waits for something to do. False: the node is to stop.
-    [[nodiscard]] bool take(Inbox& inbox);
-    void step(Inbox inbox);
+    [[nodiscard]] replica::Output step(Time now, std::vector<replica::Input> inputs);
+    void take_requests();
     void append(std::vector<Append> appends);
     void ask(Question question);
-    [[nodiscard]] bool carry_out(const Ready& ready);
+    void carry_out(Ready ready, replica::Output& output);
     void restore(const Snapshot& snapshot);
     void apply(const std::vector<Entry>& committed);
     void settle_commits(const std::vector<Entry>& committed);
     void settle_questions(const std::vector<ReadState>& reads);
     [[nodiscard]] bool take_snapshot();
-    void tell();
-    void give_up();
+    void deliver(const replica::Output& output);
+    void give_up(const std::string& failure);
     [[nodiscard]] NotLeader not_leader() const;
     [[nodiscard]] Core start(Recovered recovered);
 
@@ -76,6 +69,8 @@ class CommandLog {
     std::size_t snapshot_bytes_ = 0;        ///< Of the last one taken.
     std::size_t bytes_since_snapshot_ = 0;  ///< Of commands.
     Core core_;
+    PersistId last_write_ = 0;
+    PersistId durable_ = 0;
     Membership members_;  ///< As the transport knows them.
     /// Appended here. No two entries have the same id.
     std::map<LogId, std::promise<AppendResponse>> commits_;
@@ -83,14 +78,14 @@ class CommandLog {
     /// By the index that has to be applied before the answer.
     std::multimap<Index, Question> confirmed_;
     Deliveries deliveries_;
+    std::unique_ptr<runtime::Inbox> inbox_;
 
     mutable std::mutex mutex_;
-    std::condition_variable changed_;
-    Inbox inbox_;  ///< Under the mutex, as what follows.
+    std::vector<Append> new_appends_;  ///< Under the mutex, as what follows.
+    std::vector<Question> new_questions_;
     Status status_;
     bool stopping_ = false;
-    std::mutex join_mutex_;  ///< Only one can wait for the thread.
-    std::thread thread_;     ///< Last: uses all of the above.
+    std::unique_ptr<runtime::RaftLoop> loop_;  ///< Last: uses all of the above.
 };
 
 }  // namespace squall::raft::api::commands

@@ -263,6 +263,32 @@ TEST(Commands, AfterAStopTheChannelYieldsWhatIsLeft) {
     EXPECT_TRUE(std::holds_alternative<Error>(nodes.client(node).append_cmd("late")));
 }
 
+class SlowLogStore final : public LogStore {
+  public:
+    [[nodiscard]] Recovered recover() override { return {}; }
+
+    void write(std::span<const Persist>) override {
+        std::this_thread::sleep_for(std::chrono::milliseconds(20));
+    }
+};
+
+TEST(Commands, AppendsWaitForASlowDiskAndAreNotRefused) {
+    MemoryNetwork network;
+    SlowLogStore log;
+    CoreConfig core;
+    core.id = 1;
+    core.voters = {1};
+    core.max_uncommitted_bytes = 3000;
+    auto [client, committed] = run({core, log, network.at(1)});
+    while (!std::holds_alternative<Appended>(client.commit_cmd("x", patience))) {
+        std::this_thread::yield();
+    }
+
+    for (int i = 0; i < 10; ++i) {
+        EXPECT_TRUE(std::holds_alternative<Appended>(client.append_cmd(std::string(1000, 'x'))));
+    }
+}
+
 /// Takes so many writes.
 class FullLogStore final : public LogStore {
   public:
