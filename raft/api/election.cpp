@@ -1,21 +1,19 @@
 #include "raft/api/election.hpp"
 
 #include <algorithm>
-#include <condition_variable>
+#include <functional>
 #include <mutex>
 #include <optional>
 #include <set>
 #include <stdexcept>
-#include <thread>
 #include <utility>
 
 #include <fmt/format.h>
-#include <pthread.h>
 
 #include "raft/api/drawn.hpp"
 #include "raft/api/elector.hpp"
 #include "raft/api/monotonic_clock.hpp"
-#include "raft/limits.hpp"
+#include "raft/runtime/raft_loop.hpp"
 
 namespace squall::raft::api {
 
@@ -68,16 +66,12 @@ class Election::Impl {
   public:
     explicit Impl(ElectionParts parts);
 
-    ~Impl() { stop(); }
-
-    Impl(const Impl&) = delete;
-    Impl& operator=(const Impl&) = delete;
-
     void arrived(NodeId from, std::string_view bytes);
     void add_node(NodeId node);
     void remove_node(NodeId node);
     [[nodiscard]] ElectionStatus status() const;
-    void stop();
+
+    void stop() { loop_->stop(); }
 
   private:
     struct Change {
@@ -85,31 +79,21 @@ class Election::Impl {
         bool joins = false;
     };
 
-    /// What waits for the election's thread.
-    struct Inbox {
-        std::vector<Envelope> messages;
-        std::vector<Change> changes;
-    };
-
-    void run();
-    [[nodiscard]] std::optional<Inbox> take(Time deadline);
-    [[nodiscard]] bool step(const Inbox& inbox);
-    [[nodiscard]] bool keep(const HardState& hard_state);
+    void step(Time now, const std::vector<replica::Input>& inputs);
+    void keep(const HardState& hard_state);
     void tell(const ElectionStatus& status, Time leads_until);
 
     const ElectionParts parts_;
     Elector elector_;
     PersistId writes_ = 0;
-    std::string failure_;
+    runtime::Inbox inbox_;
 
     mutable std::mutex mutex_;
-    std::condition_variable changed_;
-    Inbox inbox_;
-    std::set<NodeId> others_;  ///< Once the inbox is empty, those that the elector knows.
+    std::vector<Change> changes_;  ///< They wait for the election's thread.
+    std::set<NodeId> others_;      ///< Once no change waits, those that the elector knows.
     ElectionStatus status_;
     Time leads_until_{};
-    bool stopping_ = false;
-    std::thread thread_;  ///< Last: uses all of the above.
+    std::optional<runtime::RaftLoop> loop_;  ///< Last: uses all of the above.
 };
 
 Election::Impl::Impl(ElectionParts parts)
@@ -121,18 +105,28 @@ Election::Impl::Impl(ElectionParts parts)
     for (const NodeId node : parts_.nodes) {
         add_node(node);
     }
-    thread_ = std::thread([this] { run(); });
+    // The elector holds back no message, so a step writes and sends by itself, in that order.
+    loop_.emplace(runtime::RaftLoop::Parts{
+        .inbox = inbox_,
+        .step =
+            [this](Time now, const auto& inputs) {
+                step(now, inputs);
+                return replica::Output();
+            },
+        .next_deadline = std::bind_front(&Elector::next_deadline, &elector_),
+        .deliver = [](const replica::Output&) {},
+        .stopped =
+            [this](const std::string& failure) {
+                tell({no_node, 0, true, failure}, {});
+            }});
 }
 
 // ---- on any thread
 
 void Election::Impl::arrived(NodeId from, std::string_view bytes) {
-    std::optional<Message> message = decode(bytes);
-    const std::scoped_lock lock(mutex_);
-    // A message that finds no room is lost, as on any network.
-    if (message && !status_.ended && inbox_.messages.size() < limits::held_messages) {
-        inbox_.messages.push_back({from, parts_.id, std::move(*message)});
-        changed_.notify_one();
+    if (std::optional<Message> message = decode(bytes)) {
+        // A message that finds no room is lost, as on any network.
+        static_cast<void>(inbox_.push_peer({from, parts_.id, std::move(*message)}, bytes.size()));
     }
 }
 
@@ -149,15 +143,15 @@ void Election::Impl::add_node(NodeId node) {
                         parts_.max_node));
     }
     others_.insert(node);
-    inbox_.changes.push_back({node, true});
-    changed_.notify_one();
+    changes_.push_back({node, true});
+    inbox_.wake();
 }
 
 void Election::Impl::remove_node(NodeId node) {
     const std::scoped_lock lock(mutex_);
     if (others_.erase(node) != 0 || node == parts_.id) {
-        inbox_.changes.push_back({node, false});
-        changed_.notify_one();
+        changes_.push_back({node, false});
+        inbox_.wake();
     }
 }
 
@@ -172,47 +166,16 @@ ElectionStatus Election::Impl::status() const {
     return status;
 }
 
-void Election::Impl::stop() {
-    {
-        const std::scoped_lock lock(mutex_);
-        stopping_ = true;
-    }
-    changed_.notify_one();
-    if (thread_.joinable()) {
-        thread_.join();
-    }
-}
-
 // ---- on the election's thread
 
-void Election::Impl::run() {
-    ::pthread_setname_np(::pthread_self(), "raft-election");
-    bool goes_on = true;
-    while (goes_on) {
-        const std::optional<Inbox> inbox = take(elector_.next_deadline());
-        goes_on = inbox && step(*inbox);
-    }
-    tell({no_node, 0, true, failure_}, {});
-}
-
-std::optional<Election::Impl::Inbox> Election::Impl::take(Time deadline) {
+void Election::Impl::step(Time now, const std::vector<replica::Input>& inputs) {
     std::unique_lock lock(mutex_);
-    const auto something = [this] {
-        return stopping_ || !inbox_.messages.empty() || !inbox_.changes.empty();
-    };
-    while (!something() && monotonic_now() < deadline) {
-        // An hour from now stands for the end of time, which the library's sum would overflow.
-        changed_.wait_for(lock,
-                          std::min<Duration>(deadline - monotonic_now(), std::chrono::hours(1)));
-    }
-    return stopping_ ? std::nullopt : std::optional(std::exchange(inbox_, {}));
-}
-
-/// False: this node takes no part any more.
-bool Election::Impl::step(const Inbox& inbox) {
-    for (const auto& [node, joins] : inbox.changes) {
+    const std::vector<Change> changes = std::exchange(changes_, {});
+    lock.unlock();
+    for (const auto& [node, joins] : changes) {
         if (node == parts_.id) {
-            return false;
+            inbox_.close();
+            return;
         }
         if (joins) {
             elector_.add(node);
@@ -220,37 +183,29 @@ bool Election::Impl::step(const Inbox& inbox) {
             elector_.remove(node);
         }
     }
-    for (const Envelope& message : inbox.messages) {
-        elector_.step(monotonic_now(), message);
+    for (const replica::Input& input : inputs) {
+        if (const auto* peer = std::get_if<replica::PeerInput>(&input)) {
+            elector_.step(now, peer->envelope);
+        }
     }
-    elector_.tick(monotonic_now());
+    elector_.tick(now);
     const Elector::Output output = elector_.take_output();
-    if (output.persist && !keep(*output.persist)) {
-        return false;
+    if (output.persist && parts_.log != nullptr) {
+        keep(*output.persist);
     }
     const NodeId leader = elector_.leader();
     tell({leader, leader == no_node ? 0 : elector_.term(), false, {}}, elector_.leads_until());
     for (const Envelope& envelope : output.messages) {
         parts_.send(envelope.to, encode(envelope.message));
     }
-    return true;
 }
 
-bool Election::Impl::keep(const HardState& hard_state) {
-    if (parts_.log == nullptr) {
-        return true;
-    }
+/// A store that throws ends the loop.
+void Election::Impl::keep(const HardState& hard_state) {
     Persist write;
     write.id = ++writes_;
     write.hard_state = hard_state;
-    try {
-        parts_.log->write({&write, 1});
-    } catch (const std::exception& error) {
-        // What is on the disk is not known any more, so this node must promise nothing.
-        failure_ = error.what();
-        return false;
-    }
-    return true;
+    parts_.log->write({&write, 1});
 }
 
 void Election::Impl::tell(const ElectionStatus& status, Time leads_until) {

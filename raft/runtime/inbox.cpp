@@ -32,37 +32,32 @@ bool Inbox::push_client(replica::MembersInput request, std::size_t bytes) {
     return push(std::move(request), bytes, client_bytes_);
 }
 
-void Inbox::push_persisted(PersistId id) {
+template <typename Change>
+void Inbox::notify(const Change& change) {
     {
         const std::scoped_lock lock(mutex_);
-        persisted_ = id;
+        change();
     }
     changed_.notify_one();
+}
+
+void Inbox::push_persisted(PersistId id) {
+    notify([&] { persisted_ = id; });
 }
 
 void Inbox::push_snapshot(replica::SnapshotInput made) {
-    {
-        const std::scoped_lock lock(mutex_);
-        made_ = std::move(made);
-    }
-    changed_.notify_one();
+    notify([&] { made_ = std::move(made); });
 }
 
 void Inbox::wake() {
-    {
-        const std::scoped_lock lock(mutex_);
-        woken_ = true;
-    }
-    changed_.notify_one();
+    notify([&] { woken_ = true; });
 }
 
 void Inbox::close(const std::string& failure) {
-    {
-        const std::scoped_lock lock(mutex_);
+    notify([&] {
         closed_ = true;
         failure_ = failure_.empty() ? failure : failure_;
-    }
-    changed_.notify_one();
+    });
 }
 
 std::string Inbox::failure() const {

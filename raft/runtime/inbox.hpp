@@ -55,6 +55,10 @@ class Inbox {
     template <typename Item>
     [[nodiscard]] bool push(Item item, std::size_t bytes, std::size_t& total);
 
+    /// Makes the change under the mutex, and wakes `take`.
+    template <typename Change>
+    void notify(const Change& change);
+
     mutable std::mutex mutex_;
     std::condition_variable changed_;
     std::vector<replica::Input> inputs_;

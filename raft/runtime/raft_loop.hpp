@@ -38,12 +38,12 @@ class RaftLoop {
         std::function<void(const std::string& failure)> stopped;
 
         /// Runs on the log thread, and returns when the writes are durable.
-        std::function<void(std::span<const Persist>)> write;
+        std::function<void(std::span<const Persist>)> write{};
         /// Runs on the snapshot thread, concurrently with `write`. Empty: `write` stores snapshots.
         std::function<void(const Snapshot&)> store_snapshot{};
     };
 
-    /// Starts the threads.
+    /// Starts the loop's thread. The others start with their first job.
     explicit RaftLoop(Parts parts);
 
     ~RaftLoop() { stop(); }

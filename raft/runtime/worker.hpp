@@ -19,17 +19,20 @@ class Worker {
     /// Must not throw. False ends the thread, and later jobs are never done.
     using Work = std::function<bool(std::vector<Job>)>;
 
-    /// Starts the thread. `name` is a literal.
-    Worker(const char* name, Work work)
-        : work_(std::move(work)), thread_([this, name] { run(name); }) {}
+    /// `name` is a literal.
+    Worker(const char* name, Work work) : name_(name), work_(std::move(work)) {}
 
     ~Worker() { stop(); }
 
     Worker(const Worker&) = delete;
     Worker& operator=(const Worker&) = delete;
 
-    /// Never blocks.
+    /// Never blocks; the first call starts the thread. Calls of `submit` and `stop` must not
+    /// overlap.
     void submit(std::vector<Job> jobs) {
+        if (!thread_.joinable()) {
+            thread_ = std::thread([this] { run(); });
+        }
         {
             const std::scoped_lock lock(mutex_);
             queue_.insert(queue_.end(),
@@ -39,7 +42,7 @@ class Worker {
         changed_.notify_one();
     }
 
-    /// Waits for the queued jobs, then joins. One thread calls it at a time.
+    /// Waits for the queued jobs, then joins.
     void stop() {
         {
             const std::scoped_lock lock(mutex_);
@@ -52,8 +55,8 @@ class Worker {
     }
 
   private:
-    void run(const char* name) {
-        ::pthread_setname_np(::pthread_self(), name);
+    void run() {
+        ::pthread_setname_np(::pthread_self(), name_);
         while (true) {
             std::unique_lock lock(mutex_);
             changed_.wait(lock, [this] { return stopping_ || !queue_.empty(); });
@@ -65,12 +68,13 @@ class Worker {
         }
     }
 
+    const char* name_;
     Work work_;
     std::mutex mutex_;
     std::condition_variable changed_;
     std::vector<Job> queue_;
     bool stopping_ = false;
-    std::thread thread_;  ///< Last: uses all of the above.
+    std::thread thread_;
 };
 
 }  // namespace squall::raft::runtime
