@@ -17,8 +17,9 @@ constexpr double real_share_not_simulated = 0.9;
 
 /// Part of the node that no simulation runs.
 bool only_real(std::string_view path) {
-    return path.starts_with("raft/node/") || path.starts_with("raft/net/") ||
-           path.starts_with("raft/storage/posix_disk") || path.starts_with("raft/message.cpp");
+    return path.starts_with("raft/node/") || path.starts_with("raft/runtime/") ||
+           path.starts_with("raft/net/") || path.starts_with("raft/storage/posix_disk") ||
+           path.starts_with("raft/message.cpp");
 }
 
 /// Neither raft-node on sockets nor the simulator has it.
@@ -182,6 +183,7 @@ std::span<const FileRule> file_rules() {
         FileRule{"raft/server/objects", {{"transactions", 4}}},
         FileRule{"raft/server/", {{"clients", 3}, {"reads", 2}, {"elections", 1}}},
         FileRule{"raft/node/", {{general, 1}}},
+        FileRule{"raft/runtime/", {{general, 1}}},
         FileRule{"raft/net/", {{general, 1}}},
         FileRule{"raft/", {{general, 2}, {"elections", 1}, {"replication", 1}, {"snapshots", 1}}},
     };

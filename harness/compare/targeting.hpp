@@ -34,7 +34,7 @@ struct WordRule {
 struct Target {
     /// Profile to weight; never empty: the general mix when nothing in particular is touched.
     std::map<std::string, unsigned> weights;
-    /// Of the time, on real processes. The simulator does not run `raft/node` nor the real disk.
+    /// Of the time, on real processes. The simulator does not run the threads nor the real disk.
     double real_share = 0;
     bool only_real = false;              ///< The simulator runs nothing of what is changed.
     bool partly_real = false;            ///< There is something that it does not run.

@@ -104,7 +104,8 @@ TEST(Targeting, WordsOfFunctionsAreComparedWhole) {
 }
 
 TEST(Targeting, WhatIsNotSimulatedIsForRealProcesses) {
-    EXPECT_GT(target_of_file("raft/node/raft_loop.cpp").real_share, 0.8);
+    EXPECT_GT(target_of_file("raft/node/node.cpp").real_share, 0.8);
+    EXPECT_GT(target_of_file("raft/runtime/raft_loop.cpp").real_share, 0.8);
     EXPECT_LT(target_of({{"raft/node/node.cpp", {}, 1}, {"raft/core.cpp", {}, 1}}).real_share, 0.5);
 }
 
