@@ -41,7 +41,8 @@ void change_byte(const std::filesystem::path& file, std::size_t at, char flip) {
     std::ofstream(file, std::ios::binary) << bytes;
 }
 
-/// Three nodes with segments and a snapshot; node 3 is down.
+/// Three nodes with segments and a snapshot; node 3 is down. Its last record is an entry: cutting
+/// off a durable snapshot record would not look like a crash.
 class DamagedDisk : public testing::Test {
   protected:
     void SetUp() override {
@@ -49,11 +50,29 @@ class DamagedDisk : public testing::Test {
         for (int i = 0; i < 60; ++i) {
             ASSERT_TRUE(call_any(cluster, put("k", std::string(300, 'x'))));
         }
-        ASSERT_TRUE(eventually([&] {
-            return metric(cluster, 3, "snapshots_taken") >= 1 &&
-                   status_of(cluster, 3)->at("durable") == status_of(cluster, 1)->at("durable");
-        }));
+        for (bool entry_is_last = false; !entry_is_last;) {
+            const Index before = snapshot_when_idle();
+            ASSERT_GT(before, 0U);
+            ASSERT_TRUE(call_any(cluster, put("k", std::string(300, 'x'))));
+            entry_is_last = snapshot_when_idle() == before;
+        }
         cluster.kill(3);
+    }
+
+    /// Waits until node 3 has caught up and no snapshot is due. Returns its snapshot's index, or 0.
+    Index snapshot_when_idle() {
+        Index snapshot = 0;
+        const bool idle = eventually([&] {
+            const auto leader = status_of(cluster, 1);
+            const auto own = status_of(cluster, 3);
+            if (!leader || !own) {
+                return false;
+            }
+            const auto last = leader->at("last").get<Index>();
+            snapshot = own->at("snapshot").get<Index>();
+            return own->at("durable") == last && own->at("applied") == last && last < snapshot + 25;
+        });
+        return idle ? snapshot : 0;
     }
 
     void expect_refusal(const std::filesystem::path& file) {
