@@ -17,4 +17,5 @@ set_target_properties(echo_node stdio_router_bench
                       PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${PROJECT_BINARY_DIR}/bin)
 
 squall_test_properties(harness_stdio_test . COST 4)
-squall_test_properties(harness_stdio_test AFlood PROCESSORS 2 COST 8)
+# It counts the operations that succeed beside a node that keeps a core busy.
+squall_test_properties(harness_stdio_test AFlood RUN_SERIAL TRUE COST 999)
