@@ -58,6 +58,7 @@ constexpr std::array anomaly_rows{
     Row{Anomaly::one_node_does_not_serve,
         "one-node-does-not-serve",
         "one node does not serve after healing"},
+    Row{Anomaly::no_write_served, "no-write-served", "no write succeeded after healing"},
 };
 
 const Row& row_of(Anomaly anomaly) {

@@ -39,6 +39,7 @@ enum class Anomaly : std::uint8_t {
     // Service after healing.
     nobody_served,
     one_node_does_not_serve,
+    no_write_served,
 };
 
 /// "stale-read": for files.

@@ -106,6 +106,16 @@ constexpr std::array check_entries{
                several_ways,
                "Answers name the log position of their operation. These positions must fit one "
                "log, and the order in which clients were answered."},
+    CheckEntry{"durability",
+               safety,
+               several_ways,
+               "Every acknowledged write to a write-once key, set or list appears exactly once in "
+               "all later reads, and nothing else does."},
+    CheckEntry{
+        "replicas",
+        safety,
+        one_way,
+        "After all faults are healed, the replicas agree and hold every acknowledged write."},
     CheckEntry{"term-growth",
                service,
                one_way,
@@ -118,7 +128,7 @@ constexpr std::array check_entries{
     CheckEntry{"progress",
                service,
                several_ways,
-               "When all faults are healed, the cluster soon serves clients again."},
+               "When all faults are healed, the cluster soon serves writes and reads again."},
     CheckEntry{"availability",
                service,
                several_ways,

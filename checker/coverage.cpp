@@ -114,6 +114,8 @@ Check coverage_check(std::span<const Event> events, const CoverageRequirements& 
         if (const ClassTally& found = classes[name]; found.bit == 0) {
             missing.push_back(found.begun == 0 ? fmt::format("no {} could be injected", name)
                                                : fmt::format("no {} took effect", name));
+        } else if (required.serving && !found.effect.contains(std::string(while_serving))) {
+            missing.push_back(fmt::format("no {} hit a cluster that was serving writes", name));
         }
     }
     const std::uint64_t answered = answered_operations(events);

@@ -6,6 +6,7 @@
 #include <map>
 #include <span>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "checker/check.hpp"
@@ -16,7 +17,11 @@ namespace squall::checker {
 struct CoverageRequirements {
     std::vector<std::string> fault_classes;  ///< Each must have bitten at least once.
     std::uint64_t answered_min = 100;        ///< See `tells_of_state`; before the final phase.
+    bool serving = false;  ///< A fault counts only if its effect has the key `while_serving`.
 };
+
+/// Key in the effect of a fault that took effect and began while writes succeeded.
+inline constexpr std::string_view while_serving = "while_serving";
 
 /// Did the system let its client know what state it is in? It did with every *ok*, and with a
 /// *fail* that says why nothing was changed: another value than the expected one, no such key. A

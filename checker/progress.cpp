@@ -224,6 +224,36 @@ Check progress_check(std::span<const Event> events,
     return check;
 }
 
+Check progress_check(std::span<const Event> events,
+                     const ProgressLimits& limits,
+                     const LagFacts& lag,
+                     const RecoveryWrites& writes) {
+    Check check = progress_check(events, limits, lag);
+    if (check.verdict != Verdict::valid || writes.asked == 0) {
+        return check;
+    }
+    const Recovery recovery = recovery_of(events);
+    const history::Time healed_at = recovery.healed->time;
+    if (writes.succeeded && *writes.succeeded - healed_at <= limits.recovery_bound) {
+        check.details.push_back(fmt::format("a write succeeded {:.3f} s after healing",
+                                            history::to_seconds(*writes.succeeded - healed_at)));
+        return check;
+    }
+    std::string excused = excuse(recovery, limits, lag);
+    if (!writes.ever) {
+        excused = "none succeeded before either; check how the system is asked to write";
+    } else if (events.back().time - healed_at < limits.recovery_bound) {
+        excused = "the run ended before the bound";
+    }
+    fail(check,
+         Anomaly::no_write_served,
+         fmt::format("reads succeed after healing, but none of {} writes did in time ({})",
+                     writes.asked,
+                     owed(recovery, limits)),
+         excused);
+    return check;
+}
+
 bool ended_on_request(std::string_view how) {
     return how == "exit code 0" || how == "exit code 143" || how == "exit code 130" ||
            how == "exit code 129" || how.starts_with("signal 15 ") ||

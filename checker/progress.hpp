@@ -3,6 +3,8 @@
 // the machine kept it, or the harness, from running, so that a failure under lag is *unknown*.
 #pragma once
 
+#include <cstdint>
+#include <optional>
 #include <span>
 #include <string>
 #include <string_view>
@@ -32,6 +34,20 @@ struct LagFacts {
 [[nodiscard]] Check progress_check(std::span<const history::Event> events,
                                    const ProgressLimits& limits,
                                    const LagFacts& lag);
+
+/// The writes of a run, including those outside its history.
+struct RecoveryWrites {
+    std::uint64_t asked = 0;                   ///< After healing.
+    std::optional<history::Time> succeeded{};  ///< The first of those.
+    bool ever = false;                         ///< A write succeeded at any time of the run.
+};
+
+/// As above, and one of the writes that were invoked after healing must succeed within the bound.
+/// *unknown* if no write of the whole run succeeded, which suggests a wrong configuration.
+[[nodiscard]] Check progress_check(std::span<const history::Event> events,
+                                   const ProgressLimits& limits,
+                                   const LagFacts& lag,
+                                   const RecoveryWrites& writes);
 
 /// A node ended though nobody ended it.
 struct CrashFinding {

@@ -5,10 +5,15 @@ squall_library(
           remark.cpp
           shell_word.cpp
           suggestion.cpp
+          judge/audit_checks.cpp
           judge/availability.cpp
           judge/availability_bound.cpp
+          judge/basis.cpp
+          judge/definite_rules.cpp
           judge/duplicated_messages.cpp
           judge/early_findings.cpp
+          judge/element_fates.cpp
+          judge/fault_counts.cpp
           judge/judge.cpp
           judge/live_judge.cpp
           judge/lock_findings.cpp
@@ -28,19 +33,25 @@ squall_library(
           plan/swarm_limits.cpp
           run/answer_log.cpp
           run/attempts.cpp
+          run/audit.cpp
           run/clients.cpp
           run/early_end.cpp
           run/exits.cpp
+          run/fault_pacer.cpp
           run/fault_retries.cpp
           run/faults.cpp
           run/final_reads.cpp
+          run/leader_tour.cpp
           run/members.cpp
           run/node_message.cpp
           run/operations.cpp
+          run/read_sweep.cpp
           run/run.cpp
+          run/serving.cpp
           run/telling_line.cpp
           run/transactions.cpp
           run/watch.cpp
+          run/write_once.cpp
           scorecard/json.cpp
           scorecard/scorecard.cpp
           scorecard/text.cpp

@@ -61,7 +61,8 @@ bool uses(std::string_view workload, Interface interface) {
 }
 
 bool is_mutation(std::string_view function) {
-    return function != "read" && function != "leader" && function != "echo" && function != "watch";
+    return function != "read" && function != "leader" && function != "echo" &&
+           function != "watch" && function != "local-read" && function != "digest";
 }
 
 bool may_be_refused(std::string_view function) {

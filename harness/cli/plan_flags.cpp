@@ -63,14 +63,21 @@ void add_workload_options(CLI::App& command, experiment::PlanOptions& options) {
                        options.consistency_model,
                        "What the system promises its clients, if that is less than linearizability "
                        "or strict serializability (docs/reference/transactions.md)");
-    takes_time(command.add_option(
-                   "--time-limit", options.time_limit_s, "Duration of operations and faults"))
+    takes_time(command.add_option("--time-limit",
+                                  options.time_limit_s,
+                                  "Duration of operations and faults; with faults, the default is "
+                                  "at least 40 election timeouts, up to 5m"))
         ->capture_default_str();
     command
         .add_option("--rate",
                     options.rate,
                     "Operations per second, all clients together; 0: as many as possible")
         ->capture_default_str();
+    command.add_option(
+        "--write-once-rate",
+        options.write_once_rate,
+        "Additional writes per second to keys that are written once and read back "
+        "at the end; 0: none; default on real processes: half of --rate, up to 6000 keys");
     command
         .add_option(
             "--concurrency", options.concurrency, "Number of clients; 2n: two for each node")

@@ -23,13 +23,17 @@ namespace {
 namespace fs = std::filesystem;
 
 /// A run that was killed has no results: what it left is judged now, and it stays void.
-Results judge_remains(const Plan& plan,
+Results judge_remains(const std::string& directory,
+                      const Plan& plan,
                       const std::vector<history::Event>& events,
                       const experiment::NodeTraces& traces) {
     RunRecord record;
     record.plan = plan;
     record.realised = plan;
     record.events = events;
+    if (std::error_code ignored; fs::exists(directory + "/audit.jsonl", ignored)) {
+        record.audit_events = experiment::read_history(directory + "/audit.jsonl");
+    }
     record.elapsed = events.empty() ? Duration{} : events.back().time;
     record.void_reason = "the run did not finish, so there is no results.json";
     checker::TraceChecker checker;
@@ -61,7 +65,7 @@ int run(const std::string& directory) {
     const std::string results_path = directory + "/results.json";
     Results results = fs::exists(results_path, ignored)
                           ? experiment::read_results(results_path, plan)
-                          : judge_remains(plan, events, traces);
+                          : judge_remains(directory, plan, events, traces);
     results.directory = directory;
     if (!results.cause) {
         experiment::name_cause(results, events, traces.records, traces.messages);

@@ -27,6 +27,7 @@
 #include "harness/experiment/run_directory.hpp"
 #include "harness/experiment/tested_system.hpp"
 #include "harness/failure.hpp"
+#include "harness/judge/fault_counts.hpp"
 #include "harness/judge/live_judge.hpp"
 #include "harness/os/reaper.hpp"
 #include "harness/process/process_cluster.hpp"
@@ -60,6 +61,7 @@ struct RunOptions {
     bool until_violation = false;
     std::string until_check;
     bool shrink = false;
+    bool keep_data = false;
     std::string budget = "5m";
 };
 
@@ -85,7 +87,7 @@ campaign::Trial conduct(const RunOptions& options,
            plan.nodes,
            plan.service.empty() ? plan.system : fs::path(plan.service_file).stem().string(),
            plan.workload,
-           plan.faults.size(),
+           count_faults(plan.faults),
            plan.seed);
     experiment::TestedSystem system = experiment::find_tested_system(plan, directory);
     const std::atomic<int>& stop_requests = watch_stop_signals();
@@ -138,7 +140,9 @@ int report_run(const RunOptions& options,
     }
     const int code = experiment::exit_after_writing(exit_code(results.verdict), [&] {
         trial.keep(directory);
-        drop_data_of_passed_run(directory, results);
+        if (!options.keep_data) {
+            drop_data_of_passed_run(directory, results);
+        }
         if (options.shrink && trial.verdict() == TrialVerdict::failed && stop_requests == 0) {
             remark("squall: shrinking the run for up to {}\n", options.budget);
             const RunRecord& record = trial.record();
@@ -285,6 +289,10 @@ void add_run_command(CLI::App& app, Command* chosen) {
         "--log-stderr",
         options->log_stderr,
         "Show what the nodes log (--system maelstrom); it is always written to nodes/ID/log");
+    command->add_flag(
+        "--keep-data",
+        options->keep_data,
+        "Keep the nodes' data directories of a valid run; other runs always keep them");
     command->add_flag("--until-violation",
                       options->until_violation,
                       "End the run a second after the first violation");

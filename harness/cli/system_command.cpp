@@ -44,8 +44,10 @@ Plan trial_plan(const CheckOptions& options) {
     asked.nodes = options.nodes;
     asked.concurrency = std::to_string(options.nodes);
     asked.faults = "none";
-    asked.time_limit_s = 3;
+    asked.time_limit_s = 3.5;
     Plan plan = experiment::make_plan(asked, 1);
+    plan.audit = false;
+    plan.write_once_rate = 0;
     if (plan.service.empty()) {
         throw UsageError(fmt::format(
             "system check: {} is no description of a service; name a file that ends in .toml",

@@ -36,6 +36,9 @@ Plan election_time_plan(const Plan& plan, Duration pause) {
     trial.faults.clear();
     trial.fault_classes.clear();
     trial.heal_quorum_only = false;
+    trial.faults_wait = false;
+    trial.audit = false;
+    trial.write_once_rate = 0;
     trial.operations.reset();
     trial.deleted_operations.clear();
     trial.keys = 1;
@@ -135,8 +138,7 @@ void time_faults_by_elections(PlanOptions& options, Plan& plan, const ProcessRun
     remark("squall: another node took over within {:g} s, and faults are timed by that\n",
            history::to_seconds(timeout));
     options.program.election_timeout_s = history::to_seconds(timeout);
-    plan.timing = timing_for(timeout);
-    materialise_faults(plan);
+    apply_election_timeout(options, timeout, plan);
 }
 
 }  // namespace squall::harness::experiment

@@ -53,6 +53,19 @@ bool heals_quorum_only(const PlanOptions& options, const Plan& plan) {
                                         draw_heal_quorum_only(plan.seed));
 }
 
+void choose_audit(const PlanOptions& options, Plan& plan) {
+    plan.audit = options.tier == Tier::processes || options.write_once_rate.has_value();
+    plan.write_once_rate =
+        plan.audit ? options.write_once_rate.value_or(usual_write_once_rate(plan)) : 0;
+}
+
+void choose_duration(const PlanOptions& options, Plan& plan) {
+    if (!options.has("--time-limit") && options.time_limit_s == PlanOptions().time_limit_s) {
+        plan.time_limit = usual_time_limit(plan);
+    }
+    choose_audit(options, plan);
+}
+
 void draw_from_seed(const PlanOptions& options, Plan& plan) {
     plan.heal_quorum_only = heals_quorum_only(options, plan);
     materialise_faults(plan);
@@ -61,6 +74,7 @@ void draw_from_seed(const PlanOptions& options, Plan& plan) {
         return plan.loopback && fault.name == "member" && fault.shape == "unheard";
     });
     plan.retry_faults = !plan.fault_classes.empty();
+    plan.faults_wait = plan.retry_faults && options.tier == Tier::processes;
     plan.followers_serve =
         plan.service.empty() && changes_members(plan) && draw_followers_serve(plan.seed);
     plan.snapshot_time =
@@ -107,6 +121,9 @@ Plan make_plan_like(const PlanOptions& options, std::uint64_t fallback_seed) {
     }
     plan.seed = options.seed.value_or(fallback_seed);
     leave_out_clocks_out_of_reach(plan);
+    if (!plan.audit) {
+        choose_audit(options, plan);
+    }
     draw_from_seed(options, plan);
     return plan;
 }
@@ -160,6 +177,11 @@ void check_ranges(const PlanOptions& options) {
                   history::to_seconds(limits::interval_max),
                   " seconds");
     require_range("--rate", options.rate, 0.0, limits::rate_max, " (0: as many as possible)");
+    require_range("--write-once-rate",
+                  options.write_once_rate.value_or(0),
+                  0.0,
+                  limits::rate_max,
+                  " (0: no write-once keys)");
     require_range("--concurrency",
                   read_concurrency(options.concurrency, options.nodes),
                   one,
@@ -240,6 +262,10 @@ void apply_client_options(const PlanOptions& options, Plan& plan) {
         plan.concurrency = read_concurrency(options.concurrency, plan.nodes);
     }
     plan.rate = options.has("--rate") ? options.rate : plan.rate;
+    if (options.write_once_rate) {
+        plan.audit = true;
+        plan.write_once_rate = *options.write_once_rate;
+    }
     plan.keys = options.has("--keys") ? options.keys : plan.keys;
     if (options.has("--snapshot-interval")) {
         plan.snapshot_interval = options.snapshot_interval;
@@ -291,8 +317,15 @@ Plan make_plan(const PlanOptions& typed, std::uint64_t fallback_seed) {
         leave_out_links_out_of_reach(plan);
     }
     require_links(flags, plan);
+    choose_duration(options, plan);
     draw_from_seed(options, plan);
     return plan;
+}
+
+void apply_election_timeout(const PlanOptions& options, Duration timeout, Plan& plan) {
+    plan.timing = timing_for(timeout);
+    choose_duration(options, plan);
+    materialise_faults(plan);
 }
 
 std::uint64_t fresh_seed() {

@@ -33,7 +33,8 @@ struct PlanOptions {
     std::string heal = "all";  ///< all, quorum, drawn.
     double time_limit_s = 30;
     double rate = 500;
-    std::string concurrency = "10";  ///< Or "2n".
+    std::optional<double> write_once_rate;  ///< Empty: usual on processes, none in the simulator.
+    std::string concurrency = "10";         ///< Or "2n".
     std::uint32_t keys = 10;
     std::uint64_t snapshot_interval = 200;
     std::optional<std::uint64_t> seed;
@@ -68,6 +69,9 @@ void apply_system_options(const PlanOptions& options, Plan& plan);
 
 /// Applies the given flags about clients and snapshots, and assigns the clients to nodes.
 void apply_client_options(const PlanOptions& options, Plan& plan);
+
+/// Applies a measured election timeout to the duration and the faults of a plan from `make_plan`.
+void apply_election_timeout(const PlanOptions& options, Duration timeout, Plan& plan);
 
 void check_ranges(const PlanOptions& options);
 

@@ -22,11 +22,17 @@ void write_simulated_run(const std::string& directory, const SimulatedRun& run) 
     const RunRecord& record = run.simulation.record;
     write_file(directory + "/plan.json", to_json(record.plan));
     write_file(directory + "/realised.json", to_json(record.realised));
-    std::string lines = history::header_line() + "\n";
-    for (const history::Event& event : record.events) {
-        lines += history::to_line(event) + "\n";
+    const auto write_history = [&](const char* name, const std::vector<history::Event>& events) {
+        std::string lines = history::header_line() + "\n";
+        for (const history::Event& event : events) {
+            lines += history::to_line(event) + "\n";
+        }
+        write_file(directory + name, lines);
+    };
+    write_history("/history.jsonl", record.events);
+    if (record.plan.audit) {
+        write_history("/audit.jsonl", record.audit_events);
     }
-    write_file(directory + "/history.jsonl", lines);
     sim::write_trace_files(directory, run.simulation.traces);
     std::string messages;
     for (const NodeMessage& message : run.simulation.messages) {

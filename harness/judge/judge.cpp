@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <array>
 #include <iterator>
-#include <set>
 #include <utility>
 
 #include <fmt/format.h>
@@ -15,13 +14,17 @@
 #include "checker/model.hpp"
 #include "checker/progress.hpp"
 #include "harness/exit_code.hpp"
+#include "harness/judge/audit_checks.hpp"
 #include "harness/judge/availability.hpp"
+#include "harness/judge/definite_rules.hpp"
 #include "harness/judge/duplicated_messages.hpp"
 #include "harness/judge/early_findings.hpp"
+#include "harness/judge/fault_counts.hpp"
 #include "harness/judge/lock_findings.hpp"
 #include "harness/judge/workload_checks.hpp"
 #include "harness/node_names.hpp"
 #include "harness/run/early_end.hpp"
+#include "harness/run/serving.hpp"
 #include "history/notes.hpp"
 #include "history/operation.hpp"
 #include "nemesis/targets.hpp"
@@ -162,7 +165,12 @@ std::vector<Check> progress(const Evidence& evidence) {
     const checker::ProgressLimits limits{.recovery_bound = record.plan.recovery_bound,
                                          .election_timeout = record.plan.timing.election_max};
     const checker::LagFacts lag{.recovery_loop_lag_max = record.lag.loop_lag_recovery_max};
-    return {checker::progress_check(record.events, limits, lag)};
+    const auto writes = record.plan.audit ? recovery_writes(record) : checker::RecoveryWrites{};
+    return {checker::progress_check(record.events, limits, lag, writes)};
+}
+
+std::vector<Check> audited(const Evidence& evidence) {
+    return {evidence.audit.begin(), evidence.audit.end()};
 }
 
 std::vector<Check> availability(const Evidence& evidence) {
@@ -197,16 +205,37 @@ std::uint64_t answers_wanted_in(const Evidence& evidence) {
     return answers_wanted_of(asked);
 }
 
+/// Returns why too few writes succeeded for a verdict, or nothing.
+std::string lack_of_writes(const RunRecord& record) {
+    if (!record.plan.audit || record.plan.operations) {
+        return {};
+    }
+    if (const ServingTime serving = serving_time(record); served_too_little(record.plan, serving)) {
+        return fmt::format(
+            "writes succeeded in only {} of {} seconds", serving.with_writes, serving.seconds);
+    }
+    const bool written = std::ranges::any_of(record.events, is_successful_write);
+    return !written && std::ranges::any_of(record.events, is_write)
+               ? "no write of the workload succeeded"
+               : "";
+}
+
 std::vector<Check> coverage(const Evidence& evidence) {
     checker::CoverageRequirements required{
         .fault_classes = evidence.record.plan.fault_classes,
         .answered_min = answers_wanted_in(evidence),
+        .serving = evidence.record.plan.faults_wait,
     };
     if (evidence.record.plan.swarm) {
         // Nobody asked for this plan in particular: what its seeds reach together is what counts.
         required.answered_min = 0;
     }
-    return {checker::coverage_check(evidence.record.events, required)};
+    Check check = checker::coverage_check(evidence.record.events, required);
+    if (const std::string gap = lack_of_writes(evidence.record); !gap.empty()) {
+        check.verdict = Verdict::unknown;
+        check.reason += (check.reason.empty() ? "" : "; ") + gap;
+    }
+    return {std::move(check)};
 }
 
 constexpr std::array registry{
@@ -228,6 +257,9 @@ constexpr std::array registry{
     Detector{"bank", "checks that transfers between accounts never change their total", bank},
     Detector{"unique-ids", "checks that no unique id is given out twice", unique_ids},
     Detector{"watch", "checks that those who watch a key see every change once, in order", watches},
+    Detector{"audit",
+             "checks that acknowledged writes can be read back at the end, and that replicas agree",
+             audited},
     Detector{
         "trace", "checks the traces of all nodes against the invariants of the Raft paper", traces},
     Detector{"protocol", "checks that programs follow Maelstrom's protocol", protocol},
@@ -270,46 +302,6 @@ void count(const std::vector<history::Operation>& operations, Results& results) 
             add(results.operations);
             add(results.by_function[operation.function]);
         }
-    }
-}
-
-void summarise_faults(const std::vector<history::Event>& events, Results& results) {
-    for (const history::Event& event : events) {
-        if (!event.fault) {
-            continue;
-        }
-        FaultSummary& summary = results.faults[event.fault->name];
-        switch (event.fault->phase) {
-            case history::FaultPhase::begin:
-                ++summary.injected;
-                break;
-            case history::FaultPhase::skipped:
-                ++summary.skipped;
-                break;
-            case history::FaultPhase::end:
-                for (const auto& [what, amount] : event.fault->effect) {
-                    checker::add_effect(summary.effect, what, amount);
-                }
-                break;
-        }
-    }
-}
-
-void remark_on_retries(const RunRecord& record, Results& results) {
-    if (!record.plan.retry_faults || record.realised.time_limit <= record.plan.time_limit) {
-        return;
-    }
-    std::set<std::string> retried;
-    for (const nemesis::PlannedFault& fault : record.realised.faults) {
-        if (std::ranges::count(record.plan.faults, fault.id, &nemesis::PlannedFault::id) == 0) {
-            retried.insert(fault.name);
-        }
-    }
-    if (!retried.empty()) {
-        results.remarks.push_back(
-            fmt::format("the run continued for {:.1f} s to retry faults that had no effect: {}",
-                        history::to_seconds(record.realised.time_limit - record.plan.time_limit),
-                        fmt::join(retried, ", ")));
     }
 }
 
@@ -434,7 +426,9 @@ std::span<const Detector> detectors() {
 
 Results judge(const RunRecord& record, const JudgeOptions& options) {
     const history::Pairing pairing = history::pair(record.events);
-    const Evidence evidence{record, pairing.operations, options.budget};
+    const bool complete = record.void_reason.empty() && !ended_at_violation(record.events);
+    const AuditVerdict audit = judge_audit(record, pairing.operations, complete);
+    const Evidence evidence{record, pairing.operations, options.budget, audit.checks};
     Results results;
     results.version = options.version;
     results.command = options.command;
@@ -443,9 +437,8 @@ Results judge(const RunRecord& record, const JudgeOptions& options) {
     results.lag = record.lag;
     results.elapsed = record.elapsed;
     results.monotonic_origin = record.monotonic_origin;
-    results.ended_at_violation = ended_at_violation(record.events);
+    results.ended_at_violation = !complete && ended_at_violation(record.events);
     results.checks = pairing_check(pairing);
-    const bool complete = record.void_reason.empty() && !results.ended_at_violation;
     for (const Detector& detector : options.detectors) {
         if (!complete && detector.needs_complete_run) {
             continue;
@@ -461,6 +454,9 @@ Results judge(const RunRecord& record, const JudgeOptions& options) {
     const NodeNames names(record.plan);
     for (Check& check : results.checks) {
         call_nodes_by_name(names, check);
+        if (!record.plan.service.empty()) {
+            name_definite_rules(record.events, check);
+        }
     }
     results.verdict = merge(record, results.checks);
     results.reasons = reasons_of(record, results.checks);
@@ -473,9 +469,11 @@ Results judge(const RunRecord& record, const JudgeOptions& options) {
     std::ranges::transform(unconfirmed(record.live_findings, results.checks),
                            std::back_inserter(results.remarks),
                            [&](const std::string& remark) { return names.in(remark); });
-    remark_on_retries(record, results);
     count(pairing.operations, results);
-    summarise_faults(record.events, results);
+    summarise_faults(record, results);
+    results.basis = basis_of(record, results);
+    results.basis->writes_acknowledged = audit.acknowledged;
+    results.basis->writes_verified = audit.verified;
     results.interrupted_after = interrupted_after(record.events);
     const Duration main_phase = record.plan.retry_faults
                                     ? std::max(record.plan.time_limit, record.realised.time_limit)

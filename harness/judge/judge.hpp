@@ -18,6 +18,7 @@ struct Evidence {
     const RunRecord& record;
     const std::vector<history::Operation>& operations;
     const checker::Budget& budget;
+    std::span<const checker::Check> audit = {};  ///< The checks of `judge_audit`.
 };
 
 /// One line of the registry.

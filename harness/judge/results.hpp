@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "checker/check.hpp"
+#include "harness/judge/basis.hpp"
 #include "harness/judge/run_size.hpp"
 #include "harness/judge/severity.hpp"
 #include "harness/run/record.hpp"
@@ -103,6 +104,7 @@ struct Results {
     OperationCounts final_reads;
     std::map<std::string, OperationCounts> by_function;  ///< Of the main phase.
     std::map<std::string, FaultSummary> faults;
+    std::optional<Basis> basis;  ///< Empty for a history alone, and in older results.
     std::uint64_t events = 0;
     LagFacts lag;
     Duration elapsed{};

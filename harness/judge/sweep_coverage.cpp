@@ -23,7 +23,10 @@ void SweepCoverage::add(const Results& results) {
     ++runs;
     unknown += results.verdict == RunVerdict::unknown ? 1U : 0U;
     uncovered += lacks_only_coverage(results) ? 1U : 0U;
-    ok_operations += results.operations.ok;
+    // Reads alone prove little.
+    const bool unwritten =
+        results.plan.audit && results.basis && results.basis->serving.with_writes == 0;
+    ok_operations += unwritten ? 0 : results.operations.ok;
     effective.merge(effective_classes(results));
 }
 
@@ -41,7 +44,9 @@ std::string SweepCoverage::gap(const Plan& plan, std::uint64_t ok_operations_min
     std::vector<std::string> missing;
     for (const std::string& name : plan.fault_classes) {
         if (!effective.contains(name)) {
-            missing.push_back(fmt::format("no {} took effect in any seed", name));
+            missing.push_back(fmt::format("no {} took effect {}in any seed",
+                                          name,
+                                          plan.faults_wait ? "on a serving cluster " : ""));
         }
     }
     if (ok_operations < ok_operations_min) {

@@ -23,8 +23,12 @@ bool covers(const Results& results, const FaultClassSet& needed) {
 
 FaultClassSet effective_classes(const Results& results) {
     FaultClassSet classes;
+    if (results.basis && served_too_little(results.plan, results.basis->serving)) {
+        return classes;
+    }
     for (const auto& [name, fault] : results.faults) {
-        if (checker::took_effect(fault.effect)) {
+        if (results.plan.faults_wait ? fault.effect.contains(std::string(checker::while_serving))
+                                     : checker::took_effect(fault.effect)) {
             classes.insert(name);
         }
     }

@@ -172,6 +172,11 @@ class PlanReader {
         fields_.read_unsigned(
             "operations_per_key", plan_.operations_per_key, 1, operations_per_key_max);
         fields_.read_unsigned("repeated_values", plan_.repeated_values, 0, 100);
+        fields_.read("audit", plan_.audit);
+        fields_.read_number("write_once_rate", plan_.write_once_rate, 0, limits::rate_max);
+        if (plan_.write_once_rate > 0 && !plan_.audit) {
+            fields_.fail("write_once_rate", R"(requires "audit": true)");
+        }
         fields_.read_ms("time_limit_ms", plan_.time_limit, shortest, limits::duration_max);
         fields_.read_ms(
             "operation_timeout_ms", plan_.operation_timeout, shortest, limits::duration_max);
@@ -191,6 +196,7 @@ class PlanReader {
     void read_faults() {
         fields_.read("heal_quorum_only", plan_.heal_quorum_only);
         fields_.read("retry_faults", plan_.retry_faults);
+        fields_.read("faults_wait", plan_.faults_wait);
         fields_.read("followers_serve", plan_.followers_serve);
         fields_.read("leader_by_writes", plan_.leader_by_writes);
         fields_.read_ms("lease_ms", plan_.lease, Duration{}, limits::duration_max);
@@ -275,11 +281,16 @@ std::string to_json(const Plan& plan) {
     if (plan.nodes_from_zero) {
         json["nodes_from_zero"] = true;
     }
-    if (plan.heal_quorum_only) {
-        json["heal_quorum_only"] = true;
+    for (const auto& [name, set] : {std::pair{"heal_quorum_only", plan.heal_quorum_only},
+                                    std::pair{"retry_faults", plan.retry_faults},
+                                    std::pair{"faults_wait", plan.faults_wait},
+                                    std::pair{"audit", plan.audit}}) {
+        if (set) {
+            json[name] = true;
+        }
     }
-    if (plan.retry_faults) {
-        json["retry_faults"] = true;
+    if (plan.write_once_rate > 0) {
+        json["write_once_rate"] = plan.write_once_rate;
     }
     if (plan.pinned_clients > 0) {
         json["pinned_clients"] = plan.pinned_clients;

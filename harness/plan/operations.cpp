@@ -28,6 +28,8 @@ struct Function {
 };
 
 constexpr std::array known_functions{Function{"read", 0},
+                                     Function{"local-read", 0},
+                                     Function{"digest", 0},
                                      Function{"leader", 0},
                                      Function{"echo", 0},
                                      Function{"write", 1},
@@ -162,7 +164,7 @@ class ListedGenerator final : public workloads::Generator {
             const Request& request = operation.request;
             if (request.function == "txn") {
                 add_final_reads(request, keys);
-            } else if (keys.insert(request.key).second) {
+            } else if (request.function != "digest" && keys.insert(request.key).second) {
                 finals_.push_back(last_question(request));
             }
         }

@@ -1,9 +1,11 @@
 #include "harness/plan/plan.hpp"
 
 #include <algorithm>
+#include <cmath>
 #include <numeric>
 
 #include "harness/failure.hpp"
+#include "harness/plan/limits.hpp"
 #include "history/random.hpp"
 #include "nemesis/episodes.hpp"
 #include "nemesis/fault_class.hpp"
@@ -92,6 +94,27 @@ Duration usual_snapshot_time(const Plan& plan) {
     const double between_snapshots = static_cast<double>(plan.snapshot_interval) / plan.rate;
     return history::from_seconds(
         std::min({between_snapshots, history::to_seconds(plan.timing.election_max), 1.0}));
+}
+
+Duration usual_time_limit(const Plan& plan) {
+    constexpr double election_timeouts = 40;
+    constexpr double longest = 300;  // seconds
+    const Duration shortest = Plan().time_limit;
+    if (plan.fault_classes.empty()) {
+        return shortest;
+    }
+    const double seconds =
+        std::min({election_timeouts * history::to_seconds(plan.timing.election_max),
+                  longest,
+                  limits::operations_max / std::max(plan.rate, 1.0)});
+    return std::max(shortest, history::from_seconds(std::floor(seconds)));
+}
+
+double usual_write_once_rate(const Plan& plan) {
+    constexpr double lowest = 5;
+    constexpr double keys_max = 6000;
+    const double rate = plan.rate > 0 ? plan.rate : Plan().rate;
+    return std::min(std::max(rate / 2, lowest), keys_max / history::to_seconds(plan.time_limit));
 }
 
 bool needs_members(const Plan& plan) {

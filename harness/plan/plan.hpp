@@ -122,6 +122,13 @@ struct Plan {
     /// The main phase continues past the time limit to inject again the classes that have not taken
     /// effect (FaultRetries).
     bool retry_faults = false;
+    /// Most faults wait until the cluster serves writes (FaultPacer), and a class counts for
+    /// coverage only if it hit a serving cluster.
+    bool faults_wait = false;
+    /// The run ends with an audit: recovery requires a write, write-once keys are read back, and
+    /// replicas are compared.
+    bool audit = false;
+    double write_once_rate = 0;  ///< Writes per second to write-once keys; needs `audit`.
     /// At the end only a majority, drawn by seed, is healed; the others are broken for ever, and
     /// the majority owes progress all the same.
     bool heal_quorum_only = false;
@@ -165,6 +172,13 @@ void materialise_faults(Plan& plan);
 
 /// Returns a Plan::snapshot_time within which the log stays bounded at the plan's rate.
 [[nodiscard]] Duration usual_snapshot_time(const Plan& plan);
+
+/// Returns the length of a main phase in which each fault class has room at the plan's election
+/// timeout.
+[[nodiscard]] Duration usual_time_limit(const Plan& plan);
+
+/// Returns a Plan::write_once_rate that follows the plan's rate and keeps the audit short.
+[[nodiscard]] double usual_write_once_rate(const Plan& plan);
 
 /// Whether it needs nodes that can agree on members and settings.
 [[nodiscard]] bool needs_members(const Plan& plan);

@@ -26,6 +26,7 @@ squall_library(
           real_time_driver.cpp
           run_follower.cpp
           run_processes.cpp
+          service/collection_transport.cpp
           service/http_connection.cpp
           service/http_transport.cpp
           service/lock_session.cpp

@@ -109,7 +109,9 @@ class RealTimeDriver::Impl {
 
     void carry_out(const RunAction& action) {
         std::visit(
-            Overloaded{[this](const Record& record) { recorder_.append(record.event); },
+            Overloaded{[this](const Record& record) {
+                           (record.audit ? *options_.audit : recorder_).append(record.event);
+                       },
                        [this](const Invoke& invoke) { cluster_->invoke(invoke.invocation); },
                        [this](const Abandon& abandon) { cluster_->abandon(abandon.op); },
                        [this](const Inject& inject) { cluster_->inject(inject.id, inject.fault); },

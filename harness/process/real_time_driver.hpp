@@ -31,6 +31,7 @@ class RealTimeDriver {
         std::function<Duration()> other_lag = {};
         /// Asked every 10 ms or so; what it returns reaches Run.
         std::function<std::optional<Input>(Time)> on_tick = {};
+        history::Recorder* audit = nullptr;  ///< Required for a plan with an audit.
     };
 
     /// All references must outlive it.

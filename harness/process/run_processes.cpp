@@ -4,6 +4,7 @@
 #include <chrono>
 #include <filesystem>
 #include <iterator>
+#include <optional>
 #include <system_error>
 #include <unistd.h>
 #include <utility>
@@ -20,6 +21,7 @@
 #include "harness/process/real_time_driver.hpp"
 #include "harness/process/run_follower.hpp"
 #include "harness/process/trace_numbers.hpp"
+#include "harness/run/audit.hpp"
 #include "harness/run/early_end.hpp"
 #include "harness/run/fault_retries.hpp"
 #include "harness/systems/system.hpp"
@@ -52,8 +54,8 @@ void require_program(const std::string& path) {
 Duration duration_max(const Plan& plan) {
     constexpr auto slack = std::chrono::seconds(60);
     constexpr int bounds = 6;  // Settling takes half of one, the final reads five.
-    return plan.time_limit + retry_time_max(plan) + bounds * plan.recovery_bound +
-           2 * plan.operation_timeout + slack;
+    return plan.time_limit + retry_time_max(plan) + audit_time_max(plan) +
+           bounds * plan.recovery_bound + 2 * plan.operation_timeout + slack;
 }
 
 /// A start and an end for each operation, and some more.
@@ -124,6 +126,10 @@ RunRecord run_processes(const Plan& plan, const ProcessOptions& options) {
     RunFollower follower(plan, options);
     FollowedRecorder recorder(options.run_directory + "/history.jsonl", follower);
     recorder.expect(events_expected(plan));
+    std::optional<history::FileRecorder> audit;
+    if (plan.audit) {
+        audit.emplace(options.run_directory + "/audit.jsonl");
+    }
     boost::asio::io_context io(1);
     ProcessCluster* links = nullptr;  // Set before the driver runs.
     RealTimeDriver driver(
@@ -139,7 +145,8 @@ RunRecord run_processes(const Plan& plan, const ProcessOptions& options) {
                  return follower.look(now, [&] {
                      return RunFollower::Nodes{run.unplanned_exits(), links->checks()};
                  });
-             }});
+             },
+         .audit = audit ? &*audit : nullptr});
     RunRecord record;
     record.plan = plan;
     ProcessCluster::Teardown teardown;
@@ -179,6 +186,9 @@ RunRecord run_processes(const Plan& plan, const ProcessOptions& options) {
     os::free_trailing_zeros(options.run_directory + "/nodes");
     record.realised = run.realised();
     record.events = recorder.take_events();
+    record.audit_events = audit ? audit->take_events() : std::vector<history::Event>();
+    record.replicas = run.replicas();
+    record.leader_changes = run.leader_changes();
     follower.end(record);
     if (ended_at_violation(record.events)) {
         // They may have been in the middle of their recovery, which nobody waited for.

@@ -2,7 +2,8 @@ add_subdirectory(web)
 
 squall_library(
   squall_harness_report WARM
-  SOURCES cluster_past.cpp
+  SOURCES basis_rows.cpp
+          cluster_past.cpp
           cycle_ring.cpp
           escape.cpp
           fault_coverage.cpp

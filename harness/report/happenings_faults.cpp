@@ -54,8 +54,8 @@ std::vector<Happening> fault_happenings(std::span<const history::Event> events,
         }
         if (fault.end) {
             std::string measured;
-            for (const auto& [name, amount] : fault.effect) {
-                measured += (measured.empty() ? "" : ", ") + effect_words(name, amount);
+            for (const std::string& words : effects_in_words(fault.effect)) {
+                measured += (measured.empty() ? "" : ", ") + words;
             }
             Happening& end = add(*fault.end,
                                  measured.empty() ? Weight::ordinary : Weight::telling,

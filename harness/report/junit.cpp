@@ -6,6 +6,7 @@
 
 #include <fmt/format.h>
 
+#include "harness/report/basis_rows.hpp"
 #include "harness/report/escape.hpp"
 #include "harness/report/junit_suite.hpp"
 #include "harness/report/reproduction.hpp"
@@ -61,6 +62,11 @@ std::vector<std::pair<std::string, std::string>> properties_of(const Results& re
         all.emplace_back("cause", shortened(results.cause->sentence, message_bytes_max));
         all.emplace_back("severity", name_of(results.cause->severity));
     }
+    for (const BasisRow& row : basis_rows(results)) {
+        std::string name = "basis_" + row.label;
+        std::ranges::replace(name, ' ', '_');
+        all.emplace_back(std::move(name), row.text);
+    }
     if (results.interrupted_after) {
         all.emplace_back("interrupted", interruption_words(results));
     }
@@ -96,6 +102,9 @@ std::string junit(const Results& results) {
     }
     suite.output = (results.cause ? results.cause->sentence + "\n" : "") +
                    shortened(verdict_sentence(results), message_bytes_max) + "\n" + again(results);
+    for (const BasisRow& row : basis_rows(results)) {
+        suite.output += fmt::format("{}: {}\n", row.label, row.text);
+    }
     return to_xml(suite);
 }
 

@@ -7,6 +7,7 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include "harness/report/basis_rows.hpp"
 #include "harness/report/escape.hpp"
 #include "harness/report/markdown_text.hpp"
 #include "harness/report/reproduction.hpp"
@@ -133,6 +134,14 @@ std::string remarks_of(const Results& results) {
     return out.empty() ? out : "Notes on this run:\n\n" + out + "\n";
 }
 
+std::string basis_section(const Results& results) {
+    std::string out;
+    for (const BasisRow& row : basis_rows(results)) {
+        out += fmt::format("* **{}:** {}\n", row.label, plain(row.text));
+    }
+    return out.empty() ? out : "## Basis of the verdict\n\n" + out + "\n";
+}
+
 std::string what_happened(const Results& results) {
     std::string out = fmt::format(
         "## What happened\n\n{}, {}, workload `{}`, {:.{}f} s. Operations: "
@@ -169,10 +178,7 @@ std::string fault_row(const history::FaultRow& fault, const NodeNames& names) {
     for (const history::FaultTarget& target : fault.targets) {
         hit.push_back(names.name(target.node) + " " + target.role);
     }
-    std::vector<std::string> measured;
-    for (const auto& [what, amount] : fault.effect) {
-        measured.push_back(effect_words(what, amount));
-    }
+    const std::vector<std::string> measured = effects_in_words(fault.effect);
     return fmt::format("| {:.3f} | {} | {} | {} | {} | {} |\n",
                        history::to_seconds(fault.begin),
                        fault.end ? fmt::format("{:.3f}", history::to_seconds(*fault.end)) : "-",
@@ -196,10 +202,12 @@ std::string every_fault(std::span<const history::Event> events, const NodeNames&
     for (std::size_t i = 0; i < shown; ++i) {
         table += fault_row(rows[i], names);
     }
+    const char* steps =
+        std::ranges::count(rows, "ramp", &history::FaultRow::name) > 1 ? " and steps of ramps" : "";
     return folded(shown == rows.size()
                       ? (rows.size() == 1 ? std::string("The fault")
-                                          : fmt::format("All {} faults", rows.size()))
-                      : fmt::format("The first {} of {} faults", shown, rows.size()),
+                                          : fmt::format("All {} faults{}", rows.size(), steps))
+                      : fmt::format("The first {} of {} faults{}", shown, rows.size(), steps),
                   table);
 }
 
@@ -316,6 +324,7 @@ std::string markdown(const Results& results,
         append(out, plain(undecided) + "\n\n");
     }
     append(out, remarks_of(results));
+    append(out, basis_section(results));
     append(out, how_to_reproduce(results));
     append(out, what_happened(results));
     append(out, every_fault(events, NodeNames(results.plan)));

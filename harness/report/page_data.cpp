@@ -8,6 +8,7 @@
 #include <nlohmann/json.hpp>
 
 #include "checker/catalogue.hpp"
+#include "harness/report/basis_rows.hpp"
 #include "harness/report/escape.hpp"
 #include "harness/report/page_plan.hpp"
 #include "harness/report/reproduction.hpp"
@@ -77,6 +78,14 @@ Json summary_json(const Results& results) {
     return rows;
 }
 
+Json basis_json_rows(const Results& results) {
+    Json rows = Json::array();
+    for (const BasisRow& row : basis_rows(results)) {
+        rows.push_back({row.label, row.text});
+    }
+    return rows;
+}
+
 /// plan.json without the long lists: they are drawn.
 Json configuration_json(const Plan& plan) {
     Plan bare = plan;
@@ -105,9 +114,9 @@ Json fault_json(const history::FaultRow& fault) {
         targets.push_back({target.node, target.role});
     }
     Json effect = Json::array();
-    for (const auto& [what, amount] : fault.effect) {
+    for (const std::string& words : effects_in_words(fault.effect)) {
         if (effect.size() < effects_max) {
-            effect.push_back(page_line(effect_words(what, amount)));
+            effect.push_back(page_line(words));
         }
     }
     return {{"id", fault.id},
@@ -198,6 +207,7 @@ Json page_json(const Results& results,
         {"operations", page_operations(operations, evidence, limits)},
         {"orders", orders},
         {"cycle", cycle},
+        {"basis", basis_json_rows(results)},
         {"worth", worth_words(results)},
         {"never_hit", classes_never_hit(results)},
     };

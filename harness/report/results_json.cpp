@@ -64,6 +64,17 @@ double milliseconds(Duration duration) {
     return static_cast<double>(duration.count() / 1000) / 1000.0;
 }
 
+Json basis_json(const Basis& basis) {
+    return {{"seconds", basis.serving.seconds},
+            {"seconds_with_writes", basis.serving.with_writes},
+            {"writes_acknowledged", basis.writes_acknowledged},
+            {"writes_verified", basis.writes_verified},
+            {"replicas_compared_by", name_of(basis.replica_method)},
+            {"replicas_compared", basis.replicas},
+            {"leader_changes", basis.leader_changes ? Json(*basis.leader_changes) : Json()},
+            {"fault_classes_left_out", basis.faults_left_out}};
+}
+
 Json size_json(const RunSize& size) {
     return {{"faults", size.faults},
             {"operations", size.operations},
@@ -112,6 +123,9 @@ std::string results_json(const Results& results) {
           {"loop_lag_recovery_max_ms", milliseconds(results.lag.loop_lag_recovery_max)},
           {"cpu_steal", results.lag.cpu_steal}}},
     };
+    if (results.basis) {
+        json["basis"] = basis_json(*results.basis);
+    }
     if (results.cause) {
         json["cause"] = {{"sentence", results.cause->sentence},
                          {"severity", name_of(results.cause->severity)}};

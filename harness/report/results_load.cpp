@@ -146,6 +146,23 @@ std::optional<Shrinkage> shrinkage_from(const Json& results, const char* key) {
                      .runs = count_from(found->at("runs"))};
 }
 
+Basis basis_from(const Json& json) {
+    Basis basis;
+    basis.serving = {count_from(json.at("seconds")), count_from(json.at("seconds_with_writes"))};
+    basis.writes_acknowledged = count_from(json.at("writes_acknowledged"));
+    basis.writes_verified = count_from(json.at("writes_verified"));
+    basis.replica_method = find_replica_method(json.at("replicas_compared_by").get<std::string>())
+                               .value_or(ReplicaMethod::none);
+    for (const Json& node : json.at("replicas_compared")) {
+        basis.replicas.push_back(integer<history::NodeId>(node));
+    }
+    if (!json.at("leader_changes").is_null()) {
+        basis.leader_changes = count_from(json.at("leader_changes"));
+    }
+    basis.faults_left_out = json.at("fault_classes_left_out").get<std::vector<std::string>>();
+    return basis;
+}
+
 void read_happenings(const Json& json, Results& results) {
     const Json& operations = json.at("operations");
     results.operations = counts_from(operations.at("main"));
@@ -157,6 +174,9 @@ void read_happenings(const Json& json, Results& results) {
         results.faults[name] = {count_from(fault.at("injected")),
                                 count_from(fault.at("skipped")),
                                 effect_from(fault.at("effect"))};
+    }
+    if (const auto basis = json.find("basis"); basis != json.end()) {
+        results.basis = basis_from(*basis);
     }
     const Json& timings = json.at("timings");
     results.elapsed = from_ms(timings.at("elapsed_ms"));

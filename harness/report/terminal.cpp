@@ -6,6 +6,7 @@
 
 #include <fmt/format.h>
 
+#include "harness/report/basis_rows.hpp"
 #include "harness/report/words.hpp"
 
 namespace squall::harness::report {
@@ -62,6 +63,9 @@ std::string terminal_summary(const Results& results, const std::string& director
     out += check_lines(found, said);
     if (const std::string undecided = undecided_words(results); !undecided.empty()) {
         fmt::format_to(std::back_inserter(out), "  {}\n", undecided);
+    }
+    for (const BasisRow& row : basis_rows(results)) {
+        fmt::format_to(std::back_inserter(out), "  {:<10}  {}\n", row.label, row.text);
     }
     fmt::format_to(std::back_inserter(out),
                    "  operations  {}; final reads {}\n",

@@ -8,6 +8,7 @@
 #include <fmt/ranges.h>
 
 #include "checker/catalogue.hpp"
+#include "checker/coverage.hpp"
 #include "harness/report/escape.hpp"
 #include "harness/run/telling_line.hpp"
 #include "harness/shell_word.hpp"
@@ -244,7 +245,11 @@ std::string reproduce_command(const Results& results) {
     flag("--keys", plan.keys, plan.keys != defaults.keys);
     flag("--time-limit",
          history::to_seconds(plan.time_limit),
-         plan.time_limit != defaults.time_limit);
+         plan.time_limit != usual_time_limit(plan));
+    flag("--write-once-rate",
+         plan.write_once_rate,
+         plan.audit &&
+             (results.command == "sim" || plan.write_once_rate != usual_write_once_rate(plan)));
     flag("--interval",
          history::to_seconds(plan.fault_interval),
          plan.fault_interval != defaults.fault_interval);
@@ -332,14 +337,26 @@ std::string effect_words(const std::string& name, std::int64_t amount) {
     return fmt::format("{} {}", with_spaces(what), amount);
 }
 
+std::vector<std::string> effects_in_words(const std::map<std::string, std::int64_t>& effect) {
+    std::vector<std::string> words;
+    for (const auto& [name, amount] : effect) {
+        const bool placeholder =
+            name == "members_changed" && amount == 0 && effect.contains("leaders_changed");
+        if (name != checker::while_serving && !placeholder) {
+            words.push_back(effect_words(name, amount));
+        }
+    }
+    return words;
+}
+
 std::string fault_line(const FaultSummary& summary) {
     std::string line = fmt::format("{} injected", summary.injected);
     if (summary.skipped > 0) {
         line += fmt::format(", {} skipped", summary.skipped);
     }
     const char* separator = "; ";
-    for (const auto& [what, amount] : summary.effect) {
-        line += separator + effect_words(what, amount);
+    for (const std::string& words : effects_in_words(summary.effect)) {
+        line += separator + words;
         separator = ", ";
     }
     return line;

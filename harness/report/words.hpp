@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstdint>
+#include <map>
 #include <span>
 #include <string>
 #include <string_view>
@@ -69,6 +70,10 @@ namespace squall::harness::report {
 
 /// A measured effect: ("down_ms", 16371) is "down 16.4 s", ("messages_cut", 12) "messages cut 12".
 [[nodiscard]] std::string effect_words(const std::string& name, std::int64_t amount);
+
+/// The effects of a fault that tell a reader something.
+[[nodiscard]] std::vector<std::string> effects_in_words(
+    const std::map<std::string, std::int64_t>& effect);
 
 /// "14 injected; messages cut 4123, messages delayed 88".
 [[nodiscard]] std::string fault_line(const FaultSummary& summary);

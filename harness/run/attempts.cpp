@@ -29,6 +29,9 @@ Attempts::Step Attempts::on_reply(const NodeReply& reply) {
     const auto why = [&reply](std::string_view status) {
         return reply.error.empty() ? status : std::string_view(reply.error);
     };
+    if (mutation_ && !reply.rule.empty()) {
+        rule_ = reply.rule;
+    }
     switch (reply.status) {
         case NodeReply::Status::ok:
             return answer(reply);
@@ -91,6 +94,7 @@ Answer Attempts::refuse(std::string_view why, NodeId answered) const {
     answer.outcome = doubt_.empty() ? history::Outcome::fail : history::Outcome::info;
     answer.error = doubt_.empty() ? why : std::string_view(doubt_);
     answer.node = answered;
+    answer.rule = rule_;
     return answer;
 }
 
@@ -98,6 +102,7 @@ Answer Attempts::answer(const NodeReply& reply) const {
     Answer answer;
     answer.outcome = history::Outcome::ok;
     answer.node = asked_;
+    answer.rule = rule_;
     if (invocation_.request.function == "txn") {
         return answer_to_transaction(reply, std::move(answer));
     }
@@ -166,6 +171,11 @@ std::string suffix_to_wire(const workloads::Request& request) {
 }
 
 history::Value seen_as(workloads::Object object, const history::Value& value) {
+    if (object == workloads::Object::set && value.as_list() != nullptr) {
+        history::Value::List sorted = *value.as_list();
+        std::ranges::sort(sorted);
+        return sorted;
+    }
     const std::string* bytes = value.as_string();
     const bool elements = object == workloads::Object::list || object == workloads::Object::set;
     if (!elements || bytes == nullptr || !bytes->ends_with(',')) {

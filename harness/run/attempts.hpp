@@ -33,6 +33,7 @@ struct NodeReply {
     history::LogPosition position;
     /// The system's own word for a status that is not ok; empty: the status's name.
     std::string error = {};
+    std::string rule = {};  ///< See Answer.
 };
 
 class Attempts {
@@ -77,6 +78,7 @@ class Attempts {
     NodeId asked_ = 0;
     int attempts_ = 0;
     std::string doubt_;  ///< Why an attempt may have taken effect; empty: none may.
+    std::string rule_;   ///< See Answer.
 };
 
 /// How values travel as bytes: integers in decimal, strings as they are (so a string of digits

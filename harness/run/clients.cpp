@@ -79,14 +79,7 @@ void Clients::completed(Time now, const Completed& ended) {
     const std::uint32_t index = ended.owner.index;
     const history::EventType outcome = ended.event.type;
     Slot& slot = slots_[index];
-    if (outcome == history::EventType::ok && workloads::is_mutation(ended.request.function)) {
-        ++slot.session.done;
-    }
-    // Nobody knows whether the operation is over, so its client may not start another; and a
-    // client that the server has forgotten would be turned away for ever.
-    if (outcome == history::EventType::info || ended.event.error == "session-expired") {
-        slot.session = operations_.new_session();
-    }
+    operations_.advance(slot.session, ended);
     if (!stopped_ && slot.next != never) {
         Duration pause{};
         if (outcome == history::EventType::fail) {

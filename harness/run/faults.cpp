@@ -7,9 +7,11 @@
 
 #include "checker/coverage.hpp"
 #include "harness/failure.hpp"
+#include "harness/plan/limits.hpp"
 #include "history/random.hpp"
 #include "nemesis/fault_class.hpp"
 #include "nemesis/replacement.hpp"
+#include "nemesis/targets.hpp"
 
 namespace squall::harness {
 
@@ -17,8 +19,14 @@ using history::FaultPhase;
 using nemesis::Fault;
 using nemesis::PlannedFault;
 
-FaultBook::FaultBook(const Plan& plan, RunOutput& output, ClusterWatch& watch)
-    : plan_(plan), output_(output), watch_(watch), schedule_(plan.faults) {
+FaultBook::FaultBook(const Plan& plan,
+                     RunOutput& output,
+                     ClusterWatch& watch,
+                     const ServingMeter& serving)
+    : plan_(plan), output_(output), watch_(watch), serving_(serving), pacer_(plan, serving) {
+    if (!plan.faults_wait) {
+        schedule_ = plan.faults;
+    }
     for (const PlannedFault& planned : plan.faults) {
         if (!planned.action && nemesis::find_fault_class(planned.name) == nullptr) {
             throw Failure("unknown fault class '" + planned.name + "'");
@@ -27,6 +35,14 @@ FaultBook::FaultBook(const Plan& plan, RunOutput& output, ClusterWatch& watch)
 }
 
 void FaultBook::run_due() {
+    if (plan_.faults_wait) {
+        for (PlannedFault& planned : pacer_.release(output_.now())) {
+            const auto pending = schedule_.begin() + static_cast<std::ptrdiff_t>(next_);
+            const auto place = std::ranges::upper_bound(
+                pending, schedule_.end(), planned.at, {}, &PlannedFault::at);
+            schedule_.insert(place, std::move(planned));
+        }
+    }
     // Injections before healings: of two faults on one node that touch in time, the second takes
     // over without the node coming back in between.
     while (next_ < schedule_.size() && schedule_[next_].at <= output_.now()) {
@@ -41,6 +57,7 @@ void FaultBook::run_due() {
 
 void FaultBook::heal_all() {
     next_ = schedule_.size();
+    pacer_.clear();
     for (auto& [id, open] : open_) {
         if (!open.healing && !for_ever_.contains(id)) {
             heal(id, open);
@@ -86,9 +103,11 @@ void FaultBook::break_for_ever(const std::vector<NodeId>& nodes) {
 }
 
 FaultId FaultBook::unused_id() const {
-    FaultId id = 1;
-    for (const PlannedFault& planned : schedule_) {
-        id = std::max(id, planned.id + 1);
+    FaultId id = latest_unplanned_ + 1;
+    for (const auto* faults : {&plan_.faults, &schedule_}) {
+        for (const PlannedFault& planned : *faults) {
+            id = std::max(id, planned.id + 1);
+        }
     }
     while (open_.contains(id)) {
         ++id;
@@ -108,6 +127,24 @@ void FaultBook::inject_for_ever(const std::string& detail, NodeId node, nemesis:
     inject(planned);
 }
 
+void FaultBook::pause_for_failover(const std::vector<NodeId>& nodes) {
+    const FaultId previous = latest_unplanned_;
+    if (!nodes.empty()) {
+        latest_unplanned_ = unused_id();
+        PlannedFault planned;
+        planned.id = latest_unplanned_;
+        planned.name = failover_fault;
+        planned.duration = limits::duration_max;
+        planned.nodes = nodes;
+        planned.action = nemesis::PauseFault{nodes};
+        planned.detail = "pause " + nemesis::to_text(nodes) + " to read from another leader";
+        inject(std::move(planned));
+    }
+    if (const auto open = open_.find(previous); open != open_.end() && !open->second.healing) {
+        heal(previous, open->second);
+    }
+}
+
 void FaultBook::begun(FaultId id) {
     const auto found = open_.find(id);
     if (found == open_.end() || found->second.begun) {
@@ -119,7 +156,7 @@ void FaultBook::begun(FaultId id) {
     open.heal_at = output_.now() + open.planned.duration;
     record(open, FaultPhase::begin);
 
-    if (for_ever_.contains(id)) {
+    if (for_ever_.contains(id) || open.fault.name == failover_fault) {
         return;  // The plan's end, not one of its entries.
     }
     PlannedFault& real = realised_[id] = open.planned;
@@ -142,8 +179,12 @@ void FaultBook::ended(FaultId id, const std::map<std::string, std::int64_t>& eff
     }
     Open& open = found->second;
     if (open.begun) {
-        record(open, FaultPhase::end, effect);
-        if (checker::took_effect(effect)) {
+        std::map<std::string, std::int64_t> measured = effect;
+        if (checker::took_effect(effect) && open.hit_serving) {
+            measured[std::string(checker::while_serving)] = 1;
+        }
+        record(open, FaultPhase::end, measured);
+        if (checker::took_effect(effect) && (open.hit_serving || !plan_.faults_wait)) {
             effective_.insert(open.fault.name);
         }
     } else {
@@ -168,9 +209,9 @@ std::string FaultBook::open_in_words() const {
 }
 
 std::optional<Time> FaultBook::next_due() const {
-    Time due = Time::max();
+    Time due = plan_.faults_wait ? pacer_.next_due().value_or(Time::max()) : Time::max();
     if (next_ < schedule_.size()) {
-        due = schedule_[next_].at;
+        due = std::min(due, schedule_[next_].at);
     }
     for (const auto& [id, open] : open_) {
         due = open.healing || for_ever_.contains(id) ? due : std::min(due, open.heal_at);
@@ -258,6 +299,8 @@ void FaultBook::inject(PlannedFault planned) {
     open.fault = std::move(*fault);
     open.fault.detail = output_.names().in(std::move(open.fault.detail));
     open.heal_at = output_.now() + planned.duration;
+    open.hit_serving =
+        plan_.faults_wait && serving_.latest() >= output_.now() - plan_.timing.election_min;
     for (const NodeId node : open.fault.targets) {
         // The role is the one that made the node a target, before the fault changes it.
         const bool is_down = active_.down(node) || watch_.gone(node);
@@ -279,8 +322,8 @@ void FaultBook::inject(PlannedFault planned) {
 
 void FaultBook::heal(FaultId id, Open& open) {
     open.healing = true;
-    if (open.begun) {
-        realised_[id].duration = output_.now() - open.begun_at;
+    if (const auto real = realised_.find(id); real != realised_.end()) {
+        real->second.duration = output_.now() - open.begun_at;
     }
     output_.push(Heal{id});
 }

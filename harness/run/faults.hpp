@@ -9,6 +9,7 @@
 #include <string>
 #include <vector>
 
+#include "harness/run/fault_pacer.hpp"
 #include "harness/run/output.hpp"
 #include "harness/run/watch.hpp"
 #include "nemesis/active_faults.hpp"
@@ -18,7 +19,10 @@ namespace squall::harness {
 class FaultBook {
   public:
     /// Throws Failure when the plan names a class that does not exist. All arguments live longer.
-    FaultBook(const Plan& plan, RunOutput& output, ClusterWatch& watch);
+    FaultBook(const Plan& plan,
+              RunOutput& output,
+              ClusterWatch& watch,
+              const ServingMeter& serving);
 
     /// Injects and heals what is due.
     void run_due();
@@ -29,12 +33,16 @@ class FaultBook {
     /// Adds faults, with new ids and with times counted from now. No earlier entry may be pending.
     void schedule(std::vector<nemesis::PlannedFault> faults);
 
-    /// The requested classes of which no fault has ended with an effect.
+    /// The requested classes of which no fault has ended with an effect. Where faults wait, it must
+    /// also have hit a serving cluster.
     [[nodiscard]] std::vector<std::string> classes_without_effect() const;
 
     /// Breaks the nodes in ways drawn by seed: down, or not heard, or deaf, or both. Nothing ever
     /// undoes that.
     void break_for_ever(const std::vector<NodeId>& nodes);
+
+    /// Ends the previous pause of this kind, and pauses these nodes, if any, for the audit.
+    void pause_for_failover(const std::vector<NodeId>& nodes);
 
     void begun(FaultId id);
     void ended(FaultId id, const std::map<std::string, std::int64_t>& effect);
@@ -69,6 +77,7 @@ class FaultBook {
         Time begun_at{};
         Time heal_at{};
         bool healing = false;
+        bool hit_serving = false;
     };
 
     [[nodiscard]] std::optional<nemesis::Fault> resolve(const nemesis::PlannedFault& planned) const;
@@ -85,12 +94,15 @@ class FaultBook {
     const Plan& plan_;
     RunOutput& output_;
     ClusterWatch& watch_;
+    const ServingMeter& serving_;
+    FaultPacer pacer_;
     std::vector<nemesis::PlannedFault> schedule_;  ///< The plan's entries, then the retries.
     std::size_t next_ = 0;                         ///< Index into schedule_.
     std::set<std::string> effective_;              ///< Classes.
     std::map<FaultId, Open> open_;
     std::map<std::string, std::vector<NodeId>> latest_targets_;  ///< By class.
     std::set<FaultId> for_ever_;
+    FaultId latest_unplanned_ = 0;
     std::set<NodeId> rotten_;
     nemesis::ActiveFaults active_;
     std::map<FaultId, nemesis::PlannedFault> realised_;

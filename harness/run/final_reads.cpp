@@ -45,18 +45,12 @@ void FinalReads::run_due() {
     }
 }
 
-void FinalReads::completed(std::uint32_t index, const history::Event& completion) {
+void FinalReads::completed(const Completed& ended) {
     --reading_;
+    const std::uint32_t index = ended.owner.index;
     Reader& reader = readers_[index];
-    const history::EventType outcome = completion.type;
-    // Transactions that only read are numbered like any other.
-    if (outcome == history::EventType::ok &&
-        workloads::is_mutation(requests_[reader.next].function)) {
-        ++reader.session.done;
-    }
-    if (outcome == history::EventType::info || completion.error == "session-expired") {
-        reader.session = operations_.new_session();
-    }
+    const history::EventType outcome = ended.event.type;
+    operations_.advance(reader.session, ended);
     Time next = output_.now();
     if (outcome == history::EventType::ok) {
         reader.next += readers_per_node;

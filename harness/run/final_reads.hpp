@@ -24,7 +24,7 @@ class FinalReads {
     void start(std::vector<workloads::Request> requests, const std::vector<NodeId>& gone);
 
     void run_due();
-    void completed(std::uint32_t reader, const history::Event& completion);
+    void completed(const Completed& ended);
 
     [[nodiscard]] bool done() const { return due_.empty() && reading_ == 0; }
 

@@ -267,9 +267,12 @@ MembersBook::News MembersBook::see(const LeaderView& leader) {
             ++away;
             continue;
         }
-        news.ended.push_back(
-            {away->first,
-             {{"members_changed", static_cast<std::int64_t>(away->second.changed.size())}}});
+        const auto changed = static_cast<std::int64_t>(away->second.changed.size());
+        FaultEnded& ended = news.ended.emplace_back(FaultEnded{away->first, {}});
+        // Released versions reported `members_changed` for transfers, so the key stays.
+        ended.effect["members_changed"] = 0;
+        const bool transfer = away->second.fault.way == nemesis::MemberWay::leader;
+        ended.effect[transfer ? "leaders_changed" : "members_changed"] = changed;
         away = away_.erase(away);
     }
     return news;

@@ -8,11 +8,34 @@ using history::Event;
 using history::EventType;
 using history::Outcome;
 
-Operations::Operations(const Plan& plan, RunOutput& output)
+namespace {
+
+// A plan has fewer operations than this, and therefore fewer clients.
+constexpr ClientId first_audit_client = 20'000'000;
+constexpr OpId first_audit_op = OpId{1} << 48U;
+
+}  // namespace
+
+Operations::Operations(const Plan& plan, RunOutput& output, bool audit)
     : timeout_(plan.operation_timeout),
       anywhere_(plan.followers_serve),
+      audit_(audit),
       output_(output),
-      next_client_(first_client(plan)) {}
+      next_client_(audit ? first_audit_client : first_client(plan)),
+      next_op_(audit ? first_audit_op : 1) {}
+
+void Operations::advance(Session& session, const Completed& ended) {
+    const EventType outcome = ended.event.type;
+    // Transactions that only read are numbered like any other.
+    if (outcome == EventType::ok && workloads::is_mutation(ended.request.function)) {
+        ++session.done;
+    }
+    // An operation with an unknown outcome may still be running, so its client may not start
+    // another. A client that the server has forgotten would be rejected permanently.
+    if (outcome == EventType::info || ended.event.error == "session-expired") {
+        session = new_session();
+    }
+}
 
 void Operations::invoke(
     Owner owner, const Session& session, NodeId node, workloads::Request request, bool pinned) {
@@ -24,7 +47,7 @@ void Operations::invoke(
     event.key = request.key;
     event.value = request.value;
     event.final_read = owner.final_reader;
-    output_.record(std::move(event));
+    output_.record(std::move(event), audit_);
 
     const OpId op = next_op_++;
     const std::uint64_t sequence =
@@ -67,6 +90,7 @@ void Operations::finish(OpenOperations::iterator position, const Answer& answer,
     const ClientId client = position->second.client;
     ended.owner = position->second.owner;
     ended.request = std::move(position->second.request);
+    ended.invoked = position->second.deadline - timeout_;
     open_.erase(position);
 
     Event& event = ended.event;
@@ -75,6 +99,9 @@ void Operations::finish(OpenOperations::iterator position, const Answer& answer,
     event.function = ended.request.function;
     event.key = ended.request.key;
     event.final_read = ended.owner.final_reader;
+    if (!answer.rule.empty()) {
+        event.text = answer.rule;  // For the judge; history files do not have it.
+    }
     switch (answer.outcome) {
         case Outcome::ok:
             event.type = EventType::ok;
@@ -94,7 +121,7 @@ void Operations::finish(OpenOperations::iterator position, const Answer& answer,
             ++info_;
             break;
     }
-    output_.record(event);
+    output_.record(event, audit_);
 }
 
 void Operations::count_into(Progress& progress) const {

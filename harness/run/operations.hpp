@@ -28,15 +28,20 @@ struct Completed {
     Owner owner;
     workloads::Request request;
     history::Event event;
+    Time invoked{};
 };
 
 class Operations {
   public:
-    /// `output` lives longer.
-    Operations(const Plan& plan, RunOutput& output);
+    /// `output` lives longer. Operations of the `audit` go into its history, and their ids and
+    /// clients differ from all others.
+    Operations(const Plan& plan, RunOutput& output, bool audit = false);
 
     /// A client that never existed before.
     [[nodiscard]] Session new_session() { return Session{next_client_++}; }
+
+    /// Prepares the session for the operation after `ended`, or replaces it if its client retires.
+    void advance(Session& session, const Completed& ended);
 
     /// `pinned`: no other node is asked.
     void invoke(Owner owner,
@@ -71,9 +76,10 @@ class Operations {
 
     Duration timeout_;
     bool anywhere_;
+    bool audit_;
     RunOutput& output_;
     ClientId next_client_;
-    OpId next_op_ = 1;
+    OpId next_op_;
     /// All have the same timeout, so the order of ids is the order of deadlines.
     OpenOperations open_;
     std::uint64_t ok_ = 0;

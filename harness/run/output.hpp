@@ -27,14 +27,14 @@ class RunOutput {
 
     /// A copy is made where it is to stay.
     template <typename Event>
-    void record(Event&& event) {
+    void record(Event&& event, bool audit = false) {
         if (actions_.empty()) {
             actions_.reserve(2);  // Most inputs lead to an event and what follows from it.
         }
         RunAction& action =
-            actions_.emplace_back(std::in_place_type<Record>, std::forward<Event>(event));
+            actions_.emplace_back(std::in_place_type<Record>, std::forward<Event>(event), audit);
         history::Event& recorded = std::get<Record>(action).event;
-        recorded.index = next_index_++;
+        recorded.index = (audit ? next_audit_index_ : next_index_)++;
         recorded.time = now_;
     }
 
@@ -57,6 +57,7 @@ class RunOutput {
     NodeNames names_;
     Time now_{};
     std::uint64_t next_index_ = 0;
+    std::uint64_t next_audit_index_ = 0;
     std::vector<RunAction> actions_;
 };
 

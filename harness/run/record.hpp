@@ -3,6 +3,7 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -45,6 +46,9 @@ struct RunRecord {
     Plan plan;      ///< As asked for.
     Plan realised;  ///< As it happened.
     std::vector<history::Event> events;
+    std::vector<history::Event> audit_events;  ///< Write-once keys, local reads and digests.
+    ReplicaComparison replicas;
+    std::optional<std::uint64_t> leader_changes;
     std::vector<NodeExited> unplanned_exits;
     std::vector<std::string> remarks;           ///< See Results.
     std::vector<checker::Check> trace_checks;   ///< Raft invariants over the node traces.

@@ -7,6 +7,7 @@
 #include "harness/failure.hpp"
 #include "harness/overloaded.hpp"
 #include "harness/plan/operations.hpp"
+#include "harness/run/audit.hpp"
 #include "harness/run/clients.hpp"
 #include "harness/run/early_end.hpp"
 #include "harness/run/exits.hpp"
@@ -15,6 +16,7 @@
 #include "harness/run/final_reads.hpp"
 #include "harness/run/operations.hpp"
 #include "harness/run/output.hpp"
+#include "harness/run/serving.hpp"
 #include "harness/run/watch.hpp"
 #include "history/random.hpp"
 #include "nemesis/targets.hpp"
@@ -54,9 +56,10 @@ class Run::Impl {
           watch_(plan.nodes),
           operations_(plan_, output_),
           clients_(plan_, *generator_, operations_),
-          faults_(plan_, output_, watch_),
+          faults_(plan_, output_, watch_, serving_),
           retries_(plan_, faults_),
-          finals_(plan_, output_, operations_) {}
+          finals_(plan_, output_, operations_),
+          audit_(plan_, output_, watch_, faults_) {}
 
     void on(Time now, const Input& input, std::vector<RunAction>& actions) {
         actions.clear();
@@ -67,6 +70,7 @@ class Run::Impl {
         if (phase_ == Phase::before) {
             enter(Phase::main);
             clients_.start(output_.now());
+            audit_.start();
         }
         handle(input);
         advance();
@@ -85,7 +89,8 @@ class Run::Impl {
                                     phase_wake().value_or(never),
                                     faults_.next_due().value_or(never),
                                     clients_.next_due().value_or(never),
-                                    finals_.next_due().value_or(never)});
+                                    finals_.next_due().value_or(never),
+                                    audit_.next_due().value_or(never)});
         return wake == never ? std::nullopt : std::optional<Time>(wake);
     }
 
@@ -105,6 +110,7 @@ class Run::Impl {
         Plan plan = plan_;
         plan.faults = faults_.realised();
         plan.retry_faults = false;  // The retries are among its faults.
+        plan.faults_wait = false;   // They have the times at which they began.
         if (phase_ > Phase::main) {
             plan.time_limit =
                 retries_.deadline() ? main_ended_ : std::min(plan.time_limit, main_ended_);
@@ -115,6 +121,13 @@ class Run::Impl {
     [[nodiscard]] const std::vector<NodeExited>& unplanned_exits() const { return exits_.all(); }
 
     [[nodiscard]] const std::vector<NodeId>& given_up() const { return given_up_; }
+
+    [[nodiscard]] const ReplicaComparison& replicas() const { return audit_.replicas(); }
+
+    [[nodiscard]] std::optional<std::uint64_t> leader_changes() const {
+        const std::uint64_t changes = leader_changes_.value_or(watch_.leader_changes());
+        return watch_.roles_told() ? std::optional(changes) : std::nullopt;
+    }
 
   private:
     void enter(Phase phase) {
@@ -131,6 +144,8 @@ class Run::Impl {
                     // A late one, after the operation timed out, finds nothing.
                     if (const auto ended = operations_.complete(replied.op, replied.answer)) {
                         completed(*ended);
+                    } else if (const auto audited = audit_.complete(replied.op, replied.answer)) {
+                        measure_service(*audited);
                     }
                 },
                 [this](const FaultBegun& begun) { faults_.begun(begun.id); },
@@ -172,6 +187,7 @@ class Run::Impl {
 
     void stop_early(const StopRequested& stop) {
         note_stopped(exits_.stop_requested(output_.now()));
+        audit_.hurry();
         if (phase_ == Phase::main && !stop_) {
             stop_ = true;
             output_.note(history::StopAsked{stop.reason});
@@ -192,13 +208,32 @@ class Run::Impl {
             watch_.served_write(ended.event.node);
         }
         if (ended.owner.final_reader) {
-            finals_.completed(ended.owner.index, ended.event);
+            finals_.completed(ended);
         } else {
             clients_.completed(output_.now(), ended);
-            if (ended.event.type == history::EventType::ok) {
-                retries_.served();
-            }
+            measure_service(ended);
         }
+    }
+
+    void measure_service(const Completed& ended) {
+        if (ended.event.type != history::EventType::ok) {
+            return;
+        }
+        const bool served = (plan_.audit || plan_.faults_wait) && shows_service(plan_, ended.event);
+        if (served) {
+            serving_.served(output_.now());
+        }
+        if (served || !plan_.faults_wait) {
+            retries_.served();
+        }
+        if (served && phase_ == Phase::settle && ended.invoked >= entered_) {
+            stop_clients();
+        }
+    }
+
+    void stop_clients() {
+        clients_.stop();
+        awaits_write_ = false;
     }
 
     /// Does everything that is due. Ends: each round but the last goes one phase further.
@@ -216,6 +251,13 @@ class Run::Impl {
             faults_.run_due();
             clients_.run_due(output_.now());
             finals_.run_due();
+            if (!audit_.done()) {
+                if (phase_ == Phase::final_reads && finals_.done()) {
+                    audit_.verify();
+                }
+                audit_.run_due();
+                changed = changed || audit_.done();
+            }
         }
     }
 
@@ -240,13 +282,16 @@ class Run::Impl {
                 }
                 return false;
             case Phase::settle:
-                if (operations_.open() == 0 && settled(now)) {
+                if (awaits_write_ && now >= entered_ + plan_.recovery_bound) {
+                    stop_clients();
+                }
+                if (!awaits_write_ && operations_.open() == 0 && settled(now)) {
                     begin_final();
                     return true;
                 }
                 return false;
             case Phase::final_reads:
-                if (finals_.done() && now >= exits_.open_until().value_or(now)) {
+                if (finals_.done() && audit_.done() && now >= exits_.open_until().value_or(now)) {
                     finish();
                 }
                 return false;
@@ -261,6 +306,7 @@ class Run::Impl {
         if (main_ended_ == Time{}) {
             main_ended_ = output_.now();
         }
+        audit_.cancel();
         enter(Phase::done);
         output_.push(Finish{});
     }
@@ -268,7 +314,14 @@ class Run::Impl {
     void begin_heal() {
         main_ended_ = output_.now();
         enter(Phase::heal);
-        clients_.stop();
+        // Without write-once keys, the workload's own writes have to show the recovery.
+        awaits_write_ = plan_.audit && !audit_.writes() && !plan_.operations && !violated_;
+        if (!awaits_write_) {
+            clients_.stop();
+        }
+        if (violated_) {
+            audit_.cancel();
+        }
         faults_.heal_all();
         // A quorum of all nodes is one of the members only when all of them are members again.
         if (plan_.heal_quorum_only && !changes_members(plan_)) {
@@ -318,6 +371,7 @@ class Run::Impl {
             give_up_the_rest();
         }
         enter(Phase::settle);
+        audit_.healed();
     }
 
     void begin_final() {
@@ -325,6 +379,7 @@ class Run::Impl {
             output_.note(history::NotSettled{});
         }
         enter(Phase::final_reads);
+        leader_changes_ = watch_.leader_changes();
         std::vector<NodeId> gone;
         for (NodeId node = 1; node <= plan_.nodes; ++node) {
             if (watch_.gone(node)) {
@@ -368,10 +423,13 @@ class Run::Impl {
                 if (now < settle_earliest()) {
                     return settle_earliest();
                 }
+                if (awaits_write_) {
+                    return entered_ + plan_.recovery_bound;
+                }
                 // Later only the operations in flight can hold it up.
                 return now < settle_latest() ? std::optional<Time>(settle_latest()) : std::nullopt;
             case Phase::final_reads:
-                return finals_.done() ? exits_.open_until() : std::nullopt;
+                return finals_.done() && audit_.done() ? exits_.open_until() : std::nullopt;
             case Phase::before:
             case Phase::done:
                 return std::nullopt;
@@ -383,16 +441,20 @@ class Run::Impl {
     std::unique_ptr<workloads::Generator> generator_;
     RunOutput output_;
     ClusterWatch watch_;
+    ServingMeter serving_;
     Operations operations_;
     Clients clients_;
     FaultBook faults_;
     FaultRetries retries_;
     FinalReads finals_;
+    Audit audit_;
     Phase phase_ = Phase::before;
     Time entered_{};  ///< The current phase.
     Time main_ended_{};
     bool stop_ = false;
     bool violated_ = false;
+    bool awaits_write_ = false;  ///< The clients continue until a write succeeds after healing.
+    std::optional<std::uint64_t> leader_changes_;  ///< Before the final phase.
     UnplannedExits exits_;
     std::set<NodeId> refused_;  ///< Those that faults ended for ever.
     bool over_budget_ = false;
@@ -429,6 +491,14 @@ Plan Run::realised() const {
 
 const std::vector<NodeId>& Run::given_up() const {
     return impl_->given_up();
+}
+
+const ReplicaComparison& Run::replicas() const {
+    return impl_->replicas();
+}
+
+std::optional<std::uint64_t> Run::leader_changes() const {
+    return impl_->leader_changes();
 }
 
 const std::vector<NodeExited>& Run::unplanned_exits() const {

@@ -5,7 +5,7 @@
 //
 // Phases: main (operations and faults) -> heal (everything undone) -> settle (until every node
 // answers and a leader is known, or the bound has passed) -> final (every key read through every
-// node) -> done.
+// node, then the audit) -> done.
 #pragma once
 
 #include <cstdint>
@@ -13,6 +13,7 @@
 #include <memory>
 #include <optional>
 #include <string>
+#include <string_view>
 #include <variant>
 #include <vector>
 
@@ -37,6 +38,8 @@ struct Answer {
     std::string error;  ///< fail, info: slug.
     std::optional<history::LogPosition> position;
     NodeId node = 0;  ///< Who answered; 0 if nobody.
+    /// The user's rule by which an attempt of a mutation counted as failed, and the response.
+    std::string rule = {};
 };
 
 struct Replied {
@@ -55,6 +58,13 @@ struct FaultEnded {
     std::map<std::string, std::int64_t> effect;
 };
 
+/// The operations that a system offers for the audit.
+struct Offers {
+    bool keys = false;         ///< "read" and "write", whatever the workload is.
+    bool local_reads = false;  ///< "local-read": a read of the node's own replica.
+    bool digests = false;      ///< "digest": a summary of the node's state.
+};
+
 /// What a node says of itself when asked. `up == false`: it does not answer.
 struct Observed {
     NodeId node = 0;
@@ -63,6 +73,7 @@ struct Observed {
     std::uint64_t term = 0;
     NodeId leader = 0;
     std::optional<SeenMembers> members{};  ///< Where nodes say who belongs to the cluster.
+    Offers offers{};
 };
 
 /// A node ended though nobody ended it.
@@ -98,6 +109,7 @@ using Input = std::variant<Wake,
 /// Append to the history: before anything that follows.
 struct Record {
     history::Event event;
+    bool audit = false;  ///< It belongs to the audit's history, which has its own indices.
 };
 
 struct Invoke {
@@ -134,6 +146,25 @@ struct Progress {
     Duration remaining{};  ///< Of the main phase.
 };
 
+enum class ReplicaMethod : std::uint8_t {
+    none,
+    local_reads,
+    digests,
+    leaders,  ///< The keys were read from one leader after another.
+    pauses,   ///< The same, but the leaders are unknown: each node was paused in turn.
+    traces    ///< The nodes traced hashes of their applied entries.
+};
+
+/// How the audit compared replicas.
+struct ReplicaComparison {
+    ReplicaMethod method = ReplicaMethod::none;
+    std::vector<NodeId> compared{};    ///< Ascending.
+    std::vector<NodeId> unanswered{};  ///< They offer local reads or digests, but did not respond.
+};
+
+/// The history names the audit's pauses of leaders so. They are no faults of the plan.
+inline constexpr std::string_view failover_fault = "failover";
+
 class Run {
   public:
     /// Throws Failure when the plan names a workload or fault class that does not exist.
@@ -161,6 +192,11 @@ class Run {
 
     /// Exits that nobody asked for.
     [[nodiscard]] const std::vector<NodeExited>& unplanned_exits() const;
+
+    [[nodiscard]] const ReplicaComparison& replicas() const;
+
+    /// The number of leader changes before the final phase. Empty if nodes do not report roles.
+    [[nodiscard]] std::optional<std::uint64_t> leader_changes() const;
 
   private:
     class Impl;

@@ -12,6 +12,17 @@ void ClusterWatch::observe(Time now, const Observed& observed) {
         return;
     }
     Seen& seen = nodes_[observed.node - 1];
+    // A deposed leader may repeat its claim, with its old term or without any.
+    const bool new_claim =
+        observed.term > latest_term_ || (latest_term_ == 0 && seen.last.role != "leader");
+    if (new_claim && observed.role == "leader") {
+        leader_changes_ += latest_leader_ != 0 && latest_leader_ != observed.node ? 1U : 0U;
+        latest_leader_ = observed.node;
+        latest_term_ = observed.term;
+    }
+    offers_ = {offers_.keys || observed.offers.keys,
+               offers_.local_reads || observed.offers.local_reads,
+               offers_.digests || observed.offers.digests};
     seen.last = observed;
     seen.at = now;
     roles_told_ = roles_told_ || (!observed.role.empty() && observed.role != "unknown");

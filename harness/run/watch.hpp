@@ -46,6 +46,14 @@ class ClusterWatch {
     /// this system ever tell.
     [[nodiscard]] bool serving_since(Time since) const;
 
+    [[nodiscard]] bool roles_told() const { return roles_told_; }
+
+    /// Everything that any node has offered.
+    [[nodiscard]] const Offers& offers() const { return offers_; }
+
+    /// How often another node was seen to become the leader.
+    [[nodiscard]] std::uint64_t leader_changes() const { return leader_changes_; }
+
   private:
     struct Seen {
         Observed last;
@@ -57,6 +65,10 @@ class ClusterWatch {
     std::vector<Seen> nodes_;  ///< By id - 1.
     bool roles_told_ = false;
     NodeId writer_ = 0;
+    Offers offers_;
+    NodeId latest_leader_ = 0;
+    std::uint64_t latest_term_ = 0;
+    std::uint64_t leader_changes_ = 0;
 };
 
 }  // namespace squall::harness

@@ -4,6 +4,8 @@
 
 #include <nlohmann/json.hpp>
 
+#include "history/visible_text.hpp"
+
 namespace squall::harness::services {
 
 namespace {
@@ -56,12 +58,24 @@ history::LogPosition position_in(const Description& service, const Json& json) {
     return {0, index == nullptr || *index < 0 ? 0 : static_cast<std::uint64_t>(*index)};
 }
 
-bool is_definite(const Description& service, unsigned status, std::string_view body) {
-    return std::ranges::any_of(service.definite, [&](const Definite& rule) {
+std::optional<NodeReply> definite_failure(const Description& service,
+                                          unsigned status,
+                                          std::string_view body,
+                                          const char* why) {
+    const auto found = std::ranges::find_if(service.definite, [&](const Definite& rule) {
         const bool code =
             rule.status.empty() || std::ranges::find(rule.status, status) != rule.status.end();
         return code && rule.text.fits(body);
     });
+    if (found == service.definite.end()) {
+        return std::nullopt;
+    }
+    constexpr std::size_t shown = 200;
+    NodeReply reply = without_effect(why);
+    reply.rule = found->name + " matched the response " +
+                 (service.redis ? "" : std::to_string(status) + " ") +
+                 history::visible_line(body.substr(0, shown));
+    return reply;
 }
 
 }  // namespace squall::harness::services

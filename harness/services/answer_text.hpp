@@ -30,8 +30,11 @@ namespace squall::harness::services {
 [[nodiscard]] history::LogPosition position_in(const Description& service,
                                                const nlohmann::json& json);
 
-/// Whether the description says that such an answer proves that nothing happened. `body` without
-/// spaces.
-[[nodiscard]] bool is_definite(const Description& service, unsigned status, std::string_view body);
+/// Returns a failure without effect that names the rule, if a rule of the definition matches the
+/// response. `body` is without spaces.
+[[nodiscard]] std::optional<NodeReply> definite_failure(const Description& service,
+                                                        unsigned status,
+                                                        std::string_view body,
+                                                        const char* why = "");
 
 }  // namespace squall::harness::services

@@ -45,6 +45,12 @@ using Status = NodeReply::Status;
     if (request.function == "dequeue" && service.queue) {
         return &service.queue->dequeue;
     }
+    if (request.function == "local-read" && service.local_read) {
+        return &*service.local_read;
+    }
+    if (request.function == "digest" && service.digest) {
+        return &*service.digest;
+    }
     return request.function == "read" ? &service.read : nullptr;
 }
 
@@ -52,6 +58,12 @@ using Status = NodeReply::Status;
 [[nodiscard]] const Write* writes(const Description& service, const workloads::Request& request) {
     if (request.function == "enqueue" && service.queue) {
         return &service.queue->enqueue;
+    }
+    if (request.function == "append" && service.append) {
+        return &*service.append;
+    }
+    if (request.function == "increment" && service.increment) {
+        return &*service.increment;
     }
     return request.function == "write" && service.write ? &*service.write : nullptr;
 }
@@ -98,10 +110,8 @@ NodeReply reply_in(const Description& service,
         reply.error = "precondition-failed";
         return reply;
     }
-    if (is_definite(service, answer.status, body)) {
-        NodeReply reply;
-        reply.status = Status::not_leader;
-        return reply;
+    if (auto failure = definite_failure(service, answer.status, body)) {
+        return std::move(*failure);
     }
     return doubtful(good ? "unexpected-answer" : "refused-without-proof");
 }

@@ -6,6 +6,7 @@
 
 #include "harness/failure.hpp"
 #include "history/text_input.hpp"
+#include "history/visible_text.hpp"
 
 namespace squall::harness::services {
 
@@ -99,6 +100,9 @@ std::string operation_line(std::uint64_t id,
               {"address", node.address},
               {"key", request.key},
               {"timeout_ms", std::chrono::duration_cast<milliseconds>(timeout).count()}};
+    if (request.function == "digest") {
+        json.erase("key");
+    }
     if (request.function == "txn") {
         json.erase("key");
         json["value"] = steps_of(request.value);
@@ -131,6 +135,11 @@ std::optional<ProgramAnswer> read_program_answer(std::string_view line) {
     answer.reply.error = text_in(json, "error");
     if (answer.reply.status == Status::refused && answer.reply.error == "mismatch") {
         answer.reply.error = "precondition-failed";
+    } else if (answer.reply.status == Status::refused ||
+               answer.reply.status == Status::not_leader) {
+        constexpr std::size_t shown = 200;
+        answer.reply.rule =
+            "the client program responded " + history::visible_line(line.substr(0, shown));
     }
     if (const auto value = json.find("value"); value != json.end()) {
         answer.reply.value = value_of(*value);

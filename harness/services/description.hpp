@@ -111,6 +111,7 @@ struct Transactions {
 struct Definite {
     std::vector<unsigned> status;  ///< Empty: any.
     Pattern text;
+    std::string name;  ///< For findings that rest on it.
 };
 
 /// How a node is asked for its role.
@@ -178,8 +179,12 @@ struct Description {
     std::vector<std::string> client_command;
     /// Of every HTTP request: names and values.
     std::vector<std::pair<std::string, std::string>> headers;
-    Read read;  ///< Without a request if the service has no keys to read.
+    Read read;                       ///< Without a request if the service has no keys to read.
+    std::optional<Read> local_read;  ///< From the node's own replica.
+    std::optional<Read> digest;      ///< Of the node's whole state.
     std::optional<Write> write;
+    std::optional<Write> append;     ///< Text to the value of a key.
+    std::optional<Write> increment;  ///< Of an integer.
     std::optional<CompareAndSet> cas;
     std::optional<Queue> queue;
     std::optional<Creation> creation;

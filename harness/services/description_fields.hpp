@@ -58,6 +58,12 @@ void read_locks(TomlFields& client, bool redis, Description& target);
 /// [member.list], [member.add] and [member.remove]. `of_a_node`: the names that its command has.
 void read_members(TomlFields member, const KnownNames& of_a_node, Description& target);
 
+/// The optional tables of one request: write, append, increment, local_read and digest.
+void read_single_requests(TomlFields& client, bool redis, Description& target);
+
+/// [[client.definite]].
+void read_definite_rules(TomlFields& client, Description& target);
+
 /// [client.watch].
 void read_watch(TomlFields& client, bool redis, Description& target);
 

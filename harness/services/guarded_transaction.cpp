@@ -146,8 +146,9 @@ NodeReply GuardedTransaction::heard_last(const HttpAnswer& answer) const {
         reply.position = position_in(service_, json);
         return reply;
     }
-    if (is_definite(service_, answer.status, without_spaces(answer.body))) {
-        return without_effect("refused");
+    if (auto failure =
+            definite_failure(service_, answer.status, without_spaces(answer.body), "refused")) {
+        return std::move(*failure);
     }
     if (understood) {
         NodeReply reply;

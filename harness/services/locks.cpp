@@ -61,10 +61,8 @@ NodeReply lock_reply_in(const Description& service,
     if (is_good(answer) && (acquires ? locks.held : locks.released).fits(body)) {
         return acquires ? held_reply(locks, body) : NodeReply{};
     }
-    if (is_definite(service, answer.status, body)) {
-        NodeReply reply;
-        reply.status = Status::not_leader;
-        return reply;
+    if (auto failure = definite_failure(service, answer.status, body)) {
+        return std::move(*failure);
     }
     return doubtful(is_good(answer) ? "unexpected-answer" : "refused-without-proof");
 }

@@ -1,5 +1,7 @@
 #include "harness/services/offers.hpp"
 
+#include "harness/services/collections.hpp"
+#include "harness/services/exchange.hpp"
 #include "workloads/workload.hpp"
 
 namespace squall::harness::services {
@@ -23,8 +25,19 @@ std::set<std::string, std::less<>> needed_functions(const Description& service,
     return needed;
 }
 
+bool describes(const Description& service, std::string_view function) {
+    return request_for(service, {std::string(function), "", history::Value(0)}).has_value() ||
+           (function == "cas" && service.cas);
+}
+
 std::string missing_for(const Description& service, std::string_view workload) {
     const bool program = !service.client_command.empty();
+    const std::string_view native = native_function(workload);
+    if (!program && !native.empty() &&
+        !serves_collections(native, [&](auto function) { return describes(service, function); })) {
+        return "this workload needs [client.read], and either [client." + std::string(native) +
+               "] or both [client.write] and [client.cas]";
+    }
     if (uses(workload, Interface::locks)) {
         if (program) {
             return "client programs cannot ask for locks; describe them for protocol \"http\" or "

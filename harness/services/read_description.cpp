@@ -226,12 +226,7 @@ class Reader {
                         "is missing; without it, a service needs [status] and no node.join, "
                         "because nothing else shows that a node is up");
         }
-        if (client.has("write")) {
-            TomlFields write = client.table("write");
-            described_.write.emplace().request = read_asked(write, {"key", "value"});
-            read_pattern(write, "ok", described_.write->ok);
-            write.finish();
-        }
+        read_single_requests(client, described_.redis, described_);
         if (client.has("cas")) {
             TomlFields cas = client.table("cas");
             CompareAndSet& target = described_.cas.emplace();
@@ -256,16 +251,7 @@ class Reader {
             cas.finish();
         }
         read_locks(client, described_.redis, described_);
-        for (TomlFields& rule : client.tables("definite", entries_max)) {
-            Definite definite;
-            read_status_codes(rule, "status", definite.status);
-            read_pattern(rule, "text", definite.text);
-            if (!rule.has("status") && !rule.has("text")) {
-                rule.fail("status", "or text must say which answers prove that nothing happened");
-            }
-            rule.finish();
-            described_.definite.push_back(std::move(definite));
-        }
+        read_definite_rules(client, described_);
         read_pointer(client, "position", described_.position);
         read_watch(client, described_.redis, described_);
         read_transactions(client, described_.redis, described_);

@@ -21,6 +21,20 @@ std::optional<HttpRequest> request_for(const Description& service,
         names["value"] = to_wire(request.value);
         return filled(service.write->request, names);
     }
+    if (request.function == "local-read" && service.local_read) {
+        return filled(service.local_read->request, names);
+    }
+    if (request.function == "digest" && service.digest) {
+        return filled(service.digest->request, {});
+    }
+    if (request.function == "append" && service.append) {
+        names["value"] = suffix_to_wire(request);
+        return filled(service.append->request, names);
+    }
+    if (request.function == "increment" && service.increment) {
+        names["value"] = to_wire(request.value);
+        return filled(service.increment->request, names);
+    }
     if (request.function == "enqueue" && service.queue) {
         names["value"] = to_wire(request.value);
         return filled(service.queue->enqueue.request, names);

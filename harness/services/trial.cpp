@@ -292,6 +292,55 @@ constexpr milliseconds step{700};
     return {"log", true, fmt::format("tells who is {}", fmt::join(facts.logged_roles, ", ")), ""};
 }
 
+/// Nothing: the service offers no local reads.
+[[nodiscard]] std::optional<TrialLine> local_read_line(const TrialFacts& facts) {
+    const auto reads = find(facts, "local-read", written);
+    if (reads.empty() || reads.front()->error == "not-offered") {
+        return std::nullopt;
+    }
+    for (const Operation* read : reads) {
+        if (read->outcome != Outcome::ok || read->result != Value(value)) {
+            return TrialLine{
+                "local read",
+                false,
+                fmt::format("at n{} {}",
+                            read->node,
+                            read->outcome == Outcome::ok
+                                ? "returned " + history::to_text(read->result)
+                                : outcome_of(*read)),
+                "see [client.local_read]: every node must serve it from its own state"};
+        }
+    }
+    return TrialLine{"local read", true, "every replica has what was written", ""};
+}
+
+/// Nothing: the service offers no digests. The first one was requested before any write.
+[[nodiscard]] std::optional<TrialLine> digest_line(const TrialFacts& facts) {
+    const auto digests = find(facts, "digest", "");
+    if (digests.size() < 2 || digests.front()->error == "not-offered") {
+        return std::nullopt;
+    }
+    const auto wrong = [](std::string said) {
+        return TrialLine{
+            "digest",
+            false,
+            std::move(said),
+            "see [client.digest]: it must depend on the stored data, and on nothing else"};
+    };
+    for (const Operation* digest : digests) {
+        if (digest->outcome != Outcome::ok || digest->result.is_null()) {
+            return wrong(fmt::format("n{} returned none", digest->node));
+        }
+        if (digest != digests.front() && digest->result != digests.back()->result) {
+            return wrong("differs between the nodes");
+        }
+    }
+    if (digests.front()->result == digests.back()->result) {
+        return wrong("does not change when a key is written");
+    }
+    return TrialLine{"digest", true, "changes with the data, and is equal on all nodes", ""};
+}
+
 /// A service without reads has no keys to write, either.
 void add_register_lines(const Description& service,
                         const TrialFacts& facts,
@@ -312,6 +361,11 @@ void add_register_lines(const Description& service,
         lines.push_back(
             {"cas", true, "is not described", "[client.cas] makes more faults visible"});
     }
+    for (const auto& line : {local_read_line(facts), digest_line(facts)}) {
+        if (line) {
+            lines.push_back(*line);
+        }
+    }
 }
 
 }  // namespace
@@ -325,6 +379,9 @@ std::vector<PlannedOperation> trial_operations(const Description& service, NodeI
                               .request = std::move(request),
                               .pinned = pinned});
     };
+    if (offers(service, service.digest.has_value())) {
+        add(1, 0, {"digest", "", {}}, true);
+    }
     if (offers(service, service.has_reads())) {
         add(1, 0, {"read", unwritten, {}});
     }
@@ -359,6 +416,15 @@ std::vector<PlannedOperation> trial_operations(const Description& service, NodeI
     if (service.locks) {
         add(1, 3, {"acquire", locked, value});
         add(1, 3, {"release", locked, value});
+    }
+    // A step after the last write, so that every replica has applied it.
+    for (NodeId node = 1; node <= nodes; ++node) {
+        if (offers(service, service.local_read.has_value())) {
+            add(node, 4, {"local-read", written, {}}, true);
+        }
+        if (offers(service, service.digest.has_value())) {
+            add(node, 4, {"digest", "", {}}, true);
+        }
     }
     return operations;
 }

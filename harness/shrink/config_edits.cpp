@@ -19,7 +19,7 @@ Edit edit(Change change) {
         Plan changed = plan;
         change(changed);
         const bool same = changed.snapshot_interval == plan.snapshot_interval &&
-                          changed.limits == plan.limits &&
+                          changed.limits == plan.limits && changed.audit == plan.audit &&
                           changed.keep_level_1 == plan.keep_level_1 &&
                           changed.heal_quorum_only == plan.heal_quorum_only;
         return same ? std::nullopt : std::optional<Plan>(std::move(changed));
@@ -49,7 +49,11 @@ Edit least(Value NodeLimits::*which, Value value) {
 
 std::vector<Edit> usual_configuration() {
     constexpr NodeLimits usual;
-    return {edit([](Plan& plan) { plan.heal_quorum_only = false; }),
+    return {edit([](Plan& plan) {
+                plan.audit = false;
+                plan.write_once_rate = 0;
+            }),
+            edit([](Plan& plan) { plan.heal_quorum_only = false; }),
             edit([](Plan& plan) { plan.limits.reset(); }),
             limit(&NodeLimits::segment_bytes, usual.segment_bytes),
             limit(&NodeLimits::max_inflight, usual.max_inflight),

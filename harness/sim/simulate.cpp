@@ -62,6 +62,8 @@ class Driver {
         }
         record.realised = run_.realised();
         record.unplanned_exits = run_.unplanned_exits();
+        record.replicas = run_.replicas();
+        record.leader_changes = run_.leader_changes();
         record.trace_checks = traces_.results();
         // One alone has nobody to promise anything to.
         if (record.plan.nodes > 1) {
@@ -199,7 +201,8 @@ class Driver {
     }
 
     void carry_out(Record&& action) {
-        simulation_.record.events.push_back(std::move(action.event));
+        RunRecord& record = simulation_.record;
+        (action.audit ? record.audit_events : record.events).push_back(std::move(action.event));
     }
 
     void carry_out(Invoke&& action) { cluster_.invoke(action.invocation); }

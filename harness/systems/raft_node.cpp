@@ -140,6 +140,7 @@ std::optional<FromNode> decode_status(std::uint64_t id, ByteReader& reader) {
     }
     StatusReply message{id, {}};
     message.observed.up = true;
+    message.observed.offers.keys = true;
     const auto role = json.find("role");
     message.observed.role =
         role != json.end() && role->is_string() ? role->get<std::string>() : "unknown";
@@ -152,6 +153,10 @@ std::optional<FromNode> decode_status(std::uint64_t id, ByteReader& reader) {
     message.observed.leader = node_of(static_cast<ServerId>(number("leader")));
     if (const auto members = json.find("members"); members != json.end()) {
         message.observed.members = to_members(*members);
+        // From level 2 on, a follower serves a read from its own state.
+        message.observed.offers.local_reads = members->contains("level") &&
+                                              (*members)["level"].is_number() &&
+                                              (*members)["level"] >= 2;
     }
     return message;
 }
@@ -182,6 +187,9 @@ Words to_words(const workloads::Request& request) {
     const auto& [function, key, value, object] = request;
     if (function == "read") {
         return {1, {}, {}};
+    }
+    if (function == "local-read") {
+        return {8, {}, {}};
     }
     if (function == "write") {
         return {2, to_wire(value), {}};
@@ -228,7 +236,7 @@ std::uint8_t with_freedom(std::uint8_t operation, bool anywhere) {
     constexpr std::uint8_t get = 1;
     constexpr std::uint8_t get_anywhere = 8;
     constexpr std::uint8_t handed_on = 0x80;
-    if (!anywhere) {
+    if (!anywhere || operation == get_anywhere) {
         return operation;
     }
     return operation == get ? get_anywhere : static_cast<std::uint8_t>(operation | handed_on);

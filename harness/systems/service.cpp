@@ -21,7 +21,10 @@ class Service final : public System {
     }
 
     [[nodiscard]] std::span<const std::string_view> workloads() const override {
-        static constexpr std::array<std::string_view, 10> names{"register",
+        static constexpr std::array<std::string_view, 13> names{"register",
+                                                                "append",
+                                                                "set",
+                                                                "counter",
                                                                 "list-append",
                                                                 "rw-register",
                                                                 "multi-register",

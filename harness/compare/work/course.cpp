@@ -34,7 +34,9 @@ constexpr double real_runs = 12;
 
 Plan described_plan(const experiment::PlanOptions& options, std::uint64_t seed) {
     Plan plan = experiment::make_plan(options, seed);
-    plan.retry_faults = false;  // Both sides get the same faults.
+    // Both sides get the same faults at the same times.
+    plan.retry_faults = false;
+    plan.faults_wait = false;
     return plan;
 }
 

@@ -208,6 +208,10 @@ void CompareRunner::start(const Plan& plan) {
         known = with_single_operations(std::move(known));
     }
     known.retry_faults = known.retry_faults && knows_retries_;
+    // Runners do not return the audit's history, and older ones reject these fields.
+    known.audit = false;
+    known.write_once_rate = 0;
+    known.faults_wait = false;
     const std::string text = to_json(known);
     try {
         pipes_->write(fmt::format("run {}\n", text.size()));

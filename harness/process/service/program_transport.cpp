@@ -150,6 +150,7 @@ class ProgramTransport::Program : public std::enable_shared_from_this<Program> {
                     R"({} offers nothing: its answer to "hello" has no "ops")", name()));
             }
             require_needed();
+            transport_.offered_ = functions_;
             if (asked_) {
                 send();
             }

@@ -8,6 +8,7 @@
 #include <memory>
 #include <set>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "harness/os/child.hpp"
@@ -37,6 +38,11 @@ class ProgramTransport final : public ServiceTransport {
     /// them.
     [[nodiscard]] std::string awaits();
 
+    /// Returns whether the programs have named the function in their answer to "hello".
+    [[nodiscard]] bool offers(std::string_view function) const {
+        return offered_.contains(function);
+    }
+
     void ask(ClientId client, NodeId node, const workloads::Request& request, Done done) override;
 
     /// The program goes on, and can be asked again when it has answered. If it is needed before
@@ -56,6 +62,7 @@ class ProgramTransport final : public ServiceTransport {
     Setup setup_;
     std::vector<std::shared_ptr<Program>> programs_;  ///< The oldest first.
     std::map<ClientId, std::weak_ptr<Program>> asked_;
+    std::set<std::string, std::less<>> offered_;
     std::uint64_t started_ = 0;
     std::deque<Time> ends_;  ///< Of programs that ended by themselves, the latest few.
 };

@@ -11,9 +11,11 @@
 #include <boost/asio/steady_timer.hpp>
 #include <fmt/format.h>
 
+#include "harness/failure.hpp"
 #include "harness/node_names.hpp"
 #include "harness/os/find_program.hpp"
 #include "harness/process/link/link_thread.hpp"
+#include "harness/process/service/collection_transport.hpp"
 #include "harness/process/service/http_transport.hpp"
 #include "harness/process/service/lock_transport.hpp"
 #include "harness/process/service/program_transport.hpp"
@@ -72,7 +74,7 @@ class ServiceWiring final : public Wiring {
           endpoints_(client_endpoints(*network_, plan.nodes)),
           links_(io,
                  [this](boost::asio::io_context& thread) { return network_->make_links(thread); }),
-          transport_(make_transport()),
+          transport_(with_collections(make_transport())),
           clients_(*transport_, plan.nodes, news_.answered),
           start_(io, service_, *network_, *transport_, places("")),
           timer_(io) {
@@ -147,6 +149,13 @@ class ServiceWiring final : public Wiring {
 
     [[nodiscard]] std::string awaits() override {
         const std::string programs = programs_ != nullptr ? programs_->awaits() : "";
+        const std::string_view native = services::native_function(plan_.workload);
+        if (programs.empty() && !native.empty() &&
+            !services::serves_collections(native, [this](auto name) { return offers(name); })) {
+            throw Failure(fmt::format(
+                R"(this workload needs a client program whose "ops" include read, and either {} or both write and cas)",
+                native));
+        }
         return programs.empty() ? start_.awaits() : programs;
     }
 
@@ -209,6 +218,21 @@ class ServiceWiring final : public Wiring {
         return places;
     }
 
+    [[nodiscard]] bool offers(std::string_view function) const {
+        return programs_ != nullptr ? programs_->offers(function)
+                                    : services::describes(service_, function);
+    }
+
+    [[nodiscard]] std::unique_ptr<ServiceTransport> with_collections(
+        std::unique_ptr<ServiceTransport> transport) const {
+        const std::string_view native = services::native_function(plan_.workload);
+        if (native.empty()) {
+            return transport;
+        }
+        return std::make_unique<CollectionTransport>(
+            std::move(transport), std::string(native), [this](auto name) { return offers(name); });
+    }
+
     [[nodiscard]] std::unique_ptr<ServiceTransport> make_transport() {
         const std::vector<std::string> words = services::client_command(service_);
         if (words.empty()) {
@@ -226,7 +250,8 @@ class ServiceWiring final : public Wiring {
         setup.command.network = network_->clients_name_space();
         setup.needed = services::needed_functions(service_, plan_.workload);
         setup.timeout = plan_.operation_timeout * 4 / 5;
-        setup.programs = plan_.concurrency + plan_.nodes;  // A node each is asked how it is, too.
+        // Each node also gets status requests, and writes of write-once keys.
+        setup.programs = plan_.concurrency + plan_.nodes * (plan_.write_once_rate > 0 ? 2 : 1);
         const NodeNames names(plan_);
         for (const auto& [node, endpoint] : endpoints_) {
             setup.nodes[node] = {names.name(node), to_string(endpoint)};
@@ -305,6 +330,8 @@ class ServiceWiring final : public Wiring {
 
     void tell(NodeId node, Observed observed) {
         observed.node = node;
+        observed.offers = {
+            offers("read") && offers("write"), offers("local-read"), offers("digest")};
         leader_seen_ = leader_seen_ || observed.role == "leader";
         if (observed.role.empty() || observed.role == "unknown") {
             const ServiceLogs::Role said = logs_.role(node);

@@ -115,11 +115,12 @@ function faultSection(run) {
     seconds(fault.begin), fault.open ? "to the end" : span(fault.end - fault.begin), fault.name, faultTitle(fault),
     fault.targets.map(([node, role]) => `${nodeName(node)} ${role}`).join(", "), measured(fault),
   ]);
+  const steps = run.faults.filter((fault) => fault.name === "ramp").length > 1 ? " and steps of ramps" : "";
   return h("section", {}, h("h2", {}, "Faults"),
     table(["class", "effect"], run.fault_summary),
     coverageTable(run.coverage),
     run.faults.length
-      ? folded(run.faults.length === 1 ? "The fault" : `All ${run.faults.length} faults`,
+      ? folded(run.faults.length === 1 ? "The fault" : `All ${run.faults.length} faults${steps}`,
           () => [table(["begin", "duration", "class", "fault", "nodes hit", "measured effect"], rows())])
       : null);
 }
@@ -147,6 +148,14 @@ function aboutTheRun(run) {
   ].flat();
 }
 
+/** The parts of the run that could have refuted the verdict. @param {Run} run */
+function basis(run) {
+  if (run.basis.length === 0) return null;
+  return h("section", {}, h("h2", {}, "Basis of the verdict"),
+    h("table", {}, h("tbody", {},
+      run.basis.map(([label, text]) => h("tr", {}, h("th", { scope: "row" }, label), h("td", {}, text))))));
+}
+
 /** What the verdict *valid* says, and what it does not. @param {Run} run */
 function worth(run) {
   if (!run.worth) return null;
@@ -172,9 +181,11 @@ const timeline = new Timeline(run, view);
 const charts = h("div", { class: "charts" });
 const sections = [
   top(run),
+  run.verdict === "invalid" ? null : basis(run),
   worth(run),
   ...whatWasFound(run, timeline),
   run.verdict === "invalid" ? reproduceSection(run, aboutTheRun(run)) : null,
+  run.verdict === "invalid" ? basis(run) : null,
   timelineSection(run, timeline, view),
   hasCharts(run) ? h("section", {}, h("h2", {}, "Over time"), chartLegend(run), charts) : null,
   faultSection(run),

@@ -194,7 +194,7 @@ export function readRun(raw) {
 
 /** @typedef {{ verdict: string, reason_is_headline: boolean, after_headline: string, reasons: string[], undecided: string, verdict_meaning: string, command: string,
  *   again: import("./reproduce.js").WayAgain[], cut_down: string, whole_run: string, shrink_command: string, page_command: string,
- *   orders: Order[], cycle: import("./cycle.js").Cycle | null, worth: string, never_hit: string[],
+ *   orders: Order[], cycle: import("./cycle.js").Cycle | null, basis: [string, string][], worth: string, never_hit: string[],
  *   version: string, tested: string, seed: number, bug: string, end: number, counts: string, final_counts: string,
  *   ok_per_second: number, lag_ms: number, lag_recovery_ms: number, cpu_steal: number, checks: Check[],
  *   first_violation: { check: number, at: number | null } | null,

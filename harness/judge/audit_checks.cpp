@@ -1,0 +1,319 @@
+#include "harness/judge/audit_checks.hpp"
+
+#include <algorithm>
+#include <array>
+#include <map>
+#include <set>
+#include <string>
+#include <string_view>
+#include <utility>
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include "harness/judge/definite_rules.hpp"
+#include "harness/judge/element_fates.hpp"
+#include "harness/run/serving.hpp"
+#include "history/notes.hpp"
+#include "history/text_input.hpp"
+#include "nemesis/targets.hpp"
+#include "workloads/workload.hpp"
+
+namespace squall::harness {
+namespace {
+
+using checker::Anomaly;
+using checker::Check;
+using checker::Verdict;
+using history::to_seconds;
+
+constexpr std::size_t elements_listed_max = 100;
+constexpr std::size_t faults_shown_max = 3;
+
+std::string element_name(const ElementFate& element) {
+    return fmt::format(
+        "key {} = {}", element.key, history::printable(history::to_text(element.value)));
+}
+
+std::string how_many(std::size_t count, std::string_view thing) {
+    return fmt::format("{} {}{}", count, thing, count == 1 ? "" : "s");
+}
+
+void sort_by_time(std::vector<ElementFate>& elements) {
+    std::ranges::stable_sort(elements, {}, &ElementFate::present);
+}
+
+/// Adds a line for each element, up to a limit.
+template <typename Words>
+void list_elements(const std::vector<ElementFate>& elements, Words words, Check& check) {
+    for (std::size_t i = 0; i < std::min(elements.size(), elements_listed_max); ++i) {
+        check.details.push_back(words(elements[i]));
+    }
+    if (elements.size() > elements_listed_max) {
+        check.details.push_back(
+            fmt::format("and {} more, in audit.jsonl", elements.size() - elements_listed_max));
+    }
+}
+
+/// Evidence refers to the main history, which lacks the audit's operations. It is therefore the
+/// first faults that may have caused the anomaly, and the start of the final phase.
+std::vector<std::uint64_t> faults_since(const RunRecord& record, Time since) {
+    std::vector<std::uint64_t> evidence;
+    std::map<std::uint64_t, std::uint64_t> begun;
+    for (const history::Event& event : record.events) {
+        if (event.fault && event.fault->phase == history::FaultPhase::begin) {
+            begun[event.fault->id] = event.index;
+        } else if (event.fault && event.time >= since && begun.contains(event.fault->id) &&
+                   evidence.size() < faults_shown_max) {
+            evidence.push_back(begun[event.fault->id]);
+        } else if (history::begins(event, history::RunPhase::final_reads)) {
+            evidence.push_back(event.index);
+            break;
+        }
+    }
+    std::ranges::sort(evidence);
+    return evidence;
+}
+
+std::string lost_words(const ElementFate& element) {
+    return fmt::format("{} was lost between {:.3f} s and {:.3f} s",
+                       element_name(element),
+                       to_seconds(element.present),
+                       to_seconds(element.noticed));
+}
+
+std::string stale_words(const ElementFate& element) {
+    return fmt::format("{} existed at {:.3f} s, but a read through n{} missed it at {:.3f} s",
+                       element_name(element),
+                       to_seconds(element.present),
+                       element.node,
+                       to_seconds(element.noticed));
+}
+
+std::string duplicated_words(const ElementFate& element) {
+    return fmt::format("{} appeared twice in a read through n{} at {:.3f} s",
+                       element_name(element),
+                       element.node,
+                       to_seconds(element.noticed));
+}
+
+std::string unexpected_words(const ElementFate& element) {
+    return fmt::format(
+        "{} was read through n{} at {:.3f} s, although {}",
+        element_name(element),
+        element.node,
+        to_seconds(element.noticed),
+        element.failure == history::never ? "no client had written it" : "its write had failed");
+}
+
+/// Returns the rule by which the element's write counted as failed, or nothing.
+std::string rule_for(const RunRecord& record, const ElementFate& element) {
+    for (const auto* events : {&record.audit_events, &record.events}) {
+        if (element.failure < events->size() && (*events)[element.failure].key == element.key &&
+            (*events)[element.failure].type == history::EventType::fail) {
+            return (*events)[element.failure].text;
+        }
+    }
+    return {};
+}
+
+Check durability_check(const RunRecord& record, ElementFates& fates) {
+    struct Kind {
+        const char* name;
+        std::vector<ElementFate>& elements;
+        Anomaly anomaly;
+        std::string (*words)(const ElementFate&);
+    };
+
+    const std::array kinds{
+        Kind{"lost", fates.lost, Anomaly::lost_write, lost_words},
+        Kind{"unexpected", fates.unexpected, Anomaly::unwritten_value, unexpected_words},
+        Kind{"duplicated", fates.duplicated, Anomaly::took_effect_twice, duplicated_words},
+        Kind{"stale", fates.stale, Anomaly::stale_read, stale_words}};
+    Check check{.name = "durability", .detector = "audit"};
+    std::vector<std::string> counts;
+    std::string example;
+    for (const Kind& kind : kinds) {
+        if (kind.elements.empty()) {
+            continue;
+        }
+        sort_by_time(kind.elements);
+        counts.push_back(fmt::format("{} {}", kind.elements.size(), kind.name));
+        list_elements(kind.elements, kind.words, check);
+        if (!check.anomaly) {
+            const ElementFate& first = kind.elements.front();
+            check.anomaly =
+                first.failure == history::never ? kind.anomaly : Anomaly::failed_took_effect;
+            check.evidence = faults_since(record, first.present);
+            example = kind.words(first) + resting_on(rule_for(record, first));
+        }
+    }
+    if (check.anomaly) {
+        check.verdict = Verdict::invalid;
+        check.reason = fmt::format("{} with {}; {}",
+                                   fmt::join(counts, ", "),
+                                   how_many(fates.acknowledged, "acknowledged write"),
+                                   example);
+    } else if (fates.acknowledged == 0) {
+        check.idle = true;
+        check.details = {"not judged: no write to a write-once key, set or list was acknowledged"};
+    } else if (fates.undecided > 0) {
+        check.verdict = Verdict::unknown;
+        check.reason = fmt::format("{} of {} could not be read back",
+                                   fates.undecided,
+                                   how_many(fates.acknowledged, "acknowledged write"));
+    } else {
+        check.details = {how_many(fates.acknowledged, "acknowledged write") + " read back"};
+    }
+    // Under a weak model, the only copy may be on a node that was never healed.
+    if (check.anomaly == Anomaly::lost_write && !record.plan.consistency_model.empty() &&
+        record.plan.heal_quorum_only) {
+        check.verdict = Verdict::unknown;
+        check.reason += ", but only a quorum was healed";
+    }
+    return check;
+}
+
+/// Returns the last digest of each node if they still differ after the patience, else nothing.
+std::map<NodeId, history::Value> differing_digests(std::span<const history::Operation> audit,
+                                                   Duration patience) {
+    std::map<NodeId, history::Value> last;
+    std::set<history::Value> distinct;
+    Time since = Time::max();
+    for (const history::Operation& operation : audit) {
+        if (operation.function != "digest") {
+            continue;
+        }
+        since = std::min(since, operation.invoked_at);
+        if (operation.outcome == history::Outcome::ok && !operation.result.is_null() &&
+            operation.invoked_at - since >= patience) {
+            last[operation.node] = operation.result;
+            distinct.insert(operation.result);
+        }
+    }
+    return distinct.size() > 1 ? last : std::map<NodeId, history::Value>();
+}
+
+void report_missing(const RunRecord& record, ElementFates& fates, Check& check) {
+    const bool local = !fates.missing_locally.empty();
+    auto& missing = local ? fates.missing_locally : fates.missing;
+    std::vector<std::string> counts;
+    Time first = Time::max();
+    for (auto& [node, elements] : missing) {
+        sort_by_time(elements);
+        first = std::min(first, elements.front().present);
+        counts.push_back(fmt::format("n{} lacks {}", node, how_many(elements.size(), "write")));
+        list_elements(
+            elements,
+            [](const ElementFate& element) {
+                return fmt::format("{} existed at {:.3f} s, but n{} lacked it at {:.3f} s",
+                                   element_name(element),
+                                   to_seconds(element.present),
+                                   element.node,
+                                   to_seconds(element.noticed));
+            },
+            check);
+    }
+    check.node = missing.begin()->first;
+    check.evidence = faults_since(record, first);
+    check.reason = fmt::format("{} that other reads return, {}",
+                               fmt::join(counts, " and "),
+                               local ? fmt::format("by local reads {:g} s after healing or later",
+                                                   to_seconds(record.plan.recovery_bound))
+                                     : std::string("by the final reads that it served"));
+}
+
+Check replicas_check(const RunRecord& record,
+                     std::span<const history::Operation> audit,
+                     ElementFates& fates) {
+    Check check{.name = "replicas", .detector = "audit", .verdict = Verdict::invalid};
+    const auto digests = differing_digests(audit, record.plan.recovery_bound);
+    if (!fates.missing.empty() || !fates.missing_locally.empty()) {
+        report_missing(record, fates, check);
+    } else if (!digests.empty()) {
+        check.reason = fmt::format("the nodes' digests still differ {:g} s after the last write",
+                                   to_seconds(record.plan.recovery_bound));
+        check.evidence = faults_since(record, Time{});
+        for (const auto& [node, digest] : digests) {
+            check.details.push_back(
+                fmt::format("n{}: {}", node, history::printable(history::to_text(digest))));
+        }
+    } else if (!record.replicas.unanswered.empty()) {
+        check.verdict = Verdict::unknown;
+        check.reason = fmt::format("{} did not respond to local reads or digest requests",
+                                   nemesis::to_text(record.replicas.unanswered));
+    } else {
+        check.verdict = Verdict::valid;
+        check.idle = record.replicas.method == ReplicaMethod::none;
+        check.details = {check.idle ? "not judged: the replicas were not compared"
+                                    : "compared " + nemesis::to_text(record.replicas.compared)};
+    }
+    const bool unhealed = std::ranges::any_of(record.events, [](const history::Event& event) {
+        const auto note = history::note_of(event);
+        return note && (std::holds_alternative<history::NotUndone>(*note) ||
+                        std::holds_alternative<history::BeyondFaultBudget>(*note));
+    });
+    if (check.verdict == Verdict::invalid && fates.missing.empty() && unhealed) {
+        check.verdict = Verdict::unknown;
+        check.reason += ", but not every fault could be healed";
+    }
+    return check;
+}
+
+}  // namespace
+
+AuditVerdict judge_audit(const RunRecord& record,
+                         std::span<const history::Operation> operations,
+                         bool complete) {
+    const Plan& plan = record.plan;
+    if (!plan.audit) {
+        return {};
+    }
+    const std::vector<history::Operation> audit = history::pair(record.audit_events).operations;
+    const ElementRules rules{.reads_may_lag = !plan.consistency_model.empty(),
+                             .patience = plan.recovery_bound};
+    ElementFates fates;
+    account_for_elements(audit, rules, fates);
+    if (plan.workload == "set" || plan.workload == "append") {
+        account_for_elements(operations, rules, fates);
+    }
+    AuditVerdict verdict{{durability_check(record, fates), replicas_check(record, audit, fates)},
+                         fates.acknowledged,
+                         fates.verified};
+    if (!complete) {
+        std::erase_if(verdict.checks,
+                      [](const Check& check) { return check.verdict != Verdict::invalid; });
+    }
+    return verdict;
+}
+
+checker::RecoveryWrites recovery_writes(const RunRecord& record) {
+    checker::RecoveryWrites writes;
+    const auto settle = std::ranges::find_if(record.events, [](const history::Event& event) {
+        return history::begins(event, history::RunPhase::settle);
+    });
+    // A correct lock service may refuse every acquisition for longer than the bound.
+    const bool by_workload = record.audit_events.empty() && !record.plan.operations &&
+                             !workloads::uses(record.plan.workload, workloads::Interface::locks);
+    if (settle == record.events.end() || (record.audit_events.empty() && !by_workload)) {
+        return writes;
+    }
+    std::set<ClientId> open;  // Their writes were invoked after healing.
+    for (const history::Event& event : by_workload ? record.events : record.audit_events) {
+        if (event.type == history::EventType::invoke) {
+            open.erase(event.client);
+            if (event.time >= settle->time && !event.final_read && is_write(event)) {
+                ++writes.asked;
+                open.insert(event.client);
+            }
+        } else if (is_successful_write(event)) {
+            writes.ever = true;
+            if (!writes.succeeded && open.contains(event.client)) {
+                writes.succeeded = event.time;
+            }
+        }
+    }
+    return writes;
+}
+
+}  // namespace squall::harness

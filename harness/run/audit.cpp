@@ -1,0 +1,352 @@
+#include "harness/run/audit.hpp"
+
+#include <algorithm>
+#include <numeric>
+#include <set>
+#include <utility>
+
+#include "nemesis/topology.hpp"
+
+namespace squall::harness {
+namespace {
+
+/// After faults, a quarter as many keys as in the main phase are written again, up to this number.
+/// Otherwise a defect that the last fault triggers would meet few writes.
+constexpr double keys_after_healing_max = 1500;
+
+/// Of one sweep over all keys.
+Duration sweep_time_max(const Plan& plan) {
+    return 2 * plan.time_limit + 2 * plan.recovery_bound;
+}
+
+std::uint32_t keys_after_healing(const Plan& plan) {
+    const double planned = plan.write_once_rate * history::to_seconds(plan.time_limit);
+    return plan.faults.empty()
+               ? 0
+               : static_cast<std::uint32_t>(std::min(planned / 4, keys_after_healing_max));
+}
+
+}  // namespace
+
+Duration audit_time_max(const Plan& plan) {
+    // Reading back, reading again and local reads take up to two sweeps each.
+    constexpr int sweeps = 6;
+    constexpr int recovery_bounds = 8;
+    return plan.audit ? sweeps * sweep_time_max(plan) + tour_time_max(plan) +
+                            recovery_bounds * plan.recovery_bound
+                      : Duration{};
+}
+
+Audit::Audit(const Plan& plan, RunOutput& output, const ClusterWatch& watch, FaultBook& faults)
+    : plan_(plan),
+      output_(output),
+      watch_(watch),
+      faults_(faults),
+      operations_(plan, output, true),
+      keys_(plan, watch, operations_),
+      sweep_(plan, keys_, operations_),
+      stage_(plan.audit ? Stage::writing : Stage::done) {}
+
+void Audit::start() {
+    keys_.start(output_.now());
+}
+
+void Audit::healed() {
+    if (stage_ == Stage::writing) {
+        enter(Stage::recovering, output_.now());
+    }
+}
+
+void Audit::verify() {
+    may_verify_ = true;
+}
+
+void Audit::hurry() {
+    hurried_ = true;
+    if (stage_ > Stage::rereading && stage_ != Stage::done) {
+        sweep_.abandon();
+        resume_.reset();
+        next_.clear();
+    }
+    if (tour_) {
+        tour_->abandon();
+    }
+}
+
+std::optional<Completed> Audit::complete(OpId op, const Answer& answer) {
+    std::optional<Completed> ended = operations_.complete(op, answer);
+    if (ended) {
+        completed(*ended);
+    }
+    return ended;
+}
+
+void Audit::completed(const Completed& ended) {
+    if (ended.owner.final_reader) {
+        sweep_.completed(output_.now(), ended);
+        return;
+    }
+    keys_.completed(output_.now(), ended);
+    recovered_ = recovered_ || (stage_ == Stage::recovering && ended.invoked >= entered_ &&
+                                ended.event.type == history::EventType::ok);
+}
+
+void Audit::run_due() {
+    if (done()) {
+        return;
+    }
+    const Time now = output_.now();
+    for (const Completed& expired : operations_.expire()) {
+        completed(expired);
+    }
+    for (bool changed = true; changed && !done();) {
+        keys_.run_due(now);
+        sweep_.run_due(now);
+        changed = step(now);
+    }
+}
+
+std::optional<Time> Audit::next_due() const {
+    if (done()) {
+        return std::nullopt;
+    }
+    constexpr Time never = Time::max();
+    const bool bounded = stage_ == Stage::recovering || stage_ == Stage::resuming;
+    const Time due = std::min({operations_.next_deadline().value_or(never),
+                               keys_.next_due().value_or(never),
+                               sweep_.next_due().value_or(never),
+                               resume_.value_or(never),
+                               bounded ? entered_ + plan_.recovery_bound : never});
+    return due == never ? std::nullopt : std::optional(due);
+}
+
+void Audit::enter(Stage stage, Time now) {
+    stage_ = stage;
+    entered_ = now;
+    swept_ = now;
+    backoff_ = plan_.timing.election_max / 4;
+}
+
+/// Returns whether anything changed.
+bool Audit::step(Time now) {
+    if (!sweep_.done() || resume_ > now) {
+        return false;
+    }
+    resume_.reset();
+    if (!next_.empty()) {
+        swept_ = now;
+        next_options_.deadline = now + sweep_time_max(plan_);
+        sweep_.start(now, std::exchange(next_, {}), next_options_);
+        return true;
+    }
+    switch (stage_) {
+        case Stage::recovering:
+            if (!recovered_ && writes() && now < entered_ + plan_.recovery_bound) {
+                return false;
+            }
+            keys_.finish(now,
+                         recovered_ && !hurried_ ? keys_after_healing(plan_) : 0,
+                         now + plan_.recovery_bound / 2);
+            enter(Stage::finishing_writes, now);
+            return true;
+        case Stage::finishing_writes:
+            if (!keys_.stopped() || !may_verify_) {
+                return false;
+            }
+            begin_read_back(now);
+            return true;
+        case Stage::reading_back:
+            after_read_back(now);
+            return true;
+        case Stage::rereading:
+            after_rereading(now);
+            return true;
+        case Stage::local_reads:
+            after_local_reads(now);
+            return true;
+        case Stage::digests:
+            after_digests(now);
+            return true;
+        case Stage::touring:
+            if (tour_ && !tour_->step(now)) {
+                replicas_ = tour_->result();
+                enter(Stage::resuming, now);
+            }
+            return true;
+        case Stage::resuming:
+            if (faults_.all_ended() || now >= entered_ + plan_.recovery_bound) {
+                stage_ = Stage::done;
+            }
+            return false;
+        case Stage::writing:
+        case Stage::done:
+            break;
+    }
+    return false;
+}
+
+void Audit::begin_read_back(Time now) {
+    for (NodeId node = 1; node <= plan_.nodes; ++node) {
+        if (!watch_.gone(node)) {
+            nodes_.push_back(node);
+        }
+    }
+    if (nodes_.empty()) {
+        stage_ = Stage::done;
+        return;
+    }
+    NodeId first = watch_.leader(faults_.down());
+    first = first == 0 ? keys_.latest_server() : first;
+    // Keys whose writes failed are read too, because they must be absent.
+    std::vector<KeyNumber> all(keys_.count());
+    std::iota(all.begin(), all.end(), KeyNumber{0});
+    enter(Stage::reading_back, now);
+    sweep_.start(now,
+                 {{first == 0 ? nodes_.front() : first, std::move(all)}},
+                 {.pinned = false,
+                  .patience = recovered_ ? plan_.recovery_bound : 2 * plan_.operation_timeout,
+                  .deadline = now + sweep_time_max(plan_)});
+}
+
+void Audit::after_read_back(Time now) {
+    const SweepLane& lane = sweep_.lanes().front();
+    read_from_ = lane.keys.empty() && lane.servers.size() == 1 ? *lane.servers.begin() : 0;
+    known_ = lane.present;
+    std::vector<KeyNumber> missing = lane.absent;
+    std::erase_if(missing, [this](KeyNumber key) { return !keys_.acknowledged(key); });
+    known_.insert(known_.end(), missing.begin(), missing.end());
+    std::ranges::sort(known_);
+    if (missing.empty()) {
+        begin_comparison(now);
+        return;
+    }
+    enter(Stage::rereading, now);
+    resume_ = now + plan_.timing.election_max;
+    next_options_ = {.patience = 2 * plan_.operation_timeout};
+    if (plan_.consistency_model.empty()) {
+        next_ = {{lane.node, std::move(missing)}};
+        next_options_.pinned = false;
+    } else {
+        next_ = lanes_for_all(missing);
+    }
+}
+
+/// Under a weak model a read may be stale, so a key is lost only if no node ever returns it.
+void Audit::after_rereading(Time now) {
+    std::set<KeyNumber> missing;
+    for (const SweepLane& lane : sweep_.lanes()) {
+        missing.insert(lane.absent.begin(), lane.absent.end());
+    }
+    for (const SweepLane& lane : sweep_.lanes()) {
+        for (const KeyNumber key : lane.present) {
+            missing.erase(key);
+        }
+    }
+    if (plan_.consistency_model.empty() || missing.empty() ||
+        !retry(now, lanes_for_all({missing.begin(), missing.end()}), next_options_)) {
+        begin_comparison(now);
+    }
+}
+
+/// Schedules another sweep, unless the previous one began after the recovery bound.
+bool Audit::retry(Time now, std::vector<SweepLane> lanes, SweepOptions options) {
+    const Time bound = entered_ + plan_.recovery_bound;
+    if (hurried_ || swept_ >= bound) {
+        return false;
+    }
+    resume_ = std::clamp(bound, now, now + backoff_);
+    backoff_ *= 2;
+    next_ = std::move(lanes);
+    next_options_ = std::move(options);
+    return true;
+}
+
+std::vector<SweepLane> Audit::lanes_for_all(const std::vector<KeyNumber>& keys) const {
+    std::vector<SweepLane> lanes;
+    lanes.reserve(nodes_.size());
+    for (const NodeId node : nodes_) {
+        lanes.push_back({node, keys});
+    }
+    return lanes;
+}
+
+void Audit::begin_comparison(Time now) {
+    stage_ = Stage::done;
+    if (hurried_ || nodes_.size() < 2 || (writes() && !recovered_)) {
+        return;
+    }
+    const Offers& offers = watch_.offers();
+    if (offers.local_reads && keys_.are_registers() && !known_.empty()) {
+        enter(Stage::local_reads, now);
+        sweep_.start(now,
+                     lanes_for_all(known_),
+                     {.function = "local-read",
+                      .patience = plan_.recovery_bound,
+                      .deadline = now + sweep_time_max(plan_)});
+    } else if (offers.digests) {
+        begin_digests(now);
+    } else if (!known_.empty() && !plan_.faults.empty() && plan_.consistency_model.empty() &&
+               nodes_.size() > nemesis::majority_of(plan_.nodes) && faults_.all_ended()) {
+        enter(Stage::touring, now);
+        tour_.emplace(plan_, watch_, faults_, sweep_, nodes_, known_).start(now, read_from_);
+    }
+}
+
+void Audit::drop_unanswered() {
+    for (const SweepLane& lane : sweep_.lanes()) {
+        if (!lane.keys.empty()) {
+            std::erase(nodes_, lane.node);
+            if (!hurried_ && !watch_.gone(lane.node)) {
+                replicas_.unanswered.push_back(lane.node);
+            }
+        }
+    }
+}
+
+void Audit::after_local_reads(Time now) {
+    drop_unanswered();
+    std::vector<SweepLane> behind;
+    for (const SweepLane& lane : sweep_.lanes()) {
+        if (lane.keys.empty() && !lane.absent.empty()) {
+            behind.push_back({lane.node, lane.absent});
+        }
+    }
+    if (!behind.empty() &&
+        retry(now, behind, {.function = "local-read", .patience = plan_.recovery_bound})) {
+        return;
+    }
+    stage_ = Stage::done;
+    if (!hurried_) {
+        replicas_.method = ReplicaMethod::local_reads;
+        replicas_.compared = nodes_;
+        if (watch_.offers().digests && behind.empty()) {
+            begin_digests(now);
+        }
+    }
+}
+
+void Audit::begin_digests(Time now) {
+    enter(Stage::digests, now);
+    sweep_.start(now, lanes_for_all({0}), {.function = "digest", .patience = plan_.recovery_bound});
+}
+
+void Audit::after_digests(Time now) {
+    drop_unanswered();
+    std::set<history::Value> digests;
+    for (const SweepLane& lane : sweep_.lanes()) {
+        if (lane.keys.empty()) {
+            digests.insert(lane.latest);
+        }
+    }
+    if (digests.size() > 1 &&
+        retry(now, lanes_for_all({0}), {.function = "digest", .patience = plan_.recovery_bound})) {
+        return;
+    }
+    stage_ = Stage::done;
+    if (!hurried_ && replicas_.method == ReplicaMethod::none) {
+        replicas_.method = ReplicaMethod::digests;
+        replicas_.compared = nodes_;
+    }
+}
+
+}  // namespace squall::harness

@@ -1,0 +1,106 @@
+// The audit of a run (Plan::audit). It writes write-once keys until one succeeds after healing,
+// reads all of them back, and compares the replicas: by local reads and digests if the system
+// offers them, and else under one leader after another. It only collects evidence, in a history of
+// its own; judge/audit_checks draws the conclusions. Part of Run; pure.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <vector>
+
+#include "harness/run/faults.hpp"
+#include "harness/run/leader_tour.hpp"
+#include "harness/run/read_sweep.hpp"
+#include "harness/run/write_once.hpp"
+
+namespace squall::harness {
+
+/// Upper bound on the time that the audit adds to a run.
+[[nodiscard]] Duration audit_time_max(const Plan& plan);
+
+class Audit {
+  public:
+    /// All arguments must outlive it.
+    Audit(const Plan& plan, RunOutput& output, const ClusterWatch& watch, FaultBook& faults);
+
+    /// The main phase begins.
+    void start();
+
+    /// All faults are healed, and the recovery bound begins.
+    void healed();
+
+    /// The workload's final reads are done, so the audit may read and pause nodes.
+    void verify();
+
+    /// Skips the comparison of replicas, because the user has asked for the run to end.
+    void hurry();
+
+    /// Invokes no further operations.
+    void cancel() { stage_ = Stage::done; }
+
+    /// Takes the response to an operation. Returns nothing if it is no open operation of the audit.
+    std::optional<Completed> complete(OpId op, const Answer& answer);
+
+    void run_due();
+    [[nodiscard]] std::optional<Time> next_due() const;
+
+    [[nodiscard]] bool done() const { return stage_ == Stage::done; }
+
+    /// Returns whether it has found a way to write keys.
+    [[nodiscard]] bool writes() const { return keys_.count() > 0; }
+
+    [[nodiscard]] const ReplicaComparison& replicas() const { return replicas_; }
+
+  private:
+    enum class Stage : std::uint8_t {
+        writing,
+        recovering,
+        finishing_writes,
+        reading_back,
+        rereading,  ///< Keys that were absent, to tell stale reads from lost writes.
+        local_reads,
+        digests,
+        touring,
+        resuming,
+        done
+    };
+
+    void completed(const Completed& ended);
+    [[nodiscard]] bool step(Time now);
+    void begin_read_back(Time now);
+    void after_read_back(Time now);
+    void after_rereading(Time now);
+    void begin_comparison(Time now);
+    void after_local_reads(Time now);
+    void begin_digests(Time now);
+    void after_digests(Time now);
+    void enter(Stage stage, Time now);
+    [[nodiscard]] bool retry(Time now, std::vector<SweepLane> lanes, SweepOptions options);
+    [[nodiscard]] std::vector<SweepLane> lanes_for_all(const std::vector<KeyNumber>& keys) const;
+    void drop_unanswered();
+
+    const Plan& plan_;
+    RunOutput& output_;
+    const ClusterWatch& watch_;
+    FaultBook& faults_;
+    Operations operations_;
+    WriteOnceKeys keys_;
+    ReadSweep sweep_;
+    std::optional<LeaderTour> tour_;
+    Stage stage_;
+    Time entered_{};               ///< The current stage.
+    Time swept_{};                 ///< Start of the latest sweep.
+    Duration backoff_{};           ///< Before the next retry.
+    std::optional<Time> resume_;   ///< The stage rests until then.
+    std::vector<SweepLane> next_;  ///< The sweep that starts after the rest.
+    SweepOptions next_options_;
+    bool recovered_ = false;
+    bool may_verify_ = false;
+    bool hurried_ = false;
+    std::vector<KeyNumber> known_;  ///< Acknowledged or read, so every replica must have them.
+    NodeId read_from_ = 0;
+    std::vector<NodeId> nodes_;  ///< That are up and have responded so far.
+    ReplicaComparison replicas_;
+};
+
+}  // namespace squall::harness

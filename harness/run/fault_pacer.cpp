@@ -1,0 +1,114 @@
+#include "harness/run/fault_pacer.hpp"
+
+#include <algorithm>
+#include <chrono>
+#include <map>
+#include <string>
+#include <utility>
+
+#include "history/random.hpp"
+
+namespace squall::harness {
+namespace {
+
+constexpr int wait_election_timeouts = 8;
+
+/// One in so many injections does not wait for a write, so that faults also hit a recovery.
+constexpr std::uint64_t overlapping_one_in = 4;
+
+// Shares of seconds with successful writes below which injections are held back.
+constexpr double serving_share_wanted = 2.0 / 3;
+constexpr double serving_share_to_overlap = 0.6;
+
+constexpr Duration touching = std::chrono::microseconds(500);
+
+}  // namespace
+
+FaultPacer::FaultPacer(const Plan& plan, const ServingMeter& serving)
+    : serving_(serving),
+      wait_max_(std::min(wait_election_timeouts * plan.timing.election_max, plan.time_limit / 4)) {
+    if (!plan.faults_wait) {
+        return;
+    }
+    const history::Stream stream(plan.seed, "fault-waits");
+    const bool procedures = std::ranges::count(plan.fault_classes, "operator") > 0;
+    std::map<std::string, std::size_t> latest;  // Index of each class's latest injection.
+    for (const nemesis::PlannedFault& fault : plan.faults) {
+        // The link faults that accompany a procedure are the only drawn entries with an action.
+        const std::string name = procedures && fault.action ? "operator" : fault.name;
+        const auto [place, first] = latest.try_emplace(name, injections_.size());
+        if (first || fault.at > injections_[place->second].end + touching) {
+            const std::size_t lane = first ? latest.size() - 1 : injections_[place->second].lane;
+            place->second = injections_.size();
+            injections_.push_back(
+                {.lane = lane,
+                 .begin = fault.at,
+                 .waits = first || stream.below(overlapping_one_in, fault.id, 0) != 0});
+        }
+        Injection& injection = injections_[place->second];
+        injection.end = std::max(injection.end, fault.at + fault.duration);
+        injection.entries.push_back(fault);
+    }
+    lanes_.resize(latest.size());
+}
+
+std::vector<nemesis::PlannedFault> FaultPacer::release(Time now) {
+    now_ = now;
+    for (; next_ < injections_.size() && injections_[next_].begin <= now; ++next_) {
+        // A class keeps one pending injection, so that no backlog builds up. Compound ones are
+        // rare, and take precedence.
+        std::optional<Injection>& pending = lanes_[injections_[next_].lane].pending;
+        if (!pending || pending->entries.size() < injections_[next_].entries.size()) {
+            pending = std::move(injections_[next_]);
+        }
+    }
+    std::vector<nemesis::PlannedFault> entries;
+    for (Lane& lane : lanes_) {
+        if (!lane.pending ||
+            !may_begin(*lane.pending, std::max(lane.pending->begin, lane.busy_until), now)) {
+            continue;
+        }
+        // The founders of a cluster follow from faults at exactly time 0.
+        const Duration delay = lane.pending->begin == Time{} ? Time{} : now - lane.pending->begin;
+        for (nemesis::PlannedFault& entry : lane.pending->entries) {
+            entry.at += delay;
+            entries.push_back(std::move(entry));
+        }
+        lane.busy_until = lane.pending->end + delay;
+        lane.pending.reset();
+        released_ = now;
+    }
+    return entries;
+}
+
+bool FaultPacer::may_begin(const Injection& injection, Time since, Time now) const {
+    if (now < since) {
+        return false;
+    }
+    if (injection.begin == Time{} || now >= since + wait_max_) {
+        return true;
+    }
+    if (!injection.waits) {
+        return serving_.share(now) >= serving_share_to_overlap;
+    }
+    return serving_.latest() > std::max(since, released_) &&
+           serving_.share(now) >= serving_share_wanted;
+}
+
+void FaultPacer::clear() {
+    next_ = injections_.size();
+    lanes_.clear();
+}
+
+std::optional<Time> FaultPacer::next_due() const {
+    Time due = next_ < injections_.size() ? injections_[next_].begin : Time::max();
+    for (const Lane& lane : lanes_) {
+        if (lane.pending) {
+            const Time since = std::max(lane.pending->begin, lane.busy_until);
+            due = std::min(due, since > now_ ? since : since + wait_max_);
+        }
+    }
+    return due == Time::max() ? std::nullopt : std::optional(due);
+}
+
+}  // namespace squall::harness

@@ -1,0 +1,100 @@
+#include "harness/run/read_sweep.hpp"
+
+#include <algorithm>
+#include <chrono>
+#include <utility>
+
+namespace squall::harness {
+namespace {
+
+constexpr std::uint32_t sweep_readers_per_node = 2;
+constexpr std::uint32_t sweep_readers_min = 4;
+constexpr Duration pause_after_failed_read = std::chrono::milliseconds(20);
+
+}  // namespace
+
+ReadSweep::ReadSweep(const Plan& plan, const WriteOnceKeys& keys, Operations& operations)
+    : plan_(plan), keys_(keys), operations_(operations) {}
+
+void ReadSweep::start(Time now, std::vector<SweepLane> lanes, SweepOptions options) {
+    lanes_ = std::move(lanes);
+    options_ = std::move(options);
+    give_up_.assign(lanes_.size(), now + options_.patience);
+    for (SweepLane& lane : lanes_) {
+        std::ranges::reverse(lane.keys);  // Readers take them from the back.
+    }
+    while (readers_.size() < std::max(sweep_readers_per_node * plan_.nodes, sweep_readers_min)) {
+        readers_.push_back({operations_.new_session()});
+    }
+    for (std::size_t index = 0; index < readers_.size() && !lanes_.empty(); ++index) {
+        Reader& reader = readers_[index];
+        reader.lane = index % lanes_.size();
+        reader.node = lanes_[reader.lane].node;
+        reader.due = now;
+    }
+}
+
+void ReadSweep::abandon() {
+    options_.deadline = Time::min();
+}
+
+void ReadSweep::run_due(Time now) {
+    for (std::uint32_t index = 0; index < readers_.size(); ++index) {
+        Reader& reader = readers_[index];
+        if (!reader.due || *reader.due > now) {
+            continue;
+        }
+        reader.due.reset();
+        SweepLane& lane = lanes_[reader.lane];
+        if (lane.keys.empty() || now > std::min(options_.deadline, give_up_[reader.lane])) {
+            continue;
+        }
+        workloads::Request request = keys_.read_of(lane.keys.back());
+        reader.reading = lane.keys.back();
+        lane.keys.pop_back();
+        if (options_.function == "digest") {
+            request = {options_.function, "", {}};
+        } else if (!options_.function.empty()) {
+            request.function = options_.function;
+        }
+        operations_.invoke(
+            Owner{true, index}, reader.session, reader.node, std::move(request), options_.pinned);
+    }
+}
+
+void ReadSweep::completed(Time now, const Completed& ended) {
+    Reader& reader = readers_[ended.owner.index];
+    SweepLane& lane = lanes_[reader.lane];
+    const KeyNumber key = std::exchange(reader.reading, std::nullopt).value_or(0);
+    operations_.advance(reader.session, ended);
+    const bool empty_digest = options_.function == "digest" && ended.event.value.is_null();
+    if (ended.event.type != history::EventType::ok || empty_digest) {
+        lane.keys.push_back(key);
+        reader.node = options_.pinned ? reader.node : reader.node % plan_.nodes + 1;
+        reader.due = now + pause_after_failed_read;
+        return;
+    }
+    (WriteOnceKeys::shows(key, ended.event.value) ? lane.present : lane.absent).push_back(key);
+    lane.latest = ended.event.value;
+    lane.servers.insert(ended.event.node);
+    if (!options_.pinned && ended.event.node != 0) {
+        reader.node = ended.event.node;
+    }
+    give_up_[reader.lane] = now + options_.patience;
+    reader.due = now;
+}
+
+std::optional<Time> ReadSweep::next_due() const {
+    std::optional<Time> due;
+    for (const Reader& reader : readers_) {
+        due = reader.due && (!due || *reader.due < *due) ? reader.due : due;
+    }
+    return due;
+}
+
+bool ReadSweep::done() const {
+    return std::ranges::none_of(readers_,
+                                [](const Reader& reader) { return reader.due || reader.reading; });
+}
+
+}  // namespace squall::harness

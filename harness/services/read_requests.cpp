@@ -1,0 +1,69 @@
+// Reads the optional operations of a definition that take one request, and its rules for definite
+// failures.
+#include <utility>
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include "harness/services/description_fields.hpp"
+
+namespace squall::harness::services {
+
+void read_single_requests(TomlFields& client, bool redis, Description& target) {
+    for (const auto& [name, write] : {std::pair{"write", &target.write},
+                                      std::pair{"append", &target.append},
+                                      std::pair{"increment", &target.increment}}) {
+        if (client.has(name)) {
+            TomlFields fields = client.table(name);
+            Write& described = write->emplace();
+            described.request = read_request(fields, {"key", "value"}, redis);
+            read_pattern(fields, "ok", described.ok);
+            fields.finish();
+        }
+    }
+    if (client.has("local_read")) {
+        TomlFields fields = client.table("local_read");
+        // The response usually has the same form as that of a read.
+        Read& read = target.local_read.emplace(target.read);
+        read.request = read_request(fields, {"key"}, redis);
+        if (fields.has("value") || fields.has("decode") || fields.has("none") ||
+            fields.has("none_status")) {
+            read = {read.request, "", "", false, "", target.read.none_status};
+            read_value(fields, read);
+        }
+        fields.finish();
+    }
+    if (client.has("digest")) {
+        TomlFields fields = client.table("digest");
+        Read& read = target.digest.emplace();
+        read.request = read_request(fields, {}, redis);
+        read_pointer(fields, "value", read.value);
+        fields.finish();
+    }
+}
+
+void read_definite_rules(TomlFields& client, Description& target) {
+    for (TomlFields& rule : client.tables("definite", entries_max)) {
+        Definite definite;
+        read_status_codes(rule, "status", definite.status);
+        read_pattern(rule, "text", definite.text);
+        if (!rule.has("status") && !rule.has("text")) {
+            rule.fail("status", "or text must say which answers prove that nothing happened");
+        }
+        std::vector<std::string> parts;
+        if (!definite.status.empty()) {
+            parts.push_back(fmt::format("status = [{}]", fmt::join(definite.status, ", ")));
+        }
+        if (std::string text; rule.has("text")) {
+            rule.read("text", text);
+            parts.push_back(fmt::format("text = '{}'", text));
+        }
+        definite.name = fmt::format("rule {} of [[client.definite]] ({})",
+                                    target.definite.size() + 1,
+                                    fmt::join(parts, ", "));
+        rule.finish();
+        target.definite.push_back(std::move(definite));
+    }
+}
+
+}  // namespace squall::harness::services
