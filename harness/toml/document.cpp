@@ -64,6 +64,47 @@ TomlNode convert(const toml::node& node) {
     return converted;
 }
 
+/// The library limits how deep values nest, but recurses over the parts of a key without a limit.
+constexpr std::size_t key_parts_max = 16;
+
+/// The position behind the string that begins at `at`.
+std::size_t behind_string(std::string_view text, std::size_t at) {
+    const char quote = text[at];
+    const bool long_form = text.substr(at, 3) == std::string(3, quote);
+    const std::string close(long_form ? 3 : 1, quote);
+    for (at += close.size(); at < text.size(); ++at) {
+        if (text[at] == '\\' && quote == '"') {
+            ++at;
+        } else if (text.substr(at).starts_with(close)) {
+            // A multi-line string may end with quotes of its own.
+            return long_form ? std::min(text.find_first_not_of(quote, at), text.size()) : at + 1;
+        }
+    }
+    return text.size();
+}
+
+/// Outside strings and comments, only a key has more than one dot between two separators.
+void refuse_deep_keys(std::string_view text, const std::string& name) {
+    std::size_t parts = 1;
+    for (std::size_t at = 0; at < text.size();) {
+        const char c = text[at];
+        if (c == '.' && ++parts > key_parts_max) {
+            throw UsageError(
+                fmt::format("{}:{}: a key has more than {} dotted parts; quote a key that "
+                            "contains dots",
+                            name,
+                            std::ranges::count(text.substr(0, at), '\n') + 1,
+                            key_parts_max));
+        }
+        parts = c == '\n' || c == ',' || c == '=' ? 1 : parts;
+        if (c == '"' || c == '\'') {
+            at = behind_string(text, at);
+        } else {
+            at = c == '#' ? text.find('\n', at) : at + 1;
+        }
+    }
+}
+
 }  // namespace
 
 const char* to_string(TomlNode::Kind kind) {
@@ -87,6 +128,7 @@ const char* to_string(TomlNode::Kind kind) {
 }
 
 TomlNode parse_toml(const std::string& text, const std::string& name) {
+    refuse_deep_keys(text, name);
     try {
         return convert_table(toml::parse(text, name));
     } catch (const toml::parse_error& error) {
