@@ -1,5 +1,7 @@
 #include "harness/services/pattern.hpp"
 
+#include "harness/bounded_regex.hpp"
+
 namespace squall::harness::services {
 
 namespace {
@@ -11,7 +13,7 @@ constexpr std::size_t bytes_max = 4096;
 
 Pattern::Pattern(const std::string& text) {
     if (!text.empty()) {
-        expression_.emplace(text, std::regex::ECMAScript | std::regex::optimize);
+        expression_ = bounded_regex(text);
     }
 }
 
