@@ -4,6 +4,7 @@
 
 #include <fmt/format.h>
 
+#include "harness/bounded_regex.hpp"
 #include "harness/failure.hpp"
 
 namespace squall::harness::maelstrom {
@@ -15,7 +16,7 @@ constexpr std::size_t line_bytes_max = 1024;
 
 std::regex compile(const std::string& pattern) {
     try {
-        return std::regex(pattern, std::regex::ECMAScript | std::regex::optimize);
+        return bounded_regex(pattern);
     } catch (const std::regex_error& error) {
         throw Failure(fmt::format("--leader-pattern '{}': {}", pattern, error.what()));
     }
