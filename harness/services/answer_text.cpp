@@ -5,6 +5,7 @@
 #include <nlohmann/json.hpp>
 
 #include "history/visible_text.hpp"
+#include "history/text_input.hpp"
 
 namespace squall::harness::services {
 
@@ -21,8 +22,14 @@ bool is_good(const HttpAnswer& answer) {
     return answer.status >= ok_from && answer.status < ok_below;
 }
 
+Json json_in(std::string_view text) {
+    constexpr std::size_t answer_depth_max = 128;
+    return history::nests_deeper(text, answer_depth_max) ? Json(Json::value_t::discarded)
+                                                         : Json::parse(text, nullptr, false);
+}
+
 std::string without_spaces(const std::string& body) {
-    const Json json = Json::parse(body, nullptr, false);
+    const Json json = json_in(body);
     return json.is_discarded() ? body : json.dump(-1, ' ', false, Json::error_handler_t::replace);
 }
 

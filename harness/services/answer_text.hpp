@@ -3,6 +3,7 @@
 
 #include <optional>
 #include <string>
+#include <string_view>
 
 #include <nlohmann/json_fwd.hpp>
 
@@ -12,6 +13,9 @@ namespace squall::harness::services {
 
 /// A code from 200 to 299.
 [[nodiscard]] bool is_good(const HttpAnswer& answer);
+
+/// The result is discarded if the text is not JSON, or nests too deeply to be copied and printed.
+[[nodiscard]] nlohmann::json json_in(std::string_view text);
 
 /// Some services put spaces between tokens at random. What is no JSON stays as it is.
 [[nodiscard]] std::string without_spaces(const std::string& body);

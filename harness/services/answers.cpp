@@ -20,8 +20,7 @@ using Status = NodeReply::Status;
                                  const Read& read,
                                  const std::string& body) {
     std::optional<std::string> value = body;
-    const Json json =
-        read.value.empty() && service.position.empty() ? Json() : Json::parse(body, nullptr, false);
+    const Json json = read.value.empty() && service.position.empty() ? Json() : json_in(body);
     if (!read.value.empty()) {
         if (json.is_discarded()) {
             return doubtful("unexpected-answer");
@@ -93,7 +92,7 @@ NodeReply reply_in(const Description& service,
     const std::string body = without_spaces(answer.body);
     const auto done = [&] {
         NodeReply reply;
-        reply.position = position_in(service, Json::parse(body, nullptr, false));
+        reply.position = position_in(service, json_in(body));
         return reply;
     };
     const Write* write = writes(service, request);
@@ -123,7 +122,7 @@ Observed observed_in(const StatusQuestion& question, const HttpAnswer& answer) {
     if (!observed.up || !question.tells_leader()) {
         return observed;
     }
-    const Json json = Json::parse(answer.body, nullptr, false);
+    const Json json = json_in(answer.body);
     bool leads = false;
     if (question.leads && question.role.empty()) {
         leads = question.leads->fits(without_spaces(answer.body));

@@ -110,7 +110,7 @@ GuardedTransaction::Next GuardedTransaction::heard(const HttpAnswer& answer) {
 }
 
 GuardedTransaction::Next GuardedTransaction::heard_first(const HttpAnswer& answer) {
-    const Json json = is_good(answer) ? Json::parse(answer.body, nullptr, false) : Json();
+    const Json json = is_good(answer) ? json_in(answer.body) : Json();
     const std::optional<State> state = state_in(json);
     if (!state) {
         return without_effect("not-read");
@@ -134,7 +134,7 @@ NodeReply GuardedTransaction::lost() const {
 }
 
 NodeReply GuardedTransaction::heard_last(const HttpAnswer& answer) const {
-    const Json json = Json::parse(answer.body, nullptr, false);
+    const Json json = json_in(answer.body);
     const bool understood = is_good(answer) && json.is_object() && !json.empty();
     if (understood && has_succeeded(json)) {
         const std::optional<State> state = state_in(json);

@@ -15,7 +15,7 @@ using Status = NodeReply::Status;
 [[nodiscard]] NodeReply held_reply(const Locks& locks, const std::string& body) {
     NodeReply reply;
     if (!locks.token.empty()) {
-        const Json json = Json::parse(body, nullptr, false);
+        const Json json = json_in(body);
         const auto token = json.is_discarded() ? std::nullopt : text_at(json, locks.token);
         reply.value = from_wire(token.value_or(""));
         if (reply.value->as_int() == nullptr) {
@@ -38,7 +38,7 @@ std::optional<std::string> name_in(const HttpAnswer& answer, const std::string& 
     if (pointer.empty()) {
         return answer.body;
     }
-    const Json json = Json::parse(answer.body, nullptr, false);
+    const Json json = json_in(answer.body);
     return json.is_discarded() ? std::nullopt : text_at(json, pointer);
 }
 

@@ -27,7 +27,7 @@ std::optional<MemberList> members_in(const Description& service,
         return std::nullopt;
     }
     const Members& described = *service.members;
-    const Json json = Json::parse(answer.body, nullptr, false);
+    const Json json = json_in(answer.body);
     const Json::json_pointer list(described.members);
     if (!is_good(answer) || json.is_discarded() || !json.contains(list) ||
         !json.at(list).is_array()) {

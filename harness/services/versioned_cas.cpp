@@ -43,7 +43,7 @@ Conversation::Next VersionedCas::heard_read(const HttpAnswer& answer) {
         read.applied = false;
         return read;
     }
-    const nlohmann::json json = nlohmann::json::parse(answer.body, nullptr, false);
+    const nlohmann::json json = json_in(answer.body);
     const auto version = json.is_discarded() ? std::nullopt : text_at(json, service_.read.version);
     if (!version) {
         return without_effect("no-version");

@@ -52,7 +52,7 @@ using history::Value;
         if (line.find_first_not_of(" \r\t") == std::string_view::npos) {
             continue;
         }
-        const Json json = Json::parse(line, nullptr, false);
+        const Json json = json_in(line);
         if (json.is_discarded()) {
             return std::nullopt;
         }

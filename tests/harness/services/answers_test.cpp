@@ -1,6 +1,7 @@
 #include <gtest/gtest.h>
 
 #include "harness/services/exchange.hpp"
+#include "harness/services/pattern.hpp"
 #include "tests/harness/services/shipped.hpp"
 
 namespace squall::harness::services {
@@ -33,6 +34,24 @@ TEST(ServiceAnswers, AReadHasItsValueOrNone) {
     const NodeReply missing = reply_in(etcd(), read, {200, R"({"header":{}})"});
     EXPECT_EQ(missing.status, Status::ok);
     EXPECT_EQ(missing.value, Value());
+}
+
+TEST(ServiceAnswers, ThatNestTooDeeplyAreNotUnderstood) {
+    const std::string deep = std::string(100'000, '[') + std::string(100'000, ']');
+
+    EXPECT_NE(reply_in(etcd(), read, {200, R"({"kvs":[{"value":)" + deep + "}]}"}).status,
+              Status::ok);
+}
+
+TEST(ServicePatterns, AreBoundedInLengthAndDepth) {
+    const auto nested = [](std::size_t depth) {
+        return std::string(depth, '(') + "a" + std::string(depth, ')');
+    };
+
+    EXPECT_TRUE(Pattern(nested(8) + R"([(]\()").fits("a(("));
+    EXPECT_THROW(Pattern{nested(9)}, std::regex_error);
+    EXPECT_THROW(Pattern{nested(30'000)}, std::regex_error);
+    EXPECT_THROW(Pattern{std::string(90'000, 'a')}, std::regex_error);
 }
 
 TEST(ServiceAnswers, HaveThePositionThatTheServiceTells) {
