@@ -350,7 +350,7 @@ Plan plan_from_json(const std::string& text, const std::string& name) {
     }
     const Json json = Json::parse(text, nullptr, false);
     if (json.is_discarded()) {
-        throw Failure(name + ": document: " + history::why_not_json(text));
+        throw Failure(name + ": document: " + json_syntax_error(text));
     }
     return PlanReader(name, json).read();
 }

@@ -1,6 +1,8 @@
 #include "harness/plan/json_fields.hpp"
 
+#include <algorithm>
 #include <cmath>
+#include <string_view>
 #include <utility>
 
 #include <nlohmann/json.hpp>
@@ -9,6 +11,32 @@
 #include "history/text_input.hpp"
 
 namespace squall::harness {
+
+std::string json_syntax_error(const std::string& text) {
+    try {
+        [[maybe_unused]] const JsonFields::Json parsed = JsonFields::Json::parse(text);
+        return "";
+    } catch (const JsonFields::Json::parse_error& error) {
+        const std::string_view before = std::string_view(text).substr(0, error.byte - 1);
+        // The library's message ends with the cause and may quote the file, which is left out.
+        std::string_view cause = error.what();
+        cause.remove_prefix(cause.find(" - ") == std::string_view::npos ? 0
+                                                                        : cause.find(" - ") + 3);
+        cause = cause.substr(0, cause.find("; last read"));
+        const std::size_t last = before.find_last_not_of(" \t\r\n");
+        if (last != std::string_view::npos && before[last] == ',' &&
+            text.find_first_of("]}", before.size()) == before.size()) {
+            cause = "remove the comma before this bracket";
+        }
+        const bool encoding = cause.find("UTF-8") != std::string_view::npos;
+        return (encoding ? "not UTF-8 at line " : "not JSON at line ") +
+               std::to_string(std::ranges::count(before, '\n') + 1) + ", column " +
+               std::to_string(before.size() - (before.rfind('\n') + 1) + 1) + ": " +
+               std::string(cause);
+    } catch (const JsonFields::Json::out_of_range&) {
+        return history::why_not_json(text);
+    }
+}
 
 JsonFields::JsonFields(const Json& json, std::string file, std::string path)
     : json_(json), file_(std::move(file)), path_(std::move(path)) {

@@ -14,6 +14,9 @@
 
 namespace squall::harness {
 
+/// Names the line, the column and the cause of the first syntax error; empty if there is none.
+[[nodiscard]] std::string json_syntax_error(const std::string& text);
+
 class JsonFields {
   public:
     using Json = nlohmann::ordered_json;

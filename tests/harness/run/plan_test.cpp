@@ -155,7 +155,12 @@ TEST(PlanJson, NamesTheFileTheFieldAndTheProblem) {
     EXPECT_EQ(
         problem_of(R"({"squall_plan": 1, "timing": {"election": 5}})"),
         "plan.json: timing.election: unknown field (misspelt, or the file is of a later squall)");
-    EXPECT_EQ(problem_of("{"), "plan.json: document: not JSON at byte 2");
+    EXPECT_EQ(problem_of("{"),
+              "plan.json: document: not JSON at line 1, column 2: unexpected end of input; "
+              "expected string literal");
+    EXPECT_EQ(
+        problem_of("{\n  \"seed\": 1,\n}"),
+        "plan.json: document: not JSON at line 3, column 1: remove the comma before this bracket");
     EXPECT_EQ(problem_of(R"({"squall_plan": 1, "rate": 1e999})").substr(0, 46),
               "plan.json: document: a number out of range bef");
     EXPECT_EQ(problem_of(std::string(100'000, '[')), "plan.json: document: JSON deeper than 16");
