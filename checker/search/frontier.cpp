@@ -5,8 +5,10 @@
 namespace squall::checker {
 
 void Frontier::open(const SearchOperation& operation) {
+    // The dequeues of one drain complete in the same event, and then in the order of the input.
     const auto later = std::find_if(open_.begin(), open_.end(), [&](const SearchOperation* other) {
-        return other->completed > operation.completed;
+        return other->completed > operation.completed ||
+               (other->completed == operation.completed && other > &operation);
     });
     open_.insert(later, &operation);
 }
