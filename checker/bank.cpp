@@ -7,6 +7,8 @@
 
 #include <fmt/format.h>
 
+#include "history/text_input.hpp"
+
 namespace squall::checker {
 
 namespace {
@@ -60,7 +62,9 @@ std::vector<Account> accounts_in(const Value& balances) {
     for (const Value& entry : list == nullptr ? Value::List{} : *list) {
         const Value::List* pair = entry.as_list();
         if (pair != nullptr && pair->size() == 2) {
-            accounts.push_back({history::to_text(pair->front()), pair->back()});
+            const std::string* name = pair->front().as_string();
+            accounts.push_back(
+                {name != nullptr ? *name : history::to_text(pair->front()), pair->back()});
         } else {
             accounts.push_back({std::to_string(accounts.size()), entry});
         }
@@ -75,35 +79,72 @@ bool is_whole_read(const history::CompactHistory& history,
            history.functions.at(operation.function) == "read";
 }
 
-/// By key the total that most reads found; of several the first one.
-std::map<history::KeyId, std::int64_t> usual_totals(const history::CompactHistory& history) {
-    std::map<history::KeyId, std::map<std::int64_t, std::size_t>> times;
-    std::map<history::KeyId, std::int64_t> usual;
-    const auto each_total = [&history](const auto& take) {
-        for (const history::CompactOperation& operation : history.operations) {
-            const auto total = is_whole_read(history, operation)
-                                   ? total_of(accounts_in(history.values.value(operation.result)))
-                                   : std::nullopt;
-            if (total) {
-                take(operation.key, *total);
-            }
-        }
-    };
-    each_total([&](history::KeyId key, std::int64_t total) { ++times[key][total]; });
-    each_total([&](history::KeyId key, std::int64_t total) {
-        std::int64_t& chosen = usual.try_emplace(key, total).first->second;
-        chosen = times[key][total] > times[key][chosen] ? total : chosen;
-    });
-    return usual;
+std::string in_words(const Account& account) {
+    return history::printable(account.name) + "=" +
+           history::printable(history::to_text(account.balance));
 }
 
 std::string in_words(const std::vector<Account>& accounts) {
+    constexpr std::size_t accounts_shown_max = 16;
     std::string text;
-    for (const Account& account : accounts) {
-        text += fmt::format(
-            "{}{}={}", text.empty() ? "" : ", ", account.name, history::to_text(account.balance));
+    for (std::size_t i = 0; i < std::min(accounts.size(), accounts_shown_max); ++i) {
+        text += (i == 0 ? "" : ", ") + in_words(accounts[i]);
     }
-    return text;
+    if (accounts.size() > accounts_shown_max) {
+        text += fmt::format(" and {} more accounts", accounts.size() - accounts_shown_max);
+    }
+    return accounts.empty() ? "no account" : text;
+}
+
+/// The total that a bank must keep.
+struct ExpectedTotal {
+    std::int64_t total = 0;
+    const history::CompactOperation* read = nullptr;  ///< Null if the rules give the total.
+};
+
+/// The read that completed first had the least time to see a loss.
+std::map<history::KeyId, ExpectedTotal> first_totals(const history::CompactHistory& history) {
+    std::map<history::KeyId, ExpectedTotal> first;
+    for (const history::CompactOperation& read : history.operations) {
+        const auto known = first.find(read.key);
+        if (!is_whole_read(history, read) || read.result == history::empty_list ||
+            (known != first.end() && known->second.read->completed < read.completed)) {
+            continue;
+        }
+        if (const auto total = total_of(accounts_in(history.values.value(read.result)))) {
+            first[read.key] = {*total, &read};
+        }
+    }
+    return first;
+}
+
+/// Completes "client 1 read ..."; empty if the balances are numbers with the expected total.
+std::string wrong_total(const std::vector<Account>& accounts, const ExpectedTotal& expected) {
+    const auto nil = std::ranges::find(accounts, Value(), &Account::balance);
+    if (nil != accounts.end()) {
+        return in_words(*nil) + ", but every account must have a balance";
+    }
+    const std::optional<std::int64_t> total = total_of(accounts);
+    if (!total) {
+        return in_words(accounts) + ", which are no sums";
+    }
+    return *total == expected.total ? ""
+                                    : fmt::format("{}, which adds up to {} in place of {}",
+                                                  in_words(accounts),
+                                                  *total,
+                                                  expected.total);
+}
+
+Check bad_read(const history::CompactHistory& history,
+               history::OperationId id,
+               const std::string& what) {
+    const history::CompactOperation& read = history.operations[id];
+    return {
+        .name = "bank",
+        .detector = "bank",
+        .verdict = Verdict::invalid,
+        .reason = fmt::format("client {} read {} (#{})", history.clients[id], what, read.invoked),
+        .evidence = {read.invoked, read.completed}};
 }
 
 }  // namespace
@@ -151,37 +192,48 @@ Check bank_check(std::span<const Operation> operations) {
     return check;
 }
 
-Check totals_check(const history::CompactHistory& history) {
-    Check check{.name = "bank", .detector = "bank"};
-    const std::map<history::KeyId, std::int64_t> usual = usual_totals(history);
-    if (usual.empty()) {
-        check.verdict = Verdict::unknown;
-        check.reason = "no read returned the balances of accounts";
-        return check;
-    }
+Check totals_check(const history::CompactHistory& history, const BankRules& rules) {
+    std::map<history::KeyId, ExpectedTotal> first = first_totals(history);
+    Check check{.name = "bank",
+                .detector = "bank",
+                .verdict = Verdict::unknown,
+                .reason = "no read returned the balances of accounts"};
     for (history::OperationId id = 0; id < history.operations.size(); ++id) {
-        const history::CompactOperation& operation = history.operations[id];
-        if (!is_whole_read(history, operation)) {
+        const history::CompactOperation& read = history.operations[id];
+        if (!is_whole_read(history, read)) {
             continue;
         }
-        const std::vector<Account> accounts = accounts_in(history.values.value(operation.result));
-        const std::optional<std::int64_t> total = total_of(accounts);
-        if (total && *total == usual.at(operation.key)) {
-            continue;
+        const std::vector<Account> accounts = accounts_in(history.values.value(read.result));
+        const ExpectedTotal expected = rules.total ? ExpectedTotal{*rules.total} : first[read.key];
+        std::vector<std::string> source;
+        if (expected.read != nullptr) {
+            source.push_back(
+                fmt::format("the total of {} is that of the first read (#{}); --init sets it",
+                            expected.total,
+                            expected.read->invoked));
         }
-        check.verdict = Verdict::invalid;
-        check.reason =
-            fmt::format("client {} read {}, which ", history.clients[id], in_words(accounts));
-        check.reason += total ? fmt::format(
-                                    "adds up to {} in place of {}: a transfer took effect in "
-                                    "part, or was lost",
-                                    *total,
-                                    usual.at(operation.key))
-                              : "are no sums";
-        check.evidence = {operation.invoked, operation.completed};
-        return check;
+        if (const std::string wrong = wrong_total(accounts, expected); !wrong.empty()) {
+            check = bad_read(history, id, wrong);
+            check.details = std::move(source);
+            return check;
+        }
+        const auto negative = std::ranges::find_if(
+            accounts, [](const Account& account) { return account.balance < Value(0); });
+        if (negative != accounts.end() && !rules.negative_balances &&
+            check.verdict != Verdict::invalid) {
+            check = bad_read(history, id, "the negative balance " + in_words(*negative));
+            check.details = {
+                "all totals are right; if accounts may be overdrawn, add "
+                "--allow-negative-balances"};
+        } else if (check.verdict == Verdict::unknown && !accounts.empty()) {
+            check = {.name = "bank", .detector = "bank", .details = std::move(source)};
+        }
     }
     return check;
+}
+
+Check totals_check(const history::CompactHistory& history) {
+    return totals_check(history, {});
 }
 
 }  // namespace squall::checker

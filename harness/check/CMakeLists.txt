@@ -4,7 +4,10 @@ squall_library(
           check_jobs.cpp
           check_page.cpp
           check_transactions.cpp
+          check_workload.cpp
+          collections.cpp
           initial_value.cpp
+          observed.cpp
           transactions_page.cpp
   DEPS squall_checker_transactions squall_history_formats squall_harness_experiment
   THIRD_PARTY fmt::fmt nlohmann_json::nlohmann_json)

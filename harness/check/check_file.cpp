@@ -13,7 +13,10 @@
 #include "checker/model.hpp"
 #include "harness/check/check_page.hpp"
 #include "harness/check/check_transactions.hpp"
+#include "harness/check/check_workload.hpp"
+#include "harness/check/collections.hpp"
 #include "harness/check/initial_value.hpp"
+#include "harness/check/observed.hpp"
 #include "harness/experiment/read_files.hpp"
 #include "harness/failure.hpp"
 #include "harness/judge/workload_checks.hpp"
@@ -60,6 +63,13 @@ checker::Check judge(formats::Imported& imported,
                      const checker::CheckOptions& options,
                      const std::function<void()>& convicted) {
     history::CompactHistory& history = imported.history;
+    const checker::ObjectShape shape = model.traits().shape;
+    if (std::optional<checker::Check> listed =
+            shape == checker::ObjectShape::set     ? duplicates_check(history)
+            : shape == checker::ObjectShape::queue ? drain_order_check(history)
+                                                   : std::nullopt) {
+        return std::move(*listed);
+    }
     checker::CheckOptions telling = options;
     telling.violation_found = [&] {
         if (!may_begin_with_zero(imported)) {
@@ -95,6 +105,10 @@ void add_doubts(const formats::Imported& imported,
                         "may be incomplete",
                         imported.open_line));
     }
+    if (options.model.empty() && model.traits().shape == checker::ObjectShape::queue) {
+        check.details.insert(check.details.begin(),
+                             "if the queue may deliver in any order, add --model unordered-queue");
+    }
     // Squall's own runs know what their objects begin with.
     if (options.read.initial || imported.format == formats::Format::jsonl) {
         return;
@@ -123,17 +137,16 @@ CheckFileOptions completed(CheckFileOptions options, const std::optional<Plan>& 
     if (run && options.model.empty() && !options.consistency && !options.sessions) {
         static_cast<void>(choose_consistency(run->consistency_model, options));
     }
-    return options;
-}
-
-std::string model_name(const CheckFileOptions& options,
-                       const std::optional<Plan>& run,
-                       const formats::Imported& imported) {
-    if (!options.model.empty()) {
-        return options.model;
+    if (run && options.model.empty()) {
+        options.model = judge_of_workload(run->workload) ? run->workload : model_of(*run);
+        // The flag then applies to the registers, whichever model the run had.
+        if (options.consistency || options.sessions) {
+            options.model.clear();
+        }
+        options.read.transactions = options.read.transactions && options.model.empty();
     }
-    const std::string_view of_run = run ? model_of(*run) : "";
-    return of_run.empty() ? imported.model : std::string(of_run);
+    options.read.single_operations = checker::find_model(options.model) != nullptr;
+    return options;
 }
 
 void take_over(checker::Check check,
@@ -144,6 +157,7 @@ void take_over(checker::Check check,
     if (!options.page.empty()) {
         write_check_page(options.page, checked, history, check);
     }
+    checked.check = std::move(check.name);
     checked.engine = std::move(check.detector);
     checked.reason = std::move(check.reason);
     checked.details = std::move(check.details);
@@ -160,6 +174,101 @@ std::string no_model(const formats::Imported& imported, const std::string& name)
         imported.name,
         name.empty() ? "" : "\"" + history::printable(name) + "\" ",
         fmt::join(functions, ", "));
+}
+
+/// Checks a bank as Jepsen's tests record it.
+void check_totals(const formats::Imported& imported,
+                  const CheckFileOptions& options,
+                  CheckedFile& checked) {
+    const history::CompactHistory& history = imported.history;
+    const auto read = history.functions.find("read");
+    if (std::ranges::any_of(history.operations, [&](const history::CompactOperation& operation) {
+            return operation.function == read && operation.result != history::null_value &&
+                   history.values.kind(operation.result) != history::ValueTable::Kind::list;
+        })) {
+        checked.error = imported.name +
+                        ": the model bank is for histories of transfer and read, in which a read "
+                        "returns all balances; name another one with --model";
+        return;
+    }
+    checker::BankRules rules{.negative_balances = options.negative_balances};
+    if (const std::optional<history::Value>& total = options.read.initial) {
+        if (total->as_int() == nullptr) {
+            checked.error = imported.name + ": --init: for a bank, give the total, such as 100";
+            return;
+        }
+        rules.total = *total->as_int();
+        checked.initial = history::to_text(*total);
+    }
+    take_over(checker::totals_check(history, rules), history, options, checked);
+}
+
+/// Jepsen's comments test calls the add of a set `write`.
+void take_writes_for_adds(history::CompactHistory& history) {
+    if (history.functions.find("add")) {
+        return;
+    }
+    history::NameTable renamed;
+    for (std::uint32_t id = 0; id < history.functions.size(); ++id) {
+        const std::string& function = history.functions.at(id);
+        renamed.intern(function == "write" ? "add" : function);
+    }
+    history.functions = std::move(renamed);
+}
+
+void check_by_model(formats::Imported& imported,
+                    const checker::Model& model,
+                    const CheckFileOptions& options,
+                    const std::function<void(const CheckedFile&)>& progress,
+                    CheckedFile& checked) {
+    if (model.traits().shape == checker::ObjectShape::set) {
+        take_writes_for_adds(imported.history);
+    }
+    checked.initial = initial_of(imported.history, model);
+    progress(checked);
+    checker::Check check = judge(imported, model, options.check, [&] {
+        CheckedFile convicted = checked;
+        convicted.verdict = checker::Verdict::invalid;
+        progress(convicted);
+    });
+    checked.initial = initial_of(imported.history, model);
+    require_observations(imported, model.traits().shape, check, checked);
+    add_doubts(imported, model, options, check);
+    take_over(std::move(check), imported.history, options, checked);
+}
+
+/// Selects the checks of a history that is not judged by the dependencies of transactions.
+void check_operations(formats::Imported& imported,
+                      const CheckFileOptions& options,
+                      const std::function<void(const CheckedFile&)>& progress,
+                      CheckedFile& checked) {
+    checked.operations = imported.history.operations.size();
+    checked.keys = imported.history.keys.size();
+    checked.model = options.model.empty() ? imported.model : options.model;
+    if (const checker::Model* model = checker::find_model(checked.model)) {
+        return check_by_model(imported, *model, options, progress, checked);
+    }
+    progress(checked);
+    if (checked.model == "bank" && !imported.history.functions.find("txn")) {
+        return check_totals(imported, options, checked);
+    }
+    const std::optional<WorkloadJudge> workload = judge_of_workload(checked.model);
+    if (!workload) {
+        checked.error = no_model(imported, checked.model);
+        return;
+    }
+    if (options.read.initial) {
+        checked.error = fmt::format("{}: --init: does not apply to the workload {}; leave it out",
+                                    imported.name,
+                                    checked.model);
+        return;
+    }
+    if (options.model.empty() && checked.model == "fenced-lock") {
+        checked.warnings.push_back(imported.name +
+                                   ": only fencing is checked; --model lock adds mutual exclusion");
+    }
+    take_over(
+        check_workload(*workload, imported, checked.file), imported.history, options, checked);
 }
 
 }  // namespace
@@ -197,39 +306,9 @@ CheckedFile check_file(const std::string& path,
         check_registers(imported, options, progress, checked);
         return checked;
     }
-    checked.operations = imported.history.operations.size();
-    checked.keys = imported.history.keys.size();
-    if (checked.operations == 0) {
-        checked.warnings.push_back(imported.name + ": the file contains no operation");
-    }
-    checked.model = model_name(options, run, imported);
-    if (checked.model == "bank" && imported.model != "bank") {
-        checked.error = fmt::format(
-            "{}: --model: bank is for histories of transfer and read; leave it out", imported.name);
-        return checked;
-    }
-    if (checked.model == "bank") {
-        progress(checked);
-        take_over(checker::totals_check(imported.history), imported.history, options, checked);
-        return checked;
-    }
-    const checker::Model* model = checker::find_model(checked.model);
-    if (model == nullptr) {
-        checked.error = no_model(imported, checked.model);
-        return checked;
-    }
-    checked.initial = initial_of(imported.history, *model);
-    progress(checked);
     const Clock::time_point judging = Clock::now();
-    checker::Check check = judge(imported, *model, options.check, [&] {
-        CheckedFile convicted = checked;
-        convicted.verdict = checker::Verdict::invalid;
-        progress(convicted);
-    });
-    checked.initial = initial_of(imported.history, *model);
+    check_operations(imported, options, progress, checked);
     checked.check_ms = milliseconds_since(judging);
-    add_doubts(imported, *model, options, check);
-    take_over(std::move(check), imported.history, options, checked);
     return checked;
 }
 
@@ -253,6 +332,7 @@ std::string to_json(const CheckedFile& checked) {
     json["reason"] = checked.reason;
     json["details"] = checked.details;
     json["warnings"] = checked.warnings;
+    json["check"] = checked.check;
     if (!checked.transactions.empty()) {
         json.update(Json::parse(checked.transactions));
     }
@@ -277,6 +357,7 @@ CheckedFile checked_file_of(std::string_view text) {
     checked.operations = json.at("operations").get<std::size_t>();
     checked.keys = json.at("keys").get<std::size_t>();
     checked.engine = json.at("engine").get<std::string>();
+    checked.check = json.at("check").get<std::string>();
     checked.read_ms = json.at("read_ms").get<double>();
     checked.check_ms = json.at("check_ms").get<double>();
     checked.peak_mb = json.at("peak_mb").get<double>();

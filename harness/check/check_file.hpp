@@ -27,7 +27,8 @@ struct CheckFileOptions {
     std::optional<checker::transactions::Consistency> consistency;
     /// In place of it, for single operations.
     std::optional<checker::transactions::SessionModel> sessions;
-    std::string page;  ///< Not empty: where a page of the history is written.
+    std::string page;                ///< Not empty: where a page of the history is written.
+    bool negative_balances = false;  ///< Whether the accounts of a bank may be overdrawn.
 };
 
 struct CheckedFile {
@@ -39,6 +40,7 @@ struct CheckedFile {
     std::string model;
     std::string initial;  ///< What objects begin with, as --init has it.
     std::string engine;
+    std::string check = "linearizable";  ///< The check that gave the verdict.
     std::size_t operations = 0;
     std::size_t keys = 0;
     double read_ms = 0;

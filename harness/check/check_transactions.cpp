@@ -11,6 +11,7 @@
 #include "checker/transactions/check.hpp"
 #include "checker/transactions/summary.hpp"
 #include "harness/check/initial_value.hpp"
+#include "harness/check/observed.hpp"
 #include "harness/check/transactions_page.hpp"
 #include "harness/experiment/run_directory.hpp"
 #include "history/formats/import.hpp"
@@ -141,6 +142,7 @@ void report(const history::TransactionHistory& history,
     checked.initial =
         history.kind == history::TransactionKind::list_append ? "[]" : history.initial;
     checked.engine = "transactions";
+    checked.check = "transactions";
     checked.verdict = judged.verdict;
     transactions::Summary summary = transactions::summary_of(judged, checked.consistency);
     checked.reason = std::move(summary.reason);
@@ -245,7 +247,9 @@ void check_transactions(history::TransactionHistory& history,
     }
     begin(history, tell, checked);
     const auto began = std::chrono::steady_clock::now();
-    report(history, options, judge(history, options), began, checked);
+    TransactionsResult judged = judge(history, options);
+    require_observations(history, judged, checked);
+    report(history, options, judged, began, checked);
 }
 
 void check_registers(formats::Imported& imported,
@@ -274,6 +278,10 @@ void check_registers(formats::Imported& imported,
             !reads_nil(imported.history)) {
             begin_with_zero(imported, options, history, judged);
         }
+        checker::Check observed{.verdict = judged.verdict, .reason = judged.reason};
+        require_observations(imported, checker::ObjectShape::cell, observed, checked);
+        judged.verdict = observed.verdict;
+        judged.reason = observed.reason;
         report(history, options, judged, began, checked);
     } catch (const formats::BadInput& bad) {
         refuse(fmt::format("{}: {}", bad.field, bad.problem));

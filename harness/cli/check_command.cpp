@@ -10,6 +10,7 @@
 #include "checker/transactions/consistency.hpp"
 #include "checker/transactions/sessions.hpp"
 #include "harness/check/check_jobs.hpp"
+#include "harness/check/check_workload.hpp"
 #include "harness/cli/commands.hpp"
 #include "harness/cli/format_options.hpp"
 #include "harness/cli/typed_values.hpp"
@@ -37,13 +38,14 @@ struct CheckCommand {
     double time_s = 0;
     std::size_t jobs = 1;
     bool json = false;
+    bool negative_balances = false;
     std::string page;
     checker::Budget budget;
 };
 
 bool is_model(const std::string& name) {
     using history::TransactionKind;
-    return checker::find_model(name) != nullptr || name == "bank" ||
+    return checker::find_model(name) != nullptr || check::judge_of_workload(name) ||
            name == to_string(TransactionKind::list_append) ||
            name == to_string(TransactionKind::rw_register);
 }
@@ -59,6 +61,7 @@ check::CheckFileOptions file_options(const CheckCommand& command) {
     }
     check::CheckFileOptions options;
     options.model = command.model;
+    options.negative_balances = command.negative_balances;
     if (!command.consistency.empty() && !check::choose_consistency(command.consistency, options)) {
         throw UsageError(
             fmt::format("--consistency-model: there is no model \"{}\"; choose one of {}, or for "
@@ -135,29 +138,27 @@ void print(const check::CheckedFile& checked) {
               checked.check_ms,
               checked.read_ms,
               checked.peak_mb);
-    const checker::Check check{.name = checked.model == "bank"       ? "bank"
-                                       : checked.consistency.empty() ? "linearizable"
-                                                                     : "transactions",
+    const checker::Check check{.name = checked.check,
                                .verdict = checked.verdict,
                                .reason = checked.reason,
                                .details = checked.details};
     print_out("{}", report::check_lines({check}));
     // Last: scripts of older versions find the reason in the line after the verdict.
+    if (checked.verdict == checker::Verdict::valid) {
+        print_out("{}", fmt::format("{}", fmt::join(indented(checked.details), "")));
+    }
     if (!checked.consistency.empty()) {
-        if (checked.verdict == checker::Verdict::valid) {
-            print_out("{}", fmt::format("{}", fmt::join(indented(checked.details), "")));
-        }
         print_out("  format {}, {} transactions, consistency model {}\n",
                   checked.format,
                   checked.model,
                   checked.consistency);
-    } else if (checked.model == "bank") {
-        print_out("  format {}, model {}\n", checked.format, checked.model);
     } else if (!checked.initial.empty()) {
         print_out("  format {}, model {}, initial value {}\n",
                   checked.format,
                   checked.model,
                   checked.initial);
+    } else if (!checked.model.empty()) {
+        print_out("  format {}, model {}\n", checked.format, checked.model);
     }
 }
 
@@ -203,15 +204,22 @@ void add_check_command(CLI::App& app, Command* chosen) {
     command->add_option(
         "--model",
         options->model,
-        "Sequential model (see squall list); default: the one that the file names or implies");
+        "Sequential model (see squall list), list-append, rw-register, bank, unique-ids, lock, "
+        "fenced-lock, watch or election; default: inferred from the file");
     command->add_option(
-        "--consistency-model",
+        "--consistency-model,--consistency-models",
         options->consistency,
-        "What transactions are judged by, from read-uncommitted to "
-        "strict-serializable, which is the default (docs/reference/transactions.md)");
+        "For transactions: from read-uncommitted to strict-serializable, the default. For "
+        "registers: sequential, causal, read-your-writes or monotonic-reads; default: "
+        "linearizability (docs/reference/transactions.md)");
     add_format_options(*command, options->format);
     command->add_option(
-        "--init", options->initial, "Initial value of every object, such as 0, nil or '\"\"'");
+        "--init",
+        options->initial,
+        "Initial value of every object, such as 0, nil or '\"\"'; for a bank, its total");
+    command->add_flag("--allow-negative-balances",
+                      options->negative_balances,
+                      "Accounts of a bank may be overdrawn");
     command
         ->add_option("--engine",
                      options->engine,

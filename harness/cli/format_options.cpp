@@ -13,7 +13,8 @@ namespace formats = history::formats;
 void add_format_options(CLI::App& command, FormatOptions& options) {
     command.add_option("--format",
                        options.format,
-                       "jsonl, jepsen-edn, knossos-edn, porcupine-kv, jepsen-log or hist-v1; "
+                       "jsonl, jepsen-edn, jepsen-json, knossos-edn, porcupine-kv, jepsen-log, "
+                       "jepsen-txt or hist-v1; "
                        "default: detected from the content");
     command.add_option(
         "--failed-cas",
@@ -22,7 +23,7 @@ void add_format_options(CLI::App& command, FormatOptions& options) {
         "different) or drop (ignore it); default: like the format's own tool");
     command.add_option("--keyed",
                        options.keyed,
-                       "Whether every value in EDN is a pair [key value], as with "
+                       "Whether every value of a Jepsen history is a pair [key value], as with "
                        "jepsen.independent: yes or no; default: detected from the reads");
 }
 

@@ -13,6 +13,8 @@ squall_library(
           import.cpp
           jepsen_lines.cpp
           keys.cpp
+          processes.cpp
+          shapes.cpp
           transactions.cpp
   DEPS squall_history
   THIRD_PARTY fmt::fmt ZLIB::ZLIB)

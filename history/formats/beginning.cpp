@@ -37,12 +37,17 @@ class Possible {
     [[nodiscard]] bool has(ValueId value) const { return values_.contains(value); }
 
     void write(ValueId value) {
-        if (!values_.insert(value).second) {
-            return;
-        }
-        const auto [begin, end] = waiting_.equal_range(value);
-        for (auto cas = begin; cas != end; ++cas) {
-            write(cas->second);
+        // A chain of cas operations can be as long as the history, so this does not recurse.
+        for (std::vector<ValueId> pending{value}; !pending.empty();) {
+            const ValueId next = pending.back();
+            pending.pop_back();
+            if (!values_.insert(next).second) {
+                continue;
+            }
+            const auto [begin, end] = waiting_.equal_range(next);
+            for (auto cas = begin; cas != end; ++cas) {
+                pending.push_back(cas->second);
+            }
         }
     }
 

@@ -1,7 +1,7 @@
 // Jepsen's tests of queues end with `drain`: a client takes elements until there are none. Here it
-// becomes as many single dequeues, of which nobody knows in which order they were.
+// becomes as many concurrent dequeues, which keep the event numbers of the file. Real time cannot
+// express their order, so `drain_order_check` checks it separately.
 #include <algorithm>
-#include <iterator>
 #include <map>
 #include <optional>
 #include <string_view>
@@ -21,26 +21,16 @@ class DrainedHistory {
 
     CompactHistory take() {
         look_at_queues();
-        for (const CompactOperation& operation : old_.operations) {
-            if (operation.function == drain_) {
-                make_room(operation, taken_by(operation).size());
-            }
-        }
-        EventIndex sum = 0;
-        for (auto& [event, more] : room_) {
-            more = sum += more;
-        }
         for (OperationId id = 0; id < old_.operations.size(); ++id) {
             const CompactOperation& operation = old_.operations[id];
             if (operation.function != drain_) {
-                add(operation, id, old_.functions.at(operation.function), 0);
+                add(operation, id, old_.functions.at(operation.function));
                 continue;
             }
             CompactOperation single = operation;
-            EventIndex place = 0;
             for (const ValueId element : taken_by(operation)) {
                 single.result = element;
-                add(single, id, "dequeue", place++);
+                add(single, id, "dequeue");
             }
         }
         new_.values = std::move(old_.values);
@@ -93,29 +83,8 @@ class DrainedHistory {
         return taken;
     }
 
-    /// Every dequeue has events of its own, so all later ones move.
-    void make_room(const CompactOperation& drain, std::size_t dequeues) {
-        const auto more = static_cast<EventIndex>(std::max<std::size_t>(dequeues, 1) - 1);
-        room_[drain.invoked] = more;
-        if (drain.completed != never_completed) {
-            room_[drain.completed] = more;
-        }
-    }
-
-    [[nodiscard]] EventIndex moved(EventIndex event) const {
-        const auto next = room_.lower_bound(event);
-        return event + (next == room_.begin() ? 0 : std::prev(next)->second);
-    }
-
-    void add(CompactOperation operation,
-             OperationId id,
-             std::string_view function,
-             EventIndex place) {
+    void add(CompactOperation operation, OperationId id, std::string_view function) {
         operation.function = static_cast<FunctionId>(new_.functions.intern(function));
-        operation.invoked = moved(operation.invoked) + place;
-        if (operation.completed != never_completed) {
-            operation.completed = moved(operation.completed) + place;
-        }
         new_.operations.push_back(operation);
         new_.clients.push_back(old_.clients[id]);
         new_.nodes.push_back(old_.nodes[id]);
@@ -128,7 +97,6 @@ class DrainedHistory {
     CompactHistory new_;
     FunctionId drain_;
     std::map<KeyId, Queue> queues_;
-    std::map<EventIndex, EventIndex> room_;  ///< Up to and with an event: so many more.
 };
 
 }  // namespace

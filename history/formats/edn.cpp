@@ -32,7 +32,7 @@ bool begins_number(std::string_view token) {
     return is_digit(token[sign && token.size() > 1 ? 1 : 0]);
 }
 
-/// In UTF-8; surrogates become U+FFFD, as everywhere.
+/// In UTF-8; lone surrogates become U+FFFD, as everywhere.
 void put_code_point(std::string& out, unsigned code) {
     if (code >= 0xD800U && code <= 0xDFFFU) {
         code = 0xFFFDU;
@@ -42,6 +42,11 @@ void put_code_point(std::string& out, unsigned code) {
         put(code);
     } else if (code < 0x800U) {
         put(0xC0U | code >> 6U);
+        put(0x80U | (code & 0x3FU));
+    } else if (code >= 0x10000U) {
+        put(0xF0U | code >> 18U);
+        put(0x80U | (code >> 12U & 0x3FU));
+        put(0x80U | (code >> 6U & 0x3FU));
         put(0x80U | (code & 0x3FU));
     } else {
         put(0xE0U | code >> 12U);
@@ -54,7 +59,8 @@ void put_code_point(std::string& out, unsigned code) {
 
 const Edn* Edn::find(std::string_view keyword) const {
     for (std::size_t i = 0; i + 1 < items.size(); i += 2) {
-        if (items[i].is_keyword(keyword)) {
+        if ((items[i].kind == Kind::keyword || items[i].kind == Kind::string) &&
+            items[i].text == keyword) {
             return &items[i + 1];
         }
     }
@@ -115,7 +121,7 @@ int EdnReader::next_byte() {
     bool comment = false;
     for (;;) {
         const int c = peek();
-        if (c == end_of_input || (!comment && !is_blank(c) && c != ';')) {
+        if (c == end_of_input || (!comment && !is_blank(c) && c != ';' && !(json_ && c == ':'))) {
             return c;
         }
         // Not part of any form: it counts for none, however much there is.
@@ -230,7 +236,8 @@ Edn EdnReader::dispatched(std::size_t depth, Edn made) {
 
 Edn EdnReader::quoted(Edn made) {
     made.kind = Edn::Kind::string;
-    for (;;) {
+    for (unsigned code = 0;;) {
+        const unsigned previous = std::exchange(code, 0);
         int c = take();
         if (c == '"') {
             return made;
@@ -243,17 +250,14 @@ Edn EdnReader::quoted(Edn made) {
             continue;
         }
         c = take();
-        constexpr std::string_view names = "tnrbf\"\\";
-        constexpr std::string_view meant = "\t\n\r\b\f\"\\";
+        constexpr std::string_view names = "tnrbf\"\\/";
+        constexpr std::string_view meant = "\t\n\r\b\f\"\\/";
         if (c == 'u') {
-            std::string hex;
-            for (int i = 0; i < 4; ++i) {
-                hex.push_back(static_cast<char>(take()));
-            }
-            unsigned code = 0;
-            const auto parsed = std::from_chars(hex.data(), hex.data() + hex.size(), code, 16);
-            if (parsed.ec != std::errc{} || parsed.ptr != hex.data() + hex.size()) {
-                fail("\\u is followed by four hexadecimal digits");
+            code = code_unit();
+            if (previous >> 10U == 0x36U && code >> 10U == 0x37U) {
+                // The first half of this surrogate pair has become the three bytes of U+FFFD.
+                made.text.resize(made.text.size() - 3);
+                code = 0x10000U + ((previous & 0x3FFU) << 10U | (code & 0x3FFU));
             }
             put_code_point(made.text, code);
         } else if (const auto at =
@@ -264,6 +268,19 @@ Edn EdnReader::quoted(Edn made) {
             fail("an unknown escape in a string");
         }
     }
+}
+
+unsigned EdnReader::code_unit() {
+    std::string hex;
+    for (int i = 0; i < 4; ++i) {
+        hex.push_back(static_cast<char>(take()));
+    }
+    unsigned code = 0;
+    const auto parsed = std::from_chars(hex.data(), hex.data() + hex.size(), code, 16);
+    if (parsed.ec != std::errc{} || parsed.ptr != hex.data() + hex.size()) {
+        fail("\\u is followed by four hexadecimal digits");
+    }
+    return code;
 }
 
 Edn EdnReader::character(Edn made) {
@@ -293,7 +310,7 @@ Edn EdnReader::atom(Edn made) {
     if (text.front() == ':') {
         made.kind = Edn::Kind::keyword;
         made.text = text.substr(1);
-    } else if (text == "nil") {
+    } else if (text == (json_ ? "null" : "nil")) {
         made.kind = Edn::Kind::nil;
     } else if (text == "true" || text == "false") {
         made.kind = Edn::Kind::boolean;
@@ -308,6 +325,8 @@ Edn EdnReader::atom(Edn made) {
         made.kind = parsed.ec == std::errc{} && parsed.ptr == end ? Edn::Kind::integer
                                                                   : Edn::Kind::other_number;
         made.text = std::move(text);
+    } else if (json_) {
+        fail(fmt::format("not JSON: {}; strings need double quotes", printable(text)));
     } else {
         made.kind = Edn::Kind::symbol;
         made.text = std::move(text);

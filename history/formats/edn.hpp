@@ -46,7 +46,7 @@ struct Edn {
         return kind == Kind::keyword && text == name;
     }
 
-    /// Of a map, the value under the keyword; null when there is none.
+    /// Of a map, the value under the keyword or string; null when there is none.
     [[nodiscard]] const Edn* find(std::string_view keyword) const;
 };
 
@@ -72,9 +72,18 @@ class EdnReader {
         is_entered  ///< A text that is one vector or list: its elements come one by one.
     };
 
+    /// JSON becomes the same forms: objects are maps with strings as keys, arrays are vectors.
+    enum class Notation : std::uint8_t { edn, json };
+
     /// `line`: of the first byte, for messages.
-    EdnReader(std::streambuf& in, Outermost outermost, std::size_t line = 1)
-        : in_(in), line_(line), begun_(outermost == Outermost::is_a_form) {}
+    EdnReader(std::streambuf& in,
+              Outermost outermost,
+              std::size_t line = 1,
+              Notation notation = Notation::edn)
+        : in_(in),
+          line_(line),
+          begun_(outermost == Outermost::is_a_form),
+          json_(notation == Notation::json) {}
 
     /// The next form; nothing at the end. Throws NotEdn.
     [[nodiscard]] std::optional<Edn> next();
@@ -90,6 +99,7 @@ class EdnReader {
     Edn form(std::size_t depth);
     Edn dispatched(std::size_t depth, Edn made);
     Edn quoted(Edn made);
+    unsigned code_unit();
     Edn character(Edn made);
     Edn atom(Edn made);
     std::string token();
@@ -100,6 +110,7 @@ class EdnReader {
     std::size_t form_bytes_ = 0;
     char close_ = 0;  ///< What ends the vector or list that was entered.
     bool begun_;
+    bool json_;
 };
 
 }  // namespace squall::history::formats

@@ -1,4 +1,4 @@
-// Operations written as EDN maps: Jepsen's, Knossos's and porcupine's.
+// Operations written as EDN maps or JSON objects: Jepsen's, Knossos's and porcupine's.
 #include <limits>
 #include <utility>
 
@@ -6,6 +6,7 @@
 
 #include "history/formats/import.hpp"
 #include "history/formats/keys.hpp"
+#include "history/formats/processes.hpp"
 #include "history/text_input.hpp"
 
 namespace squall::history::formats {
@@ -49,7 +50,8 @@ class EdnHistory {
     EdnHistory(Format format, const ReadOptions& options)
         : importer_(options.failed_cas.value_or(FailedCas::drop)),
           events_(importer_,
-                  format == Format::porcupine_kv ? std::optional(false) : options.keyed) {}
+                  format == Format::porcupine_kv ? std::optional(false) : options.keyed,
+                  options.single_operations) {}
 
     void add(Edn form) {
         // #jepsen.history.Op{...} and other records are maps with a name.
@@ -70,21 +72,22 @@ class EdnHistory {
 
     void finish(Imported& imported) {
         events_.finish();
-        imported.events = importer_.events();
-        imported.history = importer_.take();
+        importer_.finish(imported);
+        processes_.report(imported);
     }
 
   private:
     std::optional<WrittenEvent> operation_of(const Edn& map) {
-        const Edn& process = require(map, "process");
-        if (process.kind != Edn::Kind::integer) {
-            return std::nullopt;  // :nemesis and other helpers of a test.
+        const Edn* process = map.find("process");
+        const bool has_process = process != nullptr && process->kind != Edn::Kind::nil;
+        const std::optional<ClientId> client = has_process ? client_of(*process, map) : 0;
+        if (!client) {
+            return std::nullopt;
         }
         check_index(map);
         WrittenEvent written;
         ImportedEvent& event = written.event;
         event.line = map.line;
-        event.client = process.integer;
         const std::string type = keyword(map, "type");
         const std::optional<EventType> known = operation_type(type);
         if (!known) {
@@ -94,10 +97,12 @@ class EdnHistory {
                 fmt::format("{} is none of :invoke, :ok, :fail, :info", printable(type))};
         }
         event.type = *known;
-        event.function = keyword(map, "f");
+        event.function = map.find("f") == nullptr ? "" : keyword(map, "f");
         const Edn* error = map.find("error");
         event.explained = error != nullptr && error->kind != Edn::Kind::nil;
-        const Edn* position = event.function == "txn" ? map.find("position") : nullptr;
+        event.found_empty = error != nullptr && says_empty(*error);
+        const Edn* position =
+            event.function == "txn" || event.function.empty() ? map.find("position") : nullptr;
         if (position != nullptr && position->kind != Edn::Kind::nil) {
             event.position = position_of(*position);
         }
@@ -108,7 +113,25 @@ class EdnHistory {
             written.value = *value;
             written.has_value = true;
         }
+        const std::optional<ClientId> owner =
+            has_process ? client : processes_.unnamed(event, map.find("value"));
+        if (!owner) {
+            return std::nullopt;
+        }
+        event.client = *owner;
         return written;
+    }
+
+    std::optional<ClientId> client_of(const Edn& process, const Edn& map) {
+        if (process.kind == Edn::Kind::integer) {
+            return process.integer;
+        }
+        const auto text = [&map](const char* field) {
+            const Edn* found = map.find(field);
+            return found == nullptr ? std::string_view() : found->text;
+        };
+        return processes_.named(
+            key_of(value_of(process, "process")), operation_type(text("type")), text("f"));
     }
 
     void check_index(const Edn& map) {
@@ -127,19 +150,23 @@ class EdnHistory {
 
     Importer importer_;
     KeyedEvents events_;
+    Processes processes_;
     std::int64_t index_ = std::numeric_limits<std::int64_t>::min();
 };
 
 }  // namespace
 
 void read_edn(std::streambuf& in, const ReadOptions& options, Imported& imported) {
-    EdnReader reader(in, EdnReader::Outermost::is_entered);
+    const bool json = imported.format == Format::jepsen_json;
+    EdnReader reader(in,
+                     EdnReader::Outermost::is_entered,
+                     1,
+                     json ? EdnReader::Notation::json : EdnReader::Notation::edn);
     EdnHistory history(imported.format, options);
     while (std::optional<Edn> form = reader.next()) {
         history.add(std::move(*form));
     }
     history.finish(imported);
-    imported.model = implied_model(imported.history);
     if (imported.format == Format::porcupine_kv) {
         imported.history.initial = Value(std::string());
     }

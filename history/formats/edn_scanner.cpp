@@ -79,6 +79,7 @@ void EdnScanner::form(const std::function<void()>& parse) {
     for (;;) {
         const std::size_t line = line_;
         const char* const begin = at_;
+        discards_ = 0;
         try {
             parse();
             return;
@@ -112,7 +113,11 @@ char EdnScanner::behind_blanks() {
                     return '#';
                 }
                 at_ += 2;
+                if (++discards_ > edn_depth_max) {
+                    fail(fmt::format("nested deeper than {}", edn_depth_max));
+                }
                 (void)skip();
+                --discards_;
                 --at_;
                 break;
             default:

@@ -78,6 +78,7 @@ class EdnScanner {
     const char* at_ = nullptr;
     const char* end_ = nullptr;  ///< A zero byte stands here.
     std::size_t line_ = 1;
+    std::size_t discards_ = 0;  ///< The number of `#_` whose forms are being skipped.
 };
 
 /// 64 bits; nothing when it is no such number.

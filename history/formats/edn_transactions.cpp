@@ -6,6 +6,7 @@
 // did. So a list is compared with the text of the longest one and only parsed where it goes on.
 #include <algorithm>
 #include <array>
+#include <set>
 #include <utility>
 #include <vector>
 
@@ -14,6 +15,8 @@
 #include "history/formats/edn.hpp"
 #include "history/formats/edn_scanner.hpp"
 #include "history/formats/import.hpp"
+#include "history/formats/processes.hpp"
+#include "history/formats/shapes.hpp"
 #include "history/text_input.hpp"
 #include "history/transactions_builder.hpp"
 
@@ -32,7 +35,7 @@ struct ListText {
 /// One map of the file.
 struct TransactionEvent {
     std::optional<EventType> type;
-    bool has_process = false;
+    std::string_view process;
     std::optional<ClientId> client;  ///< Nothing for :nemesis and other helpers of a test.
     std::string_view function;
     std::optional<std::int64_t> index;
@@ -91,6 +94,8 @@ class EdnTransactions {
             end_of_vector(c, close);
         }
         imported_.transactions = builder_.take();
+        processes_.report(imported_);
+        warn_of_other_functions(others_, first_other_, imported_);
     }
 
   private:
@@ -127,10 +132,15 @@ class EdnTransactions {
         while (text_.first() != '}') {
             add_field();
         }
-        if (!event_.has_process) {
+        if (event_.process.empty()) {
             throw BadInput{line_, "process", "missing"};
         }
-        if (event_.client) {
+        if (!event_.client) {
+            event_.client = processes_.named(name_in(event_.process), event_.type, event_.function);
+        }
+        if (event_.client && !is_transaction()) {
+            skip_other_function();
+        } else if (event_.client) {
             if (event_.value) {
                 const EdnScanner::Mark end = text_.mark();
                 text_.return_to(*event_.value);
@@ -142,14 +152,39 @@ class EdnTransactions {
         text_.take();
     }
 
+    /// Steps make a transaction, whatever the function is called and even if it is missing.
+    bool is_transaction() {
+        const std::string_view function = event_.function;
+        if (function == "txn" || function.empty() || step_functions_.contains(function)) {
+            return true;
+        }
+        if (!event_.value) {
+            return false;
+        }
+        const EdnScanner::Mark end = text_.mark();
+        text_.return_to(*event_.value);
+        const std::optional<Edn> value = tree_of(text_.skip());
+        text_.return_to(end);
+        return value && is_steps(*value) && step_functions_.emplace(function).second;
+    }
+
+    void skip_other_function() {
+        if (const std::optional<std::string> problem = obstacle_to_skipping(event_.function)) {
+            throw BadInput{line_, "f", *problem};
+        }
+        if (event_.type == EventType::invoke && others_++ == 0) {
+            first_other_ = event_.function;
+        }
+    }
+
     void add_field() {
         const std::string_view name = text_.skip();
         (void)text_.first();
         if (name == ":type") {
             event_.type = operation_type(name_in(text_.skip()));
         } else if (name == ":process") {
-            event_.has_process = true;
-            event_.client = integer_of(text_.skip());
+            event_.process = text_.skip();
+            event_.client = integer_of(event_.process);
         } else if (name == ":f") {
             event_.function = name_in(text_.skip());
         } else if (name == ":index") {
@@ -243,7 +278,11 @@ class EdnTransactions {
         const KeyId key = read_key();
         const char c = text_.first();
         if (c == ']' || c == ')') {
-            fail("value", "a step with less than three parts; one is [:append :x 1]");
+            if (!reads || event_.type == EventType::ok) {
+                fail("value", "a step without its value; only an invocation may have [:r KEY]");
+            }
+            steps_.push_back(TransactionsBuilder::read(key));
+            return;
         }
         if (reads) {
             steps_.push_back(event_.type == EventType::ok ? read_result(key, c) : unread(key));
@@ -270,10 +309,13 @@ class EdnTransactions {
                                   : builder_.key(name_in(form));
     }
 
-    [[nodiscard]] std::string parsed(std::string_view form) const {
+    [[nodiscard]] std::optional<Edn> tree_of(std::string_view form) const {
         TextBuffer text(form);
-        EdnReader reader(text, EdnReader::Outermost::is_a_form, text_.line());
-        const std::optional<Edn> edn = reader.next();
+        return EdnReader(text, EdnReader::Outermost::is_a_form, text_.line()).next();
+    }
+
+    [[nodiscard]] std::string parsed(std::string_view form) const {
+        const std::optional<Edn> edn = tree_of(form);
         return edn ? key_of(value_of(*edn, "value")) : "";
     }
 
@@ -418,13 +460,6 @@ class EdnTransactions {
         if (type == EventType::note) {
             throw BadInput{line_, "type", "none of :invoke, :ok, :fail, :info"};
         }
-        if (event_.function != "txn") {
-            throw BadInput{
-                line_,
-                "f",
-                fmt::format("{} among transactions; keep only operations with :f :txn",
-                            event_.function.empty() ? "nothing" : printable(event_.function))};
-        }
         const EventIndex index = index_of_event();
         const std::optional<std::string> problem =
             type == EventType::invoke
@@ -457,6 +492,10 @@ class EdnTransactions {
     TransactionsBuilder builder_;
     std::vector<ListText> texts_;  ///< By key.
     std::int64_t index_ = -1;
+    Processes processes_;
+    std::set<std::string, std::less<>> step_functions_;  ///< Other names of transactions.
+    std::uint64_t others_ = 0;  ///< Operations that were skipped, as they are no transactions.
+    std::string first_other_;
     // Of the form that is being read.
     std::size_t line_ = 0;
     TransactionEvent event_;

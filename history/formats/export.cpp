@@ -303,7 +303,9 @@ std::optional<std::string> EventWriter::edn_line(const Event& event) {
 Exported convert_file(const std::string& path, const ExportOptions& options, std::ostream& out) {
     Exported exported;
     const std::string file = history_in(path);
-    const Imported imported = read_history_file(file, options.read);
+    ReadOptions read = options.read;
+    read.split_drains = false;  // The dequeues of one drain overlap, which no format allows.
+    const Imported imported = read_history_file(file, read);
     exported.warnings = imported.warnings;
     exported.error = imported.error;
     if (exported.error) {

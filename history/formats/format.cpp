@@ -12,6 +12,7 @@
 #include "history/formats/beginning.hpp"
 #include "history/formats/gzip.hpp"
 #include "history/formats/import.hpp"
+#include "history/formats/shapes.hpp"
 #include "history/input_file.hpp"
 #include "history/jsonl_compact.hpp"
 #include "history/text_input.hpp"
@@ -51,6 +52,38 @@ bool names_transactions(std::string_view text) {
     return text.empty() || text.find_first_of(" ,}\r\n") == 0;
 }
 
+/// The fast reader requires invocations, processes and steps without an independent key. The first
+/// transaction shows whether the file has them.
+bool has_plain_transactions(std::string_view beginning) {
+    TextBuffer text(beginning);
+    EdnReader reader(text, EdnReader::Outermost::is_entered);
+    try {
+        while (const std::optional<Edn> form = reader.next()) {
+            const Edn& map = form->kind == Edn::Kind::tagged ? form->items.front() : *form;
+            const Edn* value = map.find("value");
+            if (value == nullptr || (!is_steps(*value) && !is_steps_under_key(*value))) {
+                continue;
+            }
+            const Edn* type = map.find("type");
+            const Edn* function = map.find("f");
+            return is_steps(*value) && map.find("process") != nullptr && type != nullptr &&
+                   type->text == "invoke" && (function == nullptr || function->text == "txn");
+        }
+    } catch (const NotEdn&) {
+        // The beginning usually ends inside a form. The reader reports real errors.
+    }
+    return names_transactions(beginning);
+}
+
+/// Squall's own JSON has a header, and `client` where Jepsen's has `process`.
+bool is_json_operation(std::string_view beginning) {
+    const auto has = [beginning](std::string_view field) {
+        return beginning.find(field) != std::string_view::npos;
+    };
+    return has("\"type\"") && !has("\"squall_") &&
+           (has("\"process\"") || (has("\"value\"") && !has("\"client\"")));
+}
+
 bool holds_texts_under_keys(std::string_view map) {
     const std::string_view first = map.substr(0, map.find('}'));
     return !names_transactions(first) && first.find(":key") != std::string_view::npos &&
@@ -76,6 +109,8 @@ void read_jsonl(std::istream& in, std::string_view name, Imported& imported) {
     imported.model = implied_model(imported.history);
     if (imported.model == "cas-register") {
         imported.model = "register";
+    } else if (imported.model.empty() && imported.history.functions.find("acquire")) {
+        imported.model = "lock";  // Unlike a test of a mutex, this workload ends with reads.
     }
 }
 
@@ -93,9 +128,11 @@ void read_as(Format format,
         case Format::jepsen_edn:
         case Format::knossos_edn:
         case Format::porcupine_kv:
-            if (options.transactions && names_transactions(beginning)) {
+            if (options.transactions && has_plain_transactions(beginning)) {
                 return read_edn_transactions(source, imported);
             }
+            return read_edn(source, options, imported);
+        case Format::jepsen_json:
             return read_edn(source, options, imported);
         case Format::jepsen_log:
         case Format::jepsen_txt:
@@ -103,10 +140,6 @@ void read_as(Format format,
         case Format::hist_v1:
             return read_hist_v1(in, options, imported);
     }
-}
-
-bool holds_transactions(const CompactHistory& history) {
-    return history.functions.size() == 1 && history.functions.at(0) == "txn";
 }
 
 bool is_of_lines(Format format) {
@@ -153,7 +186,8 @@ void read_plain(std::streambuf& source,
     std::optional<Format> format = options.format;
     if (!format) {
         // A damaged one of ours is still one of ours.
-        format = name.ends_with(".jsonl") ? Format::jsonl : sniff(beginning);
+        format = sniff(beginning);
+        format = name.ends_with(".jsonl") && format != Format::jepsen_json ? Format::jsonl : format;
     }
     if (!format) {
         throw BadInput{0, "", not_known(beginning)};
@@ -167,9 +201,12 @@ void read_plain(std::streambuf& source,
     }
     refuse_what_is_ignored(*format, options, imported);
     read_as(*format, source, beginning, name, options, imported);
-    if (options.transactions && !imported.error && holds_transactions(imported.history)) {
-        imported.transactions = transactions_in(imported.history);
-        imported.history = {};
+    if (options.transactions && !imported.error && imported.history.functions.find("txn") &&
+        imported.model != "bank") {
+        take_transactions(imported);
+    }
+    if (options.split_drains) {
+        imported.history = with_single_dequeues(std::move(imported.history));
     }
     if (options.initial) {
         imported.history.initial = options.initial;
@@ -215,7 +252,8 @@ void read_source(std::streambuf& source,
 
 bool is_jepsens(Format format) {
     return format == Format::jepsen_edn || format == Format::knossos_edn ||
-           format == Format::jepsen_log || format == Format::jepsen_txt;
+           format == Format::jepsen_log || format == Format::jepsen_txt ||
+           format == Format::jepsen_json;
 }
 
 const char* to_string(Format format) {
@@ -234,6 +272,8 @@ const char* to_string(Format format) {
             return "jepsen-txt";
         case Format::hist_v1:
             return "hist-v1";
+        case Format::jepsen_json:
+            return "jepsen-json";
     }
     return "?";
 }
@@ -252,12 +292,15 @@ std::optional<Format> sniff(std::string_view beginning) {
     }
     const std::string_view form = first_form(beginning);
     if (form.starts_with('{') && first_form(form.substr(1)).starts_with('"')) {
-        return Format::jsonl;
+        return is_json_operation(form) ? Format::jepsen_json : Format::jsonl;
     }
     if (form.starts_with('[') || form.starts_with('(')) {
         const std::string_view first = first_form(form.substr(1));
         if (first.starts_with('#')) {
             return Format::jepsen_edn;
+        }
+        if (first.starts_with('{') && first_form(first.substr(1)).starts_with('"')) {
+            return is_json_operation(first) ? std::optional(Format::jepsen_json) : std::nullopt;
         }
         return first.starts_with('{') && is_operation(first) ? std::optional(Format::knossos_edn)
                                                              : std::nullopt;

@@ -22,7 +22,8 @@ enum class Format : std::uint8_t {
     porcupine_kv,  ///< Maps with get, put and append on texts.
     jepsen_log,    ///< Lines of a log, with tabs.
     jepsen_txt,    ///< Jepsen's history.txt: the same lines without the log.
-    hist_v1        ///< Tab-separated, `#hist-v1 model=M init=V`.
+    hist_v1,       ///< Tab-separated, `#hist-v1 model=M init=V`.
+    jepsen_json    ///< Jepsen's maps as JSON objects, in one array or one after another.
 };
 
 inline constexpr Format all_formats[] = {Format::jsonl,
@@ -31,7 +32,8 @@ inline constexpr Format all_formats[] = {Format::jsonl,
                                          Format::porcupine_kv,
                                          Format::jepsen_log,
                                          Format::jepsen_txt,
-                                         Format::hist_v1};
+                                         Format::hist_v1,
+                                         Format::jepsen_json};
 
 /// Written by Jepsen, or for Knossos: objects begin as `settle_beginning` says, and values may have
 /// their keys in them.
@@ -61,6 +63,10 @@ struct ReadOptions {
     std::optional<Value> initial;
     /// Where all operations are transactions, `Imported::transactions` is wanted.
     bool transactions = false;
+    /// Only the function `txn` is a transaction, even if other values look like lists of steps.
+    bool single_operations = false;
+    /// A `drain` becomes one dequeue for each element.
+    bool split_drains = true;
 };
 
 struct Imported {
@@ -70,13 +76,15 @@ struct Imported {
     std::optional<TransactionHistory> transactions;
     Format format = Format::jsonl;
     bool compressed = false;
-    std::string model;  ///< That the file names, or that its functions suggest; may be empty.
+    std::string model;  ///< That the file names, or that its operations suggest; may be empty.
     std::uint64_t events = 0;
     /// Not 0: number of the last line, which is an event and may have been cut off, as it has no
     /// newline. Only where a part of such a line would make sense, too.
     std::size_t open_line = 0;
     std::optional<ParseError> error;  ///< Set: the history is not usable.
     std::vector<std::string> warnings;
+    std::uint64_t nemesis_events = 0;  ///< They are skipped without a warning.
+    std::uint64_t skipped_events = 0;  ///< Events of other processes that are not clients.
 };
 
 /// Reads a history in any of the formats, also compressed by gzip. `name` is only for messages.

@@ -40,8 +40,7 @@ class HistReader {
     }
 
     void finish() {
-        imported_.events = importer_.events();
-        imported_.history = importer_.take();
+        importer_.finish(imported_);
         imported_.history.initial = initial_;
     }
 

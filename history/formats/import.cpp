@@ -2,8 +2,7 @@
 
 #include <algorithm>
 #include <array>
-#include <initializer_list>
-#include <set>
+#include <map>
 #include <utility>
 
 #include <fmt/format.h>
@@ -13,13 +12,6 @@
 namespace squall::history::formats {
 
 namespace {
-
-/// What an ok of these shows is the argument again.
-bool returns_nothing(std::string_view function) {
-    constexpr std::array<std::string_view, 8> known{
-        "write", "put", "append", "delete", "add", "enqueue", "acquire", "release"};
-    return std::find(known.begin(), known.end(), function) != known.end();
-}
 
 Value list_of(const Edn& edn, const char* field) {
     Value::List list;
@@ -47,6 +39,79 @@ Value pairs_of(const Edn& edn, const char* field) {
 }  // namespace
 
 void Importer::add(const ImportedEvent& event) {
+    const bool transaction = event.function == "txn";
+    if (transaction && event.type == EventType::invoke && !completions_.empty()) {
+        const ImportedEvent& first = completions_.front();
+        throw BadInput{first.line, "process", OpenOperations::not_begun(first.client)};
+    }
+    has_invoked_transaction_ |= transaction && event.type == EventType::invoke;
+    if (transaction && !has_invoked_transaction_) {
+        completions_.push_back(event);
+    } else {
+        append(event);
+    }
+}
+
+void Importer::finish(Imported& imported) {
+    if (!completions_.empty()) {
+        append_completions();
+        imported.warnings.push_back(
+            imported.name +
+            ": the file has no invocations, so each transaction is taken to begin when the "
+            "previous one of its process completed");
+    }
+    imported.events = events_;
+    imported.history = builder_.take();
+    observe_empty_queues(imported.history);
+    if (imported.model.empty()) {
+        imported.model = implied_model(imported.history);
+    }
+}
+
+/// Every invocation is placed as early as its process allows, so that no real-time order is
+/// invented.
+void Importer::append_completions() {
+    const auto invoke = [this](ImportedEvent event) {
+        event.type = EventType::invoke;
+        append(event);
+    };
+    std::vector<const ImportedEvent*> successors(completions_.size());
+    std::map<ClientId, std::size_t> latest;
+    for (std::size_t i = 0; i < completions_.size(); ++i) {
+        const auto [previous, is_first] = latest.try_emplace(completions_[i].client, i);
+        if (is_first) {
+            invoke(completions_[i]);
+        } else {
+            successors[std::exchange(previous->second, i)] = &completions_[i];
+        }
+    }
+    for (std::size_t i = 0; i < completions_.size(); ++i) {
+        append(completions_[i]);
+        if (successors[i] != nullptr) {
+            invoke(*successors[i]);
+        }
+    }
+}
+
+/// Jepsen's clients fail a dequeue that finds nothing, also while an element is only out of reach.
+/// Such a failure counts as a result only if nothing came out of the queue after it.
+void Importer::observe_empty_queues(CompactHistory& history) const {
+    std::vector<EventIndex> last_taken(found_empty_.empty() ? 0 : history.keys.size());
+    // Later invocations come first, so `last_taken` covers all that follow the failure.
+    for (std::size_t id = last_taken.empty() ? 0 : history.operations.size(); id-- > 0;) {
+        CompactOperation& operation = history.operations[id];
+        EventIndex& taken = last_taken[operation.key];
+        if (operation.outcome == Outcome::ok && is_read(history.functions.at(operation.function))) {
+            taken = std::max(taken, operation.invoked);
+        } else if (taken < operation.completed &&
+                   std::ranges::binary_search(found_empty_, operation.completed)) {
+            operation.outcome = Outcome::ok;
+            taken = never_completed;
+        }
+    }
+}
+
+void Importer::append(const ImportedEvent& event) {
     if (events_ >= never_completed) {
         throw BadInput{event.line, "", "more than 2^32 events"};
     }
@@ -74,6 +139,9 @@ void Importer::complete(const ImportedEvent& event, EventIndex index) {
                                  .key = event.key,
                                  .outcome = outcome_of(event.type),
                                  .position = event.position};
+    if (event.type == EventType::fail && event.found_empty && event.function == "dequeue") {
+        found_empty_.push_back(index);
+    }
     const bool cas = is_cas(event.function);
     if (event.type == EventType::fail && cas && !event.explained &&
         failed_cas_ == FailedCas::strict) {
@@ -137,7 +205,14 @@ std::optional<EventType> operation_type(std::string_view name) {
 }
 
 bool is_read(std::string_view function) {
-    return function == "read" || function == "get" || function == "dequeue";
+    return function == "read" || function == "get" || function == "dequeue" ||
+           function == "drain" || function == "generate";
+}
+
+bool returns_nothing(std::string_view function) {
+    constexpr std::array<std::string_view, 8> known{
+        "write", "put", "append", "delete", "add", "enqueue", "acquire", "release"};
+    return std::find(known.begin(), known.end(), function) != known.end();
 }
 
 Value value_of(const Edn& edn, const char* field) {
@@ -165,6 +240,9 @@ Value value_of(const Edn& edn, const char* field) {
         case Edn::Kind::map:
             return pairs_of(edn, field);
         case Edn::Kind::tagged:
+            if (edn.text == "uuid") {
+                return value_of(edn.items.front(), field);
+            }
             break;
     }
     throw BadInput{edn.line,
@@ -178,46 +256,6 @@ std::string key_of(const Value& value) {
         return *text;
     }
     return to_text(value);
-}
-
-std::string implied_model(const CompactHistory& history) {
-    std::set<std::string_view> functions;
-    for (std::uint32_t id = 0; id < history.functions.size(); ++id) {
-        functions.insert(history.functions.at(id));
-    }
-    const auto among = [&](std::initializer_list<std::string_view> known) {
-        return std::all_of(functions.begin(), functions.end(), [&](std::string_view function) {
-            return std::find(known.begin(), known.end(), function) != known.end();
-        });
-    };
-    if (functions.empty() || among({"read", "write", "cas"})) {
-        return "cas-register";
-    }
-    if (among({"get", "put", "append", "delete", "cas"})) {
-        return "kv";
-    }
-    if (among({"acquire", "release"})) {
-        return "mutex";
-    }
-    if (among({"enqueue", "dequeue"})) {
-        return "queue";
-    }
-    if (among({"append", "read"})) {
-        return "append-list";
-    }
-    if (among({"transfer", "read"})) {
-        return "bank";
-    }
-    if (among({"add", "read"})) {
-        // A set is read as a list, a counter as a number.
-        for (const CompactOperation& operation : history.operations) {
-            if (history.values.kind(operation.result) == ValueTable::Kind::list) {
-                return "set";
-            }
-        }
-        return "counter";
-    }
-    return "";
 }
 
 }  // namespace squall::history::formats

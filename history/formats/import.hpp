@@ -8,6 +8,7 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "history/compact_builder.hpp"
 #include "history/formats/edn.hpp"
@@ -33,9 +34,11 @@ struct ImportedEvent {
     bool any_result = false;              ///< ok: the value is not known.
     bool explained = false;               ///< fail: it says why.
     std::optional<LogPosition> position;  ///< Completions of transactions.
+    bool found_empty = false;             ///< fail: the reason is that the queue was empty.
 };
 
-/// With a dequeue for each element that a `drain` took out of a queue.
+/// With a dequeue for each element that a `drain` took out of a queue. The dequeues of one drain
+/// are adjacent, in the order of its result, and share its events.
 [[nodiscard]] CompactHistory with_single_dequeues(CompactHistory history);
 
 /// Takes events in their order. Throws BadInput.
@@ -45,16 +48,21 @@ class Importer {
 
     void add(const ImportedEvent& event);
 
-    [[nodiscard]] std::uint64_t events() const { return events_; }
-
-    [[nodiscard]] CompactHistory take() { return with_single_dequeues(builder_.take()); }
+    /// Sets the history, the number of events and, unless the file named one, the model.
+    void finish(Imported& imported);
 
   private:
+    void append(const ImportedEvent& event);
     void complete(const ImportedEvent& event, EventIndex index);
+    void append_completions();
+    void observe_empty_queues(CompactHistory& history) const;
 
     FailedCas failed_cas_;
     CompactBuilder builder_;
     std::uint64_t events_ = 0;
+    bool has_invoked_transaction_ = false;
+    std::vector<ImportedEvent> completions_;  ///< Of transactions, while none was invoked.
+    std::vector<EventIndex> found_empty_;     ///< Completions of failed dequeues.
 };
 
 /// Gets a line and its number, and says whether it was an event.
@@ -73,6 +81,9 @@ void read_lines(std::istream& in,
 /// Does the function return something, so that its argument is none?
 [[nodiscard]] bool is_read(std::string_view function);
 
+/// Whether a successful completion only repeats the argument.
+[[nodiscard]] bool returns_nothing(std::string_view function);
+
 /// Null, integers, strings, lists; keywords, symbols and booleans as strings; sets as sorted lists.
 /// Throws BadInput for what cannot be one, naming the field.
 [[nodiscard]] Value value_of(const Edn& edn, const char* field);
@@ -90,14 +101,25 @@ void read_hist_v1(std::istream& in, const ReadOptions& options, Imported& import
 /// ["w", key, value] or ["r", key, result]. Throws BadInput.
 [[nodiscard]] TransactionHistory transactions_in(const CompactHistory& history);
 
-/// The same of single operations on registers: a read is a transaction that reads one key. Throws
-/// BadInput.
+/// Replaces `imported.history` by its transactions, with a warning if it has other operations.
+/// Throws BadInput.
+void take_transactions(Imported& imported);
+
+/// Returns the problem if an operation of this function cannot be skipped among transactions,
+/// because it may write what they read.
+[[nodiscard]] std::optional<std::string> obstacle_to_skipping(std::string_view function);
+
+/// Warns that `count` operations among transactions were skipped, the first one of `function`.
+void warn_of_other_functions(std::uint64_t count, std::string_view function, Imported& imported);
+
+/// Single operations on registers as transactions: a read is a transaction that reads one key.
+/// Throws BadInput.
 [[nodiscard]] TransactionHistory registers_as_transactions(const CompactHistory& history);
 
 /// Is it an operation as Jepsen prints it, without anything before it?
 [[nodiscard]] bool is_printed_operation(std::string_view line);
 
-/// The model that the functions suggest; empty when none does.
+/// The model or workload that the functions and their values suggest; empty when none does.
 [[nodiscard]] std::string implied_model(const CompactHistory& history);
 
 }  // namespace squall::history::formats

@@ -10,6 +10,7 @@
 
 #include "history/formats/import.hpp"
 #include "history/formats/keys.hpp"
+#include "history/formats/processes.hpp"
 #include "history/text_input.hpp"
 
 namespace squall::history::formats {
@@ -54,8 +55,16 @@ std::string_view behind_logger(std::string_view line) {
     return line;
 }
 
-std::optional<WrittenEvent> event_of(std::string_view line, std::size_t number) {
-    const std::optional<ClientId> client = process_of(line);
+std::optional<WrittenEvent> event_of(std::string_view line,
+                                     std::size_t number,
+                                     Processes& processes) {
+    std::optional<ClientId> client = process_of(line);
+    if (!client && line.starts_with(':') && is_printed_operation(line)) {
+        const std::string_view name = word(line).substr(1);
+        std::string_view rest = line;
+        const std::optional<EventType> named_type = operation_type(word(rest).substr(1));
+        client = processes.named(name, named_type, word(rest).substr(1));
+    }
     const std::string_view type = client ? word(line) : std::string_view{};
     const auto known =
         type.starts_with(':') ? operation_type(type.substr(1)) : std::optional<EventType>{};
@@ -80,7 +89,9 @@ std::optional<WrittenEvent> event_of(std::string_view line, std::size_t number) 
             throw BadInput{number, "value", "missing; nil is written as nil"};
         }
         // A keyword in place of a value, or anything behind it, says why there is none.
-        event.explained = value->kind == Edn::Kind::keyword || reader.next().has_value();
+        const std::optional<Edn> error = value->kind == Edn::Kind::keyword ? value : reader.next();
+        event.explained = error.has_value();
+        event.found_empty = error && says_empty(*error);
         written.value = std::move(*value);
         written.has_value = true;
     } catch (const NotEdn& error) {
@@ -104,28 +115,28 @@ bool is_printed_operation(std::string_view line) {
 void read_jepsen_lines(std::istream& in, const ReadOptions& options, Imported& imported) {
     const bool log = imported.format == Format::jepsen_log;
     Importer importer(options.failed_cas.value_or(log ? FailedCas::strict : FailedCas::drop));
-    KeyedEvents events(importer, options.keyed);
+    KeyedEvents events(importer, options.keyed, options.single_operations);
+    Processes processes;
     read_lines(
         in,
         imported,
         [&](std::string_view line, std::size_t number) {
-            auto event = event_of(log ? behind_logger(line) : line, number);
+            auto event = event_of(log ? behind_logger(line) : line, number, processes);
             if (event) {
                 events.add(std::move(*event));
             }
             return event.has_value();
         },
         [&] { events.finish(); });
-    if (importer.events() == 0) {
+    importer.finish(imported);
+    processes.report(imported);
+    if (imported.events == 0) {
         throw BadInput{1,
                        "",
                        log ? "no line is an operation such as \"INFO  jepsen.util - 0<tab>:invoke"
                              "<tab>:read<tab>nil\""
                            : "no line is an operation such as \"0<tab>:invoke<tab>:read<tab>nil\""};
     }
-    imported.events = importer.events();
-    imported.history = importer.take();
-    imported.model = implied_model(imported.history);
 }
 
 }  // namespace squall::history::formats

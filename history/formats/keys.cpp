@@ -4,6 +4,8 @@
 #include <string_view>
 #include <utility>
 
+#include "history/formats/shapes.hpp"
+
 namespace squall::history::formats {
 
 namespace {
@@ -34,8 +36,11 @@ bool is_cas_on_key(const WrittenEvent& written) {
 
 /// What the event says of all; nothing when it could be either.
 std::optional<bool> tells(const WrittenEvent& written) {
-    if (is_tuple(written.value)) {
+    if (is_tuple(written.value) || is_steps_under_key(written.value)) {
         return true;
+    }
+    if (is_steps(written.value)) {
+        return false;
     }
     if (written.event.type != EventType::invoke) {
         return std::nullopt;
@@ -57,7 +62,17 @@ bool look_keyed(const std::deque<WrittenEvent>& events) {
 
 }  // namespace
 
+bool says_empty(const Edn& reason) {
+    return reason.text == "empty" || reason.text == "exhausted";
+}
+
 void KeyedEvents::add(WrittenEvent written) {
+    if (guessed_ && keyed_ == false && tells(written) == true && !is_tuple(written.value)) {
+        throw BadInput{written.event.line,
+                       "value",
+                       "this is [key value], but the beginning of the file did not show that; add "
+                       "--keyed yes"};
+    }
     if (keyed_) {
         import(std::move(written));
         return;
@@ -65,6 +80,7 @@ void KeyedEvents::add(WrittenEvent written) {
     const std::optional<bool> known = tells(written);
     undecided_.push_back(std::move(written));
     if (known || undecided_.size() >= undecided_max) {
+        guessed_ = !known;
         keyed_ = known.value_or(look_keyed(undecided_));
         import_undecided();
     }
@@ -87,14 +103,31 @@ void KeyedEvents::import(WrittenEvent written) {
         event.key = key_of(value_of(two[0], "value"));
         Edn rest = std::move(two[1]);
         written.value = std::move(rest);
-    } else if (*keyed_ && matters) {
+    } else if (*keyed_ && event.type == EventType::invoke &&
+               (step_functions_.empty() || step_functions_.contains(event.function))) {
+        // A completion may omit the key of its invocation.
         throw BadInput{event.line, "value", "not [key value], as the others are"};
     }
-    if (matters) {
+    name_transaction(written);
+    event.found_empty |= says_empty(written.value);
+    if (matters || is_steps(written.value)) {
         event.value = value_of(written.value, "value");
     }
     event.any_result = event.type == EventType::ok && !written.has_value;
     importer_.add(event);
+}
+
+/// Steps make a transaction, whatever the function is called and even if it is missing.
+void KeyedEvents::name_transaction(WrittenEvent& written) {
+    std::string& function = written.event.function;
+    if (is_steps(written.value) && (!single_operations_ || function.empty())) {
+        step_functions_.insert(function);
+    }
+    if (step_functions_.contains(function)) {
+        function = "txn";
+    } else if (function.empty()) {
+        throw BadInput{written.event.line, "f", "missing; only transactions may omit it"};
+    }
 }
 
 void KeyedEvents::import_undecided() {

@@ -4,6 +4,8 @@
 
 #include <deque>
 #include <optional>
+#include <set>
+#include <string>
 
 #include "history/formats/edn.hpp"
 #include "history/formats/import.hpp"
@@ -17,12 +19,16 @@ struct WrittenEvent {
     bool has_value = false;
 };
 
+/// Whether an error or the value of a failure says that the queue was empty.
+[[nodiscard]] bool says_empty(const Edn& reason);
+
 /// Hands events on to an importer, in order, with keys and values told apart. Throws BadInput.
 class KeyedEvents {
   public:
     /// `keyed`: known already. Otherwise it is seen by the first event that tells.
-    KeyedEvents(Importer& importer, std::optional<bool> keyed)
-        : importer_(importer), keyed_(keyed) {}
+    /// `single_operations` is that of ReadOptions.
+    KeyedEvents(Importer& importer, std::optional<bool> keyed, bool single_operations)
+        : importer_(importer), keyed_(keyed), single_operations_(single_operations) {}
 
     void add(WrittenEvent event);
 
@@ -32,10 +38,14 @@ class KeyedEvents {
   private:
     void import(WrittenEvent written);
     void import_undecided();
+    void name_transaction(WrittenEvent& written);
 
     Importer& importer_;
     std::optional<bool> keyed_;
+    bool single_operations_;
+    bool guessed_ = false;  ///< `keyed_` was set because too many events waited.
     std::deque<WrittenEvent> undecided_;
+    std::set<std::string> step_functions_;  ///< Functions whose values were lists of steps.
 };
 
 }  // namespace squall::history::formats

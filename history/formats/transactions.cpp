@@ -30,7 +30,7 @@ class Transactions {
         std::vector<std::pair<EventIndex, OperationId>> completions;
         for (OperationId id = 0; id < history_.operations.size(); ++id) {
             const CompactOperation& operation = history_.operations[id];
-            if (operation.completed != never_completed) {
+            if (operation.completed != never_completed && !is_skipped(operation)) {
                 completions.emplace_back(operation.completed, id);
             }
         }
@@ -41,7 +41,9 @@ class Transactions {
                  ++next) {
                 complete(next->second);
             }
-            invoke(id);
+            if (!is_skipped(history_.operations[id])) {
+                invoke(id);
+            }
         }
         for (; next != completions.end(); ++next) {
             complete(next->second);
@@ -50,6 +52,10 @@ class Transactions {
     }
 
   private:
+    [[nodiscard]] bool is_skipped(const CompactOperation& operation) const {
+        return !on_registers_ && history_.functions.at(operation.function) != "txn";
+    }
+
     [[noreturn]] void fail(const std::string& problem) const {
         throw BadInput{0, "value", fmt::format("operation #{}: {}", at_, problem)};
     }
@@ -66,7 +72,7 @@ class Transactions {
         if (on_registers_) {
             take_register_operation(operation);
         } else {
-            read_steps(operation.argument, false);
+            read_steps(operation, operation.argument, false);
         }
         check(builder_.invoke(operation.invoked, history_.clients[id], steps_));
     }
@@ -78,7 +84,7 @@ class Transactions {
         if (operation.outcome == Outcome::ok && on_registers_) {
             take_register_operation(operation);
         } else if (operation.outcome == Outcome::ok) {
-            read_steps(operation.result, true);
+            read_steps(operation, operation.result, true);
         }
         std::optional<LogPosition> position;
         if (id < history_.positions.size() && history_.positions[id].index != 0) {
@@ -148,35 +154,37 @@ class Transactions {
                (history_.initial && history_.values.value(value) == *history_.initial);
     }
 
-    void read_steps(ValueId value, bool completed) {
+    void read_steps(const CompactOperation& operation, ValueId value, bool completed) {
+        // Transactions under different independent keys share no object.
+        const std::string& independent = history_.keys.at(operation.key);
+        const std::string prefix = independent.empty() ? "" : independent + "/";
         steps_.clear();
         if (value != null_value && !is_list(value)) {
             fail(R"(its value is no list of steps such as [["append", "x", 1]])");
         }
         for (const ValueId step :
              value == null_value ? std::vector<ValueId>{} : history_.values.elements(value)) {
-            const std::vector<ValueId> parts =
+            std::vector<ValueId> parts =
                 is_list(step) ? history_.values.elements(step) : std::vector<ValueId>{};
+            if (parts.size() == 2 && !completed) {
+                parts.push_back(null_value);
+            }
             if (parts.size() != 3) {
                 fail(
                     R"(a step is not ["append", KEY, VALUE], ["w", KEY, VALUE] or ["r", KEY, RESULT])");
             }
-            read_step(parts, completed);
+            read_step(prefix, parts, completed);
         }
     }
 
-    void read_step(const std::vector<ValueId>& parts, bool completed) {
+    void read_step(const std::string& prefix, const std::vector<ValueId>& parts, bool completed) {
         const Value what = history_.values.value(parts[0]);
         const std::string function = what.as_string() != nullptr ? *what.as_string() : "";
-        const KeyId key = builder_.key(key_of(history_.values.value(parts[1])));
+        const KeyId key = builder_.key(prefix + key_of(history_.values.value(parts[1])));
         const ValueId value = parts[2];
         if (function == "r" || function == "read") {
             steps_.push_back(completed ? read_result(key, value) : TransactionsBuilder::read(key));
             return;
-        }
-        if (function == "=") {
-            fail(
-                R"(a step "=", as in runs of the workload bank; their verdict is in results.json)");
         }
         if (function != "append" && function != "w" && function != "write") {
             fail(fmt::format("a step {}; steps are append, w and r", printable(to_text(what))));
@@ -216,6 +224,48 @@ class Transactions {
 
 TransactionHistory transactions_in(const CompactHistory& history) {
     return Transactions(history, Transactions::Operations::transactions).read();
+}
+
+void take_transactions(Imported& imported) {
+    const CompactHistory& history = imported.history;
+    std::uint64_t others = 0;
+    std::string_view first;
+    for (const CompactOperation& operation : history.operations) {
+        const std::string& function = history.functions.at(operation.function);
+        if (function == "txn") {
+            continue;
+        }
+        const std::optional<std::string> problem = obstacle_to_skipping(function);
+        if (problem && history.keys.at(operation.key).empty()) {
+            throw BadInput{0, "f", fmt::format("operation #{}: {}", operation.invoked, *problem)};
+        }
+        if (others++ == 0) {
+            first = function;
+        }
+    }
+    warn_of_other_functions(others, first, imported);
+    imported.transactions = transactions_in(history);
+    imported.history = {};
+}
+
+std::optional<std::string> obstacle_to_skipping(std::string_view function) {
+    if (!returns_nothing(function) && !is_cas(function)) {
+        return std::nullopt;
+    }
+    return fmt::format(
+        "{} among transactions may change what they read; write it as a transaction or remove it",
+        printable(function));
+}
+
+void warn_of_other_functions(std::uint64_t count, std::string_view function, Imported& imported) {
+    if (count > 0) {
+        imported.warnings.push_back(
+            fmt::format("{}: skipped {} operation{} other than transactions, such as {}",
+                        imported.name,
+                        count,
+                        count == 1 ? "" : "s",
+                        printable(function)));
+    }
 }
 
 TransactionHistory registers_as_transactions(const CompactHistory& history) {

@@ -67,14 +67,14 @@ Operation whole_read(std::uint64_t at, const Value& first, const Value& second) 
     return operation;
 }
 
-TEST(Totals, AreThoseOfMostReads) {
+TEST(Totals, AreThatOfTheFirstRead) {
     const std::vector reads{whole_read(0, 3, 4), whole_read(2, 10, 0), whole_read(4, 4, 6)};
 
     const Check check = totals_check(history::compact(reads));
 
     EXPECT_EQ(check.verdict, Verdict::invalid);
-    EXPECT_THAT(check.reason, HasSubstr("read 0=3, 1=4, which adds up to 7 in place of 10"));
-    EXPECT_EQ(check.evidence, (std::vector<std::uint64_t>{0, 1}));
+    EXPECT_THAT(check.reason, HasSubstr("read 0=10, 1=0, which adds up to 10 in place of 7"));
+    EXPECT_EQ(check.evidence, (std::vector<std::uint64_t>{2, 3}));
     EXPECT_EQ(totals_check(history::compact(std::span(reads).subspan(1))).verdict, Verdict::valid);
 }
 

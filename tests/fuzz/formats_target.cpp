@@ -75,6 +75,7 @@ std::vector<std::string> formats_seeds() {
         "{:process 0, :type :ok, :f :append, :key \"0\", :value \"x\"}\n",
         "#hist-v1 model=cas init=0\nI\t1\tcas\tk\t0\t3\nI\t2\tread\tk\t\t\nF\t1\tcas\tk\t\t\n"
         "O\t2\tread\tk\t[1 \"a\"]\t\n",
+        R"([{"process":"a","type":"invoke","value":[["w",1,2]]},{"process":"a","type":"info"}])",
         "#hist-v1 model=kv init=\nI\t1\tput\tk\t12\t\nX\t1\tput\tk\t\t\n"};
 }
 

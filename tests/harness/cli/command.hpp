@@ -70,7 +70,7 @@ class Command : public ::testing::Test {
 template <typename... Words>
 void expect_refused(int code, const Outcome& outcome, const Words&... words) {
     EXPECT_EQ(outcome.code, code) << outcome.output;
-    const auto expect_word = [&](std::string_view word) {
+    [[maybe_unused]] const auto expect_word = [&](std::string_view word) {
         EXPECT_NE(outcome.output.find(word), std::string::npos) << word << ": " << outcome.output;
     };
     (expect_word(words), ...);

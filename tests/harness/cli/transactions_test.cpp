@@ -180,12 +180,12 @@ TEST_F(CheckedTransactions, AreRefusedWhereTheyWouldMislead) {
     };
     write("twice.edn", invoked("0", "[:append :x 1]") + invoked("1", "[:append :x 1]"));
     write("mixed.edn", invoked("0", "[:append :x 1]") + invoked("1", "[:w :y 1]"));
-    write("other.edn", seen_by_all + "{:type :invoke, :process 5, :f :read, :value nil}\n");
+    write("other.edn", seen_by_all + "{:type :invoke, :process 5, :f :write, :value 3}\n");
     write("cut.edn", seen_by_all.substr(0, seen_by_all.size() - 9));
 
     expect_usage_error(squall("check twice.edn"), "twice.edn:2: ", "only once to a key");
     expect_usage_error(squall("check mixed.edn"), "mixed.edn:2: value: a register among lists");
-    expect_usage_error(squall("check other.edn"), "other.edn:5: f: read among transactions");
+    expect_usage_error(squall("check other.edn"), "other.edn:5: f: write among transactions");
     expect_usage_error(squall("check cut.edn"), "cut.edn:4: ", "is it complete?");
 }
 

@@ -158,7 +158,7 @@ TEST(JepsenEdn, StrictCountsOnlyFailuresWithoutAnExplanation) {
 TEST(JepsenEdn, NamesLineAndField) {
     const auto problem = [](const std::string& text) { return read(text).error->message(); };
 
-    EXPECT_EQ(problem("{:type :invoke\n}"), "h:1: process: missing");
+    EXPECT_EQ(problem("{:type :invoke\n}"), "h:1: f: missing; only transactions may omit it");
     EXPECT_EQ(problem("{:process 0, :type :began, :f :read}"),
               "h:1: type: began is none of :invoke, :ok, :fail, :info");
     EXPECT_EQ(problem("{:process 0, :type 3}"), "h:1: type: not a keyword such as :invoke");
@@ -194,13 +194,25 @@ TEST(JepsenEdn, ADrainIsManyDequeues) {
     EXPECT_EQ(known.model, "queue");
     EXPECT_EQ(operations_of(known),
               "0-1 0 enqueue  7 ok nil\n"
-              "2-5 1 dequeue  nil ok 7\n"
-              "3-6 1 dequeue  nil ok 8\n"
-              "4-7 1 dequeue  nil ok nil\n");
+              "2-3 1 dequeue  nil ok 7\n"
+              "2-3 1 dequeue  nil ok 8\n"
+              "2-3 1 dequeue  nil ok nil\n");
     EXPECT_EQ(operations_of(read(begin + "{:type :info, :process 1, :f :drain, :value nil}\n"
                                          "{:type :invoke, :process 2, :f :drain, :value nil}\n")),
               "0-1 0 enqueue  7 ok nil\n"
               "2- 1 dequeue  nil info\n");
+}
+
+TEST(JepsenEdn, ALongChainOfCasIsFollowedWithoutRecursion) {
+    std::string text = "0\t:invoke\t:read\tnil\n";
+    for (int value = 1; value <= 200'000; ++value) {
+        const std::string number = std::to_string(value);
+        text += number + "\t:invoke\t:cas\t[" + std::to_string(value - 1) + " " + number + "]\n";
+    }
+
+    const Imported imported = read(text + "0\t:ok\t:read\t0\n");
+
+    EXPECT_EQ(imported.history.initial, Value(0));
 }
 
 TEST(PorcupineKv, TextsUnderKeysBeginEmpty) {

@@ -19,6 +19,9 @@ TEST(Sniff, TellsFormatsByTheirBeginning) {
     EXPECT_EQ(sniff("{:process 0, :type :invoke, :f :get, :key \"1\"}"), Format::porcupine_kv);
     EXPECT_EQ(sniff("3\t:invoke\t:read\tnil\n"), Format::jepsen_txt);
     EXPECT_EQ(sniff(":nemesis\t:info\t:start\tnil\n0\t"), Format::jepsen_txt);
+    EXPECT_EQ(sniff(R"([ {"process": 0, "type": "ok"})"), Format::jepsen_json);
+    EXPECT_EQ(sniff(R"({"type": "invoke", "value": 1})"), Format::jepsen_json);
+    EXPECT_EQ(sniff(R"({"type": "invoke", "client": 0, "value": 1})"), Format::jsonl);
     EXPECT_EQ(sniff("[1, 2, 3]"), std::nullopt);
     EXPECT_EQ(sniff("[{\"process\": 0}]"), std::nullopt);
     EXPECT_EQ(sniff("{:name \"test\"}"), std::nullopt);
@@ -41,11 +44,11 @@ TEST(Sniff, WhatIsNoneOfThemIsToBeNamed) {
     const Imported imported = read_history(in, "h", {});
 
     ASSERT_TRUE(imported.error);
-    EXPECT_EQ(
-        imported.error->message(),
-        "h: not in a format that squall recognises (jsonl, jepsen-edn, knossos-edn, "
-        "porcupine-kv, jepsen-log, jepsen-txt, hist-v1); docs/reference/formats.md describes the "
-        "formats, and --format selects one");
+    EXPECT_EQ(imported.error->message(),
+              "h: not in a format that squall recognises (jsonl, jepsen-edn, knossos-edn, "
+              "porcupine-kv, jepsen-log, jepsen-txt, hist-v1, jepsen-json); "
+              "docs/reference/formats.md describes the "
+              "formats, and --format selects one");
 }
 
 }  // namespace

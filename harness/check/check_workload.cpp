@@ -1,0 +1,57 @@
+#include "harness/check/check_workload.hpp"
+
+#include <algorithm>
+#include <filesystem>
+#include <system_error>
+#include <utility>
+#include <vector>
+
+#include "history/jsonl.hpp"
+
+namespace squall::harness::check {
+namespace {
+
+/// Explanations name times, which a compact history lacks, so Squall's own files are read again.
+std::vector<history::Operation> operations_in(const history::formats::Imported& imported,
+                                              const std::string& file) {
+    std::error_code ignored;
+    if (imported.format == history::formats::Format::jsonl && !imported.compressed &&
+        std::filesystem::is_regular_file(file, ignored) && !file.starts_with("/dev/")) {
+        const history::Loaded loaded = history::load_file(file);
+        if (!loaded.error) {
+            return history::pair(loaded.events).operations;
+        }
+    }
+    std::vector<history::Operation> operations;
+    operations.reserve(imported.history.operations.size());
+    for (history::OperationId id = 0; id < imported.history.operations.size(); ++id) {
+        operations.push_back(imported.history.expand(id));
+    }
+    return operations;
+}
+
+}  // namespace
+
+std::optional<WorkloadJudge> judge_of_workload(const std::string& name) {
+    Plan plan;
+    plan.workload = name;
+    std::optional<WorkloadJudge> judge = judge_of(plan);
+    return judge && judge->detector != "transactions" ? std::move(judge) : std::nullopt;
+}
+
+checker::Check check_workload(const WorkloadJudge& judge,
+                              const history::formats::Imported& imported,
+                              const std::string& file) {
+    const std::vector<history::Operation> operations = operations_in(imported, file);
+    const std::vector<checker::Check> checks = judge.run(operations);
+    checker::Check worst = *std::ranges::max_element(checks, {}, &checker::Check::verdict);
+    if (worst.verdict == checker::Verdict::valid &&
+        (std::ranges::all_of(checks, &checker::Check::idle) ||
+         std::ranges::count(operations, history::Outcome::ok, &history::Operation::outcome) == 0)) {
+        worst.verdict = checker::Verdict::unknown;
+        worst.reason = "no operation returned anything that this check uses";
+    }
+    return worst;
+}
+
+}  // namespace squall::harness::check
