@@ -179,10 +179,10 @@ JudgedRun judged_as(std::string_view name,
     check.verdict = judged.verdict;
     check.reason = std::move(summary.reason);
     check.spent = judged.spent;
+    check.details = std::move(summary.details);
     if (judged.verdict != Verdict::invalid) {
         return run;
     }
-    check.details = std::move(summary.details);
     run.worst = std::move(judged.findings.front());
     for (const ToldTransaction& each : run.worst->transactions) {
         check.evidence.push_back(each.event);
