@@ -48,6 +48,7 @@ squall_library(
           run/read_sweep.cpp
           run/run.cpp
           run/serving.cpp
+          run/root_cause.cpp
           run/telling_line.cpp
           run/transactions.cpp
           run/watch.cpp

@@ -10,6 +10,7 @@
 
 #include <fmt/format.h>
 
+#include "harness/run/root_cause.hpp"
 #include "harness/run/telling_line.hpp"
 
 namespace squall::harness::process {
@@ -43,30 +44,40 @@ std::string lines_at_the_end(const std::string& text, std::size_t lines_max) {
     return from == std::string::npos || from == 0 ? text : text.substr(from + 1);
 }
 
-}  // namespace
+constexpr std::streamoff stack_max = 256 << 10;
+constexpr std::size_t reason_bytes_max = 500;
 
-std::string last_words(const std::string& log_file, std::size_t lines_max) {
-    constexpr std::streamoff bytes_max = 4096;
-    std::string words = lines_at_the_end(end_of(log_file, bytes_max), lines_max);
+std::string last_lines_with_reason(const std::string& log_file, std::size_t lines_max) {
+    constexpr std::streamoff words_bytes_max = 4096;
+    std::string words = lines_at_the_end(end_of(log_file, words_bytes_max), lines_max);
     // A stack can be longer than that, with the reason above it.
     const bool stack = words.starts_with('\t') || words.find("\n\t") != std::string::npos;
     if (!stack || tells_why(words)) {
         return words;
     }
-    constexpr std::streamoff stack_max = 256 << 10;
     const std::string before = end_of(log_file, stack_max);
     for (std::size_t end = before.size(); end != std::string::npos && end > 0;) {
         const std::size_t begin = before.rfind('\n', end - 1);
         const std::size_t first = begin == std::string::npos ? 0 : begin + 1;
         const std::string_view line = std::string_view(before).substr(first, end - first);
         if (tells_why(line)) {
-            constexpr std::size_t line_max = 500;
-            const std::string reason = std::string(line.substr(0, line_max)) + "\n...\n";
+            const std::string reason = std::string(line.substr(0, reason_bytes_max)) + "\n...\n";
             return reason + words.substr(std::min(reason.size(), words.size()));
         }
         end = begin;
     }
     return words;
+}
+
+}  // namespace
+
+std::string last_words(const std::string& log_file, std::size_t lines_max) {
+    const std::string words = last_lines_with_reason(log_file, lines_max);
+    // The innermost exception may stand above the lines that are kept.
+    const std::string cause = traced_cause(end_of(log_file, stack_max));
+    return cause.empty() || cause == traced_cause(words)
+               ? words
+               : fmt::format("Caused by: {}\n...\n{}", cause.substr(0, reason_bytes_max), words);
 }
 
 bool trim_log(const std::string& log_file, std::uintmax_t bytes_max) {

@@ -36,6 +36,18 @@ TEST(LastWords, BeginWithTheReasonOfALongStack) {
     EXPECT_TRUE(words.ends_with("/src/main.go:99"));
 }
 
+TEST(LastWords, IncludeTheInnermostExceptionOfALongStack) {
+    const TemporaryDirectory directory;
+    std::ofstream log(directory / "log");
+    log << "Outer: stop\n\tat a\nCaused by: Inner: hole\n";
+    for (int depth = 0; depth < 100; ++depth) {
+        log << "\tat step" << depth << "\n";
+    }
+    log.close();
+
+    EXPECT_TRUE(last_words(directory / "log", 5).starts_with("Caused by: Inner: hole\n"));
+}
+
 TEST(Logs, AreTrimmedWhenTheyGrowTooLong) {
     const TemporaryDirectory directory;
     std::ofstream(directory / "log") << std::string(100, 'x');
