@@ -1,7 +1,9 @@
 #include <algorithm>
+#include <filesystem>
 #include <map>
 #include <memory>
 #include <string>
+#include <system_error>
 #include <thread>
 #include <vector>
 
@@ -32,11 +34,32 @@ std::vector<std::string> signatures_of(const std::vector<std::string>& directori
     return signatures;
 }
 
+/// `runs/*` also matches the results store, suites and the logs of `system check`. If nothing else
+/// is named, the arguments stay, so that reading them reports the error.
+std::vector<std::string> finished_runs(const std::vector<std::string>& paths) {
+    std::vector<std::string> runs;
+    std::vector<std::string> others;
+    for (const std::string& path : paths) {
+        std::error_code ignored;
+        const bool other = std::filesystem::exists(path, ignored) &&
+                           !std::filesystem::exists(path + "/results.json", ignored);
+        (other ? others : runs).push_back(path);
+    }
+    if (runs.empty()) {
+        return paths;
+    }
+    for (const std::string& path : others) {
+        remark("squall: {} is skipped, because it has no results.json\n", path);
+    }
+    return runs;
+}
+
 int run(const TriageOptions& options) {
+    const std::vector<std::string> runs = finished_runs(options.directories);
     std::map<std::string, std::vector<std::string>> groups;
-    const std::vector<std::string> signatures = signatures_of(options.directories);
+    const std::vector<std::string> signatures = signatures_of(runs);
     for (std::size_t i = 0; i < signatures.size(); ++i) {
-        const std::string& directory = options.directories[i];
+        const std::string& directory = runs[i];
         const std::string& signature = signatures[i];
         if (options.each) {
             print_out("{}\t{}\n", signature, directory);

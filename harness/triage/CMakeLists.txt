@@ -8,6 +8,7 @@ squall_library(
           groups.cpp
           headline.cpp
           reigns.cpp
+          sentences.cpp
           service_view.cpp
           states.cpp
           trace_view.cpp

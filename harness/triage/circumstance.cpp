@@ -24,6 +24,27 @@ struct Wrong {
     std::optional<Operation> before;
 };
 
+/// Returns whether `answer` shows the value or element of `mutation`.
+bool shows(const Operation& answer, const Operation& mutation) {
+    const history::Value::List* pair = mutation.argument.as_list();
+    const history::Value& value =
+        pair != nullptr && !pair->empty() ? pair->back() : mutation.argument;
+    const history::Value::List* elements = answer.result.as_list();
+    return elements != nullptr
+               ? std::ranges::count(*elements, value) > 0
+               : mutation.function != "add" && !value.is_null() && answer.result == value;
+}
+
+/// A counterexample also holds writes that were seen, and violations in which none is missing.
+bool was_missed(const Operation& mutation,
+                const Operation& answer,
+                const checker::Check& violation) {
+    const bool misses = violation.anomaly == checker::Anomaly::stale_read ||
+                        violation.anomaly == checker::Anomaly::lost_write;
+    return misses && mutation.applied != false && mutation.completed < answer.invoked &&
+           !shows(answer, mutation);
+}
+
 Wrong wrong_of(const checker::Check& violation, std::span<const Operation> operations) {
     Wrong wrong;
     const std::set<std::uint64_t> blamed(violation.evidence.begin(), violation.evidence.end());
@@ -35,6 +56,9 @@ Wrong wrong_of(const checker::Check& violation, std::span<const Operation> opera
             wrong.before = std::move(wrong.answer);
         }
         wrong.answer = operation;
+    }
+    if (wrong.before && wrong.answer && !was_missed(*wrong.before, *wrong.answer, violation)) {
+        wrong.before.reset();
     }
     return wrong;
 }
@@ -109,7 +133,8 @@ std::string words_of_roles(const Operation& answer,
     const NodeId writer = service.writer_at(answer.completed_at);
     const std::string node = names.name(answer.node);
     if (writer != answer.node && writer != 0 && later != Later::gone) {
-        if (!service.any_node_reads() && service.next_writer(answer.completed_at) == answer.node) {
+        if (contradicted && contradicted->node == writer && !service.any_node_reads() &&
+            service.next_writer(answer.completed_at) == answer.node) {
             return fmt::format(
                 "{} answered before it knew what {} had acknowledged", node, names.name(writer));
         }
@@ -118,9 +143,7 @@ std::string words_of_roles(const Operation& answer,
         return deposed
                    ? fmt::format(
                          "{} went on answering after {} had taken over", node, names.name(writer))
-                   : fmt::format("{} answered from its own state, while {} took the writes",
-                                 node,
-                                 names.name(writer));
+                   : fmt::format("{} answered while {} took the writes", node, names.name(writer));
     }
     if (!contradicted || contradicted->node == 0) {
         return "";
@@ -128,9 +151,8 @@ std::string words_of_roles(const Operation& answer,
     if (contradicted->node == answer.node) {
         const bool led_since = writer == answer.node && service.writer_since(answer.completed_at) <
                                                             contradicted->completed_at;
-        return led_since
-                   ? fmt::format("{} did not return a write that it had acknowledged itself", node)
-                   : "";
+        return led_since ? fmt::format("{} missed a write that it had acknowledged itself", node)
+                         : "";
     }
     const std::string before = names.name(contradicted->node);
     if (later == Later::seen) {
@@ -184,7 +206,8 @@ Circumstance circumstance_of(const checker::Check& violation,
         return {std::move(words), lost};
     }
     if (near == nullptr) {
-        return {fmt::format("{} gave an answer about {} that does not fit", node, answer.key),
+        return {fmt::format(
+                    "the response of {} for key {} contradicts other operations", node, answer.key),
                 lost};
     }
     const auto end = near->end;

@@ -60,9 +60,40 @@ std::optional<ServedBehind> ClientView::read_behind(const checker::Check* check)
     if (messages_.empty() && !traces_.tells_roles(behind->node)) {
         return std::nullopt;
     }
-    return ServedBehind{std::string(read_behind_words) +
-                            (any_node_serves() ? std::string(no_leader_words) : server_of(*behind)),
-                        behind->node};
+    const std::string server =
+        any_node_serves() ? std::string(no_leader_words) : server_of(*behind);
+    return ServedBehind{
+        std::string(read_behind_words) + server, behind->node, account_of(*behind, server, check)};
+}
+
+bool ClientView::blames_stale_read(const checker::Check& check) const {
+    return std::ranges::any_of(operations_, [&](const Operation& read) {
+        return is_read(read) && has_place(read) && is_blamed(read, &check) && went_back(read);
+    });
+}
+
+/// The group is chosen from the whole run, but the headline speaks of this read.
+std::optional<std::string> ClientView::account_of(const Operation& read,
+                                                  const std::string& server,
+                                                  const checker::Check* check) const {
+    if (!read.position && (check == nullptr || check->anomaly != checker::Anomaly::stale_read)) {
+        return "";  // The read is part of a counterexample, but it need not be stale.
+    }
+    const auto how = confirmation_of(read, messages_);
+    if (!how && !traces_.tells_roles(read.node)) {
+        return "{} returned an old state";
+    }
+    const bool led =
+        traces_.role(read.node, how ? how->answered_at : read.completed_at).role == "leader";
+    if (how && !how->by_leader && !led) {
+        return "{} answered from its own state, although it did not lead";
+    }
+    if (server != no_leader_words) {
+        return std::nullopt;
+    }
+    // Without messages, the node may have forwarded the read.
+    return led ? "leader {} returned an old state"
+               : "{} returned an old state, and did not lead when the read completed";
 }
 
 bool ClientView::place_taken(const checker::Check& check) const {

@@ -23,6 +23,7 @@ inline constexpr std::string_view no_leader_words = "no leader";
 struct ServedBehind {
     std::string words;  ///< "read behind, served by ..."
     NodeId node = 0;
+    std::optional<std::string> account{};  ///< See Evidence.
 };
 
 class ClientView {
@@ -42,7 +43,13 @@ class ClientView {
     /// acknowledged.
     [[nodiscard]] bool place_taken(const checker::Check& check) const;
 
+    /// Returns whether `check` blames a read whose log position is below an earlier operation's.
+    [[nodiscard]] bool blames_stale_read(const checker::Check& check) const;
+
   private:
+    [[nodiscard]] std::optional<std::string> account_of(const history::Operation& read,
+                                                        const std::string& server,
+                                                        const checker::Check* check) const;
     [[nodiscard]] std::string server_of(const history::Operation& read) const;
     [[nodiscard]] bool any_node_serves() const;
     [[nodiscard]] bool went_back(const history::Operation& read) const;

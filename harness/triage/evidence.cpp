@@ -127,6 +127,7 @@ Evidence evidence_of(const Results& results,
         evidence.property = std::move(cause.property);
         evidence.state = std::move(cause.state);
         evidence.node = cause.node;
+        evidence.account = std::move(cause.account);
         evidence.shape = way_of(*violation);
         evidence.sentence = shape_of(former_title(*violation));
         evidence.site = site_of(*violation);

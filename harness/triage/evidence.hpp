@@ -4,6 +4,7 @@
 // so that it cannot learn what was switched on in the nodes.
 #pragma once
 
+#include <optional>
 #include <span>
 #include <string>
 #include <vector>
@@ -29,6 +30,9 @@ struct Evidence {
     std::string state;
     /// Who did it, or whom it concerns; 0: nobody in particular. Not part of the signature.
     history::NodeId node = 0;
+    /// The headline's sentence, where the state's usual one was not verified for this run; "{}" is
+    /// the node. Empty: the state only names a group, and nothing about it was verified.
+    std::optional<std::string> account{};
     /// Classes of the faults that it takes, ascending. Not part of the signature: the same bug can
     /// be had by a cut, a pause or a kill.
     std::vector<std::string> faults;

@@ -1,154 +1,25 @@
 #include "harness/triage/headline.hpp"
 
 #include <algorithm>
-#include <array>
+#include <map>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include <fmt/format.h>
 
 #include "checker/anomaly.hpp"
 #include "harness/node_names.hpp"
+#include "harness/run/root_cause.hpp"
+#include "harness/run/telling_line.hpp"
 #include "harness/triage/circumstance.hpp"
+#include "harness/triage/sentences.hpp"
+#include "history/operation.hpp"
 
 namespace squall::harness::triage {
 namespace {
 
 using checker::Check;
-
-struct Sentence {
-    std::string_view property;
-    std::string_view state;  ///< Empty: whatever the state is.
-    std::string_view words;  ///< "{}" is the node.
-};
-
-/// The first that fits.
-constexpr std::array sentences{
-    Sentence{"linearizable",
-             "what had failed took effect",
-             "a request took effect although its client was told that it had failed"},
-    Sentence{"linearizable",
-             "acknowledged before it was committed",
-             "{} acknowledged a write before a majority had it"},
-    Sentence{"linearizable",
-             "acknowledged at the place of something else",
-             "a client got the answer to another request"},
-    Sentence{"linearizable",
-             "an element was delivered twice",
-             "a queue delivered one element to two clients"},
-    Sentence{"linearizable",
-             "took effect where it was not acknowledged",
-             "a write took effect at another place in the log than was acknowledged"},
-    Sentence{"linearizable",
-             "read behind, served by no leader",
-             "{} answered from its own state, although it did not lead"},
-    Sentence{"linearizable",
-             "read behind, served by a follower that had asked the leader",
-             "{} asked a leader that did not know yet what was committed"},
-    Sentence{"linearizable",
-             "read behind, served by a leader that asked nobody",
-             "leader {} answered from its own state without asking the others"},
-    Sentence{"linearizable",
-             "read behind, served by a leader that no majority had answered",
-             "leader {} answered before a majority had confirmed that it still led"},
-    Sentence{"linearizable",
-             "read behind, served by a leader that had committed nothing yet",
-             "leader {} answered before it had committed an entry of its own term"},
-    Sentence{"linearizable",
-             "read behind, served by a leader of an earlier term",
-             "{} went on answering as a leader after another one had been elected"},
-    Sentence{
-        "linearizable", "read behind, served by the leader", "leader {} returned an old state"},
-    Sentence{"commit-certificate",
-             "committed without a majority",
-             "{} committed an entry that no majority had"},
-    Sentence{"commit-certificate",
-             "entries of an earlier term committed by counting",
-             "{} committed entries of an earlier term by counting copies"},
-    Sentence{"commit-certificate",
-             "two entries committed at one index",
-             "two nodes committed different entries at one index"},
-    Sentence{"commit-certificate", "", "{} counted on entries that were not durable"},
-    Sentence{"election-safety",
-             "led without a majority of votes",
-             "a node led without the votes of a majority"},
-    Sentence{"election-safety", "", "one term had two leaders"},
-    Sentence{"one-leader-per-term", "", "clients were told of two leaders in one term"},
-    Sentence{"leader-completeness",
-             "led without a committed entry, elected in spite of its last term",
-             "{} was elected although its last entry was older than that of its voters"},
-    Sentence{"leader-completeness",
-             "",
-             "{} was elected although its log was shorter than that of its voters"},
-    Sentence{"durable-hard-state", "", "{} forgot its term or its vote when it was restarted"},
-    Sentence{
-        "durable-acknowledgement", "", "{} lost what it had acknowledged when it was restarted"},
-    Sentence{"vote-once", "", "{} voted twice in one term"},
-    Sentence{"leader-append-only", "", "leader {} deleted entries of its own log"},
-    Sentence{"truncate-on-conflict", "", "{} deleted entries that its leader had not contradicted"},
-    Sentence{"log-matching", "", "two logs differ below an entry that both have"},
-    Sentence{"membership",
-             "a node went by other members than its log says",
-             "{} went by other members than its log says"},
-    Sentence{"membership",
-             "old and new members could decide without each other",
-             "old and new members could decide without each other"},
-    Sentence{"membership",
-             "members changed before the leader knew who they were",
-             "leader {} changed the members before it knew who they were"},
-    Sentence{"membership", "", "{} had been removed, but went on leading"},
-    Sentence{"applied-hash",
-             "a state that began from a snapshot became another one",
-             "{} went on from a snapshot and came to another state than the others"},
-    Sentence{"applied-hash",
-             "the same entries made another state",
-             "{} applied the same entries as others, but came to another state"},
-    Sentence{"applied-hash", "", "two nodes applied different entries at one index"},
-    Sentence{"transactions", "", "transactions did not take effect one after the other"},
-    Sentence{"consistency", "", "clients read what the consistency model forbids"},
-    Sentence{"bank", "", "a transfer between accounts took effect in part, or was lost"},
-    Sentence{"mutual-exclusion", "", "two clients held one lock at the same time"},
-    Sentence{"fencing", "", "fencing tokens do not keep out former holders of a lock"},
-    Sentence{"unique-ids", "", "an id that must be unique was given out twice"},
-    Sentence{"watch", "", "a watch does not report what was written"},
-    Sentence{"exactly-once", "", "a request that was sent twice took effect twice"},
-    Sentence{"monotone-commit-and-applied", "", "{} went back in what it had committed or applied"},
-    Sentence{"term-growth", "", "{} began one term after another, although no other node heard it"},
-    Sentence{"progress",
-             "a leader that hears no majority goes on leading",
-             "a leader that hears no majority goes on leading"},
-    Sentence{"progress",
-             "a leader does not send its entries to a node that follows it",
-             "a leader does not send its entries to a node that follows it"},
-    Sentence{"progress",
-             "one node does not serve after healing",
-             "{} does not serve, although everything is healed"},
-    Sentence{"progress", "", "nobody is served, although everything is healed"},
-    Sentence{"convergence",
-             "the members are not those that the leader was asked for",
-             "the members do not become those that the leader was asked for"},
-    Sentence{"convergence",
-             "no write is taken",
-             "the leader takes no writes, although a majority is up and connected"},
-    Sentence{"convergence",
-             "a node whose log is behind the snapshot does not catch up",
-             "{} needs entries that the leader has deleted, and gets no snapshot"},
-    Sentence{"convergence",
-             "a node whose log conflicts does not catch up",
-             "{} has entries that conflict with the leader's, and does not get rid of them"},
-    Sentence{"convergence",
-             "a node that campaigns in the term of the leader does not catch up",
-             "{} goes on campaigning in a term that has a leader"},
-    Sentence{"convergence",
-             "a node that campaigns in another term does not catch up",
-             "{} goes on campaigning in a term of its own"},
-    Sentence{"convergence", "", "{} does not catch up, although everything is healed"},
-    Sentence{"unanswered", "", "{} never answered a request that it had"},
-    Sentence{"availability", "", "nobody is served, although a majority is up and connected"},
-    Sentence{"answers", "", "{} answered a client that had not asked, or one request twice"},
-    Sentence{"protocol", "", "{} sent what the protocol does not allow"},
-    Sentence{"bounded-resources", "", "{} keeps far more in memory than it declares"},
-};
 
 const Check* violated(const Results& results, std::string_view name) {
     const auto found = std::ranges::find_if(results.checks, [&](const Check& check) {
@@ -172,29 +43,39 @@ const Check* seen_by_clients(const Results& results) {
     return linearizable != nullptr ? linearizable : violated(results, "claimed-order");
 }
 
+/// Returns whether the last operation that `check` blames is a read.
+bool ends_with_read(const Check& check, std::span<const history::Event> events) {
+    bool read = false;
+    for (const history::Event& event : events) {
+        if (event.type == history::EventType::invoke &&
+            std::ranges::count(check.evidence, event.index) > 0) {
+            read = event.function == "read";
+        }
+    }
+    return read;
+}
+
 /// What whoever uses the service had of it; empty where only the nodes' traces show the violation.
-std::string harm_of(const Results& results, const Evidence& evidence) {
+std::string harm_of(const Results& results,
+                    std::span<const history::Event> events,
+                    const Evidence& evidence) {
     const Check* seen = seen_by_clients(results);
-    if (evidence.state.starts_with("read behind") ||
-        (seen != nullptr && seen->anomaly == checker::Anomaly::place_against_time)) {
+    if ((evidence.state.starts_with("read behind") && evidence.account != "") ||
+        (seen != nullptr && seen->anomaly == checker::Anomaly::place_against_time &&
+         ends_with_read(*seen, events))) {
         return "Stale read";
     }
     if (seen != nullptr) {
         return seen->anomaly ? capitalised(std::string(in_words(*seen->anomaly)))
                              : "Impossible answers";
     }
-    switch (severity_of(results.checks).value_or(Severity::lost_write)) {
-        case Severity::crash:
-            return "Crash";
-        case Severity::no_progress:
-            return "No progress";
-        case Severity::lost_write:
-        case Severity::stale_read:
-        case Severity::two_leaders:
-        case Severity::slow:
-            break;
+    // A breach of the protocol has the severity of a crash without being one.
+    const std::optional<Severity> severity = severity_of(results.checks);
+    if (severity == Severity::crash && violated(results, "no-crash") != nullptr) {
+        return "Crash";
     }
-    return "";
+    return severity == Severity::no_progress && evidence.property != "ok-fraction" ? "No progress"
+                                                                                   : "";
 }
 
 std::string done_by(std::string_view words, const Evidence& evidence, const NodeNames& names) {
@@ -205,17 +86,117 @@ std::string done_by(std::string_view words, const Evidence& evidence, const Node
     return sentence;
 }
 
-std::string cause_of(const Evidence& evidence, const NodeNames& names) {
-    if (evidence.property == "no-crash") {
-        return done_by("{} ended by itself", evidence, names) +
-               (evidence.site.empty() ? "" : ": " + evidence.site);
+/// Cuts a line of a node's log between two UTF-8 characters.
+std::string excerpt(std::string_view line) {
+    constexpr std::size_t bytes_max = 200;
+    if (line.size() <= bytes_max) {
+        return std::string(line);
+    }
+    std::size_t end = bytes_max;
+    while (end > 0 && (static_cast<unsigned char>(line[end]) & 0xC0U) == 0x80U) {
+        --end;
+    }
+    return std::string(line.substr(0, end)) + "...";
+}
+
+std::string crash_sentence(const Check& crash, const Evidence& evidence, const NodeNames& names) {
+    std::string ended = done_by("{} ended by itself", evidence, names);
+    // The details list each exit, followed by the end of that node's log. A node that was killed
+    // from outside may come before the one that the check blames.
+    Check own = crash;
+    own.details.erase(own.details.begin(),
+                      std::ranges::find_if(own.details, [&](const std::string& detail) {
+                          return detail.starts_with(names.name(crash.node) + ": ");
+                      }));
+    const std::string_view line = why_ended(own);
+    if (line.empty()) {
+        return ended;
+    }
+    const std::string cause = root_cause(own.details.at(1));
+    return cause.empty() ? fmt::format("{}; its last log line: {}", ended, excerpt(line))
+                         : fmt::format("{}: {}", ended, excerpt(cause));
+}
+
+struct ZeroUse {
+    bool written = false;  ///< Some client tried to write to the key.
+    bool zero_written = false;
+    bool zero_read = false;
+};
+
+void note_zeros(const history::Operation& operation, std::map<std::string, ZeroUse>& keys) {
+    using history::Value;
+    const Value zero(std::int64_t{0});
+    const auto note = [&](const std::string& key, bool read, const Value& value) {
+        ZeroUse& use = keys[key];
+        use.written = use.written || !read;
+        (read ? use.zero_read : use.zero_written) |= value == zero;
+    };
+    const bool ok = operation.outcome == history::Outcome::ok;
+    const std::string& function = operation.function;
+    const Value::List* parts =
+        (function == "txn" && ok ? operation.result : operation.argument).as_list();
+    if (function == "write" || (function == "read" && ok)) {
+        note(operation.key,
+             function == "read",
+             function == "read" ? operation.result : operation.argument);
+    } else if (function.starts_with("cas") && parts != nullptr && !parts->empty()) {
+        note(operation.key, false, parts->back());
+    } else if (function == "txn" && parts != nullptr) {
+        for (const Value& each : *parts) {
+            const Value::List* step = each.as_list();
+            if (step != nullptr && step->size() == 3 && step->at(1).as_string() != nullptr) {
+                note(*step->at(1).as_string(),
+                     step->front() == Value(std::string("r")),
+                     step->back());
+            }
+        }
+    }
+}
+
+/// Maps in Go and other languages return 0 for a missing key. Empty: no read shows that.
+std::string unwritten_zero(std::span<const history::Event> events) {
+    std::map<std::string, ZeroUse> keys;
+    for (const history::Operation& operation : history::pair(events).operations) {
+        note_zeros(operation, keys);
+    }
+    for (const auto& [key, use] : keys) {
+        if (use.written && use.zero_read && !use.zero_written) {
+            return fmt::format(
+                "a read of key {} returned 0, which no client wrote (a missing key must read as "
+                "null, not as 0)",
+                key);
+        }
+    }
+    return "";
+}
+
+/// Empty: only the circumstances of the wrong response are known.
+std::string cause_of(const Results& results,
+                     std::span<const history::Event> events,
+                     const Evidence& evidence,
+                     const NodeNames& names) {
+    const std::string& property = evidence.property;
+    if (const Check* crash = violated(results, "no-crash");
+        crash != nullptr && property == "no-crash") {
+        return crash_sentence(*crash, evidence, names);
+    }
+    const Check* linearizable = violated(results, "linearizable");
+    const bool by_model = property == "transactions" || property == "consistency";
+    if (by_model || (property == "linearizable" && linearizable != nullptr &&
+                     linearizable->anomaly == checker::Anomaly::unwritten_value)) {
+        if (std::string zero = unwritten_zero(events); !zero.empty()) {
+            return zero;
+        }
+    }
+    if (by_model) {
+        const std::string& model = results.plan.consistency_model;
+        return fmt::format("{} violate the consistency model {}",
+                           property == "transactions" ? "transactions" : "reads",
+                           model.empty() ? "strict-serializable" : model);
     }
     const std::string& state = evidence.state.empty() ? evidence.shape : evidence.state;
-    const auto* found = std::ranges::find_if(sentences, [&](const Sentence& sentence) {
-        return sentence.property == evidence.property &&
-               (sentence.state.empty() || sentence.state == state);
-    });
-    return found == sentences.end() ? "" : done_by(found->words, evidence, names);
+    return done_by(
+        evidence.account.value_or(std::string(sentence_for(property, state))), evidence, names);
 }
 
 }  // namespace
@@ -228,14 +209,14 @@ std::optional<Headline> headline_of(const Results& results,
         return std::nullopt;
     }
     const NodeNames names(results.plan);
-    std::string cause = cause_of(evidence, names);
+    std::string cause = cause_of(results, events, evidence, names);
     bool lost = false;
     if (const Check* seen = seen_by_clients(results); cause.empty() && seen != nullptr) {
         Circumstance circumstance = circumstance_of(*seen, events, results.plan.timing, names);
         cause = std::move(circumstance.words);
         lost = circumstance.lost;
     }
-    const std::string harm = lost ? "Lost write" : harm_of(results, evidence);
+    const std::string harm = lost ? "Lost write" : harm_of(results, events, evidence);
     if (harm.empty() && cause.empty()) {
         return std::nullopt;
     }

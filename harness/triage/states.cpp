@@ -3,9 +3,11 @@
 #include <algorithm>
 #include <optional>
 #include <string_view>
+#include <variant>
 
 #include "checker/catalogue.hpp"
 #include "harness/triage/client_view.hpp"
+#include "harness/triage/sentences.hpp"
 #include "harness/triage/trace_view.hpp"
 #include "harness/triage/unheard.hpp"
 #include "harness/triage/votes.hpp"
@@ -47,16 +49,22 @@ std::optional<Cause> what_clients_saw(const Results& results,
         return Cause{"linearizable", "acknowledged before it was committed", *node};
     }
     if (auto behind = clients.read_behind(linearizable)) {
-        return Cause{"linearizable", std::move(behind->words), behind->node};
+        return Cause{
+            "linearizable", std::move(behind->words), behind->node, std::move(behind->account)};
     }
     if (workloads::uses(results.plan.workload, workloads::Interface::queues) &&
         linearizable != nullptr && linearizable->anomaly == Anomaly::took_effect_twice) {
         return Cause{"linearizable", "an element was delivered twice"};
     }
-    if (const Check* order = violated_check(results, "claimed-order")) {
+    // A stale read shares its position with a write, as every read does.
+    const Check* order = violated_check(results, "claimed-order");
+    if (order != nullptr && !clients.blames_stale_read(*order)) {
         return Cause{"linearizable",
                      clients.place_taken(*order) ? "acknowledged at the place of something else"
-                                                 : "took effect where it was not acknowledged"};
+                                                 : "took effect where it was not acknowledged",
+                     0,
+                     std::string(sentence_for(order->name,
+                                              order->anomaly ? in_words(*order->anomaly) : ""))};
     }
     return std::nullopt;
 }
@@ -81,6 +89,53 @@ std::string how_elected(std::span<const checker::TraceRecord> records) {
     // Behind in both ways is what every rule that is too weak lets pass.
     return voted_for_behind(records) == LogBehind::in_term ? ", elected in spite of its last term"
                                                            : ", elected in spite of its length";
+}
+
+/// The group goes by all votes of the run. The headline needs an election that was won wrongly:
+/// that of the blamed leader, or an earlier one from whose winner it may have inherited its log.
+Cause incomplete_leader(const Check& violation, std::span<const checker::TraceRecord> records) {
+    Cause cause{violation.name, "led without a committed entry" + how_elected(records)};
+    for (const checker::TraceRecord& record : records) {
+        const auto* role = std::get_if<checker::TraceRole>(&record.body);
+        if (role == nullptr || role->role != "leader" ||
+            std::ranges::count(violation.traced, checker::TraceEventId::of(record)) == 0) {
+            continue;
+        }
+        cause.node = record.node;
+        if (const auto election = last_wrong_election(records, role->term)) {
+            cause.node = election->leader;
+            cause.account =
+                election->older
+                    ? "{} was elected although its last entry was older than that of a voter"
+                    : "{} was elected although its log was shorter than that of a voter";
+        }
+    }
+    return cause;
+}
+
+Cause diverged_state(const Check& violation, const TraceView::Divergence& divergence) {
+    Cause cause{violation.name,
+                divergence.from_snapshot != 0
+                    ? "a state that began from a snapshot became another one"
+                    : "the same entries made another state",
+                divergence.from_snapshot};
+    if (!divergence.same_entry) {
+        cause.account = "different entries at one index were applied";
+    }
+    return cause;
+}
+
+/// The check names no node if no write was committed, or if the members were not restored.
+Cause stuck_cluster(const Check& violation, const Plan& plan, const TraceView& traces) {
+    if (traces.members_missing()) {
+        return {violation.name, "the members are not those that the leader was asked for"};
+    }
+    Cause cause{violation.name, "no write is taken"};
+    if (changes_members(plan)) {
+        cause.account =
+            "after healing, the cluster takes no writes or does not restore its members";
+    }
+    return cause;
 }
 
 }  // namespace
@@ -108,19 +163,14 @@ Cause cause_of(const Results& results,
         }
     }
     if (violation.name == "leader-completeness") {
-        return {violation.name,
-                "led without a committed entry" + how_elected(records),
-                node_of(violation)};
+        return incomplete_leader(violation, records);
     }
     if (violation.name == "durable-hard-state") {
         return {violation.name, "recovered less than was durable", node_of(violation)};
     }
     if (violation.name == "applied-hash") {
-        if (const auto behind = traces.diverged_behind_a_snapshot()) {
-            return {violation.name,
-                    *behind ? "a state that began from a snapshot became another one"
-                            : "the same entries made another state",
-                    node_of(violation)};
+        if (const auto divergence = traces.divergence()) {
+            return diverged_state(violation, *divergence);
         }
     }
     if (checker::is_of_service(violation.name) && led_on_unheard(results, nodes)) {
@@ -130,9 +180,7 @@ Cause cause_of(const Results& results,
         return {"progress", "a leader does not send its entries to a node that follows it"};
     }
     if (violation.name == "convergence" && violation.node == 0 && !traces.empty()) {
-        return {violation.name,
-                traces.members_missing() ? "the members are not those that the leader was asked for"
-                                         : "no write is taken"};
+        return stuck_cluster(violation, results.plan, traces);
     }
     if (violation.name == "convergence") {
         if (const auto trouble = traces.trouble(violation.node, results.plan.compaction_margin())) {

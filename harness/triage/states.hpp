@@ -3,6 +3,7 @@
 // whose log was where. Pure.
 #pragma once
 
+#include <optional>
 #include <span>
 #include <string>
 
@@ -24,6 +25,7 @@ struct Cause {
     std::string state;     ///< In words; empty when nothing is known.
     /// Who did it, or whom it concerns; 0: nobody in particular.
     history::NodeId node = 0;
+    std::optional<std::string> account{};  ///< See Evidence.
 };
 
 /// `violation`: of the results, the nearest to the cause.

@@ -190,11 +190,12 @@ bool TraceView::members_missing() const {
     return last != nullptr && (last->voters.size() < nodes_ || !last->outgoing.empty());
 }
 
-std::optional<bool> TraceView::diverged_behind_a_snapshot() const {
+std::optional<TraceView::Divergence> TraceView::divergence() const {
     struct Applied {
         std::uint64_t hash = 0;
         std::set<NodeId> nodes;
         bool differs = false;
+        std::set<std::uint64_t> terms{};
     };
 
     std::map<std::uint64_t, Applied> by_index;
@@ -206,6 +207,7 @@ std::optional<bool> TraceView::diverged_behind_a_snapshot() const {
                     by_index.try_emplace(apply->first + i, Applied{apply->hashes[i], {}, false});
                 entry->second.differs |= !first && entry->second.hash != apply->hashes[i];
                 entry->second.nodes.insert(record.node);
+                entry->second.terms.insert(i < apply->terms.size() ? apply->terms[i] : 0);
             }
         }
         std::uint64_t begun_from = 0;
@@ -223,10 +225,12 @@ std::optional<bool> TraceView::diverged_behind_a_snapshot() const {
     if (split == by_index.end()) {
         return std::nullopt;
     }
-    return std::ranges::any_of(split->second.nodes, [&](NodeId node) {
+    const auto restored = std::ranges::find_if(split->second.nodes, [&](NodeId node) {
         const auto found = first_snapshot.find(node);
         return found != first_snapshot.end() && found->second < split->first;
     });
+    return Divergence{.same_entry = split->second.terms.size() == 1,
+                      .from_snapshot = restored == split->second.nodes.end() ? 0 : *restored};
 }
 
 }  // namespace squall::harness::triage

@@ -68,9 +68,13 @@ class TraceView {
     /// By the last configuration that any node knows, not every node is a voter.
     [[nodiscard]] bool members_missing() const;
 
-    /// Two nodes applied the same index and came to different states, and one of them had begun
-    /// from a snapshot. Nothing: no two did.
-    [[nodiscard]] std::optional<bool> diverged_behind_a_snapshot() const;
+    struct Divergence {
+        bool same_entry = false;   ///< All applied an entry of the same term there.
+        NodeId from_snapshot = 0;  ///< One of them that had begun from a snapshot; 0: none.
+    };
+
+    /// Describes the first applied index with different states. Nothing: there is none.
+    [[nodiscard]] std::optional<Divergence> divergence() const;
 
   private:
     struct Log {

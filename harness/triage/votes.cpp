@@ -4,6 +4,7 @@
 #include <compare>
 #include <map>
 #include <optional>
+#include <set>
 #include <utility>
 #include <variant>
 #include <vector>
@@ -41,9 +42,15 @@ void follow(LogEnd& end, const TraceRecord& record) {
     }
 }
 
-}  // namespace
+/// A vote for a candidate whose log was behind the voter's.
+struct WrongVote {
+    std::uint64_t term = 0;
+    NodeId candidate = 0;
+    LogEnd of_candidate;
+    LogEnd of_voter;
+};
 
-LogBehind voted_for_behind(std::span<const TraceRecord> records) {
+std::vector<WrongVote> wrong_votes(std::span<const TraceRecord> records) {
     std::vector<const TraceRecord*> by_time;
     for (const TraceRecord& record : records) {
         by_time.push_back(&record);
@@ -51,8 +58,7 @@ LogBehind voted_for_behind(std::span<const TraceRecord> records) {
     std::ranges::stable_sort(by_time, {}, &TraceRecord::raw_time_ns);
     std::map<NodeId, LogEnd> logs;
     std::map<std::pair<std::uint64_t, NodeId>, LogEnd> candidates;  // By term and node.
-    bool in_length = false;
-    bool in_term = false;
+    std::vector<WrongVote> votes;
     for (const TraceRecord* record : by_time) {
         LogEnd& own = logs[record->node];
         follow(own, *record);
@@ -65,11 +71,41 @@ LogBehind voted_for_behind(std::span<const TraceRecord> records) {
             if (state->vote == record->node || found == candidates.end() || found->second >= own) {
                 continue;
             }
-            const bool older = found->second.term < own.term;
-            const bool shorter = found->second.index < own.index;
-            in_length = in_length || !older;
-            in_term = in_term || (older && !shorter);
+            votes.push_back({state->term, state->vote, found->second, own});
         }
+    }
+    return votes;
+}
+
+}  // namespace
+
+std::optional<WrongElection> last_wrong_election(std::span<const TraceRecord> records,
+                                                 std::uint64_t term) {
+    std::set<std::pair<std::uint64_t, NodeId>> winners;
+    for (const TraceRecord& record : records) {
+        const auto* role = std::get_if<TraceRole>(&record.body);
+        if (role != nullptr && role->role == "leader" && role->term <= term) {
+            winners.emplace(role->term, record.node);
+        }
+    }
+    std::optional<WrongElection> last;
+    for (const WrongVote& vote : wrong_votes(records)) {
+        // A vote may become durable only after the winner's first entries have arrived.
+        if (winners.contains({vote.term, vote.candidate}) && vote.of_voter.term < vote.term) {
+            last = {.leader = vote.candidate, .older = vote.of_candidate.term < vote.of_voter.term};
+        }
+    }
+    return last;
+}
+
+LogBehind voted_for_behind(std::span<const TraceRecord> records) {
+    bool in_length = false;
+    bool in_term = false;
+    for (const WrongVote& vote : wrong_votes(records)) {
+        const bool older = vote.of_candidate.term < vote.of_voter.term;
+        const bool shorter = vote.of_candidate.index < vote.of_voter.index;
+        in_length = in_length || !older;
+        in_term = in_term || (older && !shorter);
     }
     if (in_length) {
         return LogBehind::in_length;

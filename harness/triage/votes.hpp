@@ -3,6 +3,7 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <span>
 
 #include "checker/trace/trace.hpp"
@@ -18,5 +19,15 @@ enum class LogBehind : std::uint8_t {
 
 /// Of all elections. `records`: per node by incarnation and sequence.
 [[nodiscard]] LogBehind voted_for_behind(std::span<const checker::TraceRecord> records);
+
+/// A node won an election with the vote of a node whose log was ahead of its own.
+struct WrongElection {
+    history::NodeId leader = 0;
+    bool older = false;  ///< Its last entry had an earlier term; otherwise its log was shorter.
+};
+
+/// Returns the latest one up to `term`, if there is any.
+[[nodiscard]] std::optional<WrongElection> last_wrong_election(
+    std::span<const checker::TraceRecord> records, std::uint64_t term);
 
 }  // namespace squall::harness::triage

@@ -87,7 +87,7 @@ TEST(Evidence, EveryStateHasItsHeadline) {
         EXPECT_NE(sentence.find(cause), std::string::npos) << bug << ": " << sentence;
     };
 
-    says("ack-before-commit", "acknowledged a write before a majority had it");
+    says("ack-before-commit", "acknowledged a write before any node had recorded its commit");
     says("stale-read", "although it did not lead");
     says("local-leader-read", "without asking the others");
     says("no-quorum-ack", "before a majority had confirmed");
@@ -95,7 +95,7 @@ TEST(Evidence, EveryStateHasItsHeadline) {
     says("term-not-persisted", "forgot its term or its vote");
     says("uptodate-len-only", "its last entry was older");
     says("no-sessions", "went on from a snapshot");
-    says("queue-delivers-first", "a queue delivered one element to two clients");
+    says("queue-delivers-first", "a queue delivered one element twice");
 }
 
 TEST(Evidence, AnAssertionIsItsOwnName) {

@@ -64,6 +64,131 @@ TEST(Headline, IsNoneWithoutAViolation) {
     EXPECT_FALSE(headline_of(results, {}, {}));
 }
 
+using checker::TraceRecord;
+
+std::string derived(const Results& results,
+                    const std::vector<history::Event>& events,
+                    const std::vector<TraceRecord>& records) {
+    return sentence(results, evidence_of(results, events, records), events);
+}
+
+void add_success(std::vector<history::Event>& events,
+                 history::NodeId node,
+                 const char* function,
+                 const history::Value& value,
+                 std::uint64_t position = 0) {
+    history::Event event;
+    event.client = 1;
+    event.node = node;
+    event.function = function;
+    event.key = "k";
+    event.value = value;
+    for (const auto type : {history::EventType::invoke, history::EventType::ok}) {
+        event.type = type;
+        event.index = events.size();
+        if (type == history::EventType::ok && position != 0) {
+            event.position = history::LogPosition{0, position};
+        }
+        events.push_back(event);
+    }
+}
+
+TEST(Headline, OfAStaleReadWithPositionsSpeaksOfNoOtherRequest) {
+    std::vector<history::Event> events;
+    add_success(events, 1, "write", std::int64_t{1}, 1);
+    add_success(events, 1, "write", std::int64_t{2}, 2);
+    add_success(events, 2, "read", std::int64_t{1}, 1);
+    Results results = failed({violated("linearizable", Anomaly::stale_read),
+                              violated("claimed-order", Anomaly::place_against_time)});
+    results.checks[0].evidence = {0, 2, 4};
+    results.checks[1].evidence = {2, 4};
+    const std::vector<TraceRecord> leaders{{.node = 1, .body = checker::TraceRole{"leader", 1, 1}}};
+
+    EXPECT_EQ(derived(results, events, leaders),
+              "Stale read: the response of n2 for key k contradicts other operations");
+    EXPECT_EQ(signature(evidence_of(results, events, leaders)), "linearizable: stale read");
+}
+
+TEST(Headline, OfAWriteAtAnEarlierPositionIsNoStaleRead) {
+    std::vector<history::Event> events;
+    add_success(events, 1, "write", std::int64_t{1}, 2);
+    add_success(events, 2, "write", std::int64_t{2}, 1);
+    Results results = failed({violated("claimed-order", Anomaly::place_against_time)});
+    results.checks[0].evidence = {0, 2};
+
+    EXPECT_TRUE(derived(results, events, {}).starts_with("Places against the order of time: "));
+}
+
+/// n1, whose log ends at index 5 of term 1, wins term 3 with the vote of n2. n3 had committed.
+std::string of_an_election(std::uint64_t voter_term, std::uint64_t voter_index) {
+    using checker::TraceRole;
+    const std::vector<TraceRecord> records{
+        {1, 1, 0, 0, checker::TraceInit{.last_term = 1, .last_index = 5}},
+        {1, 1, 1, 1, checker::TraceHardState{3, 1}},
+        {1, 1, 2, 2, TraceRole{"candidate", 3, 0}},
+        {1, 1, 3, 4, TraceRole{"leader", 3, 1}},
+        {2, 1, 0, 0, checker::TraceInit{.last_term = voter_term, .last_index = voter_index}},
+        {2, 1, 1, 3, checker::TraceHardState{3, 1}}};
+    Results results = failed({violated("leader-completeness")});
+    results.checks[0].traced = {{3, 1, 9}, {1, 1, 3}};
+    return derived(results, {}, records);
+}
+
+TEST(Headline, BlamesTheLogOfALeaderOnlyIfAVoterWasAhead) {
+    EXPECT_EQ(of_an_election(1, 6),
+              "n1 was elected although its log was shorter than that of a voter");
+    EXPECT_EQ(of_an_election(2, 4),
+              "n1 was elected although its last entry was older than that of a voter");
+    EXPECT_EQ(of_an_election(1, 5),
+              "n1 led without an entry that was committed in an earlier term");
+}
+
+TEST(Headline, TellsDifferentEntriesFromDifferentStates) {
+    const auto applied = [](std::uint64_t term) {
+        return derived(failed({violated("applied-hash")}),
+                       {},
+                       {{.node = 1, .body = checker::TraceApply{1, {1}, {7}}},
+                        {.node = 2, .body = checker::TraceApply{1, {term}, {8}}}});
+    };
+
+    EXPECT_EQ(applied(1), "The same log entry led to different states");
+    EXPECT_EQ(applied(2), "Different entries at one index were applied");
+}
+
+TEST(Headline, OfACrashHasItsCauseAndKeepsItsGroup) {
+    Results results = failed({violated("no-crash")});
+    results.checks[0].node = 2;
+    results.checks[0].details = {"n2: exit code 1",
+                                 "E: stop\n\tat a\nCaused by: F: hole 7\n\tat b\nbye"};
+    EXPECT_EQ(derived(results, {}, {}), "Crash: n2 ended by itself: F: hole 7");
+    EXPECT_EQ(signature(evidence_of(results, {}, {})), "no-crash: bye");
+
+    results.checks[0].details = {"n1: signal 9 (Killed)", "panic: old", "n2: exit code 1", "ready"};
+    EXPECT_EQ(derived(results, {}, {}), "Crash: n2 ended by itself; its last log line: ready");
+}
+
+TEST(Headline, OfAProtocolViolationIsNoCrash) {
+    EXPECT_EQ(derived(failed({violated("protocol")}), {}, {}),
+              "A node sent what the protocol does not allow");
+}
+
+TEST(Headline, HintsAtAZeroForAMissingKeyOnlyIfNoClientWroteIt) {
+    using history::Value;
+    const auto after_writing = [](std::int64_t written) {
+        const auto step = [](const char* function, std::int64_t value) {
+            return Value(Value::List{std::string(function), std::string("x"), value});
+        };
+        std::vector<history::Event> events;
+        add_success(events, 1, "txn", Value::List{step("r", 0), step("w", written)});
+        Results results = failed({violated("transactions")});
+        results.plan.consistency_model = "read-uncommitted";
+        return derived(results, events, {});
+    };
+
+    EXPECT_TRUE(after_writing(1).starts_with("A read of key x returned 0, which no client wrote"));
+    EXPECT_EQ(after_writing(0), "Transactions violate the consistency model read-uncommitted");
+}
+
 TEST(Severity, IsThatOfTheWorstViolation) {
     using checker::Check;
 
@@ -107,8 +232,8 @@ class Outside : public ::testing::Test {
         add(event, until);
     }
 
-    [[nodiscard]] std::string told() const {
-        Results results = failed({violated("linearizable", Anomaly::lost_write)});
+    [[nodiscard]] std::string told(Anomaly anomaly = Anomaly::lost_write) const {
+        Results results = failed({violated("linearizable", anomaly)});
         for (const history::Event& event : events_) {
             if (event.type == history::EventType::invoke && event.index < blamed_end_) {
                 results.checks.front().evidence.push_back(event.index);
@@ -140,6 +265,14 @@ TEST_F(Outside, WhoWasKilledMeanwhileIsTheNearestToACause) {
               "Lost write: an acknowledged write was missing after n1 and n3 had been killed");
 }
 
+TEST_F(Outside, NoWriteIsCalledMissingUnlessTheCheckFoundThat) {
+    operation("write", 1, seconds(1));
+    fault("kill", {1, 3}, seconds(2), seconds(3));
+    operation("read", 2, seconds(9));
+
+    EXPECT_EQ(told(Anomaly::unwritten_value).find("missing"), std::string::npos);
+}
+
 TEST_F(Outside, WhoAnsweredRightAfterAPauseIsNamed) {
     operation("write", 1, seconds(1));
     fault("pause", {2}, seconds(1), seconds(4));
@@ -154,7 +287,7 @@ TEST_F(Outside, WhatHitAllNodesIsNoCircumstance) {
     fault("partition", {1, 2, 3}, seconds(2), seconds(4));
     operation("read", 2, seconds(4));
 
-    EXPECT_EQ(told(), "Lost write: n2 gave an answer about k1 that does not fit");
+    EXPECT_EQ(told(), "Lost write: the response of n2 for key k1 contradicts other operations");
 }
 
 TEST_F(Outside, WithoutAFaultNearbyNothingIsBlamed) {
@@ -162,7 +295,7 @@ TEST_F(Outside, WithoutAFaultNearbyNothingIsBlamed) {
     operation("write", 1, seconds(60));
     operation("read", 2, seconds(70));
 
-    EXPECT_EQ(told(), "Lost write: n2 gave an answer about k1 that does not fit");
+    EXPECT_EQ(told(), "Lost write: the response of n2 for key k1 contradicts other operations");
 }
 
 TEST_F(Outside, ALeaderThatMissesItsOwnWriteIsNamed) {
@@ -171,7 +304,7 @@ TEST_F(Outside, ALeaderThatMissesItsOwnWriteIsNamed) {
     }
     operation("read", 1, seconds(30));
 
-    EXPECT_EQ(told(), "Lost write: n1 did not return a write that it had acknowledged itself");
+    EXPECT_EQ(told(), "Lost write: n1 missed a write that it had acknowledged itself");
 }
 
 TEST_F(Outside, WhoAnswersAfterAnotherTookOverIsNamed) {
@@ -205,13 +338,13 @@ TEST_F(Outside, ANewLeaderAfterSeveralKillsMayHaveLostTheWrite) {
               "Lost write: an acknowledged write was missing after n1 and n3 had been killed");
 }
 
-TEST_F(Outside, AFollowerThatAnswersReadsItsOwnState) {
+TEST_F(Outside, AFollowerThatAnswersIsNamed) {
     for (int i = 0; i < 30; ++i) {
         operation("write", 3, seconds(i));
     }
     operation("read", 1, seconds(30));
 
-    EXPECT_EQ(told(), "Lost write: n1 answered from its own state, while n3 took the writes");
+    EXPECT_EQ(told(), "Lost write: n1 answered while n3 took the writes");
 }
 
 }  // namespace

@@ -89,10 +89,9 @@ TEST(Trouble, IsAboutTheLogOrAboutWhatTheNodeTakesItselfFor) {
 
 TEST(Divergence, IsTheSnapshotsWhenOneOfTheTwoBeganFromOne) {
     const auto applied = [](Traces traces, std::uint64_t other) {
-        return traces.add(1, TraceApply{1, {1, 1}, {7, 8}})
-            .add(2, TraceApply{2, {1}, {other}})
-            .view()
-            .diverged_behind_a_snapshot();
+        traces.add(1, TraceApply{1, {1, 1}, {7, 8}}).add(2, TraceApply{2, {1}, {other}});
+        const auto found = traces.view().divergence();
+        return found ? std::optional(found->from_snapshot == 2) : std::nullopt;
     };
     const Traces fresh;
     const Traces restored = Traces().add(2, TraceSnapshot{true, 1, 1, 7});
