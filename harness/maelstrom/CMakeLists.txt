@@ -4,10 +4,13 @@ squall_library(
   SOURCES breach.cpp
           envelope.cpp
           errors.cpp
+          exact_json.cpp
           exchange.cpp
           leader_pattern.cpp
           line_splitter.cpp
           messages.cpp
           remarks.cpp
+          service_stores.cpp
+          services.cpp
   DEPS squall_harness squall_checker squall_workloads squall_history
   THIRD_PARTY fmt::fmt nlohmann_json::nlohmann_json)

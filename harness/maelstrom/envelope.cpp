@@ -3,6 +3,8 @@
 #include <fmt/format.h>
 #include <nlohmann/json.hpp>
 
+#include "harness/maelstrom/exact_json.hpp"
+
 namespace squall::harness::maelstrom {
 
 namespace {
@@ -34,6 +36,9 @@ class EnvelopeReader final : public nlohmann::json_sax<nlohmann::json> {
 
     /// A whole object was read, and something stands behind it.
     [[nodiscard]] bool more_follows() const { return more_follows_; }
+
+    /// The parser stopped at a number that is valid JSON but overflows a double.
+    [[nodiscard]] bool overflowed() const { return overflowed_; }
 
     bool null() override { return true; }
 
@@ -108,7 +113,9 @@ class EnvelopeReader final : public nlohmann::json_sax<nlohmann::json> {
 
     bool parse_error(std::size_t position,
                      const std::string& /*last_token*/,
-                     const nlohmann::detail::exception& /*error*/) override {
+                     const nlohmann::detail::exception& error) override {
+        constexpr int number_overflow = 406;
+        overflowed_ = error.id == number_overflow;
         if (is_object_ && depth_ == 0) {
             more_follows_ = true;
             return false;
@@ -139,6 +146,7 @@ class EnvelopeReader final : public nlohmann::json_sax<nlohmann::json> {
     bool body_open_ = false;
     bool scalar_body_ = false;
     bool more_follows_ = false;
+    bool overflowed_ = false;
     std::optional<std::string> src_;
     std::optional<std::string> dest_;
     std::string type_;
@@ -173,6 +181,10 @@ std::size_t end_of_first_object(std::string_view line) {
 std::variant<Envelope, std::string> read_envelope(std::string_view line) {
     EnvelopeReader reader;
     nlohmann::json::sax_parse(line.begin(), line.end(), &reader);
+    if (reader.overflowed()) {
+        reader = EnvelopeReader();
+        nlohmann::json::sax_parse(without_huge_numbers(line), &reader);
+    }
     std::variant<Envelope, std::string> read = reader.result();
     if (auto* envelope = std::get_if<Envelope>(&read)) {
         envelope->size = reader.more_follows() ? end_of_first_object(line) : line.size();

@@ -10,6 +10,7 @@
 
 #include "harness/failure.hpp"
 #include "harness/maelstrom/errors.hpp"
+#include "harness/maelstrom/exact_json.hpp"
 #include "harness/run/transactions.hpp"
 
 namespace squall::harness::maelstrom {
@@ -40,25 +41,24 @@ Json to_json(const Value& value) {
 constexpr int list_depth_max = 16;
 
 /// What a history has no kind for becomes its JSON text: it equals nothing that was written.
-Value from_json(const Json& json, int depth = 0) {
+Value from_json(const nlohmann::json& json, int depth = 0) {
     if (json.is_null()) {
         return {};
     }
     if (json.is_string()) {
         return json.get<std::string>();
     }
-    if (json.is_number_integer() &&
-        !(json.is_number_unsigned() && json.get<std::uint64_t>() > INT64_MAX)) {
+    if (json.is_number_integer()) {
         return json.get<std::int64_t>();
     }
     if (json.is_array() && depth < list_depth_max) {
         Value::List list;
-        for (const Json& element : json) {
+        for (const nlohmann::json& element : json) {
             list.push_back(from_json(element, depth + 1));
         }
         return list;
     }
-    return json.dump(-1, ' ', true, Json::error_handler_t::replace);
+    return dump_exact(json);
 }
 
 /// Keys of the workload are digits; programs for Maelstrom expect its numbers.
@@ -81,7 +81,7 @@ NodeReply unexpected() {
     return reply;
 }
 
-NodeReply read_error(const Json& body, const workloads::Request& request) {
+NodeReply read_error(const nlohmann::json& body, const workloads::Request& request) {
     // Without a code that is a number it is an error of the program's own, and those are
     // indefinite.
     const auto code = body.find("code");
@@ -97,7 +97,7 @@ NodeReply read_error(const Json& body, const workloads::Request& request) {
     return reply;
 }
 
-NodeReply read_leader(const Json& body) {
+NodeReply read_leader(const nlohmann::json& body) {
     const auto leader = body.find("leader");
     const auto term = body.find("term");
     if (leader == body.end() || term == body.end() || !term->is_number_unsigned() ||
@@ -107,6 +107,26 @@ NodeReply read_leader(const Json& body) {
     NodeReply reply;
     reply.value = Value(Value::List{from_json(*leader), from_json(*term)});
     return reply;
+}
+
+/// Returns false if a read of `object` cannot have this result. Sorts the elements of a set.
+bool normalise_read(workloads::Object object, Value& result) {
+    if (object == workloads::Object::value || result.is_null()) {
+        return true;
+    }
+    if (object == workloads::Object::counter) {
+        return result.as_int() != nullptr;
+    }
+    const Value::List* elements = result.as_list();
+    if (elements == nullptr) {
+        return false;
+    }
+    if (object == workloads::Object::set) {
+        Value::List sorted = *elements;
+        std::sort(sorted.begin(), sorted.end());
+        result = std::move(sorted);
+    }
+    return true;
 }
 
 }  // namespace
@@ -165,6 +185,9 @@ std::string request_line(ClientId client,
         if (function == "cas-or-create") {
             body["create_if_not_exists"] = true;
         }
+    } else if (function == "add" || function == "append") {
+        body["key"] = key_of(key);
+        body[object == workloads::Object::counter ? "delta" : "element"] = to_json(value);
     } else if (function == "txn") {
         body["txn"] = to_json(value);
         for (Json& step : body["txn"]) {
@@ -181,12 +204,12 @@ std::string request_line(ClientId client,
 }
 
 NodeReply read_reply(std::string_view line, const workloads::Request& request) {
-    const Json message = Json::parse(line, nullptr, false);
+    const nlohmann::json message = parse_exact(line);
     const auto body = message.is_object() ? message.find("body") : message.end();
     if (body == message.end() || !body->is_object() || !body->contains("type")) {
         return unexpected();
     }
-    const Json& type = (*body)["type"];
+    const nlohmann::json& type = (*body)["type"];
     if (type == "error") {
         return read_error(*body, request);
     }
@@ -203,7 +226,8 @@ NodeReply read_reply(std::string_view line, const workloads::Request& request) {
             return unexpected();
         }
         reply.value = from_json(*value);
-        if (asked == "txn" && !answered_steps(request.value, *reply.value)) {
+        if (asked == "txn" ? !answered_steps(request.value, *reply.value)
+                           : !normalise_read(request.object, *reply.value)) {
             return unexpected();
         }
     } else if (asked == "leader") {

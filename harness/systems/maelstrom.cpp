@@ -19,14 +19,17 @@ class Maelstrom final : public System {
     }
 
     [[nodiscard]] std::span<const std::string_view> workloads() const override {
-        static constexpr std::array<std::string_view, 8> names{"lin-kv",
-                                                               "lin-kv-create",
-                                                               "election",
-                                                               "register",
-                                                               "list-append",
-                                                               "rw-register",
-                                                               "multi-register",
-                                                               "unique-ids"};
+        static constexpr std::array<std::string_view, 11> names{"lin-kv",
+                                                                "lin-kv-create",
+                                                                "election",
+                                                                "register",
+                                                                "append",
+                                                                "set",
+                                                                "counter",
+                                                                "list-append",
+                                                                "rw-register",
+                                                                "multi-register",
+                                                                "unique-ids"};
         return names;
     }
 };

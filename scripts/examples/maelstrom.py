@@ -1,4 +1,4 @@
-"""What the examples share: Maelstrom's protocol on stdin and stdout, lin-kv, and a journal.
+"""What the examples share: Maelstrom's protocol on stdin and stdout, a store, and a journal.
 
 A node is an object with two methods. receive(message) gets every message; turn() is called when no
 more input is waiting, and returns the messages to send and the seconds after which it wants to be
@@ -11,6 +11,10 @@ import sys
 
 CHUNK = 1 << 16
 CHUNKS_A_TURN = 16  # Timers wait for the input that is there, but not for a flood.
+
+FIELDS = {"read": ["key"], "write": ["key", "value"], "cas": ["key", "from", "to"],
+          "append": ["key", "element"], "add": ["key", "element"], "increment": ["key", "delta"]}
+TYPES = ("read", "write", "cas", "append", "add")
 
 
 def canon(value):
@@ -28,10 +32,9 @@ def reply(request, body):
 
 def operation(body):
     """The request as a list, or None when fields are missing."""
-    fields = {"read": ["key"], "write": ["key", "value"], "cas": ["key", "from", "to"]}
-    fields = fields[body["type"]]
-    if all(field in body for field in fields):
-        return [body["type"], *(body[f] for f in fields), bool(body.get("create_if_not_exists"))]
+    kind = "increment" if body["type"] == "add" and "delta" in body else body["type"]
+    if all(field in body for field in FIELDS[kind]):
+        return [kind, *(body[f] for f in FIELDS[kind]), bool(body.get("create_if_not_exists"))]
     return None
 
 
@@ -41,6 +44,13 @@ def execute(store, op):
     if kind == "read":
         found = key in store
         return {"type": "read_ok", "value": store[key]} if found else error(20, "no such key")
+    if kind == "increment":
+        store[key] = store.get(key, 0) + op[2]
+        return {"type": "add_ok"}
+    if kind in ("append", "add"):
+        elements = store.get(key, [])  # Not changed in place: a queued reply may refer to it.
+        store[key] = elements if kind == "add" and op[2] in elements else [*elements, op[2]]
+        return {"type": kind + "_ok"}
     if kind == "cas" and key not in store and not op[-1]:
         return error(20, "no such key")
     if kind == "cas" and key in store and canon(store[key]) != canon(op[2]):

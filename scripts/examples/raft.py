@@ -14,7 +14,7 @@ import random
 import sys
 import time
 
-from maelstrom import Journal, data_dir, error, execute, operation, reply, serve
+from maelstrom import TYPES, Journal, data_dir, error, execute, operation, reply, serve
 from tracing import NOTHING, Trace, chain
 
 BATCH = 200  # Entries in one append_entries at most.
@@ -180,7 +180,7 @@ class Raft:
         kind = request["body"]["type"]
         if kind == "leader" and self.leader:
             return {"type": "leader_ok", "leader": self.leader, "term": self.term}
-        if kind not in ("leader", "read", "write", "cas"):
+        if kind not in ("leader", *TYPES):
             return error(10, "not supported")
         if self.role != "leader" or self.last - self.commit > WINDOW:
             return error(11, f"the leader is {self.leader or 'unknown'}")

@@ -7,7 +7,7 @@ Speaks Maelstrom's lin-kv and echo on stdin and stdout.
 """
 import time
 
-from maelstrom import error, execute, operation, reply, serve
+from maelstrom import TYPES, canon, error, execute, operation, reply, serve
 
 INTERVAL = 0.25  # Seconds between two batches to the replicas: "saves messages".
 
@@ -24,7 +24,7 @@ class StaleStore:
     def mutate(self, op):  # At the primary only.
         result = execute(self.values, op)
         if result["type"] != "error":
-            self.changes.append(["write", op[1], op[-2], False])
+            self.changes.append(["write", op[1], self.values[canon(op[1])], False])
         return result
 
     def receive(self, message):
@@ -41,8 +41,8 @@ class StaleStore:
                 execute(self.values, op)
 
     def on_client(self, request, body):
-        op = operation(body) if body["type"] in ("read", "write", "cas") else None
-        if body["type"] not in ("read", "write", "cas"):
+        op = operation(body) if body["type"] in TYPES else None
+        if body["type"] not in TYPES:
             self.out.append(reply(request, error(10, "not supported")))
         elif op is None:
             self.out.append(reply(request, error(12, "a field is missing")))

@@ -1,12 +1,13 @@
 #!/usr/bin/env python3
 """A store of one node: each node keeps its own data, so it is correct only when it is alone.
 
-Speaks Maelstrom's lin-kv and echo on stdin and stdout. Durable if SQUALL_DATA_DIR is set.
+Speaks Maelstrom's lin-kv and echo, and set, append and counter, on stdin and stdout.
+Durable if SQUALL_DATA_DIR is set.
     scripts/squall run --system maelstrom --bin scripts/examples/store.py --node-count 1
 """
 import os
 
-from maelstrom import Journal, data_dir, error, execute, operation, reply, serve
+from maelstrom import TYPES, Journal, data_dir, error, execute, operation, reply, serve
 
 
 class Store:
@@ -19,7 +20,7 @@ class Store:
         self.result = execute(self.values, op)
 
     def receive(self, request):
-        if request["body"]["type"] not in ("read", "write", "cas"):
+        if request["body"]["type"] not in TYPES:
             self.replies.append(reply(request, error(10, "not supported")))
             return
         op = operation(request["body"])

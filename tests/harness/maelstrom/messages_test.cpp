@@ -4,6 +4,7 @@
 #include <nlohmann/json.hpp>
 
 #include "harness/failure.hpp"
+#include "harness/maelstrom/envelope.hpp"
 #include "harness/maelstrom/errors.hpp"
 
 namespace squall::harness::maelstrom {
@@ -57,7 +58,7 @@ TEST(Messages, RequestsAreMaelstroms) {
     EXPECT_EQ(
         body_of(request_line(0, 1, 7, request("cas-or-create", both)))["create_if_not_exists"],
         true);
-    EXPECT_THROW(static_cast<void>(request_line(0, 1, 7, request("append"))), Failure);
+    EXPECT_THROW(static_cast<void>(request_line(0, 1, 7, request("enqueue"))), Failure);
 }
 
 TEST(Messages, AnswersCarryTheirValues) {
@@ -71,6 +72,53 @@ TEST(Messages, AnswersCarryTheirValues) {
     EXPECT_TRUE(reply_to("cas", {{"type", "cas_ok"}}).applied);
     EXPECT_EQ(reply_to("leader", {{"type", "leader_ok"}, {"leader", "n2"}, {"term", 4}}).value,
               Value(Value::List{std::string("n2"), std::int64_t{4}}));
+}
+
+Value generated_id(const std::string& id) {
+    const std::string line =
+        R"({"src":"n1","dest":"c1","body":{"type":"generate_ok","id":)" + id + "}}";
+    EXPECT_TRUE(std::holds_alternative<Envelope>(read_envelope(line))) << id;
+    return read_reply(line, request("generate")).value.value_or(Value());
+}
+
+TEST(Messages, NumbersKeepAllTheirDigits) {
+    for (const std::string& id : {std::string("55340232221128654849"),
+                                  std::string("18446744073709551615"),
+                                  std::string("-9223372036854775809"),
+                                  std::string("1700000000.1234567891"),
+                                  std::string(R"({"a":[55340232221128654849],"b":"\"1e5"})"),
+                                  std::string(400, '7')}) {
+        EXPECT_EQ(generated_id(id), Value(id));
+    }
+    EXPECT_NE(generated_id("[55340232221128654849]"), generated_id("[55340232221128654850]"));
+    EXPECT_EQ(generated_id("9223372036854775807"), Value(std::int64_t{INT64_MAX}));
+}
+
+TEST(Messages, EqualValuesInOtherSpellingsAreEqual) {
+    EXPECT_EQ(generated_id("1.50"), generated_id("15e-1"));
+    EXPECT_EQ(generated_id(R"({"a":1,"b":2})"), generated_id(R"({"b": 2, "a": 1})"));
+}
+
+TEST(Messages, GrowingObjectsUseAddAppendAndRead) {
+    using workloads::Object;
+    const auto sent = [](const char* function, Object object) {
+        return body_of(request_line(1, 1, 7, {function, "k", std::int64_t{5}, object}));
+    };
+    const auto read = [](Object object, const json& value) {
+        const json message{{"body", {{"type", "read_ok"}, {"value", value}}}};
+        return read_reply(message.dump(), {"read", "k", {}, object});
+    };
+    const Value one(std::int64_t{1});
+    const Value two(std::int64_t{2});
+
+    EXPECT_EQ(sent("add", Object::set),
+              (json{{"type", "add"}, {"msg_id", 7}, {"key", "k"}, {"element", 5}}));
+    EXPECT_EQ(sent("add", Object::counter)["delta"], 5);
+    EXPECT_EQ(sent("append", Object::list)["element"], 5);
+    EXPECT_EQ(read(Object::set, {2, 1}).value, Value(Value::List{one, two}));
+    EXPECT_EQ(read(Object::list, {2, 1}).value, Value(Value::List{two, one}));
+    EXPECT_EQ(read(Object::set, "1,2,").error, unexpected_reply_error);
+    EXPECT_EQ(read(Object::counter, "2").error, unexpected_reply_error);
 }
 
 TEST(Messages, ErrorsMeanWhatMaelstromSays) {

@@ -21,6 +21,7 @@ def squall(directory, *arguments):
 def shortened(text):
     text = re.sub(r"^time_limit = .*\n", "", text, flags=re.MULTILINE)
     text = text.replace("[suite]\n", '[suite]\nexclude = ["process/*"]\n')
+    text = text.replace('bin = "../', f'bin = "{SUITE.resolve().parent}/../')
     # A swarm chooses its own length.
     return re.sub(r"^\[\[matrix\]\]\n(?:.+\n)+",
                   lambda matrix: matrix[0] + "seeds = 1\n" + ("" if "swarm" in matrix[0] else 'time_limit = "5s"\n'),
