@@ -23,10 +23,6 @@ constexpr std::array counterparts{
                 "",
                 "applies to the workload broadcast, which Squall does not have; Raft nodes learn "
                 "of one another from init"},
-    Counterpart{"--availability",
-                true,
-                "",
-                "Squall always judges this, with the checks progress and coverage"},
     Counterpart{"--latency-dist",
                 true,
                 "constant",

@@ -17,6 +17,11 @@ void add_program_options(CLI::App& command, experiment::ProgramOptions& options)
         .add_option(
             "arguments", options.arguments, "After --: arguments for the program given with --bin")
         ->group(program_group);
+    command
+        .add_option("--availability",
+                    options.availability,
+                    "Share of operations that must succeed: total, or a number from 0 to 1")
+        ->group(program_group);
     add_maelstrom_flags(command, options.remarks);
 }
 

@@ -274,6 +274,10 @@ void apply_client_options(const PlanOptions& options, Plan& plan) {
         plan.nodes_from_zero = options.node_count.has_value();
         // One client for each node, but half of the clients at most: the others find the leader.
         plan.pinned_clients = std::min(plan.nodes, plan.concurrency / 2);
+        if (plan.availability > 0) {
+            // A retry on another node would hide a refusal, which Maelstrom counts.
+            plan.pinned_clients = plan.concurrency;
+        }
         plan.leader_by_writes = plan.leader_pattern.empty();
     }
 }

@@ -50,6 +50,23 @@ Duration election_timeout_within_bounds(double seconds) {
     return history::from_seconds(seconds);
 }
 
+double read_availability(const std::string& text) {
+    if (text == "total") {
+        return 1;
+    }
+    double share = -1;
+    const char* end = text.data() + text.size();
+    require(std::from_chars(text.data(), end, share).ptr == end && share >= 0 && share <= 1,
+            fmt::format("--availability: '{}' is neither total nor a number from 0 to 1", text));
+    return share;
+}
+
+void ignore_availability(const ProgramOptions& options) {
+    if (!options.availability.empty()) {
+        remark("squall: --availability: is ignored, because it applies only to --bin programs\n");
+    }
+}
+
 }  // namespace
 
 NodeTiming timing_for(Duration election_timeout) {
@@ -73,6 +90,7 @@ void apply_program_options(const ProgramOptions& options,
                             "--init-timeout, --leader-pattern and arguments after -- work only "
                             "with --system maelstrom, not with {}",
                             system.name()));
+        ignore_availability(options);
         return;
     }
     const bool fresh = plan.program.empty();
@@ -101,6 +119,9 @@ void apply_program_options(const ProgramOptions& options,
                                       : found};
         plan.program.insert(plan.program.end(), options.arguments.begin(), options.arguments.end());
     }
+    if (!options.availability.empty()) {
+        plan.availability = read_availability(options.availability);
+    }
     if (options.latency_ms != 0) {
         plan.latency = history::from_seconds(options.latency_ms / 1000);
     }
@@ -112,6 +133,7 @@ void apply_program_options(const ProgramOptions& options,
 }
 
 void apply_service_options(const ProgramOptions& options, const std::string& file, Plan& plan) {
+    ignore_availability(options);
     require(options.program.empty() && options.arguments.empty(),
             fmt::format("--bin and arguments after -- do not work with a described service; write "
                         "them into node.command of {}",

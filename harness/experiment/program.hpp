@@ -17,6 +17,7 @@ struct ProgramOptions {
     double election_timeout_s = 0;  ///< 0: not given.
     std::optional<double> operation_timeout_s;
     std::optional<double> init_timeout_s;
+    std::string availability;  ///< "total" or a fraction; empty: not given.
     std::string leader_pattern;
     std::string version_command;
     std::vector<std::string> remarks;  ///< On flags that do nothing here, a line each.

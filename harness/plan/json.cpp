@@ -165,6 +165,7 @@ class PlanReader {
     void read_load() {
         fields_.read("workload", plan_.workload);
         fields_.read("consistency_model", plan_.consistency_model);
+        fields_.read_number("availability", plan_.availability, 0, 1);
         fields_.read_unsigned("concurrency", plan_.concurrency, 1, limits::concurrency_max);
         fields_.read_unsigned("pinned_clients", plan_.pinned_clients, 0, limits::concurrency_max);
         fields_.read_number("rate", plan_.rate, 0, limits::rate_max);
@@ -306,6 +307,9 @@ std::string to_json(const Plan& plan) {
     }
     if (!plan.consistency_model.empty()) {
         json["consistency_model"] = plan.consistency_model;
+    }
+    if (plan.availability > 0) {
+        json["availability"] = plan.availability;
     }
     if (plan.repeated_values > 0) {
         json["repeated_values"] = plan.repeated_values;

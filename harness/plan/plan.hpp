@@ -84,6 +84,8 @@ struct Plan {
     /// What the system promises its clients, where that is less than linearizability or strict
     /// serializability; `consistency_models` has the names.
     std::string consistency_model;
+    /// The share of operations that must succeed, as Maelstrom's --availability; 0: any.
+    double availability = 0;
     std::uint32_t nodes = 5;
     /// Nodes are called n0, n1, ... as by Maelstrom, instead of n1, n2, ...: see NodeNames.
     bool nodes_from_zero = false;

@@ -60,6 +60,9 @@ std::string program_flags(const Plan& plan) {
     if (plan.start_bound != usual.start_bound) {
         flags += fmt::format(" --init-timeout {}", history::to_seconds(plan.start_bound));
     }
+    if (plan.availability > 0) {
+        flags += fmt::format(" --availability {}", plan.availability);
+    }
     if (!plan.leader_pattern.empty()) {
         flags += fmt::format(" --leader-pattern {}", as_shell_word(plan.leader_pattern));
     }
