@@ -134,6 +134,10 @@ constexpr std::array check_entries{
                several_ways,
                "While a majority is up and connected, clients are served, except for the time that "
                "elections take."},
+    CheckEntry{"ok-fraction",
+               service,
+               one_way,
+               "The share of successful operations is at least what --availability requires."},
     CheckEntry{"protocol",
                safety,
                several_ways,
@@ -149,11 +153,10 @@ constexpr std::array check_entries{
                several_ways,
                "The data that a node keeps in memory does not grow far beyond the limits that the "
                "node declares."},
-    CheckEntry{
-        "services",
-        coverage,
-        several_ways,
-        "Nodes send requests only to one another, because Squall has no services such as lin-kv."},
+    CheckEntry{"links",
+               coverage,
+               several_ways,
+               "Link faults must take effect, unless the nodes need no messages to each other."},
     CheckEntry{"history",
                coverage,
                several_ways,

@@ -17,6 +17,7 @@ squall_library(
           judge/judge.cpp
           judge/live_judge.cpp
           judge/lock_findings.cpp
+          judge/ok_fraction.cpp
           judge/run_size.cpp
           judge/severity.cpp
           judge/sweep_coverage.cpp

@@ -35,11 +35,8 @@ bool may_duplicate(const Plan& plan) {
 std::vector<Check> node_violations(const Plan& plan,
                                    std::vector<NodeExited> exits,
                                    std::vector<Check> wiring) {
-    const bool excused = std::ranges::find(wiring, services_check, &Check::name) != wiring.end();
     RunRecord record;
-    if (!excused) {
-        record.unplanned_exits = std::move(exits);
-    }
+    record.unplanned_exits = std::move(exits);
     record.wiring_checks = std::move(wiring);
     if (may_duplicate(plan)) {
         std::erase_if(record.wiring_checks,

@@ -14,7 +14,7 @@
 namespace squall::harness {
 
 /// What the nodes did wrong so far, of checks that do not need the history: breaches of the
-/// protocol and crashes. Where a node waits for a service that Squall does not have, it may end.
+/// protocol and crashes.
 [[nodiscard]] std::vector<checker::Check> node_violations(const Plan& plan,
                                                           std::vector<NodeExited> exits,
                                                           std::vector<checker::Check> wiring);

@@ -21,6 +21,7 @@
 #include "harness/judge/early_findings.hpp"
 #include "harness/judge/fault_counts.hpp"
 #include "harness/judge/lock_findings.hpp"
+#include "harness/judge/ok_fraction.hpp"
 #include "harness/judge/workload_checks.hpp"
 #include "harness/node_names.hpp"
 #include "harness/run/early_end.hpp"
@@ -174,7 +175,11 @@ std::vector<Check> audited(const Evidence& evidence) {
 }
 
 std::vector<Check> availability(const Evidence& evidence) {
-    return {availability_check(evidence.record)};
+    std::vector<Check> checks{availability_check(evidence.record)};
+    if (evidence.record.plan.availability > 0) {
+        checks.push_back(ok_fraction_check(evidence.record));
+    }
+    return checks;
 }
 
 /// How many operations the plan asks for before the final phase; 0: as many as there is time for.
@@ -220,9 +225,21 @@ std::string lack_of_writes(const RunRecord& record) {
                : "";
 }
 
+/// The requested classes, without those of links if the nodes need none.
+std::vector<std::string> classes_required(const RunRecord& record) {
+    std::vector<std::string> classes = record.plan.fault_classes;
+    if (std::ranges::count(record.wiring_checks, unused_links_check, &Check::name) > 0) {
+        std::erase_if(classes, [](const std::string& name) {
+            const nemesis::FaultClass* found = nemesis::find_fault_class(name);
+            return found != nullptr && found->needs() == nemesis::Needs::links;
+        });
+    }
+    return classes;
+}
+
 std::vector<Check> coverage(const Evidence& evidence) {
     checker::CoverageRequirements required{
-        .fault_classes = evidence.record.plan.fault_classes,
+        .fault_classes = classes_required(evidence.record),
         .answered_min = answers_wanted_in(evidence),
         .serving = evidence.record.plan.faults_wait,
     };
@@ -359,17 +376,14 @@ void call_nodes_by_name(const NodeNames& names, Check& check) {
     }
 }
 
-/// Whoever waits for what never comes cannot serve, and may give up.
-void excuse_who_asked_for_services(std::vector<Check>& checks) {
-    if (std::ranges::find(checks, services_check, &Check::name) == checks.end()) {
-        return;
-    }
-    for (Check& check : checks) {
-        const bool of_service =
-            check.name == "progress" || check.name == "availability" || check.name == "no-crash";
-        if (of_service && check.verdict == Verdict::invalid) {
-            check.verdict = Verdict::unknown;
-            check.reason += ", but nodes had asked for a service that Squall does not have";
+/// The terminal prints no details of a valid check, but the anomalies that a weak model allowed
+/// qualify the verdict.
+void remark_on_allowed_anomalies(Results& results) {
+    for (const Check& check : results.checks) {
+        if (check.detector == "transactions" && check.verdict == Verdict::valid &&
+            !results.plan.consistency_model.empty()) {
+            results.remarks.insert(
+                results.remarks.end(), check.details.begin(), check.details.end());
         }
     }
 }
@@ -450,7 +464,6 @@ Results judge(const RunRecord& record, const JudgeOptions& options) {
     if (results.ended_at_violation) {
         results.checks.push_back(coverage_of_ended_run(results.checks));
     }
-    excuse_who_asked_for_services(results.checks);
     const NodeNames names(record.plan);
     for (Check& check : results.checks) {
         call_nodes_by_name(names, check);
@@ -469,6 +482,7 @@ Results judge(const RunRecord& record, const JudgeOptions& options) {
     std::ranges::transform(unconfirmed(record.live_findings, results.checks),
                            std::back_inserter(results.remarks),
                            [&](const std::string& remark) { return names.in(remark); });
+    remark_on_allowed_anomalies(results);
     count(pairing.operations, results);
     summarise_faults(record, results);
     results.basis = basis_of(record, results);

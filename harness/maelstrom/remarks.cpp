@@ -1,8 +1,5 @@
 #include "harness/maelstrom/remarks.hpp"
 
-#include <algorithm>
-#include <array>
-
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
@@ -10,29 +7,29 @@
 
 namespace squall::harness::maelstrom {
 
-bool is_service(std::string_view name) {
-    constexpr std::array<std::string_view, 4> services{"lin-kv", "seq-kv", "lww-kv", "lin-tso"};
-    return std::ranges::find(services, name) != services.end();
+namespace {
+
+constexpr const char* unused_links_words =
+    "the nodes need no messages to each other, so link faults are not tested";
+
+bool keeps_state_in_stores(const ProgramHabits& habits) {
+    return habits.store_requests > 0 && habits.store_requests >= habits.successes;
+}
+
+}  // namespace
+
+bool needs_no_links(const ProgramHabits& habits) {
+    return !habits.messages && (!habits.replicated || keeps_state_in_stores(habits));
 }
 
 std::string no_messages_remark() {
     return "no messages between nodes pass through Squall, so links cannot be cut";
 }
 
-std::string service_remark(const std::string& service, const std::string& node) {
-    return fmt::format(
-        "{} sends requests to {}; Squall has no such service, so they stay unanswered",
-        node,
-        service);
-}
-
 std::vector<std::string> remarks(const ProgramHabits& habits, const NodeNames& names) {
     std::vector<std::string> said;
-    for (const auto& [service, node] : habits.services) {
-        said.push_back(service_remark(service, names.name(node)));
-    }
     if (names.nodes() > 1 && !habits.messages) {
-        said.push_back(no_messages_remark());
+        said.push_back(needs_no_links(habits) ? unused_links_words : no_messages_remark());
     }
     if (habits.leaders_unseen) {
         said.emplace_back(
@@ -45,9 +42,11 @@ std::vector<std::string> remarks(const ProgramHabits& habits, const NodeNames& n
             forgetful.push_back(names.name(node));
         }
     }
-    if (!forgetful.empty()) {
+    if (!forgetful.empty() && !keeps_state_in_stores(habits)) {
         said.push_back(
-            fmt::format("SQUALL_DATA_DIR is empty, so killed nodes lose their state ({})",
+            fmt::format("SQUALL_DATA_DIR is empty, so killed nodes lose their state ({}); unlike "
+                        "Maelstrom, Squall kills nodes by default: keep the state there, or use "
+                        "--nemesis partition or --nemesis none",
                         fmt::join(forgetful, ", ")));
     }
     for (const auto& [node, seen] : habits.nodes) {
@@ -60,17 +59,14 @@ std::vector<std::string> remarks(const ProgramHabits& habits, const NodeNames& n
     return said;
 }
 
-std::optional<checker::Check> service_check(const ProgramHabits& habits, const NodeNames& names) {
-    if (habits.services.empty()) {
+std::optional<checker::Check> links_check(const ProgramHabits& habits, const NodeNames& names) {
+    if (names.nodes() == 1 || !needs_no_links(habits)) {
         return std::nullopt;
     }
-    const auto& [service, node] = *habits.services.begin();
-    checker::Check check;
-    check.name = std::string(services_check);
-    check.detector = "protocol";
-    check.verdict = checker::Verdict::unknown;
-    check.reason = service_remark(service, names.name(node));
-    return check;
+    return checker::Check{.name = std::string(unused_links_check),
+                          .detector = "protocol",
+                          .idle = true,
+                          .details = {std::string("not judged: ") + unused_links_words}};
 }
 
 }  // namespace squall::harness::maelstrom

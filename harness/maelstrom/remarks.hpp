@@ -2,19 +2,16 @@
 // terminal, the results and the report. Pure: StdioWiring has the facts.
 #pragma once
 
+#include <cstdint>
 #include <map>
 #include <optional>
 #include <string>
-#include <string_view>
 #include <vector>
 
 #include "checker/check.hpp"
 #include "harness/node_names.hpp"
 
 namespace squall::harness::maelstrom {
-
-/// One of those that Maelstrom offers to nodes, such as `lin-kv`, and that Squall does not have.
-[[nodiscard]] bool is_service(std::string_view name);
 
 /// What was seen of one node.
 struct NodeHabits {
@@ -28,19 +25,24 @@ struct NodeHabits {
 struct ProgramHabits {
     bool leaders_unseen = false;  ///< There is a --leader-pattern, and no line of a log matched it.
     bool messages = false;        ///< Some node sent another one a message.
-    std::map<std::string, history::NodeId> services;  ///< Asked for, and by whom first.
+    bool replicated = true;       ///< The workload cannot be served without shared state.
+    std::uint64_t store_requests = 0;  ///< To the key-value services.
+    std::uint64_t successes = 0;       ///< Operations of clients that were *ok*.
     std::map<history::NodeId, NodeHabits> nodes;
 };
 
+/// Returns whether the nodes serve their clients without peer messages, so that link faults have
+/// nothing to act on. Silence alone does not show that, because nodes may use their own sockets:
+/// the workload must need no shared state, or every operation must have had a request to a store.
+[[nodiscard]] bool needs_no_links(const ProgramHabits& habits);
+
 /// Said as soon as it is noticed, and once more at the end.
 [[nodiscard]] std::string no_messages_remark();
-[[nodiscard]] std::string service_remark(const std::string& service, const std::string& node);
 
 [[nodiscard]] std::vector<std::string> remarks(const ProgramHabits& habits, const NodeNames& names);
 
-/// Nothing where no service was asked for. Else the run is *unknown*: what a program does that
-/// waits for an answer which never comes says nothing about it.
-[[nodiscard]] std::optional<checker::Check> service_check(const ProgramHabits& habits,
-                                                          const NodeNames& names);
+/// Returns the check `unused_links_check` if several nodes need no links, and otherwise nothing.
+[[nodiscard]] std::optional<checker::Check> links_check(const ProgramHabits& habits,
+                                                        const NodeNames& names);
 
 }  // namespace squall::harness::maelstrom

@@ -44,6 +44,7 @@ squall_library(
           socket/socket_wiring.cpp
           socket/status_poller.cpp
           stdio/carried_messages.cpp
+          stdio/service_link.cpp
           stdio/stdio_node.cpp
           stdio/stdio_pipes.cpp
           stdio/stdio_wiring.cpp

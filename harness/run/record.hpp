@@ -24,9 +24,9 @@ struct LagFacts {
     double cpu_steal = 0;              ///< Share of CPU time stolen by the hypervisor, 0 to 1.
 };
 
-/// Name of the wiring check that is *unknown* when nodes waited for somebody whom Squall does not
-/// have. It excuses them from answering and from living on.
-inline constexpr std::string_view services_check = "services";
+/// Name of the wiring check that exists when the nodes need no messages to each other. Link faults
+/// then have nothing to act on, and coverage does not require them.
+inline constexpr std::string_view unused_links_check = "links";
 
 /// What a message and a write may take while nothing is wrong with link or disk, by which bounds on
 /// time are derived.

@@ -15,6 +15,7 @@
 #include "harness/maelstrom/remarks.hpp"
 #include "harness/process/link/link_queue.hpp"
 #include "harness/process/stdio/carried_messages.hpp"
+#include "harness/process/stdio/service_link.hpp"
 #include "harness/process/stdio/stdio_node.hpp"
 
 namespace squall::harness::process {
@@ -48,8 +49,10 @@ class StdioWiring final : public Wiring {
           news_(std::move(news)),
           names_(plan),
           exchange_(names_),
+          services_(io, plan, [this](NodeId to, std::string_view line) { on_response(to, line); }),
           lane_timer_(io),
           look_timer_(io) {
+        habits_.replicated = plan.workload != "unique-ids";
         if (!plan.leader_pattern.empty()) {
             pattern_.emplace(plan.leader_pattern);
         }
@@ -113,6 +116,7 @@ class StdioWiring final : public Wiring {
             case NodeChange::killed:
             case NodeChange::died:
                 changed.ended();
+                services_.node_ended(node);
                 for (const auto& step : exchange_.node_ended(node)) {
                     take(step);
                 }
@@ -155,8 +159,8 @@ class StdioWiring final : public Wiring {
             duplicated += lane.state.counters.duplicated;
         }
         std::vector<checker::Check> found{breaches_.check(duplicated > 0)};
-        if (auto services = maelstrom::service_check(habits_, names_)) {
-            found.push_back(std::move(*services));
+        if (auto links = maelstrom::links_check(habits_, names_)) {
+            found.push_back(std::move(*links));
         }
         return found;
     }
@@ -193,12 +197,6 @@ class StdioWiring final : public Wiring {
             return;
         }
         const auto& envelope = std::get<maelstrom::Envelope>(read);
-        if (maelstrom::is_service(envelope.dest)) {
-            if (habits_.services.emplace(envelope.dest, from).second) {
-                news_.remark(maelstrom::service_remark(envelope.dest, names_.name(from)));
-            }
-            return;
-        }
         if (envelope.size < line.size()) {
             breaches_.add(from, Breach::more_on_a_line, line);
             line = line.substr(0, envelope.size);
@@ -207,20 +205,43 @@ class StdioWiring final : public Wiring {
             breaches_.add(from, Breach::no_such_sender, line);
             return;
         }
-        if (const NodeId to = maelstrom::node_of(envelope.dest, names_); to != 0) {
+        if (maelstrom::is_service(envelope.dest)) {
+            habits_.store_requests += maelstrom::is_store(envelope.dest) ? 1U : 0U;
+            if (!services_.send(from, line)) {
+                breaches_.add(from, Breach::flood, {});
+            }
+        } else if (const NodeId to = maelstrom::node_of(envelope.dest, names_); to != 0) {
             pass_on(from, to, envelope.type, fmt::format("{}\n", line));
         } else if (envelope.dest == maelstrom::init_sender) {
             if (nodes_.at(from).initialised_by(envelope.type, envelope.in_reply_to)) {
                 report_state(from);
             }
         } else {
-            const maelstrom::Exchange::Heard heard = exchange_.heard(envelope, line);
-            if (heard.breach) {
-                breaches_.add(from, *heard.breach, line);
-            }
-            if (heard.step) {
-                take(*heard.step);
-            }
+            tell_client(from, envelope, line);
+        }
+    }
+
+    /// A service responds to the `src` of the request, which may be a client that a node named.
+    void on_response(NodeId caller, std::string_view line) {
+        const auto read = maelstrom::read_envelope(line);
+        const auto* envelope = std::get_if<maelstrom::Envelope>(&read);
+        if (envelope == nullptr || envelope->dest == maelstrom::init_sender) {
+            return;
+        }
+        if (const NodeId to = maelstrom::node_of(envelope->dest, names_); to != 0) {
+            deliver(to, fmt::format("{}\n", line));
+        } else {
+            tell_client(caller, *envelope, line);
+        }
+    }
+
+    void tell_client(NodeId from, const maelstrom::Envelope& envelope, std::string_view line) {
+        const maelstrom::Exchange::Heard heard = exchange_.heard(envelope, line);
+        if (heard.breach) {
+            breaches_.add(from, *heard.breach, line);
+        }
+        if (heard.step) {
+            take(*heard.step);
         }
     }
 
@@ -319,6 +340,7 @@ class StdioWiring final : public Wiring {
             step = exchange_.refused(send->op);
         }
         const auto& done = std::get<maelstrom::Exchange::Done>(step);
+        habits_.successes += done.answer.outcome == history::Outcome::ok ? 1U : 0U;
         news_.answered(done.op, done.answer);
     }
 
@@ -350,8 +372,8 @@ class StdioWiring final : public Wiring {
         }
         const Clock::time_point now = Clock::now();
         served_since_ = served_since_.value_or(now);
-        if (!habits_.messages && !silence_told_ && nodes_.size() > 1 &&
-            now - *served_since_ >= silence_bound) {
+        if (!habits_.messages && !maelstrom::needs_no_links(habits_) && !silence_told_ &&
+            nodes_.size() > 1 && now - *served_since_ >= silence_bound) {
             silence_told_ = true;
             news_.remark(maelstrom::no_messages_remark());
         }
@@ -387,6 +409,7 @@ class StdioWiring final : public Wiring {
     maelstrom::BreachLog breaches_;
     std::map<Link, Lane> lanes_;
     CarriedMessages carried_;
+    ServiceLink services_;
     asio::steady_timer lane_timer_;
     std::optional<Clock::time_point> lane_due_;
     asio::steady_timer look_timer_;

@@ -27,13 +27,14 @@ target_compile_definitions(test_storm PRIVATE SQUALL_PROGRAM="$<TARGET_FILE:squa
 squall_test(
   test_own_program
   LABEL process
-  SOURCES bisect_test.cpp messages_test.cpp own_program_test.cpp
+  SOURCES bisect_test.cpp maelstrom_test.cpp messages_test.cpp own_program_test.cpp
   DEPS squall_harness_cli)
 add_dependencies(test_own_program squall raft-node)
 target_compile_definitions(
   test_own_program
   PRIVATE SQUALL_PROGRAM="$<TARGET_FILE:squall>" RAFT_NODE="$<TARGET_FILE:raft-node>"
-          EXAMPLES="${PROJECT_SOURCE_DIR}/scripts/examples" LAZY_STORE="${CMAKE_CURRENT_SOURCE_DIR}/lazy_store.py")
+          EXAMPLES="${PROJECT_SOURCE_DIR}/scripts/examples" LAZY_STORE="${CMAKE_CURRENT_SOURCE_DIR}/lazy_store.py"
+          LONE_NODE="${CMAKE_CURRENT_SOURCE_DIR}/lone_node.py")
 
 squall_test(
   test_services_run

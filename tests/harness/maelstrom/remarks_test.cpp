@@ -23,7 +23,7 @@ TEST(Remarks, OfAProgramThatDoesAsItShouldThereIsNothingToSay) {
     habits.nodes[2].left_nothing = true;  // And was never killed.
 
     EXPECT_THAT(remarks(habits, 3), IsEmpty());
-    EXPECT_FALSE(service_check(habits, 3));
+    EXPECT_FALSE(links_check(habits, 3));
 }
 
 TEST(Remarks, WithoutMessagesBetweenNodesLinksCannotBeCut) {
@@ -51,7 +51,10 @@ TEST(Remarks, KilledNodesThatLeaveNothingForget) {
     habits.nodes[3] = habits.nodes[1];
 
     EXPECT_THAT(remarks(habits, NodeNames(3, true)),
-                ElementsAre("SQUALL_DATA_DIR is empty, so killed nodes lose their state (n1, n0)"));
+                ElementsAre(::testing::AllOf(
+                    ::testing::StartsWith(
+                        "SQUALL_DATA_DIR is empty, so killed nodes lose their state (n1, n0)"),
+                    ::testing::HasSubstr("--nemesis none"))));
 }
 
 TEST(Remarks, ANodeThatReadsNothingIsNamedWithTheMoment) {
@@ -61,20 +64,21 @@ TEST(Remarks, ANodeThatReadsNothingIsNamedWithTheMoment) {
     EXPECT_THAT(remarks(habits, 3), ElementsAre("n3 has not read its input since 12.1 s"));
 }
 
-TEST(Remarks, AServiceThatSquallDoesNotHaveMakesTheRunUnknown) {
+TEST(Remarks, SilentNodesNeedNoLinksOnlyIfTheirStateIsAccountedFor) {
     ProgramHabits habits = usual();
-    habits.services["lin-kv"] = 2;
+    habits.messages = false;
+    habits.successes = 100;
+    EXPECT_FALSE(links_check(habits, 3)) << "they may replicate over their own sockets";
+    habits.store_requests = 3;
+    EXPECT_FALSE(links_check(habits, 3)) << "they may only have exchanged addresses";
+    habits.store_requests = 100;
+    EXPECT_TRUE(links_check(habits, 3));
 
-    EXPECT_THAT(
-        remarks(habits, 3),
-        ElementsAre(
-            "n2 sends requests to lin-kv; Squall has no such service, so they stay unanswered"));
-    EXPECT_EQ(service_check(habits, 3).value().verdict, checker::Verdict::unknown);
-    for (const char* service : {"lin-kv", "seq-kv", "lww-kv", "lin-tso"}) {
-        EXPECT_TRUE(is_service(service));
-    }
-    EXPECT_FALSE(is_service("n1"));
-    EXPECT_FALSE(is_service("lin-kvs"));
+    habits.store_requests = 0;
+    habits.replicated = false;
+    EXPECT_TRUE(links_check(habits, 3));
+    habits.messages = true;
+    EXPECT_FALSE(links_check(habits, 3));
 }
 
 }  // namespace

@@ -124,17 +124,59 @@ TEST(Judge, ANodeThatEndsIsAFinding) {
     EXPECT_EQ(verdict_of(judge(that_serves_nobody(), {}), "no-crash"), checker::Verdict::invalid);
 }
 
-TEST(Judge, WhoeverWaitedForAServiceThatSquallLacksIsExcused) {
-    RunRecord record = that_serves_nobody();
-    checker::Check asked;
-    asked.name = std::string(services_check);
-    asked.verdict = checker::Verdict::unknown;
-    record.wiring_checks = {asked};
+TEST(Judge, NodesThatNeedNoLinksAreExcusedOnlyFromLinkFaults) {
+    RunRecord record = with_operations(5, 50, 50, history::EventType::ok);
+    record.plan.fault_classes = {"partition", "packet"};
+    EXPECT_EQ(coverage_of(record), checker::Verdict::unknown);
 
-    const Results results = judge(record, {});
+    record.wiring_checks = {{.name = std::string(unused_links_check)}};
+    EXPECT_EQ(coverage_of(record), checker::Verdict::valid);
 
-    EXPECT_EQ(verdict_of(results, "no-crash"), checker::Verdict::unknown);
-    EXPECT_EQ(results.verdict, RunVerdict::unknown);
+    record.plan.fault_classes.emplace_back("kill");
+    EXPECT_EQ(coverage_of(record), checker::Verdict::unknown);
+}
+
+/// Three writes through n1 succeed, and one through n2 ends as given during a fault of `target`.
+checker::Verdict ok_fraction(double required,
+                             history::EventType last,
+                             const char* fault,
+                             NodeId target) {
+    RunRecord record;
+    record.plan.availability = required;
+    const auto add = [&record](history::Event event) {
+        event.index = record.events.size();
+        record.events.push_back(std::move(event));
+    };
+    history::Event begin;
+    begin.type = history::EventType::fault;
+    begin.fault = history::FaultRecord{.id = 1, .name = fault};
+    begin.fault->targets.push_back({target, "follower"});
+    add(begin);
+    for (ClientId client = 1; client <= 4; ++client) {
+        history::Event event;
+        event.type = history::EventType::invoke;
+        event.client = client;
+        event.node = client == 4 ? 2 : 1;
+        event.function = "write";
+        event.key = "k";
+        event.value = std::int64_t{1};
+        add(event);
+        event.type = client == 4 ? last : history::EventType::ok;
+        add(event);
+    }
+    return verdict_of(judge(record, {}), "ok-fraction");
+}
+
+TEST(Judge, AvailabilityIsTheShareOfOkAmongOperationsOfRunningNodes) {
+    using checker::Verdict;
+    using history::EventType;
+
+    EXPECT_EQ(ok_fraction(1, EventType::ok, "partition", 2), Verdict::valid);
+    EXPECT_EQ(ok_fraction(1, EventType::fail, "partition", 2), Verdict::invalid);
+    EXPECT_EQ(ok_fraction(0.76, EventType::info, "pause", 3), Verdict::invalid);
+    EXPECT_EQ(ok_fraction(0.75, EventType::info, "pause", 3), Verdict::valid);
+    EXPECT_EQ(ok_fraction(1, EventType::info, "pause", 2), Verdict::valid);
+    EXPECT_EQ(ok_fraction(0, EventType::fail, "partition", 2), Verdict::valid);
 }
 
 TEST(Judge, NodesHaveTheirNamesInAllThatIsSaid) {

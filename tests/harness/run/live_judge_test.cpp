@@ -273,11 +273,8 @@ TEST(LiveJudgeProperty, FindsWhatTheJudgeOfTheWholeHistoryFinds) {
 }
 
 /// Names of the checks that are violated.
-std::vector<std::string> violated(const Plan& plan, const std::string& how, bool asks_a_service) {
-    std::vector<checker::Check> wiring = {{.name = "protocol", .verdict = Verdict::invalid}};
-    if (asks_a_service) {
-        wiring.push_back({.name = std::string(services_check), .verdict = Verdict::unknown});
-    }
+std::vector<std::string> violated(const Plan& plan, const std::string& how) {
+    const std::vector<checker::Check> wiring = {{.name = "protocol", .verdict = Verdict::invalid}};
     std::vector<std::string> names;
     for (const checker::Check& check :
          node_violations(plan, {{.node = 2, .how = how, .last_words = ""}}, wiring)) {
@@ -289,12 +286,11 @@ std::vector<std::string> violated(const Plan& plan, const std::string& how, bool
 TEST(NodeViolations, AreBreachesAndCrashesThatNobodyExcuses) {
     using Names = std::vector<std::string>;
     const Plan plan;
-    EXPECT_EQ(violated(plan, "signal 6 (Aborted)", false), (Names{"protocol", "no-crash"}));
-    EXPECT_EQ(violated(plan, "signal 9 (Killed)", false), Names{"protocol"});
-    EXPECT_EQ(violated(plan, "signal 6 (Aborted)", true), Names{"protocol"});
+    EXPECT_EQ(violated(plan, "signal 6 (Aborted)"), (Names{"protocol", "no-crash"}));
+    EXPECT_EQ(violated(plan, "signal 9 (Killed)"), Names{"protocol"});
     Plan copies = plan;
     copies.faults.emplace_back().name = "duplicate";
-    EXPECT_EQ(violated(copies, "signal 6 (Aborted)", false), Names{"no-crash"});
+    EXPECT_EQ(violated(copies, "signal 6 (Aborted)"), Names{"no-crash"});
 }
 
 /// The record of a run that a violation ended after four seconds of thirty.

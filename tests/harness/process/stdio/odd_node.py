@@ -156,13 +156,13 @@ def nobody():
 
 
 def asks_a_service():
-    """Passes everything on to lin-kv, as Maelstrom's proxy does, and never hears of it again."""
+    """Passes everything on to lin-kv, as Maelstrom's proxy does, in the name of the client."""
     store = Store()
     for message, body in lines():
         if body["type"] == "init":
             send(message["dest"], message["src"], {"in_reply_to": body["msg_id"], **store.answer(body)})
         else:
-            send(store.name, "lin-kv", body)
+            send(message["src"], "lin-kv", body)
 
 
 def stops_reading():

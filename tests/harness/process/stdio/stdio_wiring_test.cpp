@@ -216,11 +216,12 @@ TEST_F(Stdio, AProgramThatNeverAnswersMakesNoProgress) {
     EXPECT_EQ(check(results, "linearizable").verdict, Verdict::valid);
 }
 
-TEST_F(Stdio, WhoeverAsksForAServiceIsToldThatThereIsNoneAndIsNotConvicted) {
-    const Results results = run(plan_of("asks_a_service"));
-    EXPECT_EQ(results.verdict, RunVerdict::unknown) << ::testing::PrintToString(results.reasons);
-    EXPECT_THAT(results.remarks,
-                Contains(HasSubstr("sends requests to lin-kv; Squall has no such service")));
+TEST_F(Stdio, AServiceRespondsToTheClientThatANodeNames) {
+    Plan plan = plan_of("asks_a_service");
+    plan.latency = 2ms;
+    const Results results = run(plan);
+    EXPECT_EQ(results.verdict, RunVerdict::valid) << ::testing::PrintToString(results.reasons);
+    EXPECT_THAT(results.remarks, ElementsAre(HasSubstr("link faults are not tested")));
 }
 
 TEST_F(Stdio, NodesThatTalkToNobodyAndForgetAreRemarkedOn) {
@@ -229,7 +230,7 @@ TEST_F(Stdio, NodesThatTalkToNobodyAndForgetAreRemarkedOn) {
     const Results results = run(plan);
     EXPECT_THAT(results.remarks,
                 ElementsAre("no messages between nodes pass through Squall, so links cannot be cut",
-                            "SQUALL_DATA_DIR is empty, so killed nodes lose their state (n2)"));
+                            HasSubstr("is empty, so killed nodes lose their state (n2)")));
 }
 
 TEST_F(Stdio, ANodeThatReadsNoMoreIsNamed) {

@@ -1,0 +1,78 @@
+#include "harness/judge/ok_fraction.hpp"
+
+#include <algorithm>
+#include <cstdint>
+#include <map>
+#include <vector>
+
+#include <fmt/format.h>
+
+#include "history/fault_rows.hpp"
+
+namespace squall::harness {
+namespace {
+
+bool met_stopped_node(const history::Event& invocation,
+                      const history::Event& completion,
+                      const std::vector<history::FaultRow>& stops) {
+    // A restarted node gets no requests until it has answered init, which is after its fault.
+    if (completion.error == "connection-refused" || completion.error == "connection-lost") {
+        return true;
+    }
+    return std::ranges::any_of(stops, [&](const history::FaultRow& fault) {
+        return fault.begin <= completion.time &&
+               fault.end.value_or(Time::max()) >= invocation.time &&
+               std::ranges::count(fault.targets, invocation.node, &history::FaultTarget::node) > 0;
+    });
+}
+
+}  // namespace
+
+checker::Check ok_fraction_check(const RunRecord& record) {
+    std::vector<history::FaultRow> stops = history::fault_rows(record.events);
+    std::erase_if(stops, [](const history::FaultRow& fault) {
+        return fault.skipped ||
+               (fault.name != "kill" && fault.name != "pause" && fault.name != "power");
+    });
+    checker::Check check{.name = "ok-fraction", .detector = "availability"};
+    std::uint64_t counted = 0;
+    std::uint64_t succeeded = 0;
+    std::vector<std::uint64_t> first_failure;
+    std::map<ClientId, const history::Event*> open;
+    for (const history::Event& event : record.events) {
+        using history::EventType;
+        if (event.type == EventType::invoke) {
+            open[event.client] = &event;
+        }
+        const bool completes = event.type == EventType::ok || event.type == EventType::fail ||
+                               event.type == EventType::info;
+        const history::Event* invocation = completes ? open[event.client] : nullptr;
+        if (invocation == nullptr || invocation->final_read ||
+            met_stopped_node(*invocation, event, stops)) {
+            continue;
+        }
+        ++counted;
+        if (event.type == EventType::ok) {
+            ++succeeded;
+        } else if (first_failure.empty()) {
+            first_failure = {invocation->index, event.index};
+        }
+    }
+    check.idle = counted == 0;
+    const std::string share = fmt::format("{} of {} operations succeeded", succeeded, counted);
+    const double required = record.plan.availability;
+    if (check.idle || static_cast<double>(succeeded) / static_cast<double>(counted) >= required) {
+        check.details = {share};
+        return check;
+    }
+    check.verdict = checker::Verdict::invalid;
+    check.evidence = first_failure;
+    check.reason = fmt::format("{}, but --availability requires {:g} %", share, 100 * required);
+    if (record.lag.loop_lag_max > record.plan.operation_timeout / 2) {
+        check.verdict = checker::Verdict::unknown;
+        check.reason += "; the machine stalled for long enough to cause timeouts";
+    }
+    return check;
+}
+
+}  // namespace squall::harness

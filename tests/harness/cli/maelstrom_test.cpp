@@ -1,0 +1,72 @@
+// Maelstrom's services, flags and workloads, each with a correct program and a broken twin.
+#include <string>
+
+#include "tests/harness/cli/command.hpp"
+
+namespace squall::harness::cli {
+namespace {
+
+class MaelstromRun : public Command {
+  protected:
+    [[nodiscard]] Outcome run(const std::string& flags) const {
+        return squall("run --seed 1 --time-limit 1 --rate 100 --keys 2 --operation-timeout 10 " +
+                      flags);
+    }
+
+    template <typename... Words>
+    static void expect_exit(int code, const Outcome& outcome, const Words&... words) {
+        expect_refused(code, outcome, words...);
+    }
+};
+
+TEST_F(MaelstromRun, TransactionsHoldOverLinKvAndNotOverWeakServices) {
+    const std::string flags =
+        "-w txn-list-append --node-count 2 --concurrency 2 --faults none --bin " EXAMPLES
+        "/transactor.py -- ";
+
+    expect_exit(0, run(flags + "lin-kv"), "link faults are not tested");
+    expect_exit(1, run(flags + "seq-kv"), "INVALID: transactions");
+    expect_exit(1, run(flags + "lww-kv"), "INVALID: transactions");
+}
+
+TEST_F(MaelstromRun, GrowingObjectsHoldInOneStoreAndNotInStaleReplicas) {
+    for (const std::string workload : {"set", "append", "counter"}) {
+        const std::string flags = "--faults none -w " + workload;
+
+        expect_exit(0, run(flags + " --nodes 1 --bin " EXAMPLES "/store.py"), "VALID");
+        expect_exit(1,
+                    run(flags + " --nodes 3 --bin " EXAMPLES "/stale_store.py"),
+                    "INVALID: linearizable");
+    }
+}
+
+TEST_F(MaelstromRun, AvailabilityCountsRefusalsThatAnotherNodeWouldServe) {
+    const std::string flags =
+        "-w unique-ids --node-count 2 --concurrency 2 --faults none --bin " LONE_NODE;
+
+    expect_exit(0, run(flags + " --availability total"), "--availability 1");
+    expect_exit(0, run(flags + " --availability 0.2 -- refuses"), "VALID");
+    expect_exit(
+        1, run(flags + " --availability total --out run -- refuses"), "INVALID: ok-fraction");
+    expect_exit(1, squall("run --plan run/plan.json"), "INVALID: ok-fraction");
+    for (const char* wrong : {"most", "1.5", "nan"}) {
+        expect_usage_error(run(flags + " --availability " + wrong), "--availability", "total");
+    }
+}
+
+TEST_F(MaelstromRun, AWeakModelShowsTheAnomaliesThatItAllowed) {
+    const std::string flags = "-w txn-rw-register --nodes 1 --faults none --bin " LONE_NODE;
+
+    expect_exit(
+        0, run(flags + " --consistency-models read-uncommitted"), "allowed by read-uncommitted");
+    expect_exit(1, run(flags + " --out run"), "Transactions violate the consistency model strict");
+
+    // `system check` leaves such a directory.
+    fs::create_directories(directory_ + "/trial/nodes");
+    expect_exit(0, squall("triage trial run"), "trial is skipped", "1 x  transactions");
+    EXPECT_NE(squall("triage trial").code, 0);
+    EXPECT_NE(squall("triage missing run").code, 0);
+}
+
+}  // namespace
+}  // namespace squall::harness::cli
