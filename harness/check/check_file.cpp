@@ -163,6 +163,21 @@ void take_over(checker::Check check,
     checked.details = std::move(check.details);
 }
 
+/// A run's directory also has the history of its audit.
+void add_audit_violation(const Plan& plan, const std::string& directory, CheckedFile& checked) {
+    try {
+        std::optional<checker::Check> audit = check_audit(plan, directory);
+        if (audit && audit->verdict == checker::Verdict::invalid) {
+            checked.verdict = audit->verdict;
+            checked.check = audit->name;
+            checked.reason = audit->name + ": " + audit->reason;
+            checked.details = std::move(audit->details);
+        }
+    } catch (const std::exception& error) {
+        checked.error = error.what();
+    }
+}
+
 std::string no_model(const formats::Imported& imported, const std::string& name) {
     std::vector<std::string> functions;
     for (std::uint32_t id = 0; id < imported.history.functions.size(); ++id) {
@@ -300,15 +315,17 @@ CheckedFile check_file(const std::string& path,
     checked.format = formats::to_string(imported.format);
     if (imported.transactions) {
         check_transactions(*imported.transactions, options, progress, checked);
-        return checked;
-    }
-    if (options.consistency || options.sessions) {
+    } else if (options.consistency || options.sessions) {
         check_registers(imported, options, progress, checked);
-        return checked;
+    } else {
+        const Clock::time_point judging = Clock::now();
+        check_operations(imported, options, progress, checked);
+        checked.check_ms = milliseconds_since(judging);
     }
-    const Clock::time_point judging = Clock::now();
-    check_operations(imported, options, progress, checked);
-    checked.check_ms = milliseconds_since(judging);
+    if (run && checked.file != path && checked.error.empty() &&
+        checked.verdict != checker::Verdict::invalid) {
+        add_audit_violation(*run, path, checked);
+    }
     return checked;
 }
 

@@ -6,6 +6,9 @@
 #include <utility>
 #include <vector>
 
+#include "harness/experiment/read_files.hpp"
+#include "harness/judge/audit_checks.hpp"
+#include "harness/node_names.hpp"
 #include "history/jsonl.hpp"
 
 namespace squall::harness::check {
@@ -50,6 +53,25 @@ checker::Check check_workload(const WorkloadJudge& judge,
          std::ranges::count(operations, history::Outcome::ok, &history::Operation::outcome) == 0)) {
         worst.verdict = checker::Verdict::unknown;
         worst.reason = "no operation returned anything that this check uses";
+    }
+    return worst;
+}
+
+std::optional<checker::Check> check_audit(const Plan& plan, const std::string& directory) {
+    const std::string file = directory + "/audit.jsonl";
+    if (std::error_code ignored; !plan.audit || !std::filesystem::exists(file, ignored)) {
+        return std::nullopt;
+    }
+    RunRecord record;
+    record.plan = plan;
+    record.events = experiment::read_history(directory + "/history.jsonl");
+    record.audit_events = experiment::read_history(file);
+    std::vector<checker::Check> checks = judge_audit(record, {}, true).checks;
+    checker::Check worst = *std::ranges::max_element(checks, {}, &checker::Check::verdict);
+    const NodeNames names(plan);
+    worst.reason = names.in(std::move(worst.reason));
+    for (std::string& detail : worst.details) {
+        detail = names.in(std::move(detail));
     }
     return worst;
 }

@@ -19,4 +19,9 @@ namespace squall::harness::check {
                                             const history::formats::Imported& imported,
                                             const std::string& file);
 
+/// Returns the worst check of the audit in a run's directory, or nothing if the run has none.
+/// Throws UsageError if its history cannot be read.
+[[nodiscard]] std::optional<checker::Check> check_audit(const Plan& plan,
+                                                        const std::string& directory);
+
 }  // namespace squall::harness::check

@@ -54,8 +54,7 @@ Exchange::Said Exchange::said_by(const Envelope& envelope) {
 }
 
 Exchange::Asked& Exchange::request_of(const Open& open) {
-    const auto client = static_cast<std::size_t>(open.attempts.invocation().client);
-    return asked_.at(client).at(open.msg_id - 1);
+    return asked_.at(open.attempts.invocation().client).at(open.msg_id - 1);
 }
 
 Exchange::Heard Exchange::heard(const Envelope& envelope, std::string_view line) {
@@ -63,7 +62,7 @@ Exchange::Heard Exchange::heard(const Envelope& envelope, std::string_view line)
     if (!client || !knows(*client)) {
         return {.step = {}, .breach = Breach::no_such_receiver};
     }
-    std::vector<Asked>& requests = asked_[static_cast<std::size_t>(*client)];
+    std::vector<Asked>& requests = asked_.at(*client);
     const std::uint64_t id = envelope.in_reply_to.value_or(0);
     if (id == 0 || id > requests.size()) {
         return {.step = {}, .breach = Breach::reply_to_nobody};
@@ -97,7 +96,7 @@ Exchange::Heard Exchange::heard(const Envelope& envelope, std::string_view line)
 }
 
 bool Exchange::knows(ClientId client) const {
-    return client >= 0 && static_cast<std::size_t>(client) < asked_.size();
+    return asked_.contains(client);
 }
 
 Exchange::Step Exchange::take(OpId op, const Attempts::Step& step) {
@@ -108,10 +107,7 @@ Exchange::Step Exchange::take(OpId op, const Attempts::Step& step) {
         return done;
     }
     const Invocation& invocation = open.attempts.invocation();
-    const auto client = static_cast<std::size_t>(invocation.client);
-    if (client >= asked_.size()) {
-        asked_.resize(client + 1);
-    }
+    const ClientId client = invocation.client;
     asked_[client].push_back(
         {.op = op, .mutation = workloads::is_mutation(invocation.request.function)});
     open.msg_id = asked_[client].size();

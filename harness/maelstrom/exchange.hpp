@@ -55,7 +55,7 @@ class Exchange {
 
     [[nodiscard]] Heard heard(const Envelope& envelope, std::string_view line);
 
-    /// Has that client asked anything yet, or one that came later?
+    /// Has that client asked anything yet?
     [[nodiscard]] bool knows(ClientId client) const;
 
   private:
@@ -82,7 +82,7 @@ class Exchange {
     NodeNames names_;
     std::unordered_map<OpId, Open> open_;
     /// Every request of the run, by client; its id is its place, from 1.
-    std::vector<std::vector<Asked>> asked_;
+    std::unordered_map<ClientId, std::vector<Asked>> asked_;
 };
 
 }  // namespace squall::harness::maelstrom

@@ -4,8 +4,8 @@
 
 #include <nlohmann/json.hpp>
 
-#include "history/visible_text.hpp"
 #include "history/text_input.hpp"
+#include "history/visible_text.hpp"
 
 namespace squall::harness::services {
 

@@ -39,11 +39,12 @@ target_compile_definitions(
 squall_test(
   test_services_run
   LABEL process
-  SOURCES environment_test.cpp service_test.cpp
+  SOURCES audit_test.cpp environment_test.cpp service_test.cpp
   DEPS squall_harness_cli)
 add_dependencies(test_services_run squall)
 target_compile_definitions(
   test_services_run PRIVATE SQUALL_PROGRAM="$<TARGET_FILE:squall>" HTTP_STORE="${CMAKE_CURRENT_SOURCE_DIR}/http_store.py"
+                            RAFT_SERVICE="${CMAKE_CURRENT_SOURCE_DIR}/raft_service"
                             LOCK_STORE="${CMAKE_CURRENT_SOURCE_DIR}/lock_store.py"
                             JOINING_STORE="${CMAKE_CURRENT_SOURCE_DIR}/joining_store.py"
                             REDIS_STORE="${CMAKE_CURRENT_SOURCE_DIR}/redis_store.py"

@@ -1,9 +1,11 @@
 #!/usr/bin/env python3
-"""GET and SET as Redis has them, in the memory of one process: redis_store.py HOST PORT."""
+"""GET, SET, APPEND and INCRBY as Redis has them, in the memory of one process: redis_store.py HOST PORT."""
 import socketserver
 import sys
+import threading
 
 values = {}
+lock = threading.Lock()
 
 
 class Store(socketserver.StreamRequestHandler):
@@ -16,6 +18,11 @@ class Store(socketserver.StreamRequestHandler):
             if words[0] == b"SET":
                 values[words[1]] = words[2]
                 self.wfile.write(b"+OK\r\n")
+            elif words[0] in (b"APPEND", b"INCRBY"):
+                with lock:
+                    old = values.get(words[1], b"")
+                    values[words[1]] = old + words[2] if words[0] == b"APPEND" else b"%d" % (int(old or 0) + int(words[2]))
+                self.wfile.write(b":1\r\n")
             elif words[1] in values:
                 value = values[words[1]]
                 self.wfile.write(b"$%d\r\n%s\r\n" % (len(value), value))

@@ -2,11 +2,14 @@ squall_test(
   test_harness_run
   LABEL unit
   SOURCES attempts_test.cpp
+          audit_test.cpp
           availability_bound_test.cpp availability_test.cpp
           clients_test.cpp
           duplicated_messages_test.cpp
           duration_text_test.cpp
+          element_fates_test.cpp
           fake_cluster.cpp
+          fault_pacer_test.cpp
           fault_retries_test.cpp
           faults_test.cpp
           judge_test.cpp

@@ -1,7 +1,7 @@
 squall_test(test_services LABEL unit SOURCES
             answers_test.cpp
             client_program_test.cpp
-            creating_test.cpp
+            collections_test.cpp creating_test.cpp
             description_test.cpp
             guarded_transaction_test.cpp
             locks_test.cpp

@@ -1,0 +1,346 @@
+// Whole runs with an audit against a model of a replicated store, in virtual time. Each defect has
+// a correct twin.
+#include <algorithm>
+#include <chrono>
+#include <map>
+
+#include <gtest/gtest.h>
+
+#include "harness/judge/judge.hpp"
+#include "harness/judge/trial_verdict.hpp"
+#include "harness/run/run.hpp"
+
+namespace squall::harness {
+namespace {
+
+using namespace std::chrono_literals;
+
+struct StoreTraits {
+    Offers offers{.keys = true};
+    bool tells_roles = true;
+    bool forwards = true;  ///< Otherwise only the leader serves.
+    bool fails_over = true;
+    NodeId forgetful = 0;  ///< It skips every 50th write-once key.
+    bool all_forget = false;
+    Duration lag{};                    ///< Of followers.
+    Time writes_end = Time::max();     ///< From then on writes are refused...
+    Time writes_resume = Time::max();  ///< ...until then.
+    NodeId no_local_reads = 0;
+};
+
+/// Applies each operation at once, a millisecond before its response.
+class ModelStore {
+  public:
+    ModelStore(const Plan& plan, const StoreTraits& traits) : traits_(traits), run_(plan) {
+        record_.plan = plan;
+    }
+
+    RunRecord play() {
+        feed(Wake{});
+        for (Time poll{}; !finished_;) {
+            const Time wake = std::max(now_, run_.next_wake().value_or(Time::max()));
+            const Time input = queue_.empty() ? Time::max() : queue_.begin()->first;
+            now_ = std::min({poll, wake, input});
+            if (now_ == poll) {
+                observe();
+                poll += 100ms;
+            } else if (now_ == input) {
+                feed(queue_.extract(queue_.begin()).mapped());
+            } else {
+                feed(Wake{});
+            }
+        }
+        EXPECT_TRUE(paused_.empty());
+        record_.realised = run_.realised();
+        record_.replicas = run_.replicas();
+        record_.leader_changes = run_.leader_changes();
+        return record_;
+    }
+
+  private:
+    struct Stored {
+        history::Value value;
+        Time since{};
+        std::uint64_t ordinal = 0;
+    };
+
+    [[nodiscard]] bool is_paused(NodeId node) const {
+        return std::ranges::any_of(paused_, [node](const auto& fault) {
+            return std::ranges::count(fault.second, node) > 0;
+        });
+    }
+
+    void observe() {
+        const NodeId nodes = record_.plan.nodes;
+        if (is_paused(leader_) && traits_.fails_over) {
+            leader_ = leader_ % nodes + 1;
+            ++term_;
+        }
+        for (NodeId node = 1; node <= nodes; ++node) {
+            Observed seen{.node = node, .up = !is_paused(node), .role = "unknown"};
+            seen.offers = traits_.offers;
+            if (traits_.tells_roles && seen.up) {
+                seen.role = node == leader_ ? "leader" : "follower";
+                seen.term = term_;
+            }
+            feed(seen);
+        }
+    }
+
+    void feed(const Input& input) {
+        for (const RunAction& action : run_.on(now_, input)) {
+            if (const auto* record = std::get_if<Record>(&action)) {
+                (record->audit ? record_.audit_events : record_.events).push_back(record->event);
+            } else if (const auto* invoke = std::get_if<Invoke>(&action)) {
+                serve(invoke->invocation);
+            } else if (const auto* inject = std::get_if<Inject>(&action)) {
+                paused_[inject->id] = inject->fault.targets;
+                queue_.emplace(now_, FaultBegun{inject->id});
+            } else if (const auto* heal = std::get_if<Heal>(&action)) {
+                paused_.erase(heal->id);
+                queue_.emplace(now_, FaultEnded{heal->id, {{"nodes_paused", 1}}});
+            }
+            finished_ = finished_ || std::holds_alternative<Finish>(action);
+        }
+    }
+
+    [[nodiscard]] history::Value value_at(NodeId node, const std::string& key) const {
+        const auto found = keys_.find(key);
+        if (found == keys_.end()) {
+            return {};
+        }
+        const bool forgot = (traits_.all_forget || node == traits_.forgetful) &&
+                            key.starts_with("once") && found->second.ordinal % 50 == 0;
+        const bool behind = node != leader_ && now_ < found->second.since + traits_.lag;
+        return forgot || behind ? history::Value() : found->second.value;
+    }
+
+    void serve(const Invocation& invocation) {
+        const workloads::Request& request = invocation.request;
+        const bool local = request.function == "local-read" || request.function == "digest";
+        const NodeId node =
+            local || traits_.forwards || invocation.pinned ? invocation.node : leader_;
+        if (is_paused(node) || (local ? node == traits_.no_local_reads : is_paused(leader_))) {
+            return;
+        }
+        Answer answer{.outcome = history::Outcome::ok, .node = node};
+        const bool read_only = now_ >= traits_.writes_end && now_ < traits_.writes_resume;
+        if (request.function == "digest") {
+            answer.value = std::ranges::count_if(
+                keys_, [&](const auto& entry) { return !value_at(node, entry.first).is_null(); });
+        } else if (local) {
+            answer.value = value_at(node, request.key);
+        } else if ((!traits_.forwards && node != leader_) || request.function == "cas" ||
+                   (read_only && request.function == "write")) {
+            answer.outcome = history::Outcome::fail;
+            answer.error = "not-leader";
+        } else if (request.function == "read") {
+            answer.value = value_at(leader_, request.key);
+        } else {
+            keys_[request.key] = {request.value, now_, keys_.size()};
+        }
+        queue_.emplace(now_ + 1ms, Replied{invocation.op, answer});
+    }
+
+    StoreTraits traits_;
+    Run run_;
+    RunRecord record_;
+    std::multimap<Time, Input> queue_;
+    std::map<std::string, Stored> keys_;
+    std::map<FaultId, std::vector<NodeId>> paused_;
+    NodeId leader_ = 1;
+    std::uint64_t term_ = 1;
+    Time now_{};
+    bool finished_ = false;
+};
+
+/// Its only fault pauses n2, so that n1 leads until the audit.
+Plan audited_plan() {
+    Plan plan;
+    plan.seed = 1;
+    plan.program = {"store"};
+    plan.service = "described";
+    plan.time_limit = 10s;
+    plan.rate = 40;
+    plan.audit = true;
+    plan.write_once_rate = 20;
+    plan.faults = {
+        {.id = 1, .name = "pause", .shape = "one", .at = 2s, .duration = 1s, .nodes = {2}}};
+    plan.fault_classes = {"pause"};
+    return plan;
+}
+
+Results audited_run(const StoreTraits& traits, const Plan& plan = audited_plan()) {
+    return judge(ModelStore(plan, traits).play(), {});
+}
+
+const checker::Check& audit_check(const Results& results, const std::string& name) {
+    return *std::ranges::find(results.checks, name, &checker::Check::name);
+}
+
+struct ComparisonCase {
+    StoreTraits traits;
+    ReplicaMethod method;
+};
+
+const std::vector<ComparisonCase> comparison_cases{
+    {{.offers = {.keys = true, .local_reads = true}}, ReplicaMethod::local_reads},
+    {{.offers = {.keys = true, .digests = true}}, ReplicaMethod::digests},
+    {{}, ReplicaMethod::leaders},
+    {{.tells_roles = false, .forwards = false}, ReplicaMethod::leaders},
+};
+
+TEST(Audit, CorrectStoreIsValidAndAllReplicasAreCompared) {
+    for (const auto& [traits, method] : comparison_cases) {
+        const Results results = audited_run(traits);
+
+        EXPECT_EQ(results.reasons, std::vector<std::string>{});
+        EXPECT_EQ(results.basis->replica_method, method);
+        EXPECT_EQ(results.basis->replicas, (std::vector<NodeId>{1, 2, 3, 4, 5}));
+        EXPECT_GT(results.basis->writes_acknowledged, 200U);
+        EXPECT_EQ(results.basis->writes_verified, results.basis->writes_acknowledged);
+        EXPECT_EQ(results.basis->leader_changes.value_or(0), 0U);
+        EXPECT_EQ(results.faults.size(), 1U);
+    }
+}
+
+TEST(Audit, FollowerThatSkipsWritesIsDetectedByEveryMethod) {
+    for (auto [traits, method] : comparison_cases) {
+        for (traits.forgetful = 2; traits.forgetful <= 5; ++traits.forgetful) {
+            const Results results = audited_run(traits);
+
+            const checker::Check& check = audit_check(results, "replicas");
+            EXPECT_EQ(check.verdict, checker::Verdict::invalid) << name_of(method);
+            EXPECT_EQ(check.node, method == ReplicaMethod::digests ? 0 : traits.forgetful);
+        }
+    }
+}
+
+TEST(Audit, UnknownLeadersAreNotClaimedAsCompared) {
+    StoreTraits traits{.tells_roles = false};
+    const Results correct = audited_run(traits);
+    traits.forgetful = 3;
+
+    EXPECT_EQ(correct.verdict, RunVerdict::valid);
+    EXPECT_EQ(correct.basis->replica_method, ReplicaMethod::pauses);
+    EXPECT_EQ(correct.basis->leader_changes, std::nullopt);
+    EXPECT_EQ(audited_run(traits).verdict, RunVerdict::invalid);
+}
+
+TEST(Audit, StoreWithoutFailoverIsValidButNotCompared) {
+    const Results results = audited_run({.fails_over = false});
+
+    EXPECT_EQ(results.verdict, RunVerdict::valid);
+    EXPECT_TRUE(audit_check(results, "replicas").idle);
+}
+
+TEST(Audit, RunWithoutFaultsPausesNoNode) {
+    Plan plan = audited_plan();
+    plan.faults.clear();
+    plan.fault_classes.clear();
+
+    const RunRecord record = ModelStore(plan, {}).play();
+
+    EXPECT_TRUE(std::ranges::none_of(record.events,
+                                     [](const auto& event) { return event.fault.has_value(); }));
+}
+
+TEST(Audit, ReplicasMayLagUntilTheRecoveryBound) {
+    for (const Offers offers : {Offers{true, true, false}, Offers{true, false, true}}) {
+        EXPECT_EQ(audited_run({.offers = offers, .lag = 9s}).verdict, RunVerdict::valid);
+        EXPECT_EQ(audited_run({.offers = offers, .lag = 60s}).verdict, RunVerdict::invalid);
+    }
+}
+
+TEST(Audit, ReplicaThatServesNoLocalReadIsUnknown) {
+    const Results results = audited_run({.offers = {true, true, false}, .no_local_reads = 4});
+
+    EXPECT_EQ(results.verdict, RunVerdict::unknown);
+    EXPECT_EQ(results.basis->replicas, (std::vector<NodeId>{1, 2, 3, 5}));
+}
+
+TEST(Audit, WritesLostOnAllNodesAreDetectedUnderEveryModel) {
+    for (const char* model : {"", "sequential"}) {
+        Plan plan = audited_plan();
+        plan.consistency_model = model;
+
+        const Results results = audited_run({.all_forget = true}, plan);
+
+        const checker::Check& check = audit_check(results, "durability");
+        EXPECT_EQ(check.anomaly, checker::Anomaly::lost_write);
+        EXPECT_NE(check.details.at(0).find(" was lost between "), std::string::npos);
+        EXPECT_EQ(results.basis->writes_verified + check.details.size(),
+                  results.basis->writes_acknowledged);
+        EXPECT_EQ(audit_check(audited_run({}, plan), "durability").verdict,
+                  checker::Verdict::valid);
+    }
+}
+
+TEST(Audit, RecoveryRequiresAWrite) {
+    for (const double rate : {20, 0}) {
+        Plan plan = audited_plan();
+        plan.write_once_rate = rate;
+
+        const Results never = audited_run({.writes_end = 5s}, plan);
+
+        EXPECT_EQ(never.verdict, RunVerdict::invalid);
+        EXPECT_EQ(audit_check(never, "progress").anomaly, checker::Anomaly::no_write_served);
+        EXPECT_EQ(audited_run({.writes_end = 5s, .writes_resume = 18s}, plan).verdict,
+                  RunVerdict::valid);
+        EXPECT_EQ(audited_run({.writes_end = 0s}, plan).verdict, RunVerdict::unknown);
+    }
+}
+
+TEST(Audit, StoredPlanWithoutAuditAsksForNothingMore) {
+    Plan plan = audited_plan();
+    plan.audit = false;
+    plan.write_once_rate = 0;
+
+    const RunRecord record = ModelStore(plan, {.writes_end = 5s}).play();
+
+    EXPECT_TRUE(record.audit_events.empty());
+    EXPECT_EQ(record.realised.faults.at(0).at, 2s);
+    EXPECT_EQ(judge(record, {}).verdict, RunVerdict::valid);
+}
+
+TEST(WaitingFaults, FaultBeginsOnlyAfterAWriteAndKeepsItsDuration) {
+    Plan plan = audited_plan();
+    plan.faults_wait = true;
+
+    const RunRecord record = ModelStore(plan, {.writes_end = 1500ms, .writes_resume = 3s}).play();
+
+    const nemesis::PlannedFault& fault = record.realised.faults.at(0);
+    EXPECT_GT(fault.at, 3s);
+    EXPECT_LT(fault.at, 3500ms);
+    EXPECT_EQ(fault.duration, 1s);
+    EXPECT_FALSE(record.realised.faults_wait);
+    EXPECT_EQ(judge(record, {}).verdict, RunVerdict::valid);
+}
+
+TEST(WaitingFaults, ClassThatHitNoServingClusterIsUnknown) {
+    Plan plan = audited_plan();
+    plan.faults_wait = true;
+
+    const RunRecord record = ModelStore(plan, {.writes_end = 1500ms, .writes_resume = 7s}).play();
+    const Results results = judge(record, {});
+
+    EXPECT_EQ(record.realised.faults.at(0).at, 2s + plan.time_limit / 4);
+    EXPECT_EQ(results.reasons,
+              std::vector<std::string>{"coverage: no pause hit a cluster that was serving writes"});
+    EXPECT_TRUE(effective_classes(results).empty());
+    EXPECT_EQ(results.basis->serving.with_writes, 5U);
+}
+
+TEST(WaitingFaults, RetryAfterASilentRunDoesNotEarnAVerdict) {
+    Plan plan = audited_plan();
+    plan.faults_wait = plan.retry_faults = true;
+
+    const Results results = audited_run({.writes_end = 500ms, .writes_resume = 10500ms}, plan);
+
+    EXPECT_EQ(results.reasons,
+              std::vector<std::string>{"coverage: writes succeeded in only 1 of 10 seconds"});
+    EXPECT_TRUE(effective_classes(results).empty());
+}
+
+}  // namespace
+}  // namespace squall::harness
