@@ -22,12 +22,15 @@ squall_library(
           taken_twice.cpp
           unique_ids.cpp
           watches.cpp
+          explain/abridged.cpp
           explain/brute_force.cpp
           explain/collection.cpp
           explain/counterexample.cpp
           explain/explain.cpp
+          explain/outnumbered.cpp
           explain/partial_linearization.cpp
           explain/removal.cpp
+          explain/sums.cpp
           models/append_list.cpp
           models/cas_register.cpp
           models/cell.cpp

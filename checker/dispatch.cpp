@@ -11,6 +11,7 @@
 #include <fmt/format.h>
 
 #include "checker/earliest.hpp"
+#include "checker/explain/abridged.hpp"
 #include "checker/explain/explain.hpp"
 
 namespace squall::checker {
@@ -46,8 +47,10 @@ std::optional<std::string> rejected(const CompactHistory& history, const Model& 
         }
         const Operation operation = history.expand(id);
         if (const auto problem = model.reject(operation)) {
-            return fmt::format(
-                "{} does not fit model {}: {}", name_of(operation), model.name(), *problem);
+            return fmt::format("{} does not fit model {}: {}",
+                               name_of(operation),
+                               model.name(),
+                               abridged_text(*problem));
         }
     }
     return std::nullopt;

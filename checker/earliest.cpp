@@ -35,6 +35,8 @@ class EngineJudge {
             return entry.quick && entry.name == convicted_by;
         });
         const bool too_many = quickly && problem.part.operations.size() > searched_to_explain;
+        // Not every engine counts the steps in which it reads its input.
+        std::uint64_t reading = problem.part.operations.size();
         EngineResult result;
         for (const EngineEntry& entry : engines()) {
             const bool asked =
@@ -43,7 +45,8 @@ class EngineJudge {
                 continue;
             }
             result = entry.judge(problem, left_);
-            left_.steps -= std::min(left_.steps, result.spent.steps);
+            left_.steps -=
+                std::min(left_.steps, std::max(result.spent.steps, std::exchange(reading, 0)));
             if (result.verdict && result.verdict != Verdict::unknown) {
                 break;
             }
@@ -102,9 +105,9 @@ std::optional<Counterexample> explain_violation(const BadKey& key,
                                                 const Violation& violation,
                                                 const ExplainOptions& options) {
     EngineJudge judge(options, part_to_explain);
-    return find_counterexample(key.problem, violation, [&](const KeyProblem& smaller) {
-        return judge(smaller, key.engine);
-    });
+    const auto again = [&](const KeyProblem& smaller) { return judge(smaller, key.engine); };
+    return find_counterexample(
+        key.problem, violation, again, options.budget.steps / part_to_explain);
 }
 
 }  // namespace squall::checker

@@ -72,12 +72,17 @@ Check linearizability_check(const CompactHistory& history,
     }
     Counterexample& example = *result.counterexample;
     check.anomaly = example.anomaly;
-    for (const Operation& operation : example.core) {
+    for (const std::size_t place : example.listed) {
+        const Operation& operation = example.core[place];
         check.details.push_back(line_of(operation));
         check.evidence.push_back(operation.invoked);
         if (operation.completed != never) {
             check.evidence.push_back(operation.completed);
         }
+    }
+    if (const std::size_t others = example.core.size() - example.listed.size(); others > 0) {
+        check.details.push_back(
+            fmt::format("{} more operations take part and are not listed", others));
     }
     if (!example.linearization.steps.empty() || !example.linearization.blocked.empty()) {
         const std::vector<std::string> words = words_of(example.linearization);

@@ -183,6 +183,8 @@ class QueueEngine {
                     element.put.id, behind[i]->put.id, behind[i]->taken.id};
                 if (element.taken.certain()) {
                     conflict.push_back(element.taken.id);
+                } else if (!unknown_.empty()) {
+                    conflict = missing_by(behind[i]->taken.completed, behind);
                 }
                 invalid(std::move(conflict));
                 return;
@@ -190,7 +192,9 @@ class QueueEngine {
         }
         if (const Standing* wrong = empty_while(filled())) {
             if (unknown_.empty()) {
-                invalid({wrong->id});
+                invalid(with_content(*wrong));
+            } else if (const Standing* in_any_order = empty_while(filled_in_any_order())) {
+                invalid(with_content(*in_any_order));
             } else {
                 result_ = not_applicable("what took an element is not known");
             }
@@ -199,10 +203,42 @@ class QueueEngine {
         result_.verdict = Verdict::valid;
     }
 
+    /// Returns the elements that were overtaken by then and that nobody got, each with the element
+    /// that overtook it. They outnumber the requests that may have taken them.
+    [[nodiscard]] std::vector<OperationId> missing_by(
+        EventIndex then, const std::vector<const Element*>& behind) const {
+        std::vector<OperationId> conflict;
+        for (std::size_t i = 0; i < elements_.size(); ++i) {
+            if (!elements_[i].taken.certain() && behind[i] != nullptr &&
+                behind[i]->taken.completed <= then) {
+                conflict.insert(conflict.end(),
+                                {elements_[i].put.id, behind[i]->put.id, behind[i]->taken.id});
+            }
+        }
+        return conflict;
+    }
+
+    /// Returns the request that found nothing, and the puts of what the queue held meanwhile.
+    [[nodiscard]] std::vector<OperationId> with_content(const Standing& empty) const {
+        std::vector<OperationId> conflict{empty.id};
+        for (const Element& element : elements_) {
+            const bool certain = element.taken.certain() || unknown_.empty();
+            if (certain && element.put.completed < empty.invoked &&
+                element.gone > empty.completed) {
+                return {element.put.id, empty.id};
+            }
+            if (element.put.completed < empty.completed &&
+                (!element.taken.certain() || element.gone > empty.invoked)) {
+                conflict.push_back(element.put.id);
+            }
+        }
+        return conflict;
+    }
+
     /// Whoever found something contradicts nobody.
     void judge_unordered() {
         if (const Standing* wrong = empty_while(filled_in_any_order())) {
-            invalid({wrong->id});
+            invalid(with_content(*wrong));
         } else {
             result_.verdict = Verdict::valid;
         }

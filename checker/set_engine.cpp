@@ -211,7 +211,26 @@ class SetEngine {
     /// Inside a block the order is that of invocations, which never contradicts.
     bool respects_real_time(const std::vector<Placed>& placed) {
         const auto pair = against_real_time(placed);
-        return !pair || invalid(conflict_of(placed[pair->first], placed[pair->second]));
+        return !pair || invalid(first_stale_read(placed).value_or(
+                            conflict_of(placed[pair->first], placed[pair->second])));
+    }
+
+    /// Returns the first read to complete that missed an earlier operation, with that operation.
+    /// Naming the first one spares the explanation a search for the shortest bad prefix.
+    [[nodiscard]] std::optional<std::vector<OperationId>> first_stale_read(
+        const std::vector<Placed>& placed) const {
+        std::optional<std::pair<const Placed*, const Placed*>> found;
+        const Placed* first_done = &placed.back();  // Of those that come later.
+        for (std::size_t i = placed.size(); i-- > 0;) {
+            const Standing& here = placed[i].operation;
+            const bool reads = placed[i].block % 2 == 0;
+            if (reads && first_done->operation.completed < here.invoked &&
+                (!found || here.completed < found->first->operation.completed)) {
+                found = {&placed[i], first_done};
+            }
+            first_done = here.completed < first_done->operation.completed ? &placed[i] : first_done;
+        }
+        return found ? std::optional(conflict_of(*found->first, *found->second)) : std::nullopt;
     }
 
     /// The two and, where both are adds, a read that tells them apart.
@@ -222,7 +241,7 @@ class SetEngine {
             std::find_if(results_.begin(), results_.end(), [&](const Result& result) {
                 return result.block > first.block && result.block < second.block;
             });
-        if (between != results_.end()) {
+        if (between != results_.end() && first.block % 2 == 1) {
             conflict.push_back(between->reads.front().id);
         }
         return conflict;

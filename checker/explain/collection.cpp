@@ -2,9 +2,14 @@
 
 #include <algorithm>
 #include <cstdint>
+#include <functional>
 #include <optional>
+#include <vector>
 
 #include <fmt/format.h>
+
+#include "checker/explain/abridged.hpp"
+#include "checker/explain/sums.hpp"
 
 namespace squall::checker {
 
@@ -26,9 +31,51 @@ const Value::List& elements(const Operation& read) {
     return list == nullptr ? none : *list;
 }
 
-bool holds(const Value::List& list, const Value& element) {
-    return std::ranges::find(list, element) != list.end();
-}
+/// Looks values up among the elements of a read, or among the arguments or results of operations.
+class ByValue {
+  public:
+    struct Entry {
+        const Value* value = nullptr;
+        const Operation* operation = nullptr;
+    };
+
+    explicit ByValue(const Operation& read) {
+        for (const Value& element : elements(read)) {
+            entries_.push_back({&element, &read});
+        }
+        sort();
+    }
+
+    ByValue(Operations operations,
+            std::string_view function,
+            Value Operation::*field = &Operation::argument) {
+        for (const Operation* operation : operations) {
+            if (operation->function == function) {
+                entries_.push_back({&(operation->*field), operation});
+            }
+        }
+        sort();
+    }
+
+    /// In their original order.
+    [[nodiscard]] std::span<const Entry> of(const Value& value) const {
+        const auto found = std::ranges::equal_range(entries_, value, std::less<>(), value_of);
+        return {found.begin(), found.end()};
+    }
+
+    [[nodiscard]] bool has(const Value& value) const { return !of(value).empty(); }
+
+    [[nodiscard]] const Operation* first(const Value& value) const {
+        return has(value) ? of(value).front().operation : nullptr;
+    }
+
+  private:
+    static const Value& value_of(const Entry& entry) { return *entry.value; }
+
+    void sort() { std::ranges::stable_sort(entries_, std::less<>(), value_of); }
+
+    std::vector<Entry> entries_;
+};
 
 template <typename Wanted>
 const Operation* first(Operations operations, Wanted wanted) {
@@ -45,7 +92,7 @@ std::string done(std::string_view function) {
 /// "c4 read [1, 3] (#40)" where that is short.
 std::string returned(const Operation& operation) {
     constexpr std::size_t longest = 80;
-    std::string value = to_text(operation.result);
+    std::string value = abridged(operation.result);
     if (value.size() > longest) {
         value = fmt::format("{} elements", elements(operation).size());
     }
@@ -54,28 +101,25 @@ std::string returned(const Operation& operation) {
 
 /// "c4 found 2 (#40)": of a list or set not all that was read, which may be long.
 std::string found_in(const Operation& bad, const Value& element) {
-    return bad.function == "read" ? did(bad, "found " + to_text(element)) : returned(bad);
+    return bad.function == "read" ? did(bad, "found " + abridged(element)) : returned(bad);
 }
 
 /// "c1 had appended 1 (#3) before c2 began to append 2 (#9)".
 std::string in_order(const Operation& first, const Operation& second) {
     return fmt::format(
         "{} before {}",
-        did(first, fmt::format("had {} {}", done(first.function), to_text(first.argument))),
-        did(second, fmt::format("began to {} {}", second.function, to_text(second.argument))));
+        did(first, fmt::format("had {} {}", done(first.function), abridged(first.argument))),
+        did(second, fmt::format("began to {} {}", second.function, abridged(second.argument))));
 }
 
 /// Why nobody can have put the element there, or nothing.
-Told without_origin(Operations all,
+Told without_origin(const ByValue& writers,
                     const Operation& bad,
                     const Value& element,
                     std::string_view function) {
     const Operation* failed = nullptr;
     const Operation* later = nullptr;
-    for (const Operation* writer : all) {
-        if (writer->function != function || writer->argument != element) {
-            continue;
-        }
+    for (const auto& [value, writer] : writers.of(element)) {
         if (writer->invoked > bad.completed) {
             later = writer;
         } else if (writer->outcome == Outcome::fail) {
@@ -106,37 +150,36 @@ Told without_origin(Operations all,
 /// is no older state.
 Anomaly gone_since(std::uint64_t then,
                    Operations all,
-                   const Operation& bad,
+                   const ByValue& found,
                    std::string_view function) {
-    const Value::List& found = elements(bad);
     const Operation* newer = first(all, [&](const Operation& other) {
-        return other.function == function && other.invoked > then && holds(found, other.argument);
+        return other.function == function && other.invoked > then && found.has(other.argument);
     });
     return newer == nullptr ? Anomaly::stale_read : Anomaly::lost_write;
 }
 
 /// Something that was certainly there is not.
 Told missing(Operations core, Operations all, const Operation& bad, std::string_view function) {
-    const Value::List& found = elements(bad);
+    const ByValue found(bad);
     if (const Operation* lost = first(core, [&](const Operation& other) {
             return other.function == function && other.outcome == Outcome::ok &&
-                   precedes(other, bad) && !holds(found, other.argument);
+                   precedes(other, bad) && !found.has(other.argument);
         })) {
         return {fmt::format("{} after {}",
-                            did(bad, "did not find " + to_text(lost->argument)),
+                            did(bad, "did not find " + abridged(lost->argument)),
                             did(*lost, fmt::format("had {} it", done(function)))),
-                gone_since(lost->completed, all, bad, function)};
+                gone_since(lost->completed, all, found, function)};
     }
     for (const Operation* other : core) {
         if (other->function != "read" || !answered(*other) || !precedes(*other, bad)) {
             continue;
         }
         for (const Value& element : elements(*other)) {
-            if (!holds(found, element)) {
+            if (!found.has(element)) {
                 return {fmt::format("{} after {}",
-                                    did(bad, "did not find " + to_text(element)),
+                                    did(bad, "did not find " + abridged(element)),
                                     did(*other, "had read it")),
-                        gone_since(other->completed, all, bad, function)};
+                        gone_since(other->completed, all, found, function)};
             }
         }
     }
@@ -146,6 +189,7 @@ Told missing(Operations core, Operations all, const Operation& bad, std::string_
 /// Two reads that no one growing list explains.
 Told other_order(Operations core, const Operation& bad, ObjectShape shape) {
     const Value::List& mine = elements(bad);
+    const ByValue in_mine(bad);
     for (const Operation* other : core) {
         if (other == &bad || other->function != "read" || !answered(*other)) {
             continue;
@@ -159,22 +203,23 @@ Told other_order(Operations core, const Operation& bad, ObjectShape shape) {
                                     returned(bad),
                                     returned(*other),
                                     a - mine.begin() + 1,
-                                    to_text(*a),
-                                    to_text(*b)),
+                                    abridged(*a),
+                                    abridged(*b)),
                         Anomaly::contradicting_reads};
             }
             continue;
         }
+        const ByValue in_theirs(*other);
         const auto only_mine = std::ranges::find_if(
-            mine, [&](const Value& element) { return !holds(theirs, element); });
+            mine, [&](const Value& element) { return !in_theirs.has(element); });
         const auto only_theirs = std::ranges::find_if(
-            theirs, [&](const Value& element) { return !holds(mine, element); });
+            theirs, [&](const Value& element) { return !in_mine.has(element); });
         if (only_mine != mine.end() && only_theirs != theirs.end()) {
             return {fmt::format("{}, but {}: one has {} and not {}, the other the reverse",
                                 returned(bad),
                                 returned(*other),
-                                to_text(*only_mine),
-                                to_text(*only_theirs)),
+                                abridged(*only_mine),
+                                abridged(*only_theirs)),
                     Anomaly::contradicting_reads};
         }
     }
@@ -184,18 +229,14 @@ Told other_order(Operations core, const Operation& bad, ObjectShape shape) {
 /// An element stands before one whose append had completed before its own began.
 Told inverted(Operations core, const Operation& bad) {
     const Value::List& list = elements(bad);
-    const auto append_of = [&](const Value& element) {
-        return first(core, [&](const Operation& operation) {
-            return operation.function == "append" && operation.argument == element;
-        });
-    };
+    const ByValue appends(core, "append");
     for (std::size_t i = 0; i + 1 < list.size(); ++i) {
-        const Operation* earlier = append_of(list[i]);
-        const Operation* later = append_of(list[i + 1]);
+        const Operation* earlier = appends.first(list[i]);
+        const Operation* later = appends.first(list[i + 1]);
         if (earlier != nullptr && later != nullptr && later->outcome == Outcome::ok &&
             precedes(*later, *earlier)) {
             const std::string seen =
-                fmt::format("found {} before {}", to_text(list[i]), to_text(list[i + 1]));
+                fmt::format("found {} before {}", abridged(list[i]), abridged(list[i + 1]));
             return {fmt::format("{}, but {}", did(bad, seen), in_order(*later, *earlier)),
                     Anomaly::out_of_order};
         }
@@ -203,18 +244,17 @@ Told inverted(Operations core, const Operation& bad) {
     return {};
 }
 
-Told doubled(Operations all, const Operation& bad) {
-    const Value::List& list = elements(bad);
-    for (const Value& element : list) {
-        const auto there = std::ranges::count(list, element);
-        const auto appends = std::ranges::count_if(all, [&](const Operation* operation) {
-            return operation->function == "append" && operation->argument == element;
-        });
+Told doubled(const ByValue& writers, const Operation& bad) {
+    const ByValue found(bad);
+    for (const Value& element : elements(bad)) {
+        const std::size_t there = found.of(element).size();
+        const std::size_t appends = writers.of(element).size();
         if (there > appends) {
-            return {fmt::format("{}, which was appended {}",
-                                did(bad, fmt::format("found {} {} times", to_text(element), there)),
-                                appends == 1 ? "once" : fmt::format("{} times", appends)),
-                    Anomaly::took_effect_twice};
+            return {
+                fmt::format("{}, which was appended {}",
+                            did(bad, fmt::format("found {} {} times", abridged(element), there)),
+                            appends == 1 ? "once" : fmt::format("{} times", appends)),
+                Anomaly::took_effect_twice};
         }
     }
     return {};
@@ -222,14 +262,15 @@ Told doubled(Operations all, const Operation& bad) {
 
 Told growing(Operations core, const Operation& bad, Operations all, ObjectShape shape) {
     const std::string_view function = shape == ObjectShape::list ? "append" : "add";
+    const ByValue writers(all, function);
     for (const Value& element : elements(bad)) {
-        if (Told told = without_origin(all, bad, element, function); !told.empty()) {
+        if (Told told = without_origin(writers, bad, element, function); !told.empty()) {
             return told;
         }
     }
     Told told = missing(core, all, bad, function);
     if (told.empty() && shape == ObjectShape::list) {
-        told = doubled(all, bad);
+        told = doubled(writers, bad);
     }
     if (told.empty() && shape == ObjectShape::list) {
         told = inverted(core, bad);
@@ -240,32 +281,33 @@ Told growing(Operations core, const Operation& bad, Operations all, ObjectShape 
 // ---- queues
 
 Told queue(Operations core, const Operation& bad, Operations all, ObjectShape shape) {
-    if (bad.result.is_null()) {
-        const Operation* waiting = first(core, [&](const Operation& operation) {
-            return operation.function == "enqueue" && operation.outcome == Outcome::ok &&
-                   precedes(operation, bad) && first(core, [&](const Operation& taker) {
-                                                   return taker.function == "dequeue" &&
-                                                          taker.result == operation.argument &&
-                                                          taker.invoked < bad.completed;
-                                               }) == nullptr;
+    const ByValue takers(core, "dequeue", &Operation::result);
+    // Returns an enqueue that was complete before `later` began, and whose element nobody took.
+    const auto waiting_before = [&](const Operation& later) {
+        return first(core, [&](const Operation& put) {
+            const Operation* taker = takers.first(put.argument);
+            return put.function == "enqueue" && put.outcome == Outcome::ok &&
+                   precedes(put, later) && (taker == nullptr || taker->invoked >= bad.completed);
         });
+    };
+    if (bad.result.is_null()) {
+        const Operation* waiting = waiting_before(bad);
         return waiting == nullptr
                    ? Told()
                    : Told{fmt::format("{} found nothing, after {}, and nobody had taken that",
                                       name_of(bad),
-                                      did(*waiting, "had enqueued " + to_text(waiting->argument))),
+                                      did(*waiting, "had enqueued " + abridged(waiting->argument))),
                           Anomaly::lost_write};
     }
-    if (Told told = without_origin(all, bad, bad.result, "enqueue"); !told.empty()) {
+    const ByValue writers(all, "enqueue");
+    if (Told told = without_origin(writers, bad, bad.result, "enqueue"); !told.empty()) {
         return told;
     }
     const auto same = [&](const Operation& other) {
         return &other != &bad && other.function == "dequeue" && answered(other) &&
                other.result == bad.result;
     };
-    const auto enqueued = std::ranges::count_if(all, [&](const Operation* operation) {
-        return operation->function == "enqueue" && operation->argument == bad.result;
-    });
+    const std::size_t enqueued = writers.of(bad.result).size();
     if (const Operation* other = first(core, same); other != nullptr && enqueued == 1) {
         return {fmt::format("{}, but {}, and it was enqueued once",
                             returned(bad),
@@ -275,110 +317,14 @@ Told queue(Operations core, const Operation& bad, Operations all, ObjectShape sh
     if (shape == ObjectShape::unordered_queue) {
         return {};
     }
-    const auto enqueue_of = [&](const Value& element) {
-        return first(core, [&](const Operation& operation) {
-            return operation.function == "enqueue" && operation.argument == element;
-        });
-    };
-    const Operation* mine = enqueue_of(bad.result);
-    const Operation* overtaken =
-        mine == nullptr ? nullptr : first(core, [&](const Operation& other) {
-            return other.function == "enqueue" && other.outcome == Outcome::ok &&
-                   precedes(other, *mine) && first(core, [&](const Operation& taker) {
-                                                 return taker.function == "dequeue" &&
-                                                        taker.result == other.argument &&
-                                                        taker.invoked < bad.completed;
-                                             }) == nullptr;
-        });
+    const Operation* mine = ByValue(core, "enqueue").first(bad.result);
+    const Operation* overtaken = mine == nullptr ? nullptr : waiting_before(*mine);
     return overtaken == nullptr ? Told()
                                 : Told{fmt::format("{}, but {}, and nobody had taken {}",
                                                    returned(bad),
                                                    in_order(*overtaken, *mine),
-                                                   to_text(overtaken->argument)),
+                                                   abridged(overtaken->argument)),
                                        Anomaly::out_of_order};
-}
-
-// ---- counters
-
-/// How much the adds can have changed between two moments.
-struct CounterChange {
-    std::int64_t least = 0;
-    std::int64_t most = 0;
-
-    void add(std::int64_t amount, bool certain) {
-        least += certain || amount < 0 ? amount : 0;
-        most += certain || amount > 0 ? amount : 0;
-    }
-};
-
-/// Null is 0.
-std::optional<std::int64_t> sum_read(const Operation& read) {
-    const std::int64_t* sum = read.result.as_int();
-    return sum != nullptr          ? std::optional(*sum)
-           : read.result.is_null() ? std::optional<std::int64_t>(0)
-                                   : std::nullopt;
-}
-
-/// Of the adds that can have taken effect before `bad`, and after `since`.
-CounterChange change_before(Operations core, const Operation& bad, const Operation* since) {
-    CounterChange change;
-    for (const Operation* add : core) {
-        const auto* amount = add->argument.as_int();
-        if (add->function == "add" && amount != nullptr && add->invoked < bad.completed &&
-            (since == nullptr || !precedes(*add, *since))) {
-            change.add(*amount,
-                       add->outcome == Outcome::ok && precedes(*add, bad) &&
-                           (since == nullptr || precedes(*since, *add)));
-        }
-    }
-    return change;
-}
-
-Told counter(Operations core, const Operation& bad) {
-    const std::optional<std::int64_t> read = sum_read(bad);
-    if (!read) {
-        return {};
-    }
-    const CounterChange all = change_before(core, bad, nullptr);
-    if (*read > all.most) {
-        return {fmt::format("{}, but all adds that had begun by then come to {} at most",
-                            returned(bad),
-                            all.most),
-                Anomaly::unwritten_value};
-    }
-    if (*read < all.least) {
-        return {fmt::format("{}, but the adds that had completed before it began come to {}",
-                            returned(bad),
-                            all.least),
-                Anomaly::stale_read};
-    }
-    for (const Operation* other : core) {
-        const bool comes_first =
-            other->function == "read" && answered(*other) && precedes(*other, bad);
-        const std::optional<std::int64_t> before = comes_first ? sum_read(*other) : std::nullopt;
-        if (!before) {
-            continue;
-        }
-        const CounterChange since = change_before(core, bad, other);
-        const std::string seen = did(*other, fmt::format("had read {}", *before));
-        if (*read < *before + since.least) {
-            return {fmt::format("{} after {}{}",
-                                returned(bad),
-                                seen,
-                                since.least == 0
-                                    ? ""
-                                    : fmt::format(", to which {} had been added", since.least)),
-                    Anomaly::stale_read};
-        }
-        if (*read > *before + since.most) {
-            return {fmt::format("{} after {}, to which {} at most can have been added",
-                                returned(bad),
-                                seen,
-                                since.most),
-                    Anomaly::unwritten_value};
-        }
-    }
-    return {};
 }
 
 }  // namespace
@@ -392,7 +338,7 @@ Told explain_collection(Operations core, const Operation& bad, Operations all, O
         case ObjectShape::unordered_queue:
             return bad.function == "dequeue" ? queue(core, bad, all, shape) : Told();
         case ObjectShape::counter:
-            return counter(core, bad);
+            return explain_counter(core, bad);
         case ObjectShape::cell:
         case ObjectShape::text:
         case ObjectShape::other:

@@ -2,11 +2,13 @@
 
 #include <algorithm>
 #include <span>
+#include <tuple>
 #include <unordered_set>
 #include <utility>
 
 #include "checker/explain/brute_force.hpp"
 #include "checker/explain/explain.hpp"
+#include "checker/explain/outnumbered.hpp"
 #include "checker/explain/partial_linearization.hpp"
 #include "checker/explain/removal.hpp"
 #include "checker/taken_twice.hpp"
@@ -25,6 +27,9 @@ using history::ValueId;
 
 using Ids = std::vector<OperationId>;
 
+/// Nobody reads a longer listing.
+constexpr std::size_t listed_whole_max = 200;
+
 class Finder {
   public:
     Finder(const KeyProblem& problem, const KeyJudge& judge) : problem_(problem), judge_(judge) {}
@@ -32,6 +37,9 @@ class Finder {
     Violation violation(const EngineResult& found) {
         if (const auto pair = taken_twice(problem_)) {
             return {pair->completed, {pair->first, pair->second}, true};
+        }
+        if (std::optional<Violation> counted = find_outnumbered(problem_)) {
+            return std::move(*counted);
         }
         cut_ = last_completion(problem_.part.operations);
         Ids conflict = found.conflict;
@@ -53,7 +61,7 @@ class Finder {
     }
 
     /// The operations that matter, up to the violation. They are bad, by construction.
-    Ids core(const Violation& violation) {
+    Ids core(const Violation& violation, std::uint64_t steps_max) {
         cut_ = violation.completed;
         if (violation.proven) {
             return violation.conflict;
@@ -61,8 +69,12 @@ class Finder {
         Ids core = around(violation.conflict);
         if (core.empty()) {
             core = matter(problem_.part.operations);
+        } else if (is_collection() && core.size() > listed_whole_max) {
+            // These are the elements that the conflicting reads returned, and each of them must
+            // stay.
+            return core;
         }
-        leave_out(core);
+        leave_out(core, steps_max);
         return core;
     }
 
@@ -86,8 +98,15 @@ class Finder {
         return judge(operations, cut).verdict == Verdict::invalid;
     }
 
-    [[nodiscard]] Ids needed_by(const Ids& operations, const std::vector<bool>& wanted) const {
-        return with_what_they_need(problem_at(cut_, problem_.part.operations), operations, wanted);
+    [[nodiscard]] bool is_collection() const {
+        const ObjectShape shape = problem_.model.traits().shape;
+        return shape == ObjectShape::list || shape == ObjectShape::set ||
+               shape == ObjectShape::queue || shape == ObjectShape::unordered_queue;
+    }
+
+    [[nodiscard]] Ids needed_by(const Ids& operations, const std::vector<bool>& wanted) {
+        return with_what_they_need(
+            problem_at(cut_, problem_.part.operations), operations, wanted, &steps_);
     }
 
     [[nodiscard]] const CompactOperation& at(OperationId id) const {
@@ -116,14 +135,15 @@ class Finder {
     }
 
     /// The conflict that an engine named with what is needed to judge it; empty if that is not bad.
-    Ids around(const Ids& conflict) {
+    Ids around(Ids conflict) {
         if (conflict.empty()) {
             return {};
         }
+        std::ranges::sort(conflict);
         const Ids all = matter(problem_.part.operations);
         std::vector<bool> wanted(all.size());
         for (std::size_t i = 0; i < all.size(); ++i) {
-            wanted[i] = std::ranges::find(conflict, all[i]) != conflict.end();
+            wanted[i] = std::ranges::binary_search(conflict, all[i]);
         }
         Ids few = needed_by(all, wanted);
         return is_bad(few, cut_) ? few : Ids{};
@@ -139,6 +159,8 @@ class Finder {
             }
         }
         std::ranges::sort(cuts);
+        const auto repeated = std::ranges::unique(cuts);
+        cuts.erase(repeated.begin(), repeated.end());
         std::size_t bad = cuts.size() - 1;
         std::size_t good = 0;  // all before it are not known to be bad
         for (std::size_t step = 1; step <= bad; step *= 2) {
@@ -160,14 +182,19 @@ class Finder {
     }
 
     /// Leaves out ever smaller groups of operations while the rest stays bad.
-    void leave_out(Ids& core) {
+    void leave_out(Ids& core, std::uint64_t steps_max) {
+        const Ids fixed = needed_by(core, std::vector<bool>(core.size(), false));
+        const auto is_fixed = [&](OperationId id) { return std::ranges::binary_search(fixed, id); };
         for (std::size_t group = std::max<std::size_t>(core.size() / 2, 1); group > 0 && !spent_;) {
             bool smaller = false;
-            for (std::size_t start = 0; start < core.size() && !spent_;) {
+            for (std::size_t start = 0; start < core.size() && !spent_ && steps_ < steps_max;) {
+                const std::size_t size = std::min(group, core.size() - start);
+                if (std::ranges::all_of(std::span(core).subspan(start, size), is_fixed)) {
+                    start += group;
+                    continue;
+                }
                 std::vector<bool> wanted(core.size(), true);
-                std::fill_n(wanted.begin() + static_cast<std::ptrdiff_t>(start),
-                            std::min(group, core.size() - start),
-                            false);
+                std::fill_n(wanted.begin() + static_cast<std::ptrdiff_t>(start), size, false);
                 Ids rest = needed_by(core, wanted);
                 if (rest.size() < core.size() && is_bad(rest, cut_)) {
                     core = std::move(rest);
@@ -185,7 +212,8 @@ class Finder {
     const KeyProblem& problem_;
     const KeyJudge& judge_;
     EventIndex cut_ = never_completed;
-    bool spent_ = false;  ///< The judge has said all that it will.
+    bool spent_ = false;       ///< The judge has said all that it will.
+    std::uint64_t steps_ = 0;  ///< Spent on deciding what may be left out.
 };
 
 /// As it stood after event `cut`. What failed later is known to have had no effect.
@@ -213,10 +241,60 @@ std::vector<const Operation*> pointers(const std::vector<Operation>& operations)
 
 /// Usually what completes at the cut, but a cas that is known there not to have applied can be what
 /// takes the explanation from an earlier read.
-const Operation& last_to_complete(const std::vector<Operation>& core) {
-    return *std::ranges::max_element(core, {}, [](const Operation& operation) {
-        return std::pair{operation.outcome == Outcome::ok, operation.completed};
+const Operation& last_to_complete(const std::vector<Operation>& core, ObjectShape shape) {
+    // An add contradicts nothing, but it can complete last if the budget left the cut too late.
+    const bool grows = shape == ObjectShape::set || shape == ObjectShape::list;
+    // The dequeues of one drain complete together, and the last one found the queue empty.
+    return *std::ranges::max_element(core, {}, [&](const Operation& operation) {
+        return std::tuple{operation.outcome == Outcome::ok,
+                          grows && operation.function == "read",
+                          operation.completed,
+                          &operation};
     });
+}
+
+/// Returns how many elements the operations returned; each try of an order may copy them.
+std::uint64_t weight_of(const std::vector<Operation>& core) {
+    std::uint64_t weight = 0;
+    for (const Operation& operation : core) {
+        weight += operation.result.as_list() == nullptr ? 0 : operation.result.as_list()->size();
+    }
+    return weight;
+}
+
+/// Of a large core, returns the engine's conflict if the core has it, and at most its two ends.
+std::vector<std::size_t> places_to_list(const Ids& core, Ids conflict, std::size_t bad) {
+    constexpr std::ptrdiff_t head = 2;
+    constexpr std::ptrdiff_t tail = 12;
+    const bool large = core.size() > listed_whole_max;
+    std::ranges::sort(conflict);
+    const bool whole =
+        !large || conflict.empty() || !std::ranges::all_of(conflict, [&](OperationId id) {
+            return std::ranges::binary_search(core, id);
+        });
+    std::vector<std::size_t> places;
+    for (std::size_t place = 0; place < core.size(); ++place) {
+        if (place != bad && (whole || std::ranges::binary_search(conflict, core[place]))) {
+            places.push_back(place);
+        }
+    }
+    if (large && std::ssize(places) > head + tail) {
+        places.erase(places.begin() + head, places.end() - tail);
+    }
+    places.insert(std::ranges::lower_bound(places, bad), bad);
+    return places;
+}
+
+/// Adds an operation to the core, and lists it.
+void insert_listed(const Operation& operation, Counterexample& example) {
+    const auto at =
+        std::ranges::upper_bound(example.core, operation.invoked, {}, &Operation::invoked);
+    const auto place = static_cast<std::size_t>(at - example.core.begin());
+    example.core.insert(at, operation);
+    for (std::size_t& listed : example.listed) {
+        listed += listed >= place ? 1 : 0;
+    }
+    example.listed.insert(std::ranges::lower_bound(example.listed, place), place);
 }
 
 /// Operations of the whole key that have to do with a value, or with an element of a list.
@@ -249,33 +327,48 @@ Violation find_violation(const KeyProblem& problem,
 
 std::optional<Counterexample> find_counterexample(const KeyProblem& problem,
                                                   const Violation& violation,
-                                                  const KeyJudge& judge) {
+                                                  const KeyJudge& judge,
+                                                  std::uint64_t steps) {
     const EventIndex cut = violation.completed;
-    const Ids ids = Finder(problem, judge).core(violation);
+    const Ids ids = Finder(problem, judge).core(violation, steps);
     Counterexample example;
     example.key = problem.history.keys.at(problem.part.key);
     example.cut = cut;
     example.prefix_operations = static_cast<std::size_t>(std::ranges::count_if(
         problem.part.operations,
         [&](OperationId id) { return problem.history.operations[id].invoked <= cut; }));
+    example.core.reserve(ids.size() + 1);
     for (const OperationId id : ids) {
         example.core.push_back(as_of(problem, id, cut));
     }
     const std::vector<const Operation*> core = pointers(example.core);
-    if (core.size() <= brute_force_max &&
+    const std::uint64_t weight = weight_of(example.core);
+    constexpr std::uint64_t light = 1000;
+    constexpr std::uint64_t tries = 200'000;
+    if (core.size() <= brute_force_max && weight <= light &&
         linearizable_by_brute_force(core, problem.model, problem.initial)) {
         return std::nullopt;
     }
-    example.linearization = longest_partial_linearization(core, problem.model, problem.initial);
-    const Operation& bad = last_to_complete(example.core);
+    example.linearization =
+        longest_partial_linearization(core,
+                                      problem.model,
+                                      problem.initial,
+                                      weight <= light ? tries : 1 + tries * light / 100 / weight);
+    const Operation& bad = last_to_complete(example.core, problem.model.traits().shape);
     const auto effect = problem.model.effect(bad);
     const std::vector<Operation> related =
         about(problem, effect && effect->observes ? *effect->observes : bad.result);
-    Explanation explanation = explain(core, bad, pointers(related), problem.model, problem.initial);
+    std::vector<const Operation*> all = pointers(related);
+    if (problem.model.traits().shape == ObjectShape::other) {
+        // The arguments of such a model need not name the states that they write.
+        all.insert(all.end(), core.begin(), core.end());
+    }
+    Explanation explanation = explain(core, bad, all, problem.model, problem.initial);
+    example.listed = places_to_list(
+        ids, violation.conflict, static_cast<std::size_t>(&bad - example.core.data()));
     // A failed writer proves nothing, but without it the listing would be hard to believe.
     if (explanation.failed_writer != nullptr) {
-        example.core.push_back(*explanation.failed_writer);
-        std::ranges::sort(example.core, {}, &Operation::invoked);
+        insert_listed(*explanation.failed_writer, example);
     }
     example.sentence = std::move(explanation.told.sentence);
     example.anomaly = explanation.told.anomaly;

@@ -5,6 +5,7 @@
 #pragma once
 
 #include <cstddef>
+#include <cstdint>
 #include <functional>
 #include <optional>
 #include <string>
@@ -31,6 +32,8 @@ struct Counterexample {
     /// report and listing refers to it.
     std::string sentence;
     Anomaly anomaly = Anomaly::unexplained;
+    /// The places in the core that are worth listing: all of them, unless the core is large.
+    std::vector<std::size_t> listed;
 };
 
 /// Judges some operations of a key. Nothing: the budget for explanations is spent.
@@ -52,9 +55,12 @@ struct Violation {
                                        const KeyJudge& judge);
 
 /// Nothing if brute force contradicts the engine about the core: then one of them is wrong and the
-/// history must not be called invalid. The core may stay larger when the judge's budget is spent.
-[[nodiscard]] std::optional<Counterexample> find_counterexample(const KeyProblem& problem,
-                                                                const Violation& violation,
-                                                                const KeyJudge& judge);
+/// history must not be called invalid. The core may stay larger when the judge's budget is spent,
+/// or the `steps` for deciding what may be left out.
+[[nodiscard]] std::optional<Counterexample> find_counterexample(
+    const KeyProblem& problem,
+    const Violation& violation,
+    const KeyJudge& judge,
+    std::uint64_t steps = Budget{}.steps);
 
 }  // namespace squall::checker

@@ -1,12 +1,15 @@
 #include "checker/explain/explain.hpp"
 
 #include <algorithm>
+#include <map>
 #include <optional>
 #include <utility>
 
 #include <fmt/format.h>
 
+#include "checker/explain/abridged.hpp"
 #include "checker/explain/collection.hpp"
+#include "checker/explain/outnumbered.hpp"
 
 namespace squall::checker {
 
@@ -26,16 +29,27 @@ class Explainer {
               std::span<const Operation* const> all,
               const Model& model,
               const Value& initial)
-        : core_(core), bad_(bad), all_(all), model_(model) {
+        : core_(core), bad_(bad), all_(all), model_(model), begins_(initial) {
         if (const auto effect = model.effect(bad); effect && effect->observes) {
             value_ = effect->observes;
             initial_ = *value_ == initial;
+        }
+        for (const Operation* operation : core) {
+            if (std::optional<Value> written = writes(*operation)) {
+                writers_.try_emplace(std::move(*written), operation);
+            }
+            if (is_observer(*operation)) {
+                first_observed_ = std::min(first_observed_, operation->completed);
+            }
         }
     }
 
     Explanation run() {
         Explanation explanation{both_took()};
         Told& told = explanation.told;
+        if (told.empty()) {
+            told = explain_outnumbered(core_, bad_, model_, begins_);
+        }
         if (told.empty() && value_) {
             explanation = unwritten(*value_);
             if (told.empty()) {
@@ -73,9 +87,12 @@ class Explainer {
             return name_of(operation) + " took effect";
         }
         const std::string value =
-            to_text(effect && effect->observes ? *effect->observes : operation.result);
+            abridged(effect && effect->observes ? *effect->observes : operation.result);
         if (writes(operation)) {
             return fmt::format("{} found and replaced {}", name_of(operation), value);
+        }
+        if (operation.function == "txn") {
+            return fmt::format("{} returned {}", name_of(operation), value);
         }
         return reads(operation)
                    ? did(operation, "read " + value)
@@ -90,9 +107,9 @@ class Explainer {
     /// "c1 had overwritten it with 7 (#10)".
     [[nodiscard]] static std::string overwrote(const Operation& operation, const Value& written) {
         return operation.function == "write" || operation.function == "put"
-                   ? did(operation, "had overwritten it with " + to_text(written))
+                   ? did(operation, "had overwritten it with " + abridged(written))
                    : fmt::format(
-                         "{} had replaced it with {}", name_of(operation), to_text(written));
+                         "{} had replaced it with {}", name_of(operation), abridged(written));
     }
 
     /// "c1 had read the newer 7 (#10)". `which` is "the newer " or nothing.
@@ -100,8 +117,8 @@ class Explainer {
                                        std::string_view which,
                                        const Value& seen) const {
         return reads(operation)
-                   ? did(operation, fmt::format("had read {}{}", which, to_text(seen)))
-                   : fmt::format("{} had found {}{}", name_of(operation), which, to_text(seen));
+                   ? did(operation, fmt::format("had read {}{}", which, abridged(seen)))
+                   : fmt::format("{} had found {}{}", name_of(operation), which, abridged(seen));
     }
 
     [[nodiscard]] std::optional<Value> observed(const Operation& operation) const {
@@ -146,7 +163,7 @@ class Explainer {
         }
         return {fmt::format("{} both found and replaced {}, and nothing can have brought it back",
                             both,
-                            to_text(*value_)),
+                            abridged(*value_)),
                 Anomaly::took_effect_twice};
     }
 
@@ -245,7 +262,7 @@ class Explainer {
                     "{} expected {}, {}, and did not apply, but while it was open nothing else can "
                     "have been there",
                     name_of(*cas),
-                    to_text(*expected->observes),
+                    abridged(*expected->observes),
                     origin == nullptr ? "the initial value"
                                       : fmt::format("the value of {}", name_of(*origin))),
                 Anomaly::wrongly_refused};
@@ -294,38 +311,38 @@ class Explainer {
             if (const Operation* first = observer_before(*other)) {
                 return fmt::format("{}, and {} before that", seen, had_seen(*first, "", *value_));
             }
-            const Operation* writer = writer_of(*newer);
-            if (writer != nullptr && precedes(*origin, *writer)) {
+            const auto writer = writers_.find(*newer);
+            if (writer != writers_.end() && precedes(*origin, *writer->second)) {
                 return seen;
             }
         }
         return {};
     }
 
-    /// An operation that observed the value and completed before the other began.
-    [[nodiscard]] const Operation* observer_before(const Operation& other) const {
-        const auto found =
-            std::find_if(core_.begin(), core_.end(), [&](const Operation* candidate) {
-                return candidate != &bad_ && candidate->outcome == Outcome::ok &&
-                       observed(*candidate) == value_ && precedes(*candidate, other);
-            });
-        return found == core_.end() ? nullptr : *found;
+    [[nodiscard]] bool is_observer(const Operation& operation) const {
+        return &operation != &bad_ && operation.outcome == Outcome::ok &&
+               observed(operation) == value_;
     }
 
-    [[nodiscard]] const Operation* writer_of(const Value& value) const {
-        const auto found =
-            std::find_if(core_.begin(), core_.end(), [&](const Operation* candidate) {
-                return writes(*candidate) == value;
-            });
-        return found == core_.end() ? nullptr : *found;
+    /// An operation that observed the value and completed before the other began.
+    [[nodiscard]] const Operation* observer_before(const Operation& other) const {
+        if (first_observed_ >= other.invoked) {
+            return nullptr;
+        }
+        return *std::ranges::find_if(core_, [&](const Operation* candidate) {
+            return is_observer(*candidate) && precedes(*candidate, other);
+        });
     }
 
     std::span<const Operation* const> core_;
     const Operation& bad_;
     std::span<const Operation* const> all_;
     const Model& model_;
+    const Value& begins_;
     std::optional<Value> value_;
     bool initial_ = false;
+    std::map<Value, const Operation*> writers_;  ///< The first one in the core.
+    std::uint64_t first_observed_ = never;       ///< When an observer of the value first completed.
 };
 
 }  // namespace
@@ -347,7 +364,7 @@ std::string name_of(const Operation& operation, const Value& what) {
                        operation.client,
                        operation.function,
                        operation.function == "cas" ? "to" : "of",
-                       to_text(what),
+                       abridged(what),
                        operation.invoked);
 }
 
@@ -363,7 +380,7 @@ std::string line_of(const Operation& operation) {
     line += operation.node == 0 ? ": " : fmt::format(" on n{}: ", operation.node);
     line += operation.function;
     if (!operation.argument.is_null()) {
-        line += fmt::format(" {}", to_text(operation.argument));
+        line += fmt::format(" {}", abridged(operation.argument));
     }
     if (operation.outcome != Outcome::ok) {
         return line + (operation.outcome == Outcome::fail ? " failed" : " (outcome unknown)");
@@ -376,7 +393,7 @@ std::string line_of(const Operation& operation) {
     }
     if (operation.function == "read" || !operation.result.is_null() ||
         !operation.applied.value_or(true)) {
-        line += fmt::format(" -> {}", to_text(operation.result));
+        line += fmt::format(" -> {}", abridged(operation.result));
     }
     if (operation.position) {
         line += fmt::format(

@@ -7,6 +7,8 @@
 
 #include <fmt/format.h>
 
+#include "checker/explain/abridged.hpp"
+
 namespace squall::checker {
 
 namespace {
@@ -89,19 +91,19 @@ class Explorer {
 std::string why_not(const Operation& operation, const Model& model, const Model::State& state) {
     if (const auto after = model.apply(state, operation)) {
         return fmt::format("may take effect here, making it {}, but that explains nothing more",
-                           to_text(*after));
+                           abridged(*after));
     }
     const auto effect = model.effect(operation);
     if (effect && effect->writes && effect->observes) {
         return fmt::format(
-            "needs {}, but the state is {}", to_text(*effect->observes), to_text(state));
+            "needs {}, but the state is {}", abridged(*effect->observes), abridged(state));
     }
     if (operation.any_result) {
-        return fmt::format("does not fit the state {}", to_text(state));
+        return fmt::format("does not fit the state {}", abridged(state));
     }
     return fmt::format("returned {}, but the state is {}",
-                       to_text(effect && effect->observes ? *effect->observes : operation.result),
-                       to_text(state));
+                       abridged(effect && effect->observes ? *effect->observes : operation.result),
+                       abridged(state));
 }
 
 PartialLinearization longest_partial_linearization(std::span<const Operation* const> operations,
@@ -109,7 +111,7 @@ PartialLinearization longest_partial_linearization(std::span<const Operation* co
                                                    const Model::State& initial,
                                                    std::uint64_t tries) {
     PartialLinearization result;
-    result.initial = to_text(initial);
+    result.initial = abridged(initial);
     if (operations.size() > partial_linearization_max) {
         return result;
     }
@@ -119,7 +121,7 @@ PartialLinearization longest_partial_linearization(std::span<const Operation* co
     for (const std::size_t i : explorer.best()) {
         end.state = *model.apply(end.state, *operations[i]);
         end.done.set(i);
-        result.steps.push_back({operations[i]->invoked, to_text(end.state)});
+        result.steps.push_back({operations[i]->invoked, abridged(end.state)});
     }
     for (std::size_t i = 0; i < operations.size(); ++i) {
         if (explorer.may_be_next(end.done, i)) {

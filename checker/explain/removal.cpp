@@ -57,6 +57,10 @@ class Closure {
         return result;
     }
 
+    [[nodiscard]] std::uint64_t steps() const {
+        return operations_.size() + comparisons_ + elements_;
+    }
+
     [[nodiscard]] Sight sight_of(OperationId id) const {
         const CompactOperation& operation = problem_.history.operations[id];
         const std::string_view function = problem_.history.functions.at(operation.function);
@@ -225,9 +229,10 @@ class Closure {
             if (sight.sees && one_element) {
                 follow(*sight.sees);
             } else if (sight.sees && values_.kind(*sight.sees) == Kind::list) {
-                for (ValueId list = *sight.sees; list != history::empty_list;
+                for (ValueId list = *sight.sees; list != history::empty_list && !writers.empty();
                      list = values_.front(list)) {
                     follow(values_.last(list));
+                    ++elements_;
                 }
             }
         }
@@ -264,6 +269,7 @@ class Closure {
     std::vector<bool> kept_;
     std::vector<std::size_t> candidates_;  ///< Mutations that stay only if seen.
     std::size_t comparisons_ = 0;
+    std::size_t elements_ = 0;             ///< Of lists that were followed.
     std::vector<std::size_t> unfollowed_;  ///< Kept, but what they see is not yet.
 };
 
@@ -277,8 +283,14 @@ bool means_nothing(const KeyProblem& problem, OperationId operation) {
 
 std::vector<OperationId> with_what_they_need(const KeyProblem& problem,
                                              std::span<const OperationId> operations,
-                                             const std::vector<bool>& wanted) {
-    return Closure(problem, operations).of(wanted);
+                                             const std::vector<bool>& wanted,
+                                             std::uint64_t* steps) {
+    Closure closure(problem, operations);
+    std::vector<OperationId> kept = closure.of(wanted);
+    if (steps != nullptr) {
+        *steps += closure.steps();
+    }
+    return kept;
 }
 
 }  // namespace squall::checker

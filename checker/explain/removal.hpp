@@ -5,6 +5,7 @@
 // (model.hpp); for other shapes only reads are left out.
 #pragma once
 
+#include <cstdint>
 #include <span>
 #include <vector>
 
@@ -16,10 +17,11 @@ namespace squall::checker {
 [[nodiscard]] bool means_nothing(const KeyProblem& problem, history::OperationId operation);
 
 /// Those of `operations` (of the problem's key, in order of invocation) whose flag in `wanted` is
-/// set, and those that must stay because of them.
+/// set, and those that must stay because of them. Adds the steps that this took to `steps`.
 [[nodiscard]] std::vector<history::OperationId> with_what_they_need(
     const KeyProblem& problem,
     std::span<const history::OperationId> operations,
-    const std::vector<bool>& wanted);
+    const std::vector<bool>& wanted,
+    std::uint64_t* steps = nullptr);
 
 }  // namespace squall::checker
