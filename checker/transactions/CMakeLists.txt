@@ -9,14 +9,18 @@ squall_library(
           evidence.cpp
           facts.cpp
           followers.cpp
+          fractured.cpp
           graph.cpp
           lists.cpp
           phenomenon.cpp
           reads.cpp
           registers.cpp
+          repeated_values.cpp
           replay.cpp
           run_check.cpp
+          sequential_search.cpp
           sessions.cpp
+          stale_reads.cpp
           story.cpp
           summary.cpp
           timetable.cpp

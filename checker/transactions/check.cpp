@@ -1,6 +1,7 @@
 #include "checker/transactions/check.hpp"
 
 #include <algorithm>
+#include <optional>
 #include <span>
 #include <utility>
 
@@ -10,8 +11,10 @@
 #include "checker/transactions/dependencies.hpp"
 #include "checker/transactions/every_order.hpp"
 #include "checker/transactions/facts.hpp"
+#include "checker/transactions/fractured.hpp"
 #include "checker/transactions/graph.hpp"
 #include "checker/transactions/reads.hpp"
+#include "checker/transactions/repeated_values.hpp"
 #include "checker/transactions/replay.hpp"
 
 namespace squall::checker::transactions {
@@ -70,7 +73,7 @@ class TransactionsCheck {
         GraphBuilder builder = dependencies(history_, facts_, options_.positions);
         const bool small = history_.size() <= small_history;
         const GraphBuilder certain = small ? builder : GraphBuilder(history_);
-        const CyclesFound found = find_cycles(builder.build(), options_.budget.steps);
+        CyclesFound found = find_cycles(builder.build(), options_.budget.steps);
         result_.spent.steps = found.steps;
         for (const Cycle& cycle : found.cycles) {
             result_.findings.push_back(tell(history_, facts_, cycle));
@@ -80,6 +83,10 @@ class TransactionsCheck {
         bool tried = !open;
         if (small && (open || !found.cycles.empty())) {
             tried = add_what_no_order_allows(certain) || !open;
+        }
+        if (options_.model == Consistency::monotonic_atomic_view ||
+            options_.model == Consistency::read_atomic) {
+            add_fractured_read(found.undecided);
         }
         sum_up();
         if (result_.verdict == Verdict::valid) {
@@ -167,6 +174,29 @@ class TransactionsCheck {
         return !tried.undecided;
     }
 
+    /// Stronger models need no such search, because a fractured read is a G-single.
+    void add_fractured_read(std::vector<PossibleCycle>& undecided) {
+        if (fallen().has(options_.model)) {
+            return;
+        }
+        GraphBuilder builder = dependencies(history_, facts_, options_.positions);
+        std::optional<Cycle> cycle =
+            require_atomic_reads(history_, facts_, options_.model, builder);
+        if (!cycle && history_.kind == TransactionKind::rw_register) {
+            const CyclesFound found = find_cycles(builder.build(), options_.budget.steps);
+            undecided.insert(undecided.end(), found.undecided.begin(), found.undecided.end());
+            if (!found.cycles.empty() && found.cycles.front().level == OrderLevel::data &&
+                found.cycles.front().phenomenon <= Phenomenon::g1c) {
+                cycle = found.cycles.front();
+            }
+        }
+        if (cycle) {
+            cycle->phenomenon = Phenomenon::fractured_read;
+            result_.findings.push_back(tell(history_, facts_, *cycle));
+            result_.findings.back().excludes = {options_.model};
+        }
+    }
+
     void sum_up() {
         const ConsistencySet all = fallen();
         result_.violated = weakest(all);
@@ -201,6 +231,9 @@ TransactionsResult check_transactions(const TransactionHistory& history,
                                   history.size(),
                                   bytes),
             .spent = {.bytes = bytes}};
+    }
+    if (repeats_values(history)) {
+        return check_repeated_values(history, options.model, options.budget);
     }
     TransactionsResult result = TransactionsCheck(history, options).run();
     result.spent.bytes = bytes;

@@ -19,6 +19,7 @@ enum class Consistency : std::uint8_t {
     read_committed,
     strong_session_read_committed,
     strong_read_committed,
+    monotonic_atomic_view,
     read_atomic,
     update_atomic,
     cursor_stability,
@@ -32,7 +33,7 @@ enum class Consistency : std::uint8_t {
     strict_serializable
 };
 
-inline constexpr std::size_t consistency_models = 17;
+inline constexpr std::size_t consistency_models = 18;
 
 /// A set of models.
 class ConsistencySet {
@@ -52,11 +53,15 @@ class ConsistencySet {
 /// "strict-serializable".
 [[nodiscard]] std::string_view name_of(Consistency model);
 
-/// One that histories can be judged by. Not read atomic and update atomic, some of whose phenomena
-/// nobody searches for.
+/// Accepts the names of `name_of`, Elle's and Adya's synonyms, and lists with commas. Returns
+/// nothing for update atomic, which is not judged, and for a list that is not equivalent to one
+/// model.
 [[nodiscard]] std::optional<Consistency> find_consistency(std::string_view name);
 
-/// Those that `find_consistency` knows, the strongest first.
+/// Returns the name of the model that `find_consistency` finds, or else `name` itself.
+[[nodiscard]] std::string_view usual_name(std::string_view name);
+
+/// The models that `find_consistency` knows, without synonyms, the strongest first.
 [[nodiscard]] std::vector<std::string_view> consistency_names();
 
 /// The model and all that it implies.
@@ -68,7 +73,7 @@ class ConsistencySet {
 /// The weakest models of a set that `fallen_with` made.
 [[nodiscard]] std::vector<Consistency> weakest(const ConsistencySet& fallen);
 
-/// The strongest models that are not in the set, of those that histories can be judged by.
+/// The strongest models that are not in the set, of those that every check examines.
 [[nodiscard]] std::vector<Consistency> strongest_beside(const ConsistencySet& fallen);
 
 }  // namespace squall::checker::transactions

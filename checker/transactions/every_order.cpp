@@ -4,6 +4,8 @@
 #include <array>
 #include <vector>
 
+#include "checker/transactions/cycle_search.hpp"
+
 namespace squall::checker::transactions {
 
 namespace {
@@ -15,7 +17,9 @@ using history::TransactionKind;
 using history::TransactionStep;
 
 /// Weaker ones do not depend on the order: any that fits the cycles of writes and reads will do.
-constexpr std::array tried{Consistency::snapshot_isolation,
+constexpr std::array tried{Consistency::consistent_view,
+                           Consistency::repeatable_read,
+                           Consistency::snapshot_isolation,
                            Consistency::strong_session_snapshot_isolation,
                            Consistency::strong_snapshot_isolation,
                            Consistency::serializable,
@@ -26,6 +30,26 @@ constexpr std::size_t orders_max = 20'000;
 
 /// Steps that are looked at for all orders together, so that long transactions take no longer.
 constexpr std::size_t work_max = 200'000'000;
+
+/// Consistent view allows the cycles of several edges rw, so that components do not decide it.
+bool has_g_single(const Graph& graph) {
+    if (!components(graph, {Phenomenon::g1c, OrderLevel::data}).empty()) {
+        return true;
+    }
+    const std::vector<std::uint32_t> one_component(graph.size(), 0);
+    CycleSearch search(graph, {Phenomenon::g_single, OrderLevel::data}, one_component);
+    for (std::uint32_t node = 0; node < graph.size(); ++node) {
+        if (search.through(node, graph.size())) {
+            return true;
+        }
+    }
+    return false;
+}
+
+bool holds_in(const Graph& graph, Consistency model) {
+    return components(graph, filter_of(model)).empty() ||
+           (model == Consistency::consistent_view && !has_g_single(graph));
+}
 
 class EveryOrder {
   public:
@@ -68,7 +92,7 @@ class EveryOrder {
             const Graph graph = with_these_orders();
             bool all = true;
             for (const Consistency model : models) {
-                if (!held.has(model) && components(graph, filter_of(model)).empty()) {
+                if (!held.has(model) && holds_in(graph, model)) {
                     held.add(implied_by(model));
                 }
                 all = all && held.has(model);
@@ -134,6 +158,7 @@ EdgeFilter filter_of(Consistency model) {
         case strong_read_uncommitted:
             return {Phenomenon::g0, OrderLevel::real_time};
         case read_committed:
+        case monotonic_atomic_view:
         case read_atomic:
         case update_atomic:
         case cursor_stability:

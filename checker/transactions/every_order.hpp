@@ -21,7 +21,7 @@ struct EveryOrderResult {
     bool undecided = false;  ///< There are too many orders.
 };
 
-/// Looks at the models from snapshot isolation to strict serializability that are not in `fallen`.
+/// Looks at the models from consistent view to strict serializability that are not in `fallen`.
 /// `certain`: the dependencies that hold in every order.
 [[nodiscard]] EveryOrderResult try_every_order(const history::TransactionHistory& history,
                                                const Facts& facts,

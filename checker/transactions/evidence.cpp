@@ -45,18 +45,45 @@ class EvidenceSearch {
     }
 
   private:
-    /// The read that tells what others had done to the key.
+    /// Of several reads of the key, the first one that saw the write, or the last one that missed
+    /// it.
     void find_read_of(TransactionId id) {
+        const bool saw = dependency_.label.kind == EdgeKind::wr;
+        std::uint32_t last_place = 0;
+        for_each_write(dependency_.to, [&](ElementId element) {
+            last_place = std::max(last_place, facts_.places[element]);
+        });
         for (std::uint32_t at = history_.first_steps[id]; at < history_.first_steps[id + 1]; ++at) {
             const TransactionStep& step = history_.steps[at];
-            if (step.kind == StepKind::read && step.key == dependency_.key &&
-                facts_.previous[at] == nothing) {
-                found_.read = at;
-                found_.place = std::max(step.length, 1U) - 1;
-                found_.earlier = lists_ ? nothing : step.what;
+            if (step.key != dependency_.key || !facts_.reads_others(history_, id, at) ||
+                (lists_ && !facts_.fits(step)) || !(saw ? sees(step) : misses(at, last_place))) {
+                continue;
+            }
+            found_.read = at;
+            found_.place = std::max(step.length, 1U) - 1;
+            found_.earlier = lists_ ? nothing : step.what;
+            if (saw) {
                 return;
             }
         }
+    }
+
+    [[nodiscard]] bool sees(const TransactionStep& read) const {
+        const auto is_of_writer = [&](ElementId element) {
+            return element != nothing && history_.elements[element].writer == dependency_.from;
+        };
+        return lists_ ? std::ranges::any_of(elements_of(history_, read), is_of_writer)
+                      : is_of_writer(read.what);
+    }
+
+    /// `last_place`: of the writer's appends to the key.
+    [[nodiscard]] bool misses(std::uint32_t at, std::uint32_t last_place) const {
+        const TransactionStep& read = history_.steps[at];
+        if (lists_) {
+            return last_place >= read.length;
+        }
+        return dependency_.label.reason == OrderReason::initial ? read.what == nothing
+                                                                : facts_.previous[at] == nothing;
     }
 
     /// Of a list, the last element by the writer.
@@ -148,8 +175,7 @@ class EvidenceSearch {
             for (std::uint32_t at = history_.first_steps[id]; at < history_.first_steps[id + 1];
                  ++at) {
                 const TransactionStep& step = history_.steps[at];
-                const bool meets = step.kind == StepKind::write || facts_.previous[at] == nothing;
-                if (step.what == version && meets && (met.empty() || met.back() != id)) {
+                if (step.what == version && (met.empty() || met.back() != id)) {
                     met.push_back(id);
                 }
             }

@@ -22,6 +22,25 @@ Facts::Facts(const TransactionHistory& history) {
     see_effects(history);
 }
 
+ElementId Facts::version_of(const TransactionHistory& history, const TransactionStep& read) {
+    return read.what != nothing && history.kind == TransactionKind::list_append
+               ? history.lists[read.what][read.length - 1]
+               : read.what;
+}
+
+bool Facts::reads_others(const TransactionHistory& history,
+                         TransactionId id,
+                         std::uint32_t at) const {
+    if (history.steps[at].kind != StepKind::read) {
+        return false;
+    }
+    if (previous[at] == nothing) {
+        return true;
+    }
+    const ElementId version = version_of(history, history.steps[at]);
+    return version == nothing || history.elements[version].writer != id;
+}
+
 void Facts::see_steps(const TransactionHistory& history) {
     intermediate.assign(history.elements.size(), 0);
     previous.assign(history.steps.size(), nothing);

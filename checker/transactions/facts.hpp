@@ -17,8 +17,7 @@ struct Facts {
     std::vector<std::uint8_t> took_effect;
     /// By element: its transaction wrote the key again later, so that no other one may read it.
     std::vector<std::uint8_t> intermediate;
-    /// By step: the one before it on the same key in the same transaction, or `nothing`. A read
-    /// without one tells what other transactions had done.
+    /// By step: the one before it on the same key in the same transaction, or `nothing`.
     std::vector<std::uint32_t> previous;
     /// By step: a write for which the same transaction had read the key from others has that read
     /// here; all others have `nothing`.
@@ -37,6 +36,17 @@ struct Facts {
     [[nodiscard]] bool fits(const history::TransactionStep& read) const {
         return read.what == history::nothing || read.length <= agrees[read.what];
     }
+
+    /// Returns the last element of the list that a read returned, or the value of the register.
+    /// `nothing` stands for the initial state.
+    [[nodiscard]] static history::ElementId version_of(const history::TransactionHistory& history,
+                                                       const history::TransactionStep& read);
+
+    /// Does the step `at` of transaction `id` show what other transactions had done? Every read
+    /// does, unless it follows other steps on its key and returns a write of its own transaction.
+    [[nodiscard]] bool reads_others(const history::TransactionHistory& history,
+                                    history::TransactionId id,
+                                    std::uint32_t at) const;
 
   private:
     /// Of one transaction on one key; or `nothing`.

@@ -125,8 +125,7 @@ class ListDependencies {
     void add_reads(TransactionId id) {
         for (std::uint32_t at = history_.first_steps[id]; at < history_.first_steps[id + 1]; ++at) {
             const TransactionStep& step = history_.steps[at];
-            if (step.kind != StepKind::read || facts_.previous[at] != nothing ||
-                !facts_.fits(step)) {
+            if (!facts_.reads_others(history_, id, at) || !facts_.fits(step)) {
                 continue;
             }
             const State& state = states_[first_states_[step.key] + step.length];

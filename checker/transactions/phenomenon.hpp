@@ -31,6 +31,8 @@ enum class Phenomenon : std::uint8_t {
     future_read,
     internal,
     lost_update,
+    reordered_appends,
+    fractured_read,
     /// No order of the writes explains the reads, though no cycle shows it.
     no_version_order
 };

@@ -28,12 +28,16 @@ struct FirstBad {
     std::uint32_t aborted = nothing;
     std::uint32_t repeated = nothing;
     std::uint32_t built_on_aborted = nothing;
+    // The element does not follow the previous append of its transaction, which committed or whose
+    // outcome is unknown.
+    std::uint32_t reordered = nothing;
+    std::uint32_t reordered_in_doubt = nothing;
 };
 
 class BadReads {
   public:
     BadReads(const TransactionHistory& history, const Facts& facts)
-        : history_(history), facts_(facts) {}
+        : history_(history), facts_(facts), longest_reads_(history.keys.size(), nothing) {}
 
     std::vector<BadRead> find() {
         look_at_lists();
@@ -46,6 +50,10 @@ class BadReads {
                 look_at(id, at);
             }
         }
+        // Only the appends of a committed transaction count under read uncommitted.
+        std::optional<BadRead>& reordered =
+            first_[static_cast<std::size_t>(Phenomenon::reordered_appends)];
+        reordered = reordered ? reordered : reordered_in_doubt_;
         std::vector<BadRead> found;
         for (const std::optional<BadRead>& first : first_) {
             if (first) {
@@ -77,6 +85,23 @@ class BadReads {
 
     // ---- lists
 
+    /// Returns the step with which the element's transaction last appended to the key before it.
+    [[nodiscard]] std::uint32_t append_before(ElementId element) const {
+        std::uint32_t at = facts_.previous[history_.elements[element].step];
+        while (at != nothing && history_.steps[at].kind == StepKind::read) {
+            at = facts_.previous[at];
+        }
+        return at;
+    }
+
+    /// `seen`: by element, the last list in which it was met so far.
+    [[nodiscard]] bool is_early(ElementId element,
+                                ListId list,
+                                const std::vector<ListId>& seen) const {
+        const std::uint32_t before = append_before(element);
+        return before != nothing && seen[history_.steps[before].what] != list;
+    }
+
     void look_at_lists() {
         std::vector<ListId> seen(history_.elements.size(), nothing);
         for (ListId id = 0; id < history_.lists.size(); ++id) {
@@ -93,10 +118,16 @@ class BadReads {
                 seen[element] = id;
                 if (writer == nothing) {
                     mark(bad.garbage);
-                } else if (history_.outcomes[writer] == Outcome::fail) {
+                    continue;
+                }
+                const Outcome outcome = history_.outcomes[writer];
+                if (outcome == Outcome::fail) {
                     mark(bad.aborted);
                     on_aborted = true;
-                } else if (history_.outcomes[writer] == Outcome::ok && on_aborted) {
+                } else if (is_early(element, id, seen)) {
+                    mark(outcome == Outcome::ok ? bad.reordered : bad.reordered_in_doubt);
+                }
+                if (outcome == Outcome::ok && on_aborted) {
                     mark(bad.built_on_aborted);
                 }
             }
@@ -116,6 +147,13 @@ class BadReads {
         check(bad.repeated, Phenomenon::duplicate_elements);
         check(bad.aborted, Phenomenon::aborted_read);
         check(bad.built_on_aborted, Phenomenon::dirty_update);
+        if (bad.reordered < read.length) {
+            const ElementId early = list[bad.reordered];
+            report(Phenomenon::reordered_appends, at, early, append_before(early));
+        } else if (bad.reordered_in_doubt < read.length && !reordered_in_doubt_) {
+            const ElementId early = list[bad.reordered_in_doubt];
+            reordered_in_doubt_ = {Phenomenon::reordered_appends, at, early, append_before(early)};
+        }
         if (!facts_.fits(read)) {
             report(Phenomenon::incompatible_order, at, list[facts_.agrees[read.what]]);
         }
@@ -125,12 +163,10 @@ class BadReads {
 
     void look_at(TransactionId id, std::uint32_t at) {
         const TransactionStep& step = history_.steps[at];
+        look_for_future_read(id, at);
         if (step.kind == StepKind::write) {
-            if (facts_.updated_read[at] != nothing) {
-                look_for_future_read(at, facts_.updated_read[at]);
-                if (facts_.intermediate[step.what] == 0) {
-                    look_for_lost_update(facts_.updated_read[at]);
-                }
+            if (facts_.updated_read[at] != nothing && facts_.intermediate[step.what] == 0) {
+                look_for_lost_updates(id, at);
             }
             return;
         }
@@ -142,8 +178,7 @@ class BadReads {
             } else if (is_of_failed(step.what)) {
                 report(Phenomenon::aborted_read, at, step.what);
             }
-            const ElementId last =
-                is_list() ? history_.lists[step.what][step.length - 1] : step.what;
+            const ElementId last = Facts::version_of(history_, step);
             const TransactionId writer = history_.elements[last].writer;
             if (facts_.intermediate[last] != 0 && writer != id && !is_of_failed(last)) {
                 report(Phenomenon::intermediate_read, at, last);
@@ -154,15 +189,27 @@ class BadReads {
         }
     }
 
-    /// A write, and what the same transaction had read before.
-    void look_for_future_read(std::uint32_t at, std::uint32_t earlier) {
-        const TransactionStep& write = history_.steps[at];
-        const TransactionStep& read = history_.steps[earlier];
-        const bool returned = is_list() ? read.what != nothing && facts_.fits(read) &&
-                                              facts_.places[write.what] < read.length
-                                        : read.what == write.what;
-        if (returned) {
-            report(Phenomenon::future_read, earlier, write.what, at);
+    /// Takes every step of a transaction, in order.
+    void look_for_future_read(TransactionId id, std::uint32_t at) {
+        const TransactionStep& step = history_.steps[at];
+        const bool reads = step.kind == StepKind::read;
+        if (step.what == nothing) {
+            return;
+        }
+        if (!is_list()) {
+            const history::Element& element = history_.elements[step.what];
+            if (reads && element.writer == id && element.step > at) {
+                report(Phenomenon::future_read, at, step.what, element.step);
+            }
+            return;
+        }
+        std::uint32_t& longest = longest_reads_[step.key];
+        const bool is_own = longest != nothing && longest >= history_.first_steps[id];
+        const std::uint32_t length = is_own ? history_.steps[longest].length : 0;
+        if (reads && facts_.fits(step) && step.length > length) {
+            longest = at;
+        } else if (!reads && facts_.places[step.what] < length) {
+            report(Phenomenon::future_read, longest, step.what, at);
         }
     }
 
@@ -193,16 +240,24 @@ class BadReads {
                 std::ranges::equal(now.first(then.length), elements_of(history_, then)));
     }
 
+    /// `at` is the transaction's last write of a key. All reads before its first write count.
+    void look_for_lost_updates(TransactionId id, std::uint32_t at) {
+        std::uint32_t first_write = at;
+        for (; at != nothing; at = facts_.previous[at]) {
+            first_write = history_.steps[at].kind == StepKind::write ? at : first_write;
+        }
+        for (at = facts_.previous[first_write]; at != nothing; at = facts_.previous[at]) {
+            look_for_lost_update(id, at);
+        }
+    }
+
     /// Two transactions that read one version of a key from others, and then wrote the key.
-    void look_for_lost_update(std::uint32_t at) {
+    void look_for_lost_update(TransactionId id, std::uint32_t at) {
         const TransactionStep& read = history_.steps[at];
         if (is_list() && !facts_.fits(read)) {
             return;
         }
-        // A state of a list is known by its last element.
-        const ElementId version = read.what == nothing ? nothing
-                                  : is_list()          ? history_.lists[read.what][read.length - 1]
-                                                       : read.what;
+        const ElementId version = Facts::version_of(history_, read);
         std::vector<std::uint32_t>& updated = version == nothing ? updated_nil_ : updated_;
         if (updated.empty()) {
             updated.resize(version == nothing ? history_.keys.size() : history_.elements.size(),
@@ -211,7 +266,7 @@ class BadReads {
         std::uint32_t& first = updated[version == nothing ? read.key : version];
         if (first == nothing) {
             first = at;
-        } else {
+        } else if (first < history_.first_steps[id]) {
             report(Phenomenon::lost_update, at, version, first);
         }
     }
@@ -220,8 +275,10 @@ class BadReads {
     const Facts& facts_;
     std::vector<FirstBad> first_bad_;  ///< By list.
     std::array<std::optional<BadRead>, all_phenomena> first_;
-    std::vector<std::uint32_t> updated_;      ///< By version: the first read for an update.
-    std::vector<std::uint32_t> updated_nil_;  ///< By key.
+    std::optional<BadRead> reordered_in_doubt_;
+    std::vector<std::uint32_t> longest_reads_;  ///< By key: of the last transaction that read it.
+    std::vector<std::uint32_t> updated_;        ///< By version: the first read for an update.
+    std::vector<std::uint32_t> updated_nil_;    ///< By key.
     std::vector<ElementId> own_;
 };
 

@@ -12,7 +12,6 @@ namespace {
 
 using history::ElementId;
 using history::Outcome;
-using history::StepKind;
 using history::TransactionHistory;
 using history::TransactionStep;
 
@@ -21,6 +20,7 @@ struct VersionRead {
     KeyId key = 0;
     ElementId version = nothing;  ///< `nothing`: nil.
     TransactionId reader = 0;
+    bool first = true;  ///< It is the reader's first step on the key.
 };
 
 std::vector<VersionRead> reads_of_others(const TransactionHistory& history, const Facts& facts) {
@@ -28,9 +28,8 @@ std::vector<VersionRead> reads_of_others(const TransactionHistory& history, cons
     for (TransactionId id = 0; id < history.size(); ++id) {
         for (std::uint32_t at = history.first_steps[id]; at < history.first_steps[id + 1]; ++at) {
             const TransactionStep& step = history.steps[at];
-            if (history.outcomes[id] == Outcome::ok && step.kind == StepKind::read &&
-                facts.previous[at] == nothing) {
-                reads.push_back({step.key, step.what, id});
+            if (history.outcomes[id] == Outcome::ok && facts.reads_others(history, id, at)) {
+                reads.push_back({step.key, step.what, id, facts.previous[at] == nothing});
             }
         }
     }
@@ -71,7 +70,11 @@ void add_dependencies_of_registers(const TransactionHistory& history,
             followers.add_edges(history.elements[any.before].writer, EdgeKind::ww, graph);
         }
         for (std::uint32_t at = first_reads[version]; at < first_reads[version + 1]; ++at) {
-            followers.add_edges(reads[at].reader, EdgeKind::rw, graph);
+            // A later read repeats the first one, or it is an `internal` anomaly, which all models
+            // exclude that forbid a cycle with an edge rw.
+            if (reads[at].first) {
+                followers.add_edges(reads[at].reader, EdgeKind::rw, graph);
+            }
         }
     }
 }

@@ -27,8 +27,8 @@ struct JudgedRun {
 /// Those that `judge_registers` knows, the strictest first. All are weaker than linearizability.
 [[nodiscard]] std::vector<std::string_view> register_models();
 
-/// Operations are read, write and cas on registers that begin with null, in order of invocation,
-/// and no value is written twice to a key. The check is called `consistency`.
+/// Operations are read, write and cas on registers that begin with null, in order of invocation.
+/// The check is called `consistency`.
 [[nodiscard]] JudgedRun judge_registers(std::span<const history::Operation> operations,
                                         std::string_view model);
 

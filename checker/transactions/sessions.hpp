@@ -25,7 +25,8 @@ enum class SessionModel : std::uint8_t {
 
 [[nodiscard]] std::optional<SessionModel> find_session_model(std::string_view name);
 
-/// Takes time and memory in proportion to operations times clients; the budget bounds both.
+/// Takes linear memory, and about linear time unless many reads are very stale; the budget bounds
+/// both.
 [[nodiscard]] TransactionsResult check_sessions(const history::TransactionHistory& history,
                                                 SessionModel model,
                                                 const Budget& budget);

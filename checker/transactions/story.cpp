@@ -89,6 +89,11 @@ class Teller {
         if (writer != nothing && read.phenomenon != Phenomenon::lost_update) {
             all.push_back(writer);
         }
+        // A rollback may have removed some appends, and a dirty read seen the rest.
+        if (read.phenomenon == Phenomenon::reordered_appends &&
+            history_.outcomes[writer] != Outcome::ok) {
+            finding_.excludes = {Consistency::read_committed};
+        }
         if (read.other != nothing) {
             all.push_back(by(read.other));
         }
@@ -356,6 +361,13 @@ class Teller {
                                    reader,
                                    read_text(history_, step),
                                    key_name(step.key));
+            case Phenomenon::reordered_appends:
+                return fmt::format("{}, where {} does not follow {}, which {} appended before it",
+                                   returned,
+                                   what,
+                                   value(history_.steps[read.other].what),
+                                   called(writer));
+            case Phenomenon::fractured_read:
             case Phenomenon::g0:
             case Phenomenon::g1c:
             case Phenomenon::g_single:

@@ -22,6 +22,16 @@ Names names_in(const Json& entry, const char* field) {
     return entry.contains(field) ? entry[field].get<Names>() : Names{};
 }
 
+/// The manifest follows a version of Elle in which two models allow `internal`.
+Names may_hold(const Json& entry) {
+    Names names = names_in(entry, "may_hold");
+    if (names_in(entry, "anomalies").contains("internal") && names.erase("repeatable-read") > 0) {
+        names.erase("consistent-view");
+        names.insert("cursor-stability");
+    }
+    return names;
+}
+
 void expect_findings(const Json& entry, const TransactionsResult& result) {
     const Names expected = names_in(entry, "anomalies");
     const Names allowed = names_in(entry, "may_also");
@@ -62,7 +72,7 @@ TEST(RecordedTransactions, HaveTheirKnownAnomalies) {
         EXPECT_EQ(to_string(imported.transactions->kind), entry["workload"]);
         expect_findings(entry, result);
         EXPECT_EQ(testing::names_of(result.violated), names_in(entry, "not"));
-        EXPECT_EQ(testing::names_of(result.may_hold), names_in(entry, "may_hold"));
+        EXPECT_EQ(testing::names_of(result.may_hold), may_hold(entry));
         EXPECT_EQ(result.verdict == Verdict::valid, entry["not"].empty());
     }
 }
