@@ -15,7 +15,8 @@
 namespace squall::history {
 
 using TransactionId = std::uint32_t;
-/// A value under one key. Every value is written once, so that it also names its write.
+/// A value under one key. It also names its write, unless a register repeats values: then it
+/// names the first one.
 using ElementId = std::uint32_t;
 using ListId = std::uint32_t;
 

@@ -155,6 +155,9 @@ std::optional<std::string> TransactionsBuilder::invoke(EventIndex index,
             continue;
         }
         Element& element = history_.elements[step.what];
+        if (element.writer != nothing && kind_ == TransactionKind::rw_register) {
+            continue;  // The element keeps its first writer, and checkers notice the repetition.
+        }
         if (element.writer != nothing) {
             return fmt::format(
                 "{} was already written to key {} by client {}; write every value "

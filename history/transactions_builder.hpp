@@ -1,6 +1,6 @@
 // Makes a TransactionHistory of events as a reader meets them. It refuses what would make verdicts
-// wrong: values that are written twice, completions of something else than was begun, lists beside
-// registers.
+// wrong: elements that are appended twice, completions of something else than was begun, lists
+// beside registers.
 #pragma once
 
 #include <cstdint>

@@ -9,6 +9,7 @@
 
 #include "checker/model.hpp"
 #include "checker/transactions/check.hpp"
+#include "checker/transactions/repeated_values.hpp"
 #include "checker/transactions/summary.hpp"
 #include "harness/check/initial_value.hpp"
 #include "harness/check/observed.hpp"
@@ -95,7 +96,7 @@ void add_doubt_of_initial(const history::TransactionHistory& history,
                           const CheckFileOptions& options,
                           CheckedFile& checked) {
     if (checked.verdict != checker::Verdict::invalid || options.read.initial ||
-        history.kind != history::TransactionKind::rw_register ||
+        history.kind != history::TransactionKind::rw_register || history.initial != "nil" ||
         checked.format == to_string(Format::jsonl)) {
         return;
     }
@@ -175,40 +176,72 @@ bool reads_nil(const history::CompactHistory& history) {
     });
 }
 
-/// Registers that are judged as if they had begun with 0, and not with nil. `judged` changes if
-/// that is better for them.
-void begin_with_zero(formats::Imported& imported,
+/// Judges registers as if they had begun with 0, and not with nil. `history` and `judged` change if
+/// that gives a better verdict.
+void begin_with_zero(history::TransactionHistory from_zero,
                      const CheckFileOptions& options,
                      history::TransactionHistory& history,
                      TransactionsResult& judged) {
-    imported.history.initial = history::Value(0);
-    try {
-        history::TransactionHistory from_zero =
-            formats::registers_as_transactions(imported.history);
-        TransactionsResult other = judge(from_zero, options);
-        if (other.verdict == checker::worst(other.verdict, judged.verdict)) {
-            return;
-        }
-        history = std::move(from_zero);
-        judged = std::move(other);
-    } catch (const formats::BadInput&) {
-        // A client wrote 0 as well, and reads do not tell the two apart. What is linearizable keeps
-        // every weaker promise, too.
-        const bool linearizable =
-            checker::linearizability_check(
-                imported.history, *checker::find_model(imported.model), options.check)
-                .verdict == checker::Verdict::valid;
-        judged = {};
-        if (linearizable && !options.sessions) {
-            judged.may_hold = transactions::strongest_beside({});
-        } else if (!linearizable) {
-            judged.verdict = checker::Verdict::unknown;
-            judged.reason =
-                "a register may have begun with 0, which a client wrote as well, so that reads of "
-                "0 do not tell the two apart; if it began with nil, add --init nil";
-        }
-        history.initial = "0";
+    TransactionsResult other = judge(from_zero, options);
+    if (other.verdict == checker::worst(other.verdict, judged.verdict)) {
+        return;
     }
+    if (other.verdict == checker::Verdict::unknown) {
+        other.reason +=
+            "; registers may have begun with 0, and if they began with nil, add --init nil";
+    }
+    history = std::move(from_zero);
+    judged = std::move(other);
+}
+
+/// As a transaction, a cas of unknown outcome loses its condition, so that it could explain a read
+/// of a repeated value wrongly. A valid verdict stands if it does not depend on that.
+void doubt_open_cas(history::CompactHistory registers,
+                    const CheckFileOptions& options,
+                    TransactionsResult& judged) {
+    const auto is_open_cas = [&](const history::CompactOperation& operation) {
+        return operation.outcome == history::Outcome::info &&
+               history::is_cas(registers.functions.at(operation.function));
+    };
+    if (judged.verdict != checker::Verdict::valid ||
+        std::ranges::none_of(registers.operations, is_open_cas) ||
+        checker::check_linearizable(registers, *checker::find_model("cas-register"), options.check)
+                .verdict == checker::Verdict::valid) {
+        return;
+    }
+    // A read without a result has no effect.
+    const auto read = static_cast<history::FunctionId>(registers.functions.intern("read"));
+    for (history::CompactOperation& operation : registers.operations) {
+        operation.function = is_open_cas(operation) ? read : operation.function;
+    }
+    if (judge(formats::registers_as_transactions(registers), options).verdict !=
+        checker::Verdict::valid) {
+        judged = {
+            .verdict = checker::Verdict::unknown,
+            .reason =
+                "values repeat, and the order that was found needs a cas of unknown outcome, whose "
+                "condition is not checked; leave --consistency-model out to judge linearizability"};
+    }
+}
+
+/// Where the value is written as well, the checker treats it as a repeated value.
+void begin_with(const history::Value& initial, history::TransactionHistory& history) {
+    if (!history.begin_with(initial)) {
+        history.initial = history::to_text(initial);
+    }
+}
+
+/// Knossos' multi-register histories do not name their initial value. If no read returned nil, 0
+/// explains all that nil explains.
+TransactionsResult judge_from_nil_or_zero(history::TransactionHistory& history,
+                                          const CheckFileOptions& options) {
+    TransactionsResult judged = judge(history, options);
+    if (judged.verdict != checker::Verdict::valid && !options.read.initial &&
+        transactions::may_begin_with_zero(history)) {
+        begin_with(0, history);
+        judged = judge(history, options);
+    }
+    return judged;
 }
 
 }  // namespace
@@ -239,15 +272,12 @@ void check_transactions(history::TransactionHistory& history,
     if (options.read.initial && history.kind == history::TransactionKind::list_append) {
         return refuse("--init: lists begin empty; leave --init out");
     }
-    if (options.read.initial && !history.begin_with(*options.read.initial)) {
-        return refuse(
-            fmt::format("--init: a transaction writes {} as well, so that reads do not tell the "
-                        "two apart; write every value only once to a key",
-                        history::to_text(*options.read.initial)));
+    if (options.read.initial) {
+        begin_with(*options.read.initial, history);
     }
     begin(history, tell, checked);
     const auto began = std::chrono::steady_clock::now();
-    TransactionsResult judged = judge(history, options);
+    TransactionsResult judged = judge_from_nil_or_zero(history, options);
     require_observations(history, judged, checked);
     report(history, options, judged, began, checked);
 }
@@ -276,7 +306,12 @@ void check_registers(formats::Imported& imported,
         TransactionsResult judged = judge(history, options);
         if (judged.verdict != checker::Verdict::valid && may_begin_with_zero(imported) &&
             !reads_nil(imported.history)) {
-            begin_with_zero(imported, options, history, judged);
+            imported.history.initial = history::Value(0);
+            begin_with_zero(
+                formats::registers_as_transactions(imported.history), options, history, judged);
+        }
+        if (transactions::repeats_values(history)) {
+            doubt_open_cas(imported.history, options, judged);
         }
         checker::Check observed{.verdict = judged.verdict, .reason = judged.reason};
         require_observations(imported, checker::ObjectShape::cell, observed, checked);

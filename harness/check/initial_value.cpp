@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include "checker/explain/abridged.hpp"
 #include "history/formats/beginning.hpp"
 
 namespace squall::harness::check {
@@ -16,7 +17,7 @@ std::string hint_of_initial(const history::Value& found) {
     return fmt::format(
         "a read returned {0}, which no operation had written; if that is the initial value, add "
         "--init '{0}'",
-        history::to_text(found));
+        checker::abridged(found));
 }
 
 }  // namespace squall::harness::check

@@ -138,8 +138,8 @@ class Transactions {
             steps_.push_back(read_register(key, operation.argument));
         }
         const ValueId written = is_cas(function) ? operation.second : operation.argument;
-        if (is_initial(written)) {
-            fail("the initial value is written; write every value only once to a key");
+        if (written == null_value) {
+            fail("nil is written; write other values, because a read of nil means no write");
         }
         steps_.push_back(TransactionsBuilder::write(key, element(key, written)));
     }

@@ -119,7 +119,7 @@ TEST_F(CheckedTransactions, BeginWithWhatTheFlagSays) {
     expect_refused(1, squall("check good.edn"), "(garbage-read)", "add --init '0'");
     expect_refused(0, squall("check --init 0 good.edn"), "valid");
     expect_refused(1, squall("check --init 0 stale.edn"), "T2 read x=0, which T1 overwrote with 1");
-    expect_usage_error(squall("check --init 1 good.edn"), "--init: a transaction writes 1 as well");
+    expect_refused(1, squall("check --init 1 good.edn"), "no transaction ever wrote 0");
     expect_usage_error(squall("check --init 0 missed.edn"), "leave --init out");
     expect_usage_error(squall("check --engine zones missed.edn"), "leave --engine out");
 }
@@ -147,7 +147,11 @@ TEST_F(CheckedTransactions, OnRegistersMayBeginWithZero) {
         const std::string check = "check --consistency-model " + model + " ";
         EXPECT_EQ(squall(check + "excused.edn").code, 0);
         EXPECT_EQ(squall(check + "--init nil excused.edn").code, 1);
-        expect_refused(2, squall(check + "unsure.edn"), "add --init nil");
+        if (model == "causal") {
+            expect_refused(2, squall(check + "unsure.edn"), "add --init nil");
+        } else {
+            EXPECT_EQ(squall(check + "unsure.edn").code, 1);
+        }
         EXPECT_EQ(squall(check + "stale.edn").code, 1);
         expect_refused(1, squall(check + "five.edn"), "add --init '5'");
         EXPECT_EQ(squall(check + "--init 5 five.edn").code, 0);
@@ -172,6 +176,29 @@ TEST_F(CheckedTransactions, MayBeSingleOperationsOnRegisters) {
                    squall("check --consistency-model monotonic-reads back.edn"),
                    ": write 1\n",
                    "T3 read 1, although client 1 had read 2, which T2 wrote after 1");
+}
+
+TEST_F(CheckedTransactions, MayRepeatValuesAsKnossosDoes) {
+    const std::string written = done("0", "txn", "[[:read :x 0] [:read :y 0]]") +
+                                done("0", "txn", "[[:write :x 1] [:write :y 1]]") +
+                                done("0", "txn", "[[:write :x 0]]") +
+                                done("0", "txn", "[[:write :x 1]]");
+    write("good.edn", written + done("1", "txn", "[[:read :x 1] [:read :y 1]]"));
+    write("stale.edn", written + done("1", "txn", "[[:read :x 0] [:read :y 1]]"));
+    const std::string single =
+        done("0", "write", "1") + done("0", "write", "2") + done("0", "write", "1");
+    write("old.edn", single + done("1", "read", "2"));
+    write("open.edn",
+          done("0", "write", "1") + done("0", "write", "1") +
+              "{:type :invoke, :process 5, :f :cas, :value [7 3]}\n" + done("1", "read", "3"));
+    write("own.edn", single + done("0", "read", "2"));
+
+    EXPECT_EQ(squall("check good.edn").code, 0);
+    EXPECT_EQ(squall("check --init 0 --consistency-model strong-serializable good.edn").code, 0);
+    expect_refused(1, squall("check stale.edn"), "key x: ", "c1 read 0 (#8)");
+    EXPECT_EQ(squall("check --consistency-model sequential old.edn").code, 0);
+    EXPECT_EQ(squall("check --consistency-model sequential own.edn").code, 1);
+    expect_refused(2, squall("check --consistency-model sequential open.edn"), "a cas of unknown");
 }
 
 TEST_F(CheckedTransactions, AreRefusedWhereTheyWouldMislead) {
@@ -202,7 +229,7 @@ TEST_F(CheckedTransactions, OfARunAreJudgedByWhatItPromises) {
     EXPECT_EQ(squall("sim --plan a/plan.json --no-shrink").code, 1);
     expect_refused(1, squall(in_parts), "which strict-serializable excludes");
     expect_refused(1,
-                   squall(in_parts + "--consistency-models read-uncommitted"),
+                   squall(in_parts + "--consistency-models PL-1,read-uncommitted"),
                    "(G0), which read-uncommitted excludes");
     expect_usage_error(squall(with_bug + "register --consistency-model serial"),
                        "workload register is not judged by \"serial\"");
