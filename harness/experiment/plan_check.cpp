@@ -7,6 +7,7 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include "checker/transactions/consistency.hpp"
 #include "harness/experiment/described.hpp"
 #include "harness/experiment/service.hpp"
 #include "harness/failure.hpp"
@@ -165,13 +166,14 @@ std::string read_consistency_model(const PlanSource& source,
     if (known.empty()) {
         fail(fmt::format("workload {} has none to choose; leave it out", workload));
     }
-    if (std::ranges::find(known, name) == known.end()) {
+    const std::string_view usual = checker::transactions::usual_name(name);
+    if (std::ranges::find(known, usual) == known.end()) {
         fail(fmt::format("workload {} is not judged by \"{}\"{}",
                          workload,
                          printable(name),
                          suggestion(name, {known.begin(), known.end()})));
     }
-    return name == known.front() ? "" : name;
+    return usual == known.front() ? "" : std::string(usual);
 }
 
 void require_fault_class(const PlanSource& source,
@@ -305,8 +307,8 @@ void check_plan(const PlanSource& source, const Plan& plan, Tier tier) {
     require_workload(source, named, plan.workload);
     const systems::System& system = require_described(source, named, plan);
     require_bounded_objects(source, plan);
-    if (read_consistency_model(source, plan.workload, plan.consistency_model) !=
-        plan.consistency_model) {
+    if (read_consistency_model(source, plan.workload, plan.consistency_model).empty() &&
+        !plan.consistency_model.empty()) {
         source.fail("consistency-model",
                     "consistency_model",
                     "is what is judged without this field; leave it out");
