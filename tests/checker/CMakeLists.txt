@@ -58,6 +58,12 @@ squall_test(
 # g++ 12 takes what a std::variant does not hold for uninitialized at -O2.
 target_compile_options(test_checker_property PRIVATE $<$<CXX_COMPILER_ID:GNU>:-Wno-maybe-uninitialized>)
 
+squall_test(
+  test_checker_mutation
+  LABEL property
+  SOURCES large_explanations_test.cpp mutation_test.cpp random_history.cpp
+  DEPS squall_checker squall_history)
+
 # Not a test: bin/squall-bench-checker prints what the checker must be able to do, and does.
 add_executable(squall-bench-checker ${PROJECT_SOURCE_DIR}/tests/bench/checker_bench.cpp)
 add_dependencies(benchmarks squall-bench-checker)

@@ -1,4 +1,8 @@
-squall_library(squall_small_transactions SOURCES small_history.cpp DEPS squall_checker_transactions)
+# A library is optimized, which the exhaustive searches need.
+squall_library(
+  squall_small_transactions WARM
+  SOURCES commit_orders.cpp drawn_history.cpp exhaustive_search.cpp mutated_history.cpp small_history.cpp
+  DEPS squall_checker_transactions)
 
 squall_test(
   test_transactions
@@ -10,5 +14,5 @@ squall_test(
 squall_test(
   test_transactions_property
   LABEL property
-  SOURCES drawn_history.cpp exhaustive_search.cpp exhaustive_test.cpp sessions_test.cpp
+  SOURCES exhaustive_test.cpp mutation_test.cpp sessions_test.cpp
   DEPS squall_small_transactions)

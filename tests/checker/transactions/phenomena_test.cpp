@@ -79,6 +79,17 @@ const std::vector<Case> lists{
     {"ax1 rx11", {"duplicate-elements"}, {"read-uncommitted"}},
     {"ax1 ax2 ax3 rx123 rx132", {"incompatible-order"}, {"read-committed"}},
     {"rx1ax1", {"future-read"}, {"read-committed"}},
+    {"rx_rx1ax1", {"future-read", "internal"}, {"read-committed"}},
+    // The appends of one transaction, swapped or with a gap; then in their order.
+    {"ax1ax2ax3 rx213", {"reordered-appends"}, {"read-uncommitted"}},
+    {"ax1ax2 rx2", {"reordered-appends", "G-single-item"}, {"read-uncommitted"}},
+    {"ax1ax2ax3!info rx213", {"reordered-appends"}, {"read-committed"}},
+    {"ax1ax2ax3 rx123", {}, {}},
+    // Second reads make edges, too.
+    {"ax1ry_ry1 ay1rx_rx1", {"G1c", "G-single-item", "internal"}, {"read-committed"}},
+    {"ax1 rx_rx1", {"G-single-item", "internal"}, {"read-atomic"}},
+    {"ax1 rx1rx_", {"G-single-item", "internal"}, {"read-atomic"}},
+    {"ax1 rx1rx1", {}, {}},
     // One transaction missed what another one appended, before or after many others.
     {"rx_ax9ry1 ax1 ax2 ax3 ax4 ax5 ax6 ax7 ax8 ax0ay1",
      {"G-single-item"},
@@ -117,6 +128,8 @@ const std::vector<Case> registers{
     {"wx1rx_", {"internal"}, {"read-atomic"}},
     {"wx1 rx1wx2 rx1wx3", {"G2-item", "lost-update"}, {"cursor-stability", "update-atomic"}},
     {"wx1 rx1wx2 rx2wx3", {}, {}},
+    {"wx1ry_ry1 wy1rx_rx1", {"G1c", "G-single-item", "internal"}, {"read-committed"}},
+    {"rx_rx1wx1", {"future-read", "internal"}, {"read-committed"}},
     // Two blind writes: either order is possible until somebody read both keys apart.
     {"wx1wy1 wx2wy2 rx1ry1", {}, {}},
     {"wx1wy1 wx2wy2 rx1ry2", {"G-single-item"}, {"consistent-view", "repeatable-read"}},
@@ -154,10 +167,62 @@ TEST(Transactions, AreJudgedByTheModelThatIsAskedFor) {
     EXPECT_EQ(weaker.excluded, 0);
 }
 
+Verdict verdict_under(std::string_view model, std::string_view history) {
+    const Consistency found = find_consistency(model).value_or(Consistency::update_atomic);
+    return check_transactions(testing::compact(testing::written(history)), {.model = found})
+        .verdict;
+}
+
+TEST(Transactions, ThatContradictThemselvesAreNotRepeatable) {
+    for (const char* history : {"wx1rx_", "wx1 wx2 rx1rx2", "ax1 rx_rx1"}) {
+        EXPECT_EQ(verdict_under("repeatable-read", history), Verdict::invalid) << history;
+        EXPECT_EQ(verdict_under("consistent-view", history), Verdict::invalid) << history;
+        EXPECT_EQ(verdict_under("read-committed", history), Verdict::valid) << history;
+    }
+}
+
+TEST(Transactions, AreSeenWholeUnderAtomicModels) {
+    for (const char* history : {"ax1ay1 ry1rx_", "wx1wy1 ry1rx_", "wx1 rx1wx2wy1 ry1rx1"}) {
+        EXPECT_EQ(verdict_under("monotonic-atomic-view", history), Verdict::invalid) << history;
+        EXPECT_EQ(verdict_under("read-committed", history), Verdict::valid) << history;
+    }
+    EXPECT_EQ(verdict_under("monotonic-atomic-view", "ax1ay1 rx_ry1"), Verdict::valid);
+    EXPECT_EQ(verdict_under("read-atomic", "ax1ay1 rx_ry1"), Verdict::invalid);
+    // The reader missed a write that it depends on only through another transaction.
+    EXPECT_EQ(verdict_under("read-atomic", "ax1 rx1ay1 ry1rx_"), Verdict::valid);
+}
+
+TEST(ConsistencyNames, IncludeSynonymsAndListsThatAmountToOneModel) {
+    EXPECT_EQ(usual_name("strong-serializable"), "strict-serializable");
+    EXPECT_EQ(usual_name("PL-2+"), "consistent-view");
+    EXPECT_EQ(usual_name("read-committed, snapshot-isolation"), "snapshot-isolation");
+    EXPECT_EQ(usual_name("snapshot-isolation,repeatable-read"), "serializable");
+    for (const char* name :
+         {"", "serializable,", "update-atomic", "serializable,strong-snapshot-isolation"}) {
+        EXPECT_FALSE(find_consistency(name)) << name;
+    }
+}
+
+TEST(Transactions, MayRepeatValuesOfRegisters) {
+    const char* stale = "wx1@1 -> wx2@1 -> wx1@1 -> rx2@2";
+
+    EXPECT_EQ(verdict_under("strict-serializable", "wx1wy1 -> wx2 -> wx1 -> rx1ry1"),
+              Verdict::valid);
+    EXPECT_EQ(verdict_under("strict-serializable", "wx1wy1 wx1wy1 rx1ry_"), Verdict::invalid);
+    EXPECT_EQ(verdict_under("strict-serializable", stale), Verdict::invalid);
+    EXPECT_EQ(verdict_under("serializable", stale), Verdict::valid);
+    EXPECT_EQ(verdict_under("read-committed", "wx1wy1 wx1wy1 rx1ry_"), Verdict::unknown);
+    EXPECT_EQ(verdict_under("read-committed", "wx1 wx1 rx2"), Verdict::invalid);
+}
+
 TEST(Transactions, AreNotValidWhereTheSearchForACycleEndedEarly) {
     // A long fork, which consistent view allows, and a read skew of five transactions.
-    const auto history =
-        testing::compact(testing::written("ax1 ay1 rx1ry_ rx_ry1 at1 rt1au1 ru1av1 rv1az1 rt_rz1"));
+    std::string text = "ax1 ay1 rx1ry_ rx_ry1 at1 rt1au1 ru1av1 rv1az1 rt_rz1";
+    // In a small history, every order would be tried regardless of the budget.
+    for (int i = 0; i < 64; ++i) {
+        text += " rx1";
+    }
+    const auto history = testing::compact(testing::written(text));
 
     const auto decided = check_transactions(history, {.model = Consistency::consistent_view});
     const auto early = check_transactions(

@@ -2,13 +2,18 @@
 // could have influenced whom.
 #include "checker/transactions/sessions.hpp"
 
+#include <algorithm>
 #include <array>
+#include <map>
+#include <optional>
+#include <utility>
 #include <vector>
 
 #include <gtest/gtest.h>
 
 #include "checker/transactions/facts.hpp"
 #include "checker/transactions/reads.hpp"
+#include "history/random.hpp"
 #include "tests/checker/property_cases.hpp"
 #include "tests/checker/transactions/small_history.hpp"
 
@@ -128,6 +133,119 @@ TEST(Sessions, AgreeWithTheirDefinition) {
         EXPECT_GT(number, judged / 2);
         EXPECT_LT(number, judged);
     }
+}
+
+/// Clients read one of the last few versions of a key, so that more than 64 versions are suspects.
+testing::SmallHistory long_and_stale(std::uint64_t seed) {
+    constexpr std::uint64_t operations = 330;
+    const history::Stream chance(seed, "stale");
+    testing::SmallHistory history{.kind = history::TransactionKind::rw_register};
+    std::array<int, 2> versions{};
+    for (std::uint64_t i = 0; i < operations; ++i) {
+        const bool writes = i % 2 == 0;
+        const std::uint64_t key = i / 2 % 2;
+        versions[key] += writes ? 1 : 0;
+        // Each read has its own client, except for some late ones.
+        const bool again = i > 280 && i % 4 == 1 && chance.below(6, 0, i) == 0;
+        const int at = static_cast<int>(i);
+        const int behind = again ? 2 + static_cast<int>(chance.below(2, 1, i)) : 1;
+        history.transactions.push_back(
+            {.client = writes ? 0 : at - (again ? 4 : 0),
+             .invoked = 2 * at,
+             .completed = 2 * at + 1,
+             .steps = {
+                 {writes, static_cast<int>(key), versions[key] - (writes ? 0 : behind), {}}}});
+    }
+    return history;
+}
+
+TEST(Sessions, AreJudgedAcrossManyVersions) {
+    std::uint64_t kept = 0;
+    constexpr std::uint64_t cases = 20;
+    for (std::uint64_t seed = 0; seed < cases; ++seed) {
+        const testing::SmallHistory small = long_and_stale(seed);
+        // One client writes, so a read is stale exactly if its client had read a larger value.
+        std::map<int, int> last;
+        bool expected = true;
+        for (const testing::SmallTransaction& each : small.transactions) {
+            const int value = each.steps.front().value;
+            expected =
+                (each.client == 0 || std::exchange(last[each.client], value) <= value) && expected;
+        }
+
+        for (const SessionModel model : {SessionModel::monotonic_reads, SessionModel::causal}) {
+            EXPECT_EQ(check_sessions(testing::compact(small), model, {}).verdict,
+                      expected ? Verdict::valid : Verdict::invalid)
+                << seed;
+        }
+        kept += expected ? 1 : 0;
+    }
+    EXPECT_GT(kept, 0);
+    EXPECT_LT(kept, cases);
+}
+
+/// Returns nothing where the model says nothing: if operations influence themselves.
+std::optional<bool> keeps_by_definition(const TransactionHistory& history, SessionModel model) {
+    for (const TransactionStep& step : history.steps) {
+        const auto writer = step.what == nothing ? 0 : history.elements[step.what].writer;
+        if (step.kind == history::StepKind::read && step.what != nothing &&
+            (writer == nothing || history.outcomes[writer] == history::Outcome::fail)) {
+            return false;
+        }
+    }
+    const Influence influence(history, Facts(history));
+    if (influence.has_circle()) {
+        return model == SessionModel::causal ? std::optional(false) : std::nullopt;
+    }
+    return influence.keeps(model);
+}
+
+TEST(Mutants, OfSessionsAgreeWithTheirDefinition) {
+    const std::uint64_t cases = checker::testing::property_cases(500);
+    for (const SessionModel model : session_models) {
+        std::array<std::uint64_t, 2> judged{};
+        for (std::uint64_t seed = test_settings::seed() << 32U; judged[0] + judged[1] < cases;
+             ++seed) {
+            testing::SmallHistory small = testing::drawn(
+                {.kind = history::TransactionKind::rw_register, .seed = seed, .transactions = 7});
+            for (testing::SmallTransaction& transaction : small.transactions) {
+                transaction.steps.resize(1);
+            }
+            const auto is_single = [](const auto& each) { return each.steps.size() == 1; };
+            if (check_sessions(testing::compact(small), model, {}).verdict != Verdict::valid ||
+                !testing::mutate(small, seed) ||
+                !std::ranges::all_of(small.transactions, is_single)) {
+                continue;
+            }
+            const TransactionHistory history = testing::compact(small);
+            const std::optional<bool> kept = keeps_by_definition(history, model);
+            if (!kept) {
+                continue;
+            }
+            ++judged[*kept ? 1 : 0];
+            ASSERT_EQ(check_sessions(history, model, {}).verdict,
+                      *kept ? Verdict::valid : Verdict::invalid)
+                << name_of(model) << "\n"
+                << testing::listing(small);
+        }
+        EXPECT_GT(std::min(judged[0], judged[1]), cases / 20);
+    }
+}
+
+TEST(Sessions, NeedNoMemoryForEachClient) {
+    constexpr int clients = 2000;
+    testing::SmallHistory small{.kind = history::TransactionKind::rw_register};
+    for (int i = 0; i < clients; ++i) {
+        small.transactions.push_back({.client = i,
+                                      .invoked = 2 * i,
+                                      .completed = 2 * i + 1,
+                                      .steps = {{false, 0, i, {}}, {true, 0, i + 1, {}}}});
+    }
+
+    const auto result =
+        check_sessions(testing::compact(small), SessionModel::causal, {.bytes = 1'000'000});
+
+    EXPECT_EQ(result.verdict, Verdict::valid);
 }
 
 TEST(Sessions, AreExplained) {

@@ -3,6 +3,7 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <set>
 #include <string>
 #include <string_view>
@@ -60,5 +61,14 @@ struct DrawnShape {
 /// Does some order of the transactions, or under snapshot isolation of their beginnings and ends,
 /// explain what was read? For the six models from snapshot isolation to strict serializability.
 [[nodiscard]] bool some_order_explains(const SmallHistory& history, Consistency model);
+
+/// The same for any model, by its definition. Returns nothing for read uncommitted if two reads
+/// disagree on the order of a list, because the model does not say which of them counts.
+[[nodiscard]] std::optional<bool> holds_by_definition(const SmallHistory& history,
+                                                      Consistency model);
+
+/// Drops, duplicates, swaps or replaces one element: of a result, of the steps of a transaction, or
+/// of the history. Returns false if the seed chose a change for which there is no place.
+[[nodiscard]] bool mutate(SmallHistory& history, std::uint64_t seed);
 
 }  // namespace squall::checker::transactions::testing
