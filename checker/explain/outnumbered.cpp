@@ -11,7 +11,6 @@
 #include <fmt/format.h>
 
 #include "checker/explain/abridged.hpp"
-#include "checker/growing.hpp"
 
 namespace squall::checker {
 
@@ -60,18 +59,16 @@ class SuffixSums {
 
 /// A taker counts for the periods that contain it, and a giver for those that it overlaps.
 struct StateChange {
-    Standing operation;
+    history::OperationId id = 0;
+    EventIndex invoked = 0;
+    EventIndex completed = history::never_completed;
     bool takes = false;
 
     /// It counts if the period ends here or later.
-    [[nodiscard]] EventIndex first_end() const {
-        return takes ? operation.completed : operation.invoked;
-    }
+    [[nodiscard]] EventIndex first_end() const { return takes ? completed : invoked; }
 
     /// It counts if the period begins here or earlier.
-    [[nodiscard]] EventIndex last_begin() const {
-        return takes ? operation.invoked : operation.completed;
-    }
+    [[nodiscard]] EventIndex last_begin() const { return takes ? invoked : completed; }
 };
 
 std::optional<Violation> first_surplus(std::vector<StateChange>& changes, bool is_initial) {
@@ -95,7 +92,7 @@ std::optional<Violation> first_surplus(std::vector<StateChange>& changes, bool i
         Violation violation{.completed = changes[i].first_end(), .proven = true};
         for (const StateChange& change : std::span(changes).first(i + 1)) {
             if (change.last_begin() >= begin) {
-                violation.conflict.push_back(change.operation.id);
+                violation.conflict.push_back(change.id);
             }
         }
         std::ranges::sort(violation.conflict);
@@ -131,18 +128,20 @@ std::optional<Violation> find_outnumbered(const KeyProblem& problem) {
     }
     std::map<Model::State, std::vector<StateChange>> states;
     for (const history::OperationId id : problem.part.operations) {
-        const auto standing = standing_at(problem.history, id, problem.cut);
-        if (!standing) {
+        const history::CompactOperation& operation = problem.history.operations[id];
+        if (operation.outcome == Outcome::fail || operation.invoked > problem.cut) {
             continue;
         }
+        const bool certain = operation.outcome == Outcome::ok && operation.completed <= problem.cut;
+        const EventIndex completed = certain ? operation.completed : history::never_completed;
         const auto effect = problem.model.effect(problem.history.expand(id));
         if (!effect) {
             return std::nullopt;
         }
         if (effect->writes && effect->writes != effect->observes) {
-            states[*effect->writes].push_back({*standing, false});
-            if (effect->observes && standing->certain()) {
-                states[*effect->observes].push_back({*standing, true});
+            states[*effect->writes].push_back({id, operation.invoked, completed, false});
+            if (effect->observes && certain) {
+                states[*effect->observes].push_back({id, operation.invoked, completed, true});
             }
         }
     }

@@ -2,8 +2,8 @@
 
 #include <fmt/format.h>
 
-#include "checker/explain/abridged.hpp"
 #include "history/formats/beginning.hpp"
+#include "history/text_input.hpp"
 
 namespace squall::harness::check {
 
@@ -17,7 +17,7 @@ std::string hint_of_initial(const history::Value& found) {
     return fmt::format(
         "a read returned {0}, which no operation had written; if that is the initial value, add "
         "--init '{0}'",
-        checker::abridged(found));
+        history::printable(history::to_text(found)));
 }
 
 }  // namespace squall::harness::check

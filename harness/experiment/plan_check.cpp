@@ -7,7 +7,6 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
-#include "checker/transactions/consistency.hpp"
 #include "harness/experiment/described.hpp"
 #include "harness/experiment/service.hpp"
 #include "harness/failure.hpp"
@@ -166,7 +165,7 @@ std::string read_consistency_model(const PlanSource& source,
     if (known.empty()) {
         fail(fmt::format("workload {} has none to choose; leave it out", workload));
     }
-    const std::string_view usual = checker::transactions::usual_name(name);
+    const std::string_view usual = usual_consistency_name(name);
     if (std::ranges::find(known, usual) == known.end()) {
         fail(fmt::format("workload {} is not judged by \"{}\"{}",
                          workload,

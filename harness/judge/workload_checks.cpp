@@ -119,6 +119,10 @@ std::optional<checker::transactions::Finding> worst_finding(const Plan& plan,
                : std::nullopt;
 }
 
+std::string_view usual_consistency_name(std::string_view name) {
+    return checker::transactions::usual_name(name);
+}
+
 std::vector<std::string_view> consistency_models(std::string_view workload) {
     if (is_judged_as_transactions(workload)) {
         return consistency_names();

@@ -40,4 +40,7 @@ struct WorkloadJudge {
 /// plan. Empty: the workload is judged in one way only.
 [[nodiscard]] std::vector<std::string_view> consistency_models(std::string_view workload);
 
+/// Resolves a synonym or a list of models to one of these names. Other names stay as they are.
+[[nodiscard]] std::string_view usual_consistency_name(std::string_view name);
+
 }  // namespace squall::harness

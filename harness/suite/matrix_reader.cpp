@@ -6,7 +6,7 @@
 
 #include <fmt/format.h>
 
-#include "checker/transactions/consistency.hpp"
+#include "harness/judge/workload_checks.hpp"
 #include "harness/plan/limits.hpp"
 #include "harness/tier.hpp"
 #include "history/text_input.hpp"
@@ -221,7 +221,7 @@ void MatrixReader::read_consistency_model(TomlFields& fields,
     if (chosen.empty()) {
         return;
     }
-    chosen = std::string(checker::transactions::usual_name(chosen));
+    chosen = std::string(usual_consistency_name(chosen));
     bool strictest = true;
     for (const std::string& workload : workloads) {
         const std::vector<std::string_view> known = vocabulary_.consistency_models(workload);

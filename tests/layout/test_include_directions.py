@@ -79,6 +79,8 @@ MAY_INCLUDE["harness/cli"] = {folder for folder in MAY_INCLUDE if not folder.sta
 # The headers of the checker's face that its parts may include: what a check, a model and an engine are.
 SHARED_BY_THE_CHECKER = {f"checker/{name}.hpp" for name in
                          ("anomaly", "check", "engine", "linearization", "model", "taken_twice")}
+# Transactions are a library above the face, and judge repeated values by linearizability.
+ABOVE_THE_CHECKER = {("checker/transactions", "checker/linearizability.hpp")}
 INCLUDE = re.compile(r'^\s*#\s*include\s+"([^"]+)"')
 # Deciders: no clock, thread, socket or randomness may be named in them.
 PURE = {"history", "raft", "raft/maelstrom", "raft/replica", "raft/server", "checker", "checker/explain",
@@ -124,7 +126,8 @@ def problems_in(path: str, text: str) -> list[str]:
                 found.append(f"{path}:{number}: \"{match.group(1)}\" is not named from the root")
             elif target != folder and target not in MAY_INCLUDE[folder]:
                 found.append(f"{path}:{number}: {folder} may not know {target}")
-            elif folder.startswith("checker/") and target == "checker" and match.group(1) not in SHARED_BY_THE_CHECKER:
+            elif (folder.startswith("checker/") and target == "checker" and match.group(1) not in SHARED_BY_THE_CHECKER
+                  and (folder, match.group(1)) not in ABOVE_THE_CHECKER):
                 found.append(f"{path}:{number}: {folder} may not know the checker's {match.group(1)}")
         if folder in PURE and path not in IMPURE_ALLOWED and IMPURE.search(line):
             found.append(f"{path}:{number}: {folder} decides, so it may not touch: {line.strip()}")
