@@ -117,7 +117,22 @@ std::string rule_for(const RunRecord& record, const ElementFate& element) {
     return {};
 }
 
+/// Returns whether a correct system may be unable to bring a write to every healed node. Under a
+/// weak model, a node that stays cut off may hold the only copy.
+bool may_stay_unreplicated(const RunRecord& record) {
+    return (record.plan.heal_quorum_only && !record.plan.consistency_model.empty()) ||
+           std::ranges::any_of(record.events, [](const history::Event& event) {
+               const auto note = history::note_of(event);
+               return note && (std::holds_alternative<history::NotUndone>(*note) ||
+                               std::holds_alternative<history::BeyondFaultBudget>(*note));
+           });
+}
+
 Check durability_check(const RunRecord& record, ElementFates& fates) {
+    if (!record.plan.consistency_model.empty() && may_stay_unreplicated(record)) {
+        fates.undecided += std::exchange(fates.lost, {}).size();
+    }
+
     struct Kind {
         const char* name;
         std::vector<ElementFate>& elements;
@@ -164,12 +179,6 @@ Check durability_check(const RunRecord& record, ElementFates& fates) {
                                    how_many(fates.acknowledged, "acknowledged write"));
     } else {
         check.details = {how_many(fates.acknowledged, "acknowledged write") + " read back"};
-    }
-    // Under a weak model, the only copy may be on a node that was never healed.
-    if (check.anomaly == Anomaly::lost_write && !record.plan.consistency_model.empty() &&
-        record.plan.heal_quorum_only) {
-        check.verdict = Verdict::unknown;
-        check.reason += ", but only a quorum was healed";
     }
     return check;
 }
@@ -248,14 +257,10 @@ Check replicas_check(const RunRecord& record,
         check.details = {check.idle ? "not judged: the replicas were not compared"
                                     : "compared " + nemesis::to_text(record.replicas.compared)};
     }
-    const bool unhealed = std::ranges::any_of(record.events, [](const history::Event& event) {
-        const auto note = history::note_of(event);
-        return note && (std::holds_alternative<history::NotUndone>(*note) ||
-                        std::holds_alternative<history::BeyondFaultBudget>(*note));
-    });
-    if (check.verdict == Verdict::invalid && fates.missing.empty() && unhealed) {
+    if (check.verdict == Verdict::invalid && fates.missing.empty() &&
+        may_stay_unreplicated(record)) {
         check.verdict = Verdict::unknown;
-        check.reason += ", but not every fault could be healed";
+        check.reason += ", but not every node was healed";
     }
     return check;
 }
@@ -293,9 +298,10 @@ checker::RecoveryWrites recovery_writes(const RunRecord& record) {
         return history::begins(event, history::RunPhase::settle);
     });
     // A correct lock service may refuse every acquisition for longer than the bound.
-    const bool by_workload = record.audit_events.empty() && !record.plan.operations &&
+    const bool by_keys = std::ranges::any_of(record.audit_events, is_write);
+    const bool by_workload = !by_keys && !record.plan.operations &&
                              !workloads::uses(record.plan.workload, workloads::Interface::locks);
-    if (settle == record.events.end() || (record.audit_events.empty() && !by_workload)) {
+    if (settle == record.events.end() || (!by_keys && !by_workload)) {
         return writes;
     }
     std::set<ClientId> open;  // Their writes were invoked after healing.

@@ -192,7 +192,7 @@ class Accountant {
             }
             return Fate::absent;
         }
-        if (seen.absent_since != nullptr && (!lacking.empty() || seen.final_reads.empty())) {
+        if (seen.absent_since != nullptr && !lacking.empty()) {
             if (seen.last_present != nullptr) {
                 element.present = std::max(element.present, seen.last_present->invoked_at);
             }

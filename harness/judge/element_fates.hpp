@@ -27,7 +27,7 @@ struct ElementFates {
     std::uint64_t verified = 0;   ///< Acknowledged, and present in all nodes' last final reads.
     std::uint64_t undecided = 0;  ///< Acknowledged, but the final reads prove nothing.
     std::vector<ElementFate> lost;
-    std::vector<ElementFate> stale;  ///< Absent from a read, but present in a later one.
+    std::vector<ElementFate> stale;  ///< Absent from a read, but not known to be lost.
     std::vector<ElementFate> duplicated;
     std::vector<ElementFate> unexpected;  ///< Never written, or by a write that failed.
     /// By node: elements that it lacks at the end although others have them.

@@ -15,7 +15,7 @@ std::string verified_words(const Results& results, const Basis& basis) {
         return "nothing was read back, because the run ended early";
     }
     if (basis.writes_acknowledged == 0) {
-        return "no write-once keys; final reads show only the last state of each key";
+        return "no write to a write-once key; final reads show only the last state of each key";
     }
     const bool collections = results.plan.workload == "set" || results.plan.workload == "append";
     return fmt::format("{} of {} acknowledged writes to write-once keys{} at the end",

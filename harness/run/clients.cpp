@@ -1,6 +1,7 @@
 #include "harness/run/clients.hpp"
 
 #include <algorithm>
+#include <utility>
 
 namespace squall::harness {
 
@@ -37,6 +38,16 @@ void Clients::start(Time now) {
 void Clients::stop() {
     stopped_ = true;
     due_ = {};
+}
+
+void Clients::hasten(Time now, Duration gap_max) {
+    gap_max_ = gap_max;
+    for (Slot& slot : slots_) {
+        slot.next = std::min(slot.next, now + gap_max);
+    }
+    for (auto waiting = std::exchange(due_, {}); !waiting.empty(); waiting.pop()) {
+        due_.emplace(std::min(waiting.top().first, now + gap_max), waiting.top().second);
+    }
 }
 
 void Clients::run_due(Time now) {
@@ -106,7 +117,7 @@ Duration Clients::gap(std::uint32_t slot) const {
     }
     const double mean_ns = 1e9 * static_cast<double>(plan_.concurrency) / plan_.rate;
     const double drawn = 2 * mean_ns * gaps_.unit(slot, slots_[slot].ordinal);
-    return Duration(static_cast<Duration::rep>(drawn));
+    return std::min(Duration(static_cast<Duration::rep>(drawn)), gap_max_);
 }
 
 }  // namespace squall::harness

@@ -26,6 +26,9 @@ class Clients {
     /// No new operations; those in flight go on.
     void stop();
 
+    /// From now on, no slot waits longer than `gap_max` between operations, whatever the rate is.
+    void hasten(Time now, Duration gap_max);
+
     /// Invokes what is due.
     void run_due(Time now);
 
@@ -60,6 +63,7 @@ class Clients {
     /// The slots that are idle, each once.
     std::priority_queue<Due, std::vector<Due>, std::greater<>> due_;
     bool stopped_ = false;
+    Duration gap_max_ = Duration::max();
 };
 
 }  // namespace squall::harness

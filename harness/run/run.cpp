@@ -315,8 +315,12 @@ class Run::Impl {
         main_ended_ = output_.now();
         enter(Phase::heal);
         // Without write-once keys, the workload's own writes have to show the recovery.
-        awaits_write_ = plan_.audit && !audit_.writes() && !plan_.operations && !violated_;
-        if (!awaits_write_) {
+        awaits_write_ = plan_.audit && !audit_.writes() && !plan_.operations && !violated_ &&
+                        !workloads::uses(plan_.workload, workloads::Interface::locks);
+        if (awaits_write_) {
+            constexpr int operations_within_bound = 50;
+            clients_.hasten(output_.now(), plan_.recovery_bound / operations_within_bound);
+        } else {
             clients_.stop();
         }
         if (violated_) {

@@ -281,7 +281,7 @@ TEST(Audit, RecoveryRequiresAWrite) {
         Plan plan = audited_plan();
         plan.write_once_rate = rate;
 
-        const Results never = audited_run({.writes_end = 5s}, plan);
+        const Results never = audited_run({.offers = {true, false, true}, .writes_end = 5s}, plan);
 
         EXPECT_EQ(never.verdict, RunVerdict::invalid);
         EXPECT_EQ(audit_check(never, "progress").anomaly, checker::Anomaly::no_write_served);
@@ -289,6 +289,28 @@ TEST(Audit, RecoveryRequiresAWrite) {
                   RunVerdict::valid);
         EXPECT_EQ(audited_run({.writes_end = 0s}, plan).verdict, RunVerdict::unknown);
     }
+}
+
+TEST(Audit, SlowClientsStillShowTheRecovery) {
+    Plan plan = audited_plan();
+    plan.write_once_rate = 0;
+    plan.rate = 0.1;
+    plan.time_limit = 300s;
+
+    for (plan.seed = 1; plan.seed <= 10; ++plan.seed) {
+        EXPECT_EQ(audit_check(audited_run({}, plan), "progress").verdict, checker::Verdict::valid);
+    }
+}
+
+TEST(Audit, WeakModelExcusesWritesThatMayBeOnAnUnhealedNode) {
+    Plan plan = audited_plan();
+    plan.consistency_model = "sequential";
+    RunRecord record = ModelStore(plan, {.offers = {true, true, false}, .forgetful = 2}).play();
+    EXPECT_EQ(audit_check(judge(record, {}), "replicas").verdict, checker::Verdict::invalid);
+
+    record.plan.heal_quorum_only = true;
+
+    EXPECT_EQ(judge(record, {}).verdict, RunVerdict::unknown);
 }
 
 TEST(Audit, StoredPlanWithoutAuditAsksForNothingMore) {

@@ -99,6 +99,13 @@ TEST(ElementFates, ElementThatReturnsIsStale) {
     EXPECT_EQ(anomalies_in(fates), 1U);
 }
 
+TEST(ElementFates, AbsenceWithoutAFinalReadProvesNoLoss) {
+    const ElementFates fates = SetHistory().add(1).read({}).fates();
+
+    EXPECT_EQ(fates.stale.size(), 1U);
+    EXPECT_EQ(anomalies_in(fates), 1U);
+}
+
 TEST(ElementFates, DuplicatedFailedAndInventedElementsAreReportedOnce) {
     const ElementFates fates = SetHistory()
                                    .add(1)
