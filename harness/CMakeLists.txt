@@ -18,6 +18,7 @@ squall_library(
           judge/live_judge.cpp
           judge/lock_findings.cpp
           judge/ok_fraction.cpp
+          judge/run_coverage.cpp
           judge/run_size.cpp
           judge/severity.cpp
           judge/sweep_coverage.cpp
@@ -47,9 +48,9 @@ squall_library(
           run/node_message.cpp
           run/operations.cpp
           run/read_sweep.cpp
+          run/root_cause.cpp
           run/run.cpp
           run/serving.cpp
-          run/root_cause.cpp
           run/telling_line.cpp
           run/transactions.cpp
           run/watch.cpp

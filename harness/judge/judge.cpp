@@ -9,7 +9,6 @@
 #include <fmt/ranges.h>
 
 #include "checker/claimed_order.hpp"
-#include "checker/coverage.hpp"
 #include "checker/linearizability.hpp"
 #include "checker/model.hpp"
 #include "checker/progress.hpp"
@@ -22,10 +21,10 @@
 #include "harness/judge/fault_counts.hpp"
 #include "harness/judge/lock_findings.hpp"
 #include "harness/judge/ok_fraction.hpp"
+#include "harness/judge/run_coverage.hpp"
 #include "harness/judge/workload_checks.hpp"
 #include "harness/node_names.hpp"
 #include "harness/run/early_end.hpp"
-#include "harness/run/serving.hpp"
 #include "history/notes.hpp"
 #include "history/operation.hpp"
 #include "nemesis/targets.hpp"
@@ -182,79 +181,6 @@ std::vector<Check> availability(const Evidence& evidence) {
     return checks;
 }
 
-/// How many operations the plan asks for before the final phase; 0: as many as there is time for.
-std::uint64_t operations_asked(const Plan& plan) {
-    if (plan.operations) {
-        return plan.operations->size();
-    }
-    const double drawn = plan.rate * history::to_seconds(plan.time_limit);
-    return static_cast<std::uint64_t>(drawn) -
-           std::min<std::uint64_t>(static_cast<std::uint64_t>(drawn),
-                                   plan.deleted_operations.size());
-}
-
-/// A quarter of what was asked for, and never more than a hundred: a storm may keep a cluster from
-/// answering most of the time, and a hundred answers are a run worth judging.
-constexpr std::uint64_t answers_enough = 100;
-
-std::uint64_t answers_wanted_of(std::uint64_t asked) {
-    return std::clamp<std::uint64_t>((asked + 3) / 4, 1, answers_enough);
-}
-
-std::uint64_t answers_wanted_in(const Evidence& evidence) {
-    std::uint64_t asked = operations_asked(evidence.record.plan);
-    if (asked == 0) {
-        asked = static_cast<std::uint64_t>(
-            std::ranges::count(evidence.operations, false, &history::Operation::final_read));
-    }
-    return answers_wanted_of(asked);
-}
-
-/// Returns why too few writes succeeded for a verdict, or nothing.
-std::string lack_of_writes(const RunRecord& record) {
-    if (!record.plan.audit || record.plan.operations) {
-        return {};
-    }
-    if (const ServingTime serving = serving_time(record); served_too_little(record.plan, serving)) {
-        return fmt::format(
-            "writes succeeded in only {} of {} seconds", serving.with_writes, serving.seconds);
-    }
-    const bool written = std::ranges::any_of(record.events, is_successful_write);
-    return !written && std::ranges::any_of(record.events, is_write)
-               ? "no write of the workload succeeded"
-               : "";
-}
-
-/// The requested classes, without those of links if the nodes need none.
-std::vector<std::string> classes_required(const RunRecord& record) {
-    std::vector<std::string> classes = record.plan.fault_classes;
-    if (std::ranges::count(record.wiring_checks, unused_links_check, &Check::name) > 0) {
-        std::erase_if(classes, [](const std::string& name) {
-            const nemesis::FaultClass* found = nemesis::find_fault_class(name);
-            return found != nullptr && found->needs() == nemesis::Needs::links;
-        });
-    }
-    return classes;
-}
-
-std::vector<Check> coverage(const Evidence& evidence) {
-    checker::CoverageRequirements required{
-        .fault_classes = classes_required(evidence.record),
-        .answered_min = answers_wanted_in(evidence),
-        .serving = evidence.record.plan.faults_wait,
-    };
-    if (evidence.record.plan.swarm) {
-        // Nobody asked for this plan in particular: what its seeds reach together is what counts.
-        required.answered_min = 0;
-    }
-    Check check = checker::coverage_check(evidence.record.events, required);
-    if (const std::string gap = lack_of_writes(evidence.record); !gap.empty()) {
-        check.verdict = Verdict::unknown;
-        check.reason += (check.reason.empty() ? "" : "; ") + gap;
-    }
-    return {std::move(check)};
-}
-
 constexpr std::array registry{
     Detector{"linearizability",
              "checks the client history of every key against a sequential model",
@@ -294,7 +220,7 @@ constexpr std::array registry{
         availability},
     Detector{"coverage",
              "checks that every requested fault took effect and enough operations succeeded",
-             coverage,
+             run_coverage,
              true},
 };
 
@@ -428,10 +354,6 @@ int exit_code(RunVerdict verdict) {
             return exit_void;
     }
     return exit_void;
-}
-
-std::uint64_t answers_wanted(const Plan& plan) {
-    return plan.rate == 0 ? answers_enough : answers_wanted_of(operations_asked(plan));
 }
 
 std::span<const Detector> detectors() {

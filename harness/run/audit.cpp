@@ -83,6 +83,7 @@ std::optional<Completed> Audit::complete(OpId op, const Answer& answer) {
 
 void Audit::completed(const Completed& ended) {
     if (ended.owner.final_reader) {
+        reads_ += ended.event.type == history::EventType::ok ? 1U : 0U;
         sweep_.completed(output_.now(), ended);
         return;
     }

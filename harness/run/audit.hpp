@@ -49,6 +49,9 @@ class Audit {
     /// Returns whether it has found a way to write keys.
     [[nodiscard]] bool writes() const { return keys_.count() > 0; }
 
+    /// The number of its reads that have succeeded.
+    [[nodiscard]] std::uint64_t reads() const { return reads_; }
+
     [[nodiscard]] const ReplicaComparison& replicas() const { return replicas_; }
 
   private:
@@ -94,6 +97,7 @@ class Audit {
     std::optional<Time> resume_;   ///< The stage rests until then.
     std::vector<SweepLane> next_;  ///< The sweep that starts after the rest.
     SweepOptions next_options_;
+    std::uint64_t reads_ = 0;
     bool recovered_ = false;
     bool may_verify_ = false;
     bool hurried_ = false;

@@ -98,6 +98,11 @@ class Run::Impl {
         Progress progress;
         progress.phase = name_of(phase_);
         operations_.count_into(progress);
+        if (phase_ == Phase::final_reads && audit_.reads() > 0) {
+            progress.phase = "audit";
+        }
+        progress.invoked += audit_.reads();
+        progress.ok += audit_.reads();
         progress.active_faults = faults_.active_details();
         progress.leader = watch_.leader(faults_.down());
         if (phase_ <= Phase::main) {

@@ -98,7 +98,7 @@ TEST_F(Help, ZshGetsCommandsAndFlags) {
                                              "words=(squall run --); CURRENT=3; _squall\n")
                                  .output;
     expect_word(told, "explore:Search every order of events");
-    expect_word(told, "--time-limit[Duration of operations and faults]:value:");
+    expect_word(told, "--nodes[Number of nodes]:value:");
     expect_word(told, "--system[");
     expect_word(told, ":value:(raft-node maelstrom consul etcd nomad rabbitmq");
     EXPECT_EQ(told.find("--sweep-summary["), std::string::npos) << "that is a flag of sim";

@@ -57,8 +57,9 @@ TEST_F(MaelstromRun, AvailabilityCountsRefusalsThatAnotherNodeWouldServe) {
 TEST_F(MaelstromRun, AWeakModelShowsTheAnomaliesThatItAllowed) {
     const std::string flags = "-w txn-rw-register --nodes 1 --faults none --bin " LONE_NODE;
 
-    expect_exit(
-        0, run(flags + " --consistency-models read-uncommitted"), "allowed by read-uncommitted");
+    expect_exit(0,
+                run(flags + " --consistency-models read-uncommitted --write-once-rate 0"),
+                "allowed by read-uncommitted");
     expect_exit(1, run(flags + " --out run"), "Transactions violate the consistency model strict");
 
     // `system check` leaves such a directory.

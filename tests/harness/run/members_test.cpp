@@ -33,7 +33,8 @@ TEST(MembersBook, ATransferCountsWhileAnotherChangeIsUnderWay) {
 
     const MembersBook::News news = book.see(view(1, 3, true));
     ASSERT_EQ(news.ended.size(), 1U);
-    EXPECT_EQ(news.ended.front().effect.at("members_changed"), 1);
+    EXPECT_EQ(news.ended.front().effect.at("leaders_changed"), 1);
+    EXPECT_EQ(news.ended.front().effect.at("members_changed"), 0);
 }
 
 TEST(MembersBook, ATransferThatNobodyFollowedChangedNothing) {
@@ -44,7 +45,7 @@ TEST(MembersBook, ATransferThatNobodyFollowedChangedNothing) {
 
     const MembersBook::News news = book.see(view(1, 1, true));
     ASSERT_EQ(news.ended.size(), 1U);
-    EXPECT_EQ(news.ended.front().effect.at("members_changed"), 0);
+    EXPECT_EQ(news.ended.front().effect.at("leaders_changed"), 0);
 }
 
 // Node 2 is down, for example: the cluster can still lose node 3.

@@ -24,7 +24,7 @@ std::vector<Operation> right_answers(const Description& service) {
         operation.key = planned.request.key;
         operation.argument = planned.request.value;
         operation.outcome = Outcome::ok;
-        if (operation.function == "read" && planned.pinned) {
+        if (operation.function.ends_with("read") && planned.pinned) {
             operation.result = Value(7);
         }
         if (operation.function == "watch") {

@@ -1,0 +1,98 @@
+#include "harness/judge/run_coverage.hpp"
+
+#include <algorithm>
+#include <string>
+#include <utility>
+
+#include <fmt/format.h>
+
+#include "checker/coverage.hpp"
+#include "harness/run/serving.hpp"
+#include "nemesis/fault_class.hpp"
+
+namespace squall::harness {
+namespace {
+
+using checker::Check;
+using checker::Verdict;
+
+/// How many operations the plan asks for before the final phase; 0: as many as there is time for.
+std::uint64_t operations_asked(const Plan& plan) {
+    if (plan.operations) {
+        return plan.operations->size();
+    }
+    const double drawn = plan.rate * history::to_seconds(plan.time_limit);
+    return static_cast<std::uint64_t>(drawn) -
+           std::min<std::uint64_t>(static_cast<std::uint64_t>(drawn),
+                                   plan.deleted_operations.size());
+}
+
+/// A quarter of what was asked for, and never more than a hundred: a storm may keep a cluster from
+/// answering most of the time, and a hundred answers are a run worth judging.
+constexpr std::uint64_t answers_enough = 100;
+
+std::uint64_t answers_wanted_of(std::uint64_t asked) {
+    return std::clamp<std::uint64_t>((asked + 3) / 4, 1, answers_enough);
+}
+
+std::uint64_t answers_wanted_in(const Evidence& evidence) {
+    std::uint64_t asked = operations_asked(evidence.record.plan);
+    if (asked == 0) {
+        asked = static_cast<std::uint64_t>(
+            std::ranges::count(evidence.operations, false, &history::Operation::final_read));
+    }
+    return answers_wanted_of(asked);
+}
+
+/// Returns why too few writes succeeded for a verdict, or nothing.
+std::string lack_of_writes(const RunRecord& record) {
+    if (!record.plan.audit || record.plan.operations) {
+        return {};
+    }
+    if (const ServingTime serving = serving_time(record); served_too_little(record.plan, serving)) {
+        return fmt::format(
+            "writes succeeded in only {} of {} seconds", serving.with_writes, serving.seconds);
+    }
+    const bool written = std::ranges::any_of(record.events, is_successful_write);
+    return !written && std::ranges::any_of(record.events, is_write)
+               ? "no write of the workload succeeded"
+               : "";
+}
+
+/// The requested classes, without those of links if the nodes need none.
+std::vector<std::string> classes_required(const RunRecord& record) {
+    std::vector<std::string> classes = record.plan.fault_classes;
+    if (std::ranges::count(record.wiring_checks, unused_links_check, &Check::name) > 0) {
+        std::erase_if(classes, [](const std::string& name) {
+            const nemesis::FaultClass* found = nemesis::find_fault_class(name);
+            return found != nullptr && found->needs() == nemesis::Needs::links;
+        });
+    }
+    return classes;
+}
+
+}  // namespace
+
+std::uint64_t answers_wanted(const Plan& plan) {
+    return plan.rate == 0 ? answers_enough : answers_wanted_of(operations_asked(plan));
+}
+
+std::vector<Check> run_coverage(const Evidence& evidence) {
+    checker::CoverageRequirements required{
+        .fault_classes = classes_required(evidence.record),
+        .answered_min = answers_wanted_in(evidence),
+        .serving = evidence.record.plan.faults_wait,
+    };
+    if (evidence.record.plan.swarm) {
+        // Nobody asked for this plan in particular: what its seeds reach together is what counts.
+        required.answered_min = 0;
+    }
+    Check check = checker::coverage_check(evidence.record.events, required);
+    if (const std::string gap = lack_of_writes(evidence.record); !gap.empty()) {
+        check.verdict = Verdict::unknown;
+        check.reason += (check.reason.empty() ? "" : "; ") + gap;
+    }
+    return {std::move(check)};
+}
+
+}  // namespace squall::harness
