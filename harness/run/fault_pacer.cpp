@@ -26,7 +26,8 @@ constexpr Duration touching = std::chrono::microseconds(500);
 
 FaultPacer::FaultPacer(const Plan& plan, const ServingMeter& serving)
     : serving_(serving),
-      wait_max_(std::min(wait_election_timeouts * plan.timing.election_max, plan.time_limit / 4)) {
+      wait_max_(std::min(wait_election_timeouts * plan.timing.election_max, plan.time_limit / 4)),
+      last_start_(plan.time_limit - plan.timing.election_max) {
     if (!plan.faults_wait) {
         return;
     }
@@ -81,11 +82,15 @@ std::vector<nemesis::PlannedFault> FaultPacer::release(Time now) {
     return entries;
 }
 
+Time FaultPacer::deadline(Time since) const {
+    return since < last_start_ ? std::min(since + wait_max_, last_start_) : since + wait_max_;
+}
+
 bool FaultPacer::may_begin(const Injection& injection, Time since, Time now) const {
     if (now < since) {
         return false;
     }
-    if (injection.begin == Time{} || now >= since + wait_max_) {
+    if (injection.begin == Time{} || now >= deadline(since)) {
         return true;
     }
     if (!injection.waits) {
@@ -105,7 +110,7 @@ std::optional<Time> FaultPacer::next_due() const {
     for (const Lane& lane : lanes_) {
         if (lane.pending) {
             const Time since = std::max(lane.pending->begin, lane.busy_until);
-            due = std::min(due, since > now_ ? since : since + wait_max_);
+            due = std::min(due, since > now_ ? since : deadline(since));
         }
     }
     return due == Time::max() ? std::nullopt : std::optional(due);

@@ -42,10 +42,13 @@ class FaultPacer {
         std::optional<Injection> pending;
     };
 
+    /// The time at which an injection that has waited since then begins in any case.
+    [[nodiscard]] Time deadline(Time since) const;
     [[nodiscard]] bool may_begin(const Injection& injection, Time since, Time now) const;
 
     const ServingMeter& serving_;
     Duration wait_max_;
+    Time last_start_;  ///< A later start would leave a fault no time before the run ends.
     std::vector<Injection> injections_;  ///< Ascending by begin.
     std::size_t next_ = 0;
     std::vector<Lane> lanes_;

@@ -4,6 +4,7 @@
 Clients use HTTP and peers UDP. PEERS is NODE=HOST:PORT,... and includes this node. With DROP_ONE_IN above 0, the node
 has a defect: once it was partitioned from a peer, it silently skips one of so many writes while it is a follower.
 """
+import contextlib
 import hashlib
 import json
 import os
@@ -46,7 +47,8 @@ class Defect:
     def execute(self, store, op):
         index = str(self.raft.commit)
         exposed = op[0] == "write" and "partitioned" in self.marks and self.raft.role == "follower"
-        if exposed and self.raft.commit > self.replayed and int(drop_one_in) and random.randrange(int(drop_one_in)) == 0:
+        drawn = int(drop_one_in) and random.randrange(int(drop_one_in)) == 0
+        if exposed and drawn and self.raft.commit > self.replayed:
             self.mark(index)
         return {"type": "write_ok"} if index in self.marks else execute(store, op)
 
@@ -72,10 +74,8 @@ class Service:
             self.raft.receive(message)
 
     def respond(self, client, status, text=""):
-        try:
+        with contextlib.suppress(OSError):
             client.sendall(f"HTTP/1.1 {status} X\r\nContent-Length: {len(text)}\r\n\r\n{text}".encode())
-        except OSError:
-            pass
 
     def from_client(self, client):
         try:
@@ -112,10 +112,9 @@ class Service:
         dest, body = message["dest"], message["body"]
         if dest in peers:
             self.sent[dest] += 1
-            try:
-                self.udp.sendto(json.dumps([os.getpid(), self.sent[dest], time.monotonic(), message]).encode(), peers[dest])
-            except OSError:
-                pass
+            datagram = json.dumps([os.getpid(), self.sent[dest], time.monotonic(), message])
+            with contextlib.suppress(OSError):
+                self.udp.sendto(datagram.encode(), peers[dest])
         elif body["type"] == "error":
             self.respond(dest, {11: 503, 20: 404, 22: 409}[body["code"]], body["text"])
         else:

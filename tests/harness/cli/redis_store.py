@@ -21,7 +21,8 @@ class Store(socketserver.StreamRequestHandler):
             elif words[0] in (b"APPEND", b"INCRBY"):
                 with lock:
                     old = values.get(words[1], b"")
-                    values[words[1]] = old + words[2] if words[0] == b"APPEND" else b"%d" % (int(old or 0) + int(words[2]))
+                    appends = words[0] == b"APPEND"
+                    values[words[1]] = old + words[2] if appends else b"%d" % (int(old or 0) + int(words[2]))
                 self.wfile.write(b":1\r\n")
             elif words[1] in values:
                 value = values[words[1]]

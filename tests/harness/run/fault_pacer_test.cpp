@@ -66,6 +66,16 @@ TEST(FaultPacer, MostFaultsWaitForAWriteAndSomeOverlapAnOutage) {
     EXPECT_GT(10 * by_service[false], by_service[true]);
 }
 
+TEST(FaultPacer, WaitingFaultBeginsBeforeTheRunEnds) {
+    Plan plan = waiting_plan({}, 1);
+    plan.faults = {{.id = 1, .name = "kill", .shape = "all", .at = 57s, .duration = 1s}};
+
+    const auto released = released_faults(plan, [](Time) { return false; });
+
+    ASSERT_EQ(released.size(), 1U);
+    EXPECT_EQ(released[0].at, plan.time_limit - plan.timing.election_max);
+}
+
 TEST(FaultPacer, StepsOfADelayedRampStayTogetherAndCountAsOneFault) {
     const Plan plan = waiting_plan({"ramp"}, 1);
 
