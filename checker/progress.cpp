@@ -239,7 +239,11 @@ Check progress_check(std::span<const Event> events,
                                             history::to_seconds(*writes.succeeded - healed_at)));
         return check;
     }
-    std::string excused = excuse(recovery, limits, lag);
+    // Reads succeed, so the nodes do run. A short stall may cost an election, but cannot defeat
+    // every write within the bound.
+    constexpr int stall_share = 10;
+    const bool stalled = lag.recovery_loop_lag_max * stall_share > limits.recovery_bound;
+    std::string excused = excuse(recovery, limits, stalled ? lag : LagFacts{});
     if (!writes.ever) {
         excused = "none succeeded before either; check how the system is asked to write";
     } else if (events.back().time - healed_at < limits.recovery_bound) {

@@ -128,7 +128,12 @@ class Accountant {
     }
 
     void account(const std::string& name, const KeyOperations& key) {
-        find_foreign(name, key);
+        std::set<Value> reported;
+        for (const auto* reads : {&key.reads, &key.local_reads}) {
+            for (const ElementRead& read : *reads) {
+                find_foreign(name, key, read, reported);
+            }
+        }
         for (const auto& [value, write] : key.writes) {
             if (write->outcome == Outcome::fail) {
                 continue;
@@ -158,23 +163,21 @@ class Accountant {
         return element;
     }
 
-    /// Finds elements that are duplicated or that no write explains, each once.
-    void find_foreign(const std::string& name, const KeyOperations& key) {
-        std::set<Value> reported;
-        for (const auto* reads : {&key.reads, &key.local_reads}) {
-            for (const ElementRead& read : *reads) {
-                for (auto value = read.elements.begin(); value != read.elements.end(); ++value) {
-                    const auto write = key.writes.find(*value);
-                    const bool unwritten = write == key.writes.end() ||
-                                           history::precedes(*read.operation, *write->second);
-                    const bool failed = !unwritten && write->second->outcome == Outcome::fail;
-                    const bool twice = value != read.elements.begin() && *(value - 1) == *value;
-                    if ((unwritten || failed || twice) && reported.insert(*value).second) {
-                        ElementFate element = noticed_by({name, *value}, *read.operation);
-                        element.failure = failed ? write->second->completed : history::never;
-                        (twice ? fates_.duplicated : fates_.unexpected).push_back(element);
-                    }
-                }
+    /// Finds elements that are duplicated or that no write explains, unless already `reported`.
+    void find_foreign(const std::string& name,
+                      const KeyOperations& key,
+                      const ElementRead& read,
+                      std::set<Value>& reported) {
+        for (auto value = read.elements.begin(); value != read.elements.end(); ++value) {
+            const auto write = key.writes.find(*value);
+            const bool unwritten =
+                write == key.writes.end() || history::precedes(*read.operation, *write->second);
+            const bool failed = !unwritten && write->second->outcome == Outcome::fail;
+            const bool twice = value != read.elements.begin() && *(value - 1) == *value;
+            if ((unwritten || failed || twice) && reported.insert(*value).second) {
+                ElementFate element = noticed_by({name, *value}, *read.operation);
+                element.failure = failed ? write->second->completed : history::never;
+                (twice ? fates_.duplicated : fates_.unexpected).push_back(element);
             }
         }
     }
