@@ -147,6 +147,7 @@ class TraceChecker::Impl {
             return;
         }
         monotone_.installs(record, life, snapshot.index);
+        configurations_.installs(record, life, snapshot);
         certificate_.durable(record, snapshot.index);
         logs_.confirm(life, snapshot.index, snapshot.term);
         if (snapshot.index > life.applied) {

@@ -116,6 +116,19 @@ void Configurations::appended(const TraceRecord& record, const TraceAppend& appe
         life.configurations.end());
 }
 
+void Configurations::installs(const TraceRecord& record,
+                              const TracedLife& traced,
+                              const TraceSnapshot& snapshot) {
+    // §7: a conflicting snapshot discards the log. It may or may not contain an unapplied
+    // configuration of that log, so the members are unknown until the node reports them again.
+    // The commit index is no guide, because it may already refer to the snapshot.
+    const Told* told = last_told(record);
+    if (told != nullptr && told->configuration.index > traced.applied &&
+        traced.log.term_at(snapshot.index) != snapshot.term) {
+        life_of(record).configurations.clear();
+    }
+}
+
 const Configurations::Told* Configurations::last_told(const TraceRecord& record) const {
     const auto found = lives_.find(record.node);
     if (found == lives_.end() || found->second.incarnation != record.incarnation ||

@@ -28,6 +28,9 @@ class Configurations {
     /// The node's log has other entries from `first` on.
     void appended(const TraceRecord& record, const TraceAppend& append);
 
+    /// The node installs a snapshot. `life` is still the state before.
+    void installs(const TraceRecord& record, const TracedLife& life, const TraceSnapshot& snapshot);
+
     /// The record's node leads, and counted on the nodes in `commit.match`. `life.commit` is still
     /// the index before.
     void committed(const TraceRecord& record, const TracedLife& life, const TraceCommit& commit);

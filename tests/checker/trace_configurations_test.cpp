@@ -106,6 +106,19 @@ TEST(Configurations, AreGoneWithTheirEntry) {
     EXPECT_EQ(cluster.violated(), "");
 }
 
+TEST(Configurations, AConflictingSnapshotDiscardsAnUncommittedOne) {
+    const auto commits_after_snapshot_of_term = [](std::uint64_t term) {
+        TracedCluster cluster = joint();
+        cluster.add(1, TraceRole{"follower", 2, 2}).add(1, TraceCommit{3, 2, {}});
+        cluster.add(1, TraceSnapshot{.installed = true, .term = term, .index = 3, .hash = {}});
+        cluster.add(1, leads(3, 1)).add(1, TraceAppend{4, {3}}).add(1, TraceDurable{3, 4});
+        return cluster.add(1, TraceCommit{4, 3, {{1, 4}, {2, 4}, {3, 0}}}).violated();
+    };
+
+    EXPECT_EQ(commits_after_snapshot_of_term(2), "");
+    EXPECT_NE(commits_after_snapshot_of_term(1).find("membership"), std::string::npos);
+}
+
 TEST(Configurations, ALeaderOutsideOfItsOwnDoesNotCount) {
     TracedCluster cluster;
     cluster.start(1).add(1, TraceConfiguration{0, {2, 3}, {}, {}});
