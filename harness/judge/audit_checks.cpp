@@ -229,7 +229,7 @@ void report_missing(const RunRecord& record, ElementFates& fates, Check& check) 
                                fmt::join(counts, " and "),
                                local ? fmt::format("by local reads {:g} s after healing or later",
                                                    to_seconds(record.plan.recovery_bound))
-                                     : std::string("by the final reads that it served"));
+                                     : std::string("in the final reads"));
 }
 
 Check replicas_check(const RunRecord& record,

@@ -256,9 +256,12 @@ Story tell(const Results& results,
     const ClusterPast past(material.traces, origin, material.messages);
 
     std::vector<Happening> all = fault_happenings(material.events, material.names);
-    std::ranges::move(
-        operation_happenings(operations, material, past, concern, clocks_of(material)),
-        std::back_inserter(all));
+    // The workload's operations have no part in a finding of the audit.
+    if (check->detector != "audit") {
+        std::ranges::move(
+            operation_happenings(operations, material, past, concern, clocks_of(material)),
+            std::back_inserter(all));
+    }
     std::ranges::move(trace_happenings(material, past, origin, concern), std::back_inserter(all));
     const Time end = material.events.empty() ? Time{} : material.events.back().time;
     const checker::TraceEventId* place = place_of(*check);
