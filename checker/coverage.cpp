@@ -3,10 +3,13 @@
 #include <algorithm>
 #include <array>
 #include <map>
+#include <set>
 #include <string_view>
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
+
+#include "history/text_input.hpp"
 
 namespace squall::checker {
 
@@ -48,6 +51,15 @@ void tally(const FaultRecord& fault, ClassTally& result) {
     }
 }
 
+void add_unobserved_files(const FaultRecord& fault, std::set<std::string>& files) {
+    constexpr std::size_t named_max = 5;
+    for (const history::FileLoss& loss : fault.lost) {
+        if (loss.kind == "unobserved" && files.size() < named_max) {
+            files.insert(history::printable(loss.file));
+        }
+    }
+}
+
 std::string summary(const std::string& name, const ClassTally& tally) {
     std::string line = fmt::format(
         "{}: {} injected, {} took effect, {} skipped", name, tally.begun, tally.bit, tally.skipped);
@@ -85,8 +97,11 @@ bool tells_of_state(const Event& completion) {
 }
 
 bool took_effect(const std::map<std::string, std::int64_t>& effect) {
-    return std::ranges::any_of(
-        effect, [](const auto& entry) { return entry.second > 0 && proves_bite(entry.first); });
+    // A power loss that reached no data directory was only a kill.
+    const bool power = effect.contains("nodes_without_power");
+    return std::ranges::any_of(effect, [power](const auto& entry) {
+        return entry.second > 0 && proves_bite(entry.first) && !(power && entry.first == "down_ms");
+    });
 }
 
 void add_effect(std::map<std::string, std::int64_t>& total,
@@ -101,9 +116,11 @@ Check coverage_check(std::span<const Event> events, const CoverageRequirements& 
     for (const std::string& name : required.fault_classes) {
         classes[name];
     }
+    std::set<std::string> unobserved;
     for (const Event& event : events) {
         if (event.fault) {
             tally(*event.fault, classes[event.fault->name]);
+            add_unobserved_files(*event.fault, unobserved);
         }
     }
     Check check;
@@ -117,6 +134,12 @@ Check coverage_check(std::span<const Event> events, const CoverageRequirements& 
         } else if (required.serving && !found.effect.contains(std::string(while_serving))) {
             missing.push_back(fmt::format("no {} hit a cluster that was serving writes", name));
         }
+    }
+    if (!unobserved.empty()) {
+        missing.push_back(fmt::format(
+            "the preloaded library did not see every write and sync of {}, so power loss spared "
+            "that data; run Squall where FUSE is available",
+            fmt::join(unobserved, ", ")));
     }
     const std::uint64_t answered = answered_operations(events);
     if (answered < required.answered_min) {

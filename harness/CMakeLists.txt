@@ -17,6 +17,7 @@ squall_library(
           judge/judge.cpp
           judge/live_judge.cpp
           judge/lock_findings.cpp
+          judge/loss_words.cpp
           judge/ok_fraction.cpp
           judge/run_coverage.cpp
           judge/run_size.cpp
@@ -67,6 +68,7 @@ add_subdirectory(toml)
 add_subdirectory(services)
 add_subdirectory(systems)
 add_subdirectory(maelstrom)
+add_subdirectory(disk)
 add_subdirectory(os)
 add_subdirectory(process)
 add_subdirectory(sim)

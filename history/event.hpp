@@ -59,6 +59,22 @@ enum class FaultPhase : std::uint8_t {
 
 [[nodiscard]] const char* to_string(FaultPhase phase);
 
+/// The bytes of a file from `begin` up to, but excluding, `end`.
+struct ByteRange {
+    std::uint64_t begin = 0;
+    std::uint64_t end = 0;
+    friend bool operator==(const ByteRange&, const ByteRange&) = default;
+};
+
+/// The damage that a fault did to one file of a node.
+struct FileLoss {
+    NodeId node = 0;
+    std::string file;  ///< Relative to the node's data directory.
+    std::string kind;  ///< See docs/reference/history-format.md.
+    std::vector<ByteRange> ranges{};
+    friend bool operator==(const FileLoss&, const FileLoss&) = default;
+};
+
 /// One fault's begin or end. `id` joins the two events.
 struct FaultRecord {
     std::uint64_t id = 0;
@@ -68,6 +84,7 @@ struct FaultRecord {
     std::vector<FaultTarget> targets;
     /// Measured, by name with unit: messages_dropped, paused_ms, down_ms... Only at *end*.
     std::map<std::string, std::int64_t> effect;
+    std::vector<FileLoss> lost{};  ///< Only at *end*, and only on real processes.
     friend bool operator==(const FaultRecord&, const FaultRecord&) = default;
 };
 

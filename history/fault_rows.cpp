@@ -24,6 +24,7 @@ std::vector<FaultRow> fault_rows(std::span<const Event> events) {
         } else if (begun != row_of.end()) {
             rows[begun->second].end = event.time;
             rows[begun->second].effect = fault.effect;
+            rows[begun->second].lost = fault.lost;
         }
     }
     return rows;

@@ -22,6 +22,12 @@ struct FaultRow {
     Time begin{};
     std::optional<Time> end;                     ///< None: in force when the history ended.
     std::map<std::string, std::int64_t> effect;  ///< As measured; known at its end.
+    std::vector<FileLoss> lost{};
+
+    /// Whether the nodes lost power. Several classes can cause that.
+    [[nodiscard]] bool cuts_power() const {
+        return name == "power" || detail.starts_with("power off");
+    }
 };
 
 /// In the order of their beginnings.

@@ -95,6 +95,30 @@ Enum enumerator(const Json& json, const char* field, const std::array<Enum, N>& 
     throw Malformed{field, fmt::format("unknown: {}", printable(name))};
 }
 
+const Json& array_of(const Json& json, const char* field) {
+    if (!json.is_array()) {
+        throw Malformed{field, "not an array"};
+    }
+    return json;
+}
+
+FileLoss loss_of(const Json& json) {
+    require_object(json, "lost");
+    FileLoss loss{integer<NodeId>(require(json, "node"), "node"),
+                  text(require(json, "file"), "file"),
+                  text(require(json, "kind"), "kind")};
+    if (const Json* ranges = find(json, "ranges")) {
+        for (const Json& range : array_of(*ranges, "ranges")) {
+            if (!range.is_array() || range.size() != 2) {
+                throw Malformed{"ranges", "not pairs of offsets"};
+            }
+            loss.ranges.push_back({integer<std::uint64_t>(range[0], "ranges"),
+                                   integer<std::uint64_t>(range[1], "ranges")});
+        }
+    }
+    return loss;
+}
+
 FaultRecord fault_of(const Json& json) {
     require_object(json, "fault");
     FaultRecord fault;
@@ -107,10 +131,7 @@ FaultRecord fault_of(const Json& json) {
         fault.detail = text(*detail, "detail");
     }
     if (const Json* targets = find(json, "targets")) {
-        if (!targets->is_array()) {
-            throw Malformed{"targets", "not an array"};
-        }
-        for (const Json& target : *targets) {
+        for (const Json& target : array_of(*targets, "targets")) {
             require_object(target, "targets");
             FaultTarget parsed;
             parsed.node = integer<NodeId>(require(target, "node"), "node");
@@ -124,6 +145,11 @@ FaultRecord fault_of(const Json& json) {
         require_object(*effect, "effect");
         for (const auto& [name, amount] : effect->items()) {
             fault.effect[name] = integer<std::int64_t>(amount, "effect");
+        }
+    }
+    if (const Json* lost = find(json, "lost")) {
+        for (const Json& loss : array_of(*lost, "lost")) {
+            fault.lost.push_back(loss_of(loss));
         }
     }
     return fault;

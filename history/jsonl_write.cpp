@@ -116,6 +116,18 @@ void operation_fields(Buffer& out, const Event& event) {
     }
 }
 
+void loss_fields(Buffer& out, const FileLoss& loss) {
+    fmt::format_to(std::back_inserter(out), "{{\"node\":{},\"file\":", loss.node);
+    quoted(out, loss.file);
+    raw(out, ",\"kind\":");
+    quoted(out, loss.kind);
+    for (const ByteRange& range : loss.ranges) {
+        raw(out, &range == loss.ranges.data() ? ",\"ranges\":[" : ",");
+        fmt::format_to(std::back_inserter(out), "[{},{}]", range.begin, range.end);
+    }
+    raw(out, loss.ranges.empty() ? "}" : "]}");
+}
+
 void fault_fields(Buffer& out, const FaultRecord& fault) {
     fmt::format_to(std::back_inserter(out), ",\"fault\":{{\"id\":{},\"name\":", fault.id);
     quoted(out, fault.name);
@@ -146,7 +158,11 @@ void fault_fields(Buffer& out, const FaultRecord& fault) {
         }
         out.push_back('}');
     }
-    out.push_back('}');
+    for (const FileLoss& loss : fault.lost) {
+        raw(out, &loss == fault.lost.data() ? ",\"lost\":[" : ",");
+        loss_fields(out, loss);
+    }
+    raw(out, fault.lost.empty() ? "}" : "]}");
 }
 
 }  // namespace

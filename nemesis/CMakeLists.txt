@@ -2,7 +2,9 @@ squall_library(
   squall_nemesis
   SOURCES active_faults.cpp
           clock.cpp
+          corrupt.cpp
           disk.cpp
+          disk_effect.cpp
           episodes.cpp
           jitter.cpp
           kill.cpp

@@ -85,7 +85,7 @@ class Disk final : public FaultClass {
 
     [[nodiscard]] std::string_view description() const override {
         return "cuts the power, so that data that was not synced is lost or torn; makes fsync "
-               "slow, hang or fail, writes fail and disks full; flips bits";
+               "slow, hang or fail, writes fail and disks full; in the simulator, flips bits";
     }
 
     [[nodiscard]] Needs needs() const override { return Needs::disks; }

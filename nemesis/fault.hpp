@@ -102,7 +102,12 @@ struct DiskFault {
 /// again when healed (and nothing else holds the node down).
 struct PowerFault {
     std::vector<NodeId> nodes;
-    std::uint32_t bit_flips = 0;  ///< In each node's files meanwhile, however well synced.
+    std::uint32_t bit_flips = 0;    ///< In each node's files meanwhile, however well synced.
+    std::uint32_t truncations = 0;  ///< Files cut short on each node. Real processes only.
+
+    /// Whether synced data is damaged too.
+    [[nodiscard]] bool corrupts() const { return bit_flips > 0 || truncations > 0; }
+
     friend bool operator==(const PowerFault&, const PowerFault&) = default;
 };
 

@@ -51,11 +51,6 @@ enum class Needs : std::uint8_t { links, processes, clocks, disks, members };
     return "";
 }
 
-/// Real processes cannot be made to suffer it.
-[[nodiscard]] constexpr bool only_simulated(Needs needs) {
-    return needs == Needs::disks;
-}
-
 class FaultClass {
   public:
     virtual ~FaultClass() = default;

@@ -7,6 +7,7 @@
 namespace squall::nemesis {
 
 const FaultClass& clock_class();
+const FaultClass& corrupt_class();
 const FaultClass& disk_class();
 const FaultClass& duplicate_class();
 const FaultClass& kill_class();
@@ -33,6 +34,7 @@ std::span<const FaultClass* const> fault_classes() {
         &duplicate_class(),
         &power_class(),
         &operator_class(),
+        &corrupt_class(),
     };
     return classes;
 }

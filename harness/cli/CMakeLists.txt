@@ -48,8 +48,7 @@ squall_program(
   HOT squall_harness_sim squall_raft squall_raft_replica squall_raft_server squall_raft_storage squall_checker
       squall_history squall_history_formats squall_checker_transactions squall_harness squall_harness_explore
       squall_harness_process squall_harness_report)
-# Found beside the program when a plan has clock faults or power losses.
-add_dependencies(squall squall_clock squall_disk)
+add_dependencies(squall squall_node_support)
 add_dependencies(squall_programs squall raft-node)
 
 if(SQUALL_INSTALL)

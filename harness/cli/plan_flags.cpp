@@ -133,6 +133,11 @@ void add_system_options(CLI::App& command, experiment::PlanOptions& options) {
                     "Where the nodes of a described service live: netns (a network of their "
                     "own), or loopback (no faults of links); default: netns where possible")
         ->check(CLI::IsMember({"netns", "loopback"}));
+    command.add_flag(
+        "--strict-names",
+        options.strict_names,
+        "Power loss undoes the creation, renaming and removal of a file unless its "
+        "directory was synced, as POSIX allows; default: any fsync saves names, as on ext4");
     add_program_hints(command, options.program);
     added.record_in(options);
 }

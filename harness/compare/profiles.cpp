@@ -208,10 +208,10 @@ Course course_of(const Profile& profile, const Narrowing& narrowing, const histo
     return course;
 }
 
-/// What real nodes can suffer of it; null: nothing. Of all that disks do, they can lose power.
+/// The class for this tier, or null. Real nodes get `power` for `disk`, which works without FUSE.
 const nemesis::FaultClass* fault_class_for(std::string_view name, bool real_time) {
     const nemesis::FaultClass* named = nemesis::find_fault_class(name);
-    if (!real_time || named == nullptr || !nemesis::only_simulated(named->needs())) {
+    if (!real_time || named == nullptr || named->needs() != nemesis::Needs::disks) {
         return named;
     }
     return name == "disk" ? nemesis::find_fault_class("power") : nullptr;
@@ -295,7 +295,7 @@ Plan plan_of(const Profile& profile, std::uint64_t seed, bool real_time, Narrowi
         return plan;
     }
     const nemesis::FaultClass* named = nemesis::find_fault_class(narrowing.fault_class);
-    if (real_time && named != nullptr && nemesis::only_simulated(named->needs())) {
+    if (real_time && named != nullptr && named->needs() == nemesis::Needs::disks) {
         narrowing.fault_class = narrowing.shape = {};
     }
     plan.nodes = narrowing.nodes == 0 ? plan.nodes : narrowing.nodes;

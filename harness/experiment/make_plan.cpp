@@ -16,6 +16,7 @@
 #include "harness/os/user_namespace.hpp"
 #include "harness/plan/limits.hpp"
 #include "harness/plan/swarm.hpp"
+#include "harness/process/node/mounted_disk.hpp"
 #include "harness/remark.hpp"
 #include "harness/shell_word.hpp"
 #include "harness/systems/system.hpp"
@@ -68,7 +69,7 @@ void choose_duration(const PlanOptions& options, Plan& plan) {
 
 void draw_from_seed(const PlanOptions& options, Plan& plan) {
     plan.heal_quorum_only = heals_quorum_only(options, plan);
-    materialise_faults(plan);
+    materialise_faults(plan, options.tier);
     // This shape of the class member cuts the leader's links.
     std::erase_if(plan.faults, [&plan](const nemesis::PlannedFault& fault) {
         return plan.loopback && fault.name == "member" && fault.shape == "unheard";
@@ -266,6 +267,7 @@ void apply_client_options(const PlanOptions& options, Plan& plan) {
         plan.audit = true;
         plan.write_once_rate = *options.write_once_rate;
     }
+    plan.strict_names = plan.strict_names || options.strict_names;
     plan.keys = options.has("--keys") ? options.keys : plan.keys;
     if (options.has("--snapshot-interval")) {
         plan.snapshot_interval = options.snapshot_interval;
@@ -319,17 +321,26 @@ Plan make_plan(const PlanOptions& typed, std::uint64_t fallback_seed) {
     if (options.faults.find("all") != std::string::npos) {
         leave_out_clocks_out_of_reach(plan);
         leave_out_links_out_of_reach(plan);
+        if (options.tier == Tier::processes && system.over_sockets() != nullptr &&
+            !process::obstacle_to_fuse().empty()) {
+            remark("squall: the default faults exclude power and disk, which need FUSE: {}\n",
+                   process::obstacle_to_fuse());
+        }
     }
     require_links(flags, plan);
     choose_duration(options, plan);
     draw_from_seed(options, plan);
+    if (plan.strict_names && !has_disk_faults(plan)) {
+        throw UsageError("--strict-names: this run has no power loss; add power to --faults");
+    }
+    require_disks(flags, plan, options.tier);
     return plan;
 }
 
 void apply_election_timeout(const PlanOptions& options, Duration timeout, Plan& plan) {
     plan.timing = timing_for(timeout);
     choose_duration(options, plan);
-    materialise_faults(plan);
+    materialise_faults(plan, options.tier);
 }
 
 std::uint64_t fresh_seed() {

@@ -40,6 +40,7 @@ struct PlanOptions {
     std::optional<std::uint64_t> seed;
     std::string bug;
     bool swarm = false;
+    bool strict_names = false;
     ProgramOptions program;
     Tier tier = Tier::processes;
     std::string plan_file;  ///< Not empty: the plan itself; all else is ignored.

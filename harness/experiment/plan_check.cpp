@@ -11,6 +11,7 @@
 #include "harness/experiment/service.hpp"
 #include "harness/failure.hpp"
 #include "harness/judge/workload_checks.hpp"
+#include "harness/process/node/mounted_disk.hpp"
 #include "harness/remark.hpp"
 #include "harness/suggestion.hpp"
 #include "harness/systems/system.hpp"
@@ -39,10 +40,24 @@ std::vector<std::string> names_of_systems() {
     return names;
 }
 
-bool only_simulated(const nemesis::Action& action) {
-    const auto* power = std::get_if<nemesis::PowerFault>(&action);
-    return std::holds_alternative<nemesis::DiskFault>(action) ||
-           (power != nullptr && power->bit_flips > 0);
+bool truncates_files(const nemesis::PlannedFault& fault) {
+    const auto* power = fault.action ? std::get_if<nemesis::PowerFault>(&*fault.action) : nullptr;
+    return fault.action ? power != nullptr && power->truncations > 0 : fault.name == "corrupt";
+}
+
+bool changes_membership(const std::string& name) {
+    const nemesis::FaultClass* entry = nemesis::find_fault_class(name);
+    return entry != nullptr && entry->needs() == nemesis::Needs::members;
+}
+
+/// Why real processes cannot get disk faults here; empty when they can.
+std::string obstacle_to_disk_faults() {
+    const std::string& why = process::obstacle_to_fuse();
+    return why.empty()
+               ? ""
+               : fmt::format(
+                     "it needs FUSE, but {}; squall sim and the class power work without FUSE",
+                     why);
 }
 
 bool is_procedure(const nemesis::PlannedFault& fault) {
@@ -76,10 +91,14 @@ std::string obstacle(const nemesis::FaultClass& fault,
     if (members && nodes < 3) {
         return "a cluster of fewer than three nodes has nobody to spare";
     }
-    if (only_simulated(fault.needs())) {
-        return tier == Tier::simulation
-                   ? ""
-                   : "disk faults exist only in the simulation; use squall sim, or the class power";
+    if (fault.name() == "corrupt" && tier == Tier::simulation) {
+        return "it is for real processes; in the simulator, the class disk flips bits";
+    }
+    if (fault.name() == "corrupt" && nodes < 3) {
+        return "a cluster of fewer than three nodes has no minority to damage";
+    }
+    if (fault.needs() == nemesis::Needs::disks) {
+        return tier == Tier::simulation ? "" : obstacle_to_disk_faults();
     }
     const bool clocks = fault.needs() == nemesis::Needs::clocks && able.clocks;
     const bool processes = fault.needs() == nemesis::Needs::processes && able.processes;
@@ -209,13 +228,23 @@ std::vector<std::string> possible_fault_classes(const systems::System& system,
 std::vector<std::string> usual_fault_classes(const systems::System& system,
                                              Tier tier,
                                              std::uint32_t nodes) {
-    std::vector<std::string> names = possible_fault_classes(system, tier, nodes);
-    // In a service, a replaced node is missing for seconds, and with it the room for other faults.
-    const bool described = system.over_sockets() == nullptr;
-    std::erase_if(names, [described](const std::string& name) {
-        const nemesis::FaultClass* entry = nemesis::find_fault_class(name);
-        return entry->only_when_asked() || (described && entry->needs() == nemesis::Needs::members);
-    });
+    const bool own = system.over_sockets() != nullptr;
+    std::vector<std::string> names;
+    for (const nemesis::FaultClass* entry : nemesis::fault_classes()) {
+        bool usual = !entry->only_when_asked();
+        if (entry->needs() == nemesis::Needs::members) {
+            // In a service, a replaced node is missing for seconds, and with it the room for other
+            // faults.
+            usual = usual && own;
+        } else if (tier == Tier::processes &&
+                   (entry->name() == "disk" || entry->name() == "power")) {
+            // Other programs may not promise to survive more than a kill.
+            usual = own && process::obstacle_to_fuse().empty();
+        }
+        if (usual && obstacle(*entry, system, tier, nodes).empty()) {
+            names.emplace_back(entry->name());
+        }
+    }
     return names;
 }
 
@@ -239,7 +268,11 @@ std::vector<std::string> read_fault_classes(const PlanSource& source,
     std::istringstream in(spaced);
     for (std::string name; in >> name;) {
         if (name == "all") {
-            std::ranges::for_each(usual_fault_classes(system, tier, nodes), choose);
+            std::vector<std::string> usual = usual_fault_classes(system, tier, nodes);
+            if (text.find("corrupt") != std::string::npos) {
+                std::erase_if(usual, changes_membership);
+            }
+            std::ranges::for_each(usual, choose);
         } else {
             require_fault_class(source, system, tier, nodes, name);
             choose(name);
@@ -301,6 +334,35 @@ void require_links(const PlanSource& source, const Plan& plan) {
     }
 }
 
+void require_disks(const PlanSource& source, const Plan& plan, Tier tier) {
+    if (std::ranges::count(plan.fault_classes, "corrupt") > 0 &&
+        std::ranges::any_of(plan.fault_classes, changes_membership)) {
+        source.fail(
+            "faults",
+            "fault_classes",
+            "corrupt is not possible with member, transfer or operator, because the damaged "
+            "nodes could become a majority; use separate runs");
+    }
+    for (std::size_t i = 0; i < plan.faults.size(); ++i) {
+        std::string why;
+        if (tier == Tier::simulation && truncates_files(plan.faults[i])) {
+            why = "the simulator truncates no files; use squall run";
+        } else if (tier == Tier::processes && needs_fuse(plan.faults[i])) {
+            why = obstacle_to_disk_faults();
+        }
+        if (!why.empty()) {
+            source.fail("faults",
+                        fmt::format("faults[{}]", i),
+                        fmt::format("{} is not possible: {}", printable(plan.faults[i].name), why));
+        }
+    }
+    if (plan.strict_names && tier == Tier::processes && has_disk_faults(plan)) {
+        if (const std::string why = obstacle_to_disk_faults(); !why.empty()) {
+            source.fail("strict-names", "strict_names", why);
+        }
+    }
+}
+
 void check_plan(const PlanSource& source, const Plan& plan, Tier tier) {
     const systems::System& named = require_system(source, plan.system);
     require_workload(source, named, plan.workload);
@@ -340,12 +402,8 @@ void check_plan(const PlanSource& source, const Plan& plan, Tier tier) {
                         "operator procedures are those of raft-node; use the class member with a "
                         "service that defines members");
         }
-        if (fault.action && tier == Tier::processes && only_simulated(*fault.action)) {
-            source.fail("faults",
-                        fmt::format("faults[{}].action", i),
-                        "faults of disks exist only in the simulation; use squall sim");
-        }
     }
+    require_disks(source, plan, tier);
 }
 
 }  // namespace squall::harness::experiment

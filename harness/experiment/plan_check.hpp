@@ -78,6 +78,9 @@ void leave_out_links_out_of_reach(Plan& plan);
 /// Throws UsageError when such a plan harms links all the same.
 void require_links(const PlanSource& source, const Plan& plan);
 
+/// Throws UsageError if the tier or this machine cannot inject the plan's disk faults.
+void require_disks(const PlanSource& source, const Plan& plan, Tier tier);
+
 /// All of it, for a plan that was read.
 void check_plan(const PlanSource& source, const Plan& plan, Tier tier);
 

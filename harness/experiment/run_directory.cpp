@@ -44,10 +44,13 @@ std::string profile_of(const Plan& plan) {
     std::vector<std::string> others;
     for (const std::string& name : plan.fault_classes) {
         const nemesis::FaultClass* fault = nemesis::find_fault_class(name);
-        (fault != nullptr && fault->only_when_asked() ? others : usual).push_back(name);
+        const bool with_disk = name == "power" && plan.power_during_sync &&
+                               std::ranges::count(plan.fault_classes, "disk") > 0;
+        (fault != nullptr && fault->only_when_asked() && !with_disk ? others : usual)
+            .push_back(name);
     }
     const bool all = std::ranges::all_of(nemesis::fault_classes(), [&](const auto* each) {
-        return nemesis::only_simulated(each->needs()) || each->only_when_asked() ||
+        return each->needs() == nemesis::Needs::disks || each->only_when_asked() ||
                std::ranges::find(usual, each->name()) != usual.end();
     });
     if (all) {

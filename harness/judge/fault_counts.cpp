@@ -1,13 +1,18 @@
 #include "harness/judge/fault_counts.hpp"
 
 #include <algorithm>
+#include <optional>
 #include <set>
 #include <string>
+#include <vector>
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
 #include "checker/coverage.hpp"
+#include "harness/judge/loss_words.hpp"
+#include "history/fault_rows.hpp"
+#include "history/notes.hpp"
 
 namespace squall::harness {
 namespace {
@@ -46,6 +51,46 @@ void remark_on_retries(const RunRecord& record, Results& results) {
     }
 }
 
+/// The terminal has no table of faults, so an invalid run names the losses that are most likely to
+/// matter: the latest ones before the evidence of a violation.
+void remark_on_losses(const RunRecord& record, Results& results) {
+    constexpr std::size_t shown_max = 3;
+    if (results.verdict != RunVerdict::invalid) {
+        return;
+    }
+    Time until = Time::max();
+    for (const checker::Check& check : results.checks) {
+        if (check.verdict == checker::Verdict::invalid && !check.evidence.empty() &&
+            std::ranges::max(check.evidence) < record.events.size()) {
+            until = std::min(until, record.events[std::ranges::max(check.evidence)].time);
+        }
+    }
+    for (const history::Event& event : record.events) {
+        const std::optional<history::Note> note = history::note_of(event);
+        const auto* ended = note ? std::get_if<history::NodeEnded>(&*note) : nullptr;
+        if (ended != nullptr && !record.unplanned_exits.empty() &&
+            ended->how == record.unplanned_exits.front().how) {
+            until = std::min(until, event.time);
+        }
+    }
+    std::vector<history::FaultRow> rows = history::fault_rows(record.events);
+    std::erase_if(rows, [until](const auto& row) { return row.lost.empty() || row.begin > until; });
+    if (rows.empty()) {
+        return;
+    }
+    const std::vector<history::FileLoss>& lost = rows.back().lost;
+    std::vector<std::string> words;
+    for (std::size_t i = 0; i < std::min(lost.size(), shown_max); ++i) {
+        words.push_back(loss_words(lost[i], NodeNames(record.plan)));
+    }
+    results.remarks.push_back(
+        fmt::format("the {} at {:.1f} s: {}{}",
+                    rows.back().cuts_power() ? "power loss" : "disk fault",
+                    history::to_seconds(rows.back().begin),
+                    fmt::join(words, "; "),
+                    lost.size() > shown_max ? "; the report lists more" : ""));
+}
+
 }  // namespace
 
 std::size_t count_faults(std::span<const nemesis::PlannedFault> faults) {
@@ -75,6 +120,7 @@ void summarise_faults(const RunRecord& record, Results& results) {
         }
     }
     remark_on_retries(record, results);
+    remark_on_losses(record, results);
 }
 
 }  // namespace squall::harness

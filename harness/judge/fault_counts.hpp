@@ -12,7 +12,7 @@ namespace squall::harness {
 
 [[nodiscard]] std::size_t count_faults(std::span<const nemesis::PlannedFault> faults);
 
-/// Fills `results.faults`, and adds a remark if faults were retried.
+/// Fills `results.faults`, and adds remarks on retried faults and lost data. Needs the verdict.
 void summarise_faults(const RunRecord& record, Results& results);
 
 }  // namespace squall::harness

@@ -6,6 +6,8 @@ squall_library(
           own_program.cpp
           reaper.cpp
           sparse_files.cpp
+          stale_mounts.cpp
+          sync_watcher.cpp
           tool.cpp
           user_namespace.cpp
   DEPS squall_harness

@@ -61,6 +61,7 @@ void prepare_child(pid_t parent, const Command& command, int input, int output, 
     bool good = ::prctl(PR_SET_PDEATHSIG, SIGKILL) == 0 && ::getppid() == parent;
     good = good && ::setpgid(0, 0) == 0;
     good = good && (command.network < 0 || ::setns(command.network, CLONE_NEWNET) == 0);
+    good = good && (!command.before_exec || command.before_exec());
     good = good && ::dup2(input, STDIN_FILENO) >= 0 && ::dup2(output, STDOUT_FILENO) >= 0 &&
            ::dup2(errors, STDERR_FILENO) >= 0;
     // Marked, not closed: the pipe on which Boost reports a failed exec must live until the exec.

@@ -29,6 +29,9 @@ struct Command {
     int input = -1;
     int output = -1;
     int network = -1;  ///< Descriptor of the network namespace in which it runs; -1: ours.
+    /// Runs in the child just before exec, so it may make only async-signal-safe calls. If it
+    /// returns false, the child exits with code 127.
+    std::function<bool()> before_exec = {};
 };
 
 /// For error messages: as one would type it.

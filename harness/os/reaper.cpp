@@ -24,6 +24,7 @@
 
 #include "harness/exit_code.hpp"
 #include "harness/failure.hpp"
+#include "harness/os/stale_mounts.hpp"
 #include "harness/remark.hpp"
 
 namespace squall::harness::os {
@@ -195,6 +196,7 @@ void be_reaper(int lifeline_end, const sigset_t& workers_mask) {
     }
     const std::optional<int> status = watch(worker, lifeline_end, endings);
     end_children(std::nullopt);
+    remove_stale_mounts();
     ::_exit(status ? exit_code_of(*status, "the process of the run") : exit_void);
 }
 
@@ -213,6 +215,7 @@ void be_reaper(int lifeline_end, const sigset_t& workers_mask) {
         // It is a session leader still, since it is not reaped: nobody else's session has its id.
         // Children that the caller had before are in other sessions.
         end_children(reaper);
+        remove_stale_mounts();
         status = info.si_status;
     }
     ::_exit(exit_code_of(status, "the reaper"));

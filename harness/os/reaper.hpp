@@ -15,7 +15,8 @@
 // killed, the worker dies with it and the front ends what is left of its session.
 //
 // It keeps no list of files: sockets, shared memory and locks of a run are held by descriptors, and
-// go with the processes; what stays is the directory of the run, on purpose.
+// go with the processes; what stays is the directory of the run, on purpose. Mounts that outlive
+// their server are found in the mount table (stale_mounts.hpp).
 #pragma once
 
 namespace squall::harness::os {

@@ -242,6 +242,7 @@ class FaultReader {
             fault.nodes = read_nodes(fields, "nodes", *nodes, nodes_);
         }
         fields.read_unsigned("bit_flips", fault.bit_flips, 0, bit_flips_max);
+        fields.read_unsigned("truncations", fault.truncations, 0, bit_flips_max);
         fields.finish();
         return fault;
     }

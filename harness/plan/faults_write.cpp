@@ -98,7 +98,11 @@ Json write_action(const nemesis::Action& action) {
         return {{"disks", write_disks(*disks)}};
     }
     if (const auto* power = std::get_if<PowerFault>(&action)) {
-        return {{"power_loss", {{"nodes", power->nodes}, {"bit_flips", power->bit_flips}}}};
+        Json json{{"nodes", power->nodes}, {"bit_flips", power->bit_flips}};
+        if (power->truncations > 0) {
+            json["truncations"] = power->truncations;
+        }
+        return {{"power_loss", json}};
     }
     if (const auto* members = std::get_if<MemberFault>(&action)) {
         return {{"members", write_members(*members)}};

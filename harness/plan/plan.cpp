@@ -32,6 +32,16 @@ Duration time_to_get_over_faults(const Plan& plan) {
     return 2 * latest_message * plan.timing.election_max;
 }
 
+/// A retry can inject a class of which the plan lists no fault.
+bool retries_class(const Plan& plan, const char* name) {
+    return plan.retry_faults && std::ranges::count(plan.fault_classes, name) > 0;
+}
+
+bool has_disk_rules(const Plan& plan) {
+    return retries_class(plan, "disk") || retries_class(plan, "corrupt") ||
+           std::ranges::any_of(plan.faults, [](const auto& fault) { return needs_fuse(fault); });
+}
+
 }  // namespace
 
 std::vector<const nemesis::FaultClass*> fault_classes_named(
@@ -47,7 +57,7 @@ std::vector<const nemesis::FaultClass*> fault_classes_named(
     return classes;
 }
 
-void materialise_faults(Plan& plan) {
+void materialise_faults(Plan& plan, Tier tier) {
     const std::vector<const nemesis::FaultClass*> classes = fault_classes_named(plan.fault_classes);
     nemesis::ScheduleParameters parameters;
     parameters.seed = plan.seed;
@@ -56,11 +66,35 @@ void materialise_faults(Plan& plan) {
     parameters.interval = plan.fault_interval;
     parameters.election_timeout = plan.timing.election_max;
     parameters.duplicates = plan.program.empty();
+    parameters.rot = tier == Tier::simulation;
     plan.recovery_bound = std::max(plan.recovery_bound, time_to_get_over_faults(plan));
     // Squall's own nodes elect a leader so quickly that faults of all classes at once leave room.
     const bool own_nodes = plan.program.empty() && plan.service.empty();
     plan.faults = own_nodes ? nemesis::make_schedule(classes, parameters)
                             : nemesis::make_episodes(classes, parameters);
+    plan.power_during_sync = tier == Tier::processes && has_disk_faults(plan);
+}
+
+bool has_disk_faults(const Plan& plan) {
+    const auto cuts_power = [](const nemesis::PlannedFault& fault) {
+        return fault.action ? std::holds_alternative<nemesis::PowerFault>(*fault.action)
+                            : fault.name == "power";
+    };
+    return std::ranges::any_of(plan.faults, cuts_power) || retries_class(plan, "power") ||
+           has_disk_rules(plan);
+}
+
+bool needs_fuse(const nemesis::PlannedFault& fault) {
+    if (!fault.action) {
+        return fault.name == "disk" || fault.name == "corrupt";
+    }
+    const auto* power = std::get_if<nemesis::PowerFault>(&*fault.action);
+    return std::holds_alternative<nemesis::DiskFault>(*fault.action) ||
+           (power != nullptr && power->corrupts());
+}
+
+bool needs_fuse(const Plan& plan) {
+    return has_disk_rules(plan) || (plan.strict_names && has_disk_faults(plan));
 }
 
 bool changes_members(const Plan& plan) {

@@ -12,6 +12,7 @@
 #include <utility>
 #include <vector>
 
+#include "harness/tier.hpp"
 #include "nemesis/fault.hpp"
 #include "nemesis/fault_class.hpp"
 #include "workloads/workload.hpp"
@@ -127,6 +128,12 @@ struct Plan {
     /// Most faults wait until the cluster serves writes (FaultPacer), and a class counts for
     /// coverage only if it hit a serving cluster.
     bool faults_wait = false;
+    /// On real processes, most power losses hold the nodes' fsync calls first, and come while one
+    /// is held.
+    bool power_during_sync = false;
+    /// On real processes, only an fsync of its directory makes a name durable, as in POSIX.
+    /// Otherwise any fsync does, as on ext4.
+    bool strict_names = false;
     /// The run ends with an audit: recovery requires a write, write-once keys are read back, and
     /// replicas are compared.
     bool audit = false;
@@ -163,8 +170,16 @@ void set_patience(Plan& plan, std::optional<Duration> timeout = std::nullopt);
     const std::vector<std::string>& requested);
 
 /// Fills `faults` from seed, classes and interval, and gives the cluster time to get over them.
-/// Throws Failure on an unknown class.
-void materialise_faults(Plan& plan);
+/// Throws Failure on an unknown class. On real processes, class `disk` flips no bits, and the plan
+/// gets `power_during_sync` if it needs that.
+void materialise_faults(Plan& plan, Tier tier = Tier::simulation);
+
+/// Whether any fault of the plan acts on disks, a power loss included.
+[[nodiscard]] bool has_disk_faults(const Plan& plan);
+
+/// Whether real processes need FUSE for it. A plain power loss also works by preloading.
+[[nodiscard]] bool needs_fuse(const nemesis::PlannedFault& fault);
+[[nodiscard]] bool needs_fuse(const Plan& plan);
 
 /// Whether any fault of the plan changes who belongs to the cluster.
 [[nodiscard]] bool changes_members(const Plan& plan);

@@ -17,10 +17,12 @@ squall_library(
           node/clock_support.cpp
           node/leader_claims.cpp
           node/log_tail.cpp
+          node/mounted_disk.cpp
           node/node_disks.cpp
           node/node_logs.cpp
           node/node_process.cpp
           node/preload.cpp
+          node/preloaded_disk.cpp
           node/unsynced_data.cpp
           process_cluster.cpp
           real_time_driver.cpp
@@ -56,10 +58,20 @@ squall_library(
        squall_harness_os
        squall_harness_services
        squall_harness_systems
+       squall_harness_volume
        squall_nemesis
        squall_checker
        squall_history
   THIRD_PARTY fmt::fmt nlohmann_json::nlohmann_json Boost::headers Threads::Threads)
 
 add_subdirectory(clock_shim)
+add_subdirectory(disk_server)
 add_subdirectory(disk_shim)
+add_subdirectory(volume)
+
+# Found beside the program when a plan has clock or disk faults.
+add_custom_target(squall_node_support)
+add_dependencies(squall_node_support squall_clock squall_disk)
+if(TARGET squall-disk)
+  add_dependencies(squall_node_support squall-disk)
+endif()

@@ -1,9 +1,8 @@
 #include "harness/process/fault_injector.hpp"
 
 #include <algorithm>
+#include <iterator>
 #include <utility>
-
-#include "harness/failure.hpp"
 
 namespace squall::harness::process {
 
@@ -78,21 +77,37 @@ Effect link_effect(const nemesis::LinkFault& fault,
 }  // namespace
 
 void FaultInjector::inject(FaultId id, const nemesis::Fault& fault) {
+    active_[id].fault = fault;
     const auto* power = std::get_if<nemesis::PowerFault>(&fault.action);
-    if (std::holds_alternative<nemesis::DiskFault>(fault.action) ||
-        (power != nullptr && power->bit_flips > 0)) {
-        throw Failure(fault.name + ": disks of real processes cannot be harmed yet");
+    if (power == nullptr) {
+        take_hold(id);
+        return;
     }
-    Active& active = active_[id];
-    active.fault = fault;
+    disks_.await_power_cut(id, power->nodes, [this, id](std::int64_t syncs_held) {
+        if (syncs_held > 0) {
+            active_.at(id).measured["syncs_interrupted"] = syncs_held;
+        }
+        take_hold(id);
+    });
+}
+
+void FaultInjector::take_hold(FaultId id) {
+    Active& active = active_.at(id);
+    const nemesis::Fault fault = active.fault;
+    active.in_force = true;
     begin_measuring_clocks(active);
     in_force_.begin(id, fault);
+    if (const auto* disks = std::get_if<nemesis::DiskFault>(&fault.action)) {
+        for (const auto& [node, rule] : disks->rules) {
+            active.disks_before[node] = disks_.set_rule(node, in_force_.disk(node));
+        }
+    }
     for (const NodeId node : nodes_of(fault)) {
         if (surface_.up(node) && !(pauses(fault, node) && surface_.paused(node))) {
             active.awaited.insert(node);
-        } else if (power != nullptr && !surface_.up(node)) {
+        } else if (cuts_power(fault, node)) {
             // What it wrote before it died was still in the machine's memory.
-            active.bytes_lost += surface_.cut_power(node).value_or(0);
+            lose_memory(id, active, node);
         }
     }
     apply(fault, [this, id](LinkReadings readings) {
@@ -112,9 +127,25 @@ void FaultInjector::heal(FaultId id) {
         return;
     }
     in_force_.end(id);
-    active.clocks = clock_effect(active);  // Before the clocks are set right.
+    if (std::holds_alternative<nemesis::ClockFault>(active.fault.action)) {
+        active.measured = clock_effect(active);  // Before the clocks are set right.
+    }
+    measure_disks(active);
     const nemesis::Fault fault = active.fault;
     apply(fault, [this, id](const LinkReadings& readings) { end(id, readings); });
+}
+
+/// Also gives the disks the rules of the remaining faults.
+void FaultInjector::measure_disks(Active& active) {
+    for (const auto& [node, before] : active.disks_before) {
+        const nemesis::DiskRule& rule =
+            std::get<nemesis::DiskFault>(active.fault.action).rules.at(node);
+        nemesis::add_disk_effect(
+            active.measured, rule, before, disks_.set_rule(node, in_force_.disk(node)));
+        if (rule.sync_error > 0) {
+            std::ranges::move(disks_.take_failed_syncs(node), std::back_inserter(active.lost));
+        }
+    }
 }
 
 void FaultInjector::apply(const nemesis::Fault& fault,
@@ -140,7 +171,7 @@ void FaultInjector::apply(const nemesis::Fault& fault,
 
 void FaultInjector::begin_if_complete(FaultId id) {
     Active& active = active_.at(id);
-    if (active.begun || !active.awaited.empty()) {
+    if (active.begun || !active.in_force || !active.awaited.empty()) {
         return;
     }
     active.begun = true;
@@ -153,7 +184,7 @@ void FaultInjector::begin_if_complete(FaultId id) {
 void FaultInjector::end(FaultId id, const LinkReadings& after) {
     Active active = std::move(active_.at(id));
     active_.erase(id);
-    Effect effect;
+    Effect effect = std::move(active.measured);
     const auto in_ms = [](Duration duration) -> std::int64_t {
         return std::chrono::duration_cast<std::chrono::milliseconds>(duration).count();
     };
@@ -166,15 +197,12 @@ void FaultInjector::end(FaultId id, const LinkReadings& after) {
     } else if (std::holds_alternative<nemesis::KillFault>(active.fault.action)) {
         effect = {{"nodes_killed", bitten}, {"down_ms", in_ms(active.total)}};
     } else if (std::holds_alternative<nemesis::PowerFault>(active.fault.action)) {
-        effect = {{"nodes_without_power", bitten},
-                  {"bytes_lost", static_cast<std::int64_t>(active.bytes_lost)},
-                  {"down_ms", in_ms(active.total)}};
-    } else if (std::holds_alternative<nemesis::ClockFault>(active.fault.action)) {
-        effect = active.clocks;
-    } else {
+        effect["nodes_without_power"] = bitten;
+        effect["down_ms"] = in_ms(active.total);
+    } else if (std::holds_alternative<nemesis::PauseFault>(active.fault.action)) {
         effect = {{"nodes_paused", bitten}, {"paused_ms", in_ms(active.total)}};
     }
-    surface_.report(FaultEnded{id, std::move(effect)});
+    surface_.report(FaultEnded{id, std::move(effect), std::move(active.lost)});
 }
 
 void FaultInjector::begin_measuring_clocks(Active& active) const {
@@ -230,18 +258,29 @@ void FaultInjector::on_killed(NodeId node) {
         if (kills(active.fault, node) && active.awaited.erase(node) > 0) {
             bite(active, node);
             if (cuts_power(active.fault, node)) {
-                lose_memory(active, node);
+                lose_memory(id, active, node);
             }
             begin_if_complete(id);
         }
     });
 }
 
-/// Where nobody saw the node write, it was killed, but nothing can be said of its disk.
-void FaultInjector::lose_memory(Active& active, NodeId node) const {
-    const std::optional<std::uint64_t> lost = surface_.cut_power(node);
-    active.bytes_lost += lost.value_or(0);
-    if (!lost) {
+/// A node that keeps no state on this disk was only killed, so the fault does not count for it.
+void FaultInjector::lose_memory(FaultId id, Active& active, NodeId node) {
+    const auto& fault = std::get<nemesis::PowerFault>(active.fault.action);
+    DiskResponse loss = disks_.cut_power(node, id, fault);
+    active.measured["bytes_lost"] += loss.in_use ? loss.counters.bytes_lost : 0;
+    if (loss.in_use && loss.counters.directory_changes_lost > 0) {
+        active.measured["directory_changes_lost"] += loss.counters.directory_changes_lost;
+    }
+    if (fault.bit_flips > 0) {
+        active.measured["bits_flipped"] += loss.counters.bits_flipped;
+    }
+    if (fault.truncations > 0) {
+        active.measured["files_truncated"] += loss.files_truncated;
+    }
+    std::ranges::move(loss.files, std::back_inserter(active.lost));
+    if (!loss.in_use) {
         active.bitten.erase(node);
     }
 }

@@ -5,9 +5,9 @@
 // Effects: nodes_killed and down_ms (from the exit to the new spawn), nodes_paused and paused_ms
 // (from the stop of the last thread to the resumption or the exit), both summed over the nodes;
 // messages_cut, _dropped, _delayed, _duplicated, _reordered on the links that the fault's own rules
-// touch in that way, while it was in force; nodes_without_power and bytes_lost, of what was written
-// and not synced; clock_changes, the new rules under which nodes have
-// read their clocks, and clock_offset_ms_max, how far off the worst of these readings was.
+// touch in that way, while it was in force; nodes_without_power, bytes_lost and the other effects
+// on disks (docs/reference/faults.md); clock_changes, the new rules under which nodes have read
+// their clocks, and clock_offset_ms_max, how far off the worst of these readings was.
 #pragma once
 
 #include <functional>
@@ -17,6 +17,7 @@
 
 #include "harness/process/link/links.hpp"
 #include "harness/process/node/clock_control.hpp"
+#include "harness/process/node/disk_surface.hpp"
 #include "harness/process/node/node_change.hpp"
 #include "harness/run/run.hpp"
 #include "nemesis/active_faults.hpp"
@@ -40,16 +41,14 @@ class FaultSurface {
     virtual void set_clock(NodeId node, const nemesis::ClockRule& rule) = 0;
     virtual void measure_clock(NodeId node) = 0;  ///< ClockControl::restart_measurement.
     [[nodiscard]] virtual ClockControl::Reading read_clock(NodeId node) const = 0;
-    /// The node is down. How many bytes its disk loses; nothing: nobody saw it write.
-    virtual std::optional<std::uint64_t> cut_power(NodeId node) = 0;
     [[nodiscard]] virtual Time now() const = 0;
     virtual void report(const Input& input) = 0;
 };
 
 class FaultInjector {
   public:
-    /// `surface` outlives it.
-    explicit FaultInjector(FaultSurface& surface) : surface_(surface) {}
+    /// Both arguments outlive it.
+    FaultInjector(FaultSurface& surface, DiskSurface& disks) : surface_(surface), disks_(disks) {}
 
     void inject(FaultId id, const nemesis::Fault& fault);
 
@@ -74,6 +73,7 @@ class FaultInjector {
     struct Active {
         nemesis::Fault fault;
         std::set<NodeId> awaited;  ///< Nodes that have not yet reached the state wanted.
+        bool in_force = false;     ///< A power loss may first wait for a sync.
         bool begun = false;
         bool heal_wanted = false;
         std::set<NodeId> bitten;
@@ -81,10 +81,13 @@ class FaultInjector {
         Duration total{};
         LinkReadings before;
         std::map<NodeId, std::uint64_t> clock_changes_before;
-        Effect clocks;
-        std::uint64_t bytes_lost = 0;
+        Effect measured;  ///< On clocks and disks.
+        std::map<NodeId, nemesis::DiskCounters> disks_before;
+        std::vector<history::FileLoss> lost;
     };
 
+    void take_hold(FaultId id);
+    void measure_disks(Active& active);
     void apply(const nemesis::Fault& fault, std::function<void(LinkReadings)> links_done);
     void begin_if_complete(FaultId id);
     void end(FaultId id, const LinkReadings& after);
@@ -93,10 +96,11 @@ class FaultInjector {
     void leave_pauses(NodeId node);
     void for_each_active(const std::function<void(FaultId, Active&)>& visit);
     void bite(Active& active, NodeId node) const;
-    void lose_memory(Active& active, NodeId node) const;
+    void lose_memory(FaultId id, Active& active, NodeId node);
     void release(Active& active, NodeId node) const;
 
     FaultSurface& surface_;
+    DiskSurface& disks_;
     nemesis::ActiveFaults in_force_;
     std::map<FaultId, Active> active_;
 };

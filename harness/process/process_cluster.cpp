@@ -4,7 +4,9 @@
 #include <chrono>
 #include <cstdint>
 #include <filesystem>
+#include <iterator>
 #include <set>
+#include <sys/wait.h>
 #include <system_error>
 #include <utility>
 
@@ -25,6 +27,7 @@
 #include "harness/process/stdio/stdio_wiring.hpp"
 #include "harness/process/thread_times.hpp"
 #include "harness/run/exits.hpp"
+#include "history/notes.hpp"
 
 namespace squall::harness::process {
 
@@ -75,8 +78,8 @@ class ProcessCluster::Impl final : private FaultSurface {
           wait_interval_(plan.timing.election_max / 2),
           described_(!plan.service.empty()),
           wiring_(make_wiring(plan, system, options)),
-          disks_(plan, program_of(plan, options)),
-          injector_(*this),
+          disks_(io, plan, program_of(plan, options)),
+          injector_(*this, disks_),
           logs_(io) {
         if (bends_clocks(plan)) {
             if (const auto problem = clock_problem(program_of(plan, options), options.clock_shim)) {
@@ -91,6 +94,7 @@ class ProcessCluster::Impl final : private FaultSurface {
             const std::string directory = std::filesystem::absolute(
                 node_directory(options.run_directory, NodeNames(plan), node));
             make_directories(directory);
+            disks_.add(node, directory);
             const auto& [entry, added] =
                 nodes_.emplace(node,
                                std::make_unique<NodeProcess>(
@@ -147,6 +151,9 @@ class ProcessCluster::Impl final : private FaultSurface {
                     read_threads(*id, threads);
                 }
             }
+            for (const pid_t server : disks_.servers()) {
+                read_threads(server, threads);
+            }
             waits_.see(threads, now - waits_read_);
             waits_read_ = now;
         }
@@ -154,6 +161,7 @@ class ProcessCluster::Impl final : private FaultSurface {
     }
 
     Teardown stop() {
+        disks_.release();
         for (const auto& [node, process] : nodes_) {
             process->ask_to_end();
         }
@@ -167,7 +175,8 @@ class ProcessCluster::Impl final : private FaultSurface {
                 // What it means is the service's own affair: some end so whenever they are asked.
                 teardown.remarks.push_back(
                     fmt::format("n{} ended with {} when it was asked to end", node, ending.crash));
-            } else if (!ending.crash.empty()) {
+            } else if (!ending.crash.empty() &&
+                       disks_.excuse(node, ending.crash) == NodeDisks::Excuse::none) {
                 teardown.crashes.push_back(
                     {.node = node,
                      .how = ending.crash + " during teardown",
@@ -196,6 +205,8 @@ class ProcessCluster::Impl final : private FaultSurface {
     }
 
     Wiring& wiring() { return *wiring_; }
+
+    [[nodiscard]] const NodeDisks& disks() const { return disks_; }
 
     FaultInjector& injector() { return injector_; }
 
@@ -253,7 +264,6 @@ class ProcessCluster::Impl final : private FaultSurface {
         if (const auto clock = clocks_.find(node); clock != clocks_.end()) {
             command.environment.merge(clock_environment(options.clock_shim, clock->second->path()));
         }
-        disks_.watch(node, directory, command);
         return command;
     }
 
@@ -261,12 +271,13 @@ class ProcessCluster::Impl final : private FaultSurface {
         return {.spawning =
                     [this](NodeId node, os::Command& command) {
                         if (empty_.erase(node) > 0) {
+                            disks_.eject(node);
                             empty_data(node);
                         }
-                        disks_.prepare(node);
+                        disks_.attach(node, command);
                         wiring_->spawning(node, command);
                     },
-                .may_end = [this](NodeId node) { return wiring_->may_end(node); },
+                .may_end = [this](NodeId node, int status) { return may_end(node, status); },
                 .changed =
                     [this](NodeId node, NodeChange change, const std::string& how) {
                         wiring_->on_change(node, change);
@@ -330,17 +341,33 @@ class ProcessCluster::Impl final : private FaultSurface {
         return clocks_.at(node)->reading();
     }
 
-    std::optional<std::uint64_t> cut_power(NodeId node) override { return disks_.cut_power(node); }
-
     [[nodiscard]] Time now() const override { return Clock::now().time_since_epoch(); }
 
     void report(const Input& input) override { report_(input); }
+
+    bool may_end(NodeId node, int status) {
+        const std::string how = os::describe_exit(status);
+        if (disks_.excuse(node, how) != NodeDisks::Excuse::disk_error) {
+            return WIFEXITED(status) && wiring_->may_end(node);
+        }
+        report_(NodeExited{.node = node,
+                           .how = how + " after an injected disk error",
+                           .by_fault = true,
+                           .awaited = true});
+        return true;
+    }
 
     void on_died(NodeId node, const std::string& how) {
         const std::string words = logs_.last_words_of(node);
         require_space(node, how);
         died_.emplace(node, how);
-        if (started_) {
+        if (disks_.excuse(node, how) == NodeDisks::Excuse::corruption) {
+            report_(NodeExited{.node = node,
+                               .how = std::string(history::refused_to_start),
+                               .last_words = words,
+                               .by_fault = true,
+                               .for_ever = true});
+        } else if (started_) {
             report_(NodeExited{node, how, words});
         } else if (how.starts_with("signal ") && !checker::ended_on_request(how)) {
             crashed_at_start_.push_back({node, how, words});
@@ -366,6 +393,9 @@ class ProcessCluster::Impl final : private FaultSurface {
 
     void on_observed(const Observed& observed) {
         observed_[observed.node] = observed;
+        if (observed.up) {
+            disks_.serves(observed.node);
+        }
         if (started_) {
             report_(observed);
         }
@@ -478,7 +508,9 @@ std::vector<NodeExited> ProcessCluster::crashed_at_start() const {
 }
 
 std::vector<std::string> ProcessCluster::remarks(Time origin) const {
-    return impl_->wiring().remarks(origin);
+    std::vector<std::string> remarks = impl_->wiring().remarks(origin);
+    std::ranges::move(impl_->disks().remarks(), std::back_inserter(remarks));
+    return remarks;
 }
 
 std::vector<NodeMessage> ProcessCluster::messages(Time origin) const {

@@ -40,8 +40,7 @@ std::vector<Happening> fault_happenings(std::span<const history::Event> events,
         const bool named = fault.detail.starts_with(fault.name);
         const std::string what = named ? fault.detail : fault.name + ": " + fault.detail;
         Happening& begin = add(fault.begin, Weight::telling, "fault", "fault begins: " + what);
-        begin.takes_down =
-            fault.name == "kill" || fault.detail.find("power off") != std::string::npos;
+        begin.takes_down = fault.name == "kill" || fault.cuts_power();
         const bool takes_down = begin.takes_down;
         if (separates(fault, takes_down)) {
             begin.separates_until = fault.end.value_or(Time::max());
@@ -54,7 +53,7 @@ std::vector<Happening> fault_happenings(std::span<const history::Event> events,
         }
         if (fault.end) {
             std::string measured;
-            for (const std::string& words : effects_in_words(fault.effect)) {
+            for (const std::string& words : measured_in_words(fault, names)) {
                 measured += (measured.empty() ? "" : ", ") + words;
             }
             Happening& end = add(*fault.end,

@@ -178,7 +178,7 @@ std::string fault_row(const history::FaultRow& fault, const NodeNames& names) {
     for (const history::FaultTarget& target : fault.targets) {
         hit.push_back(names.name(target.node) + " " + target.role);
     }
-    const std::vector<std::string> measured = effects_in_words(fault.effect);
+    const std::vector<std::string> measured = measured_in_words(fault, names);
     return fmt::format("| {:.3f} | {} | {} | {} | {} | {} |\n",
                        history::to_seconds(fault.begin),
                        fault.end ? fmt::format("{:.3f}", history::to_seconds(*fault.end)) : "-",

@@ -24,7 +24,7 @@ using Json = nlohmann::ordered_json;
 
 constexpr std::size_t line_bytes_max = 1000;
 constexpr std::size_t reason_bytes_max = 4000;
-constexpr std::size_t effects_max = 20;
+constexpr std::size_t effects_max = 160;
 
 /// Fewer than this are never shown: what is left then is small whatever it holds.
 constexpr std::size_t operations_least = 1000;
@@ -108,13 +108,13 @@ std::set<std::uint64_t> evidence_of(const Results& results, const PageLimits& li
     return evidence;
 }
 
-Json fault_json(const history::FaultRow& fault) {
+Json fault_json(const history::FaultRow& fault, const NodeNames& names) {
     Json targets = Json::array();
     for (const history::FaultTarget& target : fault.targets) {
         targets.push_back({target.node, target.role});
     }
     Json effect = Json::array();
-    for (const std::string& words : effects_in_words(fault.effect)) {
+    for (const std::string& words : measured_in_words(fault, names)) {
         if (effect.size() < effects_max) {
             effect.push_back(page_line(words));
         }
@@ -196,7 +196,7 @@ Json page_json(const Results& results,
         {"reproduction", reproduction_words(results)},
         {"fault_summary", summary_json(results)},
         {"configuration", configuration_json(results.plan)},
-        {"faults", page_faults(material.events, limits)},
+        {"faults", page_faults(material.events, material.names, limits)},
         {"notes", page_notes(material.events, limits)},
         {"series", page_series(operations, last)},
         {"nodes", page_nodes(material.traces, results.monotonic_origin, limits)},
@@ -226,11 +226,13 @@ void make_visible(Json& json) {
 
 }  // namespace
 
-Json page_faults(std::span<const history::Event> events, const PageLimits& limits) {
+Json page_faults(std::span<const history::Event> events,
+                 const NodeNames& names,
+                 const PageLimits& limits) {
     const std::vector<history::FaultRow> rows = history::fault_rows(events);
     Json faults = Json::array();
     for (std::size_t i = 0; i < std::min(rows.size(), limits.rows); ++i) {
-        faults.push_back(fault_json(rows[i]));
+        faults.push_back(fault_json(rows[i], names));
     }
     return {{"rows", std::move(faults)}, {"total", rows.size()}};
 }

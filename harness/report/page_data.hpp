@@ -89,6 +89,7 @@ inline constexpr std::size_t page_text_max = 160;
 
 /// Faults joined from begin to end, and notes.
 [[nodiscard]] nlohmann::ordered_json page_faults(std::span<const history::Event> events,
+                                                 const NodeNames& names,
                                                  const PageLimits& limits = {});
 [[nodiscard]] nlohmann::ordered_json page_notes(std::span<const history::Event> events,
                                                 const PageLimits& limits = {});

@@ -9,6 +9,7 @@
 
 #include "checker/catalogue.hpp"
 #include "checker/coverage.hpp"
+#include "harness/judge/loss_words.hpp"
 #include "harness/report/escape.hpp"
 #include "harness/run/telling_line.hpp"
 #include "harness/shell_word.hpp"
@@ -176,12 +177,12 @@ std::string after_headline(const Results& results) {
 
 namespace {
 
-/// Are these what `--faults all` means there? Disks of real processes are out of reach.
+/// Whether these are the default classes. On real processes, those include `power`.
 bool are_all_faults(const std::vector<std::string>& chosen, const std::string& command) {
     const auto classes = nemesis::fault_classes();
     return std::ranges::all_of(classes, [&](const auto* each) {
-        const bool meant = !each->only_when_asked() &&
-                           (command == "sim" || !nemesis::only_simulated(each->needs()));
+        const bool meant =
+            !each->only_when_asked() || (command != "sim" && each->name() == "power");
         return meant == (std::ranges::count(chosen, each->name()) > 0);
     });
 }
@@ -267,6 +268,7 @@ std::string reproduce_command(const Results& results) {
          plan.heal_quorum_only ? "quorum" : "all",
          plan.heal_quorum_only != heals_quorum_by_itself(results));
     flag("--bug", plan.bug, !plan.bug.empty());
+    command += plan.strict_names ? " --strict-names" : "";
     return command + program_flags(plan);
 }
 
@@ -348,6 +350,14 @@ std::vector<std::string> effects_in_words(const std::map<std::string, std::int64
         if (name != checker::while_serving && !placeholder) {
             words.push_back(effect_words(name, amount));
         }
+    }
+    return words;
+}
+
+std::vector<std::string> measured_in_words(const history::FaultRow& fault, const NodeNames& names) {
+    std::vector<std::string> words = effects_in_words(fault.effect);
+    for (const history::FileLoss& loss : fault.lost) {
+        words.push_back(loss_words(loss, names));
     }
     return words;
 }

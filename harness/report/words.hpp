@@ -9,6 +9,8 @@
 #include <vector>
 
 #include "harness/judge/results.hpp"
+#include "harness/node_names.hpp"
+#include "history/fault_rows.hpp"
 
 namespace squall::harness::report {
 
@@ -70,6 +72,10 @@ namespace squall::harness::report {
 
 /// A measured effect: ("down_ms", 16371) is "down 16.4 s", ("messages_cut", 12) "messages cut 12".
 [[nodiscard]] std::string effect_words(const std::string& name, std::int64_t amount);
+
+/// The effects of one fault, followed by the files that it damaged.
+[[nodiscard]] std::vector<std::string> measured_in_words(const history::FaultRow& fault,
+                                                         const NodeNames& names);
 
 /// The effects of a fault that tell a reader something.
 [[nodiscard]] std::vector<std::string> effects_in_words(

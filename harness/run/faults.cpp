@@ -164,6 +164,10 @@ void FaultBook::begun(FaultId id) {
     if (real.at != Time{} || !std::holds_alternative<nemesis::MemberFault>(open.fault.action)) {
         real.at = output_.now();
     }
+    // A replay waits for a held fsync again.
+    if (plan_.power_during_sync && std::holds_alternative<nemesis::PowerFault>(open.fault.action)) {
+        real.at = open.injected_at;
+    }
     real.nodes = open.fault.targets;
     real.action = open.fault.action;
     real.detail = open.fault.detail;
@@ -172,16 +176,17 @@ void FaultBook::begun(FaultId id) {
     }
 }
 
-void FaultBook::ended(FaultId id, const std::map<std::string, std::int64_t>& effect) {
+void FaultBook::ended(const FaultEnded& report) {
+    const auto& [id, effect, lost] = report;
     const auto found = open_.find(id);
     if (found == open_.end()) {
         return;
     }
     Open& open = found->second;
     if (open.begun) {
-        std::map<std::string, std::int64_t> measured = effect;
+        FaultEnded measured = report;
         if (checker::took_effect(effect) && open.hit_serving) {
-            measured[std::string(checker::while_serving)] = 1;
+            measured.effect[std::string(checker::while_serving)] = 1;
         }
         record(open, FaultPhase::end, measured);
         if (checker::took_effect(effect) && (open.hit_serving || !plan_.faults_wait)) {
@@ -298,6 +303,7 @@ void FaultBook::inject(PlannedFault planned) {
     }
     open.fault = std::move(*fault);
     open.fault.detail = output_.names().in(std::move(open.fault.detail));
+    open.injected_at = output_.now();
     open.heal_at = output_.now() + planned.duration;
     open.hit_serving =
         plan_.faults_wait && serving_.latest() >= output_.now() - plan_.timing.election_min;
@@ -308,7 +314,7 @@ void FaultBook::inject(PlannedFault planned) {
     }
     active_.begin(planned.id, open.fault);
     const auto* power = std::get_if<nemesis::PowerFault>(&open.fault.action);
-    if (power != nullptr && power->bit_flips > 0) {
+    if (power != nullptr && power->corrupts()) {
         rotten_.insert(power->nodes.begin(), power->nodes.end());
     }
     for (const NodeId node : open.fault.targets) {
@@ -328,13 +334,16 @@ void FaultBook::heal(FaultId id, Open& open) {
     output_.push(Heal{id});
 }
 
-void FaultBook::record(const Open& open,
-                       FaultPhase phase,
-                       const std::map<std::string, std::int64_t>& effect) {
+void FaultBook::record(const Open& open, FaultPhase phase, const FaultEnded& measured) {
     history::Event event;
     event.type = history::EventType::fault;
-    event.fault = history::FaultRecord{
-        open.planned.id, open.fault.name, phase, open.fault.detail, open.targets, effect};
+    event.fault = history::FaultRecord{open.planned.id,
+                                       open.fault.name,
+                                       phase,
+                                       open.fault.detail,
+                                       open.targets,
+                                       measured.effect,
+                                       measured.lost};
     output_.record(std::move(event));
 }
 

@@ -45,7 +45,7 @@ class FaultBook {
     void pause_for_failover(const std::vector<NodeId>& nodes);
 
     void begun(FaultId id);
-    void ended(FaultId id, const std::map<std::string, std::int64_t>& effect);
+    void ended(const FaultEnded& report);
 
     /// But for what is for ever.
     [[nodiscard]] bool all_ended() const { return open_.size() == for_ever_.size(); }
@@ -74,6 +74,7 @@ class FaultBook {
         nemesis::Fault fault;
         std::vector<history::FaultTarget> targets;
         bool begun = false;
+        Time injected_at{};
         Time begun_at{};
         Time heal_at{};
         bool healing = false;
@@ -87,9 +88,7 @@ class FaultBook {
     void take_over(nemesis::PlannedFault& planned);
     void inject_for_ever(const std::string& detail, NodeId node, nemesis::Action action);
     void heal(FaultId id, Open& open);
-    void record(const Open& open,
-                history::FaultPhase phase,
-                const std::map<std::string, std::int64_t>& effect = {});
+    void record(const Open& open, history::FaultPhase phase, const FaultEnded& measured = {});
 
     const Plan& plan_;
     RunOutput& output_;

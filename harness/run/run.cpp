@@ -154,7 +154,7 @@ class Run::Impl {
                     }
                 },
                 [this](const FaultBegun& begun) { faults_.begun(begun.id); },
-                [this](const FaultEnded& ended) { faults_.ended(ended.id, ended.effect); },
+                [this](const FaultEnded& ended) { faults_.ended(ended); },
                 [this](const Observed& seen) { watch_.observe(output_.now(), seen); },
                 [this](const NodeExited& exited) { exited_by_itself(exited); },
                 [this](const StopRequested& stop) { stop_early(stop); },
@@ -171,7 +171,11 @@ class Run::Impl {
             refused_.insert(exited.node);
             judge_budget();
         }
-        watch_.exited(exited.node);
+        if (exited.awaited) {
+            watch_.forget(exited.node);
+        } else {
+            watch_.exited(exited.node);
+        }
         output_.note(history::NodeEnded{exited.node, exited.how});
         if (stopped) {
             note_stopped({exited.node});

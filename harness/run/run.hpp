@@ -56,6 +56,7 @@ struct FaultBegun {
 struct FaultEnded {
     FaultId id = 0;
     std::map<std::string, std::int64_t> effect;
+    std::vector<history::FileLoss> lost{};
 };
 
 /// The operations that a system offers for the audit.
@@ -84,6 +85,7 @@ struct NodeExited {
     bool by_fault = false;   ///< A fault made it end, as it should: no finding.
     bool for_ever = false;   ///< It will not start again.
     bool stopped = false;    ///< Whoever stopped the run stopped it, too: no finding.
+    bool awaited = false;    ///< It is being restarted, and the run waits for it as after a kill.
 };
 
 /// Somebody wants the run to end: go to the heal phase now.

@@ -253,9 +253,10 @@ std::string words_of(const Action& action) {
                           [](const ClockFault& fault) { return clocks_in_words(fault); },
                           [](const DiskFault& fault) { return disks_in_words(fault); },
                           [](const PowerFault& fault) {
-                              return fmt::format("power off {}{}",
+                              return fmt::format("power off {}{}{}",
                                                  nemesis::to_text(fault.nodes),
-                                                 fault.bit_flips > 0 ? ", bits flipped" : "");
+                                                 fault.bit_flips > 0 ? ", bits flipped" : "",
+                                                 fault.truncations > 0 ? ", files truncated" : "");
                           },
                           [](const MemberFault& fault) { return nemesis::describe(fault); },
                       },

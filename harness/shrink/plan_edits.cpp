@@ -53,7 +53,8 @@ class Renumbering {
                     return nemesis::PauseFault{(*this)(fault.nodes)};
                 },
                 [this](const nemesis::PowerFault& fault) -> nemesis::Action {
-                    return nemesis::PowerFault{(*this)(fault.nodes), fault.bit_flips};
+                    return nemesis::PowerFault{
+                        (*this)(fault.nodes), fault.bit_flips, fault.truncations};
                 },
                 [this](const nemesis::MemberFault& fault) -> nemesis::Action {
                     return nemesis::MemberFault{(*this)(fault.nodes), fault.way, fault.procedure};

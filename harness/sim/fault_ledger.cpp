@@ -52,23 +52,7 @@ FaultLedger::Effect disk_effect(const nemesis::DiskFault& fault,
                                 const FaultLedger::Readings& after) {
     FaultLedger::Effect effect;
     for (const auto& [node, rule] : fault.rules) {
-        const DiskCounters& old = before.disks.at(node);
-        const DiskCounters& now = after.disks.at(node);
-        if (rule.sync_delay > Duration::zero()) {
-            effect["syncs_delayed"] += now.syncs_delayed - old.syncs_delayed;
-        }
-        if (rule.stuck) {
-            effect["syncs_stuck"] += now.syncs_stuck - old.syncs_stuck;
-        }
-        if (rule.sync_error > 0) {
-            effect["sync_errors"] += now.sync_errors - old.sync_errors;
-        }
-        if (rule.write_error > 0) {
-            effect["write_errors"] += now.write_errors - old.write_errors;
-        }
-        if (rule.full) {
-            effect["writes_without_room"] += now.refusals_for_room - old.refusals_for_room;
-        }
+        nemesis::add_disk_effect(effect, rule, before.disks.at(node), after.disks.at(node));
     }
     return effect;
 }

@@ -14,6 +14,7 @@
 #include <vector>
 
 #include "history/random.hpp"
+#include "nemesis/disk_effect.hpp"
 #include "nemesis/fault.hpp"
 #include "raft/storage/memory_disk.hpp"
 
@@ -22,18 +23,7 @@ namespace squall::harness::sim {
 using history::Duration;
 using history::NodeId;
 using history::Time;
-
-/// What faults did to the disk of a node since the start.
-struct DiskCounters {
-    std::int64_t syncs_delayed = 0;
-    std::int64_t syncs_stuck = 0;
-    std::int64_t sync_errors = 0;
-    std::int64_t write_errors = 0;
-    std::int64_t refusals_for_room = 0;
-    std::int64_t bytes_lost = 0;
-    std::int64_t directory_changes_lost = 0;
-    std::int64_t bits_flipped = 0;
-};
+using nemesis::DiskCounters;
 
 struct DiskCall {
     enum class Kind : std::uint8_t { write, allocate, sync, directory_change, directory_sync };

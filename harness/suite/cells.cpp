@@ -94,6 +94,7 @@ class Expander {
         set_plan(cell, matrix, system, point);
         cell.like.workload = workload;
         cell.like.consistency_model = matrix.consistency_model;
+        cell.like.strict_names = matrix.strict_names && tier == Tier::processes;
         if (std::string obstacle = obstacle_to(cell, system); !obstacle.empty()) {
             done_.left_out.push_back({cell.name, std::move(obstacle)});
             return;

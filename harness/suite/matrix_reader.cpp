@@ -149,6 +149,7 @@ Matrix MatrixReader::read_matrix(TomlFields& fields) {
     read_systems(fields, matrix);
     read_dimensions(fields, matrix);
     read_load(fields, matrix);
+    fields.read("strict_names", matrix.strict_names);
     return matrix;
 }
 

@@ -99,6 +99,7 @@ struct Matrix {
     std::vector<std::string> systems;    ///< Or programs.
     std::vector<std::string> workloads;  ///< Empty: each system's usual one.
     std::string consistency_model;       ///< As in a plan.
+    bool strict_names = false;
     std::vector<Profile> profiles;
     std::vector<std::uint32_t> nodes;
     std::vector<Configuration> configurations;

@@ -105,7 +105,7 @@ FaultsAround faults_around(const Operation& answer,
         if (counts && nodes.contains(answer.node) && nodes.size() < cluster) {
             around.near = &fault;
         }
-        const bool power = fault.name == "power";
+        const bool power = fault.cuts_power();
         if ((power || fault.name == "kill") && before && fault.begin >= before->invoked_at) {
             around.killed.insert(nodes.begin(), nodes.end());
             around.without_power = around.without_power || power;

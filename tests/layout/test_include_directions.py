@@ -47,6 +47,7 @@ MAY_INCLUDE = {
     "harness/systems": PLANNED | {"raft/zoo"},
     "harness/maelstrom": JUDGED | {"harness/run"},
     "harness/os": {"harness"},
+    "harness/disk": {"history", "nemesis"},
     "harness/sim": PLANNED | {"checker/trace", "raft", "raft/storage", "raft/replica", "raft/server", "raft/zoo"},
     "harness/explore": {"history", "harness", "harness/sim", "raft", "raft/zoo"},
     "harness/report": RUN | {"checker/trace", "checker/transactions"},
@@ -59,8 +60,10 @@ MAY_INCLUDE = {
     "harness/compare/runner": RUN | {"harness/compare", "harness/sim"},
 }
 # The parts of the process driver, from the bottom up. Parts on one level do not include each other.
-below = RUN | {"checker/trace", "harness/maelstrom", "harness/os", "harness/services", "harness/systems"}
-for level in (["/clock_shim", "/disk_shim"], ["/node"], ["/link"], ["/socket", "/stdio", "/netns"], ["/service"], [""]):
+below = RUN | {"checker/trace", "harness/disk", "harness/maelstrom", "harness/os", "harness/services",
+               "harness/systems"}
+for level in (["/clock_shim", "/disk_shim", "/volume"], ["/node", "/disk_server"], ["/link"],
+              ["/socket", "/stdio", "/netns"], ["/service"], [""]):
     MAY_INCLUDE |= {"harness/process" + part: below for part in level}
     below = below | {"harness/process" + part for part in level}
 # What runs an experiment, and what runs many: each knows what stands before it.
@@ -86,7 +89,7 @@ INCLUDE = re.compile(r'^\s*#\s*include\s+"([^"]+)"')
 PURE = {"history", "raft", "raft/maelstrom", "raft/replica", "raft/server", "checker", "checker/explain",
         "checker/models", "checker/search", "checker/trace", "checker/transactions", "checker/zones", "workloads", "nemesis", "harness",
         "harness/plan", "harness/run", "harness/judge", "harness/maelstrom", "harness/services", "harness/toml", "harness/sim", "harness/explore",
-        "harness/report", "harness/shrink", "harness/suite", "harness/triage", "harness/compare"}
+        "harness/report", "harness/shrink", "harness/suite", "harness/triage", "harness/compare", "harness/disk"}
 IMPURE = re.compile(
     r"#\s*include\s+<(thread|mutex|condition_variable|random|future|sys/socket\.h|boost/(asio|process)[^>]*)>"
     r"|(steady|system|high_resolution)_clock::now|random_device|clock_gettime|gettimeofday|\bstd::time\(|\brand\("

@@ -165,6 +165,7 @@ class Comparing {
             std::erase_if(plan.faults, [&](const nemesis::PlannedFault& fault) {
                 return fault.at + fault.duration > plan.time_limit;
             });
+            plan.power_during_sync = has_disk_faults(plan);
             return plan;
         });
         pairs.go(end, targeted());

@@ -35,7 +35,7 @@ void keep_to_faults(const std::optional<std::vector<std::string>>& classes, bool
     std::erase_if(plan.fault_classes, [&](const std::string& name) {
         return std::ranges::find(possible, name) == possible.end();
     });
-    materialise_faults(plan);
+    materialise_faults(plan, real ? Tier::processes : Tier::simulation);
     plan.fault_classes = std::move(required);
 }
 

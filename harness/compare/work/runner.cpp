@@ -212,6 +212,8 @@ void CompareRunner::start(const Plan& plan) {
     known.audit = false;
     known.write_once_rate = 0;
     known.faults_wait = false;
+    known.power_during_sync = false;
+    known.strict_names = false;
     const std::string text = to_json(known);
     try {
         pipes_->write(fmt::format("run {}\n", text.size()));

@@ -16,6 +16,11 @@ using squall::harness::process::disk_shim::all_synced;
 using squall::harness::process::disk_shim::Change;
 using squall::harness::process::disk_shim::Sync;
 
+long sync_call(long number, int fd) {
+    return ::syscall(
+        number, fd, 0L, 0L, 0L, 0L, long{squall::harness::process::disk_shim::own_call});
+}
+
 std::size_t total(const iovec* parts, int count) {
     std::size_t bytes = 0;
     for (int i = 0; i < count; ++i) {
@@ -26,7 +31,7 @@ std::size_t total(const iovec* parts, int count) {
 
 int synced(long number, int fd) {
     const Sync sync(fd);
-    const long result = ::syscall(number, fd);
+    const long result = sync_call(number, fd);
     if (result == 0) {
         sync.succeeded();
     }
@@ -39,13 +44,13 @@ int synced(long number, int fd) {
 extern "C" {
 
 ssize_t write(int fd, const void* bytes, std::size_t count) {
-    const Change change(fd);
+    Change change(fd);
     change.note_write(-1, count);
     return ::syscall(SYS_write, fd, bytes, count);
 }
 
 ssize_t pwrite(int fd, const void* bytes, std::size_t count, off_t offset) {
-    const Change change(fd);
+    Change change(fd);
     change.note_write(offset, count);
     return ::syscall(SYS_pwrite64, fd, bytes, count, offset);
 }
@@ -55,13 +60,13 @@ ssize_t pwrite64(int fd, const void* bytes, std::size_t count, off64_t offset) {
 }
 
 ssize_t writev(int fd, const iovec* parts, int count) {
-    const Change change(fd);
+    Change change(fd);
     change.note_write(-1, total(parts, count));
     return ::syscall(SYS_writev, fd, parts, count);
 }
 
 ssize_t pwritev(int fd, const iovec* parts, int count, off_t offset) {
-    const Change change(fd);
+    Change change(fd);
     change.note_write(offset, total(parts, count));
     return ::syscall(SYS_pwritev, fd, parts, count, offset, 0);
 }
@@ -71,12 +76,8 @@ ssize_t pwritev64(int fd, const iovec* parts, int count, off64_t offset) {
 }
 
 ssize_t pwritev2(int fd, const iovec* parts, int count, off_t offset, int flags) {
-    const Change change(fd);
-    if ((flags & RWF_DSYNC) == 0 && (flags & RWF_SYNC) == 0) {
-        change.note_write(offset, total(parts, count));
-    } else {
-        change.forget();
-    }
+    Change change(fd);
+    change.note_write(offset, total(parts, count), flags);
     return ::syscall(SYS_pwritev2, fd, parts, count, offset, 0, flags);
 }
 
@@ -85,7 +86,7 @@ ssize_t pwritev64v2(int fd, const iovec* parts, int count, off64_t offset, int f
 }
 
 int ftruncate(int fd, off_t size) noexcept {
-    const Change change(fd);
+    Change change(fd);
     change.note_size(size);
     return static_cast<int>(::syscall(SYS_ftruncate, fd, size));
 }
@@ -95,17 +96,35 @@ int ftruncate64(int fd, off64_t size) noexcept {
 }
 
 int truncate(const char* path, off_t size) noexcept {
-    const int fd = static_cast<int>(::syscall(SYS_openat, AT_FDCWD, path, O_WRONLY | O_CLOEXEC, 0));
-    if (fd < 0) {
-        return -1;
+    // Closing an O_PATH descriptor releases no record locks.
+    const int fd = static_cast<int>(::syscall(SYS_openat, AT_FDCWD, path, O_PATH | O_CLOEXEC, 0));
+    long result = 0;
+    {
+        Change change(fd);
+        change.note_size(size);
+        result = ::syscall(SYS_truncate, path, size);
     }
-    const int result = ftruncate(fd, size);
-    ::syscall(SYS_close, fd);
-    return result;
+    if (fd >= 0) {
+        ::syscall(SYS_close, fd);
+    }
+    return static_cast<int>(result);
 }
 
 int truncate64(const char* path, off64_t size) noexcept {
     return truncate(path, size);
+}
+
+// Other modes are not noted, so their files count as unobserved.
+int fallocate(int fd, int mode, off_t offset, off_t length) {
+    Change change(fd);
+    if ((mode & ~FALLOC_FL_KEEP_SIZE) == 0) {
+        change.note_growth(mode == 0 ? offset + length : 0);
+    }
+    return static_cast<int>(::syscall(SYS_fallocate, fd, mode, offset, length));
+}
+
+int fallocate64(int fd, int mode, off64_t offset, off64_t length) {
+    return fallocate(fd, mode, offset, length);
 }
 
 int fsync(int fd) {
@@ -117,12 +136,12 @@ int fdatasync(int fd) {
 }
 
 void sync() noexcept {
-    ::syscall(SYS_sync);
+    sync_call(SYS_sync, 0);
     all_synced();
 }
 
 int syncfs(int fd) noexcept {
-    const long result = ::syscall(SYS_syncfs, fd);
+    const long result = sync_call(SYS_syncfs, fd);
     if (result == 0) {
         all_synced();
     }

@@ -1,6 +1,5 @@
-// What the preloaded library notes before a file changes, so that the change can be undone. For
-// every file there is one list of records, named after the file's inode and its birth, because
-// inodes are used again. Shared by the library, which writes, and Squall, which reads.
+// The undo list of one file, which the preloaded library writes and Squall reads: a header, then
+// records. A list is named after the file's inode and birth time, because inodes are reused.
 #pragma once
 
 #include <cstddef>
@@ -13,32 +12,70 @@ namespace squall::harness::process::disk_shim {
 inline constexpr const char* folder_variable = "SQUALL_DISK_FOLDER";
 inline constexpr const char* lists_variable = "SQUALL_DISK_LISTS";
 
-enum class Kind : std::uint32_t {
-    change = 0x73716301,  ///< `length` bytes follow: what stood at `offset`.
-    synced = 0x73716302,  ///< Whatever is noted before the place `offset` of this list is durable.
+/// The unused sixth argument of the library's own sync calls. Squall is notified of all others.
+inline constexpr std::uint32_t own_call = 0x73716c6c;
+
+/// A file whose stamp differs from the one in its list was changed past the library.
+struct Stamp {
+    std::uint64_t size = 0;
+    std::uint64_t modified_ns = 0;
+    friend bool operator==(const Stamp&, const Stamp&) = default;
 };
 
+struct ListHeader {
+    // The records of unsynced changes, as offsets after the header.
+    std::uint64_t begin = 0;
+    std::uint64_t end = 0;
+    std::uint64_t epoch = 0;  ///< Grows when the offsets restart from 0.
+    Stamp stamp{};
+    bool changing = false;  ///< A change is under way, so the stamp is outdated.
+    bool unobserved = false;
+
+    void clear() {
+        begin = end = 0;
+        ++epoch;
+    }
+
+    /// Compares with the file. An empty file was just created or opened with O_TRUNC, which counts
+    /// as durable.
+    void notice(const Stamp& now) {
+        if (!changing && now != stamp && now.size == 0) {
+            clear();
+        } else if (!changing && now != stamp) {
+            unobserved = true;
+        }
+        stamp = now;
+    }
+};
+
+enum class Kind : std::uint64_t { write, durable_write, resize };
+
+/// It is written before the change. `length` bytes follow: the previous content, from the sector
+/// with `offset` on.
 struct UndoRecord {
-    Kind kind = Kind::change;
-    std::uint32_t length = 0;
-    std::uint64_t offset = 0;
-    std::uint64_t size_before = 0;  ///< Of the file.
-    std::uint64_t written = 0;      ///< How many bytes were about to be written.
+    Kind kind = Kind::write;
+    std::uint64_t offset = 0;  ///< Of a resize: the new size.
+    std::uint64_t count = 0;
+    std::uint64_t size_before = 0;
+    std::uint64_t length = 0;
 };
 
-/// A change of more is several, so that a loss can fall between them.
-inline constexpr std::size_t length_max = std::size_t{64} << 10U;
+/// The fields that the functions below read.
+inline constexpr unsigned status_mask =
+    STATX_TYPE | STATX_SIZE | STATX_INO | STATX_MTIME | STATX_BTIME;
 
-/// What `birth_of` reads.
-inline constexpr unsigned birth_mask = STATX_INO | STATX_BTIME;
-
-/// In nanoseconds; 0 on file systems that do not know it.
-inline std::uint64_t birth_of(const struct statx& seen) {
+inline std::uint64_t nanoseconds_of(const statx_timestamp& time) {
     constexpr std::uint64_t second = 1'000'000'000;
-    return (seen.stx_mask & STATX_BTIME) == 0
-               ? 0
-               : static_cast<std::uint64_t>(seen.stx_btime.tv_sec) * second +
-                     seen.stx_btime.tv_nsec;
+    return static_cast<std::uint64_t>(time.tv_sec) * second + time.tv_nsec;
+}
+
+/// 0 on file systems that do not know it.
+inline std::uint64_t birth_of(const struct statx& seen) {
+    return (seen.stx_mask & STATX_BTIME) == 0 ? 0 : nanoseconds_of(seen.stx_btime);
+}
+
+inline Stamp stamp_of(const struct statx& seen) {
+    return {seen.stx_size, nanoseconds_of(seen.stx_mtime)};
 }
 
 }  // namespace squall::harness::process::disk_shim

@@ -1,66 +1,212 @@
 #include "harness/process/node/node_disks.hpp"
 
 #include <algorithm>
-#include <filesystem>
-#include <variant>
+#include <chrono>
+#include <csignal>
+#include <utility>
+
+#include <boost/asio/io_context.hpp>
+#include <fmt/format.h>
 
 #include "harness/failure.hpp"
-#include "harness/process/disk_shim/undo_record.hpp"
+#include "harness/process/node/mounted_disk.hpp"
 #include "harness/process/node/preload.hpp"
-#include "harness/process/node/unsynced_data.hpp"
+#include "harness/process/node/preloaded_disk.hpp"
 #include "history/random.hpp"
 
 namespace squall::harness::process {
 namespace {
 
-namespace fs = std::filesystem;
+using DiskCommand = volume::Command;
 
-constexpr const char* lists = "/unsynced";
+/// A program may shut down in an orderly way after an error. A later exit has another cause.
+constexpr std::int64_t error_excuses_for_ms = 10'000;
 
-bool cuts_power(const Plan& plan) {
-    return std::ranges::any_of(plan.faults, [](const nemesis::PlannedFault& fault) {
-        return fault.action ? std::holds_alternative<nemesis::PowerFault>(*fault.action)
-                            : fault.name == "power";
-    });
-}
-
-std::string library() {
+std::string disk_library() {
     return own_library("libsquall_disk.so");
 }
 
 }  // namespace
 
-NodeDisks::NodeDisks(const Plan& plan, const std::string& program)
-    : seed_(plan.seed), watches_(cuts_power(plan)) {
-    if (const auto problem =
-            watches_ ? preload_problem(program, library(), "power") : std::nullopt) {
-        throw Failure(*problem);
-    }
-}
-
-void NodeDisks::watch(NodeId node, const std::string& directory, os::Command& command) {
-    if (!watches_) {
+NodeDisks::NodeDisks(boost::asio::io_context& io, const Plan& plan, const std::string& program)
+    : io_(io),
+      plan_(plan),
+      needed_(has_disk_faults(plan)),
+      mounted_(needed_ && obstacle_to_fuse().empty()) {
+    if (!needed_ || mounted_) {
         return;
     }
-    fs::create_directories(directory + lists);
-    // The library compares with what the system says, where no link is left.
-    const std::string real = fs::canonical(directory);
-    directories_.emplace(node, real);
-    command.environment[disk_shim::folder_variable] = real + "/data";
-    command.environment[disk_shim::lists_variable] = real + lists;
-    preload(command.environment, library());
-}
-
-void NodeDisks::prepare(NodeId node) const {
-    if (const auto found = directories_.find(node); found != directories_.end()) {
-        drop_torn_notes(found->second + lists);
+    if (needs_fuse(plan)) {
+        throw Failure("the plan's disk faults need FUSE, but " + obstacle_to_fuse());
+    }
+    if (const auto problem = preload_problem(program, disk_library(), "power")) {
+        throw Failure(
+            fmt::format("{}. FUSE would reach any program, but {}", *problem, obstacle_to_fuse()));
     }
 }
 
-std::optional<std::uint64_t> NodeDisks::cut_power(NodeId node) {
-    const std::string& directory = directories_.at(node);
-    const history::Stream stream(seed_, "power");
-    return lose_unsynced(directory + "/data", directory + lists, stream.bits(node, ++cuts_));
+void NodeDisks::add(NodeId node, const std::string& directory) {
+    if (mounted_) {
+        disks_[node].device = mount_disk(io_,
+                                         directory + "/data",
+                                         history::Stream(plan_.seed, "disk").bits(node, 0),
+                                         plan_.strict_names);
+    } else if (needed_) {
+        disks_[node].device = std::make_unique<PreloadedDisk>(directory, disk_library());
+    }
+}
+
+DiskResponse NodeDisks::ask(NodeId node, const volume::Request& request) {
+    if (!needed_) {
+        return {};
+    }
+    DiskResponse response = disks_.at(node).device->ask(request);
+    for (history::FileLoss& file : response.files) {
+        file.node = node;
+    }
+    return response;
+}
+
+void NodeDisks::attach(NodeId node, os::Command& command) {
+    if (needed_) {
+        disks_.at(node).device->attach(command);
+        disks_.at(node).starting = true;
+    }
+}
+
+void NodeDisks::serves(NodeId node) {
+    if (needed_ && std::exchange(disks_.at(node).starting, false) && !disks_.at(node).in_use) {
+        ask(node, {.command = DiskCommand::node_serves});
+    }
+}
+
+void NodeDisks::eject(NodeId node) {
+    if (needed_) {
+        ask(node, {.command = DiskCommand::eject});
+        disks_.at(node).corrupted = false;
+    }
+}
+
+void NodeDisks::release() {
+    holds_.clear();
+    for (const auto& [node, disk] : disks_) {
+        ask(node, {.command = DiskCommand::release});
+    }
+}
+
+NodeDisks::Excuse NodeDisks::excuse(NodeId node, const std::string& how) {
+    // The request also fails, and so voids the run, if the node ended because its server did.
+    const std::int64_t since_error = ask(node, {}).ms_since_error;
+    if (!needed_ || how.starts_with(fmt::format("signal {} ", SIGSEGV))) {
+        return Excuse::none;
+    }
+    if (since_error >= 0 && since_error <= error_excuses_for_ms) {
+        return Excuse::disk_error;
+    }
+    return disks_.at(node).corrupted ? Excuse::corruption : Excuse::none;
+}
+
+std::vector<pid_t> NodeDisks::servers() const {
+    std::vector<pid_t> ids;
+    for (const auto& [node, disk] : disks_) {
+        if (const std::optional<pid_t> id = disk.device->server()) {
+            ids.push_back(*id);
+        }
+    }
+    return ids;
+}
+
+std::vector<std::string> NodeDisks::remarks() const {
+    const auto any = [this](const auto& holds) {
+        return std::ranges::any_of(disks_,
+                                   [&holds](const auto& entry) { return holds(entry.second); });
+    };
+    std::vector<std::string> remarks;
+    if (needed_ && !mounted_) {
+        remarks.push_back(
+            fmt::format("power loss used the preloaded library, which loses no names and holds no "
+                        "fsync, because FUSE is unavailable: {}",
+                        obstacle_to_fuse()));
+    }
+    if (any([](const Disk& disk) { return disk.device->may_miss_syncs(); })) {
+        remarks.push_back(fmt::format(
+            "the kernel refused a seccomp filter, so data that was synced by {} may be lost",
+            mounted_ ? "sync or syncfs" : "raw system calls"));
+    }
+    if (any(std::mem_fn(&Disk::lost_power)) && !any(std::mem_fn(&Disk::in_use))) {
+        remarks.emplace_back(
+            "no node wrote to its data directory after its startup, so power loss was only a kill; "
+            "keep the state in $SQUALL_DATA_DIR, or in {data} of a service definition");
+    }
+    return remarks;
+}
+
+nemesis::DiskCounters NodeDisks::set_rule(NodeId node, const nemesis::DiskRule& rule) {
+    return ask(node, {.command = DiskCommand::set_rule, .rule = rule}).counters;
+}
+
+std::vector<history::FileLoss> NodeDisks::take_failed_syncs(NodeId node) {
+    return ask(node, {.command = DiskCommand::failed_syncs}).files;
+}
+
+std::int64_t NodeDisks::syncs_held(const std::vector<NodeId>& nodes, volume::Command command) {
+    std::int64_t held = 0;
+    for (const NodeId node : nodes) {
+        held += ask(node, {.command = command}).syncs_held;
+    }
+    return held;
+}
+
+// A correct program has almost nothing unsynced at a random moment, and a broken one acknowledges
+// early for only one write. Holding the syncs widens that window.
+void NodeDisks::await_power_cut(FaultId id,
+                                const std::vector<NodeId>& nodes,
+                                std::function<void(std::int64_t)> cut) {
+    if (!mounted_ || !plan_.power_during_sync ||
+        history::Stream(plan_.seed, "hold").below(4, id, 0) == 0) {
+        cut(0);
+        return;
+    }
+    poll(holds_.insert(holds_.end(),
+                       {boost::asio::steady_timer(io_),
+                        nodes,
+                        std::move(cut),
+                        syncs_held(nodes, DiskCommand::hold_syncs)}));
+}
+
+/// The power fails one interval after a held sync was seen, so that an early acknowledgement can
+/// reach its client. The whole wait stays below an election timeout.
+void NodeDisks::poll(std::list<Hold>::iterator hold) {
+    constexpr int polls_max = 4;
+    hold->timer.expires_after(
+        std::min<Duration>(plan_.timing.election_min / 6, std::chrono::milliseconds(200)));
+    hold->timer.async_wait([this, hold](const boost::system::error_code& error) {
+        if (error) {
+            return;
+        }
+        const std::int64_t held = syncs_held(hold->nodes, DiskCommand::read) - hold->held_before;
+        if (!std::exchange(hold->seen, held > 0) && ++hold->polls < polls_max) {
+            poll(hold);
+            return;
+        }
+        const std::function<void(std::int64_t)> cut = std::move(hold->cut);
+        holds_.erase(hold);
+        cut(held);
+    });
+}
+
+DiskResponse NodeDisks::cut_power(NodeId node, FaultId id, const nemesis::PowerFault& fault) {
+    DiskResponse response = ask(node,
+                                {.command = DiskCommand::cut_power,
+                                 .bits = history::Stream(plan_.seed, "power").bits(node, id),
+                                 .bit_flips = fault.bit_flips,
+                                 .truncations = fault.truncations});
+    Disk& disk = disks_.at(node);
+    disk.lost_power = true;
+    disk.in_use = response.in_use;
+    disk.corrupted =
+        disk.corrupted || response.counters.bits_flipped + response.files_truncated > 0;
+    return response;
 }
 
 }  // namespace squall::harness::process

@@ -1,37 +1,89 @@
-// The data of nodes that may lose their power: watched while they run, put back to what was synced
-// when the power is gone.
+// The disks of all nodes: mounted where FUSE is available, preloaded elsewhere, and plain
+// directories in a plan without disk faults. Calls throw std::exception if a disk fails.
 #pragma once
 
 #include <cstdint>
+#include <list>
 #include <map>
-#include <optional>
+#include <memory>
 #include <string>
+#include <vector>
 
-#include "harness/os/child.hpp"
+#include <boost/asio/steady_timer.hpp>
+
 #include "harness/plan/plan.hpp"
+#include "harness/process/node/disk_surface.hpp"
 
 namespace squall::harness::process {
 
-class NodeDisks {
+class NodeDisks final : public DiskSurface {
   public:
-    /// Throws Failure when the plan has such faults, and `program` cannot be watched.
-    NodeDisks(const Plan& plan, const std::string& program);
+    /// `io` and `plan` must outlive it. Throws Failure if the plan's faults are impossible for
+    /// `program` on this machine.
+    NodeDisks(boost::asio::io_context& io, const Plan& plan, const std::string& program);
 
-    /// Before the node's first life. `directory` has its `data`. Changes nothing in plans without
-    /// such faults.
-    void watch(NodeId node, const std::string& directory, os::Command& command);
+    /// `directory` is the node's, and contains `data`.
+    void add(NodeId node, const std::string& directory);
 
-    /// Before each life of the node.
-    void prepare(NodeId node) const;
+    /// Call it before each start of the node.
+    void attach(NodeId node, os::Command& command);
 
-    /// The node is down. How many bytes it loses; nothing: it was never seen to write.
-    std::optional<std::uint64_t> cut_power(NodeId node);
+    /// The node responds. Only its later writes show that it keeps its state on this disk.
+    void serves(NodeId node);
+
+    /// Call it before the data directory is emptied.
+    void eject(NodeId node);
+
+    /// Ends all faults, so that the nodes can shut down.
+    void release();
+
+    enum class Excuse : std::uint8_t {
+        none,
+        disk_error,  ///< The process got an injected error shortly before, and is to be restarted.
+        corruption   ///< A fault has damaged its files, so it stays down.
+    };
+
+    /// Returns the fault, if any, that explains why the node has just ended by itself.
+    [[nodiscard]] Excuse excuse(NodeId node, const std::string& how);
+
+    [[nodiscard]] std::vector<pid_t> servers() const;
+    [[nodiscard]] std::vector<std::string> remarks() const;
+
+    nemesis::DiskCounters set_rule(NodeId node, const nemesis::DiskRule& rule) override;
+    std::vector<history::FileLoss> take_failed_syncs(NodeId node) override;
+    void await_power_cut(FaultId id,
+                         const std::vector<NodeId>& nodes,
+                         std::function<void(std::int64_t)> cut) override;
+    DiskResponse cut_power(NodeId node, FaultId id, const nemesis::PowerFault& fault) override;
 
   private:
-    const std::uint64_t seed_;
-    const bool watches_;
-    std::uint64_t cuts_ = 0;
-    std::map<NodeId, std::string> directories_;
+    struct Disk {
+        std::unique_ptr<NodeDisk> device;
+        bool starting = false;
+        bool corrupted = false;
+        bool lost_power = false;
+        bool in_use = false;
+    };
+
+    struct Hold {
+        boost::asio::steady_timer timer;
+        std::vector<NodeId> nodes;
+        std::function<void(std::int64_t)> cut;
+        std::int64_t held_before = 0;
+        int polls = 0;
+        bool seen = false;  ///< A sync was being held at the previous poll.
+    };
+
+    DiskResponse ask(NodeId node, const volume::Request& request);
+    std::int64_t syncs_held(const std::vector<NodeId>& nodes, volume::Command command);
+    void poll(std::list<Hold>::iterator hold);
+
+    boost::asio::io_context& io_;
+    const Plan& plan_;
+    const bool needed_;
+    const bool mounted_;
+    std::map<NodeId, Disk> disks_;
+    std::list<Hold> holds_;
 };
 
 }  // namespace squall::harness::process

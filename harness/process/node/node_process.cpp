@@ -149,7 +149,7 @@ class NodeProcess::Impl {
         }
         // A node that crashed just before our signal has crashed.
         const bool by_us = killing_ && WIFSIGNALED(status) && WTERMSIG(status) == SIGKILL;
-        if (!by_us && WIFEXITED(status) && events_.may_end(node_)) {
+        if (!by_us && events_.may_end(node_, status)) {
             events_.changed(node_, NodeChange::killed, {});
             start_later();
             return;

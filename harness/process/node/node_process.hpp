@@ -22,10 +22,10 @@ class NodeProcess {
         /// A new incarnation is about to be spawned by this command, which may still be changed.
         std::function<void(history::NodeId, os::Command&)> spawning =
             [](history::NodeId /*node*/, os::Command& /*command*/) {};
-        /// Asked when it has exited by itself: whether that is right, so that it is started again.
-        std::function<bool(history::NodeId)> may_end = [](history::NodeId /*node*/) {
-            return false;
-        };
+        /// Asked when it has ended by itself, with the status of waitpid: whether that is right, so
+        /// that it is started again.
+        std::function<bool(history::NodeId, int)> may_end = [](history::NodeId /*node*/,
+                                                               int /*status*/) { return false; };
         /// `how` it ended, if it died.
         std::function<void(history::NodeId, NodeChange, const std::string& how)> changed;
     };

@@ -1,161 +1,133 @@
 #include "harness/process/node/unsynced_data.hpp"
 
 #include <algorithm>
-#include <cerrno>
+#include <array>
 #include <cstring>
 #include <fcntl.h>
 #include <filesystem>
 #include <fstream>
-#include <iterator>
 #include <map>
+#include <optional>
+#include <set>
 #include <sys/stat.h>
-#include <unistd.h>
+#include <vector>
 
 #include <fmt/format.h>
 
-#include "harness/failure.hpp"
-#include "harness/os/descriptor.hpp"
-#include "history/random.hpp"
+#include "harness/process/disk_shim/undo_record.hpp"
 
 namespace squall::harness::process {
 namespace {
 
 namespace fs = std::filesystem;
 using disk_shim::Kind;
+using disk_shim::ListHeader;
 using disk_shim::UndoRecord;
 
-/// As the library names the list of a file.
-std::string name_of_list(const std::string& file) {
-    struct statx seen {};
+struct WatchedFile {
+    std::string list;
+    disk_shim::Stamp stamp;
+};
 
-    if (::statx(AT_FDCWD, file.c_str(), AT_SYMLINK_NOFOLLOW, disk_shim::birth_mask, &seen) != 0) {
-        return "";
+/// By path, with one path for each inode.
+std::map<std::string, WatchedFile> watched_files(const std::string& data,
+                                                 const std::string& lists) {
+    std::map<std::string, WatchedFile> files;
+    std::set<std::uint64_t> inodes;
+    for (const fs::directory_entry& entry : fs::recursive_directory_iterator(data)) {
+        struct statx status {};
+
+        if (::statx(AT_FDCWD,
+                    entry.path().c_str(),
+                    AT_SYMLINK_NOFOLLOW,
+                    disk_shim::status_mask,
+                    &status) == 0 &&
+            S_ISREG(status.stx_mode) && inodes.insert(status.stx_ino).second) {
+            files[entry.path()] = {
+                fmt::format("{}/{}-{}", lists, status.stx_ino, disk_shim::birth_of(status)),
+                disk_shim::stamp_of(status)};
+        }
     }
-    return fmt::format("{}-{}", seen.stx_ino, disk_shim::birth_of(seen));
+    return files;
 }
 
-void undo(int file, const Unsynced& change, std::uint64_t bytes_kept) {
-    const std::uint64_t from = std::min<std::uint64_t>(bytes_kept, change.bytes_before.size());
-    const std::string_view old = std::string_view(change.bytes_before).substr(from);
-    const auto offset = static_cast<off_t>(change.offset + from);
-    const std::uint64_t size = bytes_kept == 0
-                                   ? change.size_before
-                                   : std::max(change.size_before, change.offset + bytes_kept);
-    if (::pwrite(file, old.data(), old.size(), offset) != static_cast<ssize_t>(old.size()) ||
-        ::ftruncate(file, static_cast<off_t>(size)) != 0) {
-        throw Failure(fmt::format("undoing what was not synced: {}", std::strerror(errno)));
+/// Returns nothing if the list is incomplete. A record is written before its change, so the size
+/// that the file had afterwards tells how much of the change took place.
+std::optional<disk::UnsyncedFile> replay_undo_list(std::istream& list, const ListHeader& header) {
+    const auto next = [&list](UndoRecord& record) {
+        return list.read(reinterpret_cast<char*>(&record), sizeof(record)).good();
+    };
+    UndoRecord record;
+    if (!list.seekg(static_cast<std::streamoff>(sizeof(header) + header.begin)) || !next(record)) {
+        return std::nullopt;
     }
-}
-
-std::uint64_t undo_changes(const std::string& path,
-                           const std::vector<Unsynced>& changes,
-                           std::uint64_t bits) {
-    const Kept kept = kept_of(changes, bits);
-    if (kept.whole == changes.size()) {
-        return 0;
+    disk::UnsyncedFile file(record.size_before);
+    for (std::uint64_t at = header.begin; at < header.end;) {
+        const UndoRecord change = record;
+        at += sizeof(change) + change.length;
+        std::array before{disk::Extent{disk::sectors_of({change.offset, change.offset}).begin,
+                                       std::string(std::min(change.length, header.end), '\0')}};
+        if (!list.read(before[0].bytes.data(),
+                       static_cast<std::streamsize>(before[0].bytes.size())) ||
+            (at < header.end && !next(record))) {
+            return std::nullopt;
+        }
+        const std::uint64_t size_after = at < header.end ? record.size_before : header.stamp.size;
+        const disk::ByteRange range{change.offset,
+                                    std::min(change.offset + change.count, size_after)};
+        if (change.kind == Kind::resize) {
+            file.resize(size_after, before);
+        } else {
+            file.write(range, before[0].bytes);
+        }
+        if (change.kind == Kind::durable_write) {
+            file.sync(range);
+        }
     }
-    // The program may have taken its own right to write after the last sync.
-    const fs::perms rights = fs::status(path).permissions();
-    fs::permissions(path, fs::perms::owner_write, fs::perm_options::add);
-    const os::Descriptor file(::open(path.c_str(), O_RDWR | O_CLOEXEC));
-    const int problem = errno;
-    fs::permissions(path, rights);
-    if (file.number() < 0) {
-        throw Failure(fmt::format("{}: {}", path, std::strerror(problem)));
-    }
-    std::uint64_t lost = 0;
-    for (std::size_t i = changes.size(); i > kept.whole; --i) {
-        const std::uint64_t stays = i - 1 == kept.whole ? kept.bytes : 0;
-        undo(file.number(), changes[i - 1], stays);
-        lost += changes[i - 1].written - std::min(changes[i - 1].written, stays);
-    }
-    return lost;
+    return file;
 }
 
 }  // namespace
 
-std::vector<Unsynced> unsynced_changes(const std::string& list) {
-    std::vector<std::pair<std::uint64_t, Unsynced>> noted;
-    std::uint64_t durable = 0;  // Up to this place of the list.
-    for (std::size_t at = 0; at + sizeof(UndoRecord) <= list.size();) {
-        UndoRecord record;
-        std::memcpy(&record, list.data() + at, sizeof(record));
-        const std::size_t begin = at + sizeof(record);
-        if (record.kind == Kind::synced) {
-            durable = std::max(durable, record.offset);
-        } else if (record.kind == Kind::change && record.length <= list.size() - begin) {
-            noted.emplace_back(at,
-                               Unsynced{record.offset,
-                                        record.size_before,
-                                        record.written,
-                                        list.substr(begin, record.length)});
+void reset_undo_lists(const std::string& data, const std::string& lists) {
+    fs::remove_all(lists);
+    fs::create_directories(lists);
+    for (const auto& [path, file] : watched_files(data, lists)) {
+        const ListHeader header{.stamp = file.stamp};
+        std::ofstream(file.list, std::ios::binary)
+            .write(reinterpret_cast<const char*>(&header), sizeof(header));
+    }
+}
+
+volume::LossReport lose_unsynced(const std::string& data,
+                                 const std::string& lists,
+                                 std::uint64_t bits,
+                                 bool unseen_sync) {
+    volume::LossReport report;
+    volume::LossReport unobserved;
+    std::uint64_t part = 0;
+    for (const auto& [path, file] : watched_files(data, lists)) {
+        std::ifstream list(file.list, std::ios::binary);
+        ListHeader header;
+        list.read(reinterpret_cast<char*>(&header), sizeof(header));
+        header.notice(file.stamp);
+        if (!header.unobserved && header.begin == header.end) {
+            continue;
+        }
+        const std::string name = path.substr(data.size() + 1);
+        if (auto changes =
+                header.unobserved || unseen_sync ? std::nullopt : replay_undo_list(list, header)) {
+            const disk::Rollback rollback = changes->lose(disk::draw_fate(bits, ++part));
+            volume::roll_back(volume::open_for_changes(AT_FDCWD, path).number(), rollback);
+            report.add(name, rollback);
         } else {
-            break;
-        }
-        at = begin + record.length;
-    }
-    std::vector<Unsynced> changes;
-    for (auto& [place, change] : noted) {
-        if (place >= durable) {
-            changes.push_back(std::move(change));
+            unobserved.add(name, "unobserved");
         }
     }
-    return changes;
-}
-
-Kept kept_of(const std::vector<Unsynced>& changes, std::uint64_t bits) {
-    const history::Stream stream(bits, "unsynced");
-    // Half of the time nothing had left the memory: nobody flushes for the program.
-    if (changes.empty() || stream.below(2, 0, 0) == 0) {
-        return {};
-    }
-    Kept kept{.whole = stream.below(changes.size() + 1, 1, 0)};
-    if (kept.whole < changes.size() && stream.below(2, 2, 0) == 0) {
-        kept.bytes = stream.below(changes[kept.whole].written + 1, 3, 0);
-    }
-    return kept;
-}
-
-void drop_torn_notes(const std::string& lists) {
-    for (const fs::directory_entry& entry : fs::directory_iterator(lists)) {
-        std::ifstream in(entry.path(), std::ios::binary);
-        const std::uintmax_t size = entry.file_size();
-        std::uintmax_t whole = 0;
-        UndoRecord record;
-        while (in.read(reinterpret_cast<char*>(&record), sizeof(record)) &&
-               whole + sizeof(record) + record.length <= size) {
-            whole += sizeof(record) + record.length;
-            in.seekg(static_cast<std::streamoff>(whole));
-        }
-        if (whole < size) {
-            fs::resize_file(entry.path(), whole);
-        }
-    }
-}
-
-std::optional<std::uint64_t> lose_unsynced(const std::string& data,
-                                           const std::string& lists,
-                                           std::uint64_t bits) {
-    std::map<std::string, std::string> files;
-    for (const fs::directory_entry& entry : fs::recursive_directory_iterator(data)) {
-        if (entry.is_regular_file() && !entry.is_symlink()) {
-            files.emplace(name_of_list(entry.path()), entry.path());
-        }
-    }
-    std::vector<fs::path> known;
-    std::ranges::copy(fs::directory_iterator(lists), std::back_inserter(known));
-    std::ranges::sort(known);  // What is lost follows from the bits.
-    std::uint64_t lost = 0;
-    for (const fs::path& list : known) {
-        // A file that was deleted has nothing to lose.
-        if (const auto file = files.find(list.filename()); file != files.end()) {
-            std::ifstream in(list, std::ios::binary);
-            const std::string text{std::istreambuf_iterator<char>(in), {}};
-            lost += undo_changes(file->second, unsynced_changes(text), ++bits);
-        }
-        fs::remove(list);
-    }
-    return known.empty() ? std::nullopt : std::optional(lost);
+    // These decide the verdict, so they do not share the bound on the other files.
+    report.files.insert(report.files.begin(), unobserved.files.begin(), unobserved.files.end());
+    reset_undo_lists(data, lists);
+    return report;
 }
 
 }  // namespace squall::harness::process

@@ -23,6 +23,7 @@ export function assignRows(faults) {
 /** The colour of a class of faults. @param {string} name */
 export function faultColour(name) {
   if (name === "operator") return "fault-member";
+  if (name === "power" || name === "corrupt") return "fault-disk";
   return CLASSES.includes(name) ? "fault-" + name : "fault";
 }
 
@@ -60,9 +61,10 @@ export function faultTitle(fault) {
   return fault.detail.startsWith(fault.name) ? fault.detail : `${fault.name}: ${fault.detail}`;
 }
 
-/** @param {Fault} fault */
-export function measured(fault) {
-  return fault.effect.length ? fault.effect.join(", ") : "nothing";
+/** @param {Fault} fault @param {number} [most] entries; the table of faults shows all */
+export function measured(fault, most = Infinity) {
+  const more = fault.effect.length > most ? `, and ${fault.effect.length - most} more` : "";
+  return fault.effect.length ? fault.effect.slice(0, most).join(", ") + more : "nothing";
 }
 
 /** @param {Fault} fault @returns {string[]} */
@@ -73,6 +75,6 @@ export function describeFault(fault) {
     `${seconds(fault.begin)} to ` + (fault.open ? "the end" : seconds(fault.end)) +
       ` (${span(fault.end - fault.begin)})`,
     ...(targets.length ? [`hit ${targets.join(", ")}`] : []),
-    `measured: ${fault.open && !fault.effect.length ? "nothing, because the run ended first" : measured(fault)}`,
+    `measured: ${fault.open && !fault.effect.length ? "nothing, because the run ended first" : measured(fault, 9)}`,
   ];
 }

@@ -1,0 +1,24 @@
+#include "harness/disk/survival.hpp"
+
+#include <array>
+
+#include "history/random.hpp"
+
+namespace squall::harness::disk {
+
+Fate draw_fate(std::uint64_t bits, std::uint64_t part) {
+    constexpr std::array mixed{Survival::none,
+                               Survival::all,
+                               Survival::prefix,
+                               Survival::prefix,
+                               Survival::scatter,
+                               Survival::scatter};
+    const history::Stream stream(bits, "survival");
+    const std::uint64_t eighth = stream.below(8, 0, 0);
+    if (eighth <= 4) {
+        return {eighth < 4 ? Survival::none : Survival::all};
+    }
+    return {mixed[stream.below(mixed.size(), 1, part)], stream.bits(2, part)};
+}
+
+}  // namespace squall::harness::disk

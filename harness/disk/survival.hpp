@@ -1,0 +1,24 @@
+// Draws how much of the unsynced changes of a file, or of the names, survives a power loss.
+#pragma once
+
+#include <cstdint>
+
+namespace squall::harness::disk {
+
+enum class Survival : std::uint8_t {
+    none,
+    all,
+    prefix,  ///< The changes up to some moment.
+    scatter  ///< A subset, regardless of order.
+};
+
+struct Fate {
+    Survival survival = Survival::none;
+    std::uint64_t bits = 0;  ///< Selects the prefix or the subset.
+};
+
+/// Returns the fate of one `part` of the disk in the power loss that `bits` stands for. Half of the
+/// losses keep nothing, an eighth keep everything, and in the others each part has its own fate.
+[[nodiscard]] Fate draw_fate(std::uint64_t bits, std::uint64_t part);
+
+}  // namespace squall::harness::disk

@@ -1,0 +1,88 @@
+// The state of squall-disk: a volume, the rules of its faults, and the syncs that those hold back.
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <string>
+#include <string_view>
+
+#include "harness/disk/faulty_device.hpp"
+#include "harness/process/disk_server/fuse_mount.hpp"
+#include "harness/process/volume/protocol.hpp"
+#include "harness/process/volume/volume.hpp"
+
+namespace squall::harness::process::disk_server {
+
+class DiskServer {
+  public:
+    struct Options {
+        std::string directory;
+        std::uint64_t seed = 0;
+        bool strict_names = false;
+        bool private_mounts = false;  ///< The process has a mount namespace of its own.
+    };
+
+    /// Mounts the directory. Throws std::exception.
+    explicit DiskServer(Options options);
+    ~DiskServer();
+    DiskServer(const DiskServer&) = delete;
+    DiskServer& operator=(const DiskServer&) = delete;
+
+    /// Serves the kernel and the controller until the latter closes the socket. Throws
+    /// std::exception.
+    void run(int controller);
+
+    // ---- for FUSE operations
+
+    [[nodiscard]] volume::Volume& files() { return *volume_; }
+
+    /// The directories that the node has open, by descriptor number.
+    std::map<int, os::Descriptor> directories;
+
+    /// Call it before each change. Throws the error that a rule injects.
+    void admit_change(bool needs_room);
+
+    void write(fuse_req_t request,
+               volume::InodeId inode,
+               std::uint64_t offset,
+               std::string_view bytes,
+               const fuse_file_info& info);
+
+    /// Takes over the request, and responds to it when the rules allow.
+    void sync(fuse_req_t request, volume::InodeId inode);
+
+  private:
+    struct PendingSync {
+        fuse_req_t request = nullptr;
+        volume::InodeId inode = 0;
+        std::optional<volume::ByteRange> range;
+    };
+
+    void mount();
+    void unmount();
+    void end_syncs();
+    void abandon_syncs(bool all);
+    [[nodiscard]] bool respond(int controller);
+    void execute(const volume::Request& request,
+                 volume::Response& response,
+                 volume::LossReport& report);
+    void cut_power(const volume::Request& request,
+                   volume::Response& response,
+                   volume::LossReport& report);
+
+    const Options options_;
+    disk::FaultyDevice device_;
+    std::optional<volume::Volume> volume_;
+    std::optional<FuseMount> mount_;
+    std::map<std::uint64_t, PendingSync> syncs_;
+    std::uint64_t latest_sync_ = 0;
+    volume::LossReport failed_syncs_;
+    bool node_serves_ = false;
+    bool in_use_ = false;
+    /// The node has called sync or syncfs. The kernel writes mapped pages back at some time after
+    /// that call, so from then on they count as durable when they arrive.
+    bool syncs_everything_ = false;
+};
+
+}  // namespace squall::harness::process::disk_server

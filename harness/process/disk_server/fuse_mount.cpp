@@ -1,0 +1,79 @@
+#include "harness/process/disk_server/fuse_mount.hpp"
+
+#include <array>
+#include <cstdlib>
+#include <fcntl.h>
+#include <sched.h>
+#include <stdexcept>
+#include <sys/mount.h>
+#include <unistd.h>
+
+#include "harness/os/stale_mounts.hpp"
+#include "harness/process/volume/file_io.hpp"
+
+namespace squall::harness::process::disk_server {
+namespace {
+
+void write_setting(const char* path, const std::string& text) {
+    const os::Descriptor file(volume::checked(::open(path, O_WRONLY | O_CLOEXEC), path));
+    volume::checked(::write(file.number(), text.data(), text.size()), path);
+}
+
+std::string identity_map(unsigned id) {
+    return std::to_string(id) + " " + std::to_string(id) + " 1";
+}
+
+}  // namespace
+
+void enter_private_mounts() {
+    if (::unshare(CLONE_NEWNS) != 0) {
+        const std::string users = identity_map(::geteuid());
+        const std::string groups = identity_map(::getegid());
+        volume::checked(::unshare(CLONE_NEWUSER | CLONE_NEWNS), "cannot create a mount namespace");
+        write_setting("/proc/self/setgroups", "deny");
+        write_setting("/proc/self/uid_map", users);
+        write_setting("/proc/self/gid_map", groups);
+    }
+    // Mounts of the machine still arrive here, but ours must not propagate to it.
+    volume::checked(::mount(nullptr, "/", nullptr, MS_REC | MS_SLAVE, nullptr),
+                    "cannot make mounts private");
+}
+
+FuseMount::FuseMount(const std::string& directory,
+                     const fuse_lowlevel_ops& operations,
+                     void* context,
+                     bool allow_other) {
+    std::string program = "squall-disk";
+    std::string options =
+        "-odefault_permissions,subtype=squall,fsname=" + std::string(os::mount_source_prefix) +
+        std::to_string(::getpid()) + (allow_other ? ",allow_other" : "");
+    std::array words{program.data(), options.data()};
+    fuse_args arguments{static_cast<int>(words.size()), words.data(), 0};
+    session_ = fuse_session_new(&arguments, &operations, sizeof(operations), context);
+    fuse_opt_free_args(&arguments);
+    if (session_ == nullptr || fuse_session_mount(session_, directory.c_str()) != 0) {
+        if (session_ != nullptr) {
+            fuse_session_destroy(session_);
+        }
+        throw std::runtime_error("cannot mount " + directory);
+    }
+    // A killed process withdraws its request, so a read after a poll could block.
+    ::fcntl(fd(), F_SETFL, O_NONBLOCK);
+}
+
+FuseMount::~FuseMount() {
+    fuse_session_unmount(session_);
+    fuse_session_destroy(session_);
+    std::free(buffer_.mem);
+}
+
+void FuseMount::serve() {
+    const int size = fuse_session_receive_buf(session_, &buffer_);
+    if (size > 0) {
+        fuse_session_process_buf(session_, &buffer_);
+    } else if (size != -EAGAIN && size != -EINTR) {
+        throw std::runtime_error("the volume was unmounted from outside");
+    }
+}
+
+}  // namespace squall::harness::process::disk_server

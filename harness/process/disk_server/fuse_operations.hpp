@@ -1,0 +1,12 @@
+// Translates the kernel's requests into calls of the DiskServer that is the session's context.
+#pragma once
+
+#include <fuse_lowlevel.h>
+
+namespace squall::harness::process::disk_server {
+
+/// Locks, flushes and extended attributes have no operation: the kernel then manages the first,
+/// skips the second and refuses the third.
+[[nodiscard]] const fuse_lowlevel_ops& fuse_operations();
+
+}  // namespace squall::harness::process::disk_server

@@ -1,0 +1,39 @@
+// The data directory of one node under disk faults. Calls block briefly, and throw std::exception
+// if the disk cannot be controlled.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <sys/types.h>
+#include <vector>
+
+#include "harness/os/child.hpp"
+#include "harness/process/volume/protocol.hpp"
+
+namespace squall::harness::process {
+
+struct DiskResponse : volume::Response {
+    std::vector<history::FileLoss> files{};  ///< Without the node.
+};
+
+class NodeDisk {
+  public:
+    NodeDisk() = default;
+    NodeDisk(const NodeDisk&) = delete;
+    NodeDisk& operator=(const NodeDisk&) = delete;
+    virtual ~NodeDisk() = default;
+
+    /// Prepares the disk for a new process of the node, and makes the command use it.
+    virtual void attach(os::Command& command) = 0;
+
+    /// `cut_power` and `eject` require that the node is down.
+    virtual DiskResponse ask(const volume::Request& request) = 0;
+
+    /// Whether the kernel refused to report sync calls (os::SyncWatcher).
+    [[nodiscard]] virtual bool may_miss_syncs() const = 0;
+
+    /// The process that serves the disk, if there is one.
+    [[nodiscard]] virtual std::optional<pid_t> server() const { return std::nullopt; }
+};
+
+}  // namespace squall::harness::process

@@ -1,0 +1,63 @@
+#include "harness/process/volume/corruption.hpp"
+
+#include <algorithm>
+#include <fcntl.h>
+#include <filesystem>
+#include <map>
+#include <unistd.h>
+
+namespace squall::harness::process::volume {
+namespace {
+
+std::uint64_t bytes_in_use(int file) {
+    constexpr std::uint64_t step = std::uint64_t{1} << 18U;
+    std::vector<ByteRange> ranges =
+        data_ranges(file, {0, static_cast<std::uint64_t>(status_of(file).st_size)});
+    std::ranges::reverse(ranges);
+    for (ByteRange range : ranges) {
+        while (range.begin < range.end) {
+            const std::uint64_t from = range.end - std::min(step, range.end - range.begin);
+            if (const std::size_t used =
+                    read_at(file, {from, range.end}).find_last_not_of('\0') + 1) {
+                return from + used;
+            }
+            range.end = from;
+        }
+    }
+    return 0;
+}
+
+}  // namespace
+
+bool corrupt(const std::string& directory, Damage damage, std::uint64_t bits, LossReport& report) {
+    std::map<std::string, std::uint64_t> used;  // Ordered, so that `bits` alone decides.
+    std::uint64_t total = 0;
+    for (const auto& entry : std::filesystem::recursive_directory_iterator(directory)) {
+        if (entry.is_regular_file() && !entry.is_symlink()) {
+            total += used[entry.path()] =
+                bytes_in_use(open_for_changes(AT_FDCWD, entry.path()).number());
+        }
+    }
+    if (total == 0) {
+        return false;
+    }
+    std::uint64_t at = (bits >> 3U) % total;
+    auto chosen = used.begin();
+    for (; at >= chosen->second; ++chosen) {
+        at -= chosen->second;
+    }
+    const os::Descriptor file = open_for_changes(AT_FDCWD, chosen->first);
+    const std::string name = chosen->first.substr(directory.size() + 1);
+    if (damage == Damage::truncation) {
+        checked(::ftruncate(file.number(), static_cast<off_t>(at)), "ftruncate");
+        report.add(name, "truncation", {{at, chosen->second}});
+        return true;
+    }
+    std::string byte = read_at(file.number(), {at, at + 1});
+    byte[0] = static_cast<char>(byte[0] ^ (1 << (bits % 8)));
+    write_at(file.number(), at, byte);
+    report.add(name, "bit-flip", {{at, at + 1}});
+    return true;
+}
+
+}  // namespace squall::harness::process::volume

@@ -1,0 +1,118 @@
+#include "harness/process/volume/file_io.hpp"
+
+#include <algorithm>
+#include <fcntl.h>
+#include <system_error>
+#include <unistd.h>
+#include <utility>
+
+#include "history/visible_text.hpp"
+
+namespace squall::harness::process::volume {
+
+void throw_error(int error, const char* call) {
+    throw std::system_error(error, std::generic_category(), call);
+}
+
+std::string path_through_proc(int file) {
+    return "/proc/self/fd/" + std::to_string(file);
+}
+
+struct stat status_of(int file) {
+    struct stat status {};
+
+    checked(::fstat(file, &status), "fstat");
+    return status;
+}
+
+os::Descriptor open_for_changes(int directory, const std::string& name) {
+    constexpr int flags = O_RDWR | O_CLOEXEC | O_NOFOLLOW;
+    int file = ::openat(directory, name.c_str(), flags);
+
+    struct stat status {};
+
+    if (file < 0 && errno == EACCES && ::fstatat(directory, name.c_str(), &status, 0) == 0 &&
+        ::fchmodat(directory, name.c_str(), S_IRUSR | S_IWUSR, 0) == 0) {
+        file = ::openat(directory, name.c_str(), flags);
+        ::fchmodat(directory, name.c_str(), status.st_mode & ALLPERMS, 0);
+    }
+    return os::Descriptor(checked(file, "open"));
+}
+
+std::string read_at(int file, ByteRange range) {
+    std::string bytes(range.end - range.begin, '\0');
+    const ssize_t got = ::pread(file, bytes.data(), bytes.size(), static_cast<off_t>(range.begin));
+    bytes.resize(static_cast<std::size_t>(checked(got, "pread")));
+    return bytes;
+}
+
+void write_at(int file, std::uint64_t offset, std::string_view bytes) {
+    while (!bytes.empty()) {
+        const auto written = static_cast<std::size_t>(checked(
+            ::pwrite(file, bytes.data(), bytes.size(), static_cast<off_t>(offset)), "pwrite"));
+        bytes.remove_prefix(written);
+        offset += written;
+    }
+}
+
+std::vector<ByteRange> data_ranges(int file, ByteRange range) {
+    std::vector<ByteRange> ranges;
+    while (range.begin < range.end) {
+        const off_t data = ::lseek(file, static_cast<off_t>(range.begin), SEEK_DATA);
+        if (data < 0 && errno == ENXIO) {
+            break;
+        }
+        const off_t hole = checked(::lseek(file, checked(data, "lseek"), SEEK_HOLE), "lseek");
+        range.begin = std::min(range.end, static_cast<std::uint64_t>(hole));
+        if (static_cast<std::uint64_t>(data) < range.begin) {
+            ranges.push_back({static_cast<std::uint64_t>(data), range.begin});
+        }
+    }
+    return ranges;
+}
+
+void roll_back(int file, const disk::Rollback& rollback) {
+    if (static_cast<std::uint64_t>(status_of(file).st_size) != rollback.size) {
+        checked(::ftruncate(file, static_cast<off_t>(rollback.size)), "ftruncate");
+    }
+    // Neighbouring sectors go out in one call, because the controller waits for a power loss.
+    constexpr std::size_t batch_bytes_max = std::size_t{1} << 20U;
+    disk::Extent batch;
+    for (const disk::Extent& extent : rollback.extents) {
+        if (extent.offset != batch.offset + batch.bytes.size() ||
+            batch.bytes.size() >= batch_bytes_max) {
+            write_at(file, batch.offset, batch.bytes);
+            batch = {extent.offset, {}};
+        }
+        batch.bytes += extent.bytes;
+    }
+    write_at(file, batch.offset, batch.bytes);
+}
+
+void LossReport::add(const std::string& file, const char* kind, std::vector<ByteRange> ranges) {
+    constexpr std::size_t files_max = 16;
+    constexpr std::size_t ranges_max = 16;
+    constexpr std::size_t name_bytes_max = 200;
+    if (ranges.size() > ranges_max) {
+        ranges[ranges_max - 1].end = ranges.back().end;
+        ranges.resize(ranges_max);
+    }
+    if (files.size() < files_max) {
+        files.push_back(
+            {0, history::visible_line(file.substr(0, name_bytes_max)), kind, std::move(ranges)});
+    }
+}
+
+void LossReport::add(const std::string& file, const disk::Rollback& rollback) {
+    for (const ByteRange& range : rollback.lost) {
+        bytes += range.end - range.begin;
+    }
+    if (!rollback.lost.empty()) {
+        add(file, "write", rollback.lost);
+    }
+    if (rollback.resize_lost) {
+        add(file, "resize");
+    }
+}
+
+}  // namespace squall::harness::process::volume

@@ -1,0 +1,61 @@
+// System calls on the plain files under a node's disk, and the application of a rollback to them.
+// Failures throw std::system_error, whose code the file system passes on to the node.
+#pragma once
+
+#include <cerrno>
+#include <cstdint>
+#include <string>
+#include <string_view>
+#include <sys/stat.h>
+#include <vector>
+
+#include "harness/disk/unsynced_file.hpp"
+#include "harness/os/descriptor.hpp"
+
+namespace squall::harness::process::volume {
+
+using disk::ByteRange;
+
+[[noreturn]] void throw_error(int error, const char* call);
+
+/// Returns the result of a system call, unless it reports a failure.
+template <typename Result>
+Result checked(Result result, const char* call) {
+    if (result < 0) {
+        throw_error(errno, call);
+    }
+    return result;
+}
+
+/// A path that leads to the open file, even if it is unlinked or covered by a mount.
+[[nodiscard]] std::string path_through_proc(int file);
+
+[[nodiscard]] struct stat status_of(int file);
+
+/// Opens a regular file for reading and writing, even if its owner has denied that by chmod.
+[[nodiscard]] os::Descriptor open_for_changes(int directory, const std::string& name);
+
+/// The result is shorter at the end of the file.
+[[nodiscard]] std::string read_at(int file, ByteRange range);
+
+void write_at(int file, std::uint64_t offset, std::string_view bytes);
+
+/// Returns the parts of `range` that are no holes.
+[[nodiscard]] std::vector<ByteRange> data_ranges(int file, ByteRange range);
+
+/// Collects the damage of one fault for the history, within bounds.
+class LossReport {
+  public:
+    /// Empty `ranges` are right for changes of names and sizes.
+    void add(const std::string& file, const char* kind, std::vector<ByteRange> ranges = {});
+
+    void add(const std::string& file, const disk::Rollback& rollback);
+
+    std::vector<history::FileLoss> files;  ///< Without the node.
+    std::uint64_t bytes = 0;               ///< Written and lost, including files not listed.
+    std::uint64_t directory_changes = 0;
+};
+
+void roll_back(int file, const disk::Rollback& rollback);
+
+}  // namespace squall::harness::process::volume

@@ -1,0 +1,55 @@
+// The messages between the controller and squall-disk, one for each packet of a SOCK_SEQPACKET
+// socket. Both come from the same build, so the structs travel as they are. Every request gets one
+// Response, followed by one packet for each lost file.
+#pragma once
+
+#include <array>
+#include <cstdint>
+#include <type_traits>
+
+#include "history/event.hpp"
+#include "nemesis/disk_effect.hpp"
+
+namespace squall::harness::process::volume {
+
+enum class Command : std::uint8_t {
+    read,
+    start_node,    ///< Mounts the volume if necessary, for a process that is about to start.
+    node_serves,   ///< The node has finished its startup.
+    set_rule,      ///< With `rule`.
+    hold_syncs,    ///< Until the next power loss.
+    release,       ///< Ends the rule and the hold.
+    sync_all,      ///< The node called sync or syncfs.
+    failed_syncs,  ///< Lists the data that failed syncs did not write, since the previous request.
+    cut_power,     ///< Unmounts. With `bits`, `bit_flips` and `truncations`.
+    eject          ///< Unmounts, and leaves the files as they are.
+};
+
+struct Request {
+    Command command = Command::read;
+    nemesis::DiskRule rule{};
+    std::uint64_t bits = 0;
+    std::uint32_t bit_flips = 0;
+    std::uint32_t truncations = 0;
+};
+
+struct Response {
+    nemesis::DiskCounters counters{};  ///< Its losses are those of this request alone.
+    std::int64_t files_truncated = 0;
+    std::int64_t syncs_held = 0;
+    std::int64_t ms_since_error = -1;  ///< The latest injected one of this process; -1: none.
+    bool in_use = false;               ///< The node has changed a file after its startup.
+    std::uint32_t losses = 0;
+};
+
+struct LossPacket {
+    std::array<char, 1024> file{};
+    std::array<char, 16> kind{};
+    std::array<history::ByteRange, 16> ranges{};
+    std::uint32_t range_count = 0;
+};
+
+static_assert(std::is_trivially_copyable_v<Request> && std::is_trivially_copyable_v<Response> &&
+              std::is_trivially_copyable_v<LossPacket>);
+
+}  // namespace squall::harness::process::volume

@@ -1,0 +1,279 @@
+#include "harness/process/volume/volume.hpp"
+
+#include <algorithm>
+#include <cstdio>
+#include <fcntl.h>
+#include <unistd.h>
+#include <utility>
+
+#include "harness/process/volume/restore_names.hpp"
+
+namespace squall::harness::process::volume {
+namespace {
+
+std::uint64_t bytes_in(const std::vector<ByteRange>& ranges) {
+    std::uint64_t bytes = 0;
+    for (const ByteRange& range : ranges) {
+        bytes += range.end - range.begin;
+    }
+    return bytes;
+}
+
+/// Returns the sectors of these ranges, or nothing if that is too much to keep.
+std::optional<std::vector<disk::Extent>> read_sectors(int file,
+                                                      const std::vector<ByteRange>& ranges) {
+    if (bytes_in(ranges) > Volume::unsynced_bytes_max / 2) {
+        return std::nullopt;
+    }
+    std::vector<disk::Extent> extents;
+    for (const ByteRange& range : ranges) {
+        const ByteRange whole = disk::sectors_of(range);
+        extents.push_back({whole.begin, read_at(file, whole)});
+    }
+    return extents;
+}
+
+std::uint64_t size_of(int file) {
+    return static_cast<std::uint64_t>(status_of(file).st_size);
+}
+
+}  // namespace
+
+Volume::Volume(std::string directory, bool strict_names)
+    : directory_(std::move(directory)), inodes_(directory_), names_(strict_names) {}
+
+InodeId Volume::look_up(const Entry& entry) {
+    const InodeId id = inodes_.find(entry);
+    if (id != 0) {
+        ++inode(id).lookups;
+    }
+    return id;
+}
+
+void Volume::forget(InodeId id, std::uint64_t lookups) {
+    inode(id).lookups -= std::min(lookups, inode(id).lookups);
+    release_if_unused(id);
+}
+
+InodeId Volume::create(const Entry& entry, const std::function<int(int, const char*)>& make) {
+    checked(make(inode(entry.directory).fd(), entry.name.c_str()), "create");
+    const InodeId id = look_up(entry);
+    record({{entry, 0, id}}, false);
+    return id;
+}
+
+void Volume::remove(const Entry& entry, bool directory) {
+    const InodeId id = inodes_.find(entry);
+    checked(
+        ::unlinkat(inode(entry.directory).fd(), entry.name.c_str(), directory ? AT_REMOVEDIR : 0),
+        "unlink");
+    record({{entry, id, 0}}, directory);
+}
+
+void Volume::rename(const Entry& from, const Entry& to, unsigned flags) {
+    if ((flags & RENAME_WHITEOUT) != 0) {
+        throw_error(EINVAL, "rename");
+    }
+    const InodeId moved = inodes_.find(from);
+    const InodeId replaced = inodes_.find(to);
+    checked(::renameat2(inode(from.directory).fd(),
+                        from.name.c_str(),
+                        inode(to.directory).fd(),
+                        to.name.c_str(),
+                        flags),
+            "rename");
+    if (moved != replaced) {
+        record(
+            {{from, moved, (flags & RENAME_EXCHANGE) != 0 ? replaced : 0}, {to, replaced, moved}},
+            S_ISDIR(inode(moved).type) || (replaced != 0 && S_ISDIR(inode(replaced).type)));
+    }
+}
+
+void Volume::record(std::vector<disk::Rebinding> rebindings, bool unlinks_directory) {
+    constexpr std::uint64_t block_bytes = 512;
+    if (names_.size() == 0) {
+        removed_bytes_ = 0;
+    }
+    if (const InodeId gone = rebindings.back().from; gone != 0 && inode(gone).unlinked()) {
+        removed_bytes_ +=
+            static_cast<std::uint64_t>(status_of(inode(gone).fd()).st_blocks) * block_bytes;
+    }
+    names_.add(std::move(rebindings), unlinks_directory);
+    if (names_.size() > unsynced_names_max || removed_bytes_ > unsynced_bytes_max) {
+        names_.sync_all();
+        release_names();
+    }
+}
+
+void Volume::write(InodeId id, std::uint64_t offset, std::string_view bytes) {
+    Inode& file = inode(id);
+    const ByteRange range{offset, offset + bytes.size()};
+    ByteRange old = disk::sectors_of(range);
+    old.end = std::clamp(file.unsynced.size(), old.begin, old.end);
+    const std::string before = old.begin < old.end ? read_at(file.fd(), old) : std::string();
+    write_at(file.fd(), offset, bytes);
+    update(file, [&](disk::UnsyncedFile& model) { model.write(range, before); });
+}
+
+void Volume::resize(InodeId id, std::uint64_t size) {
+    Inode& file = inode(id);
+    const std::uint64_t old = file.unsynced.size();
+    const auto before =
+        read_sectors(file.fd(),
+                     size < old ? data_ranges(file.fd(), {disk::sectors_of({size, old}).begin, old})
+                                : std::vector<ByteRange>());
+    checked(::ftruncate(file.fd(), static_cast<off_t>(size)), "ftruncate");
+    update(file, [&](disk::UnsyncedFile& model) {
+        if (before) {
+            model.resize(size, *before);
+        } else {
+            model = disk::UnsyncedFile(size);
+        }
+    });
+}
+
+void Volume::allocate(InodeId id, int mode, ByteRange range) {
+    Inode& file = inode(id);
+    const bool zeroes = (mode & (FALLOC_FL_PUNCH_HOLE | FALLOC_FL_ZERO_RANGE)) != 0;
+    const std::vector<ByteRange> zeroed =
+        zeroes ? data_ranges(file.fd(), range) : std::vector<ByteRange>();
+    const auto before = read_sectors(file.fd(), zeroed);
+    checked(::fallocate(file.fd(),
+                        mode,
+                        static_cast<off_t>(range.begin),
+                        static_cast<off_t>(range.end - range.begin)),
+            "fallocate");
+    update(file, [&](disk::UnsyncedFile& model) {
+        if (!before) {
+            model = disk::UnsyncedFile(size_of(file.fd()));
+            return;
+        }
+        for (std::size_t i = 0; i < zeroed.size(); ++i) {
+            model.write(zeroed[i], (*before)[i].bytes);
+        }
+        model.resize(size_of(file.fd()), {});
+    });
+}
+
+void Volume::update(Inode& inode, const std::function<void(disk::UnsyncedFile&)>& change) {
+    footprint_ -= inode.unsynced.footprint();
+    change(inode.unsynced);
+    footprint_ += inode.unsynced.footprint();
+    if (footprint_ > unsynced_bytes_max) {
+        for (auto& [id, each] : inodes_.all()) {
+            each.unsynced = disk::UnsyncedFile(each.unsynced.size());
+        }
+        footprint_ = 0;
+    }
+}
+
+void Volume::sync(InodeId id, std::optional<ByteRange> range) {
+    update(inode(id),
+           [range](disk::UnsyncedFile& model) { range ? model.sync(*range) : model.sync(); });
+    names_.sync(id);
+    release_names();
+}
+
+void Volume::fail_sync(InodeId id, std::optional<ByteRange> range, LossReport& report) {
+    update(inode(id), [&](disk::UnsyncedFile& model) {
+        if (std::vector<ByteRange> unwritten = model.fail_sync(range); !unwritten.empty()) {
+            report.add(inodes_.path_of(id), "failed-sync", std::move(unwritten));
+        }
+    });
+}
+
+void Volume::sync_all() {
+    for (auto& [id, each] : inodes_.all()) {
+        update(each, [](disk::UnsyncedFile& model) { model.sync(); });
+    }
+    names_.sync_all();
+    release_names();
+}
+
+void Volume::release_names() {
+    for (const InodeId id : names_.take_released()) {
+        release_if_unused(id);
+    }
+}
+
+void Volume::release_if_unused(InodeId id) {
+    const auto found = inodes_.all().find(id);
+    if (id == root_inode || found == inodes_.all().end() || found->second.lookups > 0 ||
+        names_.refers_to(id)) {
+        return;
+    }
+    if (found->second.unsynced.durable() || found->second.unlinked()) {
+        footprint_ -= found->second.unsynced.footprint();
+        inodes_.erase(id);
+    }
+}
+
+void Volume::forget_all() {
+    std::vector<InodeId> ids;
+    for (auto& [id, each] : inodes_.all()) {
+        each.lookups = 0;
+        each.synchronous_writes.clear();
+        ids.push_back(id);
+    }
+    for (const InodeId id : ids) {
+        release_if_unused(id);
+    }
+}
+
+bool Volume::has_failed_sectors() {
+    return std::ranges::any_of(inodes_.all(), [](const auto& entry) {
+        return entry.second.unsynced.has_failed_sectors();
+    });
+}
+
+void Volume::drop_failed_sectors() {
+    for (auto& entry : inodes_.all()) {
+        Inode& file = entry.second;
+        if (file.unsynced.has_failed_sectors()) {
+            update(file, [&file](disk::UnsyncedFile& model) {
+                roll_back(file.fd(), model.lose({disk::Survival::all}));
+            });
+        }
+    }
+}
+
+void Volume::lose_power(std::uint64_t bits, LossReport& report) {
+    struct Damaged {
+        InodeId id;
+        std::optional<std::string> path;
+        disk::Rollback rollback;
+    };
+
+    const auto path_if_linked = [this](InodeId id) {
+        return inode(id).unlinked() ? std::nullopt : std::optional(inodes_.path_of(id));
+    };
+    std::vector<Damaged> damaged;
+    for (auto& [id, file] : inodes_.all()) {
+        if (!file.unsynced.durable()) {
+            damaged.push_back(
+                {id, path_if_linked(id), file.unsynced.lose(disk::draw_fate(bits, id))});
+            roll_back(file.fd(), damaged.back().rollback);
+        }
+    }
+    const disk::UnsyncedNames::Loss names = names_.lose(disk::draw_fate(bits, 0));
+    std::vector<std::pair<std::string, const char*>> entries;
+    for (const auto& [entry, from, to] : names.undo) {
+        entries.emplace_back(inodes_.path_of(entry),
+                             to == 0     ? "creation"
+                             : from == 0 ? "removal"
+                                         : "replacement");
+    }
+    restore_names(directory_, inodes_, names.undo);
+    for (const auto& [id, path, rollback] : damaged) {
+        // A file that stays deleted has lost nothing.
+        if (path || !inode(id).unlinked()) {
+            report.add(path.value_or(inodes_.path_of(id)), rollback);
+        }
+    }
+    for (const auto& [path, kind] : entries) {
+        report.add(path, kind);
+    }
+    report.directory_changes += names.calls;
+}
+
+}  // namespace squall::harness::process::volume

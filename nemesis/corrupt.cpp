@@ -1,0 +1,61 @@
+// Damages synced data during a power loss: flips a bit, or cuts a file short. Raft assumes stable
+// storage, so a node has to detect the damage and refuse to start.
+#include <array>
+
+#include "nemesis/fault_class.hpp"
+#include "nemesis/targets.hpp"
+#include "nemesis/timetable.hpp"
+
+namespace squall::nemesis {
+
+namespace {
+
+constexpr std::array<std::string_view, 2> corrupt_shapes{"bit-flip", "truncate"};
+
+class Corrupt final : public FaultClass {
+  public:
+    [[nodiscard]] std::string_view name() const override { return "corrupt"; }
+
+    [[nodiscard]] std::string_view description() const override {
+        return "cuts the power, then flips a bit or truncates a file, on a minority of real "
+               "processes";
+    }
+
+    [[nodiscard]] Needs needs() const override { return Needs::disks; }
+
+    [[nodiscard]] bool only_when_asked() const override { return true; }
+
+    [[nodiscard]] std::vector<PlannedFault> schedule(
+        const ScheduleParameters& parameters) const override {
+        return simple_schedule(parameters, name(), corrupt_shapes, DurationRange{0.5, 2});
+    }
+
+    /// The targets are the last nodes. Episodes and retries have seeds of their own, so targets
+    /// drawn from the seed could add up to a majority.
+    [[nodiscard]] std::optional<Fault> resolve(const PlannedFault& planned,
+                                               const ClusterView& view) const override {
+        const std::size_t minority = view.nodes.empty() ? 0 : (view.nodes.size() - 1) / 2;
+        if (planned.nodes.empty() && minority == 0) {
+            return std::nullopt;
+        }
+        const Nodes targets =
+            planned.nodes.empty()
+                ? Nodes{view.nodes[view.nodes.size() - 1 - planned.draw % minority]}
+                : planned.nodes;
+        const bool flips = planned.shape == corrupt_shapes[0];
+        return Fault{planned.name,
+                     (flips ? "power off and a bit flipped " : "power off and a file truncated ") +
+                         to_text(targets),
+                     targets,
+                     PowerFault{targets, flips ? 1U : 0U, flips ? 0U : 1U}};
+    }
+};
+
+}  // namespace
+
+const FaultClass& corrupt_class() {
+    static const Corrupt instance;
+    return instance;
+}
+
+}  // namespace squall::nemesis
