@@ -36,6 +36,34 @@ Nodes may_rot(const ScheduleParameters& parameters) {
     return nodes;
 }
 
+/// A node that ignores an error serves from its memory as before. The damage shows only if it
+/// restarts before a snapshot replaces that part of its log.
+std::vector<PlannedFault> with_reboots(const std::vector<PlannedFault>& faults,
+                                       const ScheduleParameters& parameters) {
+    const Duration outage = parameters.election_timeout / 2;
+    std::vector<PlannedFault> entries;
+    for (std::size_t i = 0; i < faults.size(); ++i) {
+        const PlannedFault& fault = faults[i];
+        entries.push_back(fault);
+        const Time end = fault.at + fault.duration;
+        const Time next = i + 1 < faults.size() ? faults[i + 1].at : parameters.length;
+        // The others show whether a node recovers without a restart.
+        const bool reboots = history::Stream(fault.draw, "reboot").below(4, 0, 0) != 0;
+        if ((fault.shape.ends_with("-error") || fault.shape == "full") && reboots && end < next) {
+            entries.push_back({.name = fault.name,
+                               .shape = std::string(power_loss),
+                               .at = end,
+                               .duration = std::min(outage, (next - end) / 2),
+                               .continues = true});
+        }
+    }
+    FaultId id = parameters.first_id;
+    for (PlannedFault& entry : entries) {
+        entry.id = id++;
+    }
+    return entries;
+}
+
 DiskRule decide_disk_rule(std::string_view shape, const history::Stream& stream, NodeId node) {
     // From the odd call to every one.
     constexpr std::array<double, 4> probabilities{0.02, 0.1, 0.5, 1};
@@ -105,7 +133,7 @@ class Disk final : public FaultClass {
                 planned.nodes = {rotting[planned.draw % rotting.size()]};
             }
         }
-        return faults;
+        return parameters.reboot_after_errors ? with_reboots(faults, parameters) : faults;
     }
 
     [[nodiscard]] std::optional<Fault> resolve(const PlannedFault& planned,

@@ -30,6 +30,8 @@ struct ScheduleParameters {
     bool proven = false;
     /// Others come before and after: there is little time, so the first injection comes at once.
     bool episode = false;
+    /// Whether class `disk` ends most periods of errors with a power loss of the same nodes.
+    bool reboot_after_errors = false;
 };
 
 enum class Needs : std::uint8_t { links, processes, clocks, disks, members };

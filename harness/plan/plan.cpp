@@ -67,6 +67,7 @@ void materialise_faults(Plan& plan, Tier tier) {
     parameters.election_timeout = plan.timing.election_max;
     parameters.duplicates = plan.program.empty();
     parameters.rot = tier == Tier::simulation;
+    parameters.reboot_after_errors = tier == Tier::processes;
     plan.recovery_bound = std::max(plan.recovery_bound, time_to_get_over_faults(plan));
     // Squall's own nodes elect a leader so quickly that faults of all classes at once leave room.
     const bool own_nodes = plan.program.empty() && plan.service.empty();

@@ -170,8 +170,8 @@ void set_patience(Plan& plan, std::optional<Duration> timeout = std::nullopt);
     const std::vector<std::string>& requested);
 
 /// Fills `faults` from seed, classes and interval, and gives the cluster time to get over them.
-/// Throws Failure on an unknown class. On real processes, class `disk` flips no bits, and the plan
-/// gets `power_during_sync` if it needs that.
+/// Throws Failure on an unknown class. On real processes, class `disk` flips no bits and
+/// reboots nodes after errors, and the plan gets `power_during_sync` if it needs that.
 void materialise_faults(Plan& plan, Tier tier = Tier::simulation);
 
 /// Whether any fault of the plan acts on disks, a power loss included.

@@ -124,6 +124,7 @@ class ProcessCluster::Impl final : private FaultSurface {
             run_one(deadline,
                     [&] { return died_.empty() && !awaited.empty() ? awaited : why_not_ready(); });
         }
+        disks_.begin_run();
         started_ = true;
         // The run begins with what is known now.
         for (const auto& [node, observed] : observed_) {

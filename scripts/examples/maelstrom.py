@@ -78,6 +78,11 @@ class Journal:
                     replay(json.loads(line))
                     whole += len(line)
             self.file.truncate(whole)
+            # After a kill, the last records may be only in the cache. A new file's name is too.
+            os.fsync(self.file.fileno())
+            directory = os.open(os.path.dirname(path) or ".", os.O_RDONLY)
+            os.fsync(directory)
+            os.close(directory)
 
     def write(self, record):
         self.replay(record)

@@ -170,6 +170,7 @@ def self_test(checkout):
     assert not follows("scripts/squall run --no-such-flag")
     assert not follows("squall bisect --no-such-flag")
     (checkout.bin / "libsquall_disk.so").unlink(missing_ok=True)
+    (checkout.bin / "squall-disk").unlink(missing_ok=True)
     assert not follows("scripts/squall run --faults all,power")
     assert "libsquall_disk.so" in checkout.log[-1], checkout.log[-1]
     assert not only_too_short({"checks": [{"name": name, "verdict": "unknown"} for name in ("coverage", "progress")]})

@@ -55,6 +55,11 @@ Event any_event(std::uint64_t index, Time after) {
         fault.detail = *rc::gen::element<std::string>("", "cut {n1} | {n2}");
         fault.targets = {{*rc::gen::arbitrary<NodeId>(), "leader"}, {2, ""}};
         fault.effect["down_ms"] = *rc::gen::arbitrary<std::int64_t>();
+        if (*rc::gen::arbitrary<bool>()) {
+            fault.lost = {
+                {1, "wal/\"0\"", "write", {{0, 512}, {1024, *rc::gen::arbitrary<std::uint64_t>()}}},
+                {2, "a", "creation"}};
+        }
         event.fault = fault;
     } else {
         event.client = *rc::gen::nonNegative<std::int64_t>();

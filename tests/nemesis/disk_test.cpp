@@ -1,3 +1,4 @@
+#include <algorithm>
 #include <set>
 
 #include <gtest/gtest.h>
@@ -19,6 +20,57 @@ std::vector<PlannedFault> schedule(std::uint64_t seed, std::uint32_t nodes) {
     parameters.interval = std::chrono::seconds(2);
     parameters.election_timeout = milliseconds(600);
     return find_fault_class("disk")->schedule(parameters);
+}
+
+TEST(DiskSchedule, OnDemandMostErrorsEndInAPowerLossOfTheSameNodes) {
+    ScheduleParameters parameters{
+        1, 5, std::chrono::hours(1), milliseconds(2000), milliseconds(600)};
+    EXPECT_EQ(std::ranges::count(
+                  find_fault_class("disk")->schedule(parameters), true, &PlannedFault::continues),
+              0);
+    parameters.reboot_after_errors = true;
+
+    const std::vector<PlannedFault> faults = find_fault_class("disk")->schedule(parameters);
+
+    double errors = 0;
+    double reboots = 0;
+    for (std::size_t i = 0; i + 1 < faults.size(); ++i) {
+        const bool error = faults[i].shape == "write-error" || faults[i].shape == "sync-error" ||
+                           faults[i].shape == "full";
+        errors += error ? 1 : 0;
+        EXPECT_LE(faults[i].at + faults[i].duration, faults[i + 1].at);
+        EXPECT_EQ(faults[i].id + 1, faults[i + 1].id);
+        if (faults[i + 1].continues) {
+            ++reboots;
+            EXPECT_TRUE(error);
+            EXPECT_EQ(faults[i + 1].shape, "power-loss");
+            EXPECT_EQ(faults[i].at + faults[i].duration, faults[i + 1].at);
+        }
+    }
+    EXPECT_NEAR(reboots / errors, 0.75, 0.1);
+}
+
+TEST(Corrupt, NeverHitsMoreThanAMinorityWhateverTheSeeds) {
+    const FaultClass& corrupt = *find_fault_class("corrupt");
+    ClusterView view;
+    for (NodeId size = 1; size <= 9; ++size) {
+        view.nodes.push_back(size);
+        std::set<NodeId> hit;
+        std::set<std::uint32_t> truncations;
+        for (std::uint64_t seed = 0; seed < 20; ++seed) {
+            for (const PlannedFault& planned : corrupt.schedule(
+                     {seed, size, milliseconds(20'000), milliseconds(1000), milliseconds(600)})) {
+                if (const std::optional<Fault> fault = corrupt.resolve(planned, view)) {
+                    const auto& power = std::get<PowerFault>(fault->action);
+                    EXPECT_EQ(power.bit_flips + power.truncations, 1U);
+                    hit.insert(power.nodes.begin(), power.nodes.end());
+                    truncations.insert(power.truncations);
+                }
+            }
+        }
+        EXPECT_EQ(hit.size(), (size - 1) / 2);
+        EXPECT_EQ(truncations.size(), size < 3 ? 0U : 2U);
+    }
 }
 
 std::optional<Fault> resolve_disk(const std::string& shape, std::uint64_t draw) {

@@ -227,10 +227,11 @@ void DiskServer::execute(const volume::Request& request,
             device_.set_rule({});
             device_.hold_syncs(false);
             break;
+        case Command::write_back:
         case Command::sync_all:
             if (volume_) {
                 volume_->sync_all();
-                syncs_everything_ = true;
+                syncs_everything_ = syncs_everything_ || request.command == Command::sync_all;
             }
             break;
         case Command::failed_syncs:

@@ -80,6 +80,18 @@ void NodeDisks::serves(NodeId node) {
     }
 }
 
+// If all nodes lost their first configuration, the cluster would only hang until the end of the
+// run, and hide the lost writes. One node is enough to show that a first start is not durable.
+void NodeDisks::begin_run() {
+    const std::uint64_t exposed =
+        1 + history::Stream(plan_.seed, "first-start").below(plan_.nodes, 0, 0);
+    for (const auto& [node, disk] : disks_) {
+        if (node != exposed) {
+            ask(node, {.command = DiskCommand::write_back});
+        }
+    }
+}
+
 void NodeDisks::eject(NodeId node) {
     if (needed_) {
         ask(node, {.command = DiskCommand::eject});

@@ -31,6 +31,9 @@ class NodeDisks final : public DiskSurface {
     /// The node responds. Only its later writes show that it keeps its state on this disk.
     void serves(NodeId node);
 
+    /// The cluster has started, and the run begins.
+    void begin_run();
+
     /// Call it before the data directory is emptied.
     void eject(NodeId node);
 

@@ -19,6 +19,7 @@ enum class Command : std::uint8_t {
     set_rule,      ///< With `rule`.
     hold_syncs,    ///< Until the next power loss.
     release,       ///< Ends the rule and the hold.
+    write_back,    ///< Everything so far is durable.
     sync_all,      ///< The node called sync or syncfs.
     failed_syncs,  ///< Lists the data that failed syncs did not write, since the previous request.
     cut_power,     ///< Unmounts. With `bits`, `bit_flips` and `truncations`.

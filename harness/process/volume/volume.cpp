@@ -266,8 +266,12 @@ void Volume::lose_power(std::uint64_t bits, LossReport& report) {
     restore_names(directory_, inodes_, names.undo);
     for (const auto& [id, path, rollback] : damaged) {
         // A file that stays deleted has lost nothing.
-        if (path || !inode(id).unlinked()) {
-            report.add(path.value_or(inodes_.path_of(id)), rollback);
+        const auto restored = std::ranges::find(names.undo, id, &disk::Rebinding::to);
+        if (path || restored != names.undo.end()) {
+            report.add(path
+                           ? *path
+                           : entries[static_cast<std::size_t>(restored - names.undo.begin())].first,
+                       rollback);
         }
     }
     for (const auto& [path, kind] : entries) {

@@ -80,14 +80,20 @@ TEST_F(Command, SimulatedHistoryIsTheSameEveryTime) {
     EXPECT_GE(lives, 5);
 }
 
-TEST_F(Command, DisksOfRealNodesLoseOnlyTheirPower) {
+TEST_F(Command, WithoutFuseDisksOfRealNodesLoseOnlyTheirPower) {
     EXPECT_EQ(squall("sim --seed 1 --faults disk --time-limit 8 --out run").code & ~2, 0);
 
-    expect_usage_error(squall("run --faults disk"), "--faults", "disk", "squall sim", "power");
+    expect_usage_error(squall("run --faults disk", "env SQUALL_FUSE=off"),
+                       "--faults",
+                       "disk",
+                       "FUSE",
+                       "squall sim",
+                       "power");
     write("plan.json",
           R"({"squall_plan": 1, "faults": [{"id": 1, "name": "mine",)"
           R"( "action": {"power_loss": {"nodes": [1], "bit_flips": 1}}}]})");
-    expect_usage_error(squall("run --plan plan.json"), "faults[0].action", "squall sim");
+    expect_usage_error(
+        squall("run --plan plan.json", "env SQUALL_FUSE=off"), "faults[0]", "squall sim");
     EXPECT_EQ(read("run/plan.json").find("\"name\": \"kill\""), std::string::npos);
 }
 

@@ -39,8 +39,9 @@ TEST(CompareFaults, EveryPlanHasTheChosenClassesOnly) {
 
 TEST(CompareFaults, WhatASideCannotSufferIsLeftOutOrRefused) {
     Plan plan = swarm_plan(7, {});
-    compare::work::keep_to_faults(compare::work::chosen_faults(with("disk")), true, plan);
-    EXPECT_TRUE(plan.faults.empty()) << "disk faults exist only in the simulation";
+    plan.nodes = 1;
+    compare::work::keep_to_faults(compare::work::chosen_faults(with("partition")), true, plan);
+    EXPECT_TRUE(plan.faults.empty()) << "one node has no links";
     EXPECT_THROW(static_cast<void>(compare::work::chosen_faults(with("earthquake"))), UsageError);
 }
 

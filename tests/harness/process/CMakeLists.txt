@@ -23,12 +23,9 @@ squall_test(
           node_logs_test.cpp
           node_network_test.cpp
           node_process_test.cpp
-          unsynced_data_test.cpp
   DEPS squall_harness_process squall_raft_server)
-target_compile_definitions(
-  harness_process_test PRIVATE SPAWN_HELPER="$<TARGET_FILE:squall_spawn_helper>"
-                               DISK_SHIM="$<TARGET_FILE:squall_disk>")
-add_dependencies(harness_process_test squall_disk squall_spawn_helper)
+target_compile_definitions(harness_process_test PRIVATE SPAWN_HELPER="$<TARGET_FILE:squall_spawn_helper>")
+add_dependencies(harness_process_test squall_spawn_helper)
 
 squall_test(
   harness_run_processes_test

@@ -31,7 +31,7 @@ Fault on_links(std::map<Link, LinkRule> rules) {
 }
 
 /// Nodes and links that reach the wanted state only when the test says so.
-class Injection : public ::testing::Test, protected FaultSurface {
+class Injection : public ::testing::Test, protected FaultSurface, protected DiskSurface {
   protected:
     struct Wanted {
         bool down = false;
@@ -59,9 +59,30 @@ class Injection : public ::testing::Test, protected FaultSurface {
 
     void measure_clock(NodeId node) override { measured.push_back(node); }
 
-    std::optional<std::uint64_t> cut_power(NodeId node) override {
+    DiskResponse cut_power(NodeId node,
+                           FaultId /*id*/,
+                           const nemesis::PowerFault& /*fault*/) override {
         without_power.push_back(node);
-        return node == 4 ? std::nullopt : std::optional<std::uint64_t>(100);
+        return {{.counters = {.bytes_lost = 100}, .in_use = node != 4}, {{node, "log", "write"}}};
+    }
+
+    void await_power_cut(FaultId /*id*/,
+                         const std::vector<NodeId>& /*nodes*/,
+                         std::function<void(std::int64_t)> cut) override {
+        if (holds_syncs) {
+            power_cut = std::move(cut);
+        } else {
+            cut(0);
+        }
+    }
+
+    nemesis::DiskCounters set_rule(NodeId node, const nemesis::DiskRule& rule) override {
+        disk_rules[node] = rule;
+        return disk_counters;
+    }
+
+    std::vector<history::FileLoss> take_failed_syncs(NodeId node) override {
+        return {{node, "log", "failed-sync"}};
     }
 
     ClockControl::Reading read_clock(NodeId node) const override {
@@ -76,6 +97,7 @@ class Injection : public ::testing::Test, protected FaultSurface {
             begun_faults.push_back(begun->id);
         } else if (const auto* ended = std::get_if<FaultEnded>(&input)) {
             effects[ended->id] = ended->effect;
+            lost[ended->id] = ended->lost;
         }
     }
 
@@ -83,6 +105,11 @@ class Injection : public ::testing::Test, protected FaultSurface {
     std::map<NodeId, ClockControl::Reading> seen;
     std::vector<NodeId> measured;
     std::vector<NodeId> without_power;
+    bool holds_syncs = false;
+    std::function<void(std::int64_t)> power_cut;
+    std::map<NodeId, nemesis::DiskRule> disk_rules;
+    nemesis::DiskCounters disk_counters;
+    std::map<FaultId, std::vector<history::FileLoss>> lost;
 
     void die(NodeId node) {
         down.insert(node);
@@ -121,7 +148,7 @@ class Injection : public ::testing::Test, protected FaultSurface {
     LinkReadings readings;
     std::vector<FaultId> begun_faults;
     std::map<FaultId, std::map<std::string, std::int64_t>> effects;
-    FaultInjector injector{*this};
+    FaultInjector injector{*this, *this};
 };
 
 using Effect = std::map<std::string, std::int64_t>;
@@ -165,6 +192,39 @@ TEST_F(Injection, WithoutPowerNodesLoseWhatTheyHadNotSynced) {
     EXPECT_EQ(without_power, (std::vector<NodeId>{3, 1, 4}));
     EXPECT_EQ(effects[1],
               (Effect{{"nodes_without_power", 1}, {"bytes_lost", 200}, {"down_ms", 100}}));
+}
+
+TEST_F(Injection, APowerLossThatWaitsForASyncBeginsWithTheKill) {
+    holds_syncs = true;
+    injector.inject(1, {"power", "power off", {1}, nemesis::PowerFault{{1}, 0}});
+    injector.heal(1);
+    EXPECT_FALSE(wanted[1].down);
+
+    power_cut(2);
+    EXPECT_TRUE(wanted[1].down);
+    EXPECT_TRUE(begun_faults.empty());
+    die(1);
+
+    EXPECT_FALSE(wanted[1].down);
+    EXPECT_EQ(effects[1]["syncs_interrupted"], 2);
+    EXPECT_EQ(lost[1], (std::vector<history::FileLoss>{{1, "log", "write"}}));
+}
+
+TEST_F(Injection, OverlappingDiskFaultsCombineAndMeasureTheirOwnRules) {
+    disk_counters.sync_errors = 5;
+    injector.inject(1, {"disk", "", {2}, nemesis::DiskFault{{{2, {.sync_error = 1}}}}});
+    injector.inject(2, {"disk", "", {2}, nemesis::DiskFault{{{2, {.stuck = true}}}}});
+    EXPECT_EQ(disk_rules[2], (nemesis::DiskRule{.stuck = true, .sync_error = 1}));
+    disk_counters = {.syncs_stuck = 1, .sync_errors = 8};
+
+    injector.heal(1);
+    EXPECT_EQ(disk_rules[2], nemesis::DiskRule{.stuck = true});
+    injector.heal(2);
+
+    EXPECT_EQ(disk_rules[2], nemesis::DiskRule{});
+    EXPECT_EQ(effects[1], (Effect{{"sync_errors", 3}}));
+    EXPECT_EQ(effects[2], (Effect{{"syncs_stuck", 1}}));
+    EXPECT_EQ(lost[1].size(), 1U);
 }
 
 TEST_F(Injection, NodeStaysDownWhileAnotherKillHoldsIt) {
