@@ -100,7 +100,8 @@ bool took_effect(const std::map<std::string, std::int64_t>& effect) {
     // A power loss that reached no data directory was only a kill.
     const bool power = effect.contains("nodes_without_power");
     return std::ranges::any_of(effect, [power](const auto& entry) {
-        return entry.second > 0 && proves_bite(entry.first) && !(power && entry.first == "down_ms");
+        return entry.second > 0 && proves_bite(entry.first) &&
+               !(power && (entry.first == "down_ms" || entry.first == "syncs_interrupted"));
     });
 }
 

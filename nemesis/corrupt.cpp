@@ -1,10 +1,12 @@
 // Damages synced data during a power loss: flips a bit, or cuts a file short. Raft assumes stable
 // storage, so a node has to detect the damage and refuse to start.
+#include <algorithm>
 #include <array>
 
 #include "nemesis/fault_class.hpp"
 #include "nemesis/targets.hpp"
 #include "nemesis/timetable.hpp"
+#include "nemesis/topology.hpp"
 
 namespace squall::nemesis {
 
@@ -34,14 +36,16 @@ class Corrupt final : public FaultClass {
     /// drawn from the seed could add up to a majority.
     [[nodiscard]] std::optional<Fault> resolve(const PlannedFault& planned,
                                                const ClusterView& view) const override {
-        const std::size_t minority = view.nodes.empty() ? 0 : (view.nodes.size() - 1) / 2;
-        if (planned.nodes.empty() && minority == 0) {
+        const auto minority =
+            static_cast<std::ptrdiff_t>(view.nodes.empty() ? 0 : (view.nodes.size() - 1) / 2);
+        // A node that is down may have refused to start, and would never read the damage.
+        const Nodes live = others(Nodes(view.nodes.end() - minority, view.nodes.end()), view.down);
+        if ((planned.nodes.empty() && live.empty()) ||
+            std::ranges::count(corrupt_shapes, planned.shape) == 0) {
             return std::nullopt;
         }
         const Nodes targets =
-            planned.nodes.empty()
-                ? Nodes{view.nodes[view.nodes.size() - 1 - planned.draw % minority]}
-                : planned.nodes;
+            planned.nodes.empty() ? Nodes{live[planned.draw % live.size()]} : planned.nodes;
         const bool flips = planned.shape == corrupt_shapes[0];
         return Fault{planned.name,
                      (flips ? "power off and a bit flipped " : "power off and a file truncated ") +

@@ -54,6 +54,9 @@ class FaultyDevice {
     /// The time of the latest injected error since `forget_errors`.
     [[nodiscard]] std::optional<Time> latest_error() const { return latest_error_; }
 
+    /// The node is told of an earlier error through another descriptor.
+    void repeat_error(Time now) { latest_error_ = now; }
+
     void forget_errors() { latest_error_.reset(); }
 
   private:

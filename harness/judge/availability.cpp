@@ -11,6 +11,7 @@
 #include "harness/judge/availability_bound.hpp"
 #include "harness/node_names.hpp"
 #include "harness/plan/client_slots.hpp"
+#include "harness/run/exits.hpp"
 #include "history/notes.hpp"
 #include "nemesis/active_faults.hpp"
 #include "workloads/workload.hpp"
@@ -146,7 +147,8 @@ class Watch {
             if (ended != nullptr) {
                 // One whose disk rotted never starts again; any other is about to.
                 const NodeId node = NodeNames(record_.plan).numbered(ended->number);
-                if (ended->how == history::refused_to_start) {
+                if (ended->how == history::refused_to_start ||
+                    ended->how.ends_with(after_corruption)) {
                     gone_.insert(node);
                 }
                 // Exits of a node with a failing disk are no excuse for the healthy majority.

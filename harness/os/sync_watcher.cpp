@@ -91,7 +91,14 @@ void SyncWatcher::attach() const {
     const auto install = [&program] {
         constexpr unsigned flags =
             SECCOMP_FILTER_FLAG_NEW_LISTENER | SECCOMP_FILTER_FLAG_SPEC_ALLOW;
-        return static_cast<int>(::syscall(SYS_seccomp, SECCOMP_SET_MODE_FILTER, flags, &program));
+        // Since Linux 5.19. Otherwise a signal makes the call fail with EINTR while it is reported.
+        constexpr unsigned wait_killable = 1U << 5U;
+        const long result =
+            ::syscall(SYS_seccomp, SECCOMP_SET_MODE_FILTER, flags | wait_killable, &program);
+        return static_cast<int>(
+            result < 0 && errno == EINVAL
+                ? ::syscall(SYS_seccomp, SECCOMP_SET_MODE_FILTER, flags, &program)
+                : result);
     };
     int listener = install();
     if (listener < 0 && errno == EACCES && ::prctl(PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0) == 0) {
@@ -138,9 +145,10 @@ void SyncWatcher::watch() {
         sources.push_back({receiver_.number(), POLLIN, 0});
         ::poll(sources.data(), sources.size(), -1);
         for (std::size_t i = listeners.size(); i-- > 0;) {
-            seccomp_notif call{};
-            if ((sources[i].revents & POLLIN) != 0 &&
-                ::ioctl(sources[i].fd, SECCOMP_IOCTL_NOTIF_RECV, &call) == 0) {
+            if ((sources[i].revents & POLLIN) != 0) {
+                // A call that a signal has withdrawn counts too, because sync cannot report EINTR.
+                seccomp_notif call{};
+                ::ioctl(sources[i].fd, SECCOMP_IOCTL_NOTIF_RECV, &call);
                 on_call_();
                 seccomp_notif_resp response{.id = call.id,
                                             .flags = SECCOMP_USER_NOTIF_FLAG_CONTINUE};

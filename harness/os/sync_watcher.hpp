@@ -1,6 +1,6 @@
 // Reports chosen system calls of child processes and their descendants, through a seccomp filter.
 // FUSE does not pass sync and syncfs on, and a preloaded library does not see raw system calls. The
-// calls themselves are not changed.
+// calls then proceed, unless a signal interrupts one before the watcher has received it.
 #pragma once
 
 #include <atomic>

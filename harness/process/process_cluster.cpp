@@ -27,7 +27,8 @@
 #include "harness/process/stdio/stdio_wiring.hpp"
 #include "harness/process/thread_times.hpp"
 #include "harness/run/exits.hpp"
-#include "history/notes.hpp"
+#include "harness/run/telling_line.hpp"
+#include "history/visible_text.hpp"
 
 namespace squall::harness::process {
 
@@ -207,7 +208,12 @@ class ProcessCluster::Impl final : private FaultSurface {
 
     Wiring& wiring() { return *wiring_; }
 
-    [[nodiscard]] const NodeDisks& disks() const { return disks_; }
+    [[nodiscard]] std::vector<std::string> remarks(Time origin) const {
+        std::vector<std::string> remarks = wiring_->remarks(origin);
+        std::ranges::move(disks_.remarks(), std::back_inserter(remarks));
+        std::ranges::copy(remarks_, std::back_inserter(remarks));
+        return remarks;
+    }
 
     FaultInjector& injector() { return injector_; }
 
@@ -291,6 +297,9 @@ class ProcessCluster::Impl final : private FaultSurface {
 
     void want(NodeId node, bool down, bool paused) override {
         nodes_.at(node)->want(down || away_.contains(node), paused);
+        if (down || away_.contains(node)) {
+            disks_.killed(node);
+        }
     }
 
     /// It is no member any more. Its data goes when it starts the next time.
@@ -309,7 +318,7 @@ class ProcessCluster::Impl final : private FaultSurface {
         if (wipe) {
             empty_.insert(node);
         }
-        nodes_.at(node)->want(true, false);
+        want(node, true, false);
         injector_.restate(node);
     }
 
@@ -363,9 +372,13 @@ class ProcessCluster::Impl final : private FaultSurface {
         require_space(node, how);
         died_.emplace(node, how);
         if (disks_.excuse(node, how) == NodeDisks::Excuse::corruption) {
+            remarks_.push_back(fmt::format(
+                "n{} ended with {} after its files were corrupted, which is no finding: {}",
+                node,
+                how,
+                history::visible_line(telling_line(words).substr(0, 200))));
             report_(NodeExited{.node = node,
-                               .how = std::string(history::refused_to_start),
-                               .last_words = words,
+                               .how = how + std::string(after_corruption),
                                .by_fault = true,
                                .for_ever = true});
         } else if (started_) {
@@ -464,6 +477,7 @@ class ProcessCluster::Impl final : private FaultSurface {
     std::map<NodeId, Observed> observed_;
     std::map<NodeId, std::string> died_;
     std::vector<NodeExited> crashed_at_start_;
+    std::vector<std::string> remarks_;
     std::map<NodeId, std::unique_ptr<ClockControl>> clocks_;  ///< Empty: none is ever bent.
     /// Last, so that the nodes end before what serves them.
     std::map<NodeId, std::unique_ptr<NodeProcess>> nodes_;
@@ -509,9 +523,7 @@ std::vector<NodeExited> ProcessCluster::crashed_at_start() const {
 }
 
 std::vector<std::string> ProcessCluster::remarks(Time origin) const {
-    std::vector<std::string> remarks = impl_->wiring().remarks(origin);
-    std::ranges::move(impl_->disks().remarks(), std::back_inserter(remarks));
-    return remarks;
+    return impl_->remarks(origin);
 }
 
 std::vector<NodeMessage> ProcessCluster::messages(Time origin) const {

@@ -5,6 +5,7 @@
 
 #include <cstddef>
 #include <optional>
+#include <string_view>
 #include <vector>
 
 #include "harness/run/run.hpp"
@@ -13,6 +14,9 @@ namespace squall::harness {
 
 /// So far apart may be what nodes and Squall hear of one stop.
 inline constexpr Duration stop_takes_at_most = std::chrono::seconds(1);
+
+/// Ends the description of an exit that corruption explains. The node stays down.
+inline constexpr std::string_view after_corruption = " after corruption of its files";
 
 class UnplannedExits {
   public:

@@ -128,6 +128,7 @@ TEST(Schedule, ShowsEveryShapeOfAClassWithinItsFirstRound) {
         {"ramp", {"towards", "from", "towards-then-cut", "leader"}},
         {"clock", {"drift-fast", "drift-slow", "freeze", "jump-forward", "jump-back", "strobe"}},
         {"duplicate", {"duplicate"}},
+        {"corrupt", {"bit-flip", "truncate"}},
         {"member", {"remove", "replace", "demote", "shrink", "leader", "unheard"}},
         {"transfer", {"follower", "anybody"}},
         {"operator", {"replace", "alone", "wipe", "move", "priority", "settings", "absent-joiner"}},

@@ -20,12 +20,15 @@ using volume::Command;
 
 constexpr history::Duration kill_check_interval = std::chrono::milliseconds(5);
 
+constexpr history::Duration writeback_takes_at_most = std::chrono::seconds(2);
+
 history::Time monotonic_now() {
     return std::chrono::steady_clock::now().time_since_epoch();
 }
 
 /// The kernel lets even a killed thread wait for the response to its request. Its interrupts do not
-/// name the signal, and a real fsync ignores all others.
+/// name the signal, and a real fsync ignores all others. This covers threads that end with their
+/// process; for a kill by Squall there is also Command::node_killed.
 bool is_being_killed(pid_t thread) {
     std::ifstream status("/proc/" + std::to_string(thread) + "/status");
     for (std::string line; std::getline(status, line);) {
@@ -129,10 +132,10 @@ void DiskServer::write(fuse_req_t request,
     if (writeback) {
         in_use_ = in_use_ || node_serves_;
     } else {
-        admit_change(range.end > file.unsynced.size());
+        admit_change(file.needs_room(range.end));
     }
     volume_->write(inode, offset, bytes);
-    if (writeback && syncs_everything_) {
+    if (writeback && monotonic_now() < writeback_durable_until_) {
         volume_->sync(inode, range);
     } else if (!writeback && (info.flags & O_DSYNC) != 0) {
         volume::ByteRange& whole =
@@ -141,24 +144,39 @@ void DiskServer::write(fuse_req_t request,
     }
 }
 
-void DiskServer::sync(fuse_req_t request, volume::InodeId inode) {
+void DiskServer::sync(fuse_req_t request, volume::InodeId inode, std::uint64_t handle) {
+    if (node_killed_) {
+        fuse_reply_err(request, EIO);
+        return;
+    }
     const auto written =
         volume_->inode(inode).synchronous_writes.extract(fuse_req_ctx(request)->pid);
     syncs_.emplace(
         ++latest_sync_,
-        PendingSync{request, inode, written ? std::optional(written.mapped()) : std::nullopt});
+        PendingSync{
+            request, inode, handle, written ? std::optional(written.mapped()) : std::nullopt});
     device_.begin_sync(monotonic_now(), latest_sync_);
 }
 
 void DiskServer::end_syncs() {
     for (const auto& [id, failed] : device_.take_ended_syncs(monotonic_now())) {
         const PendingSync sync = syncs_.extract(id).mapped();
+        volume::Inode& file = volume_->inode(sync.inode);
         if (failed) {
             volume_->fail_sync(sync.inode, sync.range, failed_syncs_);
+            file.latest_handle_at_error = latest_handle_;
+            file.handles_told.clear();
         } else {
             volume_->sync(sync.inode, sync.range);
         }
-        fuse_reply_err(sync.request, failed ? EIO : 0);
+        const bool reports_error =
+            failed || (sync.handle != 0 && sync.handle <= file.latest_handle_at_error &&
+                       !file.handles_told.contains(sync.handle));
+        if (reports_error) {
+            file.handles_told.insert(sync.handle);
+            device_.repeat_error(monotonic_now());
+        }
+        fuse_reply_err(sync.request, reports_error ? EIO : 0);
     }
 }
 
@@ -213,6 +231,11 @@ void DiskServer::execute(const volume::Request& request,
             mount();
             device_.forget_errors();
             node_serves_ = false;
+            node_killed_ = false;
+            break;
+        case Command::node_killed:
+            node_killed_ = true;
+            abandon_syncs(true);
             break;
         case Command::node_serves:
             node_serves_ = true;
@@ -231,7 +254,9 @@ void DiskServer::execute(const volume::Request& request,
         case Command::sync_all:
             if (volume_) {
                 volume_->sync_all();
-                syncs_everything_ = syncs_everything_ || request.command == Command::sync_all;
+            }
+            if (request.command == Command::sync_all) {
+                writeback_durable_until_ = monotonic_now() + writeback_takes_at_most;
             }
             break;
         case Command::failed_syncs:
@@ -252,7 +277,7 @@ void DiskServer::cut_power(const volume::Request& request,
                            volume::LossReport& report) {
     unmount();
     device_.hold_syncs(false);
-    syncs_everything_ = false;
+    writeback_durable_until_ = {};
     volume::LossReport lost;
     if (volume_) {
         volume_->lose_power(request.bits, lost);

@@ -50,12 +50,16 @@ class DiskServer {
                const fuse_file_info& info);
 
     /// Takes over the request, and responds to it when the rules allow.
-    void sync(fuse_req_t request, volume::InodeId inode);
+    void sync(fuse_req_t request, volume::InodeId inode, std::uint64_t handle);
+
+    /// Returns the number for a newly opened file.
+    [[nodiscard]] std::uint64_t next_handle() { return ++latest_handle_; }
 
   private:
     struct PendingSync {
         fuse_req_t request = nullptr;
         volume::InodeId inode = 0;
+        std::uint64_t handle = 0;  ///< 0 for a directory.
         std::optional<volume::ByteRange> range;
     };
 
@@ -77,12 +81,14 @@ class DiskServer {
     std::optional<FuseMount> mount_;
     std::map<std::uint64_t, PendingSync> syncs_;
     std::uint64_t latest_sync_ = 0;
+    std::uint64_t latest_handle_ = 0;
     volume::LossReport failed_syncs_;
     bool node_serves_ = false;
     bool in_use_ = false;
-    /// The node has called sync or syncfs. The kernel writes mapped pages back at some time after
-    /// that call, so from then on they count as durable when they arrive.
-    bool syncs_everything_ = false;
+    bool node_killed_ = false;
+    /// The kernel writes mapped pages back after we hear of a sync or syncfs call, and does not say
+    /// when it is done. Pages that arrive until this time count as durable.
+    history::Time writeback_durable_until_{};
 };
 
 }  // namespace squall::harness::process::disk_server

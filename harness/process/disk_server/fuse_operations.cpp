@@ -161,6 +161,7 @@ void on_create(
         return ::mknodat(in, as, mode, 0);
     });
     info->keep_cache = 1;
+    info->fh = server_of(request).next_handle();
     fuse_reply_create(request, &entry, info);
 }
 
@@ -196,6 +197,7 @@ void on_rename(fuse_req_t request,
 /// computes the offset for O_APPEND.
 void on_open(fuse_req_t request, fuse_ino_t /*inode*/, fuse_file_info* info) {
     info->keep_cache = 1;
+    info->fh = server_of(request).next_handle();
     fuse_reply_open(request, info);
 }
 
@@ -220,8 +222,9 @@ void on_write(fuse_req_t request,
     fuse_reply_write(request, size);
 }
 
-void on_fsync(fuse_req_t request, fuse_ino_t inode, int /*data_only*/, fuse_file_info* /*info*/) {
-    server_of(request).sync(request, inode);
+template <bool Directory>
+void on_fsync(fuse_req_t request, fuse_ino_t inode, int /*data_only*/, fuse_file_info* info) {
+    server_of(request).sync(request, inode, Directory ? 0 : info->fh);
 }
 
 void on_fallocate(fuse_req_t request,
@@ -233,7 +236,7 @@ void on_fallocate(fuse_req_t request,
     const volume::ByteRange range{static_cast<std::uint64_t>(offset),
                                   static_cast<std::uint64_t>(offset + length)};
     server_of(request).admit_change((mode & FALLOC_FL_PUNCH_HOLE) == 0 &&
-                                    range.end > files_of(request).inode(inode).unsynced.size());
+                                    files_of(request).inode(inode).needs_room(range.end));
     files_of(request).allocate(inode, mode, range);
     fuse_reply_err(request, 0);
 }
@@ -314,11 +317,11 @@ const fuse_lowlevel_ops& fuse_operations() {
                                               .open = on_open,
                                               .read = guarded<on_read>,
                                               .write = guarded<on_write>,
-                                              .fsync = on_fsync,
+                                              .fsync = on_fsync<false>,
                                               .opendir = guarded<on_opendir>,
                                               .readdir = guarded<on_readdir>,
                                               .releasedir = on_releasedir,
-                                              .fsyncdir = on_fsync,
+                                              .fsyncdir = on_fsync<true>,
                                               .statfs = guarded<on_statfs>,
                                               .create = guarded<on_create>,
                                               .fallocate = guarded<on_fallocate>,

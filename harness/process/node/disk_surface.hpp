@@ -16,7 +16,7 @@ class DiskSurface {
     DiskSurface& operator=(const DiskSurface&) = delete;
     virtual ~DiskSurface() = default;
 
-    /// Returns the counters at that moment.
+    /// Returns the counters at that moment; zeros if the node keeps no state on this disk.
     virtual nemesis::DiskCounters set_rule(history::NodeId node, const nemesis::DiskRule& rule) = 0;
 
     /// Returns the data that failed syncs did not write, since the previous call.

@@ -1,8 +1,10 @@
 #include "harness/process/node/node_disks.hpp"
 
 #include <algorithm>
+#include <array>
 #include <chrono>
 #include <csignal>
+#include <functional>
 #include <utility>
 
 #include <boost/asio/io_context.hpp>
@@ -21,6 +23,14 @@ using DiskCommand = volume::Command;
 
 /// A program may shut down in an orderly way after an error. A later exit has another cause.
 constexpr std::int64_t error_excuses_for_ms = 10'000;
+
+/// No program reacts to an error in this way on purpose. Shells add 128 to the signal.
+bool is_program_error(const std::string& how) {
+    return std::ranges::any_of(std::array{SIGSEGV, SIGBUS, SIGFPE}, [&how](int number) {
+        return how.starts_with(fmt::format("signal {} ", number)) ||
+               how == fmt::format("exit code {}", 128 + number);
+    });
+}
 
 std::string disk_library() {
     return own_library("libsquall_disk.so");
@@ -92,6 +102,10 @@ void NodeDisks::begin_run() {
     }
 }
 
+void NodeDisks::killed(NodeId node) {
+    ask(node, {.command = DiskCommand::node_killed});
+}
+
 void NodeDisks::eject(NodeId node) {
     if (needed_) {
         ask(node, {.command = DiskCommand::eject});
@@ -109,7 +123,7 @@ void NodeDisks::release() {
 NodeDisks::Excuse NodeDisks::excuse(NodeId node, const std::string& how) {
     // The request also fails, and so voids the run, if the node ended because its server did.
     const std::int64_t since_error = ask(node, {}).ms_since_error;
-    if (!needed_ || how.starts_with(fmt::format("signal {} ", SIGSEGV))) {
+    if (!needed_ || is_program_error(how)) {
         return Excuse::none;
     }
     if (since_error >= 0 && since_error <= error_excuses_for_ms) {
@@ -154,7 +168,8 @@ std::vector<std::string> NodeDisks::remarks() const {
 }
 
 nemesis::DiskCounters NodeDisks::set_rule(NodeId node, const nemesis::DiskRule& rule) {
-    return ask(node, {.command = DiskCommand::set_rule, .rule = rule}).counters;
+    const DiskResponse response = ask(node, {.command = DiskCommand::set_rule, .rule = rule});
+    return response.in_use ? response.counters : nemesis::DiskCounters{};
 }
 
 std::vector<history::FileLoss> NodeDisks::take_failed_syncs(NodeId node) {

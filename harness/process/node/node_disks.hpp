@@ -31,6 +31,9 @@ class NodeDisks final : public DiskSurface {
     /// The node responds. Only its later writes show that it keeps its state on this disk.
     void serves(NodeId node);
 
+    /// Call it after the node got SIGKILL. An asynchronous fsync would otherwise delay its exit.
+    void killed(NodeId node);
+
     /// The cluster has started, and the run begins.
     void begin_run();
 

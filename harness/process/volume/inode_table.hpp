@@ -2,8 +2,10 @@
 // held open, so it stays reachable under the mount and after it was unlinked.
 #pragma once
 
+#include <algorithm>
 #include <cstdint>
 #include <map>
+#include <set>
 #include <string>
 #include <sys/stat.h>
 
@@ -28,8 +30,17 @@ struct Inode {
     /// By thread: the bytes of an O_SYNC or O_DSYNC write. The kernel follows such a write with an
     /// fsync request that does not name a range.
     std::map<pid_t, disk::ByteRange> synchronous_writes{};
+    /// Linux reports a failed sync once to every handle that was open then. Handles are numbered in
+    /// order, so those are the ones up to this number.
+    std::uint64_t latest_handle_at_error = 0;
+    std::set<std::uint64_t> handles_told{};
+    std::uint64_t reserved = 0;  ///< The end of the space that fallocate has reserved.
 
     [[nodiscard]] int fd() const { return file.number(); }
+
+    [[nodiscard]] bool needs_room(std::uint64_t end) const {
+        return end > std::max(unsynced.size(), reserved);
+    }
 
     [[nodiscard]] bool unlinked() const;
 };

@@ -15,6 +15,7 @@ namespace squall::harness::process::volume {
 enum class Command : std::uint8_t {
     read,
     start_node,    ///< Mounts the volume if necessary, for a process that is about to start.
+    node_killed,   ///< It got SIGKILL, so no sync may keep it from ending.
     node_serves,   ///< The node has finished its startup.
     set_rule,      ///< With `rule`.
     hold_syncs,    ///< Until the next power loss.

@@ -123,6 +123,7 @@ void Volume::resize(InodeId id, std::uint64_t size) {
                      size < old ? data_ranges(file.fd(), {disk::sectors_of({size, old}).begin, old})
                                 : std::vector<ByteRange>());
     checked(::ftruncate(file.fd(), static_cast<off_t>(size)), "ftruncate");
+    file.reserved = size <= old ? 0 : file.reserved;
     update(file, [&](disk::UnsyncedFile& model) {
         if (before) {
             model.resize(size, *before);
@@ -143,6 +144,7 @@ void Volume::allocate(InodeId id, int mode, ByteRange range) {
                         static_cast<off_t>(range.begin),
                         static_cast<off_t>(range.end - range.begin)),
             "fallocate");
+    file.reserved = std::max(file.reserved, (mode & FALLOC_FL_PUNCH_HOLE) == 0 ? range.end : 0);
     update(file, [&](disk::UnsyncedFile& model) {
         if (!before) {
             model = disk::UnsyncedFile(size_of(file.fd()));

@@ -58,7 +58,8 @@ class Runs(unittest.TestCase):
     def expect(self, code, arguments, *words, **options):
         self.count += 1
         self.run_directory = self.directory / f"run-{self.count}"
-        done = self.squall("run", "--out", self.run_directory, *arguments, **options)
+        seed = [] if {"--seed", "--plan"} & set(arguments) else ["--seed", "1"]
+        done = self.squall("run", *seed, "--out", self.run_directory, *arguments, **options)
         self.assertEqual(done.returncode, code, done.stdout)
         for word in words:
             self.assertIn(word, done.stdout)
@@ -93,7 +94,8 @@ class Power(Runs):
         self.assertTrue((self.run_directory / "nodes/1/data/kv.db").is_file())
 
     def test_state_outside_the_data_directory_is_not_valid(self):
-        self.expect(2, self.drawn("elsewhere", "power"), "no power took effect", "$SQUALL_DATA_DIR")
+        self.expect(2, self.drawn("elsewhere", "power"), "no power took effect",
+                    "$SQUALL_DATA_DIR")
 
 
 class HeldSync(Runs):
@@ -125,9 +127,15 @@ class Errors(Runs):
         self.expect(1, flags)
         self.assertIn("not written by a failed fsync", (self.run_directory / "report.md").read_text())
 
+    def test_a_segmentation_fault_after_an_error_is_a_finding(self):
+        for ending in ("kill -SEGV $$", "exit 139"):
+            program = ["/bin/sh", "-c", f"{STORE} correct; {ending}"]
+            flags = self.store("", [rule(300, write_error=1)], program=program)
+            self.expect(1, [*flags, "--until-violation"], "no-crash")
+
     def test_an_exit_without_an_error_is_still_a_finding(self):
         program = ["/bin/sh", "-c", f"exec timeout --foreground 2.5 {STORE} correct"]
-        self.expect(1, self.store("", [rule(100, sync_delay_ms=5)], program=program), "no-crash")
+        self.expect(1, [*self.store("", [rule(100, sync_delay_ms=5)], program=program), "--until-violation"], "no-crash")
 
 
 class Names(Runs):
@@ -183,7 +191,7 @@ class Usage(Runs):
 class Corruption(Runs):
     def test_raft_node_survives_flipped_bits_on_a_minority(self):
         self.expect(0, self.plan([power(1000, nodes=[3], bit_flips=50)], nodes=3))
-        self.assertIn("refused to start", (self.run_directory / "history.jsonl").read_text())
+        self.assertIn("n3 ended with exit code 3 after its files were corrupted", self.output)
 
     def test_a_store_that_overlooks_a_truncation_is_detected(self):
         self.expect(1, self.store("correct", [power(1500, truncations=1)]), "cut off")

@@ -46,6 +46,8 @@ class Log:
         except OSError:
             if self.habit != "ignores-write-errors":
                 raise
+        if self.habit == "elsewhere":
+            sync_directory()
         if self.habit != "responds-before-sync":
             self.sync()
 

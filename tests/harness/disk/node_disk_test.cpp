@@ -285,6 +285,46 @@ TEST_F(Mounted, TheDataOfAFailedSyncIsGoneAfterARestart) {
               (std::vector<history::FileLoss>{{0, "log", "failed-sync", {{8192, 8196}}}}));
 }
 
+TEST_F(Mounted, EveryOpenDescriptorHearsOfAFailedSyncOnce) {
+    set_rule({.sync_error = 1});
+    start(
+        "other = os.open('log', os.O_RDWR); os.write(other, b'lost')\n"
+        "assert error(os.fsync, f) == 'EIO'\n"
+        "while error(os.fsync, f): pass\n"
+        "assert error(os.fsync, os.open('log', os.O_RDWR)) is None\n"
+        "assert [error(os.fsync, other) for _ in range(2)] == ['EIO', None]");
+    ASSERT_TRUE(run_until(io, [this] { return disk->ask({}).counters.sync_errors > 0; }));
+    set_rule({});
+
+    ASSERT_TRUE(child->wait(wait_bound));
+    EXPECT_EQ(child->status(), 0) << read_file(directory / "out");
+}
+
+TEST_F(Mounted, AFullDiskTakesWritesIntoReservedSpace) {
+    run("assert libc.fallocate(f, 1, 0, 20000) == 0");
+    set_rule({.full = true});
+
+    run("os.pwrite(f, b'x', 19999); assert error(os.pwrite, f, b'x', 20000) == 'ENOSPC'");
+}
+
+TEST_F(Mounted, AKillEndsAHeldAsynchronousSync) {
+    disk->ask({.command = Command::hold_syncs});
+    start(
+        "import struct, time\n"
+        "setup, submit = {'x86_64': (206, 209), 'aarch64': (0, 2)}[os.uname().machine]\n"
+        "ring = ctypes.c_ulong(); assert libc.syscall(setup, 1, ctypes.byref(ring)) == 0\n"
+        "request = ctypes.create_string_buffer(struct.pack('QIIHhI40x', 0, 0, 0, 3, 0, f))\n"
+        "assert libc.syscall(submit, ring, 1, ctypes.byref(ctypes.pointer(request))) == 1\n"
+        "time.sleep(100)");
+    ASSERT_TRUE(run_until(io, [this] { return disk->ask({}).syncs_held == 1; }))
+        << read_file(directory / "out");
+
+    child->signal(SIGKILL);
+    disk->ask({.command = Command::node_killed});
+
+    EXPECT_TRUE(child->wait(wait_bound));
+}
+
 TEST_F(Mounted, AStuckSyncIgnoresSignalsAndEndsWithTheRule) {
     set_rule({.stuck = true});
     start(
