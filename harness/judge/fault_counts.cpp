@@ -59,6 +59,9 @@ void remark_on_losses(const RunRecord& record, Results& results) {
         return;
     }
     Time until = Time::max();
+    for (const LiveFinding& finding : record.live_findings) {
+        until = std::min(until, finding.at);
+    }
     for (const checker::Check& check : results.checks) {
         if (check.verdict == checker::Verdict::invalid && !check.evidence.empty() &&
             std::ranges::max(check.evidence) < record.events.size()) {
