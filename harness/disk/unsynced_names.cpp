@@ -32,15 +32,16 @@ void UnsyncedNames::sync(InodeId inode) {
     // Calls with the same entry are in the same directory, so they are committed together.
     bool all_earlier = !strict_;
     std::vector<Call> left;
-    for (auto call = calls_.rbegin(); call != calls_.rend(); ++call) {
+    std::ranges::reverse(calls_);
+    for (Call& call : calls_) {
         const auto inside = [inode](const Rebinding& each) {
             return each.entry.directory == inode;
         };
-        if (all_earlier || std::ranges::any_of(call->rebindings, inside)) {
-            all_earlier = all_earlier || call->after_all;
-            release(*call);
+        if (all_earlier || std::ranges::any_of(call.rebindings, inside)) {
+            all_earlier = all_earlier || call.after_all;
+            release(call);
         } else {
-            left.push_back(std::move(*call));
+            left.push_back(std::move(call));
         }
     }
     std::ranges::reverse(left);

@@ -1,5 +1,5 @@
 # Without libfuse3 the program is left out, and power loss falls back to the preloaded library.
-find_path(FUSE3_INCLUDE_DIR fuse_lowlevel.h PATH_SUFFIXES fuse3)
+find_path(FUSE3_INCLUDE_DIR fuse3/fuse_lowlevel.h)
 find_library(FUSE3_LIBRARY fuse3)
 if(NOT FUSE3_INCLUDE_DIR OR NOT FUSE3_LIBRARY)
   message(STATUS "libfuse3 was not found, so real processes get no disk faults")
@@ -8,7 +8,6 @@ endif()
 
 add_executable(squall-disk disk_server.cpp fuse_mount.cpp fuse_operations.cpp main.cpp)
 target_include_directories(squall-disk SYSTEM PRIVATE ${FUSE3_INCLUDE_DIR})
-target_compile_definitions(squall-disk PRIVATE FUSE_USE_VERSION=35)
 target_link_libraries(squall-disk PRIVATE squall_harness_volume ${FUSE3_LIBRARY})
 squall_optimize(squall-disk WARM)
 set_target_properties(squall-disk PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/bin)

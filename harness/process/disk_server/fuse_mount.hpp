@@ -3,7 +3,8 @@
 
 #include <string>
 
-#include <fuse_lowlevel.h>
+#define FUSE_USE_VERSION 35
+#include <fuse3/fuse_lowlevel.h>
 
 namespace squall::harness::process::disk_server {
 

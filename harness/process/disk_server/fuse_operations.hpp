@@ -1,7 +1,7 @@
 // Translates the kernel's requests into calls of the DiskServer that is the session's context.
 #pragma once
 
-#include <fuse_lowlevel.h>
+#include "harness/process/disk_server/fuse_mount.hpp"
 
 namespace squall::harness::process::disk_server {
 

@@ -259,6 +259,7 @@ void Volume::lose_power(std::uint64_t bits, LossReport& report) {
     }
     const disk::UnsyncedNames::Loss names = names_.lose(disk::draw_fate(bits, 0));
     std::vector<std::pair<std::string, const char*>> entries;
+    entries.reserve(names.undo.size());
     for (const auto& [entry, from, to] : names.undo) {
         entries.emplace_back(inodes_.path_of(entry),
                              to == 0     ? "creation"

@@ -46,7 +46,8 @@ class Runs(unittest.TestCase):
         self.count = 0
         self.run_directory = self.directory
         self.output = ""
-        if self.needs_fuse and "needs FUSE" in self.squall("run", "--faults", "disk", "--nodes", "1", "--out", "/").stdout:
+        # The existing directory ends this run once its faults have been accepted.
+        if self.needs_fuse and "needs FUSE" in self.squall("run", "--faults", "disk", "--out", "/").stdout:
             self.skipTest(self.output)
 
     def squall(self, *arguments, env=None, command=(SQUALL,)):
@@ -79,8 +80,8 @@ class Runs(unittest.TestCase):
 
     @staticmethod
     def drawn(habit, faults, *flags):
-        return ["--bin", STORE, "--nodes", "1", "--faults", faults, "--interval", "0.7", "--time-limit", "5", "--rate", "200",
-                "--election-timeout", "0.3", "--seed", "3", *flags, "--", habit]
+        return ["--bin", STORE, "--nodes", "1", "--faults", faults, "--interval", "0.7", "--time-limit", "5",
+                "--rate", "200", "--election-timeout", "0.3", "--seed", "3", *flags, "--", habit]
 
     def effect(self, name):
         return json.loads((self.run_directory / "results.json").read_text())["faults"][name]["effect"]
@@ -123,8 +124,8 @@ class Errors(Runs):
         self.expect(1, self.store("ignores-write-errors", [rule(500, write_error=0.5), power(1500)]))
 
     def test_a_retried_sync_is_detected(self):
-        flags = self.store("retries-syncs", [rule(300, duration_ms=2000, sync_error=0.9), power(2600)], write_once_rate=1000)
-        self.expect(1, flags)
+        faults = [rule(300, duration_ms=2000, sync_error=0.9), power(2600)]
+        self.expect(1, self.store("retries-syncs", faults, write_once_rate=1000))
         self.assertIn("not written by a failed fsync", (self.run_directory / "report.md").read_text())
 
     def test_a_segmentation_fault_after_an_error_is_a_finding(self):
@@ -135,7 +136,8 @@ class Errors(Runs):
 
     def test_an_exit_without_an_error_is_still_a_finding(self):
         program = ["/bin/sh", "-c", f"exec timeout --foreground 2.5 {STORE} correct"]
-        self.expect(1, [*self.store("", [rule(100, sync_delay_ms=5)], program=program), "--until-violation"], "no-crash")
+        flags = self.store("", [rule(100, sync_delay_ms=5)], program=program)
+        self.expect(1, [*flags, "--until-violation"], "no-crash")
 
 
 class Names(Runs):
@@ -203,9 +205,11 @@ class Etcd(Runs):
         if not folder.exists():
             self.skipTest("there is no etcd here")
         definition = (ROOT / "harness/systems/etcd.toml").read_text()
-        (self.directory / "unsafe.toml").write_text(definition.replace('"--logger",', '"--unsafe-no-fsync", "--logger",'))
-        self.expect(1, ["--system", "./unsafe.toml", "--nodes", "3", "--network", "loopback", "--faults", "power", "--seed", "3",
-                        "--rate", "100", "--until-violation"], "member/", env={"PATH": f"{folder}:{os.environ['PATH']}"})
+        unsafe = definition.replace('"--logger",', '"--unsafe-no-fsync", "--logger",')
+        (self.directory / "unsafe.toml").write_text(unsafe)
+        flags = ["--system", "./unsafe.toml", "--nodes", "3", "--network", "loopback", "--faults", "power",
+                 "--seed", "3", "--rate", "100", "--until-violation"]
+        self.expect(1, flags, "member/", env={"PATH": f"{folder}:{os.environ['PATH']}"})
 
 
 class AsUser(Runs):
@@ -254,7 +258,7 @@ class Leftovers(AsUser):
         return found
 
     def kill_at(self, command, way, landmark, delay):
-        """Kills Squall after the event appears in its history, and returns the ids of its other processes then."""
+        """Kills Squall after the event appears in its history, and returns the names of its processes then."""
         flags = self.plan([power(200, nodes=[1, 2]), rule(700, nodes=[1, 2, 3], stuck=True, duration_ms=100_000)],
                           nodes=3, power_during_sync=True, time_limit_ms=120_000)
         shutil.rmtree(self.directory / "run", ignore_errors=True)
@@ -268,14 +272,16 @@ class Leftovers(AsUser):
             squall.send_signal(signal.SIGKILL)
         self.assertTrue(reached)
         # A process that is stuck in its exit has no environment any more, so its id is watched too.
-        self.assertTrue(eventually(lambda: not self.processes_marked(mark) and not any(map(self.alive, running))), running)
-        self.assertNotIn("fuse.squall", self.mounts.read_text())
+        gone = eventually(lambda: not self.processes_marked(mark) and not any(map(self.alive, running)))
+        self.assertTrue(gone, running)
+        self.assertNotIn("fuse.squall", self.mounts.read_text() + Path("/proc/self/mounts").read_text())
         return list(running.values())
 
     @staticmethod
     def alive(entry):
         try:
-            return (entry / "stat").read_text().rpartition(") ")[2][0] != "Z" or len(list((entry / "task").iterdir())) > 1
+            state = (entry / "stat").read_text().rpartition(") ")[2][0]
+            return state != "Z" or len(list((entry / "task").iterdir())) > 1
         except OSError:
             return False
 

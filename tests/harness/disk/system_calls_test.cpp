@@ -173,7 +173,7 @@ class Caller {
     long on_data(const Call& call) {
         const int file = files_[call.slot];
         const std::string bytes(call.size, ++letter_);
-        off_t offset = call.offset;
+        const off_t offset = call.offset;
         switch (call.kind) {
             case 12:
             case 13:
