@@ -23,7 +23,8 @@ std::string_view sector_in(std::string_view bytes, std::uint64_t offset) {
     return bytes.substr(std::min<std::uint64_t>(offset, bytes.size()), sector_bytes);
 }
 
-/// Sorts the ranges, joins those that touch, and drops empty ones.
+}  // namespace
+
 std::vector<ByteRange> merged(std::vector<ByteRange> ranges) {
     std::erase_if(ranges, [](ByteRange range) { return range.begin == range.end; });
     std::ranges::sort(ranges, {}, &ByteRange::begin);
@@ -37,8 +38,6 @@ std::vector<ByteRange> merged(std::vector<ByteRange> ranges) {
     }
     return joined;
 }
-
-}  // namespace
 
 void UnsyncedFile::write(ByteRange range, std::string_view before) {
     if (range.begin >= range.end) {

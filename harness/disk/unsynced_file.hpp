@@ -29,6 +29,9 @@ inline constexpr std::uint64_t sector_bytes = 512;
             (range.end + sector_bytes - 1) / sector_bytes * sector_bytes};
 }
 
+/// Sorts the ranges, joins those that touch, and drops empty ones.
+[[nodiscard]] std::vector<ByteRange> merged(std::vector<ByteRange> ranges);
+
 struct Extent {
     std::uint64_t offset = 0;
     std::string bytes;

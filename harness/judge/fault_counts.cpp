@@ -52,7 +52,7 @@ void remark_on_retries(const RunRecord& record, Results& results) {
 }
 
 /// The terminal has no table of faults, so an invalid run names the losses that are most likely to
-/// matter: the latest ones before the evidence of a violation.
+/// matter: the latest ones before the evidence of a violation, and after a crash only that node's.
 void remark_on_losses(const RunRecord& record, Results& results) {
     constexpr std::size_t shown_max = 3;
     if (results.verdict != RunVerdict::invalid) {
@@ -77,6 +77,12 @@ void remark_on_losses(const RunRecord& record, Results& results) {
         }
     }
     std::vector<history::FaultRow> rows = history::fault_rows(record.events);
+    if (!record.unplanned_exits.empty()) {
+        const NodeId crashed = record.unplanned_exits.front().node;
+        for (history::FaultRow& row : rows) {
+            std::erase_if(row.lost, [crashed](const auto& loss) { return loss.node != crashed; });
+        }
+    }
     std::erase_if(rows, [until](const auto& row) { return row.lost.empty() || row.begin > until; });
     if (rows.empty()) {
         return;

@@ -93,13 +93,21 @@ void LossReport::add(const std::string& file, const char* kind, std::vector<Byte
     constexpr std::size_t files_max = 16;
     constexpr std::size_t ranges_max = 16;
     constexpr std::size_t name_bytes_max = 200;
-    if (ranges.size() > ranges_max) {
-        ranges[ranges_max - 1].end = ranges.back().end;
-        ranges.resize(ranges_max);
+    history::FileLoss loss{0, history::visible_line(file.substr(0, name_bytes_max)), kind};
+    auto entry = std::ranges::find_if(files, [&loss](const history::FileLoss& each) {
+        return each.file == loss.file && each.kind == loss.kind;
+    });
+    if (entry == files.end()) {
+        if (files.size() >= files_max) {
+            return;
+        }
+        entry = files.insert(entry, std::move(loss));
     }
-    if (files.size() < files_max) {
-        files.push_back(
-            {0, history::visible_line(file.substr(0, name_bytes_max)), kind, std::move(ranges)});
+    ranges.insert(ranges.end(), entry->ranges.begin(), entry->ranges.end());
+    entry->ranges = disk::merged(std::move(ranges));
+    if (entry->ranges.size() > ranges_max) {
+        entry->ranges[ranges_max - 1].end = entry->ranges.back().end;
+        entry->ranges.resize(ranges_max);
     }
 }
 

@@ -46,7 +46,7 @@ void write_at(int file, std::uint64_t offset, std::string_view bytes);
 /// Collects the damage of one fault for the history, within bounds.
 class LossReport {
   public:
-    /// Empty `ranges` are right for changes of names and sizes.
+    /// Joins damage of the same file and kind. Changes of names and sizes have no ranges.
     void add(const std::string& file, const char* kind, std::vector<ByteRange> ranges = {});
 
     void add(const std::string& file, const disk::Rollback& rollback);

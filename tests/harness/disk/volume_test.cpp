@@ -236,6 +236,20 @@ TEST(VolumeLoss, StillHappensAfterThousandsOfFilesWithBoundedDescriptors) {
     EXPECT_EQ(directory.lose_power(bits_that_keep(disk::Survival::none)).at("state"), "1:");
 }
 
+TEST(LossReport, JoinsTheDamageOfOneFileWithinBounds) {
+    LossReport report;
+    for (std::uint64_t i = 0; i < 40; ++i) {
+        report.add("log", "failed-sync", {{10 * i, 10 * i + 5}, {0, 3}});
+        report.add("\x1b" + std::to_string(i), "creation");
+    }
+
+    ASSERT_EQ(report.files.size(), 16U);
+    ASSERT_EQ(report.files[0].ranges.size(), 16U);
+    EXPECT_EQ(report.files[0].ranges.front(), (ByteRange{0, 5}));
+    EXPECT_EQ(report.files[0].ranges.back(), (ByteRange{150, 395}));
+    EXPECT_EQ(report.files[1].file, "\\x1b0");
+}
+
 TEST(Corruption, HitsOnlyBytesInUse) {
     const os::ScratchDirectory scratch("");
     const std::string path = scratch.path() + "/log";
