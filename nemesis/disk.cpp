@@ -128,7 +128,8 @@ class Disk final : public FaultClass {
                 continue;
             }
             if (rotting.empty()) {
-                planned.shape = power_loss;
+                // Reboots add power losses, so errors are the rarer kind there.
+                planned.shape = parameters.reboot_after_errors ? "write-error" : power_loss;
             } else {
                 planned.nodes = {rotting[planned.draw % rotting.size()]};
             }
