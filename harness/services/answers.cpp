@@ -79,17 +79,20 @@ NodeReply reply_in(const Description& service,
         return watch_reply_in(service, request, answer);
     }
     const bool good = is_good(answer);
-    if (const Read* read = returns(service, request)) {
-        if (std::ranges::find(read->none_status, answer.status) != read->none_status.end()) {
-            NodeReply reply;
-            reply.value = history::Value();
-            return reply;
-        }
-        if (good) {
-            return value_in(service, *read, answer.body);
-        }
+    const Read* read = returns(service, request);
+    if (read != nullptr && std::ranges::count(read->none_status, answer.status) > 0) {
+        NodeReply reply;
+        reply.value = history::Value();
+        return reply;
     }
+    // Some services report errors with status 200.
     const std::string body = without_spaces(answer.body);
+    if (auto failure = definite_failure(service, answer.status, body)) {
+        return std::move(*failure);
+    }
+    if (good && read != nullptr) {
+        return value_in(service, *read, answer.body);
+    }
     const auto done = [&] {
         NodeReply reply;
         reply.position = position_in(service, json_in(body));
@@ -108,9 +111,6 @@ NodeReply reply_in(const Description& service,
         reply.status = Status::refused;
         reply.error = "precondition-failed";
         return reply;
-    }
-    if (auto failure = definite_failure(service, answer.status, body)) {
-        return std::move(*failure);
     }
     return doubtful(good ? "unexpected-answer" : "refused-without-proof");
 }

@@ -135,6 +135,10 @@ NodeReply GuardedTransaction::lost() const {
 
 NodeReply GuardedTransaction::heard_last(const HttpAnswer& answer) const {
     const Json json = json_in(answer.body);
+    if (auto failure =
+            definite_failure(service_, answer.status, without_spaces(answer.body), "refused")) {
+        return std::move(*failure);
+    }
     const bool understood = is_good(answer) && json.is_object() && !json.empty();
     if (understood && has_succeeded(json)) {
         const std::optional<State> state = state_in(json);
@@ -145,10 +149,6 @@ NodeReply GuardedTransaction::heard_last(const HttpAnswer& answer) const {
         reply.value = Value(effect_on(*state, true).steps);
         reply.position = position_in(service_, json);
         return reply;
-    }
-    if (auto failure =
-            definite_failure(service_, answer.status, without_spaces(answer.body), "refused")) {
-        return std::move(*failure);
     }
     if (understood) {
         NodeReply reply;

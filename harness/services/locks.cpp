@@ -58,11 +58,11 @@ NodeReply lock_reply_in(const Description& service,
         reply.error = "held-by-another";
         return reply;
     }
-    if (is_good(answer) && (acquires ? locks.held : locks.released).fits(body)) {
-        return acquires ? held_reply(locks, body) : NodeReply{};
-    }
     if (auto failure = definite_failure(service, answer.status, body)) {
         return std::move(*failure);
+    }
+    if (is_good(answer) && (acquires ? locks.held : locks.released).fits(body)) {
+        return acquires ? held_reply(locks, body) : NodeReply{};
     }
     return doubtful(is_good(answer) ? "unexpected-answer" : "refused-without-proof");
 }

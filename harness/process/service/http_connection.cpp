@@ -19,6 +19,12 @@ using boost::system::error_code;
 
 constexpr unsigned http_1_1 = 11;
 constexpr std::uint64_t answer_bytes_max = std::uint64_t{8} << 20U;
+constexpr std::uint32_t http_header_bytes_max = std::uint32_t{1} << 20U;
+
+/// A server may send these before its response, unasked (RFC 9110, section 15.2).
+bool is_interim(unsigned status) {
+    return http::to_status_class(status) == http::status_class::informational;
+}
 
 class Connection final : public HttpConnection, public std::enable_shared_from_this<Connection> {
   public:
@@ -88,6 +94,8 @@ class Connection final : public HttpConnection, public std::enable_shared_from_t
     void read() {
         auto& parser = parser_.emplace();
         parser.body_limit(answer_bytes_max);
+        parser.header_limit(http_header_bytes_max);
+        parser.skip(request_.method() == http::verb::head);
         if (enough_) {
             read_on(parser);
             return;
@@ -102,8 +110,13 @@ class Connection final : public HttpConnection, public std::enable_shared_from_t
                     return;
                 }
                 auto answer = self->parser_->release();
+                if (is_interim(answer.result_int())) {
+                    self->read();
+                    return;
+                }
+                // Bytes behind the response would be taken for the next one.
                 self->end(services::HttpAnswer{answer.result_int(), std::move(answer.body())},
-                          answer.keep_alive());
+                          answer.keep_alive() && self->buffer_.size() == 0);
             });
     }
 
@@ -120,6 +133,8 @@ class Connection final : public HttpConnection, public std::enable_shared_from_t
                 }
                 if (error) {
                     self->end(Lost{});
+                } else if (parser.is_done() && is_interim(parser.get().result_int())) {
+                    self->read();
                 } else if (parser.is_done() ||
                            (parser.is_header_done() && self->enough_(parser.get().body()))) {
                     auto answer = parser.release();

@@ -153,6 +153,45 @@ TEST_F(HttpConnections, LeaveAnAnswerThatDoesNotEndWhenThereIsEnough) {
     EXPECT_FALSE(connection->idle()) << "what still comes is nobody's";
 }
 
+TEST_F(HttpConnections, SkipInterimResponses) {
+    const std::string interim =
+        "HTTP/1.1 100 Continue\r\n\r\nHTTP/1.1 103 Early Hints\r\nLink: </a>\r\n\r\n";
+    const std::string head = "HTTP/1.1 200 OK\r\nContent-Length: 1\r\n\r\n";
+    const auto server = serve({interim + head + "1", head + "2", interim + head + "3"});
+    const auto connection = open(server->endpoint());
+
+    EXPECT_EQ(std::get<services::HttpAnswer>(ask(*connection)).body, "1");
+    EXPECT_EQ(std::get<services::HttpAnswer>(ask(*connection)).body, "2");
+    std::optional<HttpConnection::Outcome> streamed;
+    services::HttpRequest request{"GET", "/changes", ""};
+    request.enough = [](const std::string& body) { return !body.empty(); };
+    connection->ask(request, [&](const auto& heard) { streamed = heard; });
+    ASSERT_TRUE(run_until(io, [&] { return streamed.has_value(); }));
+    EXPECT_EQ(std::get<services::HttpAnswer>(*streamed).body, "3");
+}
+
+TEST_F(HttpConnections, TakeLongHeadersAndNoBodyAfterHead) {
+    const auto server =
+        serve({"HTTP/1.1 200 OK\r\nContent-Length: 5\r\nCookie: " + std::string(20'000, 'c') +
+               "\r\n\r\n"});
+    const auto connection = open(server->endpoint());
+    std::optional<HttpConnection::Outcome> outcome;
+
+    connection->ask({"HEAD", "/health", ""}, [&](const auto& heard) { outcome = heard; });
+
+    ASSERT_TRUE(run_until(io, [&] { return outcome.has_value(); }));
+    EXPECT_EQ(std::get<services::HttpAnswer>(*outcome).status, 200U);
+}
+
+TEST_F(HttpConnections, AreNotReusedAfterAResponseTooMany) {
+    const std::string response = "HTTP/1.1 200 OK\r\nContent-Length: 0\r\n\r\n";
+    const auto server = serve({response + response});
+    const auto connection = open(server->endpoint());
+
+    EXPECT_EQ(std::get<services::HttpAnswer>(ask(*connection)).status, 200U);
+    EXPECT_FALSE(connection->idle());
+}
+
 TEST_F(HttpConnections, TellWhenNothingWasSent) {
     Endpoint nobody;
     {

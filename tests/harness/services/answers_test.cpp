@@ -80,6 +80,29 @@ TEST(ServiceAnswers, OnlyWhatIsCalledDefiniteIs) {
     EXPECT_EQ(reply_in(etcd(), read, {200, "<html>"}).status, Status::unknown);
 }
 
+TEST(ServiceAnswers, AWriteBeyondTheQuotaOfEtcdMayHaveHappened) {
+    EXPECT_EQ(
+        reply_in(etcd(), write, {429, R"({"error": "etcdserver: too many requests"})"}).status,
+        Status::not_leader);
+    EXPECT_EQ(
+        reply_in(etcd(), write, {429, R"({"error": "etcdserver: mvcc: database space exceeded"})"})
+            .status,
+        Status::unknown);
+}
+
+TEST(ServiceAnswers, ARuleAppliesToStatus200ForEveryKindOfRequest) {
+    Description service = etcd();
+    service.definite = {{.text = Pattern(R"("error":"busy")")}};
+    const history::Value pair(history::Value::List{std::int64_t{1}, std::int64_t{2}});
+
+    for (const char* function : {"read", "local-read", "write", "cas", "acquire", "release"}) {
+        const NodeReply reply =
+            reply_in(service, {function, "k", pair}, {200, R"({"error": "busy"})"});
+        EXPECT_EQ(reply.status, Status::not_leader) << function;
+    }
+    EXPECT_EQ(reply_in(service, read, {200, "{}"}).status, Status::ok);
+}
+
 TEST(ServiceAnswers, TheStatusTellsWhoLeads) {
     const StatusQuestion& question = *etcd().status;
     const Observed leader =

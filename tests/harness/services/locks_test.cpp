@@ -46,7 +46,8 @@ TEST(ServiceLocks, AnAcquiredLockComesWithItsToken) {
 
     EXPECT_EQ(reply_in(etcd, acquire, {200, "{}"}).status, Status::unknown);
     EXPECT_EQ(reply_in(etcd, acquire, {500, "{}"}).status, Status::unknown);
-    EXPECT_EQ(reply_in(etcd, acquire, {429, "{}"}).status, Status::not_leader);
+    EXPECT_EQ(reply_in(etcd, acquire, {429, R"({"error":"etcdserver: too many requests"})"}).status,
+              Status::not_leader);
     EXPECT_EQ(reply_in(etcd, release, {200, "{}"}).status, Status::ok);
 }
 
