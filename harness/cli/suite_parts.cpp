@@ -1,9 +1,9 @@
 #include "harness/cli/suite_parts.hpp"
 
+#include <algorithm>
 #include <chrono>
 #include <ctime>
 #include <filesystem>
-#include <fstream>
 #include <system_error>
 
 #include <fmt/chrono.h>
@@ -15,6 +15,7 @@
 #include "harness/experiment/make_plan.hpp"
 #include "harness/experiment/run_directory.hpp"
 #include "harness/failure.hpp"
+#include "harness/os/files.hpp"
 #include "harness/os/own_program.hpp"
 #include "harness/os/tool.hpp"
 #include "harness/remark.hpp"
@@ -76,15 +77,27 @@ std::vector<double> budgets_of(const PartedSuite& suite) {
     return suite::shares(state);
 }
 
-/// "Submitted batch job 12": sbatch says it first, and then waits.
-std::string job_in(const std::string& log) {
-    std::ifstream file(log);
-    std::string line;
-    std::getline(file, line);
-    const std::size_t digits = line.find_first_of("0123456789");
-    return digits == std::string::npos
-               ? ""
-               : line.substr(digits, line.find_first_not_of("0123456789", digits) - digits);
+suite::SlurmOrder order_for(const PartedSuite& suite, const std::string& parts) {
+    constexpr double reporting_s = 300;
+    const std::vector<suite::Cell>& cells = suite.expansion.cells;
+    constexpr double runs_max = 3;  // The default of cell_timeout.
+    double longest_s = 0;
+    for (const suite::Cell& cell : cells) {
+        longest_s = std::max(longest_s, cell.run_s);
+    }
+    const os::ToolResult configuration =
+        os::run_tool({.words = {"scontrol", "show", "config"}, .log = parts + "/scontrol.log"});
+    return {.squall = os::own_program(),
+            .file = fs::absolute(suite.path).lexically_normal().string(),
+            .folder = parts,
+            .seed = suite.file.seed.value_or(experiment::fresh_seed()),
+            .budgets_s = budgets_of(suite),
+            .whole_runs = suite.whole_runs,
+            .flags = suite.flags,
+            .tasks = suite::slurm_tasks(cells.size(),
+                                        configuration.code == 0 ? configuration.output : ""),
+            .overrun_s = std::max(suite.file.cell_timeout_s, runs_max * longest_s) + reporting_s,
+            .processes = std::ranges::count(cells, Tier::processes, &suite::Cell::tier) > 0};
 }
 
 }  // namespace
@@ -105,41 +118,45 @@ int run_on_slurm(const PartedSuite& suite) {
     fs::create_directories(parts);
     store::copy_store(suite.store_path, parts + "/known.db");
     const std::size_t cells = suite.expansion.cells.size();
-    experiment::write_file(
-        parts + "/job.sh",
-        suite::slurm_script({.squall = os::own_program(),
-                             .file = fs::absolute(suite.path).lexically_normal().string(),
-                             .folder = parts,
-                             .seed = suite.file.seed.value_or(experiment::fresh_seed()),
-                             .budgets_s = budgets_of(suite),
-                             .whole_runs = suite.whole_runs,
-                             .flags = suite.flags}));
-    remark("squall: {} cells become a job array of Slurm, {} at once, in {}\n",
+    const suite::SlurmOrder order = order_for(suite, parts);
+    experiment::write_file(parts + "/job.sh", suite::slurm_script(order));
+    remark("squall: {} cells become a Slurm job array of {} tasks, {} at once, in {}\n",
            cells,
+           order.tasks,
            suite.file.jobs,
            directory);
     const std::string log = directory + "/sbatch.log";
+    const std::string errors = directory + "/sbatch-errors.log";
     try {
+        // Only standard output has the job's id, so the errors go to a file of their own.
         const os::ToolResult result =
-            os::run_tool({.words = {"sbatch",
+            os::run_tool({.words = {"sh",
+                                    "-c",
+                                    R"(exec "$@" 2>"$0")",
+                                    errors,
+                                    "sbatch",
+                                    "--parsable",
                                     "--wait",
-                                    fmt::format("--array=1-{}%{}", cells, suite.file.jobs),
+                                    fmt::format("--array=1-{}%{}", order.tasks, suite.file.jobs),
                                     "--job-name=squall-" + suite.file.name,
                                     "--output=" + parts + "/%a.log",
                                     parts + "/job.sh"},
                           .log = log,
                           .limit = std::chrono::hours(24 * 14),
                           .stop_requests = &stop_requests});
-        if (job_in(log).empty()) {
-            throw Failure(fmt::format(
-                "sbatch ended with exit code {}: {}", result.code, result.output.substr(0, 500)));
+        if (suite::slurm_job_in(result.output).empty()) {
+            throw Failure(fmt::format("sbatch ended with exit code {}: {}",
+                                      result.code,
+                                      (os::content_of(errors) + result.output).substr(0, 500)));
         }
     } catch (const os::Interrupted&) {
-        if (const std::string job = job_in(log); !job.empty()) {
-            static_cast<void>(
-                os::run_tool({.words = {"scancel", job}, .log = directory + "/scancel.log"}));
-        }
-        remark("squall: interrupted; the jobs are cancelled\n");
+        const std::string job = suite::slurm_job_in(os::content_of(log));
+        const bool cancelled =
+            !job.empty() &&
+            os::run_tool({.words = {"scancel", job}, .log = directory + "/scancel.log"}).code == 0;
+        remark("squall: interrupted; {}\n",
+               cancelled ? "job " + job + " is cancelled"
+                         : "no job could be cancelled, so check squeue");
         return exit_void;
     }
     std::vector<std::string> folders;

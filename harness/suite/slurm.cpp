@@ -1,6 +1,8 @@
 #include "harness/suite/slurm.hpp"
 
 #include <algorithm>
+#include <charconv>
+#include <cmath>
 #include <iterator>
 
 #include <fmt/format.h>
@@ -12,32 +14,76 @@ namespace squall::harness::suite {
 std::string slurm_script(const SlurmOrder& order) {
     constexpr double least_s = 5;
     std::string budgets;
-    for (const double budget : order.budgets_s) {
-        fmt::format_to(std::back_inserter(budgets), " {:.0f}", std::max(budget, least_s));
+    std::vector<double> task_s(order.tasks);
+    for (std::size_t i = 0; i < order.budgets_s.size(); ++i) {
+        const double budget = std::max(order.budgets_s[i], least_s);
+        fmt::format_to(std::back_inserter(budgets), " {:.0f}", budget);
+        task_s[i % order.tasks] += budget + order.overrun_s;
     }
-    const std::string folder = as_shell_word(order.folder);
     return fmt::format(R"(#!/bin/sh
-# Each task runs one cell of the suite. SQLite needs a local disk, so the store comes home at the end.
-part=$SLURM_ARRAY_TASK_ID
-set --{0}
-shift $((part - 1))
+#SBATCH --time={minutes:.0f}
+#SBATCH --cpus-per-task={cpus}
+# SQLite needs a local disk, so each part's store is copied home at its end, also after SIGTERM.
+set --{budgets}
 scratch=$(mktemp -d) || exit 3
 trap 'rm -rf "$scratch"' EXIT
-[ ! -e {1}/known.db ] || cp {1}/known.db "$scratch/suites.db"
-mkdir -p {1}/"$part"
-code=0
-{2} suite {3} --shard "$part/{4}" --seed {5} --jobs 1 --budget "${{1}}s"{6} \
-  --store "$scratch/suites.db" --out {1}/"$part/suite" || code=$?
-cp "$scratch"/suites.db* {1}/"$part/"
-exit "$code"
+trap 'stopped=yes; kill "$squall" 2>/dev/null' TERM
+stopped= squall= worst=0 part=0
+for budget; do
+  part=$((part + 1))
+  home={folder}/$part
+  [ $(((part - 1) % {tasks} + 1)) -eq "$SLURM_ARRAY_TASK_ID" ] && [ ! -e "$home/done" ] || continue
+  [ -z "$stopped" ] || exit 3
+  rm -rf "$home" "$scratch"/suites.db*
+  mkdir -p "$home"
+  [ ! -e {folder}/known.db ] || cp {folder}/known.db "$scratch/suites.db"
+  {squall} suite {file} --shard "$part/{parts}" --seed {seed} --jobs 1 --budget "${{budget}}s"{flags} \
+    --store "$scratch/suites.db" --out "$home/suite-${{SLURM_RESTART_COUNT:-0}}" &
+  squall=$!
+  # A signal ends the wait early.
+  until wait "$squall"; code=$?; [ "$code" -le 128 ] || ! kill -0 "$squall" 2>/dev/null; do :; done
+  cp "$scratch"/suites.db* "$home/"
+  # A failure is kept even if the part was interrupted, because it may not recur.
+  [ -n "$stopped" ] && [ "$code" -ne 1 ] || touch "$home/done"
+  [ "$code" -le "$worst" ] || worst=$code
+done
+exit "$worst"
 )",
-                       budgets,
-                       folder,
-                       as_shell_word(order.squall),
-                       as_shell_word(order.file),
-                       order.budgets_s.size(),
-                       order.seed,
-                       (order.whole_runs ? " --whole-runs" : "") + order.flags);
+                       fmt::arg("minutes", std::ceil(std::ranges::max(task_s) / 60)),
+                       fmt::arg("cpus", order.processes ? 2 : 1),
+                       fmt::arg("budgets", budgets),
+                       fmt::arg("folder", as_shell_word(order.folder)),
+                       fmt::arg("tasks", order.tasks),
+                       fmt::arg("squall", as_shell_word(order.squall)),
+                       fmt::arg("file", as_shell_word(order.file)),
+                       fmt::arg("parts", order.budgets_s.size()),
+                       fmt::arg("seed", order.seed),
+                       fmt::arg("flags", (order.whole_runs ? " --whole-runs" : "") + order.flags));
+}
+
+std::size_t slurm_tasks(std::size_t cells, std::string_view configuration) {
+    std::size_t size = 1001;  // Slurm's default. The highest index is one less.
+    if (const std::size_t key = configuration.find("MaxArraySize"); key != std::string_view::npos) {
+        configuration.remove_prefix(
+            std::min(configuration.find_first_not_of(" =", key + 12), configuration.size()));
+        std::from_chars(configuration.data(), configuration.data() + configuration.size(), size);
+    }
+    return std::max<std::size_t>(1, std::min(cells, std::max<std::size_t>(size, 1) - 1));
+}
+
+std::string slurm_job_in(std::string_view output) {
+    constexpr std::string_view unparsed = "Submitted batch job ";  // Wrappers may drop --parsable.
+    std::string job;
+    while (!output.empty()) {
+        std::string_view line = output.substr(0, output.find('\n'));
+        output.remove_prefix(std::min(line.size() + 1, output.size()));
+        line.remove_prefix(line.starts_with(unparsed) ? unparsed.size() : 0);
+        line = line.substr(0, line.find(';'));  // The cluster's name may follow.
+        if (!line.empty() && line.find_first_not_of("0123456789") == std::string_view::npos) {
+            job = line;
+        }
+    }
+    return job;
 }
 
 }  // namespace squall::harness::suite

@@ -1,9 +1,10 @@
-// How a suite becomes a job array of Slurm: each cell is a task, which runs its part of the suite
-// with a store of its own on a local disk, and brings it home. Pure.
+// How a suite becomes a job array of Slurm. Each cell is a part of the suite, with a store of its
+// own on a local disk that is copied home. A task runs one or more parts in turn. Pure.
 #pragma once
 
 #include <cstdint>
 #include <string>
+#include <string_view>
 #include <vector>
 
 namespace squall::harness::suite {
@@ -16,9 +17,19 @@ struct SlurmOrder {
     std::vector<double> budgets_s;  ///< One for each cell.
     bool whole_runs = false;
     std::string flags = {};  ///< More shell words, each after a space.
+    std::size_t tasks = 1;   ///< Task i runs the parts i, i + tasks, ...
+    double overrun_s = 0;    ///< The most by which a cell can exceed its budget.
+    bool processes = false;  ///< Some cell runs real processes.
 };
 
-/// For sbatch.
+/// For sbatch. A task that is requeued repeats only its unfinished parts.
 [[nodiscard]] std::string slurm_script(const SlurmOrder& order);
+
+/// Returns the size of the array, given the output of `scontrol show config`, which may be empty.
+[[nodiscard]] std::size_t slurm_tasks(std::size_t cells, std::string_view configuration);
+
+/// Returns the job's id in the standard output of `sbatch --parsable`, or an empty string. Sites
+/// add notices, which may contain numbers.
+[[nodiscard]] std::string slurm_job_in(std::string_view output);
 
 }  // namespace squall::harness::suite

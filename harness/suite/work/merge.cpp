@@ -112,7 +112,7 @@ bool is_part_of(const std::string& suite, std::string_view name) {
 }
 
 /// A machine whose part did not run this time may still have the one of an earlier night, which is
-/// in the store already. Where that is true of all, somebody merges them again.
+/// in the store already.
 void leave_out_earlier_nights(store::ResultsStore& store,
                               const std::string& suite,
                               std::map<std::string, Part>& parts) {
@@ -129,7 +129,10 @@ void leave_out_earlier_nights(store::ResultsStore& store,
         });
     };
     if (std::ranges::all_of(parts, is_old)) {
-        return;
+        throw Failure(
+            "every part was merged into this store before, so none has run since; check the jobs "
+            "of "
+            "the parts, or name another --store to merge them again");
     }
     std::erase_if(parts, [&](const auto& part) {
         const bool old = is_old(part);

@@ -19,7 +19,8 @@ struct MergeOrder {
 };
 
 /// The last one of each part counts. Cells of parts that are missing are not run. Returns the
-/// suite, which is finished but for its verdict. Throws UsageError when there is no part.
+/// suite, which is finished but for its verdict. Throws UsageError when there is no part, and
+/// Failure when the store has all of them already.
 [[nodiscard]] store::RowId merge_shards(store::ResultsStore& store, const MergeOrder& order);
 
 }  // namespace squall::harness::suite::work

@@ -50,5 +50,28 @@ TEST(Slurm, QuotesWhatItRuns) {
     EXPECT_NE(script.find("--shard \"$part/2\" --seed 7 "), std::string::npos) << script;
 }
 
+TEST(Slurm, AsksForTheTimeOfItsLongestTask) {
+    const std::string script = slurm_script(
+        {.budgets_s = {600, 900, 1200}, .tasks = 2, .overrun_s = 61, .processes = true});
+
+    EXPECT_NE(script.find("#SBATCH --time=33\n#SBATCH --cpus-per-task=2\n"), std::string::npos)
+        << script;
+}
+
+TEST(Slurm, KeepsTheArrayWithinTheLimit) {
+    EXPECT_EQ(slurm_tasks(1103, ""), 1000U);
+    EXPECT_EQ(slurm_tasks(7, ""), 7U);
+    EXPECT_EQ(slurm_tasks(1103, "MaxArraySize            = 50\nMaxJobCount = 9\n"), 49U);
+    EXPECT_EQ(slurm_tasks(1103, "MaxArraySize = 100000\n"), 1103U);
+    EXPECT_EQ(slurm_tasks(1103, "MaxArraySize"), 1000U);
+}
+
+TEST(Slurm, FindsTheJobAmongNotices) {
+    EXPECT_EQ(slurm_job_in("2 partitions are down until 14:00\n4711;cluster\nquota: 80 %\n"),
+              "4711");
+    EXPECT_EQ(slurm_job_in("Submitted batch job 12\n"), "12");
+    EXPECT_EQ(slurm_job_in("error 17: no account\n"), "");
+}
+
 }  // namespace
 }  // namespace squall::harness::suite

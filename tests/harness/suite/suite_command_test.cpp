@@ -391,6 +391,10 @@ TEST_F(SuiteCommand, PartsComeToWhatTheWholeComesTo) {
         << half.output;
     expect_usage_error(squall("suite merge ./night.toml merged"), "merged", "suites.db");
 
+    // A night in which no part runs has no verdict.
+    expect_refused(
+        3, squall("suite merge ./night.toml m1 brought --out none"), "none has run since");
+
     // The next night, one of the machines fails.
     static_cast<void>(squall("suite ./night.toml --shard 1/2 --store m1/suites.db --out m1/again"));
     const Outcome next = squall("suite merge ./night.toml m1 brought --out next");
@@ -417,6 +421,30 @@ TEST_F(SuiteCommand, BecomesAJobArray) {
     EXPECT_EQ(summary("night").at("cells").size(), 2U);
     for (const auto& cell : summary("night").at("cells")) {
         EXPECT_EQ(cell.at("verdict"), "invalid") << read("sbatch.1");
+    }
+}
+
+TEST_F(SuiteCommand, ARequeuedTaskRepeatsOnlyItsUnfinishedCells) {
+    write_suite("night", "", good);
+    write("scontrol", "#!/bin/sh\necho 'MaxArraySize = 2'\n");
+    // The first start is cut off after its second cell has written files.
+    write("sbatch",
+          "#!/bin/sh\necho 'notice 17' >&2; echo 5; echo \"$@\" >$0.words\nfor script; do :; done\n"
+          "export SLURM_ARRAY_TASK_ID=1\nsh \"$script\"; parts=$(dirname \"$script\")\n"
+          "rm \"$parts/2/done\" \"$parts\"/2/suites.db*\nSLURM_RESTART_COUNT=1 sh \"$script\"\n"
+          "(cd \"$parts\" && echo */suite-*) >$0.starts\n");
+    for (const char* name : {"/sbatch", "/scontrol"}) {
+        fs::permissions(directory_ + name, fs::perms::owner_all);
+    }
+
+    const Outcome outcome = squall("suite ./night.toml --executor slurm --out out-night",
+                                   "env PATH=" + directory_ + ":$PATH");
+
+    EXPECT_EQ(outcome.code, 0) << outcome.output;
+    EXPECT_NE(read("sbatch.words").find("--array=1-1%"), std::string::npos);
+    EXPECT_EQ(read("sbatch.starts"), "1/suite-0 2/suite-1\n");
+    for (const auto& cell : summary("night").at("cells")) {
+        EXPECT_EQ(cell.at("verdict"), "valid");
     }
 }
 
