@@ -30,7 +30,7 @@ bool is_stale(const mntent& entry) {
     struct statfs status {};
 
     return server > 0 && ::kill(server, 0) != 0 && errno == ESRCH &&
-           ::statfs(entry.mnt_dir, &status) != 0 && errno == ENOTCONN;
+           ::statfs(entry.mnt_dir, &status) != 0 && (errno == ENOTCONN || errno == ECONNABORTED);
 }
 
 void unmount_lazily(std::string directory) {

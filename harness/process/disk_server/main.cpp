@@ -9,6 +9,7 @@
 #include <fcntl.h>
 #include <filesystem>
 #include <string>
+#include <sys/prctl.h>
 #include <sys/resource.h>
 #include <sys/stat.h>
 #include <unistd.h>
@@ -40,6 +41,8 @@ void prepare_process(bool private_mounts) {
 
 /// In a private namespace any directory can be covered, so nothing is created that could be left.
 void probe(bool private_mounts) {
+    // The probe may run before Squall has a reaper, so it outlives a killed Squall to clean up.
+    ::prctl(PR_SET_PDEATHSIG, 0);
     std::string directory = "/tmp";
     if (!private_mounts) {
         directory = std::filesystem::temp_directory_path() / "squall-XXXXXX";

@@ -289,6 +289,21 @@ class Leftovers(AsUser):
         except OSError:
             return False
 
+    def test_sigkill_during_the_trial_mount_leaves_nothing(self):
+        command = self.command_of_user()
+        flags = ["run", "--seed", "1", "--out", "run"]
+        temporary = self.directory / "tmp"
+        temporary.mkdir()
+        temporary.chmod(0o777)
+        with subprocess.Popen([*command, *flags], cwd=self.directory, stderr=subprocess.DEVNULL,
+                              env=os.environ | {"SQUALL_FUSE": "fusermount", "TMPDIR": str(temporary)}) as squall:
+            while squall.poll() is None and "fuse.squall" not in self.mounts.read_text():
+                pass
+            squall.send_signal(signal.SIGKILL)
+
+        self.assertTrue(eventually(lambda: "fuse.squall" not in self.mounts.read_text()))
+        self.assertTrue(eventually(lambda: not any(temporary.iterdir())))
+
     def test_sigkill_leaves_no_mount_and_no_process(self):
         as_user = self.command_of_user()
         ways = [([SQUALL], ""), (as_user, ""), (as_user, "fusermount")]
@@ -298,7 +313,7 @@ class Leftovers(AsUser):
             landmark, latest = landmarks[moment % len(landmarks)]
             running = self.kill_at(*ways[moment % len(ways)], landmark, draws.uniform(0, latest))
             if landmark:
-                self.assertEqual(running.count("squall-disk"), 3, running)
+                self.assertGreaterEqual(running.count("squall-disk"), 3, running)
 
 
 class Mutants(unittest.TestCase):
