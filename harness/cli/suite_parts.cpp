@@ -100,6 +100,49 @@ suite::SlurmOrder order_for(const PartedSuite& suite, const std::string& parts) 
             .processes = std::ranges::count(cells, Tier::processes, &suite::Cell::tier) > 0};
 }
 
+/// Returns false if the user interrupted the wait.
+bool submit_and_wait(const PartedSuite& suite,
+                     const std::string& directory,
+                     std::size_t tasks,
+                     const std::atomic<int>& stop_requests) {
+    const std::string parts = directory + "/parts";
+    const std::string log = directory + "/sbatch.log";
+    const std::string errors = directory + "/sbatch-errors.log";
+    try {
+        // Only standard output has the job's id, so the errors go to a file of their own.
+        const os::ToolResult result =
+            os::run_tool({.words = {"sh",
+                                    "-c",
+                                    R"(exec "$@" 2>"$0")",
+                                    errors,
+                                    "sbatch",
+                                    "--parsable",
+                                    "--wait",
+                                    fmt::format("--array=1-{}%{}", tasks, suite.file.jobs),
+                                    "--job-name=squall-" + suite.file.name,
+                                    "--output=" + parts + "/%a.log",
+                                    parts + "/job.sh"},
+                          .log = log,
+                          .limit = std::chrono::hours(24 * 14),
+                          .stop_requests = &stop_requests});
+        if (suite::slurm_job_in(result.output).empty()) {
+            throw Failure(fmt::format("sbatch ended with exit code {}: {}",
+                                      result.code,
+                                      (os::content_of(errors) + result.output).substr(0, 500)));
+        }
+    } catch (const os::Interrupted&) {
+        const std::string job = suite::slurm_job_in(os::content_of(log));
+        const bool cancelled =
+            !job.empty() &&
+            os::run_tool({.words = {"scancel", job}, .log = directory + "/scancel.log"}).code == 0;
+        remark("squall: interrupted; {}\n",
+               cancelled ? "job " + job + " is cancelled"
+                         : "no job could be cancelled, so check squeue");
+        return false;
+    }
+    return true;
+}
+
 }  // namespace
 
 int merge_parts(const PartedSuite& suite, const std::vector<std::string>& folders) {
@@ -125,38 +168,7 @@ int run_on_slurm(const PartedSuite& suite) {
            order.tasks,
            suite.file.jobs,
            directory);
-    const std::string log = directory + "/sbatch.log";
-    const std::string errors = directory + "/sbatch-errors.log";
-    try {
-        // Only standard output has the job's id, so the errors go to a file of their own.
-        const os::ToolResult result =
-            os::run_tool({.words = {"sh",
-                                    "-c",
-                                    R"(exec "$@" 2>"$0")",
-                                    errors,
-                                    "sbatch",
-                                    "--parsable",
-                                    "--wait",
-                                    fmt::format("--array=1-{}%{}", order.tasks, suite.file.jobs),
-                                    "--job-name=squall-" + suite.file.name,
-                                    "--output=" + parts + "/%a.log",
-                                    parts + "/job.sh"},
-                          .log = log,
-                          .limit = std::chrono::hours(24 * 14),
-                          .stop_requests = &stop_requests});
-        if (suite::slurm_job_in(result.output).empty()) {
-            throw Failure(fmt::format("sbatch ended with exit code {}: {}",
-                                      result.code,
-                                      (os::content_of(errors) + result.output).substr(0, 500)));
-        }
-    } catch (const os::Interrupted&) {
-        const std::string job = suite::slurm_job_in(os::content_of(log));
-        const bool cancelled =
-            !job.empty() &&
-            os::run_tool({.words = {"scancel", job}, .log = directory + "/scancel.log"}).code == 0;
-        remark("squall: interrupted; {}\n",
-               cancelled ? "job " + job + " is cancelled"
-                         : "no job could be cancelled, so check squeue");
+    if (!submit_and_wait(suite, directory, order.tasks, stop_requests)) {
         return exit_void;
     }
     std::vector<std::string> folders;

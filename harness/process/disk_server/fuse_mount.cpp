@@ -7,6 +7,7 @@
 #include <stdexcept>
 #include <sys/mount.h>
 #include <unistd.h>
+#include <utility>
 
 #include "harness/os/stale_mounts.hpp"
 #include "harness/process/volume/file_io.hpp"
@@ -64,7 +65,7 @@ FuseMount::FuseMount(const std::string& directory,
 FuseMount::~FuseMount() {
     fuse_session_unmount(session_);
     fuse_session_destroy(session_);
-    std::free(buffer_.mem);
+    std::free(std::exchange(buffer_.mem, nullptr));
 }
 
 void FuseMount::serve() {
