@@ -29,14 +29,30 @@ outputs:
 runs:
   using: composite
   steps:
+    # Ubuntu 24.04 forbids user namespaces, without which services get no network faults. A self-hosted machine keeps its
+    # settings.
+    - if: runner.environment == 'github-hosted'
+      shell: bash
+      run: |
+        setting=kernel.apparmor_restrict_unprivileged_userns
+        if [ "$(sysctl -n "$setting" 2>/dev/null)" = 1 ]; then
+          sudo -n sysctl -q -w "$setting=0" || echo "::warning title=squall::user namespaces stay restricted, so services get no network faults"
+        fi
+    - id: earlier
+      shell: bash
+      run: echo "prefix=${GITHUB_RUN_ID:0:1}" >>"$GITHUB_OUTPUT"
     - uses: actions/cache/restore@v4
       with:
         path: |
           ~/.cache/ccache
           runs/suites.db
           runs/suites.db-wal
-        key: ${{ inputs.name }}-${{ github.run_id }}-${{ github.run_attempt }}
-        restore-keys: ${{ inputs.name }}-
+        key: ${{ inputs.name }}:${{ github.run_id }}-${{ github.run_attempt }}
+        # An artifact's name has no colon, so no other name has this prefix. The second key finds a cache that an earlier
+        # release saved, whose run id followed a hyphen.
+        restore-keys: |
+          ${{ inputs.name }}:
+          ${{ inputs.name }}-${{ steps.earlier.outputs.prefix }}
     # Unknown (2) is a warning, which the script prints; invalid (1) and void (3) fail.
     - shell: bash
       env:
@@ -45,7 +61,9 @@ runs:
         PARTS: ${{ inputs.parts }}
         SQUALL_NIGHTS: ${{ github.workspace }}
       run: |
-        mapfile -t arguments < <(xargs -r -n1 printf '%s\n' <<<"$WORDS")
+        words=$(xargs -r -n1 printf '%s\n' <<<"$WORDS") || { echo "::error title=squall::arguments: a quote is not closed"; exit 64; }
+        arguments=()
+        [ -z "$words" ] || mapfile -t arguments <<<"$words"
         if [ -z "$PARTS" ]; then
           "$GITHUB_ACTION_PATH/scripts/nightly" "$SUITE" "${arguments[@]}" || [ $? -eq 2 ]
         else
@@ -69,7 +87,7 @@ runs:
           ~/.cache/ccache
           runs/suites.db
           runs/suites.db-wal
-        key: ${{ inputs.name }}-${{ github.run_id }}-${{ github.run_attempt }}
+        key: ${{ inputs.name }}:${{ github.run_id }}-${{ github.run_attempt }}
     - if: always()
       id: upload
       uses: actions/upload-artifact@v4

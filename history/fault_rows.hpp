@@ -28,6 +28,11 @@ struct FaultRow {
     [[nodiscard]] bool cuts_power() const {
         return name == "power" || detail.starts_with("power off");
     }
+
+    /// Whether the nodes' processes ended.
+    [[nodiscard]] bool takes_down() const {
+        return name == "kill" || name == "restart" || name == "upgrade" || cuts_power();
+    }
 };
 
 /// In the order of their beginnings.

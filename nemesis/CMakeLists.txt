@@ -19,9 +19,11 @@ squall_library(
           ramp.cpp
           registry.cpp
           replacement.cpp
+          restart.cpp
           targets.cpp
           timetable.cpp
           topology.cpp
           transfer.cpp
+          user_fault.cpp
   DEPS squall_history
   THIRD_PARTY fmt::fmt)

@@ -64,6 +64,10 @@ void ActiveFaults::end(FaultId id) {
 }
 
 bool ActiveFaults::down(NodeId node) const {
+    return killed(node) || any_holds<RestartFault>(active_, node);
+}
+
+bool ActiveFaults::killed(NodeId node) const {
     return any_holds<KillFault>(active_, node) || any_holds<PowerFault>(active_, node);
 }
 

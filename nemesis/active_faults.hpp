@@ -20,6 +20,8 @@ class ActiveFaults {
     void end(FaultId id);
 
     [[nodiscard]] bool down(NodeId node) const;
+    /// Returns whether the node is down by another fault than a graceful restart.
+    [[nodiscard]] bool killed(NodeId node) const;
     [[nodiscard]] bool paused(NodeId node) const;
 
     /// The combined rule; the default rule when nothing is active on the link.

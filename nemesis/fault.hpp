@@ -154,8 +154,33 @@ struct MemberFault {
     friend bool operator==(const MemberFault&, const MemberFault&) = default;
 };
 
-using Action =
-    std::variant<LinkFault, KillFault, PauseFault, ClockFault, DiskFault, PowerFault, MemberFault>;
+/// The program that a node runs after a restart.
+enum class NodeVersion : std::uint8_t { unchanged, current, previous };
+
+/// A graceful stop now; started again when healed. The change of version is permanent.
+struct RestartFault {
+    std::vector<NodeId> nodes;
+    NodeVersion version = NodeVersion::unchanged;
+    friend bool operator==(const RestartFault&, const RestartFault&) = default;
+};
+
+/// Runs the `inject` hook of a service's [fault.NAME] for each node, and its `heal` hook when
+/// healed.
+struct HookFault {
+    std::vector<NodeId> nodes;
+    std::string name;
+    friend bool operator==(const HookFault&, const HookFault&) = default;
+};
+
+using Action = std::variant<LinkFault,
+                            KillFault,
+                            PauseFault,
+                            ClockFault,
+                            DiskFault,
+                            PowerFault,
+                            MemberFault,
+                            RestartFault,
+                            HookFault>;
 
 /// A fault with everything decided: what a cluster is asked to inject.
 struct Fault {

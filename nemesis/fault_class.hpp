@@ -12,6 +12,9 @@
 
 namespace squall::nemesis {
 
+/// How many nodes a rolling upgrade moves back: none, all, or a minority that it upgraded first.
+enum class Rollback : std::uint8_t { none, full, partial };
+
 struct ScheduleParameters {
     std::uint64_t seed = 0;
     std::uint32_t nodes = 5;
@@ -32,9 +35,10 @@ struct ScheduleParameters {
     bool episode = false;
     /// Whether class `disk` ends most periods of errors with a power loss of the same nodes.
     bool reboot_after_errors = false;
+    Rollback rollback = Rollback::none;
 };
 
-enum class Needs : std::uint8_t { links, processes, clocks, disks, members };
+enum class Needs : std::uint8_t { links, processes, clocks, disks, members, restarts, hooks };
 
 /// "links", "processes", ...
 [[nodiscard]] constexpr const char* to_string(Needs needs) {
@@ -49,6 +53,10 @@ enum class Needs : std::uint8_t { links, processes, clocks, disks, members };
             return "disks";
         case Needs::members:
             return "members";
+        case Needs::restarts:
+            return "real processes";
+        case Needs::hooks:
+            return "hooks";
     }
     return "";
 }
@@ -80,6 +88,7 @@ class FaultClass {
 
 [[nodiscard]] std::span<const FaultClass* const> fault_classes();
 
+/// Also returns a class that resolves the entries of any user-defined fault (user_fault.hpp).
 [[nodiscard]] const FaultClass* find_fault_class(std::string_view name);
 
 /// The schedules of several classes merged by time, with unique ids.

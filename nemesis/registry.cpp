@@ -3,6 +3,7 @@
 #include <array>
 
 #include "nemesis/fault_class.hpp"
+#include "nemesis/user_fault.hpp"
 
 namespace squall::nemesis {
 
@@ -18,7 +19,9 @@ const FaultClass& partition_class();
 const FaultClass& pause_class();
 const FaultClass& power_class();
 const FaultClass& ramp_class();
+const FaultClass& restart_class();
 const FaultClass& transfer_class();
+const FaultClass& upgrade_class();
 
 std::span<const FaultClass* const> fault_classes() {
     static const std::array classes{
@@ -35,11 +38,17 @@ std::span<const FaultClass* const> fault_classes() {
         &power_class(),
         &operator_class(),
         &corrupt_class(),
+        &restart_class(),
+        &upgrade_class(),
     };
     return classes;
 }
 
 const FaultClass* find_fault_class(std::string_view name) {
+    if (name.starts_with(user_prefix)) {
+        static const UserFault any({.name = std::string(user_prefix)});
+        return &any;
+    }
     const auto classes = fault_classes();
     const auto found = std::find_if(classes.begin(), classes.end(), [name](const auto* candidate) {
         return candidate->name() == name;

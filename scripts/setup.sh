@@ -63,11 +63,14 @@ ready_to_build() {
   if [ ! -f "$squall_root/build/release/$npm_status" ] && [ ! -f "$squall_root/harness/report/web/web_bundle.cpp" ]; then
     install_missing nodejs npm || true
   fi
-  # Only disk faults need libfuse3, so its installation is also tried once.
-  if [ ! -f "$squall_root/build/libfuse3.tried" ]; then
-    install_missing libfuse3-dev || true
-    mkdir -p "$squall_root/build" && touch "$squall_root/build/libfuse3.tried"
-  fi
+  # Only disk faults need libfuse3 and only HTTPS needs libssl, so their installation is also tried once.
+  local library
+  for library in libfuse3 libssl; do
+    if [ ! -f "$squall_root/build/$library.tried" ]; then
+      install_missing "$library-dev" || true
+      mkdir -p "$squall_root/build" && touch "$squall_root/build/$library.tried"
+    fi
+  done
 }
 
 # may_build: whether this user can write what a build writes.

@@ -95,6 +95,15 @@ Trial Simulator::run(const Plan& plan, const TrialOptions& options) {
     return trial;
 }
 
+Plan NodeProgram::applied_to(Plan plan) const {
+    plan.program = program.empty() ? plan.program : program;
+    if (!service.empty()) {
+        plan.service = service;
+        plan.service_file = service_file;
+    }
+    return plan;
+}
+
 Trial Processes::run(const Plan& plan, const TrialOptions& options) {
     os::ScratchDirectory scratch;
     std::string directory = options.directory;
@@ -103,8 +112,7 @@ Trial Processes::run(const Plan& plan, const TrialOptions& options) {
         // A subdirectory has ordinary permissions, which it keeps when it is moved.
         directory = experiment::make_output_directory("", scratch.path() + "/run");
     }
-    Plan own = plan;
-    own.program = nodes_.program.empty() ? plan.program : nodes_.program;
+    const Plan own = nodes_.applied_to(plan);
     experiment::ProcessRunOptions process = options.process;
     process.node_binary = nodes_.node_binary;
     experiment::ProcessRun done = experiment::run_on_processes(own, directory, process);

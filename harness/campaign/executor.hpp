@@ -107,6 +107,11 @@ inline constexpr checker::Budget short_run_budget{.steps = 5'000'000,
 struct NodeProgram {
     std::string node_binary = {};           ///< Replaces raft-node.
     std::vector<std::string> program = {};  ///< Replaces Plan::program.
+    std::string service = {};               ///< Replaces Plan::service, with the next member.
+    std::string service_file = {};
+
+    /// Returns the plan with these replacements.
+    [[nodiscard]] Plan applied_to(Plan plan) const;
 };
 
 /// Real processes. The caller must run under a reaper.

@@ -99,6 +99,7 @@ const char* doing(Search::Stage stage) {
 experiment::Fingerprint fingerprint_of(const ShrinkTask& task) {
     experiment::Fingerprint fingerprint;
     fingerprint.add_command(task.executor.command(task.run.observed.plan));
+    fingerprint.add_program(task.run.observed.plan);
     return fingerprint;
 }
 

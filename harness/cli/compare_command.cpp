@@ -33,6 +33,7 @@
 #include "harness/os/reaper.hpp"
 #include "harness/os/tool.hpp"
 #include "harness/remark.hpp"
+#include "harness/shell_word.hpp"
 #include "harness/tier.hpp"
 
 namespace squall::harness::cli {
@@ -73,8 +74,8 @@ void name_replays(const compare::work::CompareOptions& options,
                 compare::work::compare_command_line(fixed(pair, session), session.found.seed);
         }
         again.pair.clear();
-        again.plan.given.clear();
-        again.tier = real && !options.commands() ? "process" : "both";
+        std::erase_if(again.plan.given, [](const auto& flag) { return flag.first != "--set"; });
+        again.tier = real && options.own_revisions() ? "process" : "both";
         // What was really injected, where that and the plan are two things.
         const bool as_injected = real && failure.shrunk.empty();
         again.plan_file = directory + (as_injected ? "/realised.json" : "/plan.json");
@@ -101,11 +102,17 @@ bool nothing_to_compare(compare::work::CompareSession& session) {
 }
 
 /// Whoever builds again while it is compared replaces a side.
-experiment::Fingerprint fingerprint_of(const compare::work::CompareOptions& options) {
+experiment::Fingerprint fingerprint_of(const compare::work::CompareOptions& options,
+                                       const compare::work::ComparedSides& sides) {
     experiment::Fingerprint judged;
-    if (options.commands()) {
-        judged.add_command(compare::work::split_command("--base-cmd", options.base_command));
-        judged.add_command(compare::work::split_command("--patch-cmd", options.patch_command));
+    for (const std::string& command : {options.base_command, options.patch_command}) {
+        if (!command.empty()) {
+            judged.add_command(split_command("", command));
+        }
+    }
+    if (sides.like) {
+        judged.add_program(sides.real_base.applied_to(*sides.like));
+        judged.add_program(sides.real_patch.applied_to(*sides.like));
     }
     return judged;
 }
@@ -121,23 +128,36 @@ std::string cut_short(const compare::work::CompareSession& session, const std::s
                            : "a program under comparison changed during the comparison: " + changed;
 }
 
+/// Shrinking ends with runs of both sides that its budget does not include.
+Duration shrink_time(const compare::work::CompareOptions& options,
+                     const compare::work::CompareSession& session) {
+    const Duration asked = experiment::read_budget("--shrink-budget", options.shrink_budget);
+    if (options.shrink_budget_given || session.run_time == Duration{}) {
+        return asked;
+    }
+    const Duration left =
+        history::from_seconds(session.found.budget_seconds - session.found.compare_seconds) -
+        2 * session.run_time;
+    return left < session.run_time ? Duration{} : std::min(asked, left);
+}
+
 int compare_sides(const compare::work::CompareOptions& options,
                   compare::work::CompareSession& session) {
     const Clock::time_point begun = Clock::now();
     std::optional<compare::work::CompareScratch> scratch;
-    compare::work::ComparedSides sides;
-    if (options.commands()) {
-        sides = compare::work::named_sides(options, session);
-    } else {
+    if (!options.commands()) {
         scratch.emplace(compare::work::compare_cache_directory());
-        sides = compare::work::build_sides(options, scratch->path(), session);
     }
+    const std::string place = scratch ? scratch->path() : "";
+    const compare::work::ComparedSides sides =
+        options.own_revisions() ? compare::work::build_sides(options, place, session)
+                                : compare::work::user_sides(options, place, session);
     session.found.build_seconds = experiment::seconds_since(begun);
     session.found.command =
         compare::work::compare_command_line(fixed(options, session), session.found.seed);
     if (!nothing_to_compare(session)) {
         remark("squall: comparing for {}\n", options.budget);
-        const experiment::Fingerprint judged = fingerprint_of(options);
+        const experiment::Fingerprint judged = fingerprint_of(options, sides);
         compare::work::run_course(options, session, sides);
         session.found.interrupted |= session.stop_requests > 0;
         session.found.compare_seconds = experiment::seconds_since(session.begun);
@@ -148,10 +168,9 @@ int compare_sides(const compare::work::CompareOptions& options,
                 "protocol, add --system maelstrom");
         }
         session.found.decision = session.found.decider.decision(
-            cut_short(session, fingerprint_of(options).change_since(judged.text())));
+            cut_short(session, fingerprint_of(options, sides).change_since(judged.text())));
         if (options.plan_file.empty() && options.pair.empty()) {
-            compare::work::shrink_failures(
-                session, sides, experiment::read_budget("--shrink-budget", options.shrink_budget));
+            compare::work::shrink_failures(session, sides, shrink_time(options, session));
         }
     }
     name_replays(options, session);
@@ -165,12 +184,12 @@ int run(compare::work::CompareOptions options) {
         const Plan like = experiment::read_plan(options.plan.like_file);
         options.system = like.service.empty() ? like.system : like.service_file;
     }
+    if (!options.plan.program.program.empty() && options.system == "raft-node") {
+        options.system = "maelstrom";
+    }
     compare::work::check_compare_options(options);
     std::optional<std::vector<std::string>> fault_classes = compare::work::chosen_faults(options);
-    if (options.described() && options.plan_file.empty()) {
-        // Wrong flags are reported before anything is built.
-        static_cast<void>(experiment::make_plan(compare::work::plan_options(options), 0));
-    }
+    experiment::check_ranges(options.plan);
     const std::atomic<int>& stop_requests = watch_stop_signals();
     os::live_under_a_reaper();
     std::string directory = new_directory(options.out);

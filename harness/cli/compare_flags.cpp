@@ -12,15 +12,32 @@ void add_compare_options(CLI::App& command, compare::work::CompareOptions& optio
     command.add_option("--patch",
                        options.patch,
                        "Git revision with the patch, or a patch file from git diff or git "
-                       "format-patch; only changes to raft/ are used");
+                       "format-patch; of Squall itself, only changes to raft/ are used");
+    command.add_option("--build",
+                       options.build,
+                       "With revisions and --system or --bin: the shell command that builds your "
+                       "program in the root of a checkout");
     command.add_option("--base-cmd",
                        options.base_command,
                        "Instead of a revision: the command that starts a node, with its arguments");
     command.add_option("--patch-cmd", options.patch_command, "The same, with the patch");
     command
+        .add_option("--base-set",
+                    options.base_settings,
+                    "A setting of the service without the patch: NAME=VALUE")
+        ->allow_extra_args(false);
+    command.add_option("--patch-set", options.patch_settings, "The same, with the patch")
+        ->allow_extra_args(false);
+    command.add_option("--bin",
+                       options.plan.program.program,
+                       "Your own Maelstrom program, as both revisions build it");
+    command.add_option("arguments",
+                       options.plan.program.arguments,
+                       "After --: arguments for the program given with --bin");
+    command
         .add_option("--system",
                     options.system,
-                    "What the two commands start: raft-node, maelstrom, or the file that describes "
+                    "What both sides run: raft-node, maelstrom, or the file that describes "
                     "a service")
         ->capture_default_str();
     command
@@ -45,11 +62,19 @@ void add_compare_options(CLI::App& command, compare::work::CompareOptions& optio
                     options.alpha,
                     "Highest probability of wrongly reporting that one side fails more often")
         ->capture_default_str();
-    command.add_option("--shrink-budget", options.shrink_budget, "Time for shrinking new failures")
+    command
+        .add_option("--shrink-budget",
+                    options.shrink_budget,
+                    "Time for shrinking new failures; for your own system, the default also stays "
+                    "within --budget")
+        ->each([&options](const std::string&) { options.shrink_budget_given = true; })
         ->capture_default_str();
     command
-        .add_option(
-            "--jobs", options.jobs, "Number of compilers, and of simulated pairs, in parallel")
+        .add_option("--jobs",
+                    options.jobs,
+                    "Number of compilers, and of simulated pairs, in parallel; for your own "
+                    "system, the most clusters (default: by the CPU load)")
+        ->each([&options](const std::string&) { options.jobs_given = true; })
         ->capture_default_str();
     command.add_option("--plan",
                        options.plan_file,

@@ -111,6 +111,20 @@ void add_fault_timing(CLI::App& command, experiment::PlanOptions& options) {
     added.record_in(options);
 }
 
+void add_upgrade_options(CLI::App& command, experiment::PlanOptions& options) {
+    command.add_option(
+        "--upgrade-from",
+        options.upgrade_from,
+        "Add a rolling upgrade: nodes start with this command, and are restarted one "
+        "by one with the usual one. A single word replaces only the program");
+    command
+        .add_option("--rollback",
+                    options.rollback,
+                    "After the upgrade, move the nodes back: full, or partial (only a minority is "
+                    "upgraded first)")
+        ->check(CLI::IsMember({"none", "full", "partial"}));
+}
+
 CLI::Option* add_like(CLI::App& command, experiment::PlanOptions& options) {
     return command.add_option("--like",
                               options.like_file,
@@ -193,6 +207,7 @@ void add_plan_options(CLI::App& command, experiment::PlanOptions& options, Tier 
     if (tier == Tier::processes) {
         add_program_options(command, options.program);
         add_system_options(command, options);
+        add_upgrade_options(command, options);
     }
     added.exclude(
         command.add_flag(

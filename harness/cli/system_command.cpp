@@ -11,6 +11,7 @@
 #include <CLI/CLI.hpp>
 #include <fmt/format.h>
 
+#include "checker/coverage.hpp"
 #include "harness/campaign/executor.hpp"
 #include "harness/cli/commands.hpp"
 #include "harness/cli/plan_flags.hpp"
@@ -38,13 +39,15 @@ struct CheckOptions {
     experiment::PlanOptions plan;
 };
 
-Plan trial_plan(const CheckOptions& options) {
+Plan trial_plan(const CheckOptions& options, const std::string& faults, double seconds) {
     experiment::PlanOptions asked = options.plan;
     asked.system = options.system;
     asked.nodes = options.nodes;
     asked.concurrency = std::to_string(options.nodes);
-    asked.faults = "none";
-    asked.time_limit_s = 3.5;
+    asked.faults = faults;
+    asked.rate = 50;
+    asked.time_limit_s = seconds;
+    asked.given.emplace_back("--time-limit", "");
     Plan plan = experiment::make_plan(asked, 1);
     plan.audit = false;
     plan.write_once_rate = 0;
@@ -54,6 +57,87 @@ Plan trial_plan(const CheckOptions& options) {
             options.system));
     }
     return plan;
+}
+
+void show(const services::TrialLine& line) {
+    print_out("{:<5} {:<12} {}\n", line.good ? "ok" : "wrong", line.what, line.said);
+    if (!line.remedy.empty()) {
+        print_out("{:<18} {}\n", "", line.remedy);
+    }
+    std::fflush(stdout);
+}
+
+/// A check has nothing to finish, so the first request to stop ends its run.
+campaign::Trial run_trial(const Plan& plan,
+                          const std::string& directory,
+                          const std::function<void(const Progress&)>& on_progress) {
+    const std::atomic<int>& stop_requests = watch_stop_signals();
+    const auto require_no_stop = [&stop_requests] {
+        if (stop_requests > 0) {
+            throw Failure("interrupted");
+        }
+    };
+    campaign::Trial trial = campaign::Processes().run(
+        plan,
+        {.directory = directory,
+         .process = {.on_progress =
+                         [&](Time, const Progress& progress) {
+                             require_no_stop();
+                             on_progress(progress);
+                         },
+                     .on_remark = [](const std::string& said) { remark("squall: {}\n", said); },
+                     .stop_requests = &stop_requests}});
+    require_no_stop();
+    return trial;
+}
+
+/// Returns the fault classes that call the definition's hooks.
+std::vector<std::string> classes_with_hooks(const services::Description& service) {
+    std::vector<std::string> names;
+    for (const auto& [name, fault] : service.faults) {
+        names.push_back(name);
+    }
+    for (const auto& [name, defined] : {std::pair{"transfer", service.transfer.has_value()},
+                                        std::pair{"member", service.members.has_value()},
+                                        std::pair{"restart", service.stop.has_value()},
+                                        std::pair{"upgrade", !service.upgrade_from.empty()}}) {
+        if (defined) {
+            names.emplace_back(name);
+        }
+    }
+    return names;
+}
+
+/// Runs a cluster with this class alone, so that a failure is the hook's.
+services::TrialLine try_fault_class(const CheckOptions& options,
+                                    const services::Description& service,
+                                    const std::string& name,
+                                    const std::string& parent) {
+    if (options.nodes < 3 && (name == "member" || name == "transfer")) {
+        return {name, true, "was not tried", "it needs --nodes 3"};
+    }
+    const double timeouts = name == "upgrade" ? 2.0 * options.nodes : 2;
+    const Plan plan = trial_plan(
+        options, name, std::max(3.0, timeouts * history::to_seconds(service.election_timeout)));
+    const std::string directory = experiment::make_output_directory("", parent + "/fault-" + name);
+    campaign::Trial trial = run_trial(plan, directory, [](const Progress&) {});
+    const Results& results = trial.results();
+    const auto found = results.faults.find(plan.fault_classes.front());
+    if (results.verdict == RunVerdict::void_run || results.verdict == RunVerdict::invalid) {
+        trial.keep(directory);
+        return {name, false, results.reasons.front(), "see " + directory + "/report.html"};
+    }
+    if (found == results.faults.end() ||
+        !found->second.effect.contains(std::string(checker::while_serving))) {
+        return {name, false, "had no effect", "see its hooks, and the logs in " + directory};
+    }
+    const auto overdue = std::ranges::find_if(results.remarks, [](const std::string& said) {
+        return said.find("graceful restarts") != std::string::npos;
+    });
+    if (service.stop && overdue != results.remarks.end()) {
+        return {name, false, *overdue, "see [node.stop]"};
+    }
+    return {name, true, "takes effect, and the cluster recovers", ""};
 }
 
 /// Some node has logged a line that the pattern fits.
@@ -84,43 +168,53 @@ std::set<std::string> logged_roles(const std::string& directory,
 }
 
 int check(const CheckOptions& options) {
-    Plan plan = trial_plan(options);
+    Plan plan = trial_plan(options, "none", 3.5);
     const services::Description service =
         services::read_description(plan.service, plan.service_file);
     plan.operations = services::trial_operations(service, plan.nodes);
+    plan.only_offered = false;
+    // Without faults there is no election to wait for at the end.
+    plan.timing = experiment::timing_for(
+        std::min<Duration>(service.election_timeout, std::chrono::seconds(1)));
+    plan.recovery_bound = std::min(plan.recovery_bound, 10 * plan.operation_timeout);
     const std::string directory = experiment::make_run_directory(plan, options.out);
+    static_cast<void>(watch_stop_signals());
     os::live_under_a_reaper();
     remark("squall: starting {} x {}\n", plan.nodes, service.name);
+    const experiment::TestedSystem system = experiment::find_tested_system(plan, directory);
+    if (system.tested) {
+        show({"version", true, system.tested->version, ""});
+    }
+    if (!system.problem.empty()) {
+        show({"version", false, system.problem, ""});
+    }
     bool told = false;
-    const campaign::Trial trial = campaign::Processes().run(
-        plan,
-        {.directory = directory,
-         .process = {
-             .on_progress = [&](Time, const Progress& progress) { told |= progress.leader != 0; },
-             .on_remark = [](const std::string& said) { remark("squall: {}\n", said); },
-             .stop_requests = &watch_stop_signals()}});
+    bool started = false;
+    const campaign::Trial trial = run_trial(plan, directory, [&](const Progress& progress) {
+        told |= progress.leader != 0;
+        if (!std::exchange(started, true)) {
+            show({"start", true, "every node is up", ""});
+        }
+    });
     if (!trial.record().void_reason.empty()) {
         throw Failure(fmt::format(
             "{}; what the nodes said: {}/nodes", trial.record().void_reason, directory));
     }
     const auto operations = history::pair(trial.record().events).operations;
-    const std::vector<services::TrialLine> lines =
+    std::vector<services::TrialLine> lines =
         services::read_trial(service,
                              {.nodes = plan.nodes,
                               .operations = operations,
                               .leader_was_told = told,
                               .logged_roles = logged_roles(directory, service)});
-    const experiment::TestedSystem system = experiment::find_tested_system(plan, directory);
-    if (system.tested) {
-        print_out("{:<5} {:<12} {}\n", "ok", "version", system.tested->version);
+    for (const checker::Check& own : trial.record().wiring_checks) {
+        const bool accepts = own.verdict != checker::Verdict::invalid;
+        lines.push_back({own.name, accepts, accepts ? "finds no violation" : own.reason, ""});
     }
-    if (!system.problem.empty()) {
-        print_out("{:<5} {:<12} {}\n", "wrong", "version", system.problem);
-    }
-    for (const services::TrialLine& line : lines) {
-        print_out("{:<5} {:<12} {}\n", line.good ? "ok" : "wrong", line.what, line.said);
-        if (!line.remedy.empty()) {
-            print_out("{:<18} {}\n", "", line.remedy);
+    std::ranges::for_each(lines, show);
+    if (services::can_be_tested(lines)) {
+        for (const std::string& name : classes_with_hooks(service)) {
+            show(lines.emplace_back(try_fault_class(options, service, name, directory)));
         }
     }
     const bool good = services::can_be_tested(lines);

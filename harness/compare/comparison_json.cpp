@@ -34,6 +34,7 @@ Json pairs_of(const Decider& decider) {
                         {"pairs", tally.pairs},
                         {"identical", tally.identical},
                         {"undecided", tally.undecided},
+                        {"patch_only", tally.patch_only},
                         {"both", tally.both},
                         {"safety", alone(tally.safety)},
                         {"service", alone(tally.service)}});

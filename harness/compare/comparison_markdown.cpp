@@ -43,17 +43,21 @@ void table_of_pairs(const Comparison& comparison, std::string& out) {
         "base failed: safety, service | both failed | undecided "
         "|\n|---|---|---|---|---|---|---|---|\n";
     for (const auto& [where, tally] : comparison.decider.tallies()) {
-        out += fmt::format("| {} | {} | {} | {} | {}, {} | {}, {} | {} | {} |\n",
-                           word_of(where.first),
-                           cell(where.second),
-                           tally.pairs,
-                           tally.identical,
-                           tally.safety.against,
-                           tally.service.against,
-                           tally.safety.opposite,
-                           tally.service.opposite,
-                           tally.both,
-                           tally.undecided);
+        out += fmt::format(
+            "| {} | {} | {} | {} | {}, {} | {}, {} | {} | {} |\n",
+            word_of(where.first),
+            cell(where.second),
+            tally.patch_only == 0
+                ? std::to_string(tally.pairs)
+                : fmt::format(
+                      "{}, and {} clean runs of the patch alone", tally.pairs, tally.patch_only),
+            tally.identical,
+            tally.safety.against,
+            tally.service.against,
+            tally.safety.opposite,
+            tally.service.opposite,
+            tally.both,
+            tally.undecided);
     }
 }
 

@@ -22,6 +22,9 @@ void line(std::string& out, const char* label, const std::string& text) {
 void tallies(const Comparison& comparison, std::string& out) {
     for (const auto& [where, tally] : comparison.decider.tallies()) {
         std::string text = fmt::format("{} pairs", tally.pairs);
+        if (tally.patch_only > 0) {
+            text += fmt::format(" and {} clean runs of the patch alone", tally.patch_only);
+        }
         if (tally.identical > 0) {
             text += fmt::format(", {} identical byte for byte", tally.identical);
         }
@@ -83,6 +86,9 @@ std::string to_text(const Comparison& comparison, const std::string& directory) 
              "failure",
              fmt::format(
                  "{}, {}: {}", failure.patch ? "patch" : "base", failure.check, failure.reason));
+        if (!failure.cause.empty()) {
+            line(out, "cause", failure.cause);
+        }
         for (const std::string& detail : details_of(failure, details_max)) {
             out += fmt::format("                {}\n", detail);
         }

@@ -27,14 +27,17 @@ std::vector<std::string> sight_lines(const Comparison& comparison) {
                 return rate ? fmt::format("{1} {0}", rate_words(rate), kind)
                             : fmt::format("too few pairs for {}", kind);
             };
-            lines.push_back(
-                fmt::format("{}: {} pairs; lowest failure rate of the patch that they detect with "
-                            "{:.0f} % power: {}, {}",
-                            word_of(tier),
-                            sight.pairs,
-                            comparison.decider.options().power * 100,
-                            convicted("safety", sight.safety),
-                            convicted("service", sight.service)));
+            lines.push_back(fmt::format(
+                "{}: {} pairs{}; lowest failure rate of the patch that they detect with "
+                "{:.0f} % power: {}, {}",
+                word_of(tier),
+                sight.pairs,
+                tier == Tier::processes && comparison.decider.total().patch_only > 0
+                    ? " and the runs of the patch alone"
+                    : "",
+                comparison.decider.options().power * 100,
+                convicted("safety", sight.safety),
+                convicted("service", sight.service)));
         }
     }
     return lines;

@@ -11,7 +11,6 @@ namespace {
 
 /// With fewer nothing is said about a tier.
 constexpr std::uint64_t simulated_min = 100;
-constexpr std::uint64_t real_min = 10;
 /// Evidence, not enough for a conviction, with which "no difference" would be too much said.
 constexpr double doubtful = 20;
 /// Failures of one check of service that are looked into, in each tier.
@@ -31,6 +30,7 @@ Tally& operator+=(Tally& sum, const Tally& more) {
     sum.service.against += more.service.against;
     sum.service.opposite += more.service.opposite;
     sum.both += more.both;
+    sum.patch_only += more.patch_only;
     return sum;
 }
 
@@ -69,7 +69,7 @@ std::string proof_words(const Confirmation& each) {
                      each.around_runs)
                : fmt::format(
                      "{}: the patch fails this check on real processes, and again in {} of {} more "
-                     "runs of the plan; the base fails it in none of {}",
+                     "runs; the base fails it in none of {}",
                      each.check,
                      each.patch_again,
                      each.patch_runs,
@@ -138,6 +138,10 @@ double Decider::alpha_of_next_around() const {
 
 void Decider::add(const PairOutcome& pair) {
     Tally& tally = tallies_[{pair.tier, pair.profile}];
+    if (pair.base_run == BaseRun::none) {
+        ++tally.patch_only;
+        return;
+    }
     // What a run of the base shows, it shows whatever became of the other run.
     for (const FindingKind kind : {FindingKind::safety, FindingKind::service}) {
         const std::vector<std::string>& base = pair.base.findings(kind);
@@ -154,8 +158,10 @@ void Decider::add(const PairOutcome& pair) {
     }
     ++tally.pairs;
     tally.identical += pair.identical ? 1U : 0U;
-    count(!pair.patch.safety.empty(), !pair.base.safety.empty(), tally.safety);
-    count(!pair.patch.service.empty(), !pair.base.service.empty(), tally.service);
+    if (pair.base_run == BaseRun::planned) {
+        count(!pair.patch.safety.empty(), !pair.base.safety.empty(), tally.safety);
+        count(!pair.patch.service.empty(), !pair.base.service.empty(), tally.service);
+    }
     const auto failed = [](const SideOutcome& side) {
         return !side.safety.empty() || !side.service.empty();
     };
@@ -260,13 +266,18 @@ std::vector<std::string> Decider::open_questions() const {
                         "have to judge that",
                         fmt::join(never_run_, ", ")));
     }
-    if ((simulated.pairs < simulated_min || !simulated_) && real.pairs < real_min) {
+    if ((simulated.pairs < simulated_min || !simulated_) &&
+        (real.pairs == 0 || real.pairs + real.patch_only < real_runs_min)) {
         // Where most could not be judged, time is not what they need.
-        const bool unfit = all.undecided > all.pairs;
+        const bool unfit =
+            all.undecided > all.pairs + all.patch_only || (all.pairs == 0 && all.undecided > 0);
         open.push_back(fmt::format(
-            "only {} simulated and {} real pairs could be judged{}; {}",
+            "only {} simulated and {} real pairs{} could be judged{}; {}",
             simulated.pairs,
             real.pairs,
+            real.patch_only == 0
+                ? ""
+                : fmt::format(", and {} runs of the patch alone,", real.patch_only),
             simulated_ ? "" : ", and the simulator does not run all that the patch changes",
             unfit ? fmt::format("{} could not", all.undecided) : "give it more time (--budget)"));
         for (const auto& [who, problem] :
@@ -341,7 +352,7 @@ Sight Decider::sight(Tier tier) const {
     const Tally all = total();
     Sight sight{tier, sum.pairs, {}, {}};
     const std::uint64_t proof = tier == Tier::simulation ? 1 : 2;
-    sight.safety = smallest_rate(sum.pairs, proof, options_.power);
+    sight.safety = smallest_rate(sum.pairs + sum.patch_only, proof, options_.power);
     sight.service = smallest_rate(
         sum.pairs, convicting_pairs(alpha_of_test(), all.service.opposite), options_.power);
     return sight;

@@ -23,6 +23,9 @@
 
 namespace squall::harness::compare {
 
+/// With fewer judged runs of the patch, real processes cannot show that there is no difference.
+inline constexpr std::uint64_t real_runs_min = 10;
+
 struct DeciderOptions {
     double alpha = 0.01;  ///< Of saying wrongly that a side fails more often, over all tests.
     double power = 0.95;  ///< For what could have been seen.
@@ -56,9 +59,10 @@ struct Tally {
     std::uint64_t pairs = 0;      ///< Judged on both sides.
     std::uint64_t undecided = 0;  ///< Not: unknown or void on either.
     std::uint64_t identical = 0;
-    Discordant safety;       ///< against: the patch alone failed.
-    Discordant service;      ///< The same.
-    std::uint64_t both = 0;  ///< Both failed in some way.
+    Discordant safety;             ///< against: the patch alone failed.
+    Discordant service;            ///< The same.
+    std::uint64_t both = 0;        ///< Both failed in some way.
+    std::uint64_t patch_only = 0;  ///< Plans that the patch passed, and the base did not run.
 };
 
 enum class Verdict : std::uint8_t {

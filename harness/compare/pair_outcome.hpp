@@ -38,6 +38,9 @@ struct SideOutcome {
 /// Of results; a void run of the simulator has not ended.
 [[nodiscard]] SideOutcome outcome_of(const Results& results);
 
+/// Why the base ran a plan. Only a planned pair is a fair sample for the sequential test.
+enum class BaseRun : std::uint8_t { planned, none, after_patch };
+
 struct PairOutcome {
     Tier tier = Tier::simulation;
     std::string profile;
@@ -45,6 +48,7 @@ struct PairOutcome {
     bool identical = false;  ///< Byte for byte: nothing was judged twice.
     SideOutcome base;
     SideOutcome patch;
+    BaseRun base_run = BaseRun::planned;  ///< With `none`, the patch must have passed.
 };
 
 }  // namespace squall::harness::compare

@@ -11,6 +11,7 @@ squall_library(
           cause.cpp
           described.cpp
           election_time.cpp
+          fault_obstacles.cpp
           fingerprint.cpp
           live_line.cpp
           make_plan.cpp
@@ -18,15 +19,17 @@ squall_library(
           plan_check.cpp
           process_run.cpp
           program.cpp
+          program_files.cpp
           read_files.cpp
           run_directory.cpp
           service.cpp
           simulated_run.cpp
           tested_system.cpp
+          user_checker.cpp
           ${CMAKE_CURRENT_BINARY_DIR}/version.cpp
   DEPS squall_harness squall_harness_maelstrom squall_harness_process squall_harness_report
        squall_harness_services squall_harness_sim squall_harness_systems
-       squall_harness_triage
+       squall_harness_toml squall_harness_triage
   THIRD_PARTY fmt::fmt Boost::filesystem nlohmann_json::nlohmann_json)
 add_dependencies(squall_harness_experiment squall_version)
 # It changes with every commit.

@@ -4,21 +4,12 @@
 
 #include "harness/services/description.hpp"
 #include "harness/services/offers.hpp"
-#include "harness/systems/service.hpp"
 
 namespace squall::harness::experiment {
 
-const systems::System& described_system(const systems::System& system, const Plan& plan) {
-    const bool members = !plan.service.empty() &&
-                         services::read_description(plan.service, plan.service_file).members;
-    return members ? systems::service_with_members() : system;
-}
-
-const systems::System& require_described(const PlanSource& source,
-                                         const systems::System& system,
-                                         const Plan& plan) {
+void require_described(const PlanSource& source, const Plan& plan) {
     if (plan.service.empty()) {
-        return system;
+        return;
     }
     const services::Description service =
         services::read_description(plan.service, plan.service_file);
@@ -26,7 +17,6 @@ const systems::System& require_described(const PlanSource& source,
     if (!missing.empty()) {
         source.fail("workload", "workload", fmt::format("{}: {}", plan.service_file, missing));
     }
-    return described_system(system, plan);
 }
 
 std::string usual_workload(const Plan& plan) {

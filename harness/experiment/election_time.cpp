@@ -34,6 +34,7 @@ Plan election_time_plan(const Plan& plan, Duration pause) {
     const Duration rest = pause / 3;
     Plan trial = plan;
     trial.faults.clear();
+    trial.upgrade_from.clear();
     trial.fault_classes.clear();
     trial.heal_quorum_only = false;
     trial.faults_wait = false;

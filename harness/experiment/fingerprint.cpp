@@ -10,6 +10,7 @@
 #include <fmt/format.h>
 #include <nlohmann/json.hpp>
 
+#include "harness/experiment/program_files.hpp"
 #include "harness/os/find_program.hpp"
 #include "harness/os/own_program.hpp"
 #include "history/random.hpp"
@@ -72,6 +73,20 @@ void Fingerprint::add_command(const std::vector<std::string>& words) {
                 hashes_[name] = hash_of_file(name);
             }
         }
+    }
+}
+
+void Fingerprint::add_program(const Plan& plan) {
+    for (const fs::path& file : program_files(plan)) {
+        if (!hashes_.contains(file)) {
+            hashes_[file] = hash_of_file(file);
+        }
+    }
+    if (!plan.service.empty()) {
+        // One file may be used with several settings.
+        std::string& known = hashes_[plan.service_file];
+        const std::string hash = hash_text(plan.service);
+        known += known.find(hash) == std::string::npos ? hash : "";
     }
 }
 

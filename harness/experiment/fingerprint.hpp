@@ -9,6 +9,8 @@
 #include <string_view>
 #include <vector>
 
+#include "harness/plan/plan.hpp"
+
 namespace squall::harness::experiment {
 
 [[nodiscard]] std::string hash_text(std::string_view content);
@@ -25,6 +27,9 @@ class Fingerprint {
     /// the program is an interpreter or a virtual machine, one of them is what is judged. A file
     /// that cannot be read counts as such.
     void add_command(const std::vector<std::string>& words);
+
+    /// The same for the program of a plan, with a service's definition, client program and hooks.
+    void add_program(const Plan& plan);
 
     /// Something else that tells versions apart, such as what a compiler says of itself.
     void add(const std::string& what, std::string_view content);

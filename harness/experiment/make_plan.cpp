@@ -4,6 +4,7 @@
 #include <cmath>
 #include <random>
 #include <sstream>
+#include <utility>
 #include <vector>
 
 #include <fmt/format.h>
@@ -20,6 +21,8 @@
 #include "harness/remark.hpp"
 #include "harness/shell_word.hpp"
 #include "harness/systems/system.hpp"
+#include "history/random.hpp"
+#include "nemesis/restart.hpp"
 
 namespace squall::harness::experiment {
 namespace {
@@ -68,6 +71,11 @@ void choose_duration(const PlanOptions& options, Plan& plan) {
 }
 
 void draw_from_seed(const PlanOptions& options, Plan& plan) {
+    if (std::ranges::count(plan.fault_classes, nemesis::upgrade_fault) == 0) {
+        plan.upgrade_from.clear();
+        plan.rollback = nemesis::Rollback::none;
+    }
+    plan.only_offered = !plan.service.empty();
     plan.heal_quorum_only = heals_quorum_only(options, plan);
     materialise_faults(plan, options.tier);
     // This shape of the class member cuts the leader's links.
@@ -223,6 +231,7 @@ void apply_system_options(const PlanOptions& options, Plan& plan) {
             apply_description(file, options.service_settings, described);
             plan.service = described.service;
             plan.program = described.program;
+            plan.user_faults = described.user_faults;
         }
         apply_service_options(options.program, file, plan);
         choose_network(options.network, plan);
@@ -233,6 +242,7 @@ void apply_system_options(const PlanOptions& options, Plan& plan) {
     } else {
         apply_program_options(options.program, require_system(flags, plan.system), plan);
     }
+    apply_upgrade(options.upgrade_from, options.rollback, plan);
     if (!options.program.version_command.empty()) {
         plan.version_command = options.program.version_command;
     }
@@ -315,8 +325,12 @@ Plan make_plan(const PlanOptions& typed, std::uint64_t fallback_seed) {
     plan.snapshot_interval = options.snapshot_interval;
     apply_client_options(options, plan);
     plan.bug = options.bug;
-    plan.fault_classes = read_fault_classes(
-        flags, options.faults, require_described(flags, system, plan), options.tier, options.nodes);
+    require_described(flags, plan);
+    plan.fault_classes = read_fault_classes(flags, options.faults, plan, options.tier);
+    if ((!options.upgrade_from.empty() || !options.rollback.empty()) &&
+        std::ranges::count(plan.fault_classes, nemesis::upgrade_fault) == 0) {
+        plan.fault_classes.emplace_back(nemesis::upgrade_fault);
+    }
     // No class has that in its name.
     if (options.faults.find("all") != std::string::npos) {
         leave_out_clocks_out_of_reach(plan);
@@ -335,6 +349,52 @@ Plan make_plan(const PlanOptions& typed, std::uint64_t fallback_seed) {
     }
     require_disks(flags, plan, options.tier);
     return plan;
+}
+
+Plan plan_with_seed(const PlanOptions& options, Plan like, std::uint64_t seed) {
+    like.seed = seed;
+    draw_from_seed(options, like);
+    return like;
+}
+
+Plan varied_plan(const PlanOptions& options, Plan like, std::uint64_t seed) {
+    const history::Stream stream(seed, "varied");
+    std::uint64_t purpose = 0;
+    const auto vary = [&](const char* flag, auto& field, std::initializer_list<double> values) {
+        const double drawn = values.begin()[stream.below(values.size(), purpose++, 0)];
+        if (!options.has(flag)) {
+            field = static_cast<std::remove_reference_t<decltype(field)>>(drawn);
+        }
+    };
+    if (!options.node_count) {
+        vary("--nodes", like.nodes, {3, 3, 3, 5});
+    }
+    const double nodes = like.nodes;
+    vary("--concurrency", like.concurrency, {nodes + 1, 2 * nodes, 3 * nodes});
+    vary("--keys", like.keys, {1, 2, 5, 10});
+    vary("--rate", like.rate, {50, 100, 100, 200});
+    const double timeout = history::to_seconds(like.timing.election_max);
+    double interval = options.interval_s;
+    vary("--interval", interval, {timeout, 2 * timeout, 3 * timeout});
+    like.fault_interval = history::from_seconds(interval);
+    double length = options.time_limit_s;
+    const double shortest = std::max(6.0, 6 * timeout);
+    vary("--time-limit", length, {shortest, shortest, 1.5 * shortest});
+    like.time_limit = history::from_seconds(length);
+    if (options.faults == PlanOptions().faults) {
+        // All classes at once would leave a short run no time in which it serves.
+        std::vector<std::string> left = std::exchange(like.fault_classes, {});
+        std::size_t count = 0;
+        vary("", count, {0, 1, 1, 1, 1, 2, 2, 2});
+        while (like.fault_classes.size() < count && !left.empty()) {
+            std::swap(left[stream.below(left.size(), purpose++, 0)], left.back());
+            like.fault_classes.push_back(std::move(left.back()));
+            left.pop_back();
+        }
+    }
+    apply_client_options(options, like);
+    choose_audit(options, like);
+    return plan_with_seed(options, std::move(like), seed);
 }
 
 void apply_election_timeout(const PlanOptions& options, Duration timeout, Plan& plan) {

@@ -24,6 +24,8 @@ struct PlanOptions {
     std::string service_file;  ///< Not empty: what `system` meant was a description of a service.
     std::vector<std::string> service_settings;  ///< NAME=VALUE, for such a description.
     std::string network;  ///< Of such a service: netns or loopback; empty: netns where possible.
+    std::string upgrade_from;  ///< The command of the previous version.
+    std::string rollback;      ///< Empty: none, or as the definition says.
     std::uint32_t nodes = 5;
     std::optional<std::uint32_t> node_count;  ///< Instead of `nodes`: as Maelstrom has it.
     std::string workload;                     ///< Empty: the system's usual one.
@@ -73,6 +75,14 @@ void apply_client_options(const PlanOptions& options, Plan& plan);
 
 /// Applies a measured election timeout to the duration and the faults of a plan from `make_plan`.
 void apply_election_timeout(const PlanOptions& options, Duration timeout, Plan& plan);
+
+/// Returns a plan with the system of `like`, which `make_plan` made from these options. The seed
+/// draws the cluster's size, the load, the duration and a few of the fault classes, as far as the
+/// options do not give them. Prints nothing, and allows concurrent calls.
+[[nodiscard]] Plan varied_plan(const PlanOptions& options, Plan like, std::uint64_t seed);
+
+/// Returns `like` with the operations and faults of another seed.
+[[nodiscard]] Plan plan_with_seed(const PlanOptions& options, Plan like, std::uint64_t seed);
 
 void check_ranges(const PlanOptions& options);
 

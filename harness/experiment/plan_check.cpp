@@ -8,6 +8,7 @@
 #include <fmt/ranges.h>
 
 #include "harness/experiment/described.hpp"
+#include "harness/experiment/fault_obstacles.hpp"
 #include "harness/experiment/service.hpp"
 #include "harness/failure.hpp"
 #include "harness/judge/workload_checks.hpp"
@@ -50,16 +51,6 @@ bool changes_membership(const std::string& name) {
     return entry != nullptr && entry->needs() == nemesis::Needs::members;
 }
 
-/// Why real processes cannot get disk faults here; empty when they can.
-std::string obstacle_to_disk_faults() {
-    const std::string& why = process::obstacle_to_fuse();
-    return why.empty()
-               ? ""
-               : fmt::format(
-                     "it needs FUSE, but {}; squall sim and the class power work without FUSE",
-                     why);
-}
-
 bool is_procedure(const nemesis::PlannedFault& fault) {
     using nemesis::MemberWay;
     if (!fault.action) {
@@ -71,42 +62,20 @@ bool is_procedure(const nemesis::PlannedFault& fault) {
             member->way == MemberWay::wiped || member->way == MemberWay::joining);
 }
 
-/// Why a class cannot be injected here; empty when it can.
-std::string obstacle(const nemesis::FaultClass& fault,
-                     const systems::System& system,
-                     Tier tier,
-                     std::uint32_t nodes) {
-    const bool links = fault.needs() == nemesis::Needs::links;
-    if (links && nodes < 2) {
-        return "a cluster of one node has no links";
+void require_fault_class(const PlanSource& source,
+                         const FaultObstacles& obstacles,
+                         const std::string& name) {
+    const nemesis::FaultClass* entry = obstacles.find(name);
+    if (entry == nullptr) {
+        source.fail("faults",
+                    "fault_classes",
+                    fmt::format("there is no fault \"{}\"{}",
+                                printable(name),
+                                suggestion(name, names_of(obstacles.classes()))));
     }
-    const Capabilities able = system.capabilities();
-    const bool members = fault.needs() == nemesis::Needs::members && able.members;
-    if (members && fault.name() == "transfer" && system.over_sockets() == nullptr) {
-        return "nobody can ask the leader of a described service to hand over";
+    if (const std::string why = obstacles.to(*entry); !why.empty()) {
+        source.fail("faults", "fault_classes", fmt::format("{} is not possible: {}", name, why));
     }
-    if (members && fault.name() == "operator" && system.over_sockets() == nullptr) {
-        return "its procedures are those of raft-node; use the class member";
-    }
-    if (members && nodes < 3) {
-        return "a cluster of fewer than three nodes has nobody to spare";
-    }
-    if (fault.name() == "corrupt" && tier == Tier::simulation) {
-        return "it is for real processes; in the simulator, the class disk flips bits";
-    }
-    if (fault.name() == "corrupt" && nodes < 3) {
-        return "a cluster of fewer than three nodes has no minority to damage";
-    }
-    if (fault.needs() == nemesis::Needs::disks) {
-        return tier == Tier::simulation ? "" : obstacle_to_disk_faults();
-    }
-    const bool clocks = fault.needs() == nemesis::Needs::clocks && able.clocks;
-    const bool processes = fault.needs() == nemesis::Needs::processes && able.processes;
-    return (links && able.links) || clocks || processes || members
-               ? ""
-               : fmt::format("the system {} has no {} that Squall can control",
-                             system.name(),
-                             to_string(fault.needs()));
 }
 
 }  // namespace
@@ -194,54 +163,33 @@ std::string read_consistency_model(const PlanSource& source,
     return usual == known.front() ? "" : std::string(usual);
 }
 
-void require_fault_class(const PlanSource& source,
-                         const systems::System& system,
-                         Tier tier,
-                         std::uint32_t nodes,
-                         const std::string& name) {
-    const nemesis::FaultClass* entry = nemesis::find_fault_class(name);
-    if (entry == nullptr) {
-        source.fail("faults",
-                    "fault_classes",
-                    fmt::format("there is no fault \"{}\"{}",
-                                printable(name),
-                                suggestion(name, names_of(nemesis::fault_classes()))));
-    }
-    const std::string why = obstacle(*entry, system, tier, nodes);
-    if (!why.empty()) {
-        source.fail("faults", "fault_classes", fmt::format("{} is not possible: {}", name, why));
-    }
-}
-
-std::vector<std::string> possible_fault_classes(const systems::System& system,
-                                                Tier tier,
-                                                std::uint32_t nodes) {
+std::vector<std::string> possible_fault_classes(const Plan& plan, Tier tier) {
+    const FaultObstacles obstacles(plan, tier);
     std::vector<std::string> names;
-    for (const nemesis::FaultClass* entry : nemesis::fault_classes()) {
-        if (obstacle(*entry, system, tier, nodes).empty()) {
+    for (const nemesis::FaultClass* entry : obstacles.classes()) {
+        if (obstacles.to(*entry).empty()) {
             names.emplace_back(entry->name());
         }
     }
     return names;
 }
 
-std::vector<std::string> usual_fault_classes(const systems::System& system,
-                                             Tier tier,
-                                             std::uint32_t nodes) {
-    const bool own = system.over_sockets() != nullptr;
+std::vector<std::string> usual_fault_classes(const Plan& plan, Tier tier) {
+    const FaultObstacles obstacles(plan, tier);
+    const bool own = systems::find_system(plan.system)->over_sockets() != nullptr;
     std::vector<std::string> names;
-    for (const nemesis::FaultClass* entry : nemesis::fault_classes()) {
+    for (const nemesis::FaultClass* entry : obstacles.classes()) {
         bool usual = !entry->only_when_asked();
         if (entry->needs() == nemesis::Needs::members) {
             // In a service, a replaced node is missing for seconds, and with it the room for other
-            // faults.
-            usual = usual && own;
+            // faults. The first release of raft-node cannot change members.
+            usual = usual && own && plan.upgrade_from.empty();
         } else if (tier == Tier::processes &&
                    (entry->name() == "disk" || entry->name() == "power")) {
             // Other programs may not promise to survive more than a kill.
             usual = own && process::obstacle_to_fuse().empty();
         }
-        if (usual && obstacle(*entry, system, tier, nodes).empty()) {
+        if (usual && obstacles.to(*entry).empty()) {
             names.emplace_back(entry->name());
         }
     }
@@ -250,9 +198,9 @@ std::vector<std::string> usual_fault_classes(const systems::System& system,
 
 std::vector<std::string> read_fault_classes(const PlanSource& source,
                                             const std::string& text,
-                                            const systems::System& system,
-                                            Tier tier,
-                                            std::uint32_t nodes) {
+                                            const Plan& plan,
+                                            Tier tier) {
+    const FaultObstacles obstacles(plan, tier);
     if (text == "none") {
         return {};
     }
@@ -268,13 +216,16 @@ std::vector<std::string> read_fault_classes(const PlanSource& source,
     std::istringstream in(spaced);
     for (std::string name; in >> name;) {
         if (name == "all") {
-            std::vector<std::string> usual = usual_fault_classes(system, tier, nodes);
+            std::vector<std::string> usual = usual_fault_classes(plan, tier);
             if (text.find("corrupt") != std::string::npos) {
                 std::erase_if(usual, changes_membership);
             }
             std::ranges::for_each(usual, choose);
         } else {
-            require_fault_class(source, system, tier, nodes, name);
+            if (obstacles.find(std::string(nemesis::user_prefix) + name) != nullptr) {
+                name.insert(0, nemesis::user_prefix);
+            }
+            require_fault_class(source, obstacles, name);
             choose(name);
         }
     }
@@ -364,9 +315,9 @@ void require_disks(const PlanSource& source, const Plan& plan, Tier tier) {
 }
 
 void check_plan(const PlanSource& source, const Plan& plan, Tier tier) {
-    const systems::System& named = require_system(source, plan.system);
-    require_workload(source, named, plan.workload);
-    const systems::System& system = require_described(source, named, plan);
+    const systems::System& system = require_system(source, plan.system);
+    require_workload(source, system, plan.workload);
+    require_described(source, plan);
     require_bounded_objects(source, plan);
     if (read_consistency_model(source, plan.workload, plan.consistency_model).empty() &&
         !plan.consistency_model.empty()) {
@@ -383,18 +334,22 @@ void check_plan(const PlanSource& source, const Plan& plan, Tier tier) {
                     fmt::format("nodes of {} are called n1, n2, ...", plan.system));
     }
     require_bug(source, system, plan.bug);
+    const FaultObstacles obstacles(plan, tier);
     for (const std::string& name : plan.fault_classes) {
-        require_fault_class(source, system, tier, plan.nodes, name);
+        require_fault_class(source, obstacles, name);
     }
     require_links(source, plan);
     for (std::size_t i = 0; i < plan.faults.size(); ++i) {
         const nemesis::PlannedFault& fault = plan.faults[i];
-        if (!fault.action && nemesis::find_fault_class(fault.name) == nullptr) {
+        if (!fault.action && obstacles.find(fault.name) == nullptr) {
             source.fail("faults",
                         fmt::format("faults[{}].name", i),
                         fmt::format("there is no fault \"{}\"; choose from {}, or give an action",
                                     printable(fault.name),
-                                    fmt::join(names_of(nemesis::fault_classes()), ", ")));
+                                    fmt::join(names_of(obstacles.classes()), ", ")));
+        }
+        if (const std::string why = obstacles.to(fault); !why.empty()) {
+            source.fail("faults", fmt::format("faults[{}]", i), why);
         }
         if (system.over_sockets() == nullptr && is_procedure(fault)) {
             source.fail("faults",

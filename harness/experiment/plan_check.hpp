@@ -44,29 +44,18 @@ void require_bug(const PlanSource& source, const systems::System& system, const 
                                                  const std::string& workload,
                                                  const std::string& name);
 
-/// Throws UsageError on a class that is unknown or that this cluster cannot suffer.
-void require_fault_class(const PlanSource& source,
-                         const systems::System& system,
-                         Tier tier,
-                         std::uint32_t nodes,
-                         const std::string& name);
-
-/// All classes that this cluster can suffer.
-[[nodiscard]] std::vector<std::string> possible_fault_classes(const systems::System& system,
-                                                              Tier tier,
-                                                              std::uint32_t nodes);
+/// Returns all classes that the plan's cluster can suffer, including its user-defined ones.
+[[nodiscard]] std::vector<std::string> possible_fault_classes(const Plan& plan, Tier tier);
 
 /// Those of them that `all` means.
-[[nodiscard]] std::vector<std::string> usual_fault_classes(const systems::System& system,
-                                                           Tier tier,
-                                                           std::uint32_t nodes);
+[[nodiscard]] std::vector<std::string> usual_fault_classes(const Plan& plan, Tier tier);
 
-/// "all", "none", or a list such as partition,kill or "kill + pause". Throws UsageError.
+/// "all", "none", or a list such as partition,kill or "kill + pause". A user-defined fault may lack
+/// its prefix. Throws UsageError.
 [[nodiscard]] std::vector<std::string> read_fault_classes(const PlanSource& source,
                                                           const std::string& text,
-                                                          const systems::System& system,
-                                                          Tier tier,
-                                                          std::uint32_t nodes);
+                                                          const Plan& plan,
+                                                          Tier tier);
 
 [[nodiscard]] bool harms_links(const std::string& name);
 [[nodiscard]] bool has_link_faults(const Plan& plan);

@@ -15,6 +15,9 @@
 #include "harness/os/find_program.hpp"
 #include "harness/process/node/clock_support.hpp"
 #include "harness/remark.hpp"
+#include "harness/services/description_fields.hpp"
+#include "harness/shell_word.hpp"
+#include "nemesis/restart.hpp"
 
 namespace squall::harness::experiment {
 
@@ -154,6 +157,36 @@ void apply_service_options(const ProgramOptions& options, const std::string& fil
         time_within_bounds("--init-timeout", options.init_timeout_s).value_or(plan.start_bound);
     if (options.election_timeout_s != 0) {
         plan.timing = timing_for(election_timeout_within_bounds(options.election_timeout_s));
+    }
+}
+
+void apply_upgrade(const std::string& command, const std::string& rollback, Plan& plan) {
+    if (!command.empty()) {
+        std::vector<std::string> words = split_command("--upgrade-from", command);
+        require(words.size() == 1 || !plan.program.empty(),
+                "--upgrade-from: Squall sets the arguments of raft-node; name only the program");
+        if (!plan.service.empty()) {
+            const services::Description service =
+                services::read_description(plan.service, plan.service_file);
+            words.front() = services::fill(words.front(), {{"folder", service.folder}});
+            for (const std::string& word : words) {
+                const auto unknown =
+                    services::unknown_name(word, services::names_of_a_node(service));
+                require(!unknown,
+                        fmt::format("--upgrade-from: there is no {{{}}}; use the placeholders of "
+                                    "node.command",
+                                    unknown.value_or("")));
+            }
+        }
+        const std::string found = os::find_program_or_own(words.front(), ".");
+        require(!found.empty(),
+                fmt::format(R"(--upgrade-from: there is no program "{}")", words.front()));
+        words.front() = found;
+        plan.upgrade_from = std::move(words);
+    }
+    if (!rollback.empty()) {
+        require(!plan.upgrade_from.empty(), "--rollback: needs --upgrade-from");
+        plan.rollback = nemesis::find_rollback(rollback).value_or(nemesis::Rollback::none);
     }
 }
 

@@ -36,6 +36,9 @@ void apply_program_options(const ProgramOptions& options,
 /// UsageError for what only the description can say.
 void apply_service_options(const ProgramOptions& options, const std::string& file, Plan& plan);
 
+/// Applies --upgrade-from and --rollback to a plan that has its system. Throws UsageError.
+void apply_upgrade(const std::string& command, const std::string& rollback, Plan& plan);
+
 /// Takes `clock` from the fault classes of a program whose clocks cannot be ruled, and says so.
 void leave_out_clocks_out_of_reach(Plan& plan);
 

@@ -42,8 +42,10 @@ std::string profile_of(const Plan& plan) {
     }
     std::vector<std::string> usual;
     std::vector<std::string> others;
+    std::vector<std::string> names;
     for (const std::string& name : plan.fault_classes) {
         const nemesis::FaultClass* fault = nemesis::find_fault_class(name);
+        names.push_back(name.substr(name.find(':') + 1));  // CI artifacts allow no colon in a path.
         const bool with_disk = name == "power" && plan.power_during_sync &&
                                std::ranges::count(plan.fault_classes, "disk") > 0;
         (fault != nullptr && fault->only_when_asked() && !with_disk ? others : usual)
@@ -57,7 +59,7 @@ std::string profile_of(const Plan& plan) {
         others.insert(others.begin(), "all");
         return fmt::format("{}", fmt::join(others, "+"));
     }
-    return fmt::format("{}", fmt::join(plan.fault_classes, "+"));
+    return fmt::format("{}", fmt::join(names, "+"));
 }
 
 }  // namespace

@@ -59,6 +59,19 @@ void require_package(const fs::path& file) {
     }
 }
 
+/// Healing may wait for a call that has just begun, and then for a heal hook that fails twice.
+Duration hook_time_of(const services::Description& service) {
+    Duration longest = service.stop ? service.stop->hook.timeout : Duration{};
+    if (service.transfer) {
+        longest = std::max(longest, service.transfer->hook.timeout);
+    }
+    for (const auto& [name, fault] : service.faults) {
+        const Duration heal = fault.heal ? fault.heal->hook.timeout : Duration{};
+        longest = std::max(longest, fault.inject.hook.timeout + 3 * heal);
+    }
+    return longest;
+}
+
 }  // namespace
 
 std::optional<std::string> find_description(const std::string& name) {
@@ -92,11 +105,8 @@ void apply_description(const std::string& file,
     require_package(file);
     const std::string folder = fs::absolute(file).parent_path().string();
     const auto found = [&](const char* field, const std::string& program) {
-        std::string path = os::find_program(program, folder);
-        if (path.empty()) {
-            // raft-node, which is built with Squall.
-            path = os::find_program(program, fs::path(os::own_program()).parent_path());
-        }
+        std::string path =
+            os::find_program_or_own(services::fill(program, {{"folder", folder}}), folder);
         if (path.empty()) {
             throw UsageError(
                 fmt::format("{}: {}: there is no program \"{}\" in PATH or beside "
@@ -115,6 +125,20 @@ void apply_description(const std::string& file,
     plan.service_file = fs::absolute(file).lexically_normal().string();
     plan.program = service.command;
     plan.program.front() = program;
+    plan.upgrade_from = service.upgrade_from;
+    if (!plan.upgrade_from.empty()) {
+        // It may be missing as long as no run upgrades.
+        std::string& previous = plan.upgrade_from.front();
+        previous = services::fill(previous, {{"folder", folder}});
+        const std::string path = os::find_program_or_own(previous, folder);
+        previous = path.empty() ? previous : path;
+    }
+    plan.rollback = service.rollback;
+    plan.user_faults.clear();
+    for (const auto& [name, fault] : service.faults) {
+        plan.user_faults.push_back(fault.spec);
+    }
+    plan.hook_time = hook_time_of(service);
     plan.timing = timing_for(service.election_timeout);
     plan.start_bound = service.ready_within;
     plan.leader_pattern = service.leader_line();

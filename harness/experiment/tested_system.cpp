@@ -10,6 +10,7 @@
 #include <fmt/ranges.h>
 
 #include "harness/experiment/fingerprint.hpp"
+#include "harness/experiment/program_files.hpp"
 #include "harness/failure.hpp"
 #include "harness/os/find_program.hpp"
 #include "harness/os/tool.hpp"
@@ -110,6 +111,27 @@ exit "$({ { "$0" "$@" 2>&1 4>&-; echo $? >&4; } | head -c 1000000 >&3; } 4>&1)")
     return fmt::format("{}", fmt::join(names, " "));
 }
 
+/// A commit does not tell services apart, because their settings and uncommitted files count too.
+[[nodiscard]] std::string version_by_files(const Plan& plan,
+                                           const std::vector<fs::path>& named,
+                                           const std::string& directory) {
+    const bool service = !plan.service.empty();
+    std::string commit =
+        commit_of(service ? std::vector<fs::path>{plan.service_file} : named, directory);
+    const std::vector<fs::path> files = program_files(plan);
+    if (files.empty() || (!commit.empty() && !service)) {
+        return commit;
+    }
+    std::string hashes = plan.service;
+    for (const fs::path& file : files) {
+        hashes += hash_of_file(file);
+    }
+    return fmt::format("hash {}{}{}",
+                       files.size() == 1 && !service ? hashes : hash_text(hashes),
+                       commit.empty() ? "" : " at ",
+                       commit);
+}
+
 }  // namespace
 
 std::string version_line(const std::string& output) {
@@ -149,14 +171,7 @@ TestedSystem find_tested_system(const Plan& plan, const std::string& directory) 
         }
     }
     if (tested.version.empty()) {
-        tested.version = commit_of(files, directory);
-    }
-    if (tested.version.empty() && !files.empty()) {
-        std::string hashes;
-        for (const fs::path& file : files) {
-            hashes += hash_of_file(file);
-        }
-        tested.version = "hash " + (files.size() == 1 ? hashes : hash_text(hashes));
+        tested.version = version_by_files(plan, files, directory);
     }
     return {tested.version.empty() ? std::nullopt : std::optional(std::move(tested)),
             std::move(problem)};

@@ -74,7 +74,8 @@ Basis basis_of(const RunRecord& record, const Results& results) {
     }
     for (const nemesis::FaultClass* each : nemesis::fault_classes()) {
         const auto found = results.faults.find(std::string(each->name()));
-        if (found == results.faults.end() || found->second.injected == 0) {
+        const bool applies = each->needs() != nemesis::Needs::restarts || results.command != "sim";
+        if (applies && (found == results.faults.end() || found->second.injected == 0)) {
             basis.faults_left_out.emplace_back(each->name());
         }
     }

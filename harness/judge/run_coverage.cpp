@@ -9,6 +9,7 @@
 #include "checker/coverage.hpp"
 #include "harness/run/serving.hpp"
 #include "nemesis/fault_class.hpp"
+#include "nemesis/restart.hpp"
 
 namespace squall::harness {
 namespace {
@@ -59,6 +60,20 @@ std::string lack_of_writes(const RunRecord& record) {
                : "";
 }
 
+/// Returns why the rolling upgrade is incomplete, or nothing.
+std::string lack_of_upgrades(const RunRecord& record) {
+    const auto steps = [](const Plan& plan) {
+        return std::ranges::count(
+            plan.faults, nemesis::upgrade_fault, &nemesis::PlannedFault::name);
+    };
+    const bool required = std::ranges::count(record.plan.fault_classes, nemesis::upgrade_fault) > 0;
+    return required && steps(record.realised) < steps(record.plan)
+               ? fmt::format("only {} of {} steps of the upgrade happened; raise --time-limit",
+                             steps(record.realised),
+                             steps(record.plan))
+               : "";
+}
+
 /// The requested classes, without those of links if the nodes need none.
 std::vector<std::string> classes_required(const RunRecord& record) {
     std::vector<std::string> classes = record.plan.fault_classes;
@@ -88,9 +103,12 @@ std::vector<Check> run_coverage(const Evidence& evidence) {
         required.answered_min = 0;
     }
     Check check = checker::coverage_check(evidence.record.events, required);
-    if (const std::string gap = lack_of_writes(evidence.record); !gap.empty()) {
-        check.verdict = Verdict::unknown;
-        check.reason += (check.reason.empty() ? "" : "; ") + gap;
+    for (const std::string& gap :
+         {lack_of_writes(evidence.record), lack_of_upgrades(evidence.record)}) {
+        if (!gap.empty()) {
+            check.verdict = Verdict::unknown;
+            check.reason += (check.reason.empty() ? "" : "; ") + gap;
+        }
     }
     return {std::move(check)};
 }

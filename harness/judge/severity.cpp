@@ -29,7 +29,7 @@ constexpr std::array only_outdated{Anomaly::stale_read,
 
 /// By check. Logs or states that differ lose writes as soon as another node leads, and a client
 /// that takes another's answer for its own believes in a write that never happened.
-constexpr std::array<std::pair<std::string_view, Severity>, 35> severities{{
+constexpr std::array<std::pair<std::string_view, Severity>, 37> severities{{
     {"linearizable", lost_write},
     {"claimed-order", lost_write},
     {"transactions", lost_write},
@@ -58,6 +58,8 @@ constexpr std::array<std::pair<std::string_view, Severity>, 35> severities{{
     {"watch", stale_read},
     {"no-crash", crash},
     {"protocol", crash},
+    {"node-log", crash},
+    {"user-checker", lost_write},
     {"progress", no_progress},
     {"convergence", no_progress},
     {"unanswered", no_progress},

@@ -79,6 +79,7 @@ pid_t spawn(const Command& command) {
     const File log(command.log_file, O_WRONLY | O_CREAT | O_APPEND);
     const int input = command.input < 0 ? nothing.descriptor() : command.input;
     const int output = command.output < 0 ? log.descriptor() : command.output;
+    const int errors = command.errors < 0 ? log.descriptor() : command.errors;
     const pid_t parent = ::getpid();
     namespace bp = boost_process;
     bp::environment environment(boost::this_process::environment());
@@ -91,7 +92,7 @@ pid_t spawn(const Command& command) {
             bp::args = command.arguments,
             environment,
             bp::extend::on_exec_setup = [&](auto& /*executor*/) {
-                prepare_child(parent, command, input, output, log.descriptor());
+                prepare_child(parent, command, input, output, errors);
             });
         const pid_t id = child.id();
         child.detach();  // We reap it ourselves.

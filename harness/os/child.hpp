@@ -25,9 +25,10 @@ struct Command {
     std::vector<std::string> arguments;
     std::string log_file;                                 ///< Output and errors are appended to it.
     std::map<std::string, std::string> environment = {};  ///< Added to the harness's own.
-    // Descriptors of ours that become its standard input and output; -1: nothing and the log.
+    // Descriptors of ours that become its standard streams; -1: nothing and the log.
     int input = -1;
     int output = -1;
+    int errors = -1;
     int network = -1;  ///< Descriptor of the network namespace in which it runs; -1: ours.
     /// Runs in the child just before exec, so it may make only async-signal-safe calls. If it
     /// returns false, the child exits with code 127.

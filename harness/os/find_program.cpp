@@ -6,6 +6,8 @@
 #include <unistd.h>
 #include <vector>
 
+#include "harness/os/own_program.hpp"
+
 namespace squall::harness::os {
 
 std::string find_program(const std::string& name, const std::string& directory) {
@@ -25,6 +27,12 @@ std::string find_program(const std::string& name, const std::string& directory) 
         }
     }
     return "";
+}
+
+std::string find_program_or_own(const std::string& name, const std::string& directory) {
+    const std::string found = find_program(name, directory);
+    return found.empty() ? find_program(name, std::filesystem::path(own_program()).parent_path())
+                         : found;
 }
 
 }  // namespace squall::harness::os

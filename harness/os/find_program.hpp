@@ -9,4 +9,8 @@ namespace squall::harness::os {
 /// Empty: there is none that can be run.
 [[nodiscard]] std::string find_program(const std::string& name, const std::string& directory);
 
+/// The same, but it also finds programs that were built with Squall, such as raft-node.
+[[nodiscard]] std::string find_program_or_own(const std::string& name,
+                                              const std::string& directory);
+
 }  // namespace squall::harness::os

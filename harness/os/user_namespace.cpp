@@ -42,12 +42,25 @@ namespace {
     return written;
 }
 
-/// User and group keep their numbers, so that files and programs look as they always do. The
-/// network changes, too: a thread that looks into another one may return only to one of its own.
-[[nodiscard]] bool enter_own_namespaces(std::string_view users, std::string_view groups) {
+/// User and group keep their numbers, so that files and programs look as they always do.
+[[nodiscard]] bool enter_own_users(std::string_view users, std::string_view groups) {
     return ::unshare(CLONE_NEWUSER) == 0 && write_once("/proc/self/setgroups", "deny") &&
-           write_once("/proc/self/uid_map", users) && write_once("/proc/self/gid_map", groups) &&
-           ::unshare(CLONE_NEWNET) == 0;
+           write_once("/proc/self/uid_map", users) && write_once("/proc/self/gid_map", groups);
+}
+
+/// A thread that looks into another network can return only to one that its user namespace owns.
+[[nodiscard]] bool enter_own_network() {
+    const int network = ::open("/proc/thread-self/ns/net", O_RDONLY | O_CLOEXEC);
+    const bool owned = ::setns(network, CLONE_NEWNET) == 0;
+    ::close(network);
+    return owned || ::unshare(CLONE_NEWNET) == 0;
+}
+
+[[noreturn]] void fail_without_namespaces() {
+    throw Failure(fmt::format(
+        "cannot make namespaces for the nodes: {}; run Squall as root, or give up link faults "
+        "(--network loopback)",
+        std::strerror(errno)));
 }
 
 [[nodiscard]] std::string only(unsigned id) {
@@ -64,7 +77,7 @@ std::string obstacle_to_networks() {
     const std::string groups = only(::getegid());
     const pid_t child = ::fork();
     if (child == 0) {
-        ::_exit(enter_own_namespaces(users, groups) ? 0 : errno);
+        ::_exit(enter_own_users(users, groups) && enter_own_network() ? 0 : errno);
     }
     int status = 0;
     if (child < 0 || ::waitpid(child, &status, 0) != child || !WIFEXITED(status)) {
@@ -79,12 +92,16 @@ std::string obstacle_to_networks() {
                      std::strerror(WEXITSTATUS(status)));
 }
 
+void enter_user_namespace() {
+    if (!has_rights() && !enter_own_users(only(::geteuid()), only(::getegid()))) {
+        fail_without_namespaces();
+    }
+}
+
 void gain_network_rights() {
-    if (!has_rights() && !enter_own_namespaces(only(::geteuid()), only(::getegid()))) {
-        throw Failure(fmt::format(
-            "cannot make namespaces for the nodes: {}; run Squall as root, or give up link faults "
-            "(--network loopback)",
-            std::strerror(errno)));
+    enter_user_namespace();
+    if (!enter_own_network()) {
+        fail_without_namespaces();
     }
 }
 

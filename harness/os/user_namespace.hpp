@@ -15,4 +15,8 @@ namespace squall::harness::os {
 /// only. Throws Failure.
 void gain_network_rights();
 
+/// The part of that which needs a single thread. The process keeps its network, and a later thread
+/// can call gain_network_rights for itself alone. Throws Failure.
+void enter_user_namespace();
+
 }  // namespace squall::harness::os

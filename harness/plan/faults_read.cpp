@@ -109,11 +109,17 @@ class FaultReader {
         if (const Json* members = fields.find("members")) {
             actions.emplace_back(read_members(*members, path + ".members"));
         }
+        if (const Json* restart = fields.find("restart")) {
+            actions.emplace_back(read_restart(*restart, path + ".restart"));
+        }
+        if (const Json* hook = fields.find("hook")) {
+            actions.emplace_back(read_hook(*hook, path + ".hook"));
+        }
         fields.finish();
         if (actions.size() != 1) {
             fields.fail("links",
-                        "there must be one of links, kill, pause, clocks, disks, power_loss and "
-                        "members");
+                        "there must be one of links, kill, pause, clocks, disks, power_loss, "
+                        "members, restart and hook");
         }
         return actions.front();
     }
@@ -233,6 +239,36 @@ class FaultReader {
         fields.read_unsigned("max_append_bytes", steps.max_append_bytes, 1, 1U << 20U);
         fields.read_unsigned("max_uncommitted_bytes", steps.max_uncommitted_bytes, 1, 1U << 30U);
         return steps;
+    }
+
+    nemesis::RestartFault read_restart(const Json& json, const std::string& path) {
+        JsonFields fields(json, file_, path);
+        nemesis::RestartFault fault;
+        if (const Json* nodes = fields.find("nodes")) {
+            fault.nodes = read_nodes(fields, "nodes", *nodes, nodes_);
+        }
+        if (fields.find("version") != nullptr) {
+            std::string version;
+            fields.read("version", version);
+            if (version != "current" && version != "previous") {
+                fields.fail("version", R"(must be "current" or "previous")");
+            }
+            fault.version = version == "current" ? nemesis::NodeVersion::current
+                                                 : nemesis::NodeVersion::previous;
+        }
+        fields.finish();
+        return fault;
+    }
+
+    nemesis::HookFault read_hook(const Json& json, const std::string& path) {
+        JsonFields fields(json, file_, path);
+        nemesis::HookFault fault;
+        if (const Json* nodes = fields.find("nodes")) {
+            fault.nodes = read_nodes(fields, "nodes", *nodes, nodes_);
+        }
+        fields.read("name", fault.name);
+        fields.finish();
+        return fault;
     }
 
     PowerFault read_power(const Json& json, const std::string& path) {

@@ -107,6 +107,17 @@ Json write_action(const nemesis::Action& action) {
     if (const auto* members = std::get_if<MemberFault>(&action)) {
         return {{"members", write_members(*members)}};
     }
+    if (const auto* restart = std::get_if<nemesis::RestartFault>(&action)) {
+        Json json{{"nodes", restart->nodes}};
+        if (restart->version != nemesis::NodeVersion::unchanged) {
+            json["version"] =
+                restart->version == nemesis::NodeVersion::current ? "current" : "previous";
+        }
+        return {{"restart", json}};
+    }
+    if (const auto* hook = std::get_if<nemesis::HookFault>(&action)) {
+        return {{"hook", Json{{"nodes", hook->nodes}, {"name", hook->name}}}};
+    }
     return {{"pause", std::get<PauseFault>(action).nodes}};
 }
 

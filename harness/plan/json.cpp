@@ -11,6 +11,7 @@
 #include "harness/plan/plan.hpp"
 #include "history/format_version.hpp"
 #include "history/text_input.hpp"
+#include "nemesis/restart.hpp"
 
 namespace squall::harness {
 
@@ -50,7 +51,50 @@ Json limits_to_json(const NodeLimits& limits) {
     return json;
 }
 
+/// Adds the fields about hooks and upgrades that differ from their defaults.
+void add_service_fields(const Plan& plan, Json& json) {
+    for (const nemesis::UserFaultSpec& fault : plan.user_faults) {
+        json["user_faults"].push_back({{"name", fault.name},
+                                       {"shapes", fault.shapes},
+                                       {"duration_ms", JsonFields::to_ms(fault.duration)},
+                                       {"default", fault.usual}});
+    }
+    if (!plan.upgrade_from.empty()) {
+        json["upgrade_from"] = plan.upgrade_from;
+    }
+    if (plan.rollback != nemesis::Rollback::none) {
+        json["rollback"] = nemesis::to_string(plan.rollback);
+    }
+    if (plan.hook_time != Duration{}) {
+        json["hook_time_ms"] = JsonFields::to_ms(plan.hook_time);
+    }
+    if (plan.only_offered) {
+        json["only_offered"] = true;
+    }
+    if (!plan.service.empty()) {
+        json["service"] = plan.service;
+        json["service_file"] = plan.service_file;
+    }
+    if (plan.loopback) {
+        json["network"] = "loopback";
+    }
+}
+
 // ---- reading
+
+void read_strings(JsonFields& fields, const char* field, std::vector<std::string>& target) {
+    const Json* json = fields.find(field);
+    if (json == nullptr) {
+        return;
+    }
+    target.clear();
+    for (const Json& entry : fields.array(field, *json)) {
+        if (!entry.is_string()) {
+            fields.fail(JsonFields::element(field, target.size()), "must be a string");
+        }
+        target.push_back(entry.get<std::string>());
+    }
+}
 
 class PlanReader {
   public:
@@ -69,6 +113,7 @@ class PlanReader {
         read_cluster();
         read_load();
         read_faults();
+        read_hooks();
         read_deleted();
         if (const Json* json = fields_.find("operations")) {
             plan_.operations = operations_from_json(*json, file_, plan_);
@@ -105,15 +150,7 @@ class PlanReader {
         plan_.loopback = network == "loopback";
         fields_.read_ms("latency_ms", plan_.latency, Duration::zero(), limits::duration_max);
         fields_.read_ms("init_timeout_ms", plan_.start_bound, shortest, limits::duration_max);
-        if (const Json* json = fields_.find("program")) {
-            for (const Json& entry : fields_.array("program", *json)) {
-                if (!entry.is_string()) {
-                    fields_.fail(JsonFields::element("program", plan_.program.size()),
-                                 "must be a string");
-                }
-                plan_.program.push_back(entry.get<std::string>());
-            }
-        }
+        read_strings(fields_, "program", plan_.program);
         if (const Json* json = fields_.find("timing")) {
             JsonFields timing(*json, file_, "timing");
             timing.read_ms(
@@ -204,15 +241,7 @@ class PlanReader {
         fields_.read("leader_by_writes", plan_.leader_by_writes);
         fields_.read_ms("lease_ms", plan_.lease, Duration{}, limits::duration_max);
         fields_.read_ms("fault_interval_ms", plan_.fault_interval, shortest, limits::duration_max);
-        if (const Json* json = fields_.find("fault_classes")) {
-            for (const Json& entry : fields_.array("fault_classes", *json)) {
-                if (!entry.is_string()) {
-                    fields_.fail(JsonFields::element("fault_classes", plan_.fault_classes.size()),
-                                 "must be a string");
-                }
-                plan_.fault_classes.push_back(entry.get<std::string>());
-            }
-        }
+        read_strings(fields_, "fault_classes", plan_.fault_classes);
         if (const Json* json = fields_.find("faults")) {
             std::set<FaultId> ids;
             for (const Json& entry : fields_.array("faults", *json)) {
@@ -226,6 +255,39 @@ class PlanReader {
                 }
                 plan_.faults.push_back(std::move(fault));
             }
+        }
+    }
+
+    void read_hooks() {
+        read_strings(fields_, "upgrade_from", plan_.upgrade_from);
+        std::string name = "none";
+        fields_.read("rollback", name);
+        const std::optional<nemesis::Rollback> rollback = nemesis::find_rollback(name);
+        if (!rollback) {
+            fields_.fail("rollback", R"(must be "none", "full" or "partial")");
+        }
+        plan_.rollback = *rollback;
+        fields_.read_ms("hook_time_ms", plan_.hook_time, Duration{}, limits::duration_max);
+        fields_.read("only_offered", plan_.only_offered);
+        const Json* json = fields_.find("user_faults");
+        if (json == nullptr) {
+            return;
+        }
+        for (const Json& entry : fields_.array("user_faults", *json)) {
+            JsonFields fields(
+                entry, file_, JsonFields::element("user_faults", plan_.user_faults.size()));
+            nemesis::UserFaultSpec& fault = plan_.user_faults.emplace_back();
+            fields.read("name", fault.name);
+            read_strings(fields, "shapes", fault.shapes);
+            fields.read_ms("duration_ms", fault.duration, Duration{}, limits::duration_max);
+            fields.read("default", fault.usual);
+            if (!fault.name.starts_with(nemesis::user_prefix)) {
+                fields.fail("name", R"(must begin with "user:")");
+            }
+            if (fault.shapes.empty()) {
+                fields.fail("shapes", R"(must name at least one, such as "one")");
+            }
+            fields.finish();
         }
     }
 
@@ -327,13 +389,7 @@ std::string to_json(const Plan& plan) {
     if (plan.swarm) {
         json["swarm"] = true;
     }
-    if (!plan.service.empty()) {
-        json["service"] = plan.service;
-        json["service_file"] = plan.service_file;
-    }
-    if (plan.loopback) {
-        json["network"] = "loopback";
-    }
+    add_service_fields(plan, json);
     if (!plan.version_command.empty()) {
         json["version_command"] = plan.version_command;
     }

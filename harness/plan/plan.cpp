@@ -9,6 +9,7 @@
 #include "history/random.hpp"
 #include "nemesis/episodes.hpp"
 #include "nemesis/fault_class.hpp"
+#include "nemesis/restart.hpp"
 #include "nemesis/topology.hpp"
 #include "workloads/workload.hpp"
 
@@ -42,23 +43,35 @@ bool has_disk_rules(const Plan& plan) {
            std::ranges::any_of(plan.faults, [](const auto& fault) { return needs_fuse(fault); });
 }
 
+/// An upgrade spans the whole run, so it takes no part in episodes.
+void add_upgrade(nemesis::ScheduleParameters parameters, Plan& plan) {
+    parameters.rollback = plan.rollback;
+    parameters.first_id = plan.faults.size() + 1;
+    const auto steps = nemesis::find_fault_class(nemesis::upgrade_fault)->schedule(parameters);
+    plan.faults.insert(plan.faults.end(), steps.begin(), steps.end());
+    std::ranges::stable_sort(plan.faults, {}, &nemesis::PlannedFault::at);
+}
+
 }  // namespace
 
-std::vector<const nemesis::FaultClass*> fault_classes_named(
-    const std::vector<std::string>& requested) {
-    std::vector<const nemesis::FaultClass*> classes;
-    for (const std::string& name : requested) {
-        const nemesis::FaultClass* fault_class = nemesis::find_fault_class(name);
-        if (fault_class == nullptr) {
+NamedFaultClasses::NamedFaultClasses(const Plan& plan, const std::vector<std::string>& names)
+    : own_(plan.user_faults.begin(), plan.user_faults.end()) {
+    for (const std::string& name : names) {
+        const auto own = std::ranges::find(own_, name, &nemesis::UserFault::name);
+        const nemesis::FaultClass* found =
+            own != own_.end() ? &*own : nemesis::find_fault_class(name);
+        if (found == nullptr || found->name() != name) {
             throw Failure("unknown fault class '" + name + "'");
         }
-        classes.push_back(fault_class);
+        all_.push_back(found);
     }
-    return classes;
 }
 
 void materialise_faults(Plan& plan, Tier tier) {
-    const std::vector<const nemesis::FaultClass*> classes = fault_classes_named(plan.fault_classes);
+    std::vector<std::string> names = plan.fault_classes;
+    const bool upgrades = std::erase(names, nemesis::upgrade_fault) > 0;
+    const NamedFaultClasses named(plan, names);
+    const std::vector<const nemesis::FaultClass*>& classes = named.all();
     nemesis::ScheduleParameters parameters;
     parameters.seed = plan.seed;
     parameters.nodes = plan.nodes;
@@ -73,6 +86,9 @@ void materialise_faults(Plan& plan, Tier tier) {
     const bool own_nodes = plan.program.empty() && plan.service.empty();
     plan.faults = own_nodes ? nemesis::make_schedule(classes, parameters)
                             : nemesis::make_episodes(classes, parameters);
+    if (upgrades) {
+        add_upgrade(parameters, plan);
+    }
     plan.power_during_sync = tier == Tier::processes && has_disk_faults(plan);
 }
 

@@ -15,6 +15,7 @@
 #include "harness/tier.hpp"
 #include "nemesis/fault.hpp"
 #include "nemesis/fault_class.hpp"
+#include "nemesis/user_fault.hpp"
 #include "workloads/workload.hpp"
 
 namespace squall::harness {
@@ -72,6 +73,15 @@ struct Plan {
     /// system "service".
     std::string service;
     std::string service_file;
+    std::vector<nemesis::UserFaultSpec> user_faults;  ///< All that the service defines.
+    /// The command on which all nodes start, until an upgrade moves them to `program`. One word
+    /// replaces only the program. Empty: there is one version.
+    std::vector<std::string> upgrade_from;
+    nemesis::Rollback rollback = nemesis::Rollback::none;
+    /// How much longer than usual healing may take, because it waits for the service's hooks.
+    Duration hook_time{};
+    /// Clients write instead of a compare-and-set that the system does not offer.
+    bool only_offered = false;
     /// Its nodes share the loopback network, which needs no rights and has no links to harm.
     bool loopback = false;
     /// What a shell is to run so that it says which version of the user's program is tested; empty:
@@ -165,9 +175,21 @@ struct Plan {
 /// for `timeout`. The bound on progress follows: after healing a few requests must fit into it.
 void set_patience(Plan& plan, std::optional<Duration> timeout = std::nullopt);
 
-/// Throws Failure on an unknown class.
-[[nodiscard]] std::vector<const nemesis::FaultClass*> fault_classes_named(
-    const std::vector<std::string>& requested);
+/// The fault classes of some names, including the plan's user-defined ones.
+class NamedFaultClasses {
+  public:
+    /// Throws Failure on an unknown class.
+    NamedFaultClasses(const Plan& plan, const std::vector<std::string>& names);
+    NamedFaultClasses(const NamedFaultClasses&) = delete;
+    NamedFaultClasses& operator=(const NamedFaultClasses&) = delete;
+    ~NamedFaultClasses() = default;
+
+    [[nodiscard]] const std::vector<const nemesis::FaultClass*>& all() const { return all_; }
+
+  private:
+    std::vector<nemesis::UserFault> own_;
+    std::vector<const nemesis::FaultClass*> all_;
+};
 
 /// Fills `faults` from seed, classes and interval, and gives the cluster time to get over them.
 /// Throws Failure on an unknown class. On real processes, class `disk` flips no bits and

@@ -29,18 +29,25 @@ squall_library(
           run_follower.cpp
           run_processes.cpp
           service/collection_transport.cpp
+          service/hook_command.cpp
           service/http_connection.cpp
           service/http_transport.cpp
           service/lock_session.cpp
           service/lock_transport.cpp
           service/program_transport.cpp
           service/redis_connection.cpp
+          service/replica_transport.cpp
           service/service_clients.cpp
+          service/service_hooks.cpp
           service/service_logs.cpp
           service/service_members.cpp
           service/service_network.cpp
           service/service_start.cpp
+          service/service_status.cpp
+          service/service_transfers.cpp
           service/service_wiring.cpp
+          service/tls.cpp
+          service/user_faults.cpp
           socket/courier.cpp
           socket/link_proxy.cpp
           socket/socket_wiring.cpp
@@ -50,6 +57,7 @@ squall_library(
           stdio/stdio_node.cpp
           stdio/stdio_pipes.cpp
           stdio/stdio_wiring.cpp
+          teardown.cpp
           thread_times.cpp
           trace_follower.cpp
           trace_numbers.cpp
@@ -63,6 +71,13 @@ squall_library(
        squall_checker
        squall_history
   THIRD_PARTY fmt::fmt nlohmann_json::nlohmann_json Boost::headers Threads::Threads)
+
+# Only services with protocol "https" need OpenSSL.
+find_package(OpenSSL 1.1.1)
+if(OpenSSL_FOUND)
+  set_source_files_properties(service/tls.cpp PROPERTIES COMPILE_DEFINITIONS SQUALL_HAS_TLS)
+  target_link_libraries(squall_harness_process PRIVATE OpenSSL::SSL)
+endif()
 
 add_subdirectory(clock_shim)
 add_subdirectory(disk_server)

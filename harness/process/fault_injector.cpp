@@ -20,7 +20,9 @@ bool cuts_power(const nemesis::Fault& fault, NodeId node) {
 /// In whatever way.
 bool kills(const nemesis::Fault& fault, NodeId node) {
     const auto* kill = std::get_if<nemesis::KillFault>(&fault.action);
-    return cuts_power(fault, node) || (kill != nullptr && holds(kill->nodes, node));
+    const auto* restart = std::get_if<nemesis::RestartFault>(&fault.action);
+    return cuts_power(fault, node) || (kill != nullptr && holds(kill->nodes, node)) ||
+           (restart != nullptr && holds(restart->nodes, node));
 }
 
 bool pauses(const nemesis::Fault& fault, NodeId node) {
@@ -39,7 +41,8 @@ const std::vector<NodeId>& nodes_of(const nemesis::Fault& fault) {
     if (const auto* power = std::get_if<nemesis::PowerFault>(&fault.action)) {
         return power->nodes;
     }
-    return none;
+    const auto* restart = std::get_if<nemesis::RestartFault>(&fault.action);
+    return restart != nullptr ? restart->nodes : none;
 }
 
 using Effect = std::map<std::string, std::int64_t>;
@@ -76,8 +79,12 @@ Effect link_effect(const nemesis::LinkFault& fault,
 
 }  // namespace
 
-void FaultInjector::inject(FaultId id, const nemesis::Fault& fault) {
+void FaultInjector::inject(FaultId id, const nemesis::Fault& fault, Effect effect) {
     active_[id].fault = fault;
+    active_[id].measured = std::move(effect);
+    if (std::holds_alternative<nemesis::RestartFault>(fault.action)) {
+        surface_.report(FaultBegun{id});  // A node may stop serving long before it exits.
+    }
     const auto* power = std::get_if<nemesis::PowerFault>(&fault.action);
     if (power == nullptr) {
         take_hold(id);
@@ -198,6 +205,9 @@ void FaultInjector::end(FaultId id, const LinkReadings& after) {
         effect = {{"nodes_killed", bitten}, {"down_ms", in_ms(active.total)}};
     } else if (std::holds_alternative<nemesis::PowerFault>(active.fault.action)) {
         effect["nodes_without_power"] = bitten;
+        effect["down_ms"] = in_ms(active.total);
+    } else if (std::holds_alternative<nemesis::RestartFault>(active.fault.action)) {
+        effect["nodes_stopped"] = bitten;
         effect["down_ms"] = in_ms(active.total);
     } else if (std::holds_alternative<nemesis::PauseFault>(active.fault.action)) {
         effect = {{"nodes_paused", bitten}, {"paused_ms", in_ms(active.total)}};

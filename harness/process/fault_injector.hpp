@@ -50,7 +50,15 @@ class FaultInjector {
     /// Both arguments outlive it.
     FaultInjector(FaultSurface& surface, DiskSurface& disks) : surface_(surface), disks_(disks) {}
 
-    void inject(FaultId id, const nemesis::Fault& fault);
+    /// `effect` is added to the measured one.
+    void inject(FaultId id,
+                const nemesis::Fault& fault,
+                std::map<std::string, std::int64_t> effect = {});
+
+    /// Returns whether only graceful restarts hold the node down.
+    [[nodiscard]] bool only_stopped(NodeId node) const {
+        return in_force_.down(node) && !in_force_.killed(node);
+    }
 
     /// A fault that is not in force yet is undone as soon as it is.
     void heal(FaultId id);

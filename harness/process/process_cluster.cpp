@@ -22,9 +22,11 @@
 #include "harness/process/node/node_disks.hpp"
 #include "harness/process/node/node_logs.hpp"
 #include "harness/process/node/node_process.hpp"
+#include "harness/process/node/node_versions.hpp"
 #include "harness/process/service/service_wiring.hpp"
 #include "harness/process/socket/socket_wiring.hpp"
 #include "harness/process/stdio/stdio_wiring.hpp"
+#include "harness/process/teardown.hpp"
 #include "harness/process/thread_times.hpp"
 #include "harness/run/exits.hpp"
 #include "harness/run/telling_line.hpp"
@@ -36,7 +38,7 @@ namespace {
 
 using Clock = std::chrono::steady_clock;
 
-constexpr auto stop_grace = std::chrono::seconds(1);
+constexpr auto restart_grace = std::chrono::seconds(5);
 constexpr const char* interrupted = "interrupted while the nodes were starting";
 
 /// What runs as a node.
@@ -78,6 +80,8 @@ class ProcessCluster::Impl final : private FaultSurface {
           start_bound_(plan.start_bound),
           wait_interval_(plan.timing.election_max / 2),
           described_(!plan.service.empty()),
+          upgrade_from_(plan.upgrade_from),
+          versions_(plan),
           wiring_(make_wiring(plan, system, options)),
           disks_(io, plan, program_of(plan, options)),
           injector_(*this, disks_),
@@ -91,9 +95,7 @@ class ProcessCluster::Impl final : private FaultSurface {
             }
         }
         for (NodeId node = 1; node <= plan.nodes; ++node) {
-            // A node may go to another folder before it looks for its data.
-            const std::string directory = std::filesystem::absolute(
-                node_directory(options.run_directory, NodeNames(plan), node));
+            const std::string directory = directory_of(node);
             make_directories(directory);
             disks_.add(node, directory);
             const auto& [entry, added] =
@@ -163,38 +165,12 @@ class ProcessCluster::Impl final : private FaultSurface {
     }
 
     Teardown stop() {
-        disks_.release();
-        for (const auto& [node, process] : nodes_) {
-            process->ask_to_end();
-        }
-        Teardown teardown;
-        const Clock::time_point deadline = Clock::now() + stop_grace;
-        for (const auto& [node, process] : nodes_) {
-            const auto left = std::chrono::ceil<std::chrono::milliseconds>(deadline - Clock::now());
-            const NodeProcess::Ending ending =
-                process->finish(std::max(left, std::chrono::milliseconds(0)));
-            if (ending.with_code && described_) {
-                // What it means is the service's own affair: some end so whenever they are asked.
-                teardown.remarks.push_back(
-                    fmt::format("n{} ended with {} when it was asked to end", node, ending.crash));
-            } else if (!ending.crash.empty() &&
-                       disks_.excuse(node, ending.crash) == NodeDisks::Excuse::none) {
-                teardown.crashes.push_back(
-                    {.node = node,
-                     .how = ending.crash + " during teardown",
-                     .last_words = logs_.last_words_of(node),
-                     .stopped = stopping() && checker::ended_on_request(ending.crash)});
-            }
-            if (ending.had_to_die) {
-                teardown.remarks.push_back(
-                    fmt::format("n{} did not end within {} s of SIGTERM and was killed",
-                                node,
-                                stop_grace.count()));
-            }
-        }
+        Teardown teardown =
+            end_nodes({nodes_, *wiring_, disks_, logs_, described_, stop_requests_});
         for (const NodeExited& crash : teardown.crashes) {
             require_space(crash.node, crash.how);
         }
+        wiring_->finish();
         logs_.trim();
         for (std::string& remark : logs_.remarks()) {
             teardown.remarks.push_back(std::move(remark));
@@ -215,14 +191,29 @@ class ProcessCluster::Impl final : private FaultSurface {
         return remarks;
     }
 
-    FaultInjector& injector() { return injector_; }
+    void inject(FaultId id, const nemesis::Fault& fault) {
+        wiring_->begin_fault(id, fault);
+        if (const auto* restart = std::get_if<nemesis::RestartFault>(&fault.action)) {
+            injector_.inject(id, fault, versions_.change(*restart));
+        } else if (std::holds_alternative<nemesis::MemberFault>(fault.action) ||
+                   std::holds_alternative<nemesis::HookFault>(fault.action)) {
+            report_(FaultBegun{id});
+        } else {
+            injector_.inject(id, fault);
+        }
+    }
 
-    void change_members(FaultId id, const nemesis::Fault& fault) {
-        wiring_->change_members(id, fault);
-        report_(FaultBegun{id});
+    void heal(FaultId id) {
+        wiring_->heal_fault(id);
+        injector_.heal(id);
     }
 
   private:
+    /// Absolute, because a node may change its directory before it looks for its data.
+    [[nodiscard]] std::string directory_of(NodeId node) const {
+        return std::filesystem::absolute(node_directory(run_directory_, names_, node));
+    }
+
     [[nodiscard]] bool stopping() const {
         return stop_requests_ != nullptr && stop_requests_->load() > 0;
     }
@@ -255,9 +246,15 @@ class ProcessCluster::Impl final : private FaultSurface {
                         .back = [this](NodeId node) { bring_back(node); },
                         .ended = [this](const FaultEnded& ended) { report_(ended); },
                         .restart = [this](NodeId node, bool wipe) { restart(node, wipe); }},
-            .remark = options.on_remark};
+            .remark = options.on_remark,
+            .process = [this](NodeId node) { return nodes_.at(node)->id(); },
+            .stop_requests = options.stop_requests};
         if (!plan.service.empty()) {
-            return make_service_wiring(io_, plan, news);
+            std::map<NodeId, std::string> directories;
+            for (NodeId node = 1; node <= plan.nodes; ++node) {
+                directories[node] = directory_of(node);
+            }
+            return make_service_wiring(io_, plan, directories, news);
         }
         const systems::SocketSystem* sockets = system.over_sockets();
         return sockets != nullptr
@@ -280,7 +277,12 @@ class ProcessCluster::Impl final : private FaultSurface {
                         if (empty_.erase(node) > 0) {
                             disks_.eject(node);
                             empty_data(node);
+                            prepared_.erase(node);
                         }
+                        if (prepared_.insert(node).second) {
+                            wiring_->prepare(node);
+                        }
+                        versions_.apply(node, wiring_->filled(node, upgrade_from_), command);
                         disks_.attach(node, command);
                         wiring_->spawning(node, command);
                     },
@@ -296,8 +298,17 @@ class ProcessCluster::Impl final : private FaultSurface {
     }
 
     void want(NodeId node, bool down, bool paused) override {
-        nodes_.at(node)->want(down || away_.contains(node), paused);
-        if (down || away_.contains(node)) {
+        NodeProcess& process = *nodes_.at(node);
+        const bool graceful = injector_.only_stopped(node) && !away_.contains(node);
+        const Wiring::Stop method = wiring_->stop_method();
+        if (graceful &&
+            process.stop_gracefully(method.signal, method.timeout.value_or(restart_grace)) &&
+            method.signal == 0) {
+            wiring_->run_stop_hook(node, false);
+        }
+        process.want(down || away_.contains(node), paused);
+        if (!graceful && (down || away_.contains(node))) {
+            process.kill();
             disks_.killed(node);
         }
     }
@@ -446,9 +457,10 @@ class ProcessCluster::Impl final : private FaultSurface {
         }
         for (const auto& [node, process] : nodes_) {
             if (silent(node)) {
-                return about(
-                    node,
-                    fmt::format("did not answer within {} s", history::to_seconds(start_bound_)));
+                return about(node,
+                             fmt::format("did not answer within {} s{}",
+                                         history::to_seconds(start_bound_),
+                                         wiring_->why_silent(node)));
             }
         }
         return about(nodes_.begin()->first,
@@ -465,6 +477,8 @@ class ProcessCluster::Impl final : private FaultSurface {
     const Duration start_bound_;
     const Duration wait_interval_;  ///< Two of them are watched together.
     const bool described_;          ///< A service of somebody else's.
+    const std::vector<std::string> upgrade_from_;
+    NodeVersions versions_;
     CpuWaits waits_;
     Clock::time_point waits_read_ = Clock::now();
     std::unique_ptr<Wiring> wiring_;
@@ -474,6 +488,7 @@ class ProcessCluster::Impl final : private FaultSurface {
     bool started_ = false;
     std::set<NodeId> away_;   ///< No members, and down until they are wanted back.
     std::set<NodeId> empty_;  ///< Their data goes before their next life.
+    std::set<NodeId> prepared_;
     std::map<NodeId, Observed> observed_;
     std::map<NodeId, std::string> died_;
     std::vector<NodeExited> crashed_at_start_;
@@ -535,16 +550,11 @@ std::vector<checker::Check> ProcessCluster::checks() const {
 }
 
 void ProcessCluster::inject(FaultId id, const nemesis::Fault& fault) {
-    if (std::holds_alternative<nemesis::MemberFault>(fault.action)) {
-        impl_->change_members(id, fault);
-    } else {
-        impl_->injector().inject(id, fault);
-    }
+    impl_->inject(id, fault);
 }
 
 void ProcessCluster::heal(FaultId id) {
-    impl_->wiring().restore_members(id);
-    impl_->injector().heal(id);
+    impl_->heal(id);
 }
 
 std::string node_directory(const std::string& run_directory, const NodeNames& names, NodeId node) {

@@ -55,8 +55,8 @@ class ProcessCluster : public Cluster {
     /// stop is requested. Nothing is reported before it returns.
     void start();
 
-    /// Ends every node: SIGTERM, a second of grace, SIGKILL. Blocks, boundedly. Throws Failure when
-    /// a node ended badly for want of space.
+    /// Ends every node: a graceful stop, then SIGKILL. Blocks, boundedly. Throws Failure when
+    /// a node ended badly for want of space, or a hook is broken.
     Teardown stop();
 
     /// The nodes that ended by a signal before `start` was through, without anything having been

@@ -55,7 +55,7 @@ Duration duration_max(const Plan& plan) {
     constexpr auto slack = std::chrono::seconds(60);
     constexpr int bounds = 6;  // Settling takes half of one, the final reads five.
     return plan.time_limit + retry_time_max(plan) + audit_time_max(plan) +
-           bounds * plan.recovery_bound + 2 * plan.operation_timeout + slack;
+           bounds * plan.recovery_bound + 2 * plan.operation_timeout + plan.hook_time + slack;
 }
 
 /// A start and an end for each operation, and some more.
@@ -119,6 +119,9 @@ class FollowedRecorder final : public history::FileRecorder {
 RunRecord run_processes(const Plan& plan, const ProcessOptions& options) {
     const systems::System& system = system_of(plan);
     require_program(plan.program.empty() ? options.node_binary : plan.program.front());
+    if (!plan.upgrade_from.empty()) {
+        require_program(plan.upgrade_from.front());
+    }
     if (!plan.service.empty() && !plan.loopback) {
         os::gain_network_rights();  // No thread exists yet.
     }

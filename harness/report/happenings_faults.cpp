@@ -40,7 +40,7 @@ std::vector<Happening> fault_happenings(std::span<const history::Event> events,
         const bool named = fault.detail.starts_with(fault.name);
         const std::string what = named ? fault.detail : fault.name + ": " + fault.detail;
         Happening& begin = add(fault.begin, Weight::telling, "fault", "fault begins: " + what);
-        begin.takes_down = fault.name == "kill" || fault.cuts_power();
+        begin.takes_down = fault.takes_down();
         const bool takes_down = begin.takes_down;
         if (separates(fault, takes_down)) {
             begin.separates_until = fault.end.value_or(Time::max());

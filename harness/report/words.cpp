@@ -216,7 +216,8 @@ std::string reproduce_command(const Results& results) {
         !plan.swarm && (plan.limits || (plan.program.empty() && plan.timing != NodeTiming()) ||
                         plan.keep_level_1 || plan.repeated_values != draw_repeated_values(plan) ||
                         (!plan.program.empty() && packets_are_copied(plan)));
-    if (plan.operations || results.plan_given || configured || !plan.service.empty()) {
+    if (plan.operations || results.plan_given || configured || !plan.service.empty() ||
+        !plan.upgrade_from.empty()) {
         const std::string kept = results.directory.empty() ? "" : results.directory + "/";
         return fmt::format("{} {} --plan {}",
                            as_shell_word(results.squall),

@@ -76,8 +76,13 @@ void Clients::invoke_next(std::uint32_t index, Time now) {
             return;
         }
     }
-    operations_.invoke(
-        Owner{false, index}, slot.session, node, generator_.operation(index, ordinal), pinned);
+    workloads::Request request = generator_.operation(index, ordinal);
+    const history::Value::List* values = request.value.as_list();
+    if (!has_cas_ && request.function == "cas" && values != nullptr && !values->empty()) {
+        request.function = "write";
+        request.value = history::Value(values->back());
+    }
+    operations_.invoke(Owner{false, index}, slot.session, node, std::move(request), pinned);
 }
 
 void Clients::wait(std::uint32_t index, Time until) {

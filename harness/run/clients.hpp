@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "harness/run/operations.hpp"
+#include "harness/run/run.hpp"
 #include "history/random.hpp"
 #include "workloads/resting.hpp"
 
@@ -25,6 +26,9 @@ class Clients {
 
     /// No new operations; those in flight go on.
     void stop();
+
+    /// Notes the operations that the system offers (Plan::only_offered).
+    void see(const Offers& offers) { has_cas_ = offers.cas || !plan_.only_offered; }
 
     /// From now on, no slot waits longer than `gap_max` between operations, whatever the rate is.
     void hasten(Time now, Duration gap_max);
@@ -63,6 +67,7 @@ class Clients {
     /// The slots that are idle, each once.
     std::priority_queue<Due, std::vector<Due>, std::greater<>> due_;
     bool stopped_ = false;
+    bool has_cas_ = true;
     Duration gap_max_ = Duration::max();
 };
 

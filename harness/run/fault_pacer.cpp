@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "history/random.hpp"
+#include "nemesis/restart.hpp"
 
 namespace squall::harness {
 namespace {
@@ -36,7 +37,10 @@ FaultPacer::FaultPacer(const Plan& plan, const ServingMeter& serving)
     std::map<std::string, std::size_t> latest;  // Index of each class's latest injection.
     for (const nemesis::PlannedFault& fault : plan.faults) {
         // The link faults that accompany a procedure are the only drawn entries with an action.
-        const std::string name = procedures && fault.action ? "operator" : fault.name;
+        std::string name = procedures && fault.action ? "operator" : fault.name;
+        if (name == nemesis::upgrade_fault) {
+            name += std::to_string(fault.id);  // Each step has a lane, so that none is dropped.
+        }
         const auto [place, first] = latest.try_emplace(name, injections_.size());
         if (first || fault.at > injections_[place->second].end + touching) {
             const std::size_t lane = first ? latest.size() - 1 : injections_[place->second].lane;

@@ -5,6 +5,7 @@
 
 #include "history/random.hpp"
 #include "nemesis/fault_class.hpp"
+#include "nemesis/restart.hpp"
 
 namespace squall::harness {
 namespace {
@@ -22,7 +23,7 @@ std::vector<nemesis::PlannedFault> retry_schedule(const Plan& plan,
                                                   std::uint32_t round) {
     const Duration length = retry_length * plan.timing.election_max;
     return nemesis::make_schedule(
-        fault_classes_named(missing),
+        NamedFaultClasses(plan, missing).all(),
         {.seed = history::Stream(plan.seed, "fault-retries").bits(round, 0),
          .nodes = plan.nodes,
          .length = length,
@@ -44,7 +45,8 @@ bool FaultRetries::continue_main_phase(Time now) {
     if (!plan_.retry_faults) {
         return false;
     }
-    const std::vector<std::string> missing = faults_.classes_without_effect();
+    std::vector<std::string> missing = faults_.classes_without_effect();
+    std::erase(missing, nemesis::upgrade_fault);  // A cluster can be upgraded only once.
     if (missing.empty()) {
         return false;
     }

@@ -184,6 +184,11 @@ void FaultBook::ended(const FaultEnded& report) {
     }
     Open& open = found->second;
     if (open.begun) {
+        // The cut that accompanies a change of members does not show that a service made one.
+        if (!plan_.service.empty() && open.fault.name == "member" &&
+            std::holds_alternative<nemesis::LinkFault>(open.fault.action)) {
+            open.hit_serving = false;
+        }
         FaultEnded measured = report;
         if (checker::took_effect(effect) && open.hit_serving) {
             measured.effect[std::string(checker::while_serving)] = 1;

@@ -155,7 +155,10 @@ class Run::Impl {
                 },
                 [this](const FaultBegun& begun) { faults_.begun(begun.id); },
                 [this](const FaultEnded& ended) { faults_.ended(ended); },
-                [this](const Observed& seen) { watch_.observe(output_.now(), seen); },
+                [this](const Observed& seen) {
+                    watch_.observe(output_.now(), seen);
+                    clients_.see(seen.offers);
+                },
                 [this](const NodeExited& exited) { exited_by_itself(exited); },
                 [this](const StopRequested& stop) { stop_early(stop); },
                 [this](const ViolationFound&) { end_at_violation(); },
@@ -403,7 +406,7 @@ class Run::Impl {
     }
 
     [[nodiscard]] Time healed_latest() const {
-        return entered_ + (violated_ ? heal_bound_at_violation : heal_bound);
+        return entered_ + (violated_ ? heal_bound_at_violation : heal_bound + plan_.hook_time);
     }
 
     [[nodiscard]] bool healed(Time now) const {

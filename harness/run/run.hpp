@@ -64,6 +64,7 @@ struct Offers {
     bool keys = false;         ///< "read" and "write", whatever the workload is.
     bool local_reads = false;  ///< "local-read": a read of the node's own replica.
     bool digests = false;      ///< "digest": a summary of the node's state.
+    bool cas = true;
 };
 
 /// What a node says of itself when asked. `up == false`: it does not answer.

@@ -19,7 +19,8 @@ using Status = NodeReply::Status;
 [[nodiscard]] NodeReply value_in(const Description& service,
                                  const Read& read,
                                  const std::string& body) {
-    std::optional<std::string> value = body;
+    // Commands and many servers end their output with a newline.
+    std::optional<std::string> value = body.substr(0, body.find_last_not_of("\r\n") + 1);
     const Json json = read.value.empty() && service.position.empty() ? Json() : json_in(body);
     if (!read.value.empty()) {
         if (json.is_discarded()) {
@@ -113,6 +114,11 @@ NodeReply reply_in(const Description& service,
         return reply;
     }
     return doubtful(good ? "unexpected-answer" : "refused-without-proof");
+}
+
+std::string self_in(const StatusQuestion& question, const HttpAnswer& answer) {
+    const Json json = question.self.empty() ? Json(Json::value_t::discarded) : json_in(answer.body);
+    return json.is_discarded() ? "" : text_at(json, question.self).value_or("");
 }
 
 Observed observed_in(const StatusQuestion& question, const HttpAnswer& answer) {

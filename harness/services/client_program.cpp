@@ -121,6 +121,17 @@ std::string operation_line(std::uint64_t id,
     return line_of(json);
 }
 
+std::string hook_line(std::uint64_t id, const NodeAddress& node, const Hook& hook) {
+    using std::chrono::milliseconds;
+    return line_of(
+        {{"id", id},
+         {"op", hook.op},
+         {"node", node.name},
+         {"address", node.address},
+         {"arguments", hook.arguments},
+         {"timeout_ms", std::chrono::duration_cast<milliseconds>(hook.timeout).count()}});
+}
+
 std::optional<ProgramAnswer> read_program_answer(std::string_view line) {
     if (history::nests_deeper(line, nesting_max)) {
         return std::nullopt;
@@ -143,6 +154,9 @@ std::optional<ProgramAnswer> read_program_answer(std::string_view line) {
     }
     if (const auto value = json.find("value"); value != json.end()) {
         answer.reply.value = value_of(*value);
+        if (!value->is_null()) {
+            answer.text = value->is_string() ? value->get<std::string>() : value->dump();
+        }
     }
     if (const auto position = json.find("position");
         position != json.end() && position->is_number_unsigned()) {

@@ -11,6 +11,7 @@
 
 #include "harness/run/attempts.hpp"
 #include "harness/run/run.hpp"
+#include "harness/services/hook.hpp"
 #include "workloads/workload.hpp"
 
 namespace squall::harness::services {
@@ -31,10 +32,13 @@ struct NodeAddress {
                                          const workloads::Request& request,
                                          Duration timeout);
 
+[[nodiscard]] std::string hook_line(std::uint64_t id, const NodeAddress& node, const Hook& hook);
+
 struct ProgramAnswer {
     std::uint64_t id = 0;
     NodeReply reply;
     std::set<std::string, std::less<>> functions;  ///< Of the answer to hello: what it offers.
+    std::string text;  ///< For hooks: the value, as JSON unless it is a string.
 };
 
 /// Nothing: this is no answer.

@@ -4,14 +4,17 @@
 #pragma once
 
 #include <algorithm>
+#include <csignal>
 #include <map>
 #include <optional>
 #include <string>
 #include <utility>
 #include <vector>
 
+#include "harness/services/hook.hpp"
 #include "harness/services/pattern.hpp"
 #include "history/event.hpp"
+#include "nemesis/user_fault.hpp"
 
 namespace squall::harness::services {
 
@@ -21,6 +24,7 @@ struct RequestText {
     std::string path;
     std::string body;
     std::vector<std::string> words = {};  ///< Of a service that speaks RESP, instead of all that.
+    Hook hook = {};
 };
 
 struct Read {
@@ -144,7 +148,10 @@ struct Members {
     std::string is;       ///< What the entry of a node contains.
     std::string id;       ///< JSON pointer in an entry.
     std::string joined;   ///< The same; there is text as soon as the member has taken part.
-    RequestText add;
+    /// With these, the list is text with a line for each member, and has no JSON pointers.
+    std::optional<Pattern> id_pattern;
+    Pattern joined_pattern;
+    std::optional<RequestText> add;  ///< Nothing: a node joins by itself when it starts.
     std::vector<std::string> start;  ///< Added to the command of a node that was added.
     RequestText remove;
 };
@@ -157,6 +164,28 @@ struct SetupStep {
     std::string answer;   ///< Pattern, with {nodes}, that its answer must fit; empty: any success.
 };
 
+/// [fault.NAME].
+struct DefinedFault {
+    nemesis::UserFaultSpec spec;
+    RequestText inject;
+    std::optional<RequestText> heal;
+    std::optional<Pattern> tolerate;  ///< Of a failure of `inject` that only means "no effect".
+};
+
+/// How a node is stopped gracefully.
+struct GracefulStop {
+    int signal = SIGTERM;
+    Hook hook;  ///< A command replaces the signal. After the timeout, the node is killed.
+};
+
+/// Paths may have {folder} and {first_config}, and are relative to the definition.
+struct Tls {
+    std::string ca;  ///< Empty: the server's certificate is not verified.
+    std::string certificate;
+    std::string key;
+    std::string server_name;  ///< Empty: any name is accepted.
+};
+
 struct Description {
     std::string name;
     std::string folder;                ///< Where its file lies.
@@ -166,6 +195,12 @@ struct Description {
     /// Added for all nodes but the first, in their first life only. Each starts when the one before
     /// it has joined. Empty: all start together.
     std::vector<std::string> join;
+    std::vector<std::string> ports;            ///< Names of the ports after the client port.
+    std::map<std::string, std::string> files;  ///< Templates by their name under {config}.
+    std::optional<Hook> prepare;               ///< Runs before a node starts with an empty disk.
+    std::optional<GracefulStop> stop;
+    std::vector<std::string> upgrade_from;  ///< As in a plan.
+    nemesis::Rollback rollback = nemesis::Rollback::none;
     std::vector<SetupStep> setup;
     std::map<std::string, std::string> environment;
     std::map<std::string, NodeList> lists;
@@ -173,7 +208,9 @@ struct Description {
     history::Duration recovers_within = std::chrono::seconds(10);
     /// How long clients wait for an answer; nothing: as long as usual.
     std::optional<history::Duration> timeout;
-    bool redis = false;  ///< Clients speak RESP instead of HTTP.
+    bool redis = false;             ///< Clients speak RESP instead of HTTP.
+    std::vector<std::string> auth;  ///< The arguments of Redis' AUTH; empty: none is sent.
+    std::optional<Tls> tls;
     /// The program through which clients ask (client_program.hpp). Empty: they ask over HTTP, and
     /// what follows says how.
     std::vector<std::string> client_command;
@@ -196,6 +233,10 @@ struct Description {
     std::string position;
     std::optional<StatusQuestion> status;
     std::optional<Members> members;
+    std::optional<RequestText> transfer;  ///< Sent to the leader.
+    std::map<std::string, DefinedFault> faults;
+    std::optional<Hook> checker;
+    std::vector<std::pair<std::string, Pattern>> failure_lines;  ///< With the pattern's text.
     /// By role (leader, follower, candidate): a pattern of the line by which a node logs that it
     /// has it, with a group for the term if the line tells one.
     std::map<std::string, std::string> role_lines;
@@ -206,6 +247,9 @@ struct Description {
             return word.find("{trace}") != std::string::npos;
         });
     }
+
+    /// Returns all hooks that have a name.
+    [[nodiscard]] std::vector<const Hook*> hooks() const;
 
     [[nodiscard]] bool has_reads() const {
         return !read.request.path.empty() || !read.request.words.empty();

@@ -115,6 +115,40 @@ void read_value(TomlFields& fields, Read& target) {
     read_status_codes(fields, "none_status", target.none_status);
 }
 
+void read_security(TomlFields& client, bool https, Description& target) {
+    std::vector<Placed> words;
+    client.read_list("auth", words, 2);
+    for (const Placed& word : words) {
+        target.auth.push_back(word.text);
+    }
+    if (client.has("auth") && !target.redis) {
+        client.fail("auth", R"(belongs to protocol "redis"; for HTTP, use headers)");
+    }
+    if (https) {
+        target.tls.emplace();
+    }
+    if (!client.has("tls")) {
+        return;
+    }
+    if (!https) {
+        client.fail("tls", R"(needs protocol = "https")");
+    }
+    TomlFields fields = client.table("tls");
+    Tls& tls = target.tls.emplace();
+    for (const auto& [field, path] : {std::pair{"ca", &tls.ca},
+                                      std::pair{"certificate", &tls.certificate},
+                                      std::pair{"key", &tls.key}}) {
+        fields.read(field, *path);
+        require_names(fields, field, *path, {"folder", "first_config"});
+    }
+    fields.read("server_name", tls.server_name);
+    if (tls.certificate.empty() != tls.key.empty()) {
+        fields.fail(tls.key.empty() ? "key" : "certificate",
+                    "is missing; a client certificate needs both certificate and key");
+    }
+    fields.finish();
+}
+
 void read_headers(TomlFields& client, bool redis, Description& target) {
     if (redis && client.has("headers")) {
         client.fail("headers", "belong to HTTP; protocol \"redis\" has none");

@@ -41,6 +41,14 @@ void read_status_codes(TomlFields& fields, const std::string& field, std::vector
 /// `redis`: a list of words instead of a method, a path and a body.
 [[nodiscard]] RequestText read_request(TomlFields& fields, const KnownNames& known, bool redis);
 
+/// Returns a step with one of `request`, `command` and `op`. `name` is its place in the definition.
+/// A plain request stays unnamed unless `always_named`. `service` has its protocol and ports.
+[[nodiscard]] RequestText read_hook(TomlFields& fields,
+                                    const KnownNames& known,
+                                    const Description& service,
+                                    const Hook& defaults,
+                                    bool always_named = false);
+
 void read_decode(TomlFields& fields, bool& base64);
 
 /// What stands for a value in an answer.
@@ -58,7 +66,25 @@ void read_locks(TomlFields& client, bool redis, Description& target);
 /// [member.list], [member.add] and [member.remove]. `of_a_node`: the names that its command has.
 void read_members(TomlFields member, const KnownNames& of_a_node, Description& target);
 
-/// The optional tables of one request: write, append, increment, local_read and digest.
+/// Returns the placeholders that describe one node. `service` has its ports.
+[[nodiscard]] KnownNames names_of_one_node(const Description& service);
+
+/// Returns those, the lists, and the placeholders about the cluster.
+[[nodiscard]] KnownNames names_of_a_node(const Description& service);
+
+/// The fields of [node] besides its command line: files, prepare and stop.
+void read_node_hooks(TomlFields& node, Description& target);
+
+/// [transfer], [fault.NAME], [checker] and [upgrade].
+void read_cluster_hooks(TomlFields& root, Description& target);
+
+/// [client.tls], and `auth`.
+void read_security(TomlFields& client, bool https, Description& target);
+
+/// [client.local_read] and [client.digest].
+void read_replica_requests(TomlFields& client, Description& target);
+
+/// The optional tables of one request: write, append and increment.
 void read_single_requests(TomlFields& client, bool redis, Description& target);
 
 /// [[client.definite]].

@@ -22,6 +22,7 @@ struct HttpRequest {
     std::vector<std::string> words = {};  ///< Over RESP, instead of all that.
     /// Of an answer that does not end by itself: whether this beginning of it will do.
     std::function<bool(const std::string&)> enough = {};
+    Hook hook = {};
 };
 
 struct HttpAnswer {
@@ -39,9 +40,10 @@ struct HttpAnswer {
 
 [[nodiscard]] HttpRequest filled(const RequestText& text, const Names& names);
 
-[[nodiscard]] HttpRequest status_request(const StatusQuestion& question);
-
 /// What the answer says of the node that gave it, but for its id.
 [[nodiscard]] Observed observed_in(const StatusQuestion& question, const HttpAnswer& answer);
+
+/// Returns the node's own id in the service; empty if the response has none.
+[[nodiscard]] std::string self_in(const StatusQuestion& question, const HttpAnswer& answer);
 
 }  // namespace squall::harness::services

@@ -4,32 +4,36 @@
 
 namespace squall::harness::services {
 
-namespace {
-
-[[nodiscard]] Names names_of(const Description& service,
-                             history::NodeId node,
-                             const NodePlace& place) {
-    return {{"node", place.name},
-            {"i", std::to_string(node)},
-            {"host", place.host},
-            {"peer_port", std::to_string(place.peer_port)},
-            {"client_port", std::to_string(place.client_port)},
-            {"data", place.data_directory},
-            {"trace", place.trace_directory},
-            {"folder", service.folder}};
+Names names_of(const Description& service, history::NodeId node, const NodePlace& place) {
+    Names names{{"node", place.name},
+                {"i", std::to_string(node)},
+                {"host", place.host},
+                {"peer_port", std::to_string(place.peer_port)},
+                {"client_port", std::to_string(place.client_port)},
+                {"data", place.data_directory},
+                {"trace", place.trace_directory},
+                {"config", place.config_directory},
+                {"folder", service.folder}};
+    for (std::size_t i = 0; i < service.ports.size(); ++i) {
+        names.emplace(service.ports[i] + "_port", std::to_string(place.client_port + i + 1));
+    }
+    return names;
 }
 
-/// With the lists, and with what the others must know of the first node.
-[[nodiscard]] Names all_names_of(const Description& service,
-                                 history::NodeId node,
-                                 const std::map<history::NodeId, NodePlace>& places,
-                                 const std::set<history::NodeId>* members = nullptr) {
+Names all_names_of(const Description& service,
+                   history::NodeId node,
+                   const std::map<history::NodeId, NodePlace>& places,
+                   const std::set<history::NodeId>* members) {
     Names names = names_of(service, node, places.at(node));
-    const NodePlace& first = places.begin()->second;
+    if (service.lists.contains("config")) {
+        names.erase("config");  // The list is older than the placeholder.
+    }
     names.emplace("nodes", std::to_string(places.size()));
-    names.emplace("first_host", first.host);
-    names.emplace("first_peer_port", std::to_string(first.peer_port));
-    names.emplace("first_client_port", std::to_string(first.client_port));
+    for (const auto& [name, value] : names_of(service, 1, places.begin()->second)) {
+        if (name == "host" || name == "config" || name.ends_with("_port")) {
+            names.emplace("first_" + name, value);
+        }
+    }
     for (const auto& [name, list] : service.lists) {
         std::string joined;
         for (const auto& [other, place] : places) {
@@ -44,8 +48,7 @@ namespace {
     return names;
 }
 
-[[nodiscard]] std::vector<std::string> words_of(const std::vector<std::string>& words,
-                                                const Names& names) {
+std::vector<std::string> words_of(const std::vector<std::string>& words, const Names& names) {
     std::vector<std::string> all;
     all.reserve(words.size());
     for (const std::string& word : words) {
@@ -53,8 +56,6 @@ namespace {
     }
     return all;
 }
-
-}  // namespace
 
 Launch launch_of(const Description& service,
                  history::NodeId node,
@@ -70,37 +71,11 @@ Launch launch_of(const Description& service,
     return launch;
 }
 
-HttpRequest setup_request(const Description& service,
-                          const SetupStep& step,
-                          history::NodeId node,
-                          const std::map<history::NodeId, NodePlace>& places) {
-    return filled(step.request, all_names_of(service, node, places));
-}
-
 std::string names_for_one(const Description& service,
                           const std::string& text,
                           history::NodeId node,
                           const NodePlace& place) {
     return fill(text, names_of(service, node, place));
-}
-
-HttpRequest member_request(const Description& service,
-                           const RequestText& text,
-                           history::NodeId node,
-                           const std::map<history::NodeId, NodePlace>& places,
-                           const std::string& id) {
-    Names names = all_names_of(service, node, places);
-    names["id"] = id;
-    return filled(text, names);
-}
-
-std::vector<std::string> joining_words(const Description& service,
-                                       history::NodeId node,
-                                       const std::map<history::NodeId, NodePlace>& places,
-                                       const std::set<history::NodeId>& members) {
-    return service.members
-               ? words_of(service.members->start, all_names_of(service, node, places, &members))
-               : std::vector<std::string>();
 }
 
 std::vector<std::string> client_command(const Description& service) {

@@ -20,6 +20,7 @@ struct NodePlace {
     std::uint16_t client_port = 0;
     std::string data_directory;
     std::string trace_directory;
+    std::string config_directory = {};
 };
 
 struct Launch {
@@ -32,30 +33,25 @@ struct Launch {
                                history::NodeId node,
                                const std::map<history::NodeId, NodePlace>& places);
 
-[[nodiscard]] HttpRequest setup_request(const Description& service,
-                                        const SetupStep& step,
-                                        history::NodeId node,
-                                        const std::map<history::NodeId, NodePlace>& places);
+/// Returns the placeholders that describe one node.
+[[nodiscard]] Names names_of(const Description& service,
+                             history::NodeId node,
+                             const NodePlace& place);
+
+/// Returns those, the lists, and the placeholders about the cluster. `members` null: all nodes.
+[[nodiscard]] Names all_names_of(const Description& service,
+                                 history::NodeId node,
+                                 const std::map<history::NodeId, NodePlace>& places,
+                                 const std::set<history::NodeId>* members = nullptr);
+
+[[nodiscard]] std::vector<std::string> words_of(const std::vector<std::string>& words,
+                                                const Names& names);
 
 /// The text with what is known of one node alone.
 [[nodiscard]] std::string names_for_one(const Description& service,
                                         const std::string& text,
                                         history::NodeId node,
                                         const NodePlace& place);
-
-/// That a node is added or removed. `id`: of the member that it is.
-[[nodiscard]] HttpRequest member_request(const Description& service,
-                                         const RequestText& text,
-                                         history::NodeId node,
-                                         const std::map<history::NodeId, NodePlace>& places,
-                                         const std::string& id);
-
-/// What the command of a node gets in addition that was added to a cluster of these members.
-[[nodiscard]] std::vector<std::string> joining_words(
-    const Description& service,
-    history::NodeId node,
-    const std::map<history::NodeId, NodePlace>& places,
-    const std::set<history::NodeId>& members);
 
 /// Of the program through which clients ask; empty: they ask over HTTP.
 [[nodiscard]] std::vector<std::string> client_command(const Description& service);

@@ -1,6 +1,7 @@
 #include "harness/services/membership.hpp"
 
 #include <algorithm>
+#include <sstream>
 
 #include <nlohmann/json.hpp>
 
@@ -18,6 +19,25 @@ const std::vector<NodeId>& nodes_of(const nemesis::Fault& fault) {
     return std::get<nemesis::MemberFault>(fault.action).nodes;
 }
 
+/// Text without any member is no list, such as the empty output of a command that failed quietly.
+std::optional<MemberList> members_in_lines(const Description& service,
+                                           const Members& described,
+                                           const std::map<NodeId, NodePlace>& places,
+                                           const std::string& text) {
+    MemberList members;
+    std::istringstream lines(text);
+    for (std::string line; described.id_pattern && std::getline(lines, line);) {
+        const std::string id = described.id_pattern->group_in(line);
+        for (const auto& [node, place] : places) {
+            if (!id.empty() &&
+                line.find(names_for_one(service, described.is, node, place)) != std::string::npos) {
+                members[node] = {id, described.joined_pattern.fits(line)};
+            }
+        }
+    }
+    return members.empty() ? std::nullopt : std::optional(members);
+}
+
 }  // namespace
 
 std::optional<MemberList> members_in(const Description& service,
@@ -27,6 +47,9 @@ std::optional<MemberList> members_in(const Description& service,
         return std::nullopt;
     }
     const Members& described = *service.members;
+    if (described.id_pattern && is_good(answer)) {
+        return members_in_lines(service, described, places, answer.body);
+    }
     const Json json = json_in(answer.body);
     const Json::json_pointer list(described.members);
     if (!is_good(answer) || json.is_discarded() || !json.contains(list) ||
@@ -94,7 +117,8 @@ std::optional<Membership::Next> Membership::next_for(NodeId node, const MemberLi
     }
     if (away.stage == Stage::out && !active_.member(node)) {
         if (listed == members.end()) {
-            return Next{Task::add, node, {}};
+            away.stage = adds_ ? Stage::out : Stage::joining;
+            return Next{adds_ ? Task::add : Task::start, node, {}};
         }
         // A list that lagged had it gone too early.
         if (listed->second.id == away.id) {

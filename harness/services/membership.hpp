@@ -47,6 +47,9 @@ class Membership {
         std::string id;  ///< The member that it is.
     };
 
+    /// `adds`: a node is added by a request before it starts. Otherwise it joins by itself.
+    explicit Membership(bool adds = true) : adds_(adds) {}
+
     void begin(FaultId id, const nemesis::Fault& fault);
 
     /// From now on its nodes are wanted back.
@@ -92,6 +95,7 @@ class Membership {
     [[nodiscard]] Next next_to_leave(const MemberList& members);
     void left(NodeId node);
 
+    bool adds_;
     nemesis::ActiveFaults active_;
     std::map<FaultId, Begun> faults_;
     std::map<NodeId, Away> away_;

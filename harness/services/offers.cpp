@@ -22,6 +22,11 @@ std::set<std::string, std::less<>> needed_functions(const Description& service,
     } else if (uses(workload, Interface::queues)) {
         needed.insert({"enqueue", "dequeue"});
     }
+    for (const Hook* hook : service.hooks()) {
+        if (!hook->op.empty()) {
+            needed.insert(hook->op);
+        }
+    }
     return needed;
 }
 

@@ -14,8 +14,7 @@ namespace squall::harness::services {
 
 namespace {
 
-const KnownNames of_a_node{
-    "node", "i", "host", "peer_port", "client_port", "data", "trace", "folder"};
+constexpr std::uint64_t service_format = 1;
 
 /// A table that every description has.
 TomlFields required(TomlFields& fields, const std::string& field, const char* remedy) {
@@ -43,11 +42,14 @@ class Reader {
     }
 
     Description read() {
+        read_format_version(root_, "squall_service", service_format);
         read_system(required(root_, "system", "begin with [system] and its name"));
+        TomlFields node = required(root_, "node", "say under [node] how a node is started");
+        read_ports(node);
         if (root_.has("lists")) {
             read_lists();
         }
-        read_node(required(root_, "node", "say under [node] how a node is started"));
+        read_node(std::move(node));
         read_protocol();
         if (root_.has("setup")) {
             read_setup();
@@ -57,21 +59,12 @@ class Reader {
             read_status(root_.table("status"));
         }
         if (root_.has("member")) {
-            read_members(root_.table("member"), names_of_a_node(), described_);
+            read_members(root_.table("member"), names_of_a_node(described_), described_);
         }
         if (root_.has("log")) {
-            TomlFields log = root_.table("log");
-            for (const char* role : {"leader", "follower", "candidate"}) {
-                Pattern checked;
-                read_pattern(log, role, checked);
-                std::string line;
-                log.read(role, line);
-                if (!line.empty()) {
-                    described_.role_lines.emplace(role, line);
-                }
-            }
-            log.finish();
+            read_log(root_.table("log"));
         }
+        read_cluster_hooks(root_, described_);
         root_.finish();
         return std::move(described_);
     }
@@ -100,6 +93,47 @@ class Reader {
         system.finish();
     }
 
+    void read_log(TomlFields log) {
+        for (const char* role : {"leader", "follower", "candidate"}) {
+            Pattern checked;
+            read_pattern(log, role, checked);
+            std::string line;
+            log.read(role, line);
+            if (!line.empty()) {
+                described_.role_lines.emplace(role, line);
+            }
+        }
+        std::vector<Placed> failures;
+        log.read_texts("failure", failures, entries_max);
+        for (const Placed& failure : failures) {
+            try {
+                if (described_.failure_lines.emplace_back(failure.text, Pattern(failure.text))
+                        .second.fits("")) {
+                    log.fail(failure, "matches an empty line; name some text of the message");
+                }
+            } catch (const std::regex_error& error) {
+                log.fail(failure, fmt::format("is no regular expression: {}", error.what()));
+            }
+        }
+        log.finish();
+    }
+
+    void read_ports(TomlFields& node) {
+        constexpr std::size_t ports_max = 20;
+        std::vector<Placed> names;
+        node.read_texts("ports", names, ports_max);
+        for (const Placed& name : names) {
+            if (name.text.empty() || name.text == "peer" || name.text == "client" ||
+                name.text.find_first_not_of("abcdefghijklmnopqrstuvwxyz0123456789_") !=
+                    std::string::npos) {
+                node.fail(name,
+                          "must be a name of lower-case letters, digits and _, other than peer "
+                          "and client");
+            }
+            described_.ports.push_back(name.text);
+        }
+    }
+
     void read_lists() {
         for (auto& [name, list] : root_.named_tables("lists", entries_max)) {
             NodeList read;
@@ -114,7 +148,7 @@ class Reader {
                 list.fail("each",
                           "is missing; write for example \"{node}=http://{host}:{peer_port}\"");
             }
-            require_names(list, "each", read.each, of_a_node);
+            require_names(list, "each", read.each, names_of_one_node(described_));
             list.finish();
             read.others = of == "others";
             read.members = of == "members";
@@ -122,24 +156,18 @@ class Reader {
         }
     }
 
-    /// In a node's command line, and in requests that set it up.
-    [[nodiscard]] KnownNames names_of_a_node() const {
-        KnownNames known = of_a_node;
-        known.insert({"first_host", "first_peer_port", "first_client_port", "nodes"});
-        for (const auto& [name, list] : described_.lists) {
-            known.insert(name);
-        }
-        return known;
-    }
-
     /// Whatever asks the nodes for something depends on it.
     void read_protocol() {
         TomlFields client = required(root_, "client", "say under [client] how clients ask");
         client.read("protocol", protocol_);
-        if (protocol_ != "http" && protocol_ != "redis" && protocol_ != "program") {
-            client.fail("protocol", R"(must be "http", "redis" or "program")");
+        if (protocol_ != "http" && protocol_ != "https" && protocol_ != "redis" &&
+            protocol_ != "program") {
+            client.fail("protocol", R"(must be "http", "https", "redis" or "program")");
         }
         described_.redis = protocol_ == "redis";
+        if (protocol_ == "program") {
+            described_.client_command = read_command(client, "command", {"folder"});
+        }
         if (client.has("timeout")) {
             constexpr double shortest = 0.05;
             constexpr double longest = 60;
@@ -153,9 +181,7 @@ class Reader {
     }
 
     void read_setup() {
-        KnownNames known = names_of_a_node();
-        known.erase("data");  // They are the node's own business.
-        known.erase("trace");
+        const KnownNames known = names_of_a_node(described_);
         for (TomlFields& fields : root_.tables("setup", entries_max)) {
             SetupStep step;
             std::string on = "first";
@@ -165,7 +191,8 @@ class Reader {
             }
             step.first = on != "others";
             step.others = on != "first";
-            step.request = read_asked(fields, known);
+            step.request = read_hook(
+                fields, known, described_, {.name = "setup", .timeout = described_.ready_within});
             Pattern checked;
             read_pattern(fields, "answer", checked, {{"nodes", "3"}});
             fields.read("answer", step.answer);
@@ -175,7 +202,7 @@ class Reader {
     }
 
     void read_node(TomlFields node) {
-        const KnownNames known = names_of_a_node();
+        const KnownNames known = names_of_a_node(described_);
         described_.command = read_command(node, "command", known);
         if (node.has("join")) {
             described_.join = read_command(node, "join", known);
@@ -192,6 +219,7 @@ class Reader {
             }
             described_.environment[entry.text.substr(0, equals)] = entry.text.substr(equals + 1);
         }
+        read_node_hooks(node, described_);
         node.finish();
     }
 
@@ -200,10 +228,12 @@ class Reader {
             static_cast<void>(client.has(known));  // read_protocol has read them.
         }
         if (protocol_ == "program") {
-            described_.client_command = read_command(client, "command", {"folder"});
+            static_cast<void>(client.has("command"));
         } else {
             read_operations(client);
         }
+        read_security(client, protocol_ == "https", described_);
+        read_replica_requests(client, described_);
         client.finish();
     }
 
@@ -259,7 +289,8 @@ class Reader {
 
     void read_status(TomlFields status) {
         StatusQuestion& target = described_.status.emplace();
-        target.request = read_asked(status, {});
+        target.request =
+            read_hook(status, names_of_a_node(described_), described_, {.name = "status"});
         read_pointer(status, "self", target.self);
         read_pointer(status, "leader", target.leader);
         status.read("term", target.term);

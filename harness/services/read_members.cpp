@@ -4,19 +4,20 @@
 namespace squall::harness::services {
 
 void read_members(TomlFields member, const KnownNames& of_a_node, Description& target) {
-    if (target.redis) {
-        member.fail("list", "needs protocol \"http\"");
-    }
-    for (const char* part : {"list", "add", "remove"}) {
+    for (const char* part : {"list", "remove"}) {
         if (!member.has(part)) {
             member.fail(part,
-                        "is missing; changes of membership need [member.list], [member.add] and "
-                        "[member.remove]");
+                        "is missing; changes of membership need [member.list] and [member.remove]");
         }
     }
+    // A member that is paused or cut off may respond late, so the next one is asked soon.
+    const auto read_step = [&target](
+                               TomlFields& fields, const KnownNames& known, const char* name) {
+        return read_hook(fields, known, target, {.name = name, .timeout = std::chrono::seconds(1)});
+    };
     Members& members = target.members.emplace();
     TomlFields list = member.table("list");
-    members.list = read_request(list, {}, false);
+    members.list = read_step(list, of_a_node, "member.list");
     read_pointer(list, "members", members.members);
     list.read("is", members.is);
     if (members.is.empty()) {
@@ -24,26 +25,35 @@ void read_members(TomlFields member, const KnownNames& of_a_node, Description& t
                   "is missing; write what the entry of a node contains, such as "
                   "\"http://{host}:{peer_port}\"");
     }
-    require_names(list, "is", members.is, {"node", "i", "host", "peer_port", "client_port"});
-    read_pointer(list, "id", members.id);
+    require_names(list, "is", members.is, names_of_one_node(target));
+    list.read("id", members.id);
     if (members.id.empty()) {
         list.fail("id", "is missing; say where an entry has the member's id, such as \"/ID\"");
     }
-    read_pointer(list, "joined", members.joined);
+    if (members.id.find('(') != std::string::npos && !members.id.starts_with('/')) {
+        read_pattern(list, "id", members.id_pattern.emplace());
+        read_pattern(list, "joined", members.joined_pattern);
+    } else {
+        read_pointer(list, "id", members.id);
+        read_pointer(list, "joined", members.joined);
+    }
     list.finish();
 
-    TomlFields add = member.table("add");
     KnownNames known = of_a_node;
-    if (add.has("start")) {
-        members.start = read_command(add, "start", known);
+    known.insert({"via_node", "via_host", "via_client_port"});
+    if (member.has("add")) {
+        TomlFields add = member.table("add");
+        if (add.has("start")) {
+            members.start = read_command(add, "start", of_a_node);
+        }
+        if (add.has("request") || add.has("command") || add.has("op")) {
+            members.add = read_step(add, known, "member.add");
+        }
+        add.finish();
     }
-    known.erase("data");  // It is the node's own business.
-    members.add = read_request(add, known, false);
-    add.finish();
-
     TomlFields remove = member.table("remove");
     known.insert("id");
-    members.remove = read_request(remove, known, false);
+    members.remove = read_step(remove, known, "member.remove");
     remove.finish();
     member.finish();
 }

@@ -21,11 +21,24 @@ void read_single_requests(TomlFields& client, bool redis, Description& target) {
             fields.finish();
         }
     }
+}
+
+void read_replica_requests(TomlFields& client, Description& target) {
+    const auto read_asked = [&target](TomlFields& fields, KnownNames known, const char* name) {
+        // The workload's own connections serve plain requests, and know no node's placeholders.
+        const bool hook = fields.has("command") || fields.has("op") || fields.has("port") ||
+                          !target.client_command.empty();
+        if (!hook) {
+            return read_request(fields, known, target.redis);
+        }
+        known.merge(names_of_a_node(target));
+        return read_hook(fields, known, target, {.name = name}, true);
+    };
     if (client.has("local_read")) {
         TomlFields fields = client.table("local_read");
         // The response usually has the same form as that of a read.
         Read& read = target.local_read.emplace(target.read);
-        read.request = read_request(fields, {"key"}, redis);
+        read.request = read_asked(fields, {"key"}, "client.local_read");
         if (fields.has("value") || fields.has("decode") || fields.has("none") ||
             fields.has("none_status")) {
             read = {read.request, "", "", false, "", target.read.none_status};
@@ -36,7 +49,7 @@ void read_single_requests(TomlFields& client, bool redis, Description& target) {
     if (client.has("digest")) {
         TomlFields fields = client.table("digest");
         Read& read = target.digest.emplace();
-        read.request = read_request(fields, {}, redis);
+        read.request = read_asked(fields, {}, "client.digest");
         read_pointer(fields, "value", read.value);
         fields.finish();
     }

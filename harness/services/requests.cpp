@@ -8,6 +8,13 @@ HttpRequest filled(const RequestText& text, const Names& names) {
     for (const std::string& word : text.words) {
         request.words.push_back(fill(word, names));
     }
+    request.hook = text.hook;
+    for (std::string& word : request.hook.command) {
+        word = fill(word, names);
+    }
+    if (!text.hook.op.empty()) {
+        request.hook.arguments = names;
+    }
     return request;
 }
 
@@ -52,10 +59,6 @@ std::optional<HttpRequest> request_for(const Description& service,
         return watch_request(*service.watch, request);
     }
     return std::nullopt;
-}
-
-HttpRequest status_request(const StatusQuestion& question) {
-    return filled(question.request, {});
 }
 
 }  // namespace squall::harness::services

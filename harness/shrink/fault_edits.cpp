@@ -9,7 +9,9 @@
 
 #include "harness/overloaded.hpp"
 #include "nemesis/member_words.hpp"
+#include "nemesis/restart.hpp"
 #include "nemesis/targets.hpp"
+#include "nemesis/user_fault.hpp"
 
 namespace squall::harness::shrink {
 namespace {
@@ -24,7 +26,6 @@ using nemesis::KillFault;
 using nemesis::Link;
 using nemesis::LinkFault;
 using nemesis::LinkRule;
-using nemesis::MemberFault;
 using nemesis::NodeId;
 using nemesis::PauseFault;
 using nemesis::PlannedFault;
@@ -149,32 +150,29 @@ std::vector<Action> simpler_actions(const Action& action) {
         action);
 }
 
-std::vector<NodeId> targets_of(const Action& action, const std::vector<NodeId>& before) {
-    if (const auto* kill = std::get_if<KillFault>(&action)) {
-        return kill->nodes;
-    }
-    if (const auto* pause = std::get_if<PauseFault>(&action)) {
-        return pause->nodes;
-    }
-    if (const auto* power = std::get_if<PowerFault>(&action)) {
-        return power->nodes;
-    }
-    if (const auto* members = std::get_if<MemberFault>(&action)) {
-        return members->nodes;
-    }
-    std::vector<NodeId> targets = before;
-    std::erase_if(targets, [&](NodeId node) {
-        if (const auto* clocks = std::get_if<ClockFault>(&action)) {
-            return !clocks->rules.contains(node);
-        }
-        if (const auto* disks = std::get_if<DiskFault>(&action)) {
-            return !disks->rules.contains(node);
-        }
-        return std::ranges::none_of(std::get<LinkFault>(action).rules, [&](const auto& entry) {
-            return entry.first.from == node || entry.first.to == node;
-        });
+template <typename Fault>
+bool has_rule_for(const Fault& fault, NodeId node) {
+    return fault.rules.contains(node);
+}
+
+bool has_rule_for(const LinkFault& fault, NodeId node) {
+    return std::ranges::any_of(fault.rules, [node](const auto& entry) {
+        return entry.first.from == node || entry.first.to == node;
     });
-    return targets;
+}
+
+std::vector<NodeId> targets_of(const Action& action, const std::vector<NodeId>& before) {
+    return std::visit(
+        [&before](const auto& fault) {
+            if constexpr (requires { fault.nodes; }) {
+                return fault.nodes;
+            } else {
+                std::vector<NodeId> targets = before;
+                std::erase_if(targets, [&](NodeId node) { return !has_rule_for(fault, node); });
+                return targets;
+            }
+        },
+        action);
 }
 
 std::string in_words(const Link& link, const LinkRule& rule) {
@@ -258,7 +256,7 @@ std::string words_of(const Action& action) {
                                                  fault.bit_flips > 0 ? ", bits flipped" : "",
                                                  fault.truncations > 0 ? ", files truncated" : "");
                           },
-                          [](const MemberFault& fault) { return nemesis::describe(fault); },
+                          [](const auto& fault) { return nemesis::describe(fault); },
                       },
                       action);
 }

@@ -35,50 +35,41 @@ class Renumbering {
     }
 
     [[nodiscard]] nemesis::Action operator()(const nemesis::Action& action) const {
-        return std::visit(
-            Overloaded{
-                [this](const nemesis::LinkFault& fault) -> nemesis::Action {
-                    nemesis::LinkFault rest;
-                    for (const auto& [link, rule] : fault.rules) {
-                        if (link.from != gone_ && link.to != gone_) {
-                            rest.rules[{(*this)(link.from), (*this)(link.to)}] = rule;
-                        }
-                    }
-                    return rest;
-                },
-                [this](const nemesis::KillFault& fault) -> nemesis::Action {
-                    return nemesis::KillFault{(*this)(fault.nodes)};
-                },
-                [this](const nemesis::PauseFault& fault) -> nemesis::Action {
-                    return nemesis::PauseFault{(*this)(fault.nodes)};
-                },
-                [this](const nemesis::PowerFault& fault) -> nemesis::Action {
-                    return nemesis::PowerFault{
-                        (*this)(fault.nodes), fault.bit_flips, fault.truncations};
-                },
-                [this](const nemesis::MemberFault& fault) -> nemesis::Action {
-                    return nemesis::MemberFault{(*this)(fault.nodes), fault.way, fault.procedure};
-                },
-                [this](const nemesis::DiskFault& fault) -> nemesis::Action {
-                    nemesis::DiskFault rest;
-                    for (const auto& [node, rule] : fault.rules) {
-                        if (node != gone_) {
-                            rest.rules[(*this)(node)] = rule;
-                        }
-                    }
-                    return rest;
-                },
-                [this](const nemesis::ClockFault& fault) -> nemesis::Action {
-                    nemesis::ClockFault rest;
-                    for (const auto& [node, rule] : fault.rules) {
-                        if (node != gone_) {
-                            rest.rules[(*this)(node)] = rule;
-                        }
-                    }
-                    return rest;
-                },
-            },
-            action);
+        return std::visit(Overloaded{
+                              [this](const nemesis::LinkFault& fault) -> nemesis::Action {
+                                  nemesis::LinkFault rest;
+                                  for (const auto& [link, rule] : fault.rules) {
+                                      if (link.from != gone_ && link.to != gone_) {
+                                          rest.rules[{(*this)(link.from), (*this)(link.to)}] = rule;
+                                      }
+                                  }
+                                  return rest;
+                              },
+                              [this](const auto& fault) -> nemesis::Action {
+                                  auto rest = fault;
+                                  rest.nodes = (*this)(fault.nodes);
+                                  return rest;
+                              },
+                              [this](const nemesis::DiskFault& fault) -> nemesis::Action {
+                                  nemesis::DiskFault rest;
+                                  for (const auto& [node, rule] : fault.rules) {
+                                      if (node != gone_) {
+                                          rest.rules[(*this)(node)] = rule;
+                                      }
+                                  }
+                                  return rest;
+                              },
+                              [this](const nemesis::ClockFault& fault) -> nemesis::Action {
+                                  nemesis::ClockFault rest;
+                                  for (const auto& [node, rule] : fault.rules) {
+                                      if (node != gone_) {
+                                          rest.rules[(*this)(node)] = rule;
+                                      }
+                                  }
+                                  return rest;
+                              },
+                          },
+                          action);
     }
 
   private:

@@ -56,7 +56,12 @@ std::vector<Matrix> MatrixReader::read() {
 
 std::vector<std::string> MatrixReader::classes(const TomlFields& fields,
                                                const Placed& named) const {
-    const std::vector<std::string>& known = vocabulary_.fault_classes;
+    std::vector<std::string> known = vocabulary_.fault_classes;
+    for (const Program& program : programs_) {
+        for (const nemesis::UserFaultSpec& fault : program.plan.user_faults) {
+            known.push_back(fault.name.substr(nemesis::user_prefix.size()));
+        }
+    }
     std::vector<std::string> chosen;
     std::istringstream in(named.text);
     for (std::string name; std::getline(in, name, '+');) {
@@ -70,6 +75,9 @@ std::vector<std::string> MatrixReader::classes(const TomlFields& fields,
                         fmt::format("there is no fault or profile \"{}\"{}",
                                     printable(name),
                                     suggestion(name, names)));
+        }
+        if (std::ranges::count(vocabulary_.fault_classes, name) == 0) {
+            name.insert(0, nemesis::user_prefix);
         }
         if (std::ranges::find(chosen, name) == chosen.end()) {
             chosen.push_back(name);

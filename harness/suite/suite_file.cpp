@@ -14,6 +14,7 @@
 #include "harness/tier.hpp"
 #include "harness/toml/fields.hpp"
 #include "history/text_input.hpp"
+#include "nemesis/restart.hpp"
 
 namespace squall::harness::suite {
 namespace {
@@ -170,6 +171,18 @@ void read_service(TomlFields& fields, const Vocabulary& vocabulary, Program& pro
     fields.finish();
 }
 
+void read_upgrade(TomlFields& fields, Program& program) {
+    std::vector<Placed> words;
+    fields.read_list("upgrade_from", words, limits::list_max);
+    for (const Placed& word : words) {
+        program.upgrade_from.push_back(word.text);
+    }
+    fields.read("rollback", program.rollback);
+    if (fields.has("rollback") && !nemesis::find_rollback(program.rollback)) {
+        fields.fail("rollback", R"(must be "none", "full" or "partial")");
+    }
+}
+
 void read_programs(TomlFields& root, SuiteFile& file, const Vocabulary& vocabulary) {
     for (auto& [name, fields] : root.named_tables("program", limits::tables_max)) {
         Program program{.name = name, .command = {}, .leader_pattern = {}, .version_command = {}};
@@ -177,6 +190,7 @@ void read_programs(TomlFields& root, SuiteFile& file, const Vocabulary& vocabula
         if (vocabulary.find(name) != nullptr) {
             fields.fail("", "is the name of a built-in system; choose another");
         }
+        read_upgrade(fields, program);
         if (fields.has("system")) {
             read_service(fields, vocabulary, program);
             file.programs.push_back(std::move(program));
@@ -288,6 +302,7 @@ SuiteFile read_suite(const std::string& text,
     const TomlNode tree = parse_toml(text, name);
     TomlFields root(tree, name, "");
     SuiteFile file;
+    read_format_version(root, "squall_suite", 1);
     read_head(root, file);
     read_programs(root, file, vocabulary);
     MatrixReader reader(root, file.programs, vocabulary);

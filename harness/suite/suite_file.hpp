@@ -88,8 +88,10 @@ struct Program {
     double latency_ms = 0;
     double election_timeout_s = 1;
     std::string system = {};  ///< The description of a service; empty for a Maelstrom program.
-    std::vector<std::string> settings = {};  ///< NAME=VALUE, for that description.
-    Plan plan = {};                          ///< From Vocabulary::describe.
+    std::vector<std::string> settings = {};      ///< NAME=VALUE, for that description.
+    std::vector<std::string> upgrade_from = {};  ///< As --upgrade-from.
+    std::string rollback = {};
+    Plan plan = {};  ///< From Vocabulary::describe.
     /// For sh: prints what tells versions apart beyond the content of the command's files.
     std::string version_command;
 };

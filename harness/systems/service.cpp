@@ -8,8 +8,6 @@ namespace {
 
 class Service final : public System {
   public:
-    explicit Service(bool members) : members_(members) {}
-
     [[nodiscard]] std::string_view name() const override { return "service"; }
 
     [[nodiscard]] std::string_view description() const override {
@@ -17,7 +15,7 @@ class Service final : public System {
     }
 
     [[nodiscard]] Capabilities capabilities() const override {
-        return {.links = true, .processes = true, .clocks = true, .members = members_};
+        return {.links = true, .processes = true, .clocks = true};
     }
 
     [[nodiscard]] std::span<const std::string_view> workloads() const override {
@@ -36,20 +34,12 @@ class Service final : public System {
                                                                 "watch"};
         return names;
     }
-
-  private:
-    bool members_;
 };
 
 }  // namespace
 
 const System& service() {
-    static const Service system(false);
-    return system;
-}
-
-const System& service_with_members() {
-    static const Service system(true);
+    static const Service system;
     return system;
 }
 

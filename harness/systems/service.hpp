@@ -7,7 +7,4 @@ namespace squall::harness::systems {
 
 [[nodiscard]] const System& service();
 
-/// The same, where the file says how nodes leave the cluster and join it.
-[[nodiscard]] const System& service_with_members();
-
 }  // namespace squall::harness::systems

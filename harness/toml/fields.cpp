@@ -7,6 +7,7 @@
 
 #include "harness/duration_text.hpp"
 #include "harness/failure.hpp"
+#include "history/format_version.hpp"
 #include "history/text_input.hpp"
 
 namespace squall::harness {
@@ -264,6 +265,14 @@ void TomlFields::finish() const {
                 full(printable(member.key)),
                 "there is no such field" + suggestion(member.key, {known_.begin(), known_.end()}));
         }
+    }
+}
+
+void read_format_version(TomlFields& root, const std::string& field, std::uint64_t known) {
+    std::uint64_t version = known;
+    root.read_whole(field, version, std::uint64_t{1}, std::uint64_t{1'000'000});
+    if (version > known) {
+        root.fail(field, history::unread_version(version, known) + "; upgrade Squall");
     }
 }
 

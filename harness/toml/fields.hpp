@@ -93,4 +93,8 @@ class TomlFields {
     std::set<std::string> known_;
 };
 
+/// Reads the optional version of a document's format, and refuses one after `known`. Call it
+/// first, because a later format may have other fields.
+void read_format_version(TomlFields& root, const std::string& field, std::uint64_t known);
+
 }  // namespace squall::harness

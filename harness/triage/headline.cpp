@@ -180,6 +180,10 @@ std::string cause_of(const Results& results,
         crash != nullptr && property == "no-crash") {
         return crash_sentence(*crash, evidence, names);
     }
+    if (const Check* own = violated(results, property);
+        own != nullptr && (property == "node-log" || property == "user-checker")) {
+        return excerpt(own->reason);
+    }
     const Check* linearizable = violated(results, "linearizable");
     const bool by_model = property == "transactions" || property == "consistency";
     if (by_model || (property == "linearizable" && linearizable != nullptr &&

@@ -17,8 +17,9 @@ import os, signal, sys
 got = []
 for number in (signal.SIGINT, signal.SIGTERM, signal.SIGHUP):
     signal.signal(number, lambda number, frame: got.append(signal.Signals(number).name))
-os.makedirs("runs/suite-x", exist_ok=True)
-open("runs/suite-x/summary.json", "w").write("{}")
+out = sys.argv[sys.argv.index("--out") + 1] if "--out" in sys.argv else "runs/suite-x"
+os.makedirs(out, exist_ok=True)
+open(out + "/summary.json", "w").write("{}")
 print("args", *sys.argv[1:], flush=True)
 if os.environ.get("WAITS"):
     while not got:
@@ -65,6 +66,11 @@ class Nightly(unittest.TestCase):
                              ("smoke", "smoke"), ("suites/pr.toml", "suites/pr.toml")):
             with self.subTest(typed), self.start(typed, "--jobs", "1", cwd=elsewhere) as process:
                 self.assertEqual(process.stdout.read(), f"args suite {found} --jobs 1\n")
+
+    def test_the_link_follows_out(self):
+        with self.start("smoke", "--out", "else/where") as process:
+            self.assertEqual(process.wait(), 0)
+        self.assertEqual((self.tree / "runs/nightly").resolve(), (self.tree / "else/where").resolve())
 
     def test_codes_are_those_of_squall_and_unknown_is_a_warning(self):
         warning = "something is unknown"

@@ -4,6 +4,7 @@ squall_library(
           build.cpp
           confirm.cpp
           course.cpp
+          cpu_gate.cpp
           faults.cpp
           judged.cpp
           options.cpp
@@ -15,5 +16,7 @@ squall_library(
           sides.cpp
           simulated.cpp
           trees.cpp
+          user_checkout.cpp
+          user_sides.cpp
   DEPS squall_harness_compare squall_harness_campaign
   THIRD_PARTY fmt::fmt Boost::filesystem nlohmann_json::nlohmann_json)

@@ -2,6 +2,7 @@
 
 #include <cstdio>
 #include <ctime>
+#include <future>
 #include <optional>
 #include <sstream>
 #include <vector>
@@ -11,9 +12,12 @@
 
 #include "harness/compare/bisection.hpp"
 #include "harness/compare/work/scratch.hpp"
+#include "harness/compare/work/user_checkout.hpp"
 #include "harness/exit_code.hpp"
 #include "harness/failure.hpp"
 #include "harness/os/tool.hpp"
+#include "harness/os/user_namespace.hpp"
+#include "harness/process/service/service_network.hpp"
 #include "harness/remark.hpp"
 #include "harness/report/words.hpp"
 #include "harness/shrink/observed_run.hpp"
@@ -23,94 +27,26 @@ namespace {
 
 constexpr const char* own_build =
     "cmake --preset release -DSQUALL_TESTS=OFF && cmake --build build/release --target raft-node";
-constexpr std::chrono::hours commit_build_limit{2};
 /// A commit is skipped when its inconclusive runs outnumber its clean runs by this many.
 constexpr std::uint64_t inconclusive_lead = 2;
 
 using Commit = BisectCommits::Commit;
 
-class Repository {
+/// Runs each plan on a thread of its own. An ordinary user's thread has to leave the machine's
+/// network for a service, but the builds in between may need that network.
+class ThreadPerRun final : public campaign::Executor {
   public:
-    Repository(const std::string& scratch, const std::atomic<int>& stop_requests)
-        : stop_requests_(stop_requests), tree_(scratch + "/bisect"), log_(scratch + "/bisect.log") {
-        root_ =
-            git({"rev-parse", "--show-toplevel"}, "the current directory is in no git checkout");
-        root_.resize(root_.find_last_not_of('\n') + 1);
-        // It reads the objects of the user's repository, in which nothing is registered.
-        git({"clone", "--quiet", "--shared", "--no-checkout", root_, tree_}, "git clone");
+    explicit ThreadPerRun(campaign::Executor& inner) : inner_(inner) {}
+
+    [[nodiscard]] campaign::Trial run(const Plan& plan,
+                                      const campaign::TrialOptions& options) override {
+        return std::async(std::launch::async, [&] { return inner_.run(plan, options); }).get();
     }
 
-    /// From the good one to the bad one, along first parents.
-    [[nodiscard]] std::vector<Commit> commits(const std::string& good, const std::string& bad) {
-        std::vector<Commit> commits{commit("GOOD", good)};
-        const std::string last = commit("BAD", bad).id;
-        const std::string between = git({"log",
-                                         "--first-parent",
-                                         "--reverse",
-                                         "--format=%H %s",
-                                         commits.front().id + ".." + last},
-                                        "git log");
-        std::istringstream lines(between);
-        for (std::string line; std::getline(lines, line);) {
-            commits.push_back({line.substr(0, line.find(' ')), line.substr(line.find(' ') + 1)});
-        }
-        if (commits.size() < 2 || commits.back().id != last) {
-            throw UsageError(fmt::format("BAD: {} does not come after {}", bad, good));
-        }
-        const std::string parents =
-            git({"log", "-1", "--format=%P", commits[1].id, "--"}, "git log");
-        if (!parents.starts_with(commits.front().id)) {
-            const std::string common =
-                git({"merge-base", commits.front().id, last}, "the two have no common commit");
-            throw UsageError(fmt::format(
-                "GOOD: {} does not come after {} along first parents; name a commit before they "
-                "part, such as {}",
-                bad,
-                good,
-                common.substr(0, 10)));
-        }
-        return commits;
-    }
-
-    /// What the compiler said, if it cannot be built.
-    [[nodiscard]] std::optional<std::string> build(const Commit& commit,
-                                                   const std::string& command) {
-        git({"-C", tree_, "checkout", "--quiet", "--force", "--detach", commit.id}, "git checkout");
-        const os::ToolResult result =
-            os::run_tool({.words = {"sh", "-c", "cd \"$0\" && " + command, tree_},
-                          .log = log_,
-                          .limit = commit_build_limit,
-                          .stop_requests = &stop_requests_});
-        return result.code == 0 ? std::nullopt : std::optional(result.output);
-    }
-
-    /// Of the user's checkout, as it is called in the tree that is built.
-    [[nodiscard]] std::string moved(const std::string& path) const {
-        return path.starts_with(root_ + "/") ? tree_ + path.substr(root_.size()) : path;
-    }
+    [[nodiscard]] bool deterministic() const override { return false; }
 
   private:
-    std::string git(std::vector<std::string> words, const std::string& problem) {
-        words.insert(words.begin(), "git");
-        const os::ToolResult result = os::run_tool(
-            {.words = std::move(words), .log = log_, .stop_requests = &stop_requests_});
-        if (result.code != 0) {
-            throw UsageError(fmt::format("{}: {}", problem, result.output));
-        }
-        return result.output;
-    }
-
-    Commit commit(const std::string& name, const std::string& revision) {
-        std::string line = git({"log", "-1", "--format=%H %s", "--end-of-options", revision, "--"},
-                               fmt::format("{}: there is no commit \"{}\"", name, revision));
-        line.resize(line.find_last_not_of('\n') + 1);
-        return {line.substr(0, line.find(' ')), line.substr(line.find(' ') + 1)};
-    }
-
-    const std::atomic<int>& stop_requests_;
-    std::string root_;
-    std::string tree_;
-    std::string log_;  ///< Of git and of builds.
+    campaign::Executor& inner_;
 };
 
 class Search {
@@ -267,12 +203,8 @@ int bisect_commits(const BisectOptions& options,
 
 int bisect(const BisectOptions& options, const Plan& plan, const std::atomic<int>& stop_requests) {
     const CompareScratch scratch(compare_cache_directory());
-    Repository repository(scratch.path(), stop_requests);
-    Plan moved = plan;
-    for (std::string& word : moved.program) {
-        word = repository.moved(word);
-    }
-    moved.service_file = repository.moved(plan.service_file);
+    UserCheckout repository(scratch.path() + "/bisect", stop_requests);
+    const Plan moved = repository.moved(plan);
     if (!plan.program.empty() && moved.program == plan.program &&
         moved.service_file == plan.service_file) {
         throw UsageError(fmt::format("--plan: its program {} does not lie in this repository",
@@ -285,11 +217,25 @@ int bisect(const BisectOptions& options, const Plan& plan, const std::atomic<int
     }
     campaign::Processes processes(
         {.node_binary = scratch.path() + "/bisect/build/release/bin/raft-node"});
+    if (plan.loopback) {
+        remark("squall: {}\n", process::loopback_remark());
+    } else if (!plan.service.empty()) {
+        os::enter_user_namespace();
+    }
+    ThreadPerRun executor(processes);
     const std::string command = options.build.empty() ? own_build : options.build;
     const BisectCommits subject{
         .commits = repository.commits(options.good, options.bad),
-        .build = [&](const Commit& commit) { return repository.build(commit, command); },
-        .executor = processes,
+        .build =
+            [&](const Commit& commit) {
+                std::optional<std::string> problem = repository.build(commit, command);
+                if (!problem && !plan.program.empty() &&
+                    commit.id == repository.commit("BAD", options.bad).id) {
+                    repository.require_own_files("--plan", moved);
+                }
+                return problem;
+            },
+        .executor = executor,
         .out = experiment::make_output_directory(
             fmt::format("{:%Y%m%dT%H%M%S}-bisect", fmt::gmtime(std::time(nullptr))), options.out)};
     return bisect_commits(options, moved, subject, stop_requests);

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <chrono>
+#include <cmath>
 #include <cstdint>
 #include <functional>
 #include <optional>
@@ -11,6 +12,7 @@
 
 #include "harness/compare/profiles.hpp"
 #include "harness/compare/targeting.hpp"
+#include "harness/compare/work/cpu_gate.hpp"
 #include "harness/compare/work/faults.hpp"
 #include "harness/compare/work/processes.hpp"
 #include "harness/compare/work/simulated.hpp"
@@ -18,6 +20,8 @@
 #include "harness/experiment/make_plan.hpp"
 #include "harness/experiment/read_files.hpp"
 #include "harness/failure.hpp"
+#include "harness/process/service/service_network.hpp"
+#include "harness/remark.hpp"
 
 namespace squall::harness::compare::work {
 namespace {
@@ -32,9 +36,12 @@ constexpr auto real_length_min = std::chrono::seconds(4);
 constexpr auto real_length_max = std::chrono::seconds(10);
 constexpr double real_runs = 12;
 
-Plan described_plan(const experiment::PlanOptions& options, std::uint64_t seed) {
-    Plan plan = experiment::make_plan(options, seed);
-    // Both sides get the same faults at the same times.
+/// Starting the nodes, healing, the audit and judging.
+constexpr auto around_a_run = std::chrono::seconds(4);
+constexpr std::uint64_t base_every = 4;
+
+/// Both sides get the same faults at the same times.
+Plan with_fixed_times(Plan plan) {
     plan.retry_faults = false;
     plan.faults_wait = false;
     return plan;
@@ -61,9 +68,9 @@ class Comparing {
         std::optional<SimulatedPairs> simulations;
         if (simulated) {
             std::function<Plan(std::uint64_t)> described;
-            if (options_.described()) {
-                described = [asked = plan_options(options_)](std::uint64_t seed) {
-                    return described_plan(asked, seed);
+            if (const auto& like = sides_.like) {
+                described = [this, &plan = *like](std::uint64_t seed) {
+                    return with_fixed_times(experiment::plan_with_seed(sides_.asked, plan, seed));
                 };
             }
             simulations.emplace(session_,
@@ -87,6 +94,13 @@ class Comparing {
                             : simulated                ? session_.target.real_share
                                                        : 1;
         const double simulation = 1 - real;
+        if (!session_.target.never_run.empty()) {
+            remark("squall: note: this comparison cannot pass, because neither side runs {}\n",
+                   session_.target.never_run.front());
+        }
+        if (!sides_.like && (!simulated || session_.target.partly_real)) {
+            warn_of_small_budget(real, {.run_time = real_length() + around_a_run / 2});
+        }
         if (simulated) {
             simulations->go(until(simulation * first_share));
         }
@@ -122,8 +136,7 @@ class Comparing {
     /// In the simulators, if there are any and nothing else is asked for.
     void replay(SimulatedPairs* simulations) {
         Plan plan = experiment::read_plan(options_.plan_file);
-        const bool service = options_.system != "raft-node" && options_.system != "maelstrom";
-        if (plan.system != (service ? "service" : options_.system)) {
+        if (plan.system != (options_.service() ? "service" : options_.system)) {
             throw UsageError(
                 fmt::format("--plan: {} is for the system {}, but both sides run another one",
                             options_.plan_file,
@@ -138,29 +151,74 @@ class Comparing {
                 "the plan cannot be replayed in the simulator, because it could not be built for "
                 "both sides; see the notes");
         }
-        experiment::apply_system_options(options_.plan, plan);
+        experiment::apply_system_options(
+            {.service_settings = options_.plan.service_settings, .network = options_.plan.network},
+            plan);
         RealPairs(session_, {base_, patch_}, nullptr).go_once(plan);
     }
 
+    [[nodiscard]] Duration real_length() const {
+        return std::clamp<Duration>(
+            history::from_seconds(session_.found.budget_seconds / real_runs),
+            real_length_min,
+            real_length_max);
+    }
+
+    /// `share`: of the budget, for real processes.
+    void warn_of_small_budget(double share, const RealPacing& pacing) const {
+        const double plans = static_cast<double>(compare::real_runs_min);
+        const double runs = plans + std::floor(plans / static_cast<double>(pacing.base_every));
+        const double rounds = std::max(2.0, std::ceil(runs / pacing.clusters_max));
+        const double needed = rounds * history::to_seconds(pacing.run_time);
+        if (share * session_.found.budget_seconds < needed) {
+            remark(
+                "squall: note: this budget can show a regression, but is too small for a pass, "
+                "which takes {} plans on real processes{}\n",
+                compare::real_runs_min,
+                share > 0 ? fmt::format("; use at least --budget {:.0f}s", needed / share) : "");
+        }
+    }
+
+    void described_processes(Clock::time_point end, Plan like) {
+        experiment::PlanOptions asked = sides_.asked;
+        base_.prepare(like);
+        experiment::time_faults_by_elections(
+            asked, like, {.stop_requests = &session_.stop_requests});
+        if (like.loopback) {
+            session_.found.remarks.push_back(process::loopback_remark());
+        }
+        const bool own = options_.system == "raft-node";
+        const bool varied = !own && asked.like_file.empty();
+        const auto plan_of = [&](const compare::Mix&, std::uint64_t seed) {
+            return with_fixed_times(varied ? experiment::varied_plan(asked, like, seed)
+                                           : experiment::plan_with_seed(asked, like, seed));
+        };
+        RealPacing pacing{.run_time = plan_of({}, 0).time_limit + around_a_run};
+        if (!own) {
+            pacing.clusters_max =
+                options_.jobs_given ? options_.jobs : std::min(4 * usable_cpus(), 64U);
+            pacing.base_every = base_every;
+            session_.clusters_max = pacing.clusters_max;
+            session_.run_time = pacing.run_time;
+        }
+        if (!options_.simulates()) {
+            warn_of_small_budget(1, pacing);
+        }
+        pacing.run_time = own ? Duration{} : pacing.run_time;
+        const char* name = varied ? "varied" : described_profile;
+        RealPairs(session_, {base_, patch_}, plan_of, pacing).go(end, [name](std::uint64_t) {
+            return compare::Mix{.name = name};
+        });
+    }
+
     void processes(Clock::time_point end) {
-        if (options_.described()) {
-            experiment::PlanOptions asked = plan_options(options_);
-            Plan first = described_plan(asked, session_.found.seed);
-            experiment::time_faults_by_elections(
-                asked, first, {.stop_requests = &session_.stop_requests});
-            const char* name = options_.plan.given.empty() ? "all faults" : described_profile;
-            RealPairs(session_, {base_, patch_}, [&](auto&, auto seed) {
-                return described_plan(asked, seed);
-            }).go(end, [name](std::uint64_t) { return compare::Mix{.name = name}; });
+        if (const auto& like = sides_.like) {
+            described_processes(end, *like);
             return;
         }
         RealPairs pairs(session_, {base_, patch_}, [this](auto& mix, auto seed) {
             Plan plan = compare::plan_of(*mix.profile, seed, true, mix.narrowing);
-            plan.time_limit = std::clamp<Duration>(
-                std::chrono::duration_cast<Duration>(
-                    std::chrono::duration<double>(session_.found.budget_seconds / real_runs)),
-                real_length_min,
-                real_length_max);
+            plan.time_limit = real_length();
             keep_to_faults(session_.fault_classes, true, plan);
             std::erase_if(plan.faults, [&](const nemesis::PlannedFault& fault) {
                 return fault.at + fault.duration > plan.time_limit;

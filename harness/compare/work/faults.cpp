@@ -13,13 +13,10 @@ std::optional<std::vector<std::string>> chosen_faults(const CompareOptions& opti
     if (options.faults.empty() || options.described()) {
         return std::nullopt;
     }
-    constexpr std::uint32_t usual_nodes = 5;
-    const experiment::PlanSource flags;
-    return experiment::read_fault_classes(flags,
+    return experiment::read_fault_classes(experiment::PlanSource(),
                                           options.faults,
-                                          experiment::require_system(flags, options.system),
-                                          options.simulates() ? Tier::simulation : Tier::processes,
-                                          usual_nodes);
+                                          Plan(),
+                                          options.simulates() ? Tier::simulation : Tier::processes);
 }
 
 void keep_to_faults(const std::optional<std::vector<std::string>>& classes, bool real, Plan& plan) {
@@ -28,10 +25,8 @@ void keep_to_faults(const std::optional<std::vector<std::string>>& classes, bool
     }
     // What a drawn plan has to reach stays as it was drawn.
     std::vector<std::string> required = std::exchange(plan.fault_classes, *classes);
-    const systems::System& system =
-        experiment::require_system(experiment::PlanSource(), plan.system);
-    const std::vector<std::string> possible = experiment::possible_fault_classes(
-        system, real ? Tier::processes : Tier::simulation, plan.nodes);
+    const std::vector<std::string> possible =
+        experiment::possible_fault_classes(plan, real ? Tier::processes : Tier::simulation);
     std::erase_if(plan.fault_classes, [&](const std::string& name) {
         return std::ranges::find(possible, name) == possible.end();
     });

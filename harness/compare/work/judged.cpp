@@ -5,6 +5,8 @@
 
 #include <fmt/format.h>
 
+#include "harness/experiment/read_files.hpp"
+#include "harness/experiment/run_directory.hpp"
 #include "harness/experiment/simulated_run.hpp"
 #include "harness/experiment/version.hpp"
 #include "harness/judge/judge.hpp"
@@ -49,6 +51,19 @@ JudgedRun judge_simulated(CompareRunner& runner, const SimulatedHead& head, cons
     return {campaign::Trial(std::move(run)), measured};
 }
 
+void tell_story(const Results& results,
+                const report::Material& material,
+                compare::KeptFailure& failure) {
+    const report::Story story =
+        report::tell(results, material, history::pair(material.events).operations, sentences);
+    failure.cause = results.cause ? results.cause->sentence : "";
+    failure.story.clear();
+    for (const report::Happening& line : story.lines) {
+        failure.story.push_back(
+            fmt::format("{:.3f} s: {}", history::to_seconds(line.at), report::words_in_list(line)));
+    }
+}
+
 }  // namespace
 
 campaign::Trial RunnerExecutor::run(const Plan& plan, const campaign::TrialOptions& options) {
@@ -88,18 +103,19 @@ JudgedPair simulate_pair(CompareRunner& base_runner,
 }
 
 void tell(const campaign::Trial& trial, compare::KeptFailure& failure) {
-    const Results& results = trial.results();
-    report::Material material;
-    material.events = trial.record().events;
-    material.traces = trial.simulation()->traces;
-    const report::Story story =
-        report::tell(results, material, history::pair(material.events).operations, sentences);
-    failure.cause = results.cause ? results.cause->sentence : "";
-    failure.story.clear();
-    for (const report::Happening& line : story.lines) {
-        failure.story.push_back(
-            fmt::format("{:.3f} s: {}", history::to_seconds(line.at), report::words_in_list(line)));
-    }
+    const std::vector<checker::TraceRecord> traces = trial.traces();
+    tell_story(trial.results(),
+               {.events = trial.record().events,
+                .traces = traces,
+                .names = NodeNames(trial.results().plan)},
+               failure);
+}
+
+void tell(const Results& results, const std::string& directory, compare::KeptFailure& failure) {
+    const NodeNames names(results.plan);
+    const auto events = experiment::read_history(directory + "/history.jsonl");
+    const auto traces = experiment::load_node_traces(directory, names).records;
+    tell_story(results, {.events = events, .traces = traces, .names = names}, failure);
 }
 
 const checker::Check* find_check(const Results& results, const std::string& name) {

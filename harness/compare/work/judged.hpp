@@ -54,8 +54,11 @@ struct JudgedPair {
                                        compare::PairOutcome outcome,
                                        Plan plan);
 
-/// Gives the failure the cause and the story of a simulated trial, after Trial::explain.
+/// Gives the failure the cause and the story of a trial, after Trial::explain.
 void tell(const campaign::Trial& trial, compare::KeptFailure& failure);
+
+/// The same for the run in a directory.
+void tell(const Results& results, const std::string& directory, compare::KeptFailure& failure);
 
 /// Of the check of that name: its reason and its details. Null when there is none.
 [[nodiscard]] const checker::Check* find_check(const Results& results, const std::string& name);

@@ -14,30 +14,61 @@
 
 namespace squall::harness::compare::work {
 
-void check_compare_options(const CompareOptions& options) {
-    const bool revisions = !options.base.empty() || !options.patch.empty();
-    const bool commands = !options.base_command.empty() || !options.patch_command.empty();
-    if (revisions == commands) {
-        throw UsageError(
-            "name either two revisions, --base REV --patch REV|FILE, or two programs, "
-            "--base-cmd CMD --patch-cmd CMD");
-    }
-    if (revisions && (options.base.empty() || options.patch.empty())) {
+namespace {
+
+void check_revisions(const CompareOptions& options) {
+    if (options.base.empty() || options.patch.empty()) {
         throw UsageError(options.base.empty()
                              ? "--base: is missing; name the revision that the patch was made for"
                              : "--patch: is missing; name a revision or a file");
     }
-    if (commands && (options.base_command.empty() || options.patch_command.empty())) {
+    if (options.system == "maelstrom" && options.plan.program.program.empty()) {
+        throw UsageError("--bin: is missing; name the program that --build makes");
+    }
+    if (!options.own_revisions() && options.build.empty()) {
+        throw UsageError(
+            "--build: is missing; name the command that builds the program, or true if nothing has "
+            "to be built");
+    }
+}
+
+void check_sides(const CompareOptions& options) {
+    const bool commands = !options.base_command.empty() || !options.patch_command.empty();
+    const bool settings = !options.base_settings.empty() || !options.patch_settings.empty();
+    if (options.commands() ? !commands && !settings : commands) {
+        throw UsageError(
+            "name either two revisions, --base REV --patch REV|FILE, or two programs, "
+            "--base-cmd CMD --patch-cmd CMD, or two settings, --base-set and --patch-set");
+    }
+    if (settings && !options.service()) {
+        throw UsageError("--base-set and --patch-set are for a service; name it with --system");
+    }
+    if (!options.plan.program.program.empty() && options.system != "maelstrom") {
+        throw UsageError("--bin: does not work with a service; its definition names the program");
+    }
+    if (!options.build.empty() && (options.commands() || options.own_revisions())) {
+        throw UsageError(
+            "--build: is for revisions of your own repository; add --base and --patch, and "
+            "--system or --bin");
+    }
+    if (!options.commands()) {
+        check_revisions(options);
+    }
+    // A definition or --bin supplies the command of a side that has none.
+    const bool has_usual = options.service() || !options.plan.program.program.empty();
+    if (commands && !has_usual && (options.base_command.empty() || options.patch_command.empty())) {
         throw UsageError(options.base_command.empty() ? "--base-cmd: is missing"
                                                       : "--patch-cmd: is missing");
     }
-    if (revisions && options.system != "raft-node") {
-        throw UsageError(
-            "--system: revisions always run raft-node; for other systems, name two programs with "
-            "--base-cmd and --patch-cmd");
-    }
+}
+
+}  // namespace
+
+void check_compare_options(const CompareOptions& options) {
+    check_sides(options);
     for (const auto& [flag, value] : options.plan.given) {
-        if (!options.pair.empty() || (!options.plan_file.empty() && flag != "--network")) {
+        const bool of_sides = flag == "--network" || flag == "--set";
+        if (!options.pair.empty() || (!options.plan_file.empty() && !of_sides)) {
             throw UsageError(
                 fmt::format("{}: --plan and --pair decide the whole plan; leave it out", flag));
         }
@@ -45,8 +76,9 @@ void check_compare_options(const CompareOptions& options) {
     if (options.tier != "sim" && options.tier != "process" && options.tier != "both") {
         throw UsageError("--tier: is neither sim, process nor both");
     }
-    if (commands && options.tier == "sim") {
-        throw UsageError("two commands cannot be simulated: leave out --tier sim");
+    if (!options.own_revisions() && options.tier == "sim") {
+        throw UsageError(fmt::format("{} cannot be simulated: leave out --tier sim",
+                                     options.commands() ? "two commands" : "your own program"));
     }
     if (!options.pair.empty()) {
         if (!options.simulates() || !options.plan_file.empty()) {
@@ -71,7 +103,7 @@ experiment::PlanOptions plan_options(const CompareOptions& options) {
     plan.system = options.system;
     plan.faults = options.faults.empty() ? plan.faults : options.faults;
     plan.tier = options.runs_processes() ? Tier::processes : Tier::simulation;
-    if (options.system == "maelstrom") {
+    if (options.system == "maelstrom" && !options.base_command.empty()) {
         const std::vector<std::string> words = split_command("--base-cmd", options.base_command);
         plan.program.program = words.front();
         plan.program.arguments = {words.begin() + 1, words.end()};
@@ -108,6 +140,14 @@ std::string compare_command_line(const CompareOptions& options, std::uint64_t se
     add("--patch", options.patch, "");
     add("--base-cmd", options.base_command, "");
     add("--patch-cmd", options.patch_command, "");
+    for (const std::string& setting : options.base_settings) {
+        add("--base-set", setting, "");
+    }
+    for (const std::string& setting : options.patch_settings) {
+        add("--patch-set", setting, "");
+    }
+    add("--build", options.build, "");
+    add("--bin", options.plan.program.program, "");
     add("--system", options.system, usual.system);
     add("--budget", options.budget, usual.budget);
     add("--tier", options.tier, usual.tier);
@@ -119,48 +159,11 @@ std::string compare_command_line(const CompareOptions& options, std::uint64_t se
     line += fmt::format(" --seed {}", seed);
     add("--plan", options.plan_file, "");
     add("--pair", options.pair, "");
+    line += options.plan.program.arguments.empty() ? "" : " --";
+    for (const std::string& argument : options.plan.program.arguments) {
+        line += " " + as_shell_word(argument);
+    }
     return line;
-}
-
-std::vector<std::string> split_command(const std::string& flag, const std::string& text) {
-    std::vector<std::string> words;
-    std::string word;
-    bool within = false;  // A word, maybe an empty one in quotes.
-    char quote = 0;
-    for (std::size_t i = 0; i < text.size(); ++i) {
-        const char c = text[i];
-        if (quote != 0) {
-            if (c == quote) {
-                quote = 0;
-            } else {
-                word += c;
-            }
-        } else if (c == '\'' || c == '"') {
-            quote = c;
-            within = true;
-        } else if (c == '\\' && i + 1 < text.size()) {
-            word += text[++i];
-            within = true;
-        } else if (c == ' ' || c == '\t' || c == '\n') {
-            if (within) {
-                words.push_back(std::exchange(word, {}));
-            }
-            within = false;
-        } else {
-            word += c;
-            within = true;
-        }
-    }
-    if (quote != 0) {
-        throw UsageError(flag + ": a quote is not closed");
-    }
-    if (within) {
-        words.push_back(word);
-    }
-    if (words.empty()) {
-        throw UsageError(flag + ": names no program");
-    }
-    return words;
 }
 
 }  // namespace squall::harness::compare::work

@@ -17,6 +17,9 @@ struct CompareOptions {
     std::string patch;  ///< A revision or a file.
     std::string base_command;
     std::string patch_command;
+    std::vector<std::string> base_settings;  ///< NAME=VALUE, for a service.
+    std::vector<std::string> patch_settings;
+    std::string build;  ///< For the shell, in the root of each revision of the user's repository.
     std::string system = "raft-node";
     std::string budget = "10m";
     std::string shrink_budget = "1m";
@@ -27,6 +30,8 @@ struct CompareOptions {
     std::string out;
     double alpha = 0.01;
     unsigned jobs = 2;
+    bool jobs_given = false;
+    bool shrink_budget_given = false;
     std::optional<std::uint64_t> seed;
     /// Short runs at a low rate, so that a budget has room for many pairs.
     experiment::PlanOptions plan = {.time_limit_s = 10, .rate = 100};
@@ -34,9 +39,15 @@ struct CompareOptions {
     /// Whether plans come from the flags, as in `squall run`, instead of from profiles.
     [[nodiscard]] bool described() const { return system != "raft-node" || !plan.given.empty(); }
 
-    [[nodiscard]] bool commands() const { return !base_command.empty(); }
+    /// Whether the sides are commands or settings, instead of revisions.
+    [[nodiscard]] bool commands() const { return base.empty() && patch.empty(); }
 
-    [[nodiscard]] bool simulates() const { return tier != "process" && !commands(); }
+    /// Whether the sides are revisions of Squall's own Raft.
+    [[nodiscard]] bool own_revisions() const { return !commands() && system == "raft-node"; }
+
+    [[nodiscard]] bool service() const { return system != "raft-node" && system != "maelstrom"; }
+
+    [[nodiscard]] bool simulates() const { return tier != "process" && own_revisions(); }
 
     [[nodiscard]] bool runs_processes() const { return tier != "sim"; }
 };
@@ -58,10 +69,5 @@ void check_compare_options(const CompareOptions& options);
 
 /// For the line that repeats the comparison.
 [[nodiscard]] std::string compare_command_line(const CompareOptions& options, std::uint64_t seed);
-
-/// A command line as a shell splits it: words, quotes, backslashes; nothing else means anything.
-/// Throws UsageError naming the flag when a quote is open or there is no word.
-[[nodiscard]] std::vector<std::string> split_command(const std::string& flag,
-                                                     const std::string& text);
 
 }  // namespace squall::harness::compare::work

@@ -4,7 +4,10 @@
 
 #include <fmt/format.h>
 
+#include "harness/campaign/sweep.hpp"
 #include "harness/compare/metrics.hpp"
+#include "harness/compare/work/cpu_gate.hpp"
+#include "harness/compare/work/judged.hpp"
 #include "harness/tier.hpp"
 
 namespace squall::harness::compare::work {
@@ -15,57 +18,173 @@ constexpr std::uint64_t unfit_max = 3;
 
 }  // namespace
 
-RealPairs::RealPairs(CompareSession& session, SideExecutors sides, PlanOf plan_of)
-    : session_(session), sides_(sides), plan_of_(std::move(plan_of)) {}
+struct RealPairs::Runs {
+    compare::PairOutcome outcome;
+    Plan plan;
+    std::optional<campaign::Trial> base = {};
+    std::optional<campaign::Trial> patch = {};
+};
+
+RealPairs::RealPairs(CompareSession& session,
+                     SideExecutors sides,
+                     PlanOf plan_of,
+                     RealPacing pacing)
+    : session_(session), sides_(sides), plan_of_(std::move(plan_of)), pacing_(pacing) {}
 
 void RealPairs::go(CompareSession::Clock::time_point until,
                    const std::function<compare::Mix(std::uint64_t number)>& mix_of) {
-    std::uint64_t number = 0;
-    do {
-        const compare::Mix mix = mix_of(number);
-        const std::uint64_t seed = session_.seed_of(ComparePhase::real, number);
-        pair(mix.name, seed, plan_of_(mix, seed));
-        ++number;
+    // Runs that nobody waits for end at once, as after a second request to stop.
+    std::atomic<int> abandoned = 0;
+    CpuGate gate(pacing_.clusters_max);
+    std::uint64_t taken = 0;
+    const auto look = [&] {
+        abandoned = session_.stop_requests > 0 ? 2 : abandoned.load();
         session_.show_progress(to_string(ComparePhase::real));
-        if (number == unfit_max && judged_ == 0) {
+    };
+    const auto step = [&](Runs& runs) {
+        if (session_.stop_requests == 0) {
+            take(runs);
+        }
+        const bool unfit = ++taken == unfit_max && judged_ == 0 && session_.stop_requests == 0;
+        if (unfit) {
             session_.found.remarks.push_back(fmt::format(
                 "real processes were given up after {} pairs, because none of them could be judged",
-                number));
-            break;
+                taken));
         }
-    } while (!session_.over(until));
+        abandoned = unfit || session_.found.decider.settled() ? 2 : 0;
+        look();
+        return abandoned == 0;
+    };
+    const auto job = [&](std::uint64_t number) -> campaign::SweepStep {
+        if (!gate.enter(number, until - pacing_.run_time, abandoned)) {
+            return [] { return true; };
+        }
+        const std::unique_ptr<CpuGate, void (*)(CpuGate*)> inside(
+            &gate, [](CpuGate* entered) { entered->leave(); });
+        // The choice of a pair must not depend on its own outcome.
+        const bool fits =
+            pacing_.base_every == 1 || CompareSession::Clock::now() + 2 * pacing_.run_time <= until;
+        const bool paired = fits && (failure_seen_ || (number + 1) % pacing_.base_every == 0);
+        const compare::Mix mix = mix_of(number);
+        const Plan plan = plan_for(mix, number);
+        return [&step, runs = run(mix.name, plan, paired, abandoned)] { return step(*runs); };
+    };
+    campaign::sweep(
+        {.threads = pacing_.clusters_max,
+         .ahead = pacing_.clusters_max == 1 ? 1 : std::uint64_t{3} * pacing_.clusters_max,
+         .until = until - pacing_.run_time,
+         .stop_requests = &abandoned,
+         .waiting = look},
+        campaign::SweepJob(job));
+    close_suspicion();
+}
+
+Plan RealPairs::plan_for(const compare::Mix& mix, std::uint64_t number) {
+    const std::scoped_lock lock(mutex_);
+    return suspect_plan_ && number % 2 == 0
+               ? *suspect_plan_
+               : plan_of_(mix, session_.seed_of(ComparePhase::real, number));
 }
 
 void RealPairs::go_once(const Plan& plan) {
-    pair("as given", plan.seed, plan);
+    const std::shared_ptr<Runs> runs = run("as given", plan, true, session_.stop_requests);
+    if (session_.stop_requests == 0) {  // What was cut short proves nothing.
+        take(*runs);
+    }
 }
 
-void RealPairs::pair(const std::string& profile, std::uint64_t seed, const Plan& plan) {
-    compare::PairOutcome outcome{.tier = Tier::processes, .profile = profile, .seed = seed};
-    // Pairs never end at a violation, because their metrics need runs of one length.
-    const campaign::TrialOptions options{.parent = session_.directory,
-                                         .process = {.stop_requests = &session_.stop_requests}};
-    // Who comes first alternates, lest a machine that grows slower is held against one of them.
-    const bool patch_first = seed % 2 == 1;
-    campaign::Trial first = (patch_first ? sides_.patch : sides_.base).run(plan, options);
-    campaign::Trial second = (patch_first ? sides_.base : sides_.patch).run(plan, options);
-    if (session_.stop_requests > 0) {
-        return;  // What was cut short proves nothing.
+std::shared_ptr<RealPairs::Runs> RealPairs::run(const std::string& profile,
+                                                Plan plan,
+                                                bool paired,
+                                                const std::atomic<int>& stop_requests) {
+    auto runs = std::make_shared<Runs>(
+        Runs{{.tier = Tier::processes, .profile = profile, .seed = plan.seed}, std::move(plan)});
+    // Metrics need whole runs, but matter little once a sampled comparison has a failure.
+    const bool brief = pacing_.base_every > 1 && (!paired || failure_seen_);
+    const auto run_side = [&](bool patch) {
+        const campaign::TrialOptions options{
+            .parent = session_.directory,
+            .process = {.stop_requests = &stop_requests, .until_violation = brief}};
+        compare::SideOutcome& side = patch ? runs->outcome.patch : runs->outcome.base;
+        side = compare::outcome_of(
+            (patch ? runs->patch : runs->base)
+                .emplace((patch ? sides_.patch : sides_.base).run(runs->plan, options))
+                .results());
+        const bool clean = side.safety.empty() && side.service.empty();
+        if (!clean) {
+            failure_seen_ = true;
+        }
+        return side.judged && clean;
+    };
+    if (paired) {
+        // Who comes first alternates, lest a machine that grows slower is held against one of them.
+        const bool patch_first = pairs_++ % 2 == 1;
+        run_side(patch_first);
+        run_side(!patch_first);
+    } else if (run_side(true)) {
+        runs->outcome.base_run = compare::BaseRun::none;
+    } else {
+        runs->outcome.base_run = compare::BaseRun::after_patch;
+        run_side(false);
     }
-    campaign::Trial& base = patch_first ? second : first;
-    campaign::Trial& patch = patch_first ? first : second;
-    outcome.base = compare::outcome_of(base.results());
-    outcome.patch = compare::outcome_of(patch.results());
-    session_.add_metrics(Tier::processes,
-                         compare::measure(base.record(), base.traces(), nullptr),
-                         compare::measure(patch.record(), patch.traces(), nullptr));
+    return runs;
+}
+
+void RealPairs::take(Runs& runs) {
+    const compare::PairOutcome& outcome = runs.outcome;
     session_.found.decider.add(outcome);
+    if (!runs.base || !runs.patch) {
+        ++judged_;
+        if (suspicion_) {
+            suspicion_->add(outcome.base_run, TrialVerdict::inconclusive, TrialVerdict::passed);
+        }
+        return;
+    }
+    campaign::Trial& base = *runs.base;
+    campaign::Trial& patch = *runs.patch;
+    if (outcome.base_run == compare::BaseRun::planned && !base.results().ended_at_violation &&
+        !patch.results().ended_at_violation) {
+        session_.add_metrics(Tier::processes,
+                             compare::measure(base.record(), base.traces(), nullptr),
+                             compare::measure(patch.record(), patch.traces(), nullptr));
+    }
     judged_ += outcome.base.judged && outcome.patch.judged ? 1U : 0U;
     keep(outcome, base, false);
     keep(outcome, patch, true);
-    if (const auto check = session_.found.decider.suspicious(outcome)) {
-        confirm(session_, sides_, *check, plan, {base.results(), patch.results()});
+    examine(runs, base.results(), patch.results());
+}
+
+void RealPairs::examine(const Runs& runs, const Results& base, const Results& patch) {
+    if (suspicion_) {
+        const std::string& check = suspicion_->found().check;
+        suspicion_->add(runs.outcome.base_run,
+                        trial_verdict(base, check, effective_classes(patch)),
+                        trial_verdict(patch, check));
+        if (suspicion_->settled()) {
+            close_suspicion();
+        }
+        return;
     }
+    const std::optional<std::string> check = session_.found.decider.suspicious(runs.outcome);
+    if (!check) {
+        return;
+    }
+    if (pacing_.base_every == 1 || kind_of(*check) == FindingKind::service) {
+        confirm(session_, sides_, *check, runs.plan, {base, patch});
+        return;
+    }
+    suspicion_.emplace(*check).add_first(trial_verdict(base, *check, effective_classes(patch)));
+    const std::scoped_lock lock(mutex_);
+    suspect_plan_ = runs.plan;
+}
+
+void RealPairs::close_suspicion() {
+    if (suspicion_) {
+        session_.found.decider.add(suspicion_->found());
+        suspicion_.reset();
+    }
+    const std::scoped_lock lock(mutex_);
+    suspect_plan_.reset();
 }
 
 void RealPairs::keep(const compare::PairOutcome& outcome, campaign::Trial& trial, bool patch) {
@@ -74,6 +193,9 @@ void RealPairs::keep(const compare::PairOutcome& outcome, campaign::Trial& trial
         judged ? session_.keep(outcome, trial.results(), patch) : session_.keep_undecided(patch);
     if (!directory.empty()) {
         trial.keep(directory);
+    }
+    if (!directory.empty() && judged) {
+        tell(trial, session_.found.failures.back());
     }
 }
 

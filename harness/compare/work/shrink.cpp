@@ -6,6 +6,7 @@
 
 #include "harness/campaign/failed_run.hpp"
 #include "harness/campaign/shrink_run.hpp"
+#include "harness/campaign/sweep.hpp"
 #include "harness/compare/work/judged.hpp"
 #include "harness/experiment/read_files.hpp"
 #include "harness/os/tool.hpp"
@@ -28,27 +29,37 @@ void run_on_base(const CompareSession& session,
                  const std::string& directory,
                  compare::KeptFailure& failure) {
     compare::Reproduced& counts = *failure.reproduced;
-    const std::uint64_t runs = base.deterministic() ? 1 : confirm_runs_of_each;
-    for (std::uint64_t i = 1; i <= runs; ++i) {
-        campaign::Trial trial = base.run(
-            shrunk.plan,
-            campaign::until_violation(failure.check, session.directory, &session.stop_requests));
+    const auto take = [&](campaign::Trial& trial, bool last) {
         if (session.stop_requests > 0) {
             throw os::Interrupted();
         }
         const TrialVerdict verdict = trial.verdict(failure.check, effective_classes(shrunk));
         const bool fails = verdict == TrialVerdict::failed;
-        if (counts.base_failed == 0 && (fails || i == runs)) {
+        if (counts.base_failed == 0 && (fails || last)) {
             trial.keep(directory);
         }
         counts.base_runs += verdict == TrialVerdict::inconclusive ? 0U : 1U;
         counts.base_failed += fails ? 1U : 0U;
-        if (base.deterministic()) {
-            failure.base_on_shrunk =
-                fails ? "fails, too"
-                      : fmt::format("is {}", harness::to_string(trial.results().verdict));
-        }
+        return fails;
+    };
+    const campaign::TrialOptions options =
+        campaign::until_violation(failure.check, session.directory, &session.stop_requests);
+    if (base.deterministic()) {
+        campaign::Trial trial = base.run(shrunk.plan, options);
+        failure.base_on_shrunk =
+            take(trial, true) ? "fails, too"
+                              : fmt::format("is {}", harness::to_string(trial.results().verdict));
+        return;
     }
+    const campaign::SweepJob job = [&](std::uint64_t number) -> campaign::SweepStep {
+        return [&take,
+                number,
+                trial = std::make_shared<campaign::Trial>(base.run(shrunk.plan, options))] {
+            take(*trial, number + 1 == confirm_runs_of_each);
+            return true;
+        };
+    };
+    campaign::sweep({.count = confirm_runs_of_each, .threads = session.clusters_max}, job);
 }
 
 /// What convicts the patch comes first.
@@ -57,11 +68,18 @@ void shrink_tier(CompareSession& session, const SideExecutors& sides, Clock::tim
     for (const bool convicting : {true, false}) {
         for (compare::KeptFailure& failure : session.found.failures) {
             const Clock::duration left = until - Clock::now();
+            if (failure.patch && failure.tier == tier && failure.shrunk.empty() &&
+                failure.not_shrunk.empty() && left <= Clock::duration::zero()) {
+                failure.not_shrunk = "no time was left; give --shrink-budget, or raise it";
+            }
             if (!failure.patch || failure.tier != tier || failure.simulator_died ||
                 failure.check == compare::never_ended || left <= Clock::duration::zero() ||
                 session.stop_requests > 0 ||
                 session.found.decider.convicted_by(failure.check) != convicting) {
                 continue;
+            }
+            if (convicting && !failure.cause.empty()) {
+                remark("squall: the patch introduces a failure. {}\n", failure.cause);
             }
             remark("squall: shrinking the failure of {} {}, for up to {:.0f} s\n",
                    failure.check,
@@ -103,6 +121,8 @@ void shrink_failure(CompareSession& session,
     if (sides.patch.deterministic()) {
         campaign::Trial trial = sides.patch.run(shrunk.plan, {.traces = true});
         tell(trial, failure);
+    } else if (results.cause) {
+        tell(results, directory + "/shrunk", failure);
     }
     const std::size_t operations = failed->observed.operations.size();
     failure.shrunk = fmt::format(

@@ -1,64 +1,13 @@
 #include "harness/compare/work/sides.hpp"
 
-#include <algorithm>
-#include <filesystem>
-#include <fstream>
-#include <system_error>
 #include <utility>
 
 #include <fmt/format.h>
 
 #include "harness/compare/work/scratch.hpp"
-#include "harness/failure.hpp"
-#include "harness/os/find_program.hpp"
 #include "harness/remark.hpp"
-#include "harness/shell_word.hpp"
 
 namespace squall::harness::compare::work {
-namespace {
-
-namespace fs = std::filesystem;
-
-std::string program_path(const std::string& flag, const std::string& name) {
-    std::string found = os::find_program(name, ".");
-    if (found.empty()) {
-        throw UsageError(fmt::format("{}: there is no program \"{}\"", flag, name));
-    }
-    return found;
-}
-
-/// A node program that is given the command's own arguments before the harness's.
-std::string wrapper(const std::string& path, const std::vector<std::string>& words) {
-    std::ofstream file(path, std::ios::trunc);
-    file << "#!/bin/sh\nexec";
-    for (const std::string& word : words) {
-        file << " " << as_shell_word(word);
-    }
-    file << " \"$@\"\n";
-    file.close();
-    std::error_code error;
-    fs::permissions(path, fs::perms::owner_all, error);
-    if (!file || error) {
-        throw Failure("cannot write " + path);
-    }
-    return path;
-}
-
-campaign::NodeProgram side_of(const CompareOptions& options,
-                              const std::string& flag,
-                              const std::string& command,
-                              const std::string& wrapper_path) {
-    std::vector<std::string> words = split_command(flag, command);
-    words.front() = program_path(flag, words.front());
-    if (options.system != "raft-node") {
-        return {.node_binary = "", .program = std::move(words)};
-    }
-    return {.node_binary = words.size() == 1 ? words.front()
-                                             : wrapper(fs::absolute(wrapper_path).string(), words),
-            .program = {}};
-}
-
-}  // namespace
 
 ComparedSides build_sides(const CompareOptions& options,
                           const std::string& scratch,
@@ -76,6 +25,10 @@ ComparedSides build_sides(const CompareOptions& options,
         remark("squall: note: {}\n", said);
     }
     ComparedSides sides;
+    if (options.described() && options.plan_file.empty()) {
+        sides.asked = plan_options(options);
+        sides.like = experiment::make_plan(sides.asked, found.seed);
+    }
     if (trees.base.tree == trees.patch.tree) {
         return sides;
     }
@@ -119,17 +72,6 @@ ComparedSides build_sides(const CompareOptions& options,
     }
     sides.real_base.node_binary = sides.base.node;
     sides.real_patch.node_binary = sides.patch.node;
-    return sides;
-}
-
-ComparedSides named_sides(const CompareOptions& options, CompareSession& session) {
-    session.found.base.name = options.base_command;
-    session.found.patch.name = options.patch_command;
-    ComparedSides sides;
-    sides.real_base =
-        side_of(options, "--base-cmd", options.base_command, session.directory + "/base-node");
-    sides.real_patch =
-        side_of(options, "--patch-cmd", options.patch_command, session.directory + "/patch-node");
     return sides;
 }
 

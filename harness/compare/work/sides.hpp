@@ -15,6 +15,9 @@ struct ComparedSides {
     BuiltSide patch;
     campaign::NodeProgram real_base;
     campaign::NodeProgram real_patch;
+    /// For plans that come from flags: the options of the base, and the plan that they give.
+    experiment::PlanOptions asked;
+    std::optional<Plan> like;
 
     /// Both have a simulator.
     [[nodiscard]] bool simulated() const {
@@ -28,7 +31,9 @@ struct ComparedSides {
                                         const std::string& scratch,
                                         CompareSession& session);
 
-/// The same for commands.
-[[nodiscard]] ComparedSides named_sides(const CompareOptions& options, CompareSession& session);
+/// The same for commands, settings, and revisions of the user's repository.
+[[nodiscard]] ComparedSides user_sides(const CompareOptions& options,
+                                       const std::string& scratch,
+                                       CompareSession& session);
 
 }  // namespace squall::harness::compare::work

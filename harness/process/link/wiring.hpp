@@ -3,9 +3,13 @@
 // at once; news comes through the callbacks, from the io_context or from within a call.
 #pragma once
 
+#include <atomic>
+#include <csignal>
 #include <functional>
 #include <map>
+#include <optional>
 #include <string>
+#include <sys/types.h>
 #include <vector>
 
 #include "checker/check.hpp"
@@ -27,6 +31,15 @@ class Wiring {
         MembersOperator::Events members{};
         /// What the user should know at once.
         std::function<void(const std::string&)> remark = [](const std::string&) {};
+        /// Returns the process of a node that is up.
+        std::function<std::optional<pid_t>(NodeId)> process{};
+        const std::atomic<int>* stop_requests = nullptr;
+    };
+
+    /// How a node is stopped gracefully.
+    struct Stop {
+        int signal = SIGTERM;               ///< 0: `run_stop_hook` stops it.
+        std::optional<Duration> timeout{};  ///< Empty: as usual.
     };
 
     Wiring() = default;
@@ -36,6 +49,26 @@ class Wiring {
 
     /// How the node is started, but for what the cluster adds. `directory` is its own.
     [[nodiscard]] virtual os::Command command(NodeId node, const std::string& directory) = 0;
+
+    /// The node is about to start with an empty data directory. May block. Throws Failure.
+    virtual void prepare(NodeId /*node*/) {}
+
+    /// Returns another command line for the node with its placeholders filled in.
+    [[nodiscard]] virtual std::vector<std::string> filled(
+        NodeId /*node*/, const std::vector<std::string>& words) const {
+        return words;
+    }
+
+    [[nodiscard]] virtual Stop stop_method() const { return {}; }
+
+    /// With `wait`, it blocks until the hook has ended, and returns its problem, if any.
+    virtual std::string run_stop_hook(NodeId /*node*/, bool /*wait*/) { return {}; }
+
+    /// All nodes have ended. Throws Failure if the run must be void.
+    virtual void finish() {}
+
+    /// Returns why the node's status could not be read, as the end of a sentence, or nothing.
+    [[nodiscard]] virtual std::string why_silent(NodeId /*node*/) const { return {}; }
 
     /// A new life of a node is about to be spawned by this command.
     virtual void spawning(NodeId /*node*/, os::Command& /*command*/) {}
@@ -67,10 +100,10 @@ class Wiring {
     /// How late its own threads were at worst, since this was last asked.
     [[nodiscard]] virtual Duration take_lag() { return {}; }
 
-    /// Member faults, where the system's members can change. They report their begin and end.
-    virtual void change_members(FaultId /*id*/, const nemesis::Fault& /*fault*/) {}
+    /// Learns of every fault. It carries out member and hook faults, and reports their end.
+    virtual void begin_fault(FaultId /*id*/, const nemesis::Fault& /*fault*/) {}
 
-    virtual void restore_members(FaultId /*id*/) {}
+    virtual void heal_fault(FaultId /*id*/) {}
 
     /// Whether the node may end by itself now, and is then started again a little later.
     [[nodiscard]] virtual bool may_end(NodeId /*node*/) const { return false; }

@@ -15,10 +15,10 @@ constexpr std::size_t line_bytes_max = std::size_t{64} << 10U;
 
 LogTail::LogTail(std::string file) : file_(std::move(file)), splitter_(line_bytes_max) {}
 
-void LogTail::poll(const std::function<void(std::string_view)>& line) {
+bool LogTail::poll(const std::function<void(std::string_view)>& line) {
     std::ifstream file(file_, std::ios::binary | std::ios::ate);
     if (!file) {
-        return;
+        return false;
     }
     const std::int64_t size = file.tellg();
     if (size < read_) {
@@ -29,7 +29,14 @@ void LogTail::poll(const std::function<void(std::string_view)>& line) {
     file.read(bytes.data(), static_cast<std::streamsize>(bytes.size()));
     bytes.resize(static_cast<std::size_t>(file.gcount()));
     read_ += static_cast<std::int64_t>(bytes.size());
-    splitter_.feed(bytes, line, [](std::string_view /*start*/) {});
+    splitter_.feed(bytes, line, line);
+    return !bytes.empty();
+}
+
+void LogTail::drain(const std::function<void(std::string_view)>& line) {
+    while (poll(line)) {
+    }
+    splitter_.feed("\n", line, line);
 }
 
 }  // namespace squall::harness::process

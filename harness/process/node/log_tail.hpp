@@ -16,7 +16,12 @@ class LogTail {
 
     /// Hands over what has been appended since the last call, up to 256 KiB; the rest comes the
     /// next time. A log that has become shorter is read from its new end.
-    void poll(const std::function<void(std::string_view)>& line);
+    /// Returns whether it read anything. A line of more than 64 KiB is cut.
+    bool poll(const std::function<void(std::string_view)>& line);
+
+    /// Hands over all that is left, including a last line without its newline. The writer must have
+    /// ended.
+    void drain(const std::function<void(std::string_view)>& line);
 
   private:
     std::string file_;

@@ -28,13 +28,39 @@ class NodeProcess::Impl {
           io_(io),
           node_(node),
           events_(std::move(events)),
-          timer_(io) {}
+          timer_(io),
+          stop_timer_(io) {}
 
     void want(bool down, bool paused) {
         want_down_ = down;
         want_paused_ = paused;
         reconcile();
     }
+
+    bool stop_gracefully(int signal, std::chrono::nanoseconds grace) {
+        if (!up() || killing_ || stopping_ || ending_) {
+            return false;
+        }
+        stopping_ = true;
+        child_->signal(signal);
+        stop_timer_.expires_after(grace);
+        stop_timer_.async_wait([this](const boost::system::error_code& error) {
+            if (!error && stopping_) {
+                stops_overdue_ += pause_ == Pause::none ? 1 : 0;
+                kill();
+            }
+        });
+        return true;
+    }
+
+    void kill() {
+        if (up() && !killing_) {
+            killing_ = true;
+            child_->signal(SIGKILL);  // Works on a stopped process, too.
+        }
+    }
+
+    [[nodiscard]] int stops_overdue() const { return stops_overdue_; }
 
     [[nodiscard]] bool up() const { return child_ && child_->running(); }
 
@@ -44,14 +70,14 @@ class NodeProcess::Impl {
         return up() ? std::optional(child_->id()) : std::nullopt;
     }
 
-    void ask_to_end() {
+    void ask_to_end(int signal) {
         ending_ = true;
         if (child_) {
             // Nobody has run the io_context since the run ended.
-            ended_unasked_ = child_->wait(std::chrono::milliseconds(0)) && !killing_;
+            ended_unasked_ = child_->wait(std::chrono::milliseconds(0)) && !killing_ && !stopping_;
             // A stopped process sees the SIGTERM only after SIGCONT.
             child_->signal(SIGCONT);
-            child_->signal(SIGTERM);
+            child_->signal(signal);
         }
     }
 
@@ -87,9 +113,8 @@ class NodeProcess::Impl {
             return;
         }
         if (up()) {
-            if (want_down_ && !killing_) {
-                killing_ = true;
-                child_->signal(SIGKILL);  // Works on a stopped process, too.
+            if (want_down_ && !stopping_) {
+                kill();
             }
             if (!killing_) {
                 reconcile_pause();
@@ -142,13 +167,18 @@ class NodeProcess::Impl {
 
     void on_exit(int status) {
         timer_.cancel();
+        stop_timer_.cancel();
         child_.reset();
         pause_ = Pause::none;
+        // Programs have their own exit codes for a stop, but a fatal signal is a crash.
+        const bool stopped =
+            std::exchange(stopping_, false) && (WIFEXITED(status) || as_asked(status));
         if (ending_) {
             return;
         }
         // A node that crashed just before our signal has crashed.
-        const bool by_us = killing_ && WIFSIGNALED(status) && WTERMSIG(status) == SIGKILL;
+        const bool by_us =
+            stopped || (killing_ && WIFSIGNALED(status) && WTERMSIG(status) == SIGKILL);
         if (!by_us && events_.may_end(node_, status)) {
             events_.changed(node_, NodeChange::killed, {});
             start_later();
@@ -177,6 +207,9 @@ class NodeProcess::Impl {
     const history::NodeId node_;
     const Events events_;
     asio::steady_timer timer_;
+    asio::steady_timer stop_timer_;
+    int stops_overdue_ = 0;
+    bool stopping_ = false;
     std::unique_ptr<os::Child> child_;
     bool want_down_ = false;
     bool want_paused_ = false;
@@ -215,8 +248,20 @@ const os::Command& NodeProcess::command() const {
     return impl_->command_;
 }
 
-void NodeProcess::ask_to_end() {
-    impl_->ask_to_end();
+bool NodeProcess::stop_gracefully(int signal, std::chrono::nanoseconds grace) {
+    return impl_->stop_gracefully(signal, grace);
+}
+
+void NodeProcess::kill() {
+    impl_->kill();
+}
+
+int NodeProcess::stops_overdue() const {
+    return impl_->stops_overdue();
+}
+
+void NodeProcess::ask_to_end(int signal) {
+    impl_->ask_to_end(signal);
 }
 
 NodeProcess::Ending NodeProcess::finish(std::chrono::milliseconds grace) {

@@ -4,6 +4,7 @@
 // though nobody ended it is never started again.
 #pragma once
 
+#include <csignal>
 #include <functional>
 #include <memory>
 #include <optional>
@@ -42,6 +43,16 @@ class NodeProcess {
     /// Throws Failure when it is to run and cannot be spawned.
     void want(bool down, bool paused);
 
+    /// Call it before `want` takes the node down. The process then gets `signal`, unless that is 0,
+    /// and SIGKILL only after `grace`. Returns false if it is not running, or is ending already.
+    bool stop_gracefully(int signal, std::chrono::nanoseconds grace);
+
+    /// Ends such a stop at once.
+    void kill();
+
+    /// Returns how many graceful stops exceeded their time.
+    [[nodiscard]] int stops_overdue() const;
+
     /// Spawned and not ended. True for a paused one.
     [[nodiscard]] bool up() const;
     [[nodiscard]] bool paused() const;
@@ -59,7 +70,7 @@ class NodeProcess {
 
     /// For teardown, in this order. No event comes afterwards. `finish` blocks at most for `grace`,
     /// then kills.
-    void ask_to_end();
+    void ask_to_end(int signal = SIGTERM);
     Ending finish(std::chrono::milliseconds grace);
 
   private:

@@ -5,8 +5,13 @@
 
 #include <boost/asio/io_context.hpp>
 #include <boost/asio/ip/tcp.hpp>
+#include <boost/beast/core/buffers_prefix.hpp>
+#include <boost/beast/core/buffers_to_string.hpp>
 #include <boost/beast/core/flat_buffer.hpp>
 #include <boost/beast/http.hpp>
+
+#include "harness/process/service/service_network.hpp"
+#include "harness/process/service/tls.hpp"
 
 namespace squall::harness::process {
 
@@ -26,10 +31,64 @@ bool is_interim(unsigned status) {
     return http::to_status_class(status) == http::status_class::informational;
 }
 
+/// The stream that Beast reads and writes: the socket, or a TLS session on it.
+class Channel {
+  public:
+    using executor_type = tcp::socket::executor_type;  // NOLINT(readability-identifier-naming)
+
+    Channel(tcp::socket& socket, TlsContext* tls)
+        : socket_(socket), tls_(tls == nullptr ? nullptr : tls->open(socket)) {}
+
+    [[nodiscard]] executor_type get_executor() { return socket_.get_executor(); }
+
+    void handshake(const TlsSession::Done& done) {
+        if (tls_) {
+            tls_->handshake(done);
+        } else {
+            done({}, 0);
+        }
+    }
+
+    template <typename Buffers, typename Handler>
+    void async_read_some(const Buffers& buffers, Handler&& handler) {
+        if (tls_) {
+            tls_->read_some(boost::beast::buffers_front(buffers),
+                            copyable(std::forward<Handler>(handler)));
+        } else {
+            socket_.async_read_some(buffers, std::forward<Handler>(handler));
+        }
+    }
+
+    template <typename Buffers, typename Handler>
+    void async_write_some(const Buffers& buffers, Handler&& handler) {
+        if (tls_) {
+            std::string bytes = boost::beast::buffers_to_string(buffers);
+            tls_->write(std::move(bytes), copyable(std::forward<Handler>(handler)));
+        } else {
+            socket_.async_write_some(buffers, std::forward<Handler>(handler));
+        }
+    }
+
+  private:
+    template <typename Handler>
+    static TlsSession::Done copyable(Handler handler) {
+        return [shared = std::make_shared<Handler>(std::move(handler))](
+                   const error_code& error, std::size_t size) { (*shared)(error, size); };
+    }
+
+    tcp::socket& socket_;
+    std::unique_ptr<TlsSession> tls_;
+};
+
 class Connection final : public HttpConnection, public std::enable_shared_from_this<Connection> {
   public:
-    Connection(asio::io_context& io, int socket, const Endpoint& endpoint, HttpHeaders headers)
+    Connection(asio::io_context& io,
+               int socket,
+               const Endpoint& endpoint,
+               HttpHeaders headers,
+               TlsContext* tls)
         : socket_(io, tcp::v4(), socket),
+          channel_(socket_, tls),
           node_(asio::ip::make_address(endpoint.host), endpoint.port),
           host_(to_string(endpoint)),
           headers_(std::move(headers)) {}
@@ -60,13 +119,13 @@ class Connection final : public HttpConnection, public std::enable_shared_from_t
         }
         socket_.async_connect(node_, [self = shared_from_this()](const error_code& error) {
             if (error) {
-                self->end(Refused{});
+                self->end(Refused{error.message()});
                 return;
             }
             self->connected_ = true;
             error_code ignored;
             self->socket_.set_option(tcp::no_delay(true), ignored);
-            self->write();
+            self->handshake();
         });
     }
 
@@ -80,11 +139,21 @@ class Connection final : public HttpConnection, public std::enable_shared_from_t
   private:
     using Parser = http::response_parser<http::string_body>;
 
+    void handshake() {
+        channel_.handshake([self = shared_from_this()](const error_code& error, std::size_t) {
+            if (error) {
+                self->end(Refused{"TLS handshake: " + error.message()});
+            } else if (!self->closed_) {
+                self->write();
+            }
+        });
+    }
+
     void write() {
         http::async_write(
-            socket_, request_, [self = shared_from_this()](const error_code& error, std::size_t) {
+            channel_, request_, [self = shared_from_this()](const error_code& error, std::size_t) {
                 if (error) {
-                    self->end(Lost{});
+                    self->end(Lost{error.message()});
                 } else if (!self->closed_) {
                     self->read();
                 }
@@ -101,12 +170,12 @@ class Connection final : public HttpConnection, public std::enable_shared_from_t
             return;
         }
         http::async_read(
-            socket_,
+            channel_,
             buffer_,
             parser,
             [self = shared_from_this()](const error_code& error, std::size_t) {
                 if (error) {
-                    self->end(Lost{});
+                    self->end(Lost{error.message()});
                     return;
                 }
                 auto answer = self->parser_->release();
@@ -124,7 +193,7 @@ class Connection final : public HttpConnection, public std::enable_shared_from_t
     /// belongs to nobody, so the connection ends with it.
     void read_on(Parser& parser) {
         http::async_read_some(
-            socket_,
+            channel_,
             buffer_,
             parser,
             [self = shared_from_this(), &parser](const error_code& error, std::size_t) {
@@ -132,7 +201,7 @@ class Connection final : public HttpConnection, public std::enable_shared_from_t
                     return;
                 }
                 if (error) {
-                    self->end(Lost{});
+                    self->end(Lost{error.message()});
                 } else if (parser.is_done() && is_interim(parser.get().result_int())) {
                     self->read();
                 } else if (parser.is_done() ||
@@ -169,6 +238,7 @@ class Connection final : public HttpConnection, public std::enable_shared_from_t
     }
 
     tcp::socket socket_;
+    Channel channel_;
     tcp::endpoint node_;
     std::string host_;
     HttpHeaders headers_;
@@ -186,16 +256,18 @@ class Connection final : public HttpConnection, public std::enable_shared_from_t
 std::shared_ptr<HttpConnection> open_http(asio::io_context& io,
                                           int socket,
                                           const Endpoint& endpoint,
-                                          HttpHeaders headers) {
-    return std::make_shared<Connection>(io, socket, endpoint, std::move(headers));
+                                          HttpHeaders headers,
+                                          TlsContext* tls) {
+    return std::make_shared<Connection>(io, socket, endpoint, std::move(headers), tls);
 }
 
 std::shared_ptr<HttpConnection> open_to(const services::Description& service,
                                         asio::io_context& io,
-                                        int socket,
+                                        const ServiceNetwork& network,
                                         const Endpoint& endpoint) {
-    return service.redis ? open_redis(io, socket, endpoint)
-                         : open_http(io, socket, endpoint, service.headers);
+    const int socket = network.client_socket();
+    return service.redis ? open_redis(io, socket, endpoint, service.auth)
+                         : open_http(io, socket, endpoint, service.headers, network.tls());
 }
 
 }  // namespace squall::harness::process

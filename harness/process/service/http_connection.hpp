@@ -18,13 +18,20 @@ class io_context;
 
 namespace squall::harness::process {
 
+class ServiceNetwork;
+class TlsContext;
+
 class HttpConnection {
   public:
     /// Nothing was sent.
-    struct Refused {};
+    struct Refused {
+        std::string why = {};
+    };
 
     /// The request, or a part of it, was sent, and no answer came.
-    struct Lost {};
+    struct Lost {
+        std::string why = {};
+    };
 
     using Outcome = std::variant<services::HttpAnswer, Refused, Lost>;
 
@@ -47,16 +54,19 @@ using HttpHeaders = std::vector<std::pair<std::string, std::string>>;
 [[nodiscard]] std::shared_ptr<HttpConnection> open_http(boost::asio::io_context& io,
                                                         int socket,
                                                         const Endpoint& endpoint,
-                                                        HttpHeaders headers = {});
+                                                        HttpHeaders headers = {},
+                                                        TlsContext* tls = nullptr);
 
+/// `auth`: the arguments of AUTH, which then precedes the first request.
 [[nodiscard]] std::shared_ptr<HttpConnection> open_redis(boost::asio::io_context& io,
                                                          int socket,
-                                                         const Endpoint& endpoint);
+                                                         const Endpoint& endpoint,
+                                                         std::vector<std::string> auth = {});
 
 /// As the service is spoken to.
 [[nodiscard]] std::shared_ptr<HttpConnection> open_to(const services::Description& service,
                                                       boost::asio::io_context& io,
-                                                      int socket,
+                                                      const ServiceNetwork& network,
                                                       const Endpoint& endpoint);
 
 }  // namespace squall::harness::process

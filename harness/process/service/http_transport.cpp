@@ -33,13 +33,16 @@ ServiceTransport::Outcome outcome_of(const services::Description& service,
                                      const workloads::Request& request,
                                      const HttpConnection::Outcome& heard) {
     using Outcome = ServiceTransport::Outcome;
-    return std::visit(
-        Overloaded{[&](const services::HttpAnswer& answer) -> Outcome {
-                       return services::reply_in(service, request, answer);
-                   },
-                   [](HttpConnection::Refused) -> Outcome { return ServiceTransport::Refused{}; },
-                   [](HttpConnection::Lost) -> Outcome { return ServiceTransport::Lost{}; }},
-        heard);
+    return std::visit(Overloaded{[&](const services::HttpAnswer& answer) -> Outcome {
+                                     return services::reply_in(service, request, answer);
+                                 },
+                                 [](const HttpConnection::Refused& refused) -> Outcome {
+                                     return ServiceTransport::Refused{refused.why};
+                                 },
+                                 [](const HttpConnection::Lost& lost) -> Outcome {
+                                     return ServiceTransport::Lost{lost.why};
+                                 }},
+                      heard);
 }
 
 HttpTransport::HttpTransport(boost::asio::io_context& io,
@@ -60,7 +63,7 @@ HttpConnection& HttpTransport::connection_of(ClientId client, NodeId node) {
         return *found->second;
     }
     drop(client, node);
-    const auto opened = open_to(service_, io_, network_.client_socket(), nodes_.at(node));
+    const auto opened = open_to(service_, io_, network_, nodes_.at(node));
     connections_[{client, node}] = opened;
     return *opened;
 }

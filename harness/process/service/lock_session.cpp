@@ -32,7 +32,7 @@ LockSession::LockSession(Place place, Endpoint node, const workloads::Request& r
       timer_(place.io) {}
 
 std::shared_ptr<HttpConnection> LockSession::connect(const Endpoint& node) const {
-    return open_to(place_.service, place_.io, place_.network.client_socket(), node);
+    return open_to(place_.service, place_.io, place_.network, node);
 }
 
 void LockSession::acquire(const ServiceTransport::Done& done) {

@@ -28,6 +28,13 @@ constexpr std::size_t shown_bytes = 200;
 
 }  // namespace
 
+struct ProgramTransport::Asked {
+    NodeId node;
+    workloads::Request request;
+    std::optional<services::Hook> hook;
+    Done done;
+};
+
 /// One process, and what it was asked.
 class ProgramTransport::Program : public std::enable_shared_from_this<Program> {
   public:
@@ -79,8 +86,8 @@ class ProgramTransport::Program : public std::enable_shared_from_this<Program> {
             "the client program ({}; its errors: {})", to_string(command), command.log_file);
     }
 
-    void ask(NodeId node, const workloads::Request& request, Done done) {
-        asked_ = std::make_unique<Asked>(Asked{node, request, std::move(done)});
+    void ask(Asked asked) {
+        asked_ = std::make_unique<Asked>(std::move(asked));
         if (greeted_) {
             send();
         }
@@ -89,18 +96,16 @@ class ProgramTransport::Program : public std::enable_shared_from_this<Program> {
     void drop() { asked_.reset(); }
 
   private:
-    struct Asked {
-        NodeId node;
-        workloads::Request request;
-        Done done;
-    };
-
     void write(const std::string& line) {
         answered_ = false;
         static_cast<void>(pipes_->write(line));
     }
 
     void send() {
+        if (const auto& hook = asked_->hook) {
+            write(services::hook_line(++last_id_, transport_.setup_.nodes.at(asked_->node), *hook));
+            return;
+        }
         if (!functions_.contains(asked_->request.function)) {
             boost::asio::post(transport_.io_, [weak = weak_from_this()] {
                 if (const auto self = weak.lock(); self && self->asked_) {
@@ -155,7 +160,11 @@ class ProgramTransport::Program : public std::enable_shared_from_this<Program> {
                 send();
             }
         } else if (asked_) {
-            end(answer->reply);
+            NodeReply reply = answer->reply;
+            if (asked_->hook) {
+                reply.value = history::Value(answer->text);
+            }
+            end(reply);
         }
     }
 
@@ -224,12 +233,21 @@ void ProgramTransport::ask(ClientId client,
                            NodeId node,
                            const workloads::Request& request,
                            Done done) {
+    start(client, {node, request, std::nullopt, std::move(done)});
+}
+
+void ProgramTransport::call(ClientId client, NodeId node, const services::Hook& hook, Done done) {
+    start(client, {node, {}, hook, std::move(done)});
+}
+
+void ProgramTransport::start(ClientId client, Asked asked) {
     const std::shared_ptr<Program> program = free_program();
     asked_[client] = program;
-    program->ask(node, request, [this, client, done = std::move(done)](const Outcome& outcome) {
+    asked.done = [this, client, done = std::move(asked.done)](const Outcome& outcome) {
         asked_.erase(client);
         done(outcome);
-    });
+    };
+    program->ask(std::move(asked));
 }
 
 void ProgramTransport::drop(ClientId client, NodeId /*node*/) {

@@ -45,12 +45,18 @@ class ProgramTransport final : public ServiceTransport {
 
     void ask(ClientId client, NodeId node, const workloads::Request& request, Done done) override;
 
+    /// As `ask`, for a hook with an `op`. The value of the reply is the response's, as text.
+    void call(ClientId client, NodeId node, const services::Hook& hook, Done done);
+
     /// The program goes on, and can be asked again when it has answered. If it is needed before
     /// that, another one takes its place.
     void drop(ClientId client, NodeId node) override;
 
   private:
     class Program;
+    struct Asked;
+
+    void start(ClientId client, Asked asked);
 
     [[nodiscard]] std::shared_ptr<Program> free_program();
     void start_one();

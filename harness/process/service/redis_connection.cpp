@@ -9,6 +9,7 @@
 #include <boost/asio/write.hpp>
 
 #include "harness/process/service/http_connection.hpp"
+#include "harness/services/answer_text.hpp"
 #include "harness/services/resp.hpp"
 
 namespace squall::harness::process {
@@ -22,9 +23,13 @@ using boost::system::error_code;
 class RedisConnection final : public HttpConnection,
                               public std::enable_shared_from_this<RedisConnection> {
   public:
-    RedisConnection(asio::io_context& io, int socket, const Endpoint& endpoint)
+    RedisConnection(asio::io_context& io,
+                    int socket,
+                    const Endpoint& endpoint,
+                    std::vector<std::string> auth)
         : socket_(io, tcp::v4(), socket),
-          node_(asio::ip::make_address(endpoint.host), endpoint.port) {}
+          node_(asio::ip::make_address(endpoint.host), endpoint.port),
+          auth_(std::move(auth)) {}
 
     [[nodiscard]] bool idle() const override { return !done_ && !closed_; }
 
@@ -32,13 +37,17 @@ class RedisConnection final : public HttpConnection,
              std::function<void(const Outcome&)> done) override {
         done_ = std::move(done);
         written_ = services::to_resp(request.words);
+        if (!auth_.empty()) {
+            auth_.insert(auth_.begin(), "AUTH");
+            held_ = std::exchange(written_, services::to_resp(std::exchange(auth_, {})));
+        }
         if (connected_) {
             write();
             return;
         }
         socket_.async_connect(node_, [self = shared_from_this()](const error_code& error) {
             if (error) {
-                self->end(Refused{});
+                self->end(Refused{error.message()});
                 return;
             }
             self->connected_ = true;
@@ -64,7 +73,7 @@ class RedisConnection final : public HttpConnection,
                           asio::buffer(written_),
                           [self = shared_from_this()](const error_code& error, std::size_t) {
                               if (error) {
-                                  self->end(Lost{});
+                                  self->lose(error.message());
                               }
                           });
         if (!reading_) {
@@ -79,7 +88,7 @@ class RedisConnection final : public HttpConnection,
             asio::buffer(chunk_),
             [self = shared_from_this()](const error_code& error, std::size_t size) {
                 if (error) {
-                    self->end(Lost{});
+                    self->lose(error.message());
                     return;
                 }
                 self->received_.append(self->chunk_.data(), size);
@@ -94,11 +103,23 @@ class RedisConnection final : public HttpConnection,
         const services::RespAnswer found = services::read_resp(received_);
         // What comes while nobody waits is nobody's answer.
         if (found.malformed || (found.consumed > 0 && !done_)) {
-            end(Lost{});
+            lose("the response is not RESP");
+        } else if (found.consumed > 0 && !held_.empty()) {
+            received_.erase(0, found.consumed);
+            if (services::is_good(found.answer)) {
+                written_ = std::exchange(held_, {});
+                write();
+            } else {
+                lose("AUTH failed: " + found.answer.body);
+            }
         } else if (found.consumed > 0) {
             received_.erase(0, found.consumed);
             std::exchange(done_, nullptr)(found.answer);
         }
+    }
+
+    void lose(const std::string& why) {
+        end(held_.empty() ? Outcome(Lost{why}) : Outcome(Refused{why}));
     }
 
     void end(const Outcome& outcome) {
@@ -111,6 +132,8 @@ class RedisConnection final : public HttpConnection,
 
     tcp::socket socket_;
     tcp::endpoint node_;
+    std::vector<std::string> auth_;  ///< Until it is sent.
+    std::string held_;               ///< The first request, until AUTH has succeeded.
     bool connected_ = false;
     bool reading_ = false;
     bool closed_ = false;
@@ -124,8 +147,9 @@ class RedisConnection final : public HttpConnection,
 
 std::shared_ptr<HttpConnection> open_redis(asio::io_context& io,
                                            int socket,
-                                           const Endpoint& endpoint) {
-    return std::make_shared<RedisConnection>(io, socket, endpoint);
+                                           const Endpoint& endpoint,
+                                           std::vector<std::string> auth) {
+    return std::make_shared<RedisConnection>(io, socket, endpoint, std::move(auth));
 }
 
 }  // namespace squall::harness::process

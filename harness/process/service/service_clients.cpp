@@ -46,12 +46,16 @@ void ServiceClients::heard(OpId op, const ServiceTransport::Outcome& outcome) {
     if (found == open_.end()) {
         return;
     }
+    if (const auto* reply = std::get_if<NodeReply>(&outcome)) {
+        position_ = std::max(position_, reply->position.index);
+    }
     Attempts& attempts = found->second.attempts;
     take(op,
-         std::visit(Overloaded{[&](const NodeReply& reply) { return attempts.on_reply(reply); },
-                               [&](ServiceTransport::Refused) { return attempts.on_refused(); },
-                               [&](ServiceTransport::Lost) { return attempts.on_lost(); }},
-                    outcome));
+         std::visit(
+             Overloaded{[&](const NodeReply& reply) { return attempts.on_reply(reply); },
+                        [&](const ServiceTransport::Refused&) { return attempts.on_refused(); },
+                        [&](const ServiceTransport::Lost&) { return attempts.on_lost(); }},
+             outcome));
 }
 
 }  // namespace squall::harness::process

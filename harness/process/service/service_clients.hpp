@@ -20,6 +20,9 @@ class ServiceClients {
     void invoke(const Invocation& invocation);
     void abandon(OpId op);
 
+    /// Returns the highest client.position of any response.
+    [[nodiscard]] std::uint64_t position() const { return position_; }
+
   private:
     struct Open {
         Attempts attempts;
@@ -32,6 +35,7 @@ class ServiceClients {
     ServiceTransport& transport_;
     NodeId nodes_;
     OnAnswer on_answer_;
+    std::uint64_t position_ = 0;
     std::map<OpId, Open> open_;
 };
 

@@ -3,6 +3,10 @@
 #include <algorithm>
 #include <tuple>
 
+#include <fmt/format.h>
+
+#include "history/visible_text.hpp"
+
 namespace squall::harness::process {
 
 namespace {
@@ -11,7 +15,8 @@ constexpr const char* leader = "leader";
 
 }  // namespace
 
-ServiceLogs::ServiceLogs(const services::Description& service) {
+ServiceLogs::ServiceLogs(const services::Description& service)
+    : failure_lines_(service.failure_lines) {
     for (const auto& [role, line] : service.role_lines) {
         patterns_.emplace(role, maelstrom::LeaderPattern(line));
     }
@@ -22,9 +27,10 @@ ServiceLogs::ServiceLogs(const services::Description& service) {
 }
 
 void ServiceLogs::watch(history::NodeId node, const std::string& directory) {
-    if (!patterns_.empty()) {
+    if (!patterns_.empty() || !failure_lines_.empty()) {
         nodes_.emplace(
-            node, Node{LogTail(directory + "/log"), LeaderClaims(node, directory + "/trace"), {}});
+            node,
+            Node{node, LogTail(directory + "/log"), LeaderClaims(node, directory + "/trace"), {}});
     }
 }
 
@@ -47,11 +53,40 @@ void ServiceLogs::look() {
     }
 }
 
+void ServiceLogs::drain() {
+    if (failure_lines_.empty()) {
+        return;
+    }
+    for (auto& entry : nodes_) {
+        entry.second.log.drain([&](std::string_view line) { hear(entry.second, line); });
+    }
+}
+
+std::vector<checker::Check> ServiceLogs::checks() const {
+    return failure_lines_.empty() ? std::vector<checker::Check>{} : std::vector{failures_};
+}
+
 void ServiceLogs::read(Node& node) {
     node.log.poll([&](std::string_view line) { hear(node, line); });
 }
 
 void ServiceLogs::hear(Node& node, std::string_view line) {
+    constexpr std::size_t lines_max = 5;
+    constexpr std::size_t shown = 300;
+    for (const auto& [text, pattern] : failure_lines_) {
+        if (failures_.details.size() >= lines_max || !pattern.fits(line)) {
+            continue;
+        }
+        const std::string logged =
+            fmt::format("n{} logged: {}", node.id, history::visible_line(line.substr(0, shown)));
+        if (failures_.verdict == checker::Verdict::valid) {
+            failures_.verdict = checker::Verdict::invalid;
+            failures_.node = node.id;
+            failures_.reason = logged;
+        }
+        failures_.details.push_back(fmt::format("log.failure '{}': {}", text, logged));
+        break;
+    }
     for (const auto& [role, pattern] : patterns_) {
         const auto claim = pattern.claim(line);
         if (!claim) {

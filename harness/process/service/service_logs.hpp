@@ -8,6 +8,7 @@
 #include <optional>
 #include <string>
 
+#include "checker/check.hpp"
 #include "harness/maelstrom/leader_pattern.hpp"
 #include "harness/process/node/leader_claims.hpp"
 #include "harness/process/node/log_tail.hpp"
@@ -31,6 +32,12 @@ class ServiceLogs {
     /// Reads what is new. Throws Failure when a trace cannot be written.
     void look();
 
+    /// Reads the rest, after all nodes have ended.
+    void drain();
+
+    /// Returns the check `node-log`, if the definition has failure patterns.
+    [[nodiscard]] std::vector<checker::Check> checks() const;
+
     struct Role {
         std::string name = "unknown";
         std::uint64_t term = 0;  ///< 0: not told.
@@ -47,6 +54,7 @@ class ServiceLogs {
     };
 
     struct Node {
+        history::NodeId id = 0;
         LogTail log;
         LeaderClaims traces;
         std::optional<Said> said;  ///< In this life.
@@ -59,6 +67,8 @@ class ServiceLogs {
     std::map<std::string, maelstrom::LeaderPattern> patterns_;
     std::map<history::NodeId, Node> nodes_;
     bool keep_traces_ = false;
+    std::vector<std::pair<std::string, services::Pattern>> failure_lines_;
+    checker::Check failures_{.name = "node-log", .detector = "protocol"};
 };
 
 }  // namespace squall::harness::process

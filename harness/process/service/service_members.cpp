@@ -5,7 +5,6 @@
 
 #include <boost/asio/io_context.hpp>
 
-#include "harness/services/answer_text.hpp"
 #include "harness/services/launch.hpp"
 
 namespace squall::harness::process {
@@ -15,30 +14,17 @@ namespace {
 using Task = services::Membership::Task;
 
 constexpr auto between_lists = std::chrono::milliseconds(100);
-/// A member that is paused or cut off may answer later, and then nobody waits for it any more.
-constexpr auto member_patience = std::chrono::seconds(1);
 
 }  // namespace
 
-ServiceMembers::ServiceMembers(boost::asio::io_context& io,
-                               const services::Description& service,
+ServiceMembers::ServiceMembers(ServiceHooks& hooks,
                                const services::Members& described,
-                               const ServiceNetwork& network,
-                               std::map<NodeId, services::NodePlace> places,
                                MembersOperator::Events events)
-    : io_(io),
-      service_(service),
+    : hooks_(hooks),
       described_(described),
-      network_(network),
-      places_(std::move(places)),
       events_(std::move(events)),
-      timer_(io) {}
-
-ServiceMembers::~ServiceMembers() {
-    if (connection_) {
-        connection_->close();
-    }
-}
+      membership_(described.add.has_value()),
+      timer_(hooks.io()) {}
 
 void ServiceMembers::begin(FaultId id, const nemesis::Fault& fault) {
     membership_.begin(id, fault);
@@ -52,31 +38,15 @@ void ServiceMembers::heal(FaultId id) {
 }
 
 void ServiceMembers::look() {
-    ask(services::filled(described_.list, {}),
-        [this](const HttpConnection::Outcome& outcome) { heard_list(outcome); });
-}
-
-void ServiceMembers::ask(const services::HttpRequest& request,
-                         std::function<void(const HttpConnection::Outcome&)> done) {
-    const services::NodePlace& place = places_.at(asked_);
-    if (connection_) {
-        connection_->close();
-    }
-    connection_ = open_to(service_, io_, network_.client_socket(), {place.host, place.client_port});
-    timer_.expires_after(member_patience);
-    timer_.async_wait([this](const boost::system::error_code& error) {
-        if (!error) {
-            look_later(true);
-        }
-    });
-    connection_->ask(request, std::move(done));
+    call_ = hooks_.call(asked_,
+                        services::filled(described_.list, hooks_.names(asked_)),
+                        [this](const ServiceHooks::Result& result) { heard_list(result); });
 }
 
 void ServiceMembers::look_later(bool elsewhere) {
-    connection_->close();
     if (elsewhere) {
         do {
-            asked_ = asked_ % static_cast<NodeId>(places_.size()) + 1;
+            asked_ = asked_ % static_cast<NodeId>(hooks_.places().size()) + 1;
         } while (membership_.is_away(asked_));
     }
     timer_.expires_after(between_lists);
@@ -87,10 +57,10 @@ void ServiceMembers::look_later(bool elsewhere) {
     });
 }
 
-void ServiceMembers::heard_list(const HttpConnection::Outcome& outcome) {
-    const auto* answer = std::get_if<services::HttpAnswer>(&outcome);
-    auto members =
-        answer == nullptr ? std::nullopt : services::members_in(service_, places_, *answer);
+void ServiceMembers::heard_list(const ServiceHooks::Result& result) {
+    auto members = result.answer
+                       ? services::members_in(hooks_.service(), hooks_.places(), *result.answer)
+                       : std::nullopt;
     if (!members || membership_.outdated(*members)) {
         look_later(true);
         return;
@@ -110,16 +80,16 @@ void ServiceMembers::heard_list(const HttpConnection::Outcome& outcome) {
 
 void ServiceMembers::act(const services::Membership::Next& next) {
     if (next.task == Task::remove || next.task == Task::add) {
-        ask(services::member_request(service_,
-                                     next.task == Task::add ? described_.add : described_.remove,
-                                     next.node,
-                                     places_,
-                                     next.id),
-            [this](const HttpConnection::Outcome& outcome) {
-                // The next list shows what became of it.
-                const auto* answer = std::get_if<services::HttpAnswer>(&outcome);
-                look_later(answer == nullptr || !services::is_good(*answer));
-            });
+        services::Names names = hooks_.names(next.node);
+        names["id"] = next.id;
+        for (const char* name : {"node", "host", "client_port"}) {
+            names.emplace(std::string("via_") + name, hooks_.names(asked_).at(name));
+        }
+        const bool adds = next.task == Task::add && described_.add;
+        // The next list shows what became of it.
+        call_ = hooks_.call(asked_,
+                            services::filled(adds ? *described_.add : described_.remove, names),
+                            [this](const auto& result) { look_later(!result.problem.empty()); });
         return;
     }
     if (next.task == Task::take_down) {

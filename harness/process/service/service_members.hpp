@@ -8,8 +8,7 @@
 #include <boost/asio/steady_timer.hpp>
 
 #include "harness/process/link/members_operator.hpp"
-#include "harness/process/service/http_connection.hpp"
-#include "harness/process/service/service_network.hpp"
+#include "harness/process/service/service_hooks.hpp"
 #include "harness/services/membership.hpp"
 
 namespace squall::harness::process {
@@ -17,13 +16,10 @@ namespace squall::harness::process {
 class ServiceMembers {
   public:
     /// References must outlive it.
-    ServiceMembers(boost::asio::io_context& io,
-                   const services::Description& service,
+    ServiceMembers(ServiceHooks& hooks,
                    const services::Members& described,
-                   const ServiceNetwork& network,
-                   std::map<NodeId, services::NodePlace> places,
                    MembersOperator::Events events);
-    ~ServiceMembers();
+    ~ServiceMembers() = default;
     ServiceMembers(const ServiceMembers&) = delete;
     ServiceMembers& operator=(const ServiceMembers&) = delete;
 
@@ -37,22 +33,17 @@ class ServiceMembers {
 
   private:
     void look();
-    void heard_list(const HttpConnection::Outcome& outcome);
+    void heard_list(const ServiceHooks::Result& result);
     void act(const services::Membership::Next& next);
-    void ask(const services::HttpRequest& request,
-             std::function<void(const HttpConnection::Outcome&)> done);
     void look_later(bool elsewhere);
 
-    boost::asio::io_context& io_;
-    const services::Description& service_;
+    ServiceHooks& hooks_;
     const services::Members& described_;
-    const ServiceNetwork& network_;
-    std::map<NodeId, services::NodePlace> places_;
     MembersOperator::Events events_;
     services::Membership membership_;
     services::MemberList members_;
     boost::asio::steady_timer timer_;
-    std::shared_ptr<HttpConnection> connection_;
+    std::shared_ptr<ServiceHooks::Call> call_;
     NodeId asked_ = 1;
     bool looking_ = false;
 };

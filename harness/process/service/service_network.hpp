@@ -11,6 +11,8 @@
 
 namespace squall::harness::process {
 
+class TlsContext;
+
 class ServiceNetwork {
   public:
     ServiceNetwork() = default;
@@ -35,6 +37,14 @@ class ServiceNetwork {
 
     /// What carries the nodes' messages to one another. It belongs to the thread of the io_context.
     [[nodiscard]] virtual std::unique_ptr<Links> make_links(boost::asio::io_context& thread) = 0;
+
+    /// Makes all later connections of clients use TLS.
+    void use_tls(std::shared_ptr<TlsContext> context) { tls_ = std::move(context); }
+
+    [[nodiscard]] TlsContext* tls() const { return tls_.get(); }
+
+  private:
+    std::shared_ptr<TlsContext> tls_;
 };
 
 /// What reports say of a run on the loopback network.

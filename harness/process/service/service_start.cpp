@@ -19,43 +19,26 @@ constexpr auto pause = std::chrono::milliseconds(50);
 constexpr ClientId asker = std::numeric_limits<ClientId>::max();
 constexpr const char* key = "squall-start";
 constexpr std::size_t answer_bytes_shown = 200;
-constexpr unsigned ok_from = 200;
-constexpr unsigned ok_below = 300;
 
 }  // namespace
 
-ServiceStart::ServiceStart(boost::asio::io_context& io,
-                           const services::Description& service,
-                           const ServiceNetwork& network,
-                           ServiceTransport& transport,
-                           std::map<NodeId, services::NodePlace> places)
-    : io_(io),
-      service_(service),
-      network_(network),
-      transport_(transport),
-      places_(std::move(places)),
-      timer_(io) {
-    for (const services::SetupStep& step : service.setup) {
-        for (const auto& [node, place] : places_) {
+ServiceStart::ServiceStart(ServiceHooks& hooks, ServiceTransport& transport)
+    : hooks_(hooks), transport_(transport), timer_(hooks.io()) {
+    const services::Names count{{"nodes", std::to_string(hooks.places().size())}};
+    for (const services::SetupStep& step : hooks.service().setup) {
+        for (const auto& [node, place] : hooks.places()) {
             if ((node == 1 && step.first) || (node != 1 && step.others)) {
                 steps_.push_back({.node = node,
-                                  .request = services::setup_request(service, step, node, places_),
-                                  .answer = services::Pattern(services::fill(
-                                      step.answer, {{"nodes", std::to_string(places_.size())}}))});
+                                  .request = services::filled(step.request, hooks.names(node)),
+                                  .answer = services::Pattern(services::fill(step.answer, count))});
             }
         }
     }
     std::ranges::reverse(steps_);
 }
 
-ServiceStart::~ServiceStart() {
-    if (connection_) {
-        connection_->close();
-    }
-}
-
 bool ServiceStart::has_joined(NodeId latest) {
-    if (service_.join.empty()) {
+    if (hooks_.service().join.empty()) {
         return true;
     }
     if (latest_ != latest) {
@@ -108,26 +91,29 @@ std::string ServiceStart::awaits() {
         ask();
     }
     const Step& step = steps_.back();
-    const std::string request = step.request.words.empty()
-                                    ? step.request.method + " " + step.request.path
-                                    : fmt::format("{}", fmt::join(step.request.words, " "));
-    return fmt::format(
-        "{} did not carry out {} of [[setup]]: {}", places_.at(step.node).name, request, said_);
+    const services::HttpRequest& asked = step.request;
+    const std::vector<std::string>& words = asked.words.empty() ? asked.hook.command : asked.words;
+    const std::string request = !asked.hook.op.empty() ? asked.hook.op
+                                : words.empty()        ? asked.method + " " + asked.path
+                                                       : fmt::format("{}", fmt::join(words, " "));
+    return fmt::format("{} did not carry out {} of [[setup]]: {}",
+                       hooks_.places().at(step.node).name,
+                       request,
+                       said_);
 }
 
 void ServiceStart::ask() {
     const Step& step = steps_.back();
-    const services::NodePlace& place = places_.at(step.node);
-    connection_ = open_to(service_, io_, network_.client_socket(), {place.host, place.client_port});
-    connection_->ask(step.request, [this](const HttpConnection::Outcome& outcome) {
-        const auto* answer = std::get_if<services::HttpAnswer>(&outcome);
-        if (answer != nullptr && answer->status >= ok_from && answer->status < ok_below &&
-            steps_.back().answer.fits(answer->body)) {
+    call_ = hooks_.call(step.node, step.request, [this](const ServiceHooks::Result& result) {
+        const auto& answer = result.answer;
+        if (answer && result.problem.empty() && steps_.back().answer.fits(answer->body)) {
             steps_.pop_back();
             said_ = "no answer";
-        } else if (answer != nullptr) {
+        } else if (answer && result.problem.empty()) {
             said_ =
                 fmt::format("{} {}", answer->status, answer->body.substr(0, answer_bytes_shown));
+        } else {
+            said_ = result.problem;
         }
         if (!steps_.empty()) {
             later(&ServiceStart::ask);

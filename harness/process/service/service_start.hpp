@@ -8,23 +8,16 @@
 
 #include <boost/asio/steady_timer.hpp>
 
-#include "harness/process/service/http_connection.hpp"
-#include "harness/process/service/service_network.hpp"
+#include "harness/process/service/service_hooks.hpp"
 #include "harness/process/service/service_transport.hpp"
-#include "harness/services/description.hpp"
-#include "harness/services/launch.hpp"
 
 namespace squall::harness::process {
 
 class ServiceStart {
   public:
     /// References must outlive it.
-    ServiceStart(boost::asio::io_context& io,
-                 const services::Description& service,
-                 const ServiceNetwork& network,
-                 ServiceTransport& transport,
-                 std::map<NodeId, services::NodePlace> places);
-    ~ServiceStart();
+    ServiceStart(ServiceHooks& hooks, ServiceTransport& transport);
+    ~ServiceStart() = default;
     ServiceStart(const ServiceStart&) = delete;
     ServiceStart& operator=(const ServiceStart&) = delete;
 
@@ -47,18 +40,15 @@ class ServiceStart {
     void later(void (ServiceStart::*what)());
     void ask();
 
-    boost::asio::io_context& io_;
-    const services::Description& service_;
-    const ServiceNetwork& network_;
+    ServiceHooks& hooks_;
     ServiceTransport& transport_;
-    std::map<NodeId, services::NodePlace> places_;
     boost::asio::steady_timer timer_;
     NodeId latest_ = 0;
     bool joined_ = false;
     std::vector<Step> steps_;  ///< Those that are left, the next one last.
     bool begun_ = false;
     std::string said_ = "no answer";  ///< To the step that is next.
-    std::shared_ptr<HttpConnection> connection_;
+    std::shared_ptr<ServiceHooks::Call> call_;
 };
 
 }  // namespace squall::harness::process

@@ -14,10 +14,14 @@ namespace squall::harness::process {
 class ServiceTransport {
   public:
     /// Nothing was sent.
-    struct Refused {};
+    struct Refused {
+        std::string why = {};
+    };
 
     /// The request, or a part of it, was sent, and no answer came.
-    struct Lost {};
+    struct Lost {
+        std::string why = {};
+    };
 
     using Outcome = std::variant<NodeReply, Refused, Lost>;
     using Done = std::function<void(const Outcome&)>;

@@ -1,14 +1,12 @@
 #include "harness/process/service/service_wiring.hpp"
 
 #include <algorithm>
-#include <chrono>
 #include <filesystem>
-#include <limits>
+#include <fstream>
 #include <set>
 #include <utility>
 
 #include <boost/asio/io_context.hpp>
-#include <boost/asio/steady_timer.hpp>
 #include <fmt/format.h>
 
 #include "harness/failure.hpp"
@@ -16,33 +14,27 @@
 #include "harness/os/find_program.hpp"
 #include "harness/process/link/link_thread.hpp"
 #include "harness/process/service/collection_transport.hpp"
+#include "harness/process/service/hook_command.hpp"
 #include "harness/process/service/http_transport.hpp"
 #include "harness/process/service/lock_transport.hpp"
 #include "harness/process/service/program_transport.hpp"
+#include "harness/process/service/replica_transport.hpp"
 #include "harness/process/service/service_clients.hpp"
+#include "harness/process/service/service_hooks.hpp"
 #include "harness/process/service/service_logs.hpp"
 #include "harness/process/service/service_members.hpp"
 #include "harness/process/service/service_network.hpp"
 #include "harness/process/service/service_start.hpp"
+#include "harness/process/service/service_status.hpp"
+#include "harness/process/service/service_transfers.hpp"
+#include "harness/process/service/tls.hpp"
+#include "harness/process/service/user_faults.hpp"
 #include "harness/services/launch.hpp"
 #include "harness/services/offers.hpp"
 
 namespace squall::harness::process {
 
 namespace {
-
-using Clock = std::chrono::steady_clock;
-
-constexpr auto status_interval = std::chrono::milliseconds(100);
-constexpr auto serves_until = std::chrono::seconds(1);
-constexpr auto silent_after = std::chrono::milliseconds(300);
-/// Nobody writes it.
-constexpr const char* probed_key = "squall-probe";
-
-/// A client for each node that no workload has.
-[[nodiscard]] ClientId prober_of(NodeId node) {
-    return std::numeric_limits<ClientId>::max() - node;
-}
 
 std::map<NodeId, Endpoint> client_endpoints(const ServiceNetwork& network, NodeId nodes) {
     std::map<NodeId, Endpoint> endpoints;
@@ -62,9 +54,51 @@ services::Description description_of(const Plan& plan) {
     return service;
 }
 
+std::map<NodeId, services::NodePlace> places_of(const Plan& plan,
+                                                const ServiceNetwork& network,
+                                                const std::map<NodeId, std::string>& directories) {
+    const NodeNames names(plan);
+    std::map<NodeId, services::NodePlace> places;
+    for (const auto& [node, directory] : directories) {
+        places[node] = {names.name(node),
+                        network.client(node).host,
+                        network.peer(node).port,
+                        network.client(node).port,
+                        directory + "/data",
+                        directory + "/trace",
+                        directory + "/config"};
+    }
+    return places;
+}
+
+std::shared_ptr<TlsContext> tls_context(services::Tls tls, const services::Names& names) {
+    for (std::string* path : {&tls.ca, &tls.certificate, &tls.key}) {
+        if (!path->empty()) {
+            *path = std::filesystem::path(names.at("folder")) / services::fill(*path, names);
+        }
+    }
+    return std::make_shared<TlsContext>(std::move(tls));
+}
+
+void write_config_files(const services::Description& service,
+                        const std::string& directory,
+                        const services::Names& names) {
+    std::error_code ignored;
+    std::filesystem::create_directories(directory, ignored);
+    for (const auto& [name, text] : service.files) {
+        const std::filesystem::path path = std::filesystem::path(directory) / name;
+        if (!(std::ofstream(path, std::ios::binary) << services::fill(text, names) << std::flush)) {
+            throw Failure("cannot write " + path.string());
+        }
+    }
+}
+
 class ServiceWiring final : public Wiring {
   public:
-    ServiceWiring(boost::asio::io_context& io, const Plan& plan, News news)
+    ServiceWiring(boost::asio::io_context& io,
+                  const Plan& plan,
+                  const std::map<NodeId, std::string>& directories,
+                  News news)
         : io_(io),
           plan_(plan),
           service_(description_of(plan)),
@@ -72,23 +106,24 @@ class ServiceWiring final : public Wiring {
           logs_(service_),
           network_(make_service_network(plan)),
           endpoints_(client_endpoints(*network_, plan.nodes)),
+          places_(places_of(plan, *network_, directories)),
           links_(io,
                  [this](boost::asio::io_context& thread) { return network_->make_links(thread); }),
           transport_(with_collections(make_transport())),
-          clients_(*transport_, plan.nodes, news_.answered),
-          start_(io, service_, *network_, *transport_, places("")),
-          timer_(io) {
+          hooks_(io, service_, *network_, places_, programs_),
+          replicas_(*transport_, hooks_),
+          clients_(replicas_, plan.nodes, news_.answered),
+          start_(hooks_, *transport_),
+          status_(hooks_, *transport_, logs_, [this](const Observed& seen) { tell(seen); }),
+          transfers_(hooks_, status_, news_.members.ended),
+          faults_(hooks_,
+                  plan.recovery_bound,
+                  {news_.process, [this] { return clients_.position(); }, news_.members.ended}) {
         if (const auto& members = service_.members) {
-            members_ = std::make_unique<ServiceMembers>(
-                io, service_, *members, *network_, places(""), news_.members);
+            members_ = std::make_unique<ServiceMembers>(hooks_, *members, news_.members);
         }
-    }
-
-    ~ServiceWiring() override {
-        for (auto& [node, asked] : asked_) {
-            if (asked.connection) {
-                asked.connection->close();
-            }
+        if (const auto& tls = service_.tls) {
+            network_->use_tls(tls_context(*tls, hooks_.names(1)));
         }
     }
 
@@ -97,9 +132,8 @@ class ServiceWiring final : public Wiring {
             programs_->log_to(
                 (std::filesystem::path(directory).parent_path() / "clients.log").string());
         }
-        services::Launch launch = services::launch_of(service_, node, places(directory));
+        services::Launch launch = services::launch_of(service_, node, places_);
         join_[node] = std::move(launch.join);
-        directories_[node] = directory;
         logs_.watch(node, directory);
         if (!logs_.keep_traces()) {
             launch.environment.emplace("SQUALL_TRACE_DIR", directory + "/trace");
@@ -111,39 +145,92 @@ class ServiceWiring final : public Wiring {
                 .network = network_->name_space(node)};
     }
 
-    void spawning(NodeId node, os::Command& command) override {
-        const auto words = join_.extract(node);
-        if (!words.empty()) {
-            command.arguments.insert(
-                command.arguments.end(), words.mapped().begin(), words.mapped().end());
-        }
-        if (members_ && members_->membership().joins(node)) {
-            std::set<NodeId> members;
-            for (const auto& [member, listed] : members_->members()) {
-                members.insert(member);
+    void prepare(NodeId node) override {
+        const services::Names names = names_now(node);
+        write_config_files(service_, places_.at(node).config_directory, names);
+        if (const auto& hook = service_.prepare) {
+            const std::string problem = hooks_.run_now(*hook, names, news_.stop_requests);
+            if (!problem.empty()) {
+                fail_hook(hook->name, problem);
             }
-            rejoin_[node] =
-                services::joining_words(service_, node, places(directories_.at(node)), members);
         }
-        if (const auto words_again = rejoin_.find(node); words_again != rejoin_.end()) {
-            command.arguments.insert(
-                command.arguments.end(), words_again->second.begin(), words_again->second.end());
+    }
+
+    [[nodiscard]] std::vector<std::string> filled(
+        NodeId node, const std::vector<std::string>& words) const override {
+        return services::words_of(words, hooks_.names(node));
+    }
+
+    void spawning(NodeId node, os::Command& command) override {
+        if (const auto words = join_.extract(node)) {
+            std::ranges::copy(words.mapped(), std::back_inserter(command.arguments));
         }
+        if (service_.members && members_->membership().joins(node)) {
+            rejoin_[node] = services::words_of(service_.members->start, names_now(node));
+        }
+        std::ranges::copy(rejoin_[node], std::back_inserter(command.arguments));
+    }
+
+    [[nodiscard]] Stop stop_method() const override {
+        const auto& stop = service_.stop;
+        return stop ? Stop{stop->hook.command.empty() ? stop->signal : 0, stop->hook.timeout}
+                    : Stop{};
+    }
+
+    std::string run_stop_hook(NodeId node, bool wait) override {
+        const std::optional<pid_t> process = news_.process(node);
+        if (!process || !service_.stop) {
+            return {};
+        }
+        services::Names names = hooks_.names(node);
+        names["pid"] = std::to_string(*process);
+        if (wait) {
+            return hooks_.run_now(service_.stop->hook, names, nullptr);
+        }
+        services::RequestText step;
+        step.hook = service_.stop->hook;
+        stops_[node] = hooks_.call(node, services::filled(step, names), [](const auto&) {});
+        return {};
+    }
+
+    void finish() override {
+        logs_.drain();
+        hooks_.require_working();
+    }
+
+    [[nodiscard]] std::string why_silent(NodeId node) const override {
+        const std::string problem = status_.problem_of(node);
+        return problem.empty() ? "" : "; the last attempt: " + problem;
     }
 
     [[nodiscard]] bool may_end(NodeId node) const override {
         return members_ && members_->membership().is_away(node);
     }
 
-    void change_members(FaultId id, const nemesis::Fault& fault) override {
-        members_->begin(id, fault);
+    void begin_fault(FaultId id, const nemesis::Fault& fault) override {
+        hooks_.fault_began(id, fault.name == "upgrade" ? "restart" : fault.name);
+        const auto* member = std::get_if<nemesis::MemberFault>(&fault.action);
+        if (const auto* hook = std::get_if<nemesis::HookFault>(&fault.action)) {
+            faults_.begin(id, *hook);
+        } else if (member != nullptr && member->way == nemesis::MemberWay::leader) {
+            transfers_.begin(id, member->nodes.empty() ? 1 : member->nodes.front());
+        } else if (member != nullptr && members_) {
+            members_->begin(id, fault);
+        } else if (member != nullptr) {
+            throw Failure("the plan changes members, but the definition has no [member] tables");
+        }
     }
 
-    void restore_members(FaultId id) override {
+    void heal_fault(FaultId id) override {
+        hooks_.fault_healed(id);
+        faults_.heal(id);
+        transfers_.heal(id);
         if (members_) {
             members_->heal(id);
         }
     }
+
+    [[nodiscard]] std::vector<checker::Check> checks() const override { return logs_.checks(); }
 
     [[nodiscard]] bool admits_next(NodeId latest) override { return start_.has_joined(latest); }
 
@@ -159,7 +246,7 @@ class ServiceWiring final : public Wiring {
         return programs.empty() ? start_.awaits() : programs;
     }
 
-    void start() override { look(); }
+    void start() override { status_.poll(); }
 
     [[nodiscard]] bool leaders_are_seen() const override {
         return service_.status && service_.status->tells_leader();
@@ -168,7 +255,7 @@ class ServiceWiring final : public Wiring {
     [[nodiscard]] std::string doubt() const override {
         constexpr std::size_t shown = 300;
         return fmt::format(", or [status] does not recognise it; the latest answer to it began: {}",
-                           latest_status_.substr(0, shown));
+                           status_.leaderless_response().substr(0, shown));
     }
 
     void on_change(NodeId node, NodeChange change) override {
@@ -192,35 +279,29 @@ class ServiceWiring final : public Wiring {
     [[nodiscard]] Duration take_lag() override { return links_.take_lag(); }
 
     [[nodiscard]] std::vector<std::string> remarks(Time /*origin*/) const override {
-        return plan_.loopback ? std::vector<std::string>{loopback_remark()}
-                              : std::vector<std::string>{};
+        std::vector<std::string> sentences = hooks_.remarks();
+        if (plan_.loopback) {
+            sentences.push_back(loopback_remark());
+        }
+        return sentences;
     }
 
   private:
-    /// A question to a node for its state that has no answer yet.
-    struct Asked {
-        std::shared_ptr<HttpConnection> connection;
-        Clock::time_point since{};
-        bool waits = false;
-    };
-
-    [[nodiscard]] std::map<NodeId, services::NodePlace> places(const std::string& directory) const {
-        const NodeNames names(plan_);
-        std::map<NodeId, services::NodePlace> places;
-        for (const auto& [node, endpoint] : endpoints_) {
-            places[node] = {names.name(node),
-                            endpoint.host,
-                            network_->peer(node).port,
-                            endpoint.port,
-                            directory + "/data",
-                            directory + "/trace"};
+    /// For a node that joins, lists of members have only those that belong to the cluster now.
+    [[nodiscard]] services::Names names_now(NodeId node) const {
+        if (!members_ || !members_->membership().joins(node)) {
+            return hooks_.names(node);
         }
-        return places;
+        std::set<NodeId> members{node};
+        for (const auto& [member, listed] : members_->members()) {
+            members.insert(member);
+        }
+        return services::all_names_of(service_, node, places_, &members);
     }
 
     [[nodiscard]] bool offers(std::string_view function) const {
-        return programs_ != nullptr ? programs_->offers(function)
-                                    : services::describes(service_, function);
+        return (programs_ != nullptr && programs_->offers(function)) ||
+               services::describes(service_, function);
     }
 
     [[nodiscard]] std::unique_ptr<ServiceTransport> with_collections(
@@ -252,6 +333,8 @@ class ServiceWiring final : public Wiring {
         setup.timeout = plan_.operation_timeout * 4 / 5;
         // Each node also gets status requests, and writes of write-once keys.
         setup.programs = plan_.concurrency + plan_.nodes * (plan_.write_once_rate > 0 ? 2 : 1);
+        setup.programs += static_cast<std::size_t>(std::ranges::count_if(
+            service_.hooks(), [](const services::Hook* hook) { return !hook->op.empty(); }));
         const NodeNames names(plan_);
         for (const auto& [node, endpoint] : endpoints_) {
             setup.nodes[node] = {names.name(node), to_string(endpoint)};
@@ -261,83 +344,11 @@ class ServiceWiring final : public Wiring {
         return programs;
     }
 
-    void look() {
-        logs_.look();
-        for (const auto& [node, endpoint] : endpoints_) {
-            ask(node, endpoint);
-        }
-        timer_.expires_after(status_interval);
-        timer_.async_wait([this](const boost::system::error_code& error) {
-            if (!error) {
-                look();
-            }
-        });
-    }
-
-    void ask(NodeId node, const Endpoint& endpoint) {
-        Asked& asked = asked_[node];
-        if (asked.waits) {
-            // It may answer yet, as a paused node does when it goes on.
-            if (Clock::now() - asked.since > silent_after) {
-                tell(node, {});
-            }
-            return;
-        }
-        asked.waits = true;
-        asked.since = Clock::now();
-        if (!service_.status) {
-            // Whoever answers a read is up.
-            transport_->ask(prober_of(node),
-                            node,
-                            {"read", probed_key, {}},
-                            [this, node](const ServiceTransport::Outcome& outcome) {
-                                Observed observed;
-                                observed.up = is_up(outcome);
-                                asked_.at(node).waits = false;
-                                tell(node, observed);
-                            });
-            return;
-        }
-        if (!asked.connection || !asked.connection->idle()) {
-            asked.connection = open_to(service_, io_, network_->client_socket(), endpoint);
-        }
-        asked.connection->ask(services::status_request(*service_.status),
-                              [this, node](const HttpConnection::Outcome& outcome) {
-                                  asked_.at(node).waits = false;
-                                  const auto* answer = std::get_if<services::HttpAnswer>(&outcome);
-                                  if (answer != nullptr && !leader_seen_) {
-                                      latest_status_ = answer->body;
-                                  }
-                                  tell(node,
-                                       answer != nullptr
-                                           ? services::observed_in(*service_.status, *answer)
-                                           : Observed{});
-                              });
-    }
-
-    /// Whoever serves, or sends clients to another node while one serves. A program that asks may
-    /// say the same of a node that does not listen yet; then nobody serves, mostly.
-    [[nodiscard]] bool is_up(const ServiceTransport::Outcome& outcome) {
-        const auto* reply = std::get_if<NodeReply>(&outcome);
-        const Clock::time_point now = Clock::now();
-        if (reply != nullptr && reply->status == NodeReply::Status::ok) {
-            served_ = now;
-        }
-        return reply != nullptr && now - served_ < serves_until &&
-               (reply->status == NodeReply::Status::ok ||
-                reply->status == NodeReply::Status::not_leader);
-    }
-
-    void tell(NodeId node, Observed observed) {
-        observed.node = node;
-        observed.offers = {
-            offers("read") && offers("write"), offers("local-read"), offers("digest")};
-        leader_seen_ = leader_seen_ || observed.role == "leader";
-        if (observed.role.empty() || observed.role == "unknown") {
-            const ServiceLogs::Role said = logs_.role(node);
-            observed.role = said.name;
-            observed.term = std::max(observed.term, said.term);
-        }
+    void tell(Observed observed) {
+        observed.offers = {offers("read") && offers("write"),
+                           offers("local-read"),
+                           offers("digest"),
+                           offers("cas") || !offers("write")};
         news_.observed(observed);
     }
 
@@ -348,28 +359,30 @@ class ServiceWiring final : public Wiring {
     ServiceLogs logs_;
     std::unique_ptr<ServiceNetwork> network_;
     std::map<NodeId, Endpoint> endpoints_;
+    std::map<NodeId, services::NodePlace> places_;
     LinkThread links_;
     ProgramTransport* programs_ = nullptr;  ///< The transport, if it is one.
     std::unique_ptr<ServiceTransport> transport_;
+    ServiceHooks hooks_;
+    ReplicaTransport replicas_;
     ServiceClients clients_;
     ServiceStart start_;
+    ServiceStatus status_;
+    ServiceTransfers transfers_;
+    UserFaults faults_;
+    std::unique_ptr<ServiceMembers> members_;            ///< Null: its members cannot change.
     std::map<NodeId, std::vector<std::string>> join_;    ///< Arguments of first lives.
     std::map<NodeId, std::vector<std::string>> rejoin_;  ///< Arguments of nodes that were added.
-    std::map<NodeId, std::string> directories_;
-    std::unique_ptr<ServiceMembers> members_;  ///< Null: its members cannot change.
-    boost::asio::steady_timer timer_;
-    std::map<NodeId, Asked> asked_;
-    std::string latest_status_;  ///< Until a leader was seen.
-    bool leader_seen_ = false;
-    Clock::time_point served_{};  ///< When a node last served a read to whoever asks how it is.
+    std::map<NodeId, std::shared_ptr<ServiceHooks::Call>> stops_;
 };
 
 }  // namespace
 
 std::unique_ptr<Wiring> make_service_wiring(boost::asio::io_context& io,
                                             const Plan& plan,
+                                            const std::map<NodeId, std::string>& directories,
                                             Wiring::News news) {
-    return std::make_unique<ServiceWiring>(io, plan, std::move(news));
+    return std::make_unique<ServiceWiring>(io, plan, directories, std::move(news));
 }
 
 }  // namespace squall::harness::process

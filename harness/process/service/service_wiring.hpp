@@ -8,9 +8,12 @@
 
 namespace squall::harness::process {
 
-/// `plan.service` is the description. References must outlive it. Throws Failure.
-[[nodiscard]] std::unique_ptr<Wiring> make_service_wiring(boost::asio::io_context& io,
-                                                          const Plan& plan,
-                                                          Wiring::News news);
+/// `plan.service` is the description, and `directories` are those of the nodes. References must
+/// outlive it. Throws Failure.
+[[nodiscard]] std::unique_ptr<Wiring> make_service_wiring(
+    boost::asio::io_context& io,
+    const Plan& plan,
+    const std::map<NodeId, std::string>& directories,
+    Wiring::News news);
 
 }  // namespace squall::harness::process

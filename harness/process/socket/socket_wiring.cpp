@@ -99,11 +99,13 @@ class SocketWiring final : public Wiring {
         command.arguments = this->command(node, directories_.at(node)).arguments;
     }
 
-    void change_members(FaultId id, const nemesis::Fault& fault) override {
-        operator_.begin(id, fault);
+    void begin_fault(FaultId id, const nemesis::Fault& fault) override {
+        if (std::holds_alternative<nemesis::MemberFault>(fault.action)) {
+            operator_.begin(id, fault);
+        }
     }
 
-    void restore_members(FaultId id) override { operator_.heal(id); }
+    void heal_fault(FaultId id) override { operator_.heal(id); }
 
     void start() override { poller_.start(); }
 

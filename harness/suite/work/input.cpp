@@ -20,6 +20,7 @@
 #include "harness/os/find_program.hpp"
 #include "harness/os/own_program.hpp"
 #include "harness/remark.hpp"
+#include "harness/shell_word.hpp"
 #include "harness/systems/service.hpp"
 #include "harness/systems/system.hpp"
 #include "harness/tier.hpp"
@@ -59,11 +60,8 @@ std::vector<std::string> names_of_suites() {
 }
 
 suite::Vocabulary::Faults faults_of_cluster(const Plan& plan, Tier tier) {
-    const systems::System& system =
-        experiment::described_system(*systems::find_system(plan.system), plan);
-    suite::Vocabulary::Faults faults{
-        .possible = experiment::possible_fault_classes(system, tier, plan.nodes),
-        .usual = experiment::usual_fault_classes(system, tier, plan.nodes)};
+    suite::Vocabulary::Faults faults{.possible = experiment::possible_fault_classes(plan, tier),
+                                     .usual = experiment::usual_fault_classes(plan, tier)};
     if (plan.loopback) {
         std::erase_if(faults.possible, experiment::harms_links);
         std::erase_if(faults.usual, experiment::harms_links);
@@ -77,6 +75,12 @@ Plan plan_of_program(const suite::Program& program,
                      const experiment::PlanOptions& flags) {
     experiment::PlanOptions options{.program = flags.program};
     experiment::ProgramOptions& own = options.program;
+    for (const std::string& word : program.upgrade_from) {
+        const std::string beside =
+            options.upgrade_from.empty() ? os::find_program(word, folder.string()) : "";
+        options.upgrade_from += as_shell_word(beside.empty() ? word : beside) + " ";
+    }
+    options.rollback = program.rollback;
     if (program.system.empty()) {
         own.program = program.command.front();
         own.arguments = {program.command.begin() + 1, program.command.end()};

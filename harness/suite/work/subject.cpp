@@ -14,6 +14,7 @@
 #include <fmt/format.h>
 
 #include "harness/experiment/process_run.hpp"
+#include "harness/experiment/program_files.hpp"
 #include "harness/experiment/tested_system.hpp"
 #include "harness/experiment/version.hpp"
 #include "harness/failure.hpp"
@@ -58,10 +59,16 @@ Subject subject_of(const suite::SuiteFile& file,
                    const std::string& suite_path,
                    const std::vector<suite::Cell>& cells) {
     Subject subject;
-    std::set<std::vector<std::string>> commands;
+    using Words = std::vector<std::string>;
+    std::set<Words> commands;
+    std::set<std::tuple<Words, Words, std::string>> programs;
     for (const suite::Cell& cell : cells) {
         if (cell.tier == Tier::processes) {
             commands.insert(experiment::node_command(cell.like, ""));
+            if (programs.emplace(cell.like.program, cell.like.upgrade_from, cell.like.service)
+                    .second) {
+                subject.fingerprint.add_program(cell.like);
+            }
         }
     }
     for (const auto& command : commands) {
@@ -106,6 +113,11 @@ std::string identity_of(const suite::Cell& cell,
             all += " " + experiment::hash_of_file(word);
         }
     }
+    for (const fs::path& file : experiment::program_files(cell.like)) {
+        if (std::ranges::count(words, file.string()) == 0) {
+            all += "\n" + experiment::hash_of_file(file);
+        }
+    }
     return experiment::hash_text(all);
 }
 
@@ -119,6 +131,10 @@ JudgedProgram judged_program(const suite::Cell& cell,
         if (fs::is_regular_file(word, ignored)) {
             program.folder = fs::absolute(word).parent_path().string();
         }
+    }
+    if (!cell.like.service.empty() && cell.like.program.size() > 1 &&
+        cell.like.program[1].starts_with("{folder}")) {
+        program.folder = fs::path(cell.like.service_file).parent_path().string();
     }
     program.tested.version = experiment::version_line(said);
     if (program.tested.version.empty() && cell.tier == Tier::processes) {

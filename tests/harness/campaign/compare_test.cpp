@@ -21,6 +21,21 @@ class ScriptedCompare : public ::testing::Test {
         return session.found.decider.decision().verdict;
     }
 
+    /// Runs plans until the patch has run about so many, with the base in one of four.
+    void sample(Scripted& base, Scripted& patch, int plans) {
+        const auto plan_of = [&](const compare::Mix&, std::uint64_t seed) {
+            if (patch.runs >= plans) {
+                stop = 1;
+            }
+            Plan plan = plan_with_kills();
+            plan.seed = seed;
+            return plan;
+        };
+        compare::work::RealPairs(session, {base, patch}, plan_of, {.base_every = 4})
+            .go(std::chrono::steady_clock::time_point::max(),
+                [](std::uint64_t) { return compare::Mix{.name = "varied"}; });
+    }
+
     os::ScratchDirectory out{""};
     std::atomic<int> stop = 0;
     compare::work::CompareSession session{
@@ -31,6 +46,49 @@ class ScriptedCompare : public ::testing::Test {
 
 TEST_F(ScriptedCompare, FindsNoDifferenceBetweenCorrectSides) {
     EXPECT_EQ(verdict_after(12, correct, correct), compare::Verdict::no_difference);
+}
+
+TEST_F(ScriptedCompare, RunsTheBaseOnlyNowAndThenWhileNothingFails) {
+    Scripted patch(Behaviour::correct);
+
+    sample(correct, patch, 12);
+
+    EXPECT_EQ(correct.runs, 3);
+    EXPECT_EQ(session.found.decider.total().patch_only, 9U);
+    EXPECT_EQ(session.found.decider.decision().verdict, compare::Verdict::no_difference);
+}
+
+TEST_F(ScriptedCompare, CleanRunsOfThePatchAloneAreNoPassIfTheBaseNeverStarts) {
+    Scripted absent(Behaviour::does_not_start);
+
+    sample(absent, correct, 20);
+
+    EXPECT_EQ(session.found.decider.decision().verdict, compare::Verdict::could_not_tell);
+}
+
+TEST_F(ScriptedCompare, SamplingFindsAFixAndPairsEveryPlanAfterAFailure) {
+    sample(broken, correct, 30);
+
+    EXPECT_EQ(session.found.decider.total().patch_only, 3U);
+    EXPECT_EQ(session.found.decider.decision().verdict, compare::Verdict::fixes_failures);
+}
+
+TEST_F(ScriptedCompare, APairThatAFailureSelectedIsNoEvidenceForTheSequentialTest) {
+    sample(correct, broken, 30);
+
+    EXPECT_EQ(broken.runs, 4);
+    EXPECT_EQ(session.found.decider.total().safety.against, 3U);
+    EXPECT_EQ(session.found.decider.decision().verdict, compare::Verdict::introduces_failures);
+}
+
+TEST_F(ScriptedCompare, OneRepeatDoesNotEndTheSearchForTheSameBugInTheBase) {
+    Scripted seldom([](const Plan&, int runs) {
+        return runs == 3 ? Behaviour::loses_writes : Behaviour::correct;
+    });
+
+    sample(seldom, broken, 5);
+
+    EXPECT_NE(session.found.decider.decision().verdict, compare::Verdict::introduces_failures);
 }
 
 TEST_F(ScriptedCompare, DetectsAFailureThatRepeatsAndShrinksIt) {

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""GET, SET, APPEND and INCRBY as Redis has them, in the memory of one process: redis_store.py HOST PORT."""
+"""GET, SET, APPEND and INCRBY as Redis has them, in the memory of one process: redis_store.py HOST PORT [PASSWORD]."""
 import socketserver
 import sys
 import threading
@@ -10,12 +10,18 @@ lock = threading.Lock()
 
 class Store(socketserver.StreamRequestHandler):
     def handle(self):
+        known = len(sys.argv) < 4
         while head := self.rfile.readline():
             words = []
             for _ in range(int(head[1:])):
                 size = int(self.rfile.readline()[1:])
                 words.append(self.rfile.read(size + 2)[:-2])
-            if words[0] == b"SET":
+            if words[0] == b"AUTH":
+                known = words[-1].decode() == sys.argv[3]
+                self.wfile.write(b"+OK\r\n" if known else b"-WRONGPASS\r\n")
+            elif not known:
+                self.wfile.write(b"-NOAUTH\r\n")
+            elif words[0] == b"SET":
                 values[words[1]] = words[2]
                 self.wfile.write(b"+OK\r\n")
             elif words[0] in (b"APPEND", b"INCRBY"):

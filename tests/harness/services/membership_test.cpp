@@ -124,7 +124,8 @@ TEST(Membership, EtcdsListTellsWhoHasJoined) {
     EXPECT_TRUE(members->at(1).joined);
     EXPECT_FALSE(members->at(2).joined);
     EXPECT_FALSE(members_in(etcd, places, {503, "{}"}));
-    EXPECT_EQ(joining_words(etcd, 2, places, {2}).back(), "n2=http://10.1.1.2:7001");
+    const std::set<NodeId> second{2};
+    EXPECT_EQ(all_names_of(etcd, 2, places, &second).at("members"), "n2=http://10.1.1.2:7001");
 }
 
 }  // namespace

@@ -1,0 +1,141 @@
+#include "harness/compare/work/user_checkout.hpp"
+
+#include <algorithm>
+#include <filesystem>
+#include <sstream>
+
+#include <fmt/format.h>
+
+#include "harness/experiment/program_files.hpp"
+#include "harness/failure.hpp"
+#include "harness/os/tool.hpp"
+
+namespace squall::harness::compare::work {
+
+namespace {
+
+namespace fs = std::filesystem;
+
+constexpr std::chrono::hours commit_build_limit{2};
+
+std::string with_prefix_replaced(std::string text, const std::string& from, const std::string& to) {
+    for (std::size_t at = text.find(from); at != text.npos; at = text.find(from, at + to.size())) {
+        text.replace(at, from.size(), to);
+    }
+    return text;
+}
+
+}  // namespace
+
+UserCheckout::UserCheckout(std::string tree, const std::atomic<int>& stop_requests)
+    : stop_requests_(stop_requests), tree_(std::move(tree)), log_(tree_ + ".log") {
+    root_ = git({"rev-parse", "--show-toplevel"}, "the current directory is in no git checkout");
+    root_.resize(root_.find_last_not_of('\n') + 1);
+    // It reads the objects of the user's repository, in which nothing is registered.
+    git({"clone", "--quiet", "--shared", "--no-checkout", root_, tree_}, "git clone");
+}
+
+UserCheckout::Commit UserCheckout::commit(const std::string& name, const std::string& revision) {
+    std::string line = git({"log", "-1", "--format=%H %s", "--end-of-options", revision, "--"},
+                           fmt::format("{}: there is no commit \"{}\"", name, revision));
+    line.resize(line.find_last_not_of('\n') + 1);
+    return {line.substr(0, line.find(' ')), line.substr(line.find(' ') + 1)};
+}
+
+std::vector<UserCheckout::Commit> UserCheckout::commits(const std::string& good,
+                                                        const std::string& bad) {
+    std::vector<Commit> commits{commit("GOOD", good)};
+    const std::string last = commit("BAD", bad).id;
+    const std::string between = git(
+        {"log", "--first-parent", "--reverse", "--format=%H %s", commits.front().id + ".." + last},
+        "git log");
+    std::istringstream lines(between);
+    for (std::string line; std::getline(lines, line);) {
+        commits.push_back({line.substr(0, line.find(' ')), line.substr(line.find(' ') + 1)});
+    }
+    if (commits.size() < 2 || commits.back().id != last) {
+        throw UsageError(fmt::format("BAD: {} does not come after {}", bad, good));
+    }
+    const std::string parents = git({"log", "-1", "--format=%P", commits[1].id, "--"}, "git log");
+    if (!parents.starts_with(commits.front().id)) {
+        const std::string common =
+            git({"merge-base", commits.front().id, last}, "the two have no common commit");
+        throw UsageError(fmt::format(
+            "GOOD: {} does not come after {} along first parents; name a commit before they "
+            "part, such as {}",
+            bad,
+            good,
+            common.substr(0, 10)));
+    }
+    return commits;
+}
+
+std::optional<std::string> UserCheckout::build(const Commit& commit,
+                                               const std::string& command,
+                                               const std::string& patch_file) {
+    git({"-C", tree_, "checkout", "--quiet", "--force", "--detach", commit.id}, "git checkout");
+    if (!patch_file.empty()) {
+        git({"-C", tree_, "apply", "--", fs::absolute(patch_file)},
+            fmt::format("--patch: {} does not apply to the base", patch_file));
+    }
+    const os::ToolResult result =
+        os::run_tool({.words = {"sh", "-c", "cd \"$0\" && " + command, tree_},
+                      .log = log_,
+                      .limit = commit_build_limit,
+                      .stop_requests = &stop_requests_});
+    return result.code == 0 ? std::nullopt : std::optional(result.output);
+}
+
+std::string UserCheckout::moved(const std::string& path) const {
+    const std::string full = path.empty() ? path : fs::absolute(path).lexically_normal().string();
+    const bool inside = full.starts_with(root_ + "/") && !full.starts_with(tree_ + "/");
+    return inside ? tree_ + full.substr(root_.size()) : path;
+}
+
+Plan UserCheckout::moved(Plan plan) const {
+    const auto move_text = [this](const std::string& text) {
+        return text.find(tree_) != text.npos ? text
+                                             : with_prefix_replaced(text, root_ + "/", tree_ + "/");
+    };
+    for (std::string& word : plan.program) {
+        std::error_code ignored;
+        const bool file = !word.empty() && (fs::is_regular_file(word, ignored) ||
+                                            fs::is_regular_file(moved(word), ignored));
+        word = file ? moved(word) : move_text(word);
+    }
+    plan.service = move_text(plan.service);
+    plan.service_file = moved(plan.service_file);
+    return plan;
+}
+
+void UserCheckout::require_own_files(const std::string& flag, const Plan& plan) const {
+    Plan current = plan;
+    current.upgrade_from.clear();
+    bool own = plan.service_file.starts_with(tree_ + "/");
+    for (const fs::path& file : experiment::program_files(current)) {
+        own = own || file.native().starts_with(tree_ + "/");
+        if (moved(file.string()) != file.string()) {
+            throw UsageError(fmt::format(
+                "{}: every revision would run {} of your working copy; name it by an absolute path "
+                "or with {{folder}}",
+                flag,
+                file.string()));
+        }
+    }
+    if (!own) {
+        throw UsageError(fmt::format(
+            "{}: its program {} does not lie in this repository", flag, plan.program.front()));
+    }
+}
+
+std::string UserCheckout::git(std::vector<std::string> words, const std::string& problem) {
+    words.insert(words.begin(), "git");
+    const os::ToolResult result =
+        os::run_tool({.words = std::move(words), .log = log_, .stop_requests = &stop_requests_});
+    if (result.code != 0) {
+        throw UsageError(fmt::format("{}: {}", problem, result.output));
+    }
+    return result.output;
+}
+
+}  // namespace squall::harness::compare::work

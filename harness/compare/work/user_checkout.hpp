@@ -1,0 +1,53 @@
+// A private copy of the user's repository, in which revisions of the user's program are built. The
+// user's own checkout is only read.
+#pragma once
+
+#include <atomic>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "harness/compare/work/bisect.hpp"
+
+namespace squall::harness::compare::work {
+
+class UserCheckout {
+  public:
+    using Commit = BisectCommits::Commit;
+
+    /// Clones the repository around the working directory into `tree`. All members throw UsageError
+    /// if git fails, and os::Interrupted.
+    UserCheckout(std::string tree, const std::atomic<int>& stop_requests);
+
+    /// `name` is the flag or argument that gave the revision.
+    [[nodiscard]] Commit commit(const std::string& name, const std::string& revision);
+
+    /// From the good one to the bad one, along first parents.
+    [[nodiscard]] std::vector<Commit> commits(const std::string& good, const std::string& bad);
+
+    /// Checks out the commit, applies `patch_file` if one is named, and runs the shell command.
+    /// Returns its output if it fails.
+    [[nodiscard]] std::optional<std::string> build(const Commit& commit,
+                                                   const std::string& command,
+                                                   const std::string& patch_file = "");
+
+    /// Returns the path in this copy of a file of the user's checkout; other paths as they are.
+    [[nodiscard]] std::string moved(const std::string& path) const;
+
+    /// Returns the plan with its program and its definition's folder in this copy.
+    [[nodiscard]] Plan moved(Plan plan) const;
+
+    /// Throws UsageError naming `flag` unless the plan runs files of this copy, and none of the
+    /// user's checkout. Otherwise every revision would run the same program.
+    void require_own_files(const std::string& flag, const Plan& plan) const;
+
+  private:
+    std::string git(std::vector<std::string> words, const std::string& problem);
+
+    const std::atomic<int>& stop_requests_;
+    std::string root_;
+    std::string tree_;
+    std::string log_;  ///< Of git and of builds.
+};
+
+}  // namespace squall::harness::compare::work

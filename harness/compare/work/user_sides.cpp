@@ -1,0 +1,178 @@
+// The sides of a comparison that are not revisions of Squall's own Raft.
+#include <filesystem>
+#include <fstream>
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include "harness/compare/work/sides.hpp"
+#include "harness/compare/work/user_checkout.hpp"
+#include "harness/experiment/output_file.hpp"
+#include "harness/experiment/service.hpp"
+#include "harness/failure.hpp"
+#include "harness/os/find_program.hpp"
+#include "harness/remark.hpp"
+#include "harness/shell_word.hpp"
+
+namespace squall::harness::compare::work {
+
+namespace {
+
+namespace fs = std::filesystem;
+
+std::string program_path(const std::string& flag, const std::string& name) {
+    std::string found = os::find_program(name, ".");
+    if (found.empty()) {
+        throw UsageError(fmt::format("{}: there is no program \"{}\"", flag, name));
+    }
+    return found;
+}
+
+/// A node program that is given the command's own arguments before the harness's.
+std::string wrapper(const std::string& path, const std::vector<std::string>& words) {
+    std::ofstream file(path, std::ios::trunc);
+    file << "#!/bin/sh\nexec";
+    for (const std::string& word : words) {
+        file << " " << as_shell_word(word);
+    }
+    file << " \"$@\"\n";
+    file.close();
+    std::error_code error;
+    fs::permissions(path, fs::perms::owner_all, error);
+    if (!file || error) {
+        throw Failure("cannot write " + path);
+    }
+    return path;
+}
+
+std::vector<std::string> bin_command(const CompareOptions& options) {
+    std::vector<std::string> words = options.plan.program.arguments;
+    words.insert(words.begin(), program_path("--bin", options.plan.program.program));
+    return words;
+}
+
+/// The flags of one side.
+struct SideFlags {
+    const char* role;  ///< "base" or "patch".
+    const std::string& revision;
+    const std::string& command;
+    const std::vector<std::string>& settings;
+};
+
+/// Builds the side's revision, and makes `asked` name the program or the definition in it.
+void build_revision(const CompareOptions& options,
+                    const SideFlags& side,
+                    UserCheckout& checkout,
+                    CompareSession& session,
+                    experiment::PlanOptions& asked) {
+    const bool patch = &side.revision == &options.patch;
+    std::error_code ignored;
+    const bool file = patch && fs::is_regular_file(side.revision, ignored);
+    const UserCheckout::Commit commit =
+        file ? checkout.commit("--base", options.base)
+             : checkout.commit(fmt::format("--{}", side.role), side.revision);
+    (patch ? session.found.patch : session.found.base).commit = file ? "" : commit.id;
+    remark("squall: building the {}, {}\n", side.role, side.revision);
+    if (const auto output = checkout.build(commit, options.build, file ? side.revision : "")) {
+        constexpr std::size_t shown = 2000;
+        experiment::write_file(fmt::format("{}/{}-build.log", session.directory, side.role),
+                               *output);
+        throw BuildError(fmt::format("the {}, {},", side.role, side.revision),
+                         output->substr(output->size() - std::min(shown, output->size())));
+    }
+    if (!options.service()) {
+        // A bare name may be an interpreter in PATH.
+        const std::string built = checkout.moved(asked.program.program);
+        if (asked.program.program.find('/') != std::string::npos || fs::exists(built, ignored)) {
+            asked.program.program = built;
+        }
+        return;
+    }
+    const std::string definition = experiment::find_description(asked.system).value_or("");
+    asked.system = checkout.moved(definition);
+    // A revision that lacks the definition gets the one of the working copy.
+    if (!fs::exists(asked.system, ignored)) {
+        fs::create_directories(fs::path(asked.system).parent_path(), ignored);
+        fs::copy_file(definition, asked.system, ignored);
+    }
+}
+
+/// Returns the side's program. Sets the plan of `sides` if it has none yet.
+campaign::NodeProgram user_side(const CompareOptions& options,
+                                const SideFlags& side,
+                                const std::string& scratch,
+                                CompareSession& session,
+                                ComparedSides& sides) {
+    experiment::PlanOptions asked = plan_options(options);
+    std::optional<UserCheckout> checkout;
+    if (!side.revision.empty()) {
+        checkout.emplace(fmt::format("{}/{}", scratch, side.role), session.stop_requests);
+        build_revision(options, side, *checkout, session, asked);
+    }
+    if (!sides.like && options.described()) {
+        sides.asked = asked;
+        sides.like = options.plan_file.empty() ? experiment::make_plan(asked, session.found.seed)
+                                               : experiment::plan_of_system(asked);
+    }
+    campaign::NodeProgram program;
+    if (sides.like &&
+        (checkout || !options.base_settings.empty() || !options.patch_settings.empty())) {
+        asked.network = !options.service() ? "" : sides.like->loopback ? "loopback" : "netns";
+        Plan plan = checkout ? experiment::plan_of_system(asked) : *sides.like;
+        if (!side.settings.empty()) {
+            experiment::apply_system_options(
+                {.service_settings = side.settings, .network = asked.network}, plan);
+        }
+        if (checkout) {
+            plan = checkout->moved(std::move(plan));
+            checkout->require_own_files(options.service() ? "--system" : "--bin", plan);
+        }
+        program = {
+            .program = plan.program, .service = plan.service, .service_file = plan.service_file};
+    }
+    if (side.command.empty()) {
+        // A stored plan has the command of the side that failed.
+        if (program.program.empty() && sides.like) {
+            program.program = options.service() ? sides.like->program : bin_command(options);
+        }
+        return program;
+    }
+    const std::string flag = fmt::format("--{}-cmd", side.role);
+    std::vector<std::string> words = split_command(flag, side.command);
+    words.front() = program_path(flag, words.front());
+    if (options.system != "raft-node") {
+        program.program = std::move(words);
+    } else {
+        const std::string path =
+            fs::absolute(session.directory) / fmt::format("{}-node", side.role);
+        program.node_binary = words.size() == 1 ? words.front() : wrapper(path, words);
+    }
+    return program;
+}
+
+std::string name_of(const CompareOptions& options, const SideFlags& side) {
+    std::vector<std::string> parts{side.revision, side.command};
+    if (side.revision.empty() && side.command.empty()) {
+        parts.push_back(options.service() ? options.system : options.plan.program.program);
+    }
+    parts.insert(parts.end(), side.settings.begin(), side.settings.end());
+    std::erase(parts, "");
+    return fmt::format("{}", fmt::join(parts, " "));
+}
+
+}  // namespace
+
+ComparedSides user_sides(const CompareOptions& options,
+                         const std::string& scratch,
+                         CompareSession& session) {
+    const SideFlags base{"base", options.base, options.base_command, options.base_settings};
+    const SideFlags patch{"patch", options.patch, options.patch_command, options.patch_settings};
+    session.found.base.name = name_of(options, base);
+    session.found.patch.name = name_of(options, patch);
+    ComparedSides sides;
+    sides.real_base = user_side(options, base, scratch, session, sides);
+    sides.real_patch = user_side(options, patch, scratch, session, sides);
+    return sides;
+}
+
+}  // namespace squall::harness::compare::work

@@ -1,0 +1,71 @@
+#include "harness/experiment/user_checker.hpp"
+
+#include <filesystem>
+#include <sstream>
+
+#include "harness/experiment/output_file.hpp"
+#include "harness/failure.hpp"
+#include "harness/process/service/hook_command.hpp"
+#include "harness/run/early_end.hpp"
+#include "harness/services/launch.hpp"
+#include "history/visible_text.hpp"
+
+namespace squall::harness::experiment {
+
+namespace {
+
+/// An interpreter also exits with 1 or 2 when a script fails, but then writes only to standard
+/// error.
+checker::Check check_of(const services::Hook& hook, const os::Captured& result) {
+    constexpr std::size_t lines_max = 20;
+    constexpr std::size_t shown = 300;
+    const int code = result.exit_code();
+    if (code < 0 || code > 2 || (code != 0 && result.output.empty() && !result.errors.empty())) {
+        process::fail_hook(hook.name, process::describe(hook, result));
+    }
+    checker::Check check{.name = "user-checker", .detector = "protocol"};
+    std::istringstream lines(result.output);
+    for (std::string line; check.details.size() < lines_max && std::getline(lines, line);) {
+        check.details.push_back(history::visible_line(line.substr(0, shown)));
+    }
+    if (code != 0) {
+        check.verdict = code == 1 ? checker::Verdict::invalid : checker::Verdict::unknown;
+        check.reason = check.details.empty() || check.details.front().empty()
+                           ? process::describe(hook, result)
+                           : check.details.front();
+    }
+    return check;
+}
+
+}  // namespace
+
+void run_user_checker(const std::string& directory,
+                      const std::atomic<int>* stop_requests,
+                      RunRecord& record) {
+    const Plan& plan = record.plan;
+    if (plan.service.empty() || !record.void_reason.empty() || ended_at_violation(record.events)) {
+        return;
+    }
+    const services::Description service =
+        services::read_description(plan.service, plan.service_file);
+    if (!service.checker) {
+        return;
+    }
+    services::Hook hook = *service.checker;
+    const auto names_run = [](const std::string& word) { return word.find("{run}") != word.npos; };
+    if (std::ranges::none_of(hook.command, names_run)) {
+        hook.command.emplace_back("{run}");
+    }
+    hook.command = services::words_of(
+        hook.command, {{"folder", service.folder}, {"run", std::filesystem::absolute(directory)}});
+    try {
+        write_file(directory + "/realised.json", to_json(record.realised));
+        const os::Command command = process::command_of(service, hook, -1);
+        record.wiring_checks.push_back(
+            check_of(hook, os::run_captured(command, hook.timeout, stop_requests)));
+    } catch (const Failure& failure) {
+        record.void_reason = failure.what();
+    }
+}
+
+}  // namespace squall::harness::experiment

@@ -1,0 +1,13 @@
+squall_test(
+  test_hooks
+  LABEL unit
+  SOURCES definition_test.cpp plans_test.cpp program_files_test.cpp
+  DEPS squall_harness_experiment squall_harness_compare_work)
+
+find_package(Python3 REQUIRED COMPONENTS Interpreter)
+foreach(case IN ITEMS Steps Broken Faults Upgrades Security Patches)
+  add_test(NAME hooks.${case} COMMAND ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/hooks_test.py
+                                      $<TARGET_FILE:squall> ${case})
+  set_tests_properties(hooks.${case} PROPERTIES LABELS process TIMEOUT 600 COST 50 SKIP_RETURN_CODE 77)
+endforeach()
+set_tests_properties(hooks.Patches PROPERTIES PROCESSORS 2)

@@ -1,0 +1,320 @@
+#!/usr/bin/env python3
+"""hooks_test.py SQUALL CLASS: hooks, upgrades and patch checks of a service, through the command line."""
+import json
+import os
+import re
+import shlex
+import shutil
+import signal
+import subprocess
+import sys
+import tempfile
+import unittest
+from pathlib import Path
+
+HERE = Path(__file__).resolve().parent
+ROOT = HERE.parents[2]
+SQUALL = Path(sys.argv.pop(1)).resolve()
+SKIPPED = 77
+# On a busy machine, restarts can take most of a short run. Every other reason for UNKNOWN fails a test.
+TOO_LITTLE_SERVICE = re.compile(r"^UNKNOWN: coverage: only \d+ operations succeeded of \d+ wanted$", re.MULTILINE)
+STORE = '"python3", "-BS", "{folder}/hooked_store.py"'
+NODE = """
+[system]
+name = "hooked"
+election_timeout = "300ms"
+ready_within = "READY"
+[settings.habit]
+value = "none"
+[node]
+command = [STORE, "serve", "{config}/node.json", "{habit}"]
+ports = ["admin"]
+[[node.file]]
+name = "node.json"
+text = '''{"node": "{node}", "host": "{host}", "port": {client_port}, "admin": {admin_port}, "data": "{data}",
+"log": "{first_config}/log", "pem": "{first_config}/pem"}'''
+""".replace("STORE", STORE)
+HTTP = '[client.read]\nrequest = "GET /{key}"\n[client.write]\nrequest = "PUT /{key}"\nbody = "{value}"\n'
+PROGRAM = f'[client]\nprotocol = "program"\ncommand = [{STORE}, "client"]\n'
+PREVIOUS = "python3 -BS {folder}/hooked_store.py serve {config}/node.json old"
+
+
+def ctl(path, host="{host}"):
+    return f'command = [{STORE}, "ctl", "{host}:{{admin_port}}", "{path}"]\n'
+
+
+def admin(path):
+    return f'request = "GET {path}"\nport = "admin"\n'
+
+
+def shell(script):
+    return f'command = ["sh", "-c", {json.dumps(script)}]\n'
+
+
+def cluster_hooks(init, status, transfer, members, remove, add):
+    return (f'[[setup]]\n{init}[status]\n{status}self = "/self"\nleader = "/leader"\n[transfer]\n{transfer}'
+            f'[member.list]\n{members}is = "{{node}} "\nid = "id=(.*)"\n[member.remove]\n{remove}[member.add]\n{add}')
+
+
+class Service(unittest.TestCase):
+    def setUp(self):
+        self.directory = Path(self.enterContext(tempfile.TemporaryDirectory(prefix="squall-hooks-")))
+        shutil.copy(HERE / "hooked_store.py", self.directory)
+        self.count = 0
+        self.out = self.directory
+        self.output = ""
+        self.define("")
+
+    def define(self, extra, client=HTTP, ready="30s"):
+        (self.directory / "s.toml").write_text(NODE.replace("READY", ready) + extra + client)
+
+    def squall(self, code, *arguments, words=(), prefix=()):
+        done = subprocess.run([*prefix, SQUALL, *arguments], cwd=self.directory, text=True, timeout=300, check=False,
+                              env=os.environ | {"SQUALL_COMPARE_CACHE": f"{self.directory}/.cache"},
+                              stdout=subprocess.PIPE, stderr=subprocess.STDOUT)
+        self.output = done.stdout
+        if code != 0 or not TOO_LITTLE_SERVICE.search(done.stdout):
+            self.assertEqual(done.returncode, code, done.stdout)
+        for word in words:
+            self.assertIn(word, done.stdout)
+
+    def expect(self, code, flags, *words, seconds="2"):
+        self.count += 1
+        self.out = self.directory / f"run-{self.count}"
+        self.squall(code, "run", "--system", "./s.toml", "--nodes", "3", "--rate", "50", "--keys", "2", "--seed", "1",
+                    "--write-once-rate", "5", "--interval", "0.5", "--time-limit", seconds, "--out", self.out,
+                    *shlex.split(flags), words=words)
+
+    def log(self, node):
+        return (self.out / f"nodes/{node}/log").read_text()
+
+
+class Steps(Service):
+    def check_all(self):
+        self.squall(0, "system", "check", "./s.toml")
+        for step in ("leader", "transfer", "member"):
+            self.assertRegex(self.output, rf"(?m)^ok +{step} +(the nodes say|takes effect)")
+
+    def test_commands(self):
+        self.define(cluster_hooks(ctl("/leader/n1"), ctl("/status"), ctl("/leader/{to_node}"), ctl("/members"),
+                                  ctl("/remove/{id}", "{via_host}"), ctl("/add/{node}", "{via_host}"))
+                    + "[client.local_read]\n" + ctl("/local/{key}"))
+        self.check_all()
+        self.assertIn("every replica has what was written", self.output)
+
+    def test_requests_to_the_client_program(self):
+        ops = [f'op = "{op}"\n' for op in ("init", "status", "transfer", "members", "remove", "add")]
+        self.define(cluster_hooks(*ops), PROGRAM)
+        self.check_all()
+
+    def test_a_transfer_that_changes_nothing_has_no_effect(self):
+        self.define(cluster_hooks(admin("/leader/n1"), admin("/status"), admin("/other/{to_id}"), admin("/members"),
+                                  admin("/remove/{id}"), admin("/add/{node}")))
+        self.expect(2, "--faults transfer", "no transfer took effect")
+
+    def test_only_offered_operations_are_issued(self):
+        self.define("", PROGRAM)
+        self.expect(0, "--faults none")
+        self.assertNotIn('"cas"', (self.out / "history.jsonl").read_text())
+
+    def test_prepare_runs_before_the_first_start(self):
+        self.expect(3, "--faults none --set habit=prepared", "was not prepared")
+        self.define('[node.prepare]\ncommand = ["touch", "{data}/prepared"]\n')
+        self.expect(0, "--faults none --set habit=prepared")
+
+    def test_values_are_not_read_by_a_shell(self):
+        self.define('[node.prepare]\ncommand = ["touch", "{data}/{habit}"]\n')
+        self.expect(0, "--faults none --keep-data --set 'habit=a; $(b) \"c'")
+        self.assertTrue((self.out / 'nodes/1/data/a; $(b) "c').exists())
+
+
+class Broken(Service):
+    def test_a_hook_that_fails_makes_the_run_void_with_its_output(self):
+        fails = shell("echo no such table >&2; exit 7")
+        for extra, flags, name in [(f"[node.prepare]\n{fails}", "none", "node.prepare"),
+                                   (f"[fault.f.inject]\n{fails}", "f", "fault.f.inject"),
+                                   (f"[fault.f.inject]\n{shell(':')}[fault.f.heal]\ntimeout = 0.5\n{fails}", "f",
+                                    "fault.f.heal"),
+                                   (f"[node.stop]\ntimeout = 0.3\n{fails}", "restart", "node.stop"),
+                                   (f"[checker]\n{fails}", "none", "checker")]:
+            with self.subTest(name):
+                self.define(extra)
+                self.expect(3, f"--faults {flags}", f"the hook {name} is broken", "exit code 7; its output: no such")
+
+    def test_status_and_setup_show_their_output_at_the_start(self):
+        for table in ("[status]", "[[setup]]"):
+            self.define(f"{table}\n" + shell("echo not yet; exit 1"), ready="3s")
+            self.expect(3, "--faults none", "its output: not yet")
+
+    def test_a_hook_has_a_timeout_and_bounded_output(self):
+        self.define('[fault.f.inject]\ncommand = ["yes"]\ntimeout = "300ms"\n')
+        self.expect(3, "--faults f", "did not end within 0.3 s")
+
+    def test_a_missing_program_is_named(self):
+        self.define('[fault.f.inject]\ncommand = ["no-such-tool"]\n')
+        self.expect(3, "--faults f", 'there is no program "no-such-tool"')
+
+    def test_system_check_obeys_ctrl_c(self):
+        self.define("[fault.f.inject]\ncommand = ['sleep', '600']\ntimeout = '10m'\n")
+        with subprocess.Popen([SQUALL, "system", "check", "./s.toml"], cwd=self.directory, text=True,
+                              stdout=subprocess.PIPE, stderr=subprocess.STDOUT) as check:
+            next(line for line in check.stdout if line.startswith("ok    log"))
+            check.send_signal(signal.SIGINT)
+            self.assertIn("interrupted", check.communicate(timeout=60)[0])
+            self.assertEqual(check.returncode, 3)
+
+
+class Faults(Service):
+    def test_a_user_fault_takes_part_in_coverage_and_the_timeline(self):
+        self.define(f"[fault.slow]\non = 'one'\n[fault.slow.inject]\n{shell('kill -STOP {pid}')}"
+                    f"[fault.slow.heal]\n{shell('kill -CONT {pid}')}")
+        self.expect(0, "--faults slow", "hooks run")
+        self.assertIn("user:slow n", (self.out / "history.jsonl").read_text())
+        self.squall(0, "run", "--plan", self.out / "realised.json", "--out", "again", words=["hooks run"])
+
+    def test_a_tolerated_failure_is_no_effect(self):
+        self.define(f"[fault.f]\ntolerate = 'already'\n[fault.f.inject]\n{shell('echo already done; exit 1')}")
+        self.expect(2, "--faults f", "no user:f took effect")
+
+    def test_shrinking_keeps_the_user_fault_that_loses_data(self):
+        self.define(f"[fault.compact.inject]\n{admin('/forget')}[fault.harmless.inject]\n{admin('/nothing')}")
+        self.expect(1, "--faults compact,harmless")
+        self.squall(1, "shrink", self.out, "--budget", "25s", "--confirm", "1")
+        faults = json.loads((self.out / "shrunk/plan.json").read_text())["faults"]
+        self.assertIn("user:compact", {fault["name"] for fault in faults})
+
+    def test_a_failure_pattern_in_a_log(self):
+        patterns = "[log]\nfailure = ['^FATAL', 'panic']\n"
+        self.define(f"{patterns}[fault.f.inject]\n{admin('/shout')}")
+        self.expect(1, "--faults f", "logged: FATAL: the index is corrupt")
+        self.expect(0, "--faults none")
+
+    def test_a_line_during_teardown_counts(self):
+        self.define("[log]\nfailure = 'stopped by'\n")
+        self.expect(1, "--faults none", "logged: stopped by SIGTERM")
+
+    def test_the_checker_gets_the_run_directory(self):
+        for code, script in [(0, 'grep -q invoke "$0/history.jsonl"'), (1, "echo the sums differ; exit 1"),
+                             (3, "python3 -c 'import no_such_module'")]:
+            self.define("[checker]\n" + shell(script))
+            self.expect(code, "--faults none", *["user-checker: the sums differ"] * (code == 1))
+
+
+class Upgrades(Service):
+    def test_a_compatible_version_passes_and_every_node_moves(self):
+        self.expect(0, f"--faults none --upgrade-from '{PREVIOUS}' --rollback full", "nodes upgraded 3",
+                    "nodes rolled back 3", seconds="5")
+        self.assertEqual(re.findall(r"format (\d)", self.log(2)), ["1", "2", "1"])
+
+    def test_an_incompatible_log_format_is_invalid(self):
+        self.expect(1, f"--faults none --set habit=incompatible --upgrade-from '{PREVIOUS}'", seconds="3")
+        self.expect(0, "--faults restart --set habit=incompatible", seconds="3")
+
+    def test_the_definitions_previous_version_runs_only_in_an_upgrade(self):
+        self.define(f"[upgrade]\nfrom = {json.dumps(PREVIOUS.split())}\n")
+        self.expect(0, "--faults none")
+        self.assertNotIn("format 1", self.log(1))
+        self.expect(0, "--faults upgrade", "nodes upgraded 3", seconds="3")
+
+    def test_a_graceful_stop_uses_the_signal_or_the_command(self):
+        for stop in ('signal = "INT"\n', ctl("/quit")):
+            self.define("[node.stop]\n" + stop)
+            self.expect(0, "--faults restart", "nodes stopped")
+            logs = "".join(self.log(node) for node in (1, 2, 3))
+            self.assertEqual(logs.count("started"), logs.count("stopped by SIGINT"), logs)
+
+    def test_a_crash_during_a_graceful_stop_is_invalid(self):
+        self.expect(1, "--faults restart --set habit=crashes-on-stop", "signal 11")
+
+    def test_the_first_release_of_raft_node(self):
+        released = ROOT / "build/released/raft-node"
+        if not released.exists():
+            self.skipTest("the first release is not built")
+        self.squall(0, "run", "--upgrade-from", released, "--faults", "partition", "--nodes", "3", "--rate", "100",
+                    "--time-limit", "6", "--seed", "1", words=["nodes upgraded 3"])
+
+
+class Security(Service):
+    def test_https_with_a_client_certificate(self):
+        if not shutil.which("openssl"):
+            self.skipTest("there is no openssl here")
+        make = ("test -e $0.key || openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes "
+                "-subj /CN=store -keyout $0.key -out $0.crt")
+        prepare = f'[node.prepare]\ncommand = ["sh", "-c", "{make}", "{{first_config}}/pem"]\n'
+        tls = ('[client]\nprotocol = "https"\n[client.tls]\nca = "{first_config}/pem.crt"\nserver_name = "NAME"\n'
+               'certificate = "{first_config}/pem.crt"\nkey = "{first_config}/pem.key"\n')
+        self.define(prepare + tls.replace("NAME", "store"))
+        self.expect(0, "--faults none --set habit=tls")
+        self.define(prepare + tls.replace("NAME", "another"), ready="4s")
+        self.expect(3, "--faults none --set habit=tls", "certificate verify failed")
+
+    def test_redis_auth(self):
+        for code, password, words in [(0, "secret", []), (3, "wrong", ["AUTH failed: WRONGPASS"])]:
+            (self.directory / "s.toml").write_text(f"""
+                system = {{name = "redis", ready_within = "{3 if code else 30}s"}}
+                node.command = ["python3", "{ROOT}/tests/harness/cli/redis_store.py", "{{host}}", "{{client_port}}",
+                                "secret"]
+                [client]
+                protocol = "redis"
+                auth = ["{password}"]
+                read.request = ["GET", "{{key}}"]
+                write.request = ["SET", "{{key}}", "{{value}}"]""")
+            self.squall(code, "run", "--system", "./s.toml", "--nodes", "1", "--faults", "none", "--time-limit", "1",
+                        "--rate", "50", "--seed", "1", words=words)
+
+
+class Patches(Service):
+    SHORT = ("--time-limit", "1", "--faults", "none", "--seed", "1", "--shrink-budget", "1s")
+
+    def commit(self, message):
+        for command in (["init", "-q"], ["add", "s.toml", "hooked_store.py"],
+                        ["-c", "user.name=t", "-c", "user.email=t@example.org", "commit", "-qm", message]):
+            subprocess.run(["git", *command], cwd=self.directory, check=True)
+
+    def break_the_store(self):
+        store = self.directory / "hooked_store.py"
+        store.write_text(store.read_text().replace('"stale" in self.habits', "True"))
+
+    def test_settings_with_cause_story_and_replay(self):
+        self.squall(1, "compare", "--system", "./s.toml", "--patch-set", "habit=stale", "--out", "c", *self.SHORT,
+                    words=["  cause  "])
+        failure = json.loads((self.directory / "c/compare.json").read_text())["failures"][0]
+        self.assertTrue(failure["cause"] and failure["story"], failure)
+        self.squall(1, *shlex.split(failure["replay"])[1:])
+
+    def test_revisions_of_the_users_repository(self):
+        self.commit("first")
+        self.break_the_store()
+        self.commit("cache reads")
+        flags = ["compare", "--system", "./s.toml", "--base", "HEAD~", "--patch", "HEAD", *self.SHORT]
+        self.squall(1, *flags, "--build", "true", words=["PATCH INTRODUCES FAILURES"])
+        self.squall(3, *flags, "--build", "echo no compiler; false", words=["does not build", "no compiler"])
+
+    def test_a_program_that_no_revision_changes_is_refused(self):
+        definition = self.directory / "s.toml"
+        definition.write_text(definition.read_text().replace(STORE, '"sh", "-c", "exec python3 hooked_store.py $*", ""'))
+        self.commit("first")
+        self.squall(64, "compare", "--system", "./s.toml", "--base", "HEAD", "--patch", "HEAD", "--build", "true",
+                    *self.SHORT, words=["of your working copy"])
+
+    def test_a_budget_that_cannot_pass_is_reported_first(self):
+        self.squall(2, "compare", "--system", "./s.toml", "--patch-set", "habit=none", "--budget", "2s", *self.SHORT)
+        self.assertLess(self.output.index("too small for a pass"), self.output.index("COULD NOT TELL"))
+
+    def test_a_suite_does_not_resume_after_the_script_changed(self):
+        (self.directory / "suite.toml").write_text("""squall_suite = 1
+            suite = {name = "t", budget = "2m", seed = 1, failures_per_cell = 1}
+            program.s.system = "s.toml"
+            matrix = [{tiers = "process", systems = "s", profiles = "none", nodes = 3, time_limit = 1}]""")
+        with subprocess.Popen([SQUALL, "suite", "./suite.toml"], cwd=self.directory, text=True,
+                              stdout=subprocess.PIPE, stderr=subprocess.STDOUT) as suite:
+            next(line for line in suite.stdout if "1 cells" in line)
+            suite.send_signal(signal.SIGINT)
+            suite.communicate(timeout=60)
+        self.break_the_store()
+        self.squall(1, "suite", "./suite.toml", words=["hooked_store.py has changed"])
+
+
+if __name__ == "__main__":
+    result = unittest.main(exit=False).result
+    sys.exit(1 if not result.wasSuccessful() else SKIPPED if len(result.skipped) == result.testsRun else 0)
