@@ -13,6 +13,7 @@
 #include "harness/failure.hpp"
 #include "harness/judge/results.hpp"
 #include "harness/os/reaper.hpp"
+#include "harness/process/run_processes.hpp"
 #include "harness/remark.hpp"
 
 namespace squall::harness::cli {
@@ -39,6 +40,9 @@ int run(const Options& options) {
     const campaign::ShrinkOptions shrinking{
         .budget = budget, .confirm_runs = options.confirm, .stop_requests = &stop_requests};
     experiment::apply_system_options(options.system, failed->observed.plan);
+    if (failed->observed.plan.loopback) {
+        remark("squall: {}\n", process::loopback_remark);
+    }
     std::unique_ptr<campaign::Executor> executor = std::make_unique<campaign::Simulator>();
     if (failed->command != "sim") {
         os::live_under_a_reaper();

@@ -85,16 +85,18 @@ suite::SlurmOrder order_for(const PartedSuite& suite, const std::string& parts) 
     for (const suite::Cell& cell : cells) {
         longest_s = std::max(longest_s, cell.run_s);
     }
+    const std::vector<double> budgets = suite::part_budgets(
+        budgets_of(suite), suite.file.budget.seconds, suite.file.jobs, longest_s);
     const os::ToolResult configuration =
         os::run_tool({.words = {"scontrol", "show", "config"}, .log = parts + "/scontrol.log"});
     return {.squall = os::own_program(),
             .file = fs::absolute(suite.path).lexically_normal().string(),
             .folder = parts,
             .seed = suite.file.seed.value_or(experiment::fresh_seed()),
-            .budgets_s = budgets_of(suite),
+            .budgets_s = budgets,
             .whole_runs = suite.whole_runs,
             .flags = suite.flags,
-            .tasks = suite::slurm_tasks(cells.size(),
+            .tasks = suite::slurm_tasks(budgets.size(),
                                         configuration.code == 0 ? configuration.output : ""),
             .overrun_s = std::max(suite.file.cell_timeout_s, runs_max * longest_s) + reporting_s,
             .processes = std::ranges::count(cells, Tier::processes, &suite::Cell::tier) > 0};
@@ -172,7 +174,7 @@ int run_on_slurm(const PartedSuite& suite) {
         return exit_void;
     }
     std::vector<std::string> folders;
-    for (std::size_t part = 1; part <= cells; ++part) {
+    for (std::size_t part = 1; part <= order.budgets_s.size(); ++part) {
         std::string folder = fmt::format("{}/{}", parts, part);
         std::error_code ignored;
         if (fs::exists(folder + "/suites.db", ignored)) {

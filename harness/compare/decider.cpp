@@ -151,7 +151,14 @@ void Decider::add(const PairOutcome& pair) {
     }
     if (!pair.base.judged || !pair.patch.judged) {
         ++tally.undecided;
-        patch_unfit_ += pair.tier == Tier::processes && pair.base.judged ? 1U : 0U;
+        if (pair.tier == Tier::processes && pair.base.judged) {
+            ++patch_unfit_;
+            const bool is_void = pair.patch.problem.starts_with("void");
+            patch_void_ += is_void ? 1U : 0U;
+            patch_alone_problem_ =
+                is_void || patch_void_ == 0 ? pair.patch.problem : patch_alone_problem_;
+        }
+        base_unfit_ += pair.tier == Tier::processes && pair.patch.judged ? 1U : 0U;
         base_problem_ = base_problem_.empty() ? pair.base.problem : base_problem_;
         patch_problem_ = patch_problem_.empty() ? pair.patch.problem : patch_problem_;
         return;
@@ -236,6 +243,17 @@ std::vector<std::string> Decider::shared_failures() const {
     return shared;
 }
 
+/// Some runs are unknown by chance, and the patch may run four times as often as the base.
+bool Decider::patch_evades_judgement() const {
+    std::uint64_t plans = 0;
+    for (const auto& [where, tally] : tallies_) {
+        plans +=
+            where.first == Tier::processes ? tally.pairs + tally.patch_only + tally.undecided : 0;
+    }
+    const bool often = patch_unfit_ >= 3 && 5 * patch_unfit_ > plans;
+    return (patch_void_ >= 2 || often) && patch_unfit_ > 4 * base_unfit_;
+}
+
 std::vector<std::string> Decider::open_questions() const {
     std::vector<std::string> open;
     for (const std::string& check : patch_failed_) {
@@ -289,6 +307,13 @@ std::vector<std::string> Decider::open_questions() const {
         }
     } else if (real.pairs == 0 && patch_unfit_ > 0) {
         open.push_back("on real processes, no run of the patch could be judged: " + patch_problem_);
+    } else if (patch_evades_judgement()) {
+        open.push_back(
+            fmt::format("in {} plans only the patch could not be judged, and in {} only the base; "
+                        "for example {}",
+                        patch_unfit_,
+                        base_unfit_,
+                        patch_alone_problem_));
     }
     return open;
 }

@@ -146,6 +146,7 @@ class Decider {
 
     [[nodiscard]] std::vector<std::string> proofs() const;
     [[nodiscard]] std::vector<std::string> open_questions() const;
+    [[nodiscard]] bool patch_evades_judgement() const;
     [[nodiscard]] std::string unsettled_words(const std::string& check) const;
     [[nodiscard]] std::vector<std::string> shared_failures() const;
 
@@ -153,6 +154,9 @@ class Decider {
     bool simulated_ = true;
     std::vector<std::string> never_run_;
     std::uint64_t patch_unfit_ = 0;  ///< Runs on processes in which only the base could be judged.
+    std::uint64_t base_unfit_ = 0;   ///< Only the patch could.
+    std::uint64_t patch_void_ = 0;   ///< Those of `patch_unfit_` that were void.
+    std::string patch_alone_problem_;
     std::map<std::pair<Tier, std::string>, Tally> tallies_;
     std::vector<Confirmation> confirmations_;
     std::set<std::string> base_failed_;   ///< Checks of both kinds.

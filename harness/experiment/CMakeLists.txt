@@ -25,7 +25,6 @@ squall_library(
           service.cpp
           simulated_run.cpp
           tested_system.cpp
-          user_checker.cpp
           ${CMAKE_CURRENT_BINARY_DIR}/version.cpp
   DEPS squall_harness squall_harness_maelstrom squall_harness_process squall_harness_report
        squall_harness_services squall_harness_sim squall_harness_systems

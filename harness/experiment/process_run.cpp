@@ -10,11 +10,11 @@
 #include "harness/experiment/called_as.hpp"
 #include "harness/experiment/cause.hpp"
 #include "harness/experiment/run_directory.hpp"
-#include "harness/experiment/user_checker.hpp"
 #include "harness/experiment/version.hpp"
 #include "harness/judge/judge.hpp"
 #include "harness/os/own_program.hpp"
 #include "harness/process/run_processes.hpp"
+#include "harness/process/user_checker.hpp"
 #include "harness/remark.hpp"
 #include "harness/report/story_messages.hpp"
 
@@ -90,7 +90,10 @@ ProcessRun run_on_processes(const Plan& plan,
          .until_violation = options.until_violation,
          .until_check = options.until_check});
     options.on_judging();
-    run_user_checker(directory, options.stop_requests, run.record);
+    if (!plan.service.empty()) {
+        write_file(directory + "/realised.json", to_json(run.record.realised));  // For its checker.
+    }
+    process::run_user_checker(directory, options.stop_requests, run.record);
     run.results = judge(run.record, {.version = version(), .command = "run"});
     run.results.squall = called_as();
     if (run.results.verdict == RunVerdict::invalid) {

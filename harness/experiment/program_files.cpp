@@ -3,10 +3,13 @@
 #include <algorithm>
 #include <array>
 #include <fstream>
+#include <optional>
 #include <set>
+#include <sstream>
 #include <string_view>
 
 #include "harness/os/find_program.hpp"
+#include "harness/plan/limits.hpp"
 #include "harness/services/launch.hpp"
 
 namespace squall::harness::experiment {
@@ -21,8 +24,8 @@ bool is_plain_file(const fs::path& path) {
 }
 
 bool has_code_extension(const fs::path& path) {
-    constexpr std::array<std::string_view, 9> extensions{
-        ".py", ".sh", ".js", ".mjs", ".rb", ".pl", ".lua", ".jar", ".so"};
+    constexpr std::array<std::string_view, 10> extensions{
+        ".py", ".sh", ".js", ".mjs", ".rb", ".pl", ".lua", ".jar", ".class", ".so"};
     return std::ranges::count(extensions, path.extension().string()) > 0;
 }
 
@@ -46,12 +49,18 @@ class FileCollector {
     explicit FileCollector(fs::path folder) : folder_(std::move(folder)) {}
 
     void add_command(const std::vector<std::string>& words) {
+        std::string previous;
         for (const std::string& word : words) {
-            if (add_named(word)) {
-                continue;
-            }
-            for (const std::string& token : tokens_of(word)) {
+            for (const std::string& token :
+                 is_plain_file(word) ? std::vector{word} : tokens_of(word)) {
+                if (previous == "-m") {
+                    add_module(".", token);
+                    add_module(folder_, token);
+                } else if (previous == "-cp" || previous == "-classpath") {
+                    add_directory(token);
+                }
                 add_named(token);
+                previous = token;
             }
         }
     }
@@ -66,13 +75,41 @@ class FileCollector {
     }
 
   private:
-    bool add_named(const std::string& name) {
-        return !name.empty() &&
-               (add(name) || add(folder_ / name) || add(os::find_program(name, ".")));
+    void add_named(const std::string& name) {
+        if (!add(name) && !add(folder_ / name)) {
+            add(os::find_program(name, "."));
+        }
+    }
+
+    /// Adds the code below a directory, in a fixed order.
+    void add_directory(const fs::path& directory) {
+        constexpr std::size_t entries_max = 10'000;
+        std::set<fs::path> found;
+        std::size_t entries = 0;
+        std::error_code error;
+        for (fs::recursive_directory_iterator entry(directory, error), end;
+             !error && entry != end && ++entries < entries_max;
+             entry.increment(error)) {
+            if (has_code_extension(entry->path())) {
+                found.insert(entry->path());
+            }
+        }
+        for (const fs::path& file : found) {
+            add(file);
+        }
+    }
+
+    /// Adds a Python module, or its whole top-level package.
+    void add_module(const fs::path& beside, const std::string& dotted) {
+        const std::size_t begin = std::min(dotted.find_first_not_of('.'), dotted.size());
+        const std::string name = dotted.substr(begin, dotted.find('.', begin) - begin);
+        if (!name.empty() && name.find('/') == name.npos && !add(beside / (name + ".py"))) {
+            add_directory(beside / name);
+        }
     }
 
     bool add(const fs::path& path) {
-        constexpr std::size_t files_max = 200;
+        constexpr std::size_t files_max = 2000;
         if (!is_plain_file(path)) {
             return false;
         }
@@ -103,22 +140,23 @@ class FileCollector {
                     !os::find_program(fs::absolute(path), ".").empty()) &&
                    add(path);
         };
-        std::set<std::string> seen;
-        std::string previous;
-        for (std::string& token : tokens_of(text)) {
-            if (previous == "exec" && token.find('/') == token.npos) {
-                add(os::find_program(token, beside));
-            } else if (previous == "import" || previous == "from") {
-                std::ranges::replace(token, '.', '/');
-                add(beside / (token.substr(token.find_first_not_of('/') == 1 ? 1 : 0) + ".py"));
-            } else if (token.find_first_of("./") != token.npos && seen.insert(token).second) {
-                // A variable, or "$(dirname "$0")", often stands for the script's directory.
+        std::istringstream lines(text);
+        for (std::string line; std::getline(lines, line);) {
+            const std::vector<std::string> tokens = tokens_of(line);
+            for (std::size_t i = 0; i < tokens.size(); ++i) {
+                const std::string& token = tokens[i];
                 const std::size_t slash = token.find('/');
-                static_cast<void>(
-                    add_code(beside / token) ||
-                    (slash != token.npos && add_code(beside / token.substr(slash + 1))));
+                if (i > 0 && slash == token.npos && tokens[i - 1] == "exec") {
+                    add(os::find_program(token, beside));
+                } else if (i > 0 && slash == token.npos &&
+                           (tokens[0] == "import" || tokens[0] == "from")) {
+                    add_module(beside, token);
+                } else if (token.find_first_of("./") != token.npos && !add_code(beside / token) &&
+                           slash != token.npos && !add_code(beside / (token + ".js"))) {
+                    // A variable, or "$(dirname "$0")", often stands for the script's directory.
+                    add_code(beside / token.substr(slash + 1));
+                }
             }
-            previous = std::move(token);
         }
     }
 
@@ -128,38 +166,55 @@ class FileCollector {
 
 }  // namespace
 
-std::vector<fs::path> files_of_command(const std::vector<std::string>& words,
-                                       const fs::path& folder) {
-    FileCollector collector(folder);
-    collector.add_command(words);
-    return collector.take();
-}
-
-std::vector<fs::path> program_files(const Plan& plan) {
+std::vector<std::string> node_words(const Plan& plan) {
+    std::vector<std::string> texts = plan.program;
+    std::ranges::copy(plan.upgrade_from, std::back_inserter(texts));
     if (plan.service.empty()) {
-        std::vector<std::string> words = plan.program;
-        words.insert(words.end(), plan.upgrade_from.begin(), plan.upgrade_from.end());
-        return files_of_command(words, ".");
+        return texts;
     }
     const services::Description service =
         services::read_description(plan.service, plan.service_file);
-    FileCollector collector(service.folder);
-    const auto add = [&](const std::vector<std::string>& words) {
-        collector.add_command(services::words_of(words, {{"folder", service.folder}}));
-    };
-    add(plan.program);
     if (plan.program.size() == 1) {
-        add({service.command.begin() + 1, service.command.end()});
+        texts.insert(texts.end(), service.command.begin() + 1, service.command.end());
     }
-    add(plan.upgrade_from);
-    for (const auto& [name, value] : service.environment) {
-        if (value.find("{folder}") != std::string::npos) {
-            add({value});
+    std::ranges::copy(service.join, std::back_inserter(texts));
+    if (service.members) {
+        std::ranges::copy(service.members->start, std::back_inserter(texts));
+    }
+    // Other values and lines are too likely to be the name of a program by chance.
+    for (const auto& values : {service.environment, service.files}) {
+        for (const auto& [name, value] : values) {
+            std::ranges::copy_if(tokens_of(value),
+                                 std::back_inserter(texts),
+                                 [](const auto& token) { return token.starts_with("{folder}"); });
         }
     }
-    add(service.client_command);
-    for (const services::Hook* hook : service.hooks()) {
-        add(hook->command);
+    std::vector<std::string> words;
+    for (NodeId node = 1; node <= limits::nodes_max; ++node) {
+        const std::string number = std::to_string(node);
+        for (const std::string& text : texts) {
+            std::string word = services::fill(
+                text, {{"folder", service.folder}, {"i", number}, {"node", "n" + number}});
+            if (node == 1 || std::ranges::count(words, word) == 0) {
+                words.push_back(std::move(word));
+            }
+        }
+    }
+    return words;
+}
+
+std::vector<fs::path> program_files(const Plan& plan) {
+    std::optional<services::Description> service;
+    if (!plan.service.empty()) {
+        service = services::read_description(plan.service, plan.service_file);
+    }
+    FileCollector collector(service ? service->folder : ".");
+    collector.add_command(node_words(plan));
+    if (service) {
+        collector.add_command(services::client_command(*service));
+        for (const services::Hook* hook : service->hooks()) {
+            collector.add_command(services::words_of(hook->command, {{"folder", service->folder}}));
+        }
     }
     return collector.take();
 }

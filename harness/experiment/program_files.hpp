@@ -9,14 +9,13 @@
 
 namespace squall::harness::experiment {
 
-/// Returns the files that a command line names, also behind an interpreter, after `=` or inside
-/// `sh -c`, and the scripts and programs that those scripts name or import from their directory.
-/// Relative names are looked up in the working directory and in `folder`.
-[[nodiscard]] std::vector<std::filesystem::path> files_of_command(
-    const std::vector<std::string>& words, const std::filesystem::path& folder);
+/// Returns all text that decides what a node runs: its command, and for a service its extra
+/// arguments, environment and configuration files, with placeholders expanded for every node.
+[[nodiscard]] std::vector<std::string> node_words(const Plan& plan);
 
-/// Returns the files of the node's command, the program first. For a service, placeholders are
-/// expanded, and the files of its client program and its hooks follow.
+/// Returns the files that those words name, also behind an interpreter, after `=` or inside `sh
+/// -c`, and the code that those scripts name or import from their directory. For a service, the
+/// files of its client program and its hooks follow.
 [[nodiscard]] std::vector<std::filesystem::path> program_files(const Plan& plan);
 
 }  // namespace squall::harness::experiment

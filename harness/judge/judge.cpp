@@ -362,7 +362,8 @@ std::span<const Detector> detectors() {
 
 Results judge(const RunRecord& record, const JudgeOptions& options) {
     const history::Pairing pairing = history::pair(record.events);
-    const bool complete = record.void_reason.empty() && !ended_at_violation(record.events);
+    const bool complete =
+        (record.void_reason.empty() || record.void_after_run) && !ended_at_violation(record.events);
     const AuditVerdict audit = judge_audit(record, pairing.operations, complete);
     const Evidence evidence{record, pairing.operations, options.budget, audit.checks};
     Results results;

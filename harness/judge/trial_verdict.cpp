@@ -45,7 +45,8 @@ TrialVerdict trial_verdict(const Results& results,
     }
     bool judged = false;
     bool covered = false;  // A void run has no coverage check.
-    bool complete = !results.interrupted_after && !results.ended_at_violation;
+    bool complete = !results.interrupted_after && !results.ended_at_violation &&
+                    results.verdict != RunVerdict::void_run;
     for (const checker::Check& each : results.checks) {
         const bool violated = each.verdict == checker::Verdict::invalid;
         if (violated && each.name == check) {

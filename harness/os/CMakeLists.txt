@@ -1,6 +1,7 @@
 squall_library(
   squall_harness_os COLD
-  SOURCES captured_child.cpp child.cpp
+  SOURCES captured_child.cpp
+          child.cpp
           files.cpp
           find_program.cpp
           own_program.cpp

@@ -61,6 +61,7 @@ squall_library(
           thread_times.cpp
           trace_follower.cpp
           trace_numbers.cpp
+          user_checker.cpp
   DEPS squall_harness
        squall_harness_maelstrom
        squall_harness_os

@@ -8,6 +8,7 @@
 #include <set>
 #include <sys/wait.h>
 #include <system_error>
+#include <unistd.h>
 #include <utility>
 
 #include <boost/asio/io_context.hpp>
@@ -90,14 +91,17 @@ class ProcessCluster::Impl final : private FaultSurface {
             if (const auto problem = clock_problem(program_of(plan, options), options.clock_shim)) {
                 throw Failure(*problem);
             }
-            for (NodeId node = 1; node <= plan.nodes; ++node) {
-                clocks_.emplace(node, std::make_unique<ClockControl>());
-            }
         }
         for (NodeId node = 1; node <= plan.nodes; ++node) {
             const std::string directory = directory_of(node);
             make_directories(directory);
             disks_.add(node, directory);
+            if (bends_clocks(plan)) {
+                const bool in_user_namespace = described_ && !plan.loopback && ::geteuid() != 0;
+                clocks_.emplace(
+                    node,
+                    std::make_unique<ClockControl>(in_user_namespace ? directory + "/clock" : ""));
+            }
             const auto& [entry, added] =
                 nodes_.emplace(node,
                                std::make_unique<NodeProcess>(
@@ -170,7 +174,7 @@ class ProcessCluster::Impl final : private FaultSurface {
         for (const NodeExited& crash : teardown.crashes) {
             require_space(crash.node, crash.how);
         }
-        wiring_->finish();
+        teardown.broken_hook = wiring_->finish();
         logs_.trim();
         for (std::string& remark : logs_.remarks()) {
             teardown.remarks.push_back(std::move(remark));
@@ -248,7 +252,8 @@ class ProcessCluster::Impl final : private FaultSurface {
                         .restart = [this](NodeId node, bool wipe) { restart(node, wipe); }},
             .remark = options.on_remark,
             .process = [this](NodeId node) { return nodes_.at(node)->id(); },
-            .stop_requests = options.stop_requests};
+            .stop_requests = options.stop_requests,
+            .stop = [this](const std::string& reason) { report_(StopRequested{reason}); }};
         if (!plan.service.empty()) {
             std::map<NodeId, std::string> directories;
             for (NodeId node = 1; node <= plan.nodes; ++node) {
@@ -302,7 +307,8 @@ class ProcessCluster::Impl final : private FaultSurface {
         const bool graceful = injector_.only_stopped(node) && !away_.contains(node);
         const Wiring::Stop method = wiring_->stop_method();
         if (graceful &&
-            process.stop_gracefully(method.signal, method.timeout.value_or(restart_grace)) &&
+            process.stop_gracefully(
+                method.signal, method.timeout.value_or(restart_grace), described_) &&
             method.signal == 0) {
             wiring_->run_stop_hook(node, false);
         }

@@ -10,6 +10,7 @@
 
 #include "checker/check.hpp"
 #include "harness/node_names.hpp"
+#include "harness/process/link/wiring.hpp"
 #include "harness/run/cluster.hpp"
 #include "harness/run/node_message.hpp"
 #include "harness/run/run.hpp"
@@ -37,6 +38,7 @@ class ProcessCluster : public Cluster {
     struct Teardown {
         std::vector<NodeExited> crashes;   ///< Ended by themselves, or not as asked.
         std::vector<std::string> remarks;  ///< For the report; no finding.
+        BrokenHook broken_hook;
     };
 
     /// Claims addresses and makes nodes/<id>/; starts nothing. References must outlive it. `report`
@@ -56,7 +58,7 @@ class ProcessCluster : public Cluster {
     void start();
 
     /// Ends every node: a graceful stop, then SIGKILL. Blocks, boundedly. Throws Failure when
-    /// a node ended badly for want of space, or a hook is broken.
+    /// a node ended badly for want of space.
     Teardown stop();
 
     /// The nodes that ended by a signal before `start` was through, without anything having been

@@ -174,6 +174,8 @@ RunRecord run_processes(const Plan& plan, const ProcessOptions& options) {
             record.remarks = cluster.remarks(driver.origin());
             // What a void run's nodes do when they are stopped is not looked at.
             teardown = cluster.stop();
+            record.void_reason = teardown.broken_hook.reason;
+            record.void_after_run = !teardown.broken_hook.hinders_recovery;
         } catch (const std::exception& failure) {
             record.void_reason = failure.what();
             record.remarks = cluster.remarks(driver.origin());
@@ -199,6 +201,9 @@ RunRecord run_processes(const Plan& plan, const ProcessOptions& options) {
     }
     for (const auto& exits : {run.unplanned_exits(), teardown.crashes}) {
         record.unplanned_exits.insert(record.unplanned_exits.end(), exits.begin(), exits.end());
+    }
+    if (plan.loopback) {
+        record.remarks.emplace_back(loopback_remark);
     }
     std::ranges::move(teardown.remarks, std::back_inserter(record.remarks));
     record.trace_checks = check_traces(plan, system, options.run_directory);

@@ -51,6 +51,12 @@ ProcessCluster::Teardown end_nodes(const RunningNodes& nodes) {
                             history::to_seconds(grace),
                             method.signal == SIGTERM ? "SIGTERM" : "the request to stop"));
         }
+        if (!process->excused_exit().empty()) {
+            teardown.remarks.push_back(
+                fmt::format("n{} ended with {} when it was stopped for a restart",
+                            node,
+                            process->excused_exit()));
+        }
         if (process->stops_overdue() > 0) {
             teardown.remarks.push_back(
                 fmt::format("n{} was killed in {} of its graceful restarts, because it did not end "

@@ -60,6 +60,8 @@ struct RunRecord {
     /// CLOCK_MONOTONIC when the run's time was 0: places node traces beside the history, in plots
     /// only. 0 in the simulator, whose traces carry the run's own time.
     Time monotonic_origin{};
+    /// The run is void, but was complete, and the reason cannot have kept it from recovering.
+    bool void_after_run = false;
     std::string void_reason;  ///< Not empty: the harness failed, the run is void; what there is, is
                               ///< judged all the same.
 };

@@ -339,10 +339,15 @@ class Run::Impl {
             audit_.cancel();
         }
         faults_.heal_all();
-        // A quorum of all nodes is one of the members only when all of them are members again.
-        if (plan_.heal_quorum_only && !changes_members(plan_)) {
+        if (plan_.heal_quorum_only && !healing_needs_all_nodes()) {
             give_up_the_rest();
         }
+    }
+
+    /// A quorum of all nodes is one of the members only when all of them are members again, and a
+    /// heal hook has to reach its node.
+    [[nodiscard]] bool healing_needs_all_nodes() const {
+        return changes_members(plan_) || !plan_.user_faults.empty();
     }
 
     /// Nodes whose disks rotted refuse to start, and do so for ever.
@@ -383,7 +388,7 @@ class Run::Impl {
         if (const std::string open = faults_.open_in_words(); !open.empty()) {
             output_.note(history::NotUndone{open});
         }
-        if (plan_.heal_quorum_only && changes_members(plan_) && faults_.all_ended()) {
+        if (plan_.heal_quorum_only && healing_needs_all_nodes() && faults_.all_ended()) {
             give_up_the_rest();
         }
         enter(Phase::settle);

@@ -11,12 +11,36 @@
 
 namespace squall::harness::suite {
 
+namespace {
+
+constexpr double part_least_s = 5;
+
+}  // namespace
+
+std::vector<double> part_budgets(std::vector<double> cell_budgets_s,
+                                 double budget_s,
+                                 unsigned jobs,
+                                 double longest_s) {
+    constexpr double minute = 60;
+    double needed = 0;
+    for (const double cell : cell_budgets_s) {
+        needed += std::max(cell, part_least_s);
+    }
+    if (needed <= jobs * (1.25 * budget_s + minute)) {
+        return cell_budgets_s;
+    }
+    const double rounds = std::max(1.0, std::floor(budget_s / std::max(2 * minute, 4 * longest_s)));
+    const std::size_t parts =
+        std::min(cell_budgets_s.size(), static_cast<std::size_t>(rounds) * jobs);
+    cell_budgets_s.assign(parts, budget_s / rounds);
+    return cell_budgets_s;
+}
+
 std::string slurm_script(const SlurmOrder& order) {
-    constexpr double least_s = 5;
     std::string budgets;
     std::vector<double> task_s(order.tasks);
     for (std::size_t i = 0; i < order.budgets_s.size(); ++i) {
-        const double budget = std::max(order.budgets_s[i], least_s);
+        const double budget = std::max(order.budgets_s[i], part_least_s);
         fmt::format_to(std::back_inserter(budgets), " {:.0f}", budget);
         task_s[i % order.tasks] += budget + order.overrun_s;
     }

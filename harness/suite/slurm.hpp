@@ -14,13 +14,21 @@ struct SlurmOrder {
     std::string file;    ///< The suite file, absolute.
     std::string folder;  ///< Where the parts come home, absolute; every node sees it.
     std::uint64_t seed = 0;
-    std::vector<double> budgets_s;  ///< One for each cell.
+    std::vector<double> budgets_s;  ///< One for each part.
     bool whole_runs = false;
     std::string flags = {};  ///< More shell words, each after a space.
     std::size_t tasks = 1;   ///< Task i runs the parts i, i + tasks, ...
     double overrun_s = 0;    ///< The most by which a cell can exceed its budget.
     bool processes = false;  ///< Some cell runs real processes.
 };
+
+/// Returns the budgets of the parts. Each cell is a part, unless the suite's `budget_s` leaves some
+/// cells less than a part costs. Then there are fewer parts, whose cells share their time as in a
+/// local suite. `longest_s`: the longest run of real processes.
+[[nodiscard]] std::vector<double> part_budgets(std::vector<double> cell_budgets_s,
+                                               double budget_s,
+                                               unsigned jobs,
+                                               double longest_s);
 
 /// For sbatch. A task that is requeued repeats only its unfinished parts.
 [[nodiscard]] std::string slurm_script(const SlurmOrder& order);

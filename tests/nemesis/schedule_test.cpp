@@ -33,11 +33,18 @@ std::vector<PlannedFault> own_schedule(const FaultClass& fault_class,
     return faults;
 }
 
+/// An upgrade happens once in a run; tests/harness/hooks/plans_test.cpp has its schedule.
+std::vector<const FaultClass*> repeated_classes() {
+    std::vector<const FaultClass*> classes(fault_classes().begin(), fault_classes().end());
+    std::erase(classes, find_fault_class("upgrade"));
+    return classes;
+}
+
 RC_GTEST_PROP(Schedule, EveryClassComesEarlyAndEndsBeforeTheMainPhase, (std::uint64_t seed)) {
     const ScheduleParameters given =
         parameters(seed, milliseconds(*rc::gen::inRange(1000, 90'000)));
 
-    for (const FaultClass* fault_class : fault_classes()) {
+    for (const FaultClass* fault_class : repeated_classes()) {
         const std::vector<PlannedFault> faults = own_schedule(*fault_class, given);
 
         RC_ASSERT(!faults.empty());
@@ -54,7 +61,7 @@ RC_GTEST_PROP(Schedule, EveryClassComesEarlyAndEndsBeforeTheMainPhase, (std::uin
 }
 
 RC_GTEST_PROP(Schedule, InjectionsOfAClassDoNotOverlap, (std::uint64_t seed)) {
-    for (const FaultClass* fault_class : fault_classes()) {
+    for (const FaultClass* fault_class : repeated_classes()) {
         const std::vector<PlannedFault> faults =
             own_schedule(*fault_class, parameters(seed, seconds(120)));
 
@@ -72,7 +79,7 @@ RC_GTEST_PROP(Schedule, InjectionsOfAClassDoNotOverlap, (std::uint64_t seed)) {
 // These bounds are statistical, so the seeds are fixed.
 TEST(Schedule, LeavesTheClusterTimeToWork) {
     for (std::uint64_t seed = 1; seed <= 100; ++seed) {
-        for (const FaultClass* fault_class : fault_classes()) {
+        for (const FaultClass* fault_class : repeated_classes()) {
             const auto faults = own_schedule(*fault_class, parameters(seed, seconds(300)));
             Duration busy{};
             Time until{};
@@ -129,12 +136,13 @@ TEST(Schedule, ShowsEveryShapeOfAClassWithinItsFirstRound) {
         {"clock", {"drift-fast", "drift-slow", "freeze", "jump-forward", "jump-back", "strobe"}},
         {"duplicate", {"duplicate"}},
         {"corrupt", {"bit-flip", "truncate"}},
+        {"restart", {"one", "minority", "all", "leader"}},
         {"member", {"remove", "replace", "demote", "shrink", "leader", "unheard"}},
         {"transfer", {"follower", "anybody"}},
         {"operator", {"replace", "alone", "wipe", "move", "priority", "settings", "absent-joiner"}},
         {"disk", {"power-loss", "slow", "stuck", "sync-error", "write-error", "full", "bit-flip"}}};
 
-    for (const FaultClass* fault_class : fault_classes()) {
+    for (const FaultClass* fault_class : repeated_classes()) {
         std::set<std::string> seen;
         for (const PlannedFault& planned : own_schedule(*fault_class, parameters(1, seconds(60)))) {
             seen.insert(planned.shape);
@@ -162,7 +170,7 @@ TEST(Schedule, WithoutDuplicatesNoPacketIsCopied) {
 }
 
 TEST(Schedule, MostFaultsOutlastAnElectionTimeout) {
-    for (const FaultClass* fault_class : fault_classes()) {
+    for (const FaultClass* fault_class : repeated_classes()) {
         if (fault_class->name() == "ramp") {
             continue;  // Its entries are the stairs of injections that last.
         }

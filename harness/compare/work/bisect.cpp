@@ -17,7 +17,7 @@
 #include "harness/failure.hpp"
 #include "harness/os/tool.hpp"
 #include "harness/os/user_namespace.hpp"
-#include "harness/process/service/service_network.hpp"
+#include "harness/process/run_processes.hpp"
 #include "harness/remark.hpp"
 #include "harness/report/words.hpp"
 #include "harness/shrink/observed_run.hpp"
@@ -218,7 +218,7 @@ int bisect(const BisectOptions& options, const Plan& plan, const std::atomic<int
     campaign::Processes processes(
         {.node_binary = scratch.path() + "/bisect/build/release/bin/raft-node"});
     if (plan.loopback) {
-        remark("squall: {}\n", process::loopback_remark());
+        remark("squall: {}\n", process::loopback_remark);
     } else if (!plan.service.empty()) {
         os::enter_user_namespace();
     }
@@ -230,8 +230,9 @@ int bisect(const BisectOptions& options, const Plan& plan, const std::atomic<int
             [&](const Commit& commit) {
                 std::optional<std::string> problem = repository.build(commit, command);
                 if (!problem && !plan.program.empty() &&
-                    commit.id == repository.commit("BAD", options.bad).id) {
-                    repository.require_own_files("--plan", moved);
+                    commit.id == repository.commit("BAD", options.bad).id &&
+                    !repository.runs_own_files("--plan", moved)) {
+                    UserCheckout::refuse("--plan", plan);
                 }
                 return problem;
             },

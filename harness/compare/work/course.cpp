@@ -20,7 +20,7 @@
 #include "harness/experiment/make_plan.hpp"
 #include "harness/experiment/read_files.hpp"
 #include "harness/failure.hpp"
-#include "harness/process/service/service_network.hpp"
+#include "harness/process/run_processes.hpp"
 #include "harness/remark.hpp"
 
 namespace squall::harness::compare::work {
@@ -185,7 +185,7 @@ class Comparing {
         experiment::time_faults_by_elections(
             asked, like, {.stop_requests = &session_.stop_requests});
         if (like.loopback) {
-            session_.found.remarks.push_back(process::loopback_remark());
+            session_.found.remarks.emplace_back(process::loopback_remark);
         }
         const bool own = options_.system == "raft-node";
         const bool varied = !own && asked.like_file.empty();

@@ -25,24 +25,24 @@ class Suspicion {
 
     void add(BaseRun pairing, TrialVerdict base, TrialVerdict patch) {
         add_first(base);
-        found_.patch_runs += patch == TrialVerdict::inconclusive ? 0U : 1U;
-        found_.patch_again += patch == TrialVerdict::failed ? 1U : 0U;
-        if (pairing == BaseRun::planned && base == TrialVerdict::passed &&
-            patch == TrialVerdict::failed) {
-            ++fair_repeats_;
+        // A failure of the patch alone is no repeat, because the base had no equal chance.
+        const bool failed = patch == TrialVerdict::failed;
+        if (patch == TrialVerdict::passed || (failed && pairing == BaseRun::planned)) {
+            ++found_.patch_runs;
+            found_.patch_again += failed ? 1U : 0U;
         }
     }
 
-    /// Returns whether more runs are needless. If both sides had the bug, each fair repeat would
+    /// Returns whether more runs are needless. If both sides had the bug, each repeat would
     /// have been the base's with probability 1/2.
     [[nodiscard]] bool settled() const {
         constexpr std::uint64_t enough = 3;
-        return found_.base_failed > 0 || fair_repeats_ >= enough;
+        return found_.base_failed > 0 ||
+               (found_.patch_again >= enough && found_.base_runs >= enough);
     }
 
   private:
     Confirmation found_;
-    std::uint64_t fair_repeats_ = 0;
 };
 
 }  // namespace squall::harness::compare::work

@@ -108,12 +108,10 @@ Plan UserCheckout::moved(Plan plan) const {
     return plan;
 }
 
-void UserCheckout::require_own_files(const std::string& flag, const Plan& plan) const {
+bool UserCheckout::runs_own_files(const std::string& flag, const Plan& plan) const {
     Plan current = plan;
     current.upgrade_from.clear();
-    bool own = plan.service_file.starts_with(tree_ + "/");
     for (const fs::path& file : experiment::program_files(current)) {
-        own = own || file.native().starts_with(tree_ + "/");
         if (moved(file.string()) != file.string()) {
             throw UsageError(fmt::format(
                 "{}: every revision would run {} of your working copy; name it by an absolute path "
@@ -122,10 +120,18 @@ void UserCheckout::require_own_files(const std::string& flag, const Plan& plan) 
                 file.string()));
         }
     }
-    if (!own) {
-        throw UsageError(fmt::format(
-            "{}: its program {} does not lie in this repository", flag, plan.program.front()));
-    }
+    return std::ranges::any_of(experiment::node_words(current), [this](const std::string& word) {
+        return word.find(tree_) != word.npos;
+    });
+}
+
+void UserCheckout::refuse(const std::string& flag, const Plan& plan) {
+    throw UsageError(fmt::format(
+        "{}: its program {} does not lie in this repository, so every revision would run the same; "
+        "name the built files by their path{}",
+        flag,
+        plan.program.front(),
+        plan.service.empty() ? "" : ", such as {folder}/build/server"));
 }
 
 std::string UserCheckout::git(std::vector<std::string> words, const std::string& problem) {

@@ -37,9 +37,13 @@ class UserCheckout {
     /// Returns the plan with its program and its definition's folder in this copy.
     [[nodiscard]] Plan moved(Plan plan) const;
 
-    /// Throws UsageError naming `flag` unless the plan runs files of this copy, and none of the
-    /// user's checkout. Otherwise every revision would run the same program.
-    void require_own_files(const std::string& flag, const Plan& plan) const;
+    /// Returns whether the node's command, environment or configuration names a path in this copy.
+    /// Otherwise every revision runs the same program. Throws UsageError naming `flag` if it runs a
+    /// file of the user's checkout.
+    [[nodiscard]] bool runs_own_files(const std::string& flag, const Plan& plan) const;
+
+    /// Throws the UsageError for a program that no revision changes.
+    [[noreturn]] static void refuse(const std::string& flag, const Plan& plan);
 
   private:
     std::string git(std::vector<std::string> words, const std::string& problem);

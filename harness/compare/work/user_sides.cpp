@@ -125,7 +125,13 @@ campaign::NodeProgram user_side(const CompareOptions& options,
         }
         if (checkout) {
             plan = checkout->moved(std::move(plan));
-            checkout->require_own_files(options.service() ? "--system" : "--bin", plan);
+            const char* flag = options.service() ? "--system" : "--bin";
+            // The definition itself may be the patch.
+            const bool as_base =
+                sides.real_base.program == plan.program && sides.real_base.service == plan.service;
+            if (!checkout->runs_own_files(flag, plan) && as_base) {
+                UserCheckout::refuse(flag, plan);
+            }
         }
         program = {
             .program = plan.program, .service = plan.service, .service_file = plan.service_file};

@@ -23,6 +23,12 @@
 
 namespace squall::harness::process {
 
+/// Why a run is void although it went on.
+struct BrokenHook {
+    std::string reason;             ///< Empty: no hook is broken.
+    bool hinders_recovery = false;  ///< The service is not to blame if it did not recover.
+};
+
 class Wiring {
   public:
     struct News {
@@ -34,6 +40,8 @@ class Wiring {
         /// Returns the process of a node that is up.
         std::function<std::optional<pid_t>(NodeId)> process{};
         const std::atomic<int>* stop_requests = nullptr;
+        /// Ends the main phase; healing and the final checks follow.
+        std::function<void(const std::string& reason)> stop{};
     };
 
     /// How a node is stopped gracefully.
@@ -64,8 +72,8 @@ class Wiring {
     /// With `wait`, it blocks until the hook has ended, and returns its problem, if any.
     virtual std::string run_stop_hook(NodeId /*node*/, bool /*wait*/) { return {}; }
 
-    /// All nodes have ended. Throws Failure if the run must be void.
-    virtual void finish() {}
+    /// All nodes have ended.
+    [[nodiscard]] virtual BrokenHook finish() { return {}; }
 
     /// Returns why the node's status could not be read, as the end of a sentence, or nothing.
     [[nodiscard]] virtual std::string why_silent(NodeId /*node*/) const { return {}; }

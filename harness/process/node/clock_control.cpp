@@ -4,6 +4,7 @@
 #include <climits>
 #include <cstring>
 #include <ctime>
+#include <fcntl.h>
 #include <linux/futex.h>
 #include <new>
 #include <sys/mman.h>
@@ -45,9 +46,12 @@ void store(ClockPage& page, const Setting& setting) {
 
 }  // namespace
 
-ClockControl::ClockControl() : file_(::memfd_create("squall-clock", MFD_CLOEXEC)) {
+ClockControl::ClockControl(std::string file)
+    : named_(std::move(file)),
+      file_(named_.empty() ? ::memfd_create("squall-clock", MFD_CLOEXEC)
+                           : ::open(named_.c_str(), O_RDWR | O_CREAT | O_TRUNC | O_CLOEXEC, 0600)) {
     if (file_ < 0) {
-        fail_clock_setup("memfd_create");
+        fail_clock_setup(named_.empty() ? "memfd_create" : named_.c_str());
     }
     void* mapped = MAP_FAILED;
     if (::ftruncate(file_, sizeof(ClockPage)) == 0) {
@@ -61,12 +65,13 @@ ClockControl::ClockControl() : file_(::memfd_create("squall-clock", MFD_CLOEXEC)
 }
 
 ClockControl::~ClockControl() {
+    ::unlink(named_.c_str());
     ::munmap(page_, sizeof(ClockPage));
     ::close(file_);
 }
 
 std::string ClockControl::path() const {
-    return fmt::format("/proc/{}/fd/{}", ::getpid(), file_);
+    return !named_.empty() ? named_ : fmt::format("/proc/{}/fd/{}", ::getpid(), file_);
 }
 
 void ClockControl::set(const nemesis::ClockRule& rule) {

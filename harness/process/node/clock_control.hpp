@@ -18,8 +18,10 @@ namespace squall::harness::process {
 
 class ClockControl {
   public:
-    /// Clocks run true. Throws Failure.
-    ClockControl();
+    /// Clocks run true. Throws Failure. The page is in memory and reached through /proc, unless
+    /// `file` names a place for it: a node cannot open the descriptors of a process that has more
+    /// capabilities, as Squall does in a user namespace.
+    explicit ClockControl(std::string file = "");
     ~ClockControl();
     ClockControl(const ClockControl&) = delete;
     ClockControl& operator=(const ClockControl&) = delete;
@@ -49,6 +51,7 @@ class ClockControl {
   private:
     void count_if_seen();
 
+    std::string named_;
     int file_ = -1;
     clock_shim::ClockPage* page_ = nullptr;
     nemesis::ClockRule rule_;

@@ -37,11 +37,12 @@ class NodeProcess::Impl {
         reconcile();
     }
 
-    bool stop_gracefully(int signal, std::chrono::nanoseconds grace) {
+    bool stop_gracefully(int signal, std::chrono::nanoseconds grace, bool any_code) {
         if (!up() || killing_ || stopping_ || ending_) {
             return false;
         }
         stopping_ = true;
+        any_code_ = any_code;
         child_->signal(signal);
         stop_timer_.expires_after(grace);
         stop_timer_.async_wait([this](const boost::system::error_code& error) {
@@ -98,6 +99,7 @@ class NodeProcess::Impl {
     }
 
     const os::Command command_;
+    std::string excused_exit_;
 
   private:
     enum class Pause : std::uint8_t { none, asked, confirmed };
@@ -170,9 +172,11 @@ class NodeProcess::Impl {
         stop_timer_.cancel();
         child_.reset();
         pause_ = Pause::none;
-        // Programs have their own exit codes for a stop, but a fatal signal is a crash.
-        const bool stopped =
-            std::exchange(stopping_, false) && (WIFEXITED(status) || as_asked(status));
+        const bool stopped = std::exchange(stopping_, false) &&
+                             (as_asked(status) || (any_code_ && WIFEXITED(status)));
+        if (stopped && !as_asked(status)) {
+            excused_exit_ = os::describe_exit(status);
+        }
         if (ending_) {
             return;
         }
@@ -210,6 +214,7 @@ class NodeProcess::Impl {
     asio::steady_timer stop_timer_;
     int stops_overdue_ = 0;
     bool stopping_ = false;
+    bool any_code_ = false;
     std::unique_ptr<os::Child> child_;
     bool want_down_ = false;
     bool want_paused_ = false;
@@ -248,8 +253,12 @@ const os::Command& NodeProcess::command() const {
     return impl_->command_;
 }
 
-bool NodeProcess::stop_gracefully(int signal, std::chrono::nanoseconds grace) {
-    return impl_->stop_gracefully(signal, grace);
+bool NodeProcess::stop_gracefully(int signal, std::chrono::nanoseconds grace, bool any_code) {
+    return impl_->stop_gracefully(signal, grace, any_code);
+}
+
+const std::string& NodeProcess::excused_exit() const {
+    return impl_->excused_exit_;
 }
 
 void NodeProcess::kill() {

@@ -45,13 +45,17 @@ class NodeProcess {
 
     /// Call it before `want` takes the node down. The process then gets `signal`, unless that is 0,
     /// and SIGKILL only after `grace`. Returns false if it is not running, or is ending already.
-    bool stop_gracefully(int signal, std::chrono::nanoseconds grace);
+    /// With `any_code`, no exit code counts as a crash then.
+    bool stop_gracefully(int signal, std::chrono::nanoseconds grace, bool any_code);
 
     /// Ends such a stop at once.
     void kill();
 
     /// Returns how many graceful stops exceeded their time.
     [[nodiscard]] int stops_overdue() const;
+
+    /// Returns the latest unusual exit that `any_code` excused, or nothing.
+    [[nodiscard]] const std::string& excused_exit() const;
 
     /// Spawned and not ended. True for a paused one.
     [[nodiscard]] bool up() const;

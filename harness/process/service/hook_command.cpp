@@ -41,8 +41,12 @@ std::string describe(const services::Hook& hook, const os::Captured& result) {
         text.empty() ? "it printed nothing" : "its output: " + text));
 }
 
+std::string broken_hook_words(const std::string& name, const std::string& problem) {
+    return fmt::format("the hook {} is broken: {}", name, problem);
+}
+
 void fail_hook(const std::string& name, const std::string& problem) {
-    throw Failure(fmt::format("the hook {} is broken: {}", name, problem));
+    throw Failure(broken_hook_words(name, problem));
 }
 
 }  // namespace squall::harness::process

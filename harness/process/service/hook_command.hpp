@@ -17,6 +17,8 @@ namespace squall::harness::process {
 /// Returns how the command ended, and the end of its output.
 [[nodiscard]] std::string describe(const services::Hook& hook, const os::Captured& result);
 
+[[nodiscard]] std::string broken_hook_words(const std::string& name, const std::string& problem);
+
 /// Throws Failure, which makes the run void.
 [[noreturn]] void fail_hook(const std::string& name, const std::string& problem);
 

@@ -220,12 +220,27 @@ void ServiceHooks::count(const std::string& name, const Result& result, bool beg
     tally.failed_when_calm = tally.failed_when_calm || without_excuse;
 }
 
-void ServiceHooks::require_working() const {
+void ServiceHooks::condemn(const std::string& name, const std::string& problem) {
+    std::string& first = tallies_[name].condemned;
+    first = first.empty() ? problem : first;
+}
+
+BrokenHook ServiceHooks::broken() const {
+    BrokenHook found;
     for (const auto& [name, tally] : tallies_) {
-        if (!tally.succeeded && tally.failed_when_calm) {
-            fail_hook(name, "it never succeeded; the last time: " + tally.problem);
+        if (tally.condemned.empty() && (tally.succeeded || !tally.failed_when_calm)) {
+            continue;
+        }
+        found.hinders_recovery = found.hinders_recovery || name.ends_with(".heal") ||
+                                 name.starts_with("member.") || name.starts_with("client.");
+        if (found.reason.empty()) {
+            found.reason = broken_hook_words(
+                name,
+                tally.condemned.empty() ? "it never succeeded; the last time: " + tally.problem
+                                        : tally.condemned);
         }
     }
+    return found;
 }
 
 std::vector<std::string> ServiceHooks::remarks() const {

@@ -13,6 +13,7 @@
 #include <string>
 #include <vector>
 
+#include "harness/process/link/wiring.hpp"
 #include "harness/process/service/http_connection.hpp"
 #include "harness/process/service/program_transport.hpp"
 #include "harness/process/service/service_network.hpp"
@@ -71,8 +72,11 @@ class ServiceHooks {
     /// Returns whether no fault of another class than `own` is in force, or was within `recovery`.
     [[nodiscard]] bool calm(const std::string& own, Duration recovery = {}) const;
 
-    /// Throws Failure if a hook is broken.
-    void require_working() const;
+    /// Notes that the hook is broken. The run still heals and is judged, because the cause may be a
+    /// node that the hook has crashed or hung.
+    void condemn(const std::string& name, const std::string& problem);
+
+    [[nodiscard]] BrokenHook broken() const;
 
     /// Returns a sentence for each hook that never succeeded, although it may not be broken.
     [[nodiscard]] std::vector<std::string> remarks() const;
@@ -84,6 +88,7 @@ class ServiceHooks {
     struct Tally {
         bool succeeded = false;
         bool failed_when_calm = false;
+        std::string condemned;  ///< The problem; empty unless `condemn` was called.
         std::string problem;
     };
 

@@ -92,11 +92,6 @@ class LoopbackNetwork final : public ServiceNetwork {
 
 }  // namespace
 
-std::string loopback_remark() {
-    return "the nodes shared the loopback network, so no faults of links were possible; --network "
-           "netns gives each node a network of its own";
-}
-
 std::unique_ptr<ServiceNetwork> make_service_network(const Plan& plan) {
     if (plan.loopback) {
         return std::make_unique<LoopbackNetwork>(plan);

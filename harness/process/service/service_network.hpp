@@ -47,9 +47,6 @@ class ServiceNetwork {
     std::shared_ptr<TlsContext> tls_;
 };
 
-/// What reports say of a run on the loopback network.
-[[nodiscard]] std::string loopback_remark();
-
 /// As the plan wants it. Throws Failure.
 [[nodiscard]] std::unique_ptr<ServiceNetwork> make_service_network(const Plan& plan);
 

@@ -118,7 +118,10 @@ class ServiceWiring final : public Wiring {
           transfers_(hooks_, status_, news_.members.ended),
           faults_(hooks_,
                   plan.recovery_bound,
-                  {news_.process, [this] { return clients_.position(); }, news_.members.ended}) {
+                  {news_.process,
+                   [this] { return clients_.position(); },
+                   news_.members.ended,
+                   news_.stop}) {
         if (const auto& members = service_.members) {
             members_ = std::make_unique<ServiceMembers>(hooks_, *members, news_.members);
         }
@@ -193,9 +196,9 @@ class ServiceWiring final : public Wiring {
         return {};
     }
 
-    void finish() override {
+    [[nodiscard]] BrokenHook finish() override {
         logs_.drain();
-        hooks_.require_working();
+        return hooks_.broken();
     }
 
     [[nodiscard]] std::string why_silent(NodeId node) const override {
@@ -279,11 +282,7 @@ class ServiceWiring final : public Wiring {
     [[nodiscard]] Duration take_lag() override { return links_.take_lag(); }
 
     [[nodiscard]] std::vector<std::string> remarks(Time /*origin*/) const override {
-        std::vector<std::string> sentences = hooks_.remarks();
-        if (plan_.loopback) {
-            sentences.push_back(loopback_remark());
-        }
-        return sentences;
+        return hooks_.remarks();
     }
 
   private:

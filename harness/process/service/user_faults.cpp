@@ -82,7 +82,8 @@ void UserFaults::injected(FaultId id, Target& target, const ServiceHooks::Result
         if (result.answer && defined.tolerate && defined.tolerate->fits(result.answer->body)) {
             hooks_.excuse(defined.inject.hook.name);
         } else if (active_.size() == 1 && hooks_.calm(defined.spec.name, recovery_)) {
-            fail_hook(defined.inject.hook.name, result.problem);
+            hooks_.condemn(defined.inject.hook.name, result.problem);
+            cluster_.stop("a hook is broken");
         }
     }
     if (active.healing) {
@@ -133,7 +134,10 @@ void UserFaults::undo(FaultId id, Target& target) {
         target.failing_since =
             calm ? std::optional(target.failing_since.value_or(now)) : std::nullopt;
         if (now - target.failing_since.value_or(now) >= hook.timeout) {
-            fail_hook(hook.name, result.problem);
+            hooks_.condemn(hook.name, result.problem);
+            cluster_.stop("a hook is broken");
+            finish(id, target);
+            return;
         }
         target.timer.expires_after(between_heals);
         target.timer.async_wait([this, id, &target](const boost::system::error_code& error) {

@@ -18,6 +18,7 @@ class UserFaults {
         std::function<std::optional<pid_t>(NodeId)> process;
         std::function<std::uint64_t()> position;
         std::function<void(const FaultEnded&)> ended;
+        std::function<void(const std::string&)> stop;
     };
 
     /// `hooks` must outlive it. `recovery`: for how long after another fault `inject` may fail.
@@ -26,7 +27,7 @@ class UserFaults {
     UserFaults(const UserFaults&) = delete;
     UserFaults& operator=(const UserFaults&) = delete;
 
-    /// Throws Failure, also from the io_context, if a hook is broken.
+    /// Throws Failure, also from the io_context, if a hook cannot run.
     void begin(FaultId id, const nemesis::HookFault& fault);
     /// Does nothing for other faults.
     void heal(FaultId id);

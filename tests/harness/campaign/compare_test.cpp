@@ -66,6 +66,16 @@ TEST_F(ScriptedCompare, CleanRunsOfThePatchAloneAreNoPassIfTheBaseNeverStarts) {
     EXPECT_EQ(session.found.decider.decision().verdict, compare::Verdict::could_not_tell);
 }
 
+TEST_F(ScriptedCompare, APatchWhoseRunsAreVoidInSomePlansDoesNotPass) {
+    Scripted sometimes([](const Plan&, int runs) {
+        return runs % 10 == 5 ? Behaviour::does_not_start : Behaviour::correct;
+    });
+
+    sample(correct, sometimes, 20);
+
+    EXPECT_EQ(session.found.decider.decision().verdict, compare::Verdict::could_not_tell);
+}
+
 TEST_F(ScriptedCompare, SamplingFindsAFixAndPairsEveryPlanAfterAFailure) {
     sample(broken, correct, 30);
 

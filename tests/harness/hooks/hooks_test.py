@@ -150,6 +150,10 @@ class Broken(Service):
         self.define('[fault.f.inject]\ncommand = ["yes"]\ntimeout = "300ms"\n')
         self.expect(3, "--faults f", "did not end within 0.3 s")
 
+    def test_a_node_that_crashes_on_a_hook_is_to_blame(self):
+        self.define(f"[fault.f.inject]\n{admin('/crash')}")
+        self.expect(1, "--faults f", "exit code 9")
+
     def test_a_missing_program_is_named(self):
         self.define('[fault.f.inject]\ncommand = ["no-such-tool"]\n')
         self.expect(3, "--faults f", 'there is no program "no-such-tool"')
@@ -263,6 +267,17 @@ class Security(Service):
                         "--rate", "50", "--seed", "1", words=words)
 
 
+class Users(Service):
+    def test_an_ordinary_user_gets_clock_faults_in_a_user_namespace(self):
+        user = ["setpriv", "--reuid=65534", "--regid=65534", "--clear-groups"] if os.geteuid() == 0 else []
+        usable = subprocess.run([*user, "unshare", "--user", SQUALL, "--version"], capture_output=True, check=False)
+        if usable.returncode != 0:
+            self.skipTest("an ordinary user has no user namespaces here, or cannot run this build")
+        self.directory.chmod(0o777)
+        self.squall(0, "run", "--system", "./s.toml", "--nodes", "3", "--rate", "50", "--faults", "clock", "--seed", "1",
+                    "--network", "netns", "--time-limit", "2", prefix=user, words=["clock changes"])
+
+
 class Patches(Service):
     SHORT = ("--time-limit", "1", "--faults", "none", "--seed", "1", "--shrink-budget", "1s")
 
@@ -296,6 +311,10 @@ class Patches(Service):
         self.commit("first")
         self.squall(64, "compare", "--system", "./s.toml", "--base", "HEAD", "--patch", "HEAD", "--build", "true",
                     *self.SHORT, words=["of your working copy"])
+        definition.write_text(definition.read_text().replace("python3 hooked_store.py", "installed-store"))
+        self.commit("second")
+        self.squall(64, "compare", "--system", "./s.toml", "--base", "HEAD", "--patch", "HEAD", "--build", "true",
+                    *self.SHORT, words=["every revision would run the same"])
 
     def test_a_budget_that_cannot_pass_is_reported_first(self):
         self.squall(2, "compare", "--system", "./s.toml", "--patch-set", "habit=none", "--budget", "2s", *self.SHORT)

@@ -1,4 +1,5 @@
 // The identity of a service changes with every file that it runs, and with no file that it writes.
+#include <filesystem>
 #include <fstream>
 
 #include <gtest/gtest.h>
@@ -53,6 +54,20 @@ TEST_F(ServiceIdentity, FollowsWrappersAndImports) {
     write("main.py", "from storage import Log\n");
 
     EXPECT_TRUE(depends_on("storage.py", "node.command = ['sh', '{folder}/run.sh']"));
+}
+
+TEST_F(ServiceIdentity, FollowsPackagesAndTheFilesOfEachNode) {
+    std::filesystem::create_directory(folder.path() + "/pkg");
+    write("main.py", "import os, second\nfrom pkg import mod\n");
+    const std::string script = "node.command = ['sh', '{folder}/main.py']";
+
+    EXPECT_TRUE(depends_on("second.py", script));
+    EXPECT_TRUE(depends_on("pkg/mod.py", script));
+    EXPECT_TRUE(depends_on("pkg/mod.py", "node.command = ['true', '-m', 'pkg.mod']"));
+    EXPECT_TRUE(depends_on("n3.yml", "node.command = ['true', '{folder}/{node}.yml']"));
+    EXPECT_TRUE(depends_on(
+        "a.lua",
+        "node = {command = ['true'], file = [{name = 'c', text = 'load {folder}/a.lua'}]}"));
 }
 
 TEST_F(ServiceIdentity, LeavesOutOutput) {

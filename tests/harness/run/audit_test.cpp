@@ -353,6 +353,19 @@ TEST(WaitingFaults, ClassThatHitNoServingClusterIsUnknown) {
     EXPECT_EQ(results.basis->serving.with_writes, 5U);
 }
 
+TEST(WaitingFaults, ACutOfTheClassMemberDoesNotShowThatAServiceChangedMembers) {
+    Plan plan = audited_plan();
+    plan.faults_wait = true;
+    plan.fault_classes = {"member"};
+    plan.faults.at(0).name = "member";
+    plan.faults.at(0).action = nemesis::LinkFault{{{{1, 2}, {.cut = true}}}};
+    Plan of_service = plan;
+    of_service.service = "a definition";
+
+    EXPECT_EQ(effective_classes(audited_run({}, plan)).count("member"), 1U);
+    EXPECT_EQ(effective_classes(audited_run({}, of_service)).count("member"), 0U);
+}
+
 TEST(WaitingFaults, RetryAfterASilentRunDoesNotEarnAVerdict) {
     Plan plan = audited_plan();
     plan.faults_wait = plan.retry_faults = true;

@@ -96,10 +96,11 @@ TEST(ServiceDescription, HeadersHaveANameAndAValue) {
     }
 }
 
-TEST(ServiceDescription, OnlyANodeItselfKnowsItsData) {
+TEST(ServiceDescription, SetupHasThePlaceholdersOfItsNode) {
     const std::string setup = std::string(smallest) + "[[setup]]\nrequest = \"POST /{";
     EXPECT_EQ(problem_of(setup + "first_host}\"\n"), "");
-    EXPECT_NE(problem_of(setup + "data}\"\n").find("there is no {data} here"), std::string::npos);
+    EXPECT_EQ(problem_of(setup + "data}\"\n"), "");
+    EXPECT_NE(problem_of(setup + "key}\"\n").find("there is no {key} here"), std::string::npos);
 }
 
 TEST(ServiceDescription, NamesTheLineAndTheRemedy) {
@@ -111,7 +112,8 @@ TEST(ServiceDescription, NamesTheLineAndTheRemedy) {
 
     EXPECT_EQ(with("{client_port}", "{port}"),
               "mine.toml:4:31: node.command[2]: there is no {port} here; there are {client_port}, "
-              "{data}, {first_client_port}, {first_host}, {first_peer_port}, {folder}, {host}, "
+              "{config}, {data}, {first_client_port}, {first_config}, {first_host}, "
+              "{first_peer_port}, {folder}, {host}, "
               "{i}, {node}, {nodes}, {peer_port}, {trace}");
     EXPECT_EQ(with("GET /{key}", "/{key}"),
               "mine.toml:6:11: client.read.request: must be a method and a path, such as "

@@ -73,5 +73,14 @@ TEST(Slurm, FindsTheJobAmongNotices) {
     EXPECT_EQ(slurm_job_in("error 17: no account\n"), "");
 }
 
+TEST(SlurmParts, AShortBudgetGroupsCellsAndIsKept) {
+    const std::vector<double> roomy(1500, 40);
+    const std::vector<double> tight(1500, 0.8);
+
+    EXPECT_EQ(part_budgets(roomy, 30'000, 2, 66), roomy);
+    EXPECT_EQ(part_budgets(tight, 600, 2, 9), std::vector<double>(10, 120));
+    EXPECT_EQ(part_budgets(tight, 60, 2, 66), std::vector<double>(2, 60));
+}
+
 }  // namespace
 }  // namespace squall::harness::suite

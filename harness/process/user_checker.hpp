@@ -6,7 +6,7 @@
 
 #include "harness/run/record.hpp"
 
-namespace squall::harness::experiment {
+namespace squall::harness::process {
 
 /// Adds the check `user-checker` to the record, or makes the run void if the command is broken.
 /// Does nothing without such a command, or if the run is incomplete.
@@ -14,4 +14,4 @@ void run_user_checker(const std::string& directory,
                       const std::atomic<int>* stop_requests,
                       RunRecord& record);
 
-}  // namespace squall::harness::experiment
+}  // namespace squall::harness::process

@@ -1,16 +1,15 @@
-#include "harness/experiment/user_checker.hpp"
+#include "harness/process/user_checker.hpp"
 
 #include <filesystem>
 #include <sstream>
 
-#include "harness/experiment/output_file.hpp"
 #include "harness/failure.hpp"
 #include "harness/process/service/hook_command.hpp"
 #include "harness/run/early_end.hpp"
 #include "harness/services/launch.hpp"
 #include "history/visible_text.hpp"
 
-namespace squall::harness::experiment {
+namespace squall::harness::process {
 
 namespace {
 
@@ -21,7 +20,7 @@ checker::Check check_of(const services::Hook& hook, const os::Captured& result) 
     constexpr std::size_t shown = 300;
     const int code = result.exit_code();
     if (code < 0 || code > 2 || (code != 0 && result.output.empty() && !result.errors.empty())) {
-        process::fail_hook(hook.name, process::describe(hook, result));
+        fail_hook(hook.name, describe(hook, result));
     }
     checker::Check check{.name = "user-checker", .detector = "protocol"};
     std::istringstream lines(result.output);
@@ -31,7 +30,7 @@ checker::Check check_of(const services::Hook& hook, const os::Captured& result) 
     if (code != 0) {
         check.verdict = code == 1 ? checker::Verdict::invalid : checker::Verdict::unknown;
         check.reason = check.details.empty() || check.details.front().empty()
-                           ? process::describe(hook, result)
+                           ? describe(hook, result)
                            : check.details.front();
     }
     return check;
@@ -59,13 +58,20 @@ void run_user_checker(const std::string& directory,
     hook.command = services::words_of(
         hook.command, {{"folder", service.folder}, {"run", std::filesystem::absolute(directory)}});
     try {
-        write_file(directory + "/realised.json", to_json(record.realised));
-        const os::Command command = process::command_of(service, hook, -1);
+        const os::Command command = command_of(service, hook, -1);
         record.wiring_checks.push_back(
             check_of(hook, os::run_captured(command, hook.timeout, stop_requests)));
     } catch (const Failure& failure) {
+        if (stop_requests != nullptr && *stop_requests > 0) {
+            record.wiring_checks.push_back({.name = "user-checker",
+                                            .detector = "protocol",
+                                            .verdict = checker::Verdict::unknown,
+                                            .reason = "it was interrupted"});
+            return;
+        }
         record.void_reason = failure.what();
+        record.void_after_run = true;
     }
 }
 
-}  // namespace squall::harness::experiment
+}  // namespace squall::harness::process
