@@ -81,12 +81,13 @@ suite::SlurmOrder order_for(const PartedSuite& suite, const std::string& parts) 
     constexpr double reporting_s = 300;
     const std::vector<suite::Cell>& cells = suite.expansion.cells;
     constexpr double runs_max = 3;  // The default of cell_timeout.
-    double longest_s = 0;
+    std::vector<double> runs_s;
+    runs_s.reserve(cells.size());
     for (const suite::Cell& cell : cells) {
-        longest_s = std::max(longest_s, cell.run_s);
+        runs_s.push_back(cell.run_s);
     }
-    const std::vector<double> budgets = suite::part_budgets(
-        budgets_of(suite), suite.file.budget.seconds, suite.file.jobs, longest_s);
+    const std::vector<double> budgets =
+        suite::part_budgets(budgets_of(suite), suite.file.budget.seconds, suite.file.jobs, runs_s);
     const os::ToolResult configuration =
         os::run_tool({.words = {"scontrol", "show", "config"}, .log = parts + "/scontrol.log"});
     return {.squall = os::own_program(),
@@ -98,7 +99,8 @@ suite::SlurmOrder order_for(const PartedSuite& suite, const std::string& parts) 
             .flags = suite.flags,
             .tasks = suite::slurm_tasks(budgets.size(),
                                         configuration.code == 0 ? configuration.output : ""),
-            .overrun_s = std::max(suite.file.cell_timeout_s, runs_max * longest_s) + reporting_s,
+            .overrun_s = std::max(suite.file.cell_timeout_s, runs_max * std::ranges::max(runs_s)) +
+                         reporting_s,
             .processes = std::ranges::count(cells, Tier::processes, &suite::Cell::tier) > 0};
 }
 

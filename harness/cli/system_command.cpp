@@ -94,6 +94,7 @@ campaign::Trial run_trial(const Plan& plan,
 /// Returns the fault classes that call the definition's hooks.
 std::vector<std::string> classes_with_hooks(const services::Description& service) {
     std::vector<std::string> names;
+    names.reserve(service.faults.size());
     for (const auto& [name, fault] : service.faults) {
         names.push_back(name);
     }

@@ -67,8 +67,9 @@ class FileCollector {
 
     /// Follows the scripts among the files, and those that they lead to.
     std::vector<fs::path> take() {
-        for (std::size_t i = 0; i < files_.size(); ++i) {
-            const fs::path script = files_[i];  // The list grows meanwhile.
+        std::size_t followed = 0;
+        while (followed < files_.size()) {
+            const fs::path script = files_[followed++];  // The list grows meanwhile.
             follow(script);
         }
         return std::move(files_);

@@ -246,6 +246,7 @@ void read_cluster_hooks(TomlFields& root, Description& target) {
 
 std::vector<const Hook*> Description::hooks() const {
     std::vector<const Hook*> all;
+    all.reserve(setup.size());
     for (const SetupStep& step : setup) {
         all.push_back(&step.request.hook);
     }

@@ -20,7 +20,7 @@ constexpr double part_least_s = 5;
 std::vector<double> part_budgets(std::vector<double> cell_budgets_s,
                                  double budget_s,
                                  unsigned jobs,
-                                 double longest_s) {
+                                 const std::vector<double>& runs_s) {
     constexpr double minute = 60;
     double needed = 0;
     for (const double cell : cell_budgets_s) {
@@ -29,11 +29,20 @@ std::vector<double> part_budgets(std::vector<double> cell_budgets_s,
     if (needed <= jobs * (1.25 * budget_s + minute)) {
         return cell_budgets_s;
     }
-    const double rounds = std::max(1.0, std::floor(budget_s / std::max(2 * minute, 4 * longest_s)));
+    const double rounds =
+        std::max(1.0, std::floor(budget_s / std::max(2 * minute, 4 * std::ranges::max(runs_s))));
     const std::size_t parts =
         std::min(cell_budgets_s.size(), static_cast<std::size_t>(rounds) * jobs);
-    cell_budgets_s.assign(parts, budget_s / rounds);
-    return cell_budgets_s;
+    constexpr double margin = 1.25;
+    std::vector<double> budgets(parts);
+    for (std::size_t cell = 0; cell < runs_s.size(); ++cell) {
+        budgets[cell % parts] += margin * std::max(runs_s[cell], 1.0);
+    }
+    const double share = budget_s / rounds;
+    for (double& budget : budgets) {
+        budget = budget <= 2 * share ? std::max(budget, share) : share;
+    }
+    return budgets;
 }
 
 std::string slurm_script(const SlurmOrder& order) {

@@ -24,11 +24,12 @@ struct SlurmOrder {
 
 /// Returns the budgets of the parts. Each cell is a part, unless the suite's `budget_s` leaves some
 /// cells less than a part costs. Then there are fewer parts, whose cells share their time as in a
-/// local suite. `longest_s`: the longest run of real processes.
+/// local suite. A part gets up to twice its share if each of its cells then has a turn. `runs_s`
+/// has the length of each cell's run, or 0 in the simulator.
 [[nodiscard]] std::vector<double> part_budgets(std::vector<double> cell_budgets_s,
                                                double budget_s,
                                                unsigned jobs,
-                                               double longest_s);
+                                               const std::vector<double>& runs_s);
 
 /// For sbatch. A task that is requeued repeats only its unfinished parts.
 [[nodiscard]] std::string slurm_script(const SlurmOrder& order);

@@ -104,14 +104,18 @@ void UserFaults::heal(FaultId id) {
     for (Target& target : found->second->targets) {
         if (!target.injecting) {
             // Later, because the last one to finish destroys the list.
-            target.timer.expires_after(Duration{});
-            target.timer.async_wait([this, id, &target](const boost::system::error_code& error) {
-                if (!error) {
-                    undo(id, target);
-                }
-            });
+            undo_after(id, target, Duration{});
         }
     }
+}
+
+void UserFaults::undo_after(FaultId id, Target& target, Duration wait) {
+    target.timer.expires_after(wait);
+    target.timer.async_wait([this, id, &target](const boost::system::error_code& error) {
+        if (!error) {
+            undo(id, target);
+        }
+    });
 }
 
 /// An injection that failed may have had an effect, so it is healed too, but its `heal` may fail.
@@ -139,12 +143,7 @@ void UserFaults::undo(FaultId id, Target& target) {
             finish(id, target);
             return;
         }
-        target.timer.expires_after(between_heals);
-        target.timer.async_wait([this, id, &target](const boost::system::error_code& error) {
-            if (!error) {
-                undo(id, target);
-            }
-        });
+        undo_after(id, target, between_heals);
     };
     target.call = hooks_.call(target.node, services::filled(*defined.heal, target.names), heard);
 }

@@ -38,6 +38,7 @@ class UserFaults {
 
     void injected(FaultId id, Target& target, const ServiceHooks::Result& result);
     void undo(FaultId id, Target& target);
+    void undo_after(FaultId id, Target& target, Duration wait);
     void finish(FaultId id, Target& target);
 
     ServiceHooks& hooks_;

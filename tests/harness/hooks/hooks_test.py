@@ -274,8 +274,8 @@ class Users(Service):
         if usable.returncode != 0:
             self.skipTest("an ordinary user has no user namespaces here, or cannot run this build")
         self.directory.chmod(0o777)
-        self.squall(0, "run", "--system", "./s.toml", "--nodes", "3", "--rate", "50", "--faults", "clock", "--seed", "1",
-                    "--network", "netns", "--time-limit", "2", prefix=user, words=["clock changes"])
+        self.squall(0, "run", "--system", "./s.toml", "--nodes", "3", "--rate", "50", "--faults", "clock",
+                    "--seed", "1", "--network", "netns", "--time-limit", "2", prefix=user, words=["clock changes"])
 
 
 class Patches(Service):
@@ -307,7 +307,8 @@ class Patches(Service):
 
     def test_a_program_that_no_revision_changes_is_refused(self):
         definition = self.directory / "s.toml"
-        definition.write_text(definition.read_text().replace(STORE, '"sh", "-c", "exec python3 hooked_store.py $*", ""'))
+        relative = '"sh", "-c", "exec python3 hooked_store.py $*", ""'
+        definition.write_text(definition.read_text().replace(STORE, relative))
         self.commit("first")
         self.squall(64, "compare", "--system", "./s.toml", "--base", "HEAD", "--patch", "HEAD", "--build", "true",
                     *self.SHORT, words=["of your working copy"])

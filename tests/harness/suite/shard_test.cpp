@@ -76,10 +76,12 @@ TEST(Slurm, FindsTheJobAmongNotices) {
 TEST(SlurmParts, AShortBudgetGroupsCellsAndIsKept) {
     const std::vector<double> roomy(1500, 40);
     const std::vector<double> tight(1500, 0.8);
+    const std::vector<double> simulated(1500, 0);
 
-    EXPECT_EQ(part_budgets(roomy, 30'000, 2, 66), roomy);
-    EXPECT_EQ(part_budgets(tight, 600, 2, 9), std::vector<double>(10, 120));
-    EXPECT_EQ(part_budgets(tight, 60, 2, 66), std::vector<double>(2, 60));
+    EXPECT_EQ(part_budgets(roomy, 30'000, 2, simulated), roomy);
+    EXPECT_EQ(part_budgets(tight, 1200, 2, simulated), std::vector<double>(20, 120));
+    EXPECT_EQ(part_budgets(tight, 600, 2, simulated), std::vector<double>(10, 187.5));
+    EXPECT_EQ(part_budgets(tight, 60, 2, simulated), std::vector<double>(2, 60));
 }
 
 }  // namespace

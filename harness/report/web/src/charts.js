@@ -118,7 +118,7 @@ export function chartLegend(run) {
     ? [...functions.slice(0, SHAPES.length - 1), "others"] : functions;
   return h("div", { class: "legend" },
     run.faults.length
-      ? h("p", {}, h("b", {}, "Faults"), classesOf(run.faults).map((name) => h("span", {}, h("i", { class: "swatch fault fault-" + name }), name)))
+      ? h("p", {}, h("b", {}, "Faults"), classesOf(run.faults).map((name) => h("span", {}, h("i", { class: "swatch fault " + faultColour(name) }), name)))
       : null,
     h("p", {}, h("b", {}, "Latency"),
       OUTCOMES.map((name) => h("span", {}, h("i", { class: "swatch " + name }), name === "info" ? "info: timed out, or outcome unknown" : name)),

@@ -4,7 +4,7 @@ import { chartLegend, drawCharts } from "./charts.js";
 import { followAddress } from "./address.js";
 import { coverageTable, neverMet } from "./coverage.js";
 import { folded, h, table } from "./dom.js";
-import { classesOf, faultTitle, measured } from "./faults.js";
+import { classesOf, faultColour, faultTitle, measured } from "./faults.js";
 import { evidenceOf, firstViolation, isShown, momentOf, placeOf, whatWasFound } from "./findings.js";
 import { readRun } from "./model.js";
 import { oneKey } from "./one_key.js";
@@ -51,7 +51,7 @@ function legend(run) {
     h("p", {}, h("b", {}, "Operations"), entry("read", "read ok"), entry("ok", "mutation ok"),
       entry("fail", "fail: certainly not done"), entry("info", "info: outcome unknown")),
     classes.length
-      ? h("p", {}, h("b", {}, "Faults"), classes.map((name) => entry("fault fault-" + name, name)),
+      ? h("p", {}, h("b", {}, "Faults"), classes.map((name) => entry("fault " + faultColour(name), name)),
           h("span", { class: "dim" }, "pale: no effect was measured; grey lines: start of healing, settling and final reads"))
       : null,
     run.nodes.length
