@@ -360,7 +360,7 @@ TEST(WaitingFaults, ACutOfTheClassMemberDoesNotShowThatAServiceChangedMembers) {
     plan.faults.at(0).name = "member";
     plan.faults.at(0).action = nemesis::LinkFault{{{{1, 2}, {.cut = true}}}};
     Plan of_service = plan;
-    of_service.service = "a definition";
+    plan.service.clear();
 
     EXPECT_EQ(effective_classes(audited_run({}, plan)).count("member"), 1U);
     EXPECT_EQ(effective_classes(audited_run({}, of_service)).count("member"), 0U);
