@@ -105,7 +105,9 @@ class Power(Runs):
 
 class HeldSync(Runs):
     def test_a_response_before_the_sync_is_detected(self):
-        self.expect(1, self.drawn("responds-before-sync", "power", "--until-violation"), "had lost power")
+        self.expect(1, self.drawn("responds-before-sync", "power", "--until-violation"))
+        # The lost write may be one of the workload or one of the audit.
+        self.assertRegex(self.output, "had lost power|Acknowledged writes were lost")
 
     def test_the_correct_twin_is_valid(self):
         self.expect(0, self.drawn("correct", "power"))
