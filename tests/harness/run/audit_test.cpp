@@ -359,7 +359,7 @@ TEST(WaitingFaults, ACutOfTheClassMemberDoesNotShowThatAServiceChangedMembers) {
     plan.fault_classes = {"member"};
     plan.faults.at(0).name = "member";
     plan.faults.at(0).action = nemesis::LinkFault{{{{1, 2}, {.cut = true}}}};
-    Plan of_service = plan;
+    const Plan of_service = plan;
     plan.service.clear();
 
     EXPECT_EQ(effective_classes(audited_run({}, plan)).count("member"), 1U);
