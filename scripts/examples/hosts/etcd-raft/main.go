@@ -1,0 +1,49 @@
+// A host that runs etcd's raft library in Squall's simulator (docs/reference/lockstep.md).
+package main
+
+import "../squallhost"
+
+// settings are the choices of one run.
+type settings struct {
+	PreVote          bool   `json:"pre_vote"`
+	CheckQuorum      bool   `json:"check_quorum"`
+	MaxInflight      int    `json:"max_inflight"`
+	MaxSizePerMsg    uint64 `json:"max_size_per_msg"`
+	MaxUncommitted   uint64 `json:"max_uncommitted_size"` // 0 is unlimited.
+	CompactionMargin uint64 `json:"compaction_margin"`    // Entries kept for slow followers.
+	ReadOnly         string `json:"read_only"`            // "lease" trusts clocks, so it is not listed.
+	Verbose          bool   `json:"verbose"`              // The library logs to stderr.
+}
+
+func main() {
+	squallhost.Serve(squallhost.Hello{
+		Workloads: []string{"lin-kv", "register", "append", "set", "counter"},
+		// The invariants of `configuration` assume that a change takes effect when it is appended,
+		// but here it does when it is applied.
+		Traces: []string{"init", "hard_state", "role", "append", "durable", "commit", "apply", "snapshot"},
+		Faults: []string{"partition", "packet", "ramp", "pause", "clock", "kill",
+			"power", "disk", "member", "transfer", "duplicate", "heal-quorum"},
+		Settings: map[string][]any{
+			"pre_vote":             {true, false},
+			"check_quorum":         {true, false},
+			"max_inflight":         {256, 1, 2, 8},
+			"max_size_per_msg":     {1 << 20, 0, 256, 4096},
+			"max_uncommitted_size": {0, 1000, 1 << 20},
+			"compaction_margin":    {20, 0, 3, 100},
+			"read_only":            {"safe"},
+			"verbose":              {false},
+		},
+	}, newNode)
+}
+
+// must makes an unexpected error a crash of the node.
+func must(err error) {
+	if err != nil {
+		panic(err)
+	}
+}
+
+func checked[T any](value T, err error) T {
+	must(err)
+	return value
+}
