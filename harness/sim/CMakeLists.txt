@@ -9,7 +9,6 @@ squall_library(squall_harness_sim SOURCES
   trace_records.cpp
   virtual_cluster.cpp
   virtual_cluster_clients.cpp
-  virtual_cluster_faults.cpp
   virtual_cluster_members.cpp
   virtual_cluster_nodes.cpp
   virtual_cluster_processes.cpp
@@ -17,5 +16,8 @@ squall_library(squall_harness_sim SOURCES
   virtual_network.cpp
   virtual_node.cpp
   virtual_peers.cpp
+  virtual_world.cpp
+  virtual_world_faults.cpp
+  virtual_world_processes.cpp
   DEPS squall_harness squall_raft_server squall_raft_storage squall_checker squall_nemesis
   THIRD_PARTY fmt::fmt)

@@ -26,13 +26,16 @@ class MessageLog {
                 history::NodeId node,
                 const NodeReply& reply);
 
+    /// Logs a message that is not one of our Raft. Only if `keeps()`.
+    Id add(history::Time now, NodeMessage&& message);
+
+    [[nodiscard]] bool keeps() const { return keep_; }
+
     void ended(history::Time now, Id id, Fate fate);
 
     [[nodiscard]] std::vector<NodeMessage> take();
 
   private:
-    Id add(history::Time now, NodeMessage&& message);
-
     bool keep_;
     std::deque<NodeMessage> messages_;
     Id first_ = 1;  ///< The number of messages_.front().

@@ -4,6 +4,10 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
+#include <map>
+#include <memory>
+#include <string>
 #include <vector>
 
 #include "checker/trace/trace.hpp"
@@ -30,8 +34,20 @@ struct Simulation {
     std::uint64_t core_steps = 0;              ///< Batches of input that the Raft cores handled.
     std::uint64_t messages_sent = 0;           ///< That nodes sent one another.
     std::uint64_t payload_bytes = 0;           ///< Of the commands and snapshot chunks in them.
+    /// Further files of the run's directory, by their relative paths.
+    std::map<std::string, std::string> files;
 };
 
 [[nodiscard]] Simulation simulate(const Plan& plan, const SimulationOptions& options = {});
+
+class MessageLog;
+class TraceFeed;
+class VirtualWorld;
+using MakeWorld = std::function<std::unique_ptr<VirtualWorld>(TraceFeed&, MessageLog&)>;
+
+/// The same with the nodes of another Raft.
+[[nodiscard]] Simulation simulate(const Plan& plan,
+                                  const SimulationOptions& options,
+                                  const MakeWorld& make_world);
 
 }  // namespace squall::harness::sim

@@ -100,23 +100,24 @@ void TraceFeed::add(NodeId node,
                     std::uint64_t incarnation,
                     Time now,
                     std::vector<raft::TraceEvent>&& events) {
-    if (events.empty()) {
-        return;
+    for (raft::TraceEvent& event : events) {
+        add(node, incarnation, now, to_trace_body(std::move(event)));
     }
+}
+
+void TraceFeed::add(NodeId node, std::uint64_t incarnation, Time now, checker::TraceBody&& body) {
     Position& position = positions_[node];
     if (position.incarnation != incarnation) {
         position = {.incarnation = incarnation, .next_sequence = 0};
     }
-    for (raft::TraceEvent& event : events) {
-        checker::TraceRecord record{.node = node,
-                                    .incarnation = incarnation,
-                                    .sequence = position.next_sequence++,
-                                    .raw_time_ns = now.count(),
-                                    .body = to_trace_body(std::move(event))};
-        checker_.add(record);
-        if (keep_) {
-            records_.push_back(std::move(record));
-        }
+    checker::TraceRecord record{.node = node,
+                                .incarnation = incarnation,
+                                .sequence = position.next_sequence++,
+                                .raw_time_ns = now.count(),
+                                .body = std::move(body)};
+    checker_.add(record);
+    if (keep_) {
+        records_.push_back(std::move(record));
     }
 }
 

@@ -23,6 +23,9 @@ class TraceFeed {
              Time now,
              std::vector<raft::TraceEvent>&& events);
 
+    /// The same for one event that needs no translation.
+    void add(NodeId node, std::uint64_t incarnation, Time now, checker::TraceBody&& body);
+
     [[nodiscard]] std::vector<checker::Check> results() const { return checker_.results(); }
 
     [[nodiscard]] std::vector<checker::TraceRecord> take_records() { return std::move(records_); }

@@ -3,60 +3,45 @@
 #include <algorithm>
 #include <utility>
 
-#include "harness/run/server_ids.hpp"
-#include "harness/sim/between.hpp"
+#include <fmt/format.h>
 
 namespace squall::harness::sim {
-
-using std::chrono::milliseconds;
-
-namespace {
-
-constexpr Duration poll_interval = milliseconds(200);
-constexpr Duration first_start_max = milliseconds(20);
-
-}  // namespace
 
 VirtualCluster::VirtualCluster(const Plan& plan,
                                TraceFeed& traces,
                                MessageLog& messages,
                                bool assertions_off)
-    : traces_(traces),
-      messages_(messages),
+    : VirtualWorld(plan,
+                   traces,
+                   messages,
+                   [](NodeId node, std::uint32_t address) {
+                       return "n" + std::to_string(node) + "/" + std::to_string(address);
+                   }),
       members_change_(changes_members(plan)),
       founders_(founders_of(plan)),
-      client_stream_(plan.seed, "client-links"),
-      start_stream_(plan.seed, "starts"),
-      power_stream_(plan.seed, "power"),
-      members_stream_(plan.seed, "members"),
-      network_(plan.seed, plan.nodes),
-      members_book_(plan, nemesis::ReplacementId::fresh, [](NodeId node, std::uint32_t address) {
-          return "n" + std::to_string(node) + "/" + std::to_string(address);
-      }) {
+      members_stream_(plan.seed, "members") {
     for (NodeId id = 1; id <= plan.nodes; ++id) {
         members_.emplace_back(plan, id, assertions_off);
         if (members_book_.identity(id).joins) {
             members_.back().node.join_as(id);
         }
-        order_start(members_.back(), between(start_stream_.bits(id, 0), {}, first_start_max));
+        add(members_.back(), members_.back().node);
     }
-    events_.push(poll_interval, NodesPolled{});
-    if (needs_members(plan)) {
-        events_.push(poll_interval, MembersWatched{});
-    }
+    start_polling(plan);
 }
 
-void VirtualCluster::handle_next() {
-    now_ = events_.next_time();
-    events_.handle_next([this](Happening&& happening) {
-        std::visit([this](auto&& event) { on(std::forward<decltype(event)>(event)); },
-                   std::move(happening));
-    });
-}
-
-void VirtualCluster::take_inputs(std::vector<Input>& inputs) {
-    inputs.clear();
-    inputs.swap(inputs_);
+void VirtualCluster::conclude(RunRecord& record, std::span<const NodeId> without) {
+    // One alone has nobody to promise anything to.
+    if (record.plan.nodes > 1) {
+        record.trace_checks.push_back(audit_.check());
+    }
+    if (record.void_reason.empty()) {
+        record.trace_checks.push_back(converge(record.plan, without));
+        if (record.trace_checks.back().verdict == checker::Verdict::valid) {
+            record.trace_checks.push_back(await_answers(record.plan, without));
+        }
+    }
+    record.trace_checks.push_back(answers());
 }
 
 raft::Index VirtualCluster::highest_commit(std::span<const NodeId> without) const {
@@ -67,13 +52,6 @@ raft::Index VirtualCluster::highest_commit(std::span<const NodeId> without) cons
         }
     }
     return highest;
-}
-
-bool VirtualCluster::majority_runs(std::span<const NodeId> without) const {
-    const auto runs = [without](const Member& each) {
-        return each.node.running() && std::ranges::count(without, each.node.id()) == 0;
-    };
-    return 2 * static_cast<std::size_t>(std::ranges::count_if(members_, runs)) > members_.size();
 }
 
 std::optional<NodeId> VirtualCluster::behind(raft::Index index,
@@ -97,38 +75,35 @@ std::optional<NodeId> VirtualCluster::owing_answers(std::span<const NodeId> with
     return std::nullopt;
 }
 
-void VirtualCluster::on(NodesPolled&&) {
-    for (Member& each : members_) {
-        tell(each);
+/// Nobody asks any more, and everything that is not given up is whole. So every request that a
+/// node still has is as old as this takes, which is many elections.
+checker::Check VirtualCluster::await_answers(const Plan& plan, std::span<const NodeId> without) {
+    constexpr int elections_waited = 10;
+    checker::Check check;
+    check.name = "unanswered";
+    check.detector = "answers";
+    if (!majority_runs(without)) {
+        check.idle = true;
+        check.details = {"not judged: no majority was up in the end"};
+        return check;
     }
-    events_.push(now_ + poll_interval, NodesPolled{});
-}
-
-void VirtualCluster::tell_changes(Member& member) {
-    Told told;
-    if (member.node.running()) {
-        const raft::Standing status = member.node.standing();
-        told = {.up = true, .role = status.role, .leader = node_of(status.leader)};
-        if (status.role == raft::Role::leader) {
-            latest_led_ = std::max(latest_led_, status.term);
-        }
+    const Duration patience =
+        std::max(plan.recovery_bound, elections_waited * plan.timing.election_max);
+    const Time end = now_ + patience;
+    while (owing_answers(without) && next_event() <= end) {
+        handle_next();
+        inputs_.clear();
     }
-    if (told != member.told) {
-        tell(member);
+    if (const std::optional<NodeId> silent = owing_answers(without)) {
+        check.verdict = checker::Verdict::invalid;
+        check.node = *silent;
+        check.reason = fmt::format(
+            "n{} had a client's request and did not answer it within {:.3f} s after the final "
+            "reads, though everything was whole and others were answered",
+            *silent,
+            history::to_seconds(patience));
     }
-}
-
-void VirtualCluster::tell(Member& member) {
-    Observed observed{.node = member.node.id(), .up = member.node.running(), .role = "unknown"};
-    member.told = {};
-    if (observed.up) {
-        const raft::Standing status = member.node.standing();
-        observed.role = raft::to_string(status.role);
-        observed.term = status.term;
-        observed.leader = node_of(status.leader);
-        member.told = {.up = true, .role = status.role, .leader = observed.leader};
-    }
-    inputs_.emplace_back(std::move(observed));
+    return check;
 }
 
 }  // namespace squall::harness::sim

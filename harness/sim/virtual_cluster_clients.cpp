@@ -3,19 +3,14 @@
 
 #include <fmt/format.h>
 
-#include "harness/sim/between.hpp"
 #include "harness/sim/client_requests.hpp"
 #include "harness/sim/virtual_cluster.hpp"
 
 namespace squall::harness::sim {
 
 using raft::server::RequestToken;
-using std::chrono::microseconds;
 
 namespace {
-
-constexpr Duration client_latency_min = microseconds(100);
-constexpr Duration client_latency_max = microseconds(1000);
 
 /// A token names an operation and one of its attempts.
 constexpr unsigned attempt_bits = 16;
@@ -72,11 +67,6 @@ void VirtualCluster::answer(RequestToken token, AttemptResult&& result, NodeId f
 
 std::string VirtualCluster::describe(RequestToken token) {
     return fmt::format("operation {} of the run", op_of(token));
-}
-
-Duration VirtualCluster::client_latency(RequestToken token, bool reply) const {
-    return between(
-        client_stream_.bits(token, reply ? 1 : 0), client_latency_min, client_latency_max);
 }
 
 void VirtualCluster::on(RequestArrives&& event) {

@@ -12,8 +12,6 @@ namespace squall::harness::sim {
 
 namespace {
 
-constexpr Duration watch_interval = std::chrono::milliseconds(50);
-
 bool has_all_disks(const VirtualNode& node) {
     const raft::Membership& members = node.members();
     return !members.voters.empty() && node.status().members_committed &&

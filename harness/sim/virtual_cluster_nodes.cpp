@@ -3,7 +3,6 @@
 #include <utility>
 
 #include "harness/run/server_ids.hpp"
-#include "harness/sim/between.hpp"
 #include "harness/sim/client_requests.hpp"
 #include "harness/sim/virtual_cluster.hpp"
 
@@ -38,9 +37,8 @@ void VirtualCluster::run_node(Member& member) {
         }
         carry_out(member, *output);
     }
-    if (node.has_input() && !member.free_awaited && node.busy_until() != Time::max()) {
-        member.free_awaited = true;
-        events_.push(node.busy_until(), NodeFree{node.id(), node.incarnation()});
+    if (node.has_input()) {
+        await_free(member, node.busy_until());
     }
 }
 
@@ -113,29 +111,7 @@ void VirtualCluster::begin_write(Member& member) {
     if (!survives(member, [&] { end = member.node.begin_write(now_); })) {
         return;
     }
-    await_disk(member, end);
-    if (end && member.power_cut_due) {
-        const std::uint64_t bits = power_stream_.bits(member.node.id(), ++member.power_cuts);
-        const Duration longest = std::min<Duration>(*end - now_, power_cut_max);
-        events_.push(now_ + between(bits, {}, longest + Duration(1)),
-                     PowerFails{member.node.id(), member.node.incarnation()});
-    }
-}
-
-void VirtualCluster::await_disk(Member& member, std::optional<Time> end) {
-    if (end && *end != Time::max()) {
-        events_.push(*end, WriteEnds{member.node.id(), member.node.incarnation()});
-    }
-}
-
-void VirtualCluster::set_timer(Member& member) {
-    // A timer that fires too early only sets itself again, so a deadline that moves away, as it
-    // does with every heartbeat, needs no event of its own.
-    const Time deadline = member.node.next_deadline(now_);
-    if (deadline < member.timer_at) {
-        member.timer_at = deadline;
-        events_.push(deadline, TimerFires{member.node.id(), ++member.timer});
-    }
+    write_began(member, end);
 }
 
 void VirtualCluster::on(MessageArrives&& event) {
@@ -156,29 +132,11 @@ void VirtualCluster::on(MessageArrives&& event) {
     run_node(receiver);
 }
 
-void VirtualCluster::on(TimerFires&& event) {
-    Member& owner = member(event.node);
-    if (event.timer != owner.timer) {
-        return;
+void VirtualCluster::step_node(NodeId id, bool timer) {
+    if (timer) {
+        static_cast<void>(member(id).node.offer<raft::server::TickInput>());
     }
-    owner.timer_at = Time::max();
-    if (!owner.node.running()) {
-        return;
-    }
-    if (owner.node.next_deadline(now_) > now_) {
-        set_timer(owner);
-        return;
-    }
-    static_cast<void>(owner.node.offer<raft::server::TickInput>());
-    run_node(owner);
-}
-
-void VirtualCluster::on(NodeFree&& event) {
-    Member& owner = member(event.node);
-    if (event.incarnation == owner.node.incarnation()) {
-        owner.free_awaited = false;
-        run_node(owner);
-    }
+    run_node(member(id));
 }
 
 void VirtualCluster::on(SnapshotEncoded&& event) {

@@ -46,9 +46,8 @@ raft::zoo::Bugs bugs_of(const Plan& plan) {
 }  // namespace
 
 VirtualNode::VirtualNode(const Plan& plan, NodeId id, bool assertions_off)
-    : id_(id),
+    : VirtualMachine(plan.seed, id),
       stream_(plan.seed, "node"),
-      disk_(plan.seed, id),
       snapshot_stream_(plan.seed, "snapshots"),
       snapshot_time_(plan.snapshot_time) {
     raft::zoo::Bugs bugs = bugs_of(plan);
@@ -104,18 +103,9 @@ std::optional<VirtualNode::Refusal> VirtualNode::start(Time now) {
         crash(disk_.idle_at(), VirtualDisk::Crash::process);
         return Refusal{error.what(), false};
     }
+    up_ = true;
     busy_until_ = disk_.idle_at();
     return std::nullopt;
-}
-
-void VirtualNode::kill(Time now) {
-    if (up()) {
-        crash(now, VirtualDisk::Crash::process);
-    }
-}
-
-void VirtualNode::lose_power(Time now) {
-    crash(now, VirtualDisk::Crash::power);
 }
 
 /// Never the same twice in a cluster.
@@ -136,7 +126,7 @@ void VirtualNode::join_as(raft::NodeId server) {
     server_config_.core.replaced = true;
 }
 
-void VirtualNode::crash(Time now, VirtualDisk::Crash kind) {
+void VirtualNode::forget() {
     writing_.clear();
     queued_writes_.clear();
     inbox_.clear();
@@ -144,15 +134,12 @@ void VirtualNode::crash(Time now, VirtualDisk::Crash kind) {
     server_.reset();
     storage_.reset();
     write_error_.clear();
-    doom_.clear();
     snapshot_state_ = SnapshotState::waiting;
     snapshot_due_.reset();
-    paused_ = false;
-    disk_.crash(now, kind);
 }
 
 void VirtualNode::resume() {
-    paused_ = false;
+    VirtualMachine::resume();
     // Timers and sockets are ready at once: how much has been read from them when the process first
     // looks at its clock is chance.
     const std::uint64_t bits = stream_.bits(id_ * draws + Draw::resume, steps_);
@@ -189,16 +176,6 @@ raft::server::Output& VirtualNode::step(Time now) {
     const std::uint64_t bits = stream_.bits(id_ * draws + Draw::service, ++steps_);
     busy_until_ = now + between(bits, service_min, service_max);
     return output_;
-}
-
-Time VirtualNode::read_clock(Time now) {
-    const Time own = clock_.own(now);
-    clock_reading_.offset = own - now;
-    if (clock_.bent() && changes_met_ != clock_.changes()) {
-        changes_met_ = clock_.changes();
-        ++clock_reading_.changes;
-    }
-    return own;
 }
 
 std::optional<Time> VirtualNode::begin_write(Time now) {
@@ -239,15 +216,11 @@ void VirtualNode::end_write() {
 }
 
 std::optional<Time> VirtualNode::set_disk_rule(Time now, const nemesis::DiskRule& rule) {
-    const Time before = disk_.idle_at();
-    disk_.set_rule(now, rule);
-    if (!up() || disk_.idle_at() == before) {
-        return std::nullopt;
+    const std::optional<Time> end = VirtualMachine::set_disk_rule(now, rule);
+    if (end && busy_until_ == Time::max()) {
+        busy_until_ = *end;  // It was stuck in its recovery.
     }
-    if (busy_until_ == Time::max()) {
-        busy_until_ = disk_.idle_at();  // It was stuck in its recovery.
-    }
-    return disk_.idle_at();
+    return end;
 }
 
 }  // namespace squall::harness::sim

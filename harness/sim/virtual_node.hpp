@@ -19,15 +19,14 @@
 
 #include "harness/plan/plan.hpp"
 #include "harness/sim/promise_audit.hpp"
-#include "harness/sim/virtual_clock.hpp"
-#include "harness/sim/virtual_disk.hpp"
+#include "harness/sim/virtual_machine.hpp"
 #include "history/random.hpp"
 #include "raft/server/server.hpp"
 #include "raft/storage/storage.hpp"
 
 namespace squall::harness::sim {
 
-class VirtualNode {
+class VirtualNode final : public VirtualMachine {
   public:
     /// Throws UsageError when this build does not know the plan's bug.
     VirtualNode(const Plan& plan, NodeId id, bool assertions_off = false);
@@ -42,12 +41,6 @@ class VirtualNode {
     /// Only when not up. Why the node refuses to start; nothing when it runs.
     [[nodiscard]] std::optional<Refusal> start(Time now);
 
-    /// Harmless when not up.
-    void kill(Time now);
-
-    /// The machine is off: whether up or not, what was not synced is at risk.
-    void lose_power(Time now);
-
     /// Its disk is empty from now on. Only when not up.
     void replace_disk(Time now);
 
@@ -56,29 +49,18 @@ class VirtualNode {
 
     [[nodiscard]] const raft::zoo::Bugs& bugs() const { return server_config_.core.bugs; }
 
-    void pause() { paused_ = true; }
-
     /// Goes on with what has piled up, not necessarily all of it at once. Only when paused.
-    void resume();
-
-    [[nodiscard]] NodeId id() const { return id_; }
+    void resume() override;
 
     /// What the Raft calls it: another one since its disk was replaced.
     [[nodiscard]] raft::NodeId server() const { return server_config_.core.id; }
 
-    [[nodiscard]] bool up() const { return server_.has_value(); }
-
-    [[nodiscard]] bool paused() const { return paused_; }
-
-    [[nodiscard]] bool running() const { return up() && !paused_; }
-
-    /// Counts the starts, from 1.
-    [[nodiscard]] std::uint64_t incarnation() const { return incarnation_; }
-
     /// Only when up.
     [[nodiscard]] raft::Status status() const { return server_->status(); }
 
-    [[nodiscard]] raft::Standing standing() const { return server_->standing(); }
+    [[nodiscard]] std::optional<raft::Standing> claimed_standing() const override {
+        return server_->standing();
+    }
 
     /// Only when up, as the next one.
     [[nodiscard]] const raft::Membership& members() const { return server_->members(); }
@@ -116,19 +98,6 @@ class VirtualNode {
     /// What the last start found.
     [[nodiscard]] const FoundOnDisk& found() const { return found_; }
 
-    /// In true time, as everything here is but what the server sees. Not before `now`, the end of
-    /// time while the clock stands still. Only when up.
-    [[nodiscard]] Time next_deadline(Time now) const {
-        return clock_.when(server_->next_deadline(), now);
-    }
-
-    // ---- the clock
-
-    /// A new rule for the node's clock, which runs on through deaths.
-    void set_clock(Time now, const nemesis::ClockRule& rule) { clock_.set(now, rule); }
-
-    [[nodiscard]] const ClockReading& clock_reading() const { return clock_reading_; }
-
     // ---- the disk
 
     /// Whether `begin_write` has something to do.
@@ -153,32 +122,21 @@ class VirtualNode {
     /// learns it when it goes on.
     void end_write();
 
-    /// What the disk said to it and it must not survive; empty: nothing.
-    [[nodiscard]] const std::string& doom() const { return doom_; }
-
-    /// When a write under way ends now, if the rule makes that sooner: as `begin_write`.
-    [[nodiscard]] std::optional<Time> set_disk_rule(Time now, const nemesis::DiskRule& rule);
-
-    [[nodiscard]] const VirtualDisk& disk() const { return disk_; }
-
-    void flip_a_bit() { disk_.flip_a_bit(); }
+    [[nodiscard]] std::optional<Time> set_disk_rule(Time now,
+                                                    const nemesis::DiskRule& rule) override;
 
   private:
     static constexpr std::size_t no_limit = std::numeric_limits<std::size_t>::max();
     /// What the buffers between a paused node and the others hold.
     static constexpr std::size_t inbox_max = 20'000;
 
-    NodeId id_;
     raft::server::ServerConfig server_config_;
     raft::storage::StorageConfig storage_config_;
     history::Stream stream_;
 
-    VirtualDisk disk_;
     std::uint64_t disks_ = 0;  ///< That it has had.
     std::unique_ptr<raft::storage::Storage> storage_;
     std::optional<raft::server::Server> server_;
-    std::uint64_t incarnation_ = 0;
-    bool paused_ = false;
 
     std::vector<raft::server::Input> inbox_;
     std::vector<raft::server::Input> batch_;  ///< What the last step took out of it.
@@ -187,20 +145,16 @@ class VirtualNode {
     Time busy_until_{};
     std::uint64_t steps_ = 0;
 
-    void crash(Time now, VirtualDisk::Crash kind);
-    [[nodiscard]] Time read_clock(Time now);
-    [[nodiscard]] raft::DiskId next_disk();
+    [[nodiscard]] Time own_deadline() const override { return server_->next_deadline(); }
 
-    VirtualClock clock_;
-    ClockReading clock_reading_;
-    std::uint64_t changes_met_ = 0;  ///< Of the clock, when it was last read.
+    void forget() override;
+    [[nodiscard]] raft::DiskId next_disk();
 
     FoundOnDisk found_;
     std::vector<raft::Persist> queued_writes_;
     std::size_t asked_ = 0;
     std::vector<raft::Persist> writing_;
     std::string write_error_;  ///< That the write under way will end with.
-    std::string doom_;
 
     enum class SnapshotState : std::uint8_t { waiting, encoded, storing };
 

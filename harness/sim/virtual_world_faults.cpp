@@ -1,11 +1,11 @@
-// The simulated cluster: faults begin and end.
+// Injects and heals the faults of a simulated cluster.
 #include <utility>
 
-#include "harness/sim/virtual_cluster.hpp"
+#include "harness/sim/virtual_world.hpp"
 
 namespace squall::harness::sim {
 
-void VirtualCluster::inject(FaultId id, const nemesis::Fault& fault) {
+void VirtualWorld::inject(FaultId id, const nemesis::Fault& fault) {
     faults_.begin(id, fault);
     if (std::holds_alternative<nemesis::MemberFault>(fault.action)) {
         members_book_.begin(id, fault);
@@ -25,28 +25,28 @@ void VirtualCluster::inject(FaultId id, const nemesis::Fault& fault) {
     }
 }
 
-std::vector<NodeId> VirtualCluster::take_hold(const nemesis::Action& action) {
+std::vector<NodeId> VirtualWorld::take_hold(const nemesis::Action& action) {
     std::vector<NodeId> hit;
     if (const auto* killed = std::get_if<nemesis::KillFault>(&action)) {
         for (const NodeId id : killed->nodes) {
-            if (member(id).node.up()) {
+            if (seat(id).machine->up()) {
                 hit.push_back(id);
             }
-            kill(member(id));
+            kill(seat(id));
         }
     } else if (const auto* off = std::get_if<nemesis::PowerFault>(&action)) {
         for (const NodeId id : off->nodes) {
-            if (member(id).node.up()) {
+            if (seat(id).machine->up()) {
                 hit.push_back(id);
             }
-            cut_power_soon(member(id), off->bit_flips);
+            cut_power_soon(seat(id), off->bit_flips);
         }
     } else if (const auto* paused = std::get_if<nemesis::PauseFault>(&action)) {
         for (const NodeId id : paused->nodes) {
-            Member& target = member(id);
-            if (target.node.running()) {
+            Seat& target = seat(id);
+            if (target.machine->running()) {
                 hit.push_back(id);
-                target.node.pause();
+                target.machine->pause();
                 tell_changes(target);
             }
         }
@@ -54,7 +54,7 @@ std::vector<NodeId> VirtualCluster::take_hold(const nemesis::Action& action) {
     return hit;
 }
 
-void VirtualCluster::heal(FaultId id) {
+void VirtualWorld::heal(FaultId id) {
     const auto found = faults_.active().find(id);
     if (found == faults_.active().end()) {
         return;
@@ -71,7 +71,7 @@ void VirtualCluster::heal(FaultId id) {
     inputs_.emplace_back(FaultEnded{id, std::move(effect)});
 }
 
-void VirtualCluster::let_go(const nemesis::Action& action) {
+void VirtualWorld::let_go(const nemesis::Action& action) {
     if (const auto* links = std::get_if<nemesis::LinkFault>(&action)) {
         refresh_links(*links);
     } else if (const auto* clocks = std::get_if<nemesis::ClockFault>(&action)) {
@@ -80,60 +80,60 @@ void VirtualCluster::let_go(const nemesis::Action& action) {
         refresh_disks(*disks);
     } else if (const auto* off = std::get_if<nemesis::PowerFault>(&action)) {
         for (const NodeId id : off->nodes) {
-            if (member(id).power_cut_due) {
-                cut_power(member(id), *member(id).power_cut_due);
+            if (seat(id).power_cut_due) {
+                cut_power(seat(id), *seat(id).power_cut_due);
             }
-            restart(member(id));
+            restart(seat(id));
         }
     } else if (const auto* killed = std::get_if<nemesis::KillFault>(&action)) {
         for (const NodeId id : killed->nodes) {
-            restart(member(id));
+            restart(seat(id));
         }
     } else if (const auto* paused = std::get_if<nemesis::PauseFault>(&action)) {
         for (const NodeId id : paused->nodes) {
-            if (!faults_.paused(id) && member(id).node.paused()) {
-                resume(member(id));
+            if (!faults_.paused(id) && seat(id).machine->paused()) {
+                resume(seat(id));
             }
         }
     }
 }
 
-void VirtualCluster::refresh_links(const nemesis::LinkFault& fault) {
+void VirtualWorld::refresh_links(const nemesis::LinkFault& fault) {
     for (const auto& [link, unused] : fault.rules) {
-        network_.set_rule(link, faults_.rule(link), member(link.to).node.running());
+        network_.set_rule(link, faults_.rule(link), seat(link.to).machine->running());
     }
 }
 
-void VirtualCluster::refresh_clocks(const nemesis::ClockFault& fault) {
+void VirtualWorld::refresh_clocks(const nemesis::ClockFault& fault) {
     for (const auto& [id, unused] : fault.rules) {
-        Member& owner = member(id);
-        owner.node.set_clock(now_, faults_.clock(id));
-        if (owner.node.running()) {
+        Seat& owner = seat(id);
+        owner.machine->set_clock(now_, faults_.clock(id));
+        if (owner.machine->running()) {
             set_timer(owner);
         }
     }
 }
 
-void VirtualCluster::refresh_disks(const nemesis::DiskFault& fault) {
+void VirtualWorld::refresh_disks(const nemesis::DiskFault& fault) {
     for (const auto& [id, unused] : fault.rules) {
-        Member& owner = member(id);
-        await_disk(owner, owner.node.set_disk_rule(now_, faults_.disk(id)));
+        Seat& owner = seat(id);
+        await_disk(owner, owner.machine->set_disk_rule(now_, faults_.disk(id)));
     }
 }
 
-FaultLedger::Readings VirtualCluster::read(const nemesis::Action& action) const {
+FaultLedger::Readings VirtualWorld::read(const nemesis::Action& action) const {
     FaultLedger::Readings readings;
     if (const auto* clocks = std::get_if<nemesis::ClockFault>(&action)) {
         for (const auto& [id, unused] : clocks->rules) {
-            readings.clocks.emplace(id, members_[id - 1].node.clock_reading());
+            readings.clocks.emplace(id, seat(id).machine->clock_reading());
         }
     } else if (const auto* disks = std::get_if<nemesis::DiskFault>(&action)) {
         for (const auto& [id, unused] : disks->rules) {
-            readings.disks.emplace(id, members_[id - 1].node.disk().counters());
+            readings.disks.emplace(id, seat(id).machine->disk().counters());
         }
     } else if (const auto* power = std::get_if<nemesis::PowerFault>(&action)) {
         for (const NodeId id : power->nodes) {
-            readings.disks.emplace(id, members_[id - 1].node.disk().counters());
+            readings.disks.emplace(id, seat(id).machine->disk().counters());
         }
     }
     return readings;

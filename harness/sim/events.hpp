@@ -1,0 +1,102 @@
+// The events of a simulated cluster. One queue holds them all, so that events of one instant keep
+// their order. Messages of Squall's own Raft stay typed, and those of other Rafts are lines.
+#pragma once
+
+#include <cstdint>
+#include <string>
+#include <variant>
+
+#include "harness/run/attempts.hpp"
+#include "harness/sim/message_log.hpp"
+#include "raft/server/server.hpp"
+
+namespace squall::harness::sim {
+
+struct MessageArrives {
+    raft::Envelope envelope;
+    std::uint64_t era = 0;
+    MessageLog::Id logged = 0;
+};
+
+struct RequestArrives {
+    NodeId node = 0;
+    std::uint64_t incarnation = 0;  ///< Of the node when it was sent; 0: it was down.
+    raft::server::RequestToken token = 0;
+    raft::server::Request request;
+    MessageLog::Id logged = 0;
+};
+
+/// Nothing was sent, since nobody listened.
+struct Refused {};
+
+/// The node died before it answered.
+struct Lost {};
+
+using AttemptResult = std::variant<NodeReply, Refused, Lost>;
+
+struct ResultArrives {
+    raft::server::RequestToken token = 0;
+    AttemptResult result;
+    MessageLog::Id logged = 0;
+};
+
+/// A message of the lock-step protocol. Node 0 stands for a client.
+struct LineArrives {
+    nemesis::Link link;
+    std::uint64_t era = 0;        ///< Of the link between two nodes.
+    std::uint64_t addressee = 0;  ///< The server id, or the incarnation that a client saw.
+    OpId op = 0;                  ///< Of a request.
+    std::string line;
+    MessageLog::Id logged = 0;
+};
+
+struct TimerFires {
+    NodeId node = 0;
+    std::uint64_t timer = 0;
+};
+
+/// The node has finished its last batch.
+struct NodeFree {
+    NodeId node = 0;
+    std::uint64_t incarnation = 0;
+};
+
+struct WriteEnds {
+    NodeId node = 0;
+    std::uint64_t incarnation = 0;
+};
+
+struct SnapshotEncoded {
+    NodeId node = 0;
+    std::uint64_t incarnation = 0;
+};
+
+struct NodeStarts {
+    NodeId node = 0;
+    std::uint64_t order = 0;
+};
+
+struct PowerFails {
+    NodeId node = 0;
+    std::uint64_t incarnation = 0;
+};
+
+struct NodesPolled {};
+
+/// The operator checks whether the cluster has the members that it should have.
+struct MembersWatched {};
+
+using Happening = std::variant<MessageArrives,
+                               RequestArrives,
+                               ResultArrives,
+                               LineArrives,
+                               TimerFires,
+                               NodeFree,
+                               WriteEnds,
+                               SnapshotEncoded,
+                               NodeStarts,
+                               PowerFails,
+                               NodesPolled,
+                               MembersWatched>;
+
+}  // namespace squall::harness::sim

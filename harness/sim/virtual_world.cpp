@@ -1,0 +1,158 @@
+#include "harness/sim/virtual_world.hpp"
+
+#include <algorithm>
+#include <utility>
+
+#include <fmt/format.h>
+
+#include "harness/run/server_ids.hpp"
+#include "harness/sim/between.hpp"
+
+namespace squall::harness::sim {
+
+using std::chrono::microseconds;
+using std::chrono::milliseconds;
+
+namespace {
+
+constexpr Duration poll_interval = milliseconds(200);
+constexpr Duration first_start_max = milliseconds(20);
+constexpr Duration client_latency_min = microseconds(100);
+constexpr Duration client_latency_max = microseconds(1000);
+
+}  // namespace
+
+VirtualWorld::VirtualWorld(const Plan& plan,
+                           TraceFeed& traces,
+                           MessageLog& messages,
+                           MembersBook::AddressOf address_of)
+    : traces_(traces),
+      messages_(messages),
+      network_(plan.seed, plan.nodes),
+      members_book_(plan, nemesis::ReplacementId::fresh, std::move(address_of)),
+      client_stream_(plan.seed, "client-links"),
+      start_stream_(plan.seed, "starts"),
+      power_stream_(plan.seed, "power") {}
+
+void VirtualWorld::add(Seat& added, VirtualMachine& machine) {
+    added.machine = &machine;
+    seats_.push_back(&added);
+    order_start(added, between(start_stream_.bits(machine.id(), 0), {}, first_start_max));
+}
+
+void VirtualWorld::start_polling(const Plan& plan) {
+    events_.push(poll_interval, NodesPolled{});
+    if (needs_members(plan)) {
+        events_.push(poll_interval, MembersWatched{});
+    }
+}
+
+void VirtualWorld::handle_next() {
+    now_ = events_.next_time();
+    events_.handle_next([this](Happening&& happening) {
+        std::visit([this](auto&& event) { on(std::forward<decltype(event)>(event)); },
+                   std::move(happening));
+    });
+}
+
+void VirtualWorld::take_inputs(std::vector<harness::Input>& inputs) {
+    inputs.clear();
+    inputs.swap(inputs_);
+}
+
+Duration VirtualWorld::client_latency(std::uint64_t request, bool reply) const {
+    return between(
+        client_stream_.bits(request, reply ? 1 : 0), client_latency_min, client_latency_max);
+}
+
+void VirtualWorld::on(NodesPolled&& /*event*/) {
+    for (Seat* each : seats_) {
+        tell(*each);
+    }
+    events_.push(now_ + poll_interval, NodesPolled{});
+}
+
+void VirtualWorld::tell_changes(Seat& owner) {
+    Told told{.up = owner.machine->running()};
+    if (const auto status = told.up ? owner.machine->claimed_standing() : std::nullopt) {
+        told = {.up = true, .role = status->role, .leader = node_of(status->leader)};
+        if (status->role == raft::Role::leader) {
+            latest_led_ = std::max(latest_led_, status->term);
+        }
+    }
+    if (told != owner.told) {
+        tell(owner);
+    }
+}
+
+void VirtualWorld::tell(Seat& owner) {
+    Observed observed{
+        .node = owner.machine->id(), .up = owner.machine->running(), .role = "unknown"};
+    owner.told = {.up = observed.up};
+    if (const auto status = observed.up ? owner.machine->claimed_standing() : std::nullopt) {
+        observed.role = raft::to_string(status->role);
+        observed.term = status->term;
+        observed.leader = node_of(status->leader);
+        owner.told = {.up = true, .role = status->role, .leader = observed.leader};
+    }
+    inputs_.emplace_back(std::move(observed));
+}
+
+bool VirtualWorld::majority_runs(std::span<const NodeId> without) const {
+    const auto runs = [without](const Seat* each) {
+        return each->machine->running() && std::ranges::count(without, each->machine->id()) == 0;
+    };
+    return 2 * static_cast<std::size_t>(std::ranges::count_if(seats_, runs)) > seats_.size();
+}
+
+checker::Check VirtualWorld::converge(const Plan& plan, std::span<const NodeId> without) {
+    constexpr Duration between_writes = milliseconds(50);
+    checker::Check check;
+    check.name = "convergence";
+    check.detector = "trace";
+    const raft::Index committed = highest_commit(without);
+    const Time end = now_ + plan.recovery_bound;
+    std::optional<NodeId> late = behind(committed, without);
+    const bool owes_writes = majority_runs(without);
+    bool written = !owes_writes;
+    for (Time next_write = now_;
+         (!written || late || !members_book_.restored()) && next_event() <= end;) {
+        if (!written && now_ >= next_write) {
+            write_something();
+            next_write = now_ + between_writes;
+        }
+        handle_next();
+        late = behind(committed, without);
+        written = written || has_written(committed, without);
+    }
+    if (!written) {
+        check.verdict = checker::Verdict::invalid;
+        check.reason = fmt::format(
+            "no write was taken within {:.3f} s, the bound, after the final reads, though a "
+            "majority was up and connected",
+            history::to_seconds(plan.recovery_bound));
+    }
+    if (!late && !members_book_.restored()) {
+        check.verdict = checker::Verdict::invalid;
+        check.reason = fmt::format(
+            "not every node was a voter again within {:.3f} s, the bound, after the final "
+            "reads, "
+            "though the leader had been asked for that",
+            history::to_seconds(plan.recovery_bound));
+    }
+    if (late) {
+        check.verdict = checker::Verdict::invalid;
+        check.node = *late;
+        check.reason = fmt::format(
+            "n{} had not applied index {} within {:.3f} s, the bound, after the final reads, "
+            "though {}",
+            *late,
+            committed,
+            history::to_seconds(plan.recovery_bound),
+            without.empty() ? "everything was whole"
+                            : "it is of the quorum that was healed, which was whole");
+    }
+    return check;
+}
+
+}  // namespace squall::harness::sim

@@ -1,0 +1,193 @@
+// The surroundings of a simulated Raft: one event queue in virtual time, the links, the faults, and
+// the starts and ends of nodes. A derived class supplies the nodes, their messages and the clients.
+// Results for the run are collected as inputs until the driver takes them.
+//
+// Invariant: equal plans and equal calls give equal inputs, traces and times.
+#pragma once
+
+#include <chrono>
+#include <cstdint>
+#include <optional>
+#include <span>
+#include <string>
+#include <vector>
+
+#include "harness/run/cluster.hpp"
+#include "harness/run/members.hpp"
+#include "harness/run/record.hpp"
+#include "harness/run/run.hpp"
+#include "harness/sim/event_queue.hpp"
+#include "harness/sim/events.hpp"
+#include "harness/sim/fault_ledger.hpp"
+#include "harness/sim/message_log.hpp"
+#include "harness/sim/trace_records.hpp"
+#include "harness/sim/virtual_machine.hpp"
+#include "harness/sim/virtual_network.hpp"
+#include "nemesis/active_faults.hpp"
+
+namespace squall::harness::sim {
+
+struct Traffic {
+    std::uint64_t messages = 0;
+    std::uint64_t payload_bytes = 0;  ///< Of the commands and snapshot chunks in them.
+};
+
+class VirtualWorld : public Cluster {
+  public:
+    void inject(FaultId id, const nemesis::Fault& fault) final;
+    void heal(FaultId id) final;
+
+    /// There is always a next event, because nodes are polled forever.
+    [[nodiscard]] Time next_event() const { return events_.next_time(); }
+
+    /// Advances the time to the next event, and handles it.
+    void handle_next();
+
+    /// No event may lie before `now`.
+    void advance_to(Time now) { now_ = now; }
+
+    [[nodiscard]] Time now() const { return now_; }
+
+    /// The messages between nodes so far.
+    [[nodiscard]] const Traffic& traffic() const { return traffic_; }
+
+    /// Batches of input that nodes have handled, over all lives.
+    [[nodiscard]] std::uint64_t core_steps() const { return core_steps_; }
+
+    /// Replaces `inputs` by the run's inputs since the last call, in order.
+    void take_inputs(std::vector<Input>& inputs);
+
+    /// Adds the cluster's own checks to the record of a finished run, and may let time pass for
+    /// them. The nodes in `without` were left broken on purpose.
+    virtual void conclude(RunRecord& record, std::span<const NodeId> without) = 0;
+
+  protected:
+    /// The state of a node that the run was last given.
+    struct Told {
+        bool up = false;
+        raft::Role role = raft::Role::follower;
+        NodeId leader = 0;
+        friend bool operator==(const Told&, const Told&) = default;
+    };
+
+    /// The scheduling state of one machine.
+    struct Seat {
+        VirtualMachine* machine = nullptr;
+        Time timer_at = Time::max();  ///< Of the timer that counts; max: none is set.
+        std::uint64_t timer = 0;
+        bool free_awaited = false;
+        bool broken = false;  ///< Refused to start or crashed; stays down.
+        std::uint64_t start_order = 0;
+        std::uint64_t power_cuts = 0;
+        std::optional<std::uint32_t> power_cut_due;  ///< In its next write; the bits to flip.
+        Told told;
+    };
+
+    /// `traces` and `messages` must outlive it.
+    VirtualWorld(const Plan& plan,
+                 TraceFeed& traces,
+                 MessageLog& messages,
+                 MembersBook::AddressOf address_of);
+
+    /// Adds the node with the next id, and schedules its start. Both must outlive all events.
+    void add(Seat& added, VirtualMachine& machine);
+    /// Call it once, after the last `add`.
+    void start_polling(const Plan& plan);
+
+    // An event reaches only the class that queued it, so each class overrides its own.
+    virtual void on(MessageArrives&& /*event*/) {}
+
+    virtual void on(RequestArrives&& /*event*/) {}
+
+    virtual void on(ResultArrives&& /*event*/) {}
+
+    virtual void on(LineArrives&& /*event*/) {}
+
+    virtual void on(SnapshotEncoded&& /*event*/) {}
+
+    virtual void on(WriteEnds&& event) = 0;
+    virtual void on(MembersWatched&& event) = 0;
+    void on(TimerFires&& event);
+    void on(NodeFree&& event);
+    void on(NodeStarts&& event);
+    void on(PowerFails&& event);
+    void on(NodesPolled&& event);
+
+    virtual void start_node(NodeId id) = 0;
+    /// The node is free for its input, or its deadline has come.
+    virtual void step_node(NodeId id, bool timer) = 0;
+    virtual void node_resumed(NodeId id) = 0;
+    virtual void node_ended(NodeId id) = 0;
+
+    // Convergence. These ignore the nodes that do not run, and those in `without`.
+    [[nodiscard]] virtual raft::Index highest_commit(std::span<const NodeId> without) const = 0;
+    /// Returns a node that has not applied `index`.
+    [[nodiscard]] virtual std::optional<NodeId> behind(raft::Index index,
+                                                       std::span<const NodeId> without) const = 0;
+    /// Sends a write that is not part of the history.
+    virtual void write_something() = 0;
+    [[nodiscard]] virtual bool has_written(raft::Index committed,
+                                           std::span<const NodeId> without) const = 0;
+    [[nodiscard]] bool majority_runs(std::span<const NodeId> without) const;
+    /// Lets time pass, up to the recovery bound, until all nodes have applied the committed entries
+    /// and a write has succeeded. Reads would not show that, since they need no log.
+    [[nodiscard]] checker::Check converge(const Plan& plan, std::span<const NodeId> without);
+
+    void set_timer(Seat& owner);
+    /// Schedules a step for the time at which the node stops being busy.
+    void await_free(Seat& owner, Time busy_until);
+    /// Schedules the end of a write that has just begun, and a power loss that waits for it.
+    void write_began(Seat& owner, std::optional<Time> end);
+    void kill(Seat& owner);
+    /// The node ended by itself, and stays down.
+    void crashed(Seat& owner, std::string how, std::string last_words, bool by_fault = false);
+    void die_of_disk(Seat& owner);
+    void restart(Seat& owner);
+    /// Tells the run if the node's role or leader has changed.
+    void tell_changes(Seat& owner);
+    [[nodiscard]] Duration client_latency(std::uint64_t request, bool reply) const;
+
+    static constexpr Duration watch_interval = std::chrono::milliseconds(50);
+
+    TraceFeed& traces_;
+    MessageLog& messages_;
+    Time now_{};
+    EventQueue<Happening> events_;
+    VirtualNetwork network_;
+    nemesis::ActiveFaults faults_;
+    Traffic traffic_;
+    std::vector<Input> inputs_;
+    std::uint64_t core_steps_ = 0;
+    MembersBook members_book_;
+    raft::Term latest_led_ = 0;  ///< The latest term that ever had a leader.
+
+  private:
+    /// How long a power loss may wait for a write.
+    static constexpr Duration power_cut_max = std::chrono::milliseconds(50);
+
+    [[nodiscard]] Seat& seat(NodeId id) const { return *seats_[id - 1]; }
+
+    void await_disk(Seat& owner, std::optional<Time> end);
+    void order_start(Seat& owner, Duration delay);
+    void cut_power_soon(Seat& owner, std::uint32_t bit_flips);
+    void cut_power(Seat& owner, std::uint32_t bit_flips);
+    void resume(Seat& owner);
+    void tell(Seat& owner);
+
+    /// Returns the running nodes that the fault hit.
+    [[nodiscard]] std::vector<NodeId> take_hold(const nemesis::Action& action);
+    void let_go(const nemesis::Action& action);
+    void refresh_links(const nemesis::LinkFault& fault);
+    void refresh_clocks(const nemesis::ClockFault& fault);
+    void refresh_disks(const nemesis::DiskFault& fault);
+    /// Reads the clocks or disks that the fault touches.
+    [[nodiscard]] FaultLedger::Readings read(const nemesis::Action& action) const;
+
+    history::Stream client_stream_;
+    history::Stream start_stream_;
+    history::Stream power_stream_;
+    std::vector<Seat*> seats_;
+    FaultLedger ledger_;
+};
+
+}  // namespace squall::harness::sim
