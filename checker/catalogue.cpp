@@ -169,6 +169,11 @@ constexpr std::array check_entries{
                coverage,
                several_ways,
                "The history is possible: no client has more than one open operation."},
+    CheckEntry{"determinism",
+               coverage,
+               one_way,
+               "A host of the simulator gives the same output for the same input in a new process, "
+               "so that its runs can be repeated."},
     CheckEntry{"coverage",
                coverage,
                several_ways,

@@ -80,6 +80,14 @@ void add_service_fields(const Plan& plan, Json& json) {
     }
 }
 
+void add_host_fields(const Plan& plan, Json& json) {
+    json["host_faults"] = plan.host_faults;
+    json["host_settings"] = Json::object();
+    for (const auto& [name, value] : plan.host_settings) {
+        json["host_settings"][name] = Json::parse(value);
+    }
+}
+
 // ---- reading
 
 void read_strings(JsonFields& fields, const char* field, std::vector<std::string>& target) {
@@ -114,6 +122,7 @@ class PlanReader {
         read_load();
         read_faults();
         read_hooks();
+        read_host();
         read_deleted();
         if (const Json* json = fields_.find("operations")) {
             plan_.operations = operations_from_json(*json, file_, plan_);
@@ -291,6 +300,18 @@ class PlanReader {
         }
     }
 
+    void read_host() {
+        read_strings(fields_, "host_faults", plan_.host_faults);
+        if (const Json* settings = fields_.find("host_settings")) {
+            if (!settings->is_object()) {
+                fields_.fail("host_settings", "must be an object of names and values");
+            }
+            for (const auto& [name, value] : settings->items()) {
+                plan_.host_settings[name] = value.dump();
+            }
+        }
+    }
+
     void read_deleted() {
         const Json* json = fields_.find("deleted_operations");
         if (json == nullptr) {
@@ -390,6 +411,9 @@ std::string to_json(const Plan& plan) {
         json["swarm"] = true;
     }
     add_service_fields(plan, json);
+    if (plan.hosted()) {
+        add_host_fields(plan, json);
+    }
     if (!plan.version_command.empty()) {
         json["version_command"] = plan.version_command;
     }

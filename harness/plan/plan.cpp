@@ -54,6 +54,10 @@ void add_upgrade(nemesis::ScheduleParameters parameters, Plan& plan) {
 
 }  // namespace
 
+bool Plan::host_survives(std::string_view fault) const {
+    return std::ranges::find(host_faults, fault) != host_faults.end();
+}
+
 NamedFaultClasses::NamedFaultClasses(const Plan& plan, const std::vector<std::string>& names)
     : own_(plan.user_faults.begin(), plan.user_faults.end()) {
     for (const std::string& name : names) {
@@ -78,14 +82,14 @@ void materialise_faults(Plan& plan, Tier tier) {
     parameters.length = plan.time_limit;
     parameters.interval = plan.fault_interval;
     parameters.election_timeout = plan.timing.election_max;
-    parameters.duplicates = plan.program.empty();
-    parameters.rot = tier == Tier::simulation;
+    parameters.duplicates = plan.program.empty() || plan.host_survives("duplicate");
+    parameters.rot = plan.hosted() ? plan.host_survives("bit-flip") : tier == Tier::simulation;
     parameters.reboot_after_errors = tier == Tier::processes;
     plan.recovery_bound = std::max(plan.recovery_bound, time_to_get_over_faults(plan));
     // Squall's own nodes elect a leader so quickly that faults of all classes at once leave room.
     const bool own_nodes = plan.program.empty() && plan.service.empty();
-    plan.faults = own_nodes ? nemesis::make_schedule(classes, parameters)
-                            : nemesis::make_episodes(classes, parameters);
+    plan.faults = own_nodes || plan.hosted() ? nemesis::make_schedule(classes, parameters)
+                                             : nemesis::make_episodes(classes, parameters);
     if (upgrades) {
         add_upgrade(parameters, plan);
     }

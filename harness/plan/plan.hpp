@@ -27,6 +27,7 @@ using history::Time;
 using nemesis::FaultId;
 
 inline constexpr int plan_version = 1;
+inline constexpr std::string_view host_system = "host";
 
 /// How the nodes are configured. Every value is a flag of raft-node.
 struct NodeTiming {
@@ -69,6 +70,10 @@ struct Plan {
     std::string system = "raft-node";
     /// What to run, with its arguments, for systems whose program is the user's.
     std::vector<std::string> program;
+    /// For system "host": the faults that the program declares (docs/reference/lockstep.md), and
+    /// the values of its settings as JSON text.
+    std::vector<std::string> host_faults;
+    std::map<std::string, std::string> host_settings;
     /// The description of a service (docs/reference/services.md) with the name of its file; for
     /// system "service".
     std::string service;
@@ -163,6 +168,12 @@ struct Plan {
     /// Exactly these, ascending by time, instead of those that the workload makes from seed, rate
     /// and keys: what shrinking leaves.
     std::optional<std::vector<PlannedOperation>> operations;
+
+    /// Whether `program` is a host of the lock-step protocol, which only the simulator runs.
+    [[nodiscard]] bool hosted() const { return system == host_system; }
+
+    /// Whether it is a host that declares this fault.
+    [[nodiscard]] bool host_survives(std::string_view fault) const;
 
     /// Entries kept behind a snapshot.
     [[nodiscard]] std::uint64_t compaction_margin() const {

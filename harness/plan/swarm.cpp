@@ -82,6 +82,7 @@ void draw_nodes(Draws& draws, const SwarmOptions& options, Plan& plan) {
         timing.election_min = timing.heartbeat * 5;
         timing.election_max = timing.election_min * 2;
     }
+    timing = options.timing.value_or(timing);
     plan.snapshot_interval = draws.between(20, 100);
     plan.limits = NodeLimits{.segment_bytes = draws.one_of(segment_sizes),
                              .max_inflight = draws.one_of(windows),
@@ -132,15 +133,21 @@ void choose_favourites(Draws& draws, std::vector<nemesis::PlannedFault>& faults)
 
 std::vector<const nemesis::FaultClass*> draw_classes(Draws& draws,
                                                      bool stretched,
-                                                     const SwarmOptions& options) {
+                                                     const SwarmOptions& options,
+                                                     const Plan& plan) {
     std::vector<std::string_view> left(classes.begin(), classes.end());
     if (options.real_time) {
         std::erase(left, "disk");
     }
+    if (plan.hosted()) {
+        // Few hosts of a real Raft model failing disks, so power loss is a class of its own.
+        left.emplace_back("power");
+        std::erase_if(left, [&plan](std::string_view name) { return !plan.host_survives(name); });
+    }
     // Long faults of several kinds together leave nobody who could be wrong.
     const std::uint64_t count = draws.between(stretched ? 1 : 0, stretched ? 2 : 4);
     std::vector<const nemesis::FaultClass*> chosen;
-    for (std::uint64_t i = 0; i < count; ++i) {
+    for (std::uint64_t i = 0; i < count && !left.empty(); ++i) {
         const auto place =
             left.begin() + static_cast<std::ptrdiff_t>(draws.between(0, left.size() - 1));
         chosen.push_back(nemesis::find_fault_class(*place));
@@ -217,17 +224,26 @@ void draw_faults(Draws& draws, const SwarmOptions& options, Plan& plan) {
     if (options.real_time) {
         plan.time_limit = std::chrono::seconds(stretch == 1 ? 8 : 12);
     }
+    if (plan.hosted()) {
+        // The lengths above suit election timeouts of up to about a second.
+        const auto scale =
+            std::max<Duration::rep>(plan.timing.election_max / milliseconds(1000), 1);
+        plan.time_limit *= scale;
+        plan.fault_interval *= scale;
+    }
     if (draws.percent(20) && plan.nodes > 1) {
         draws.percent(50) ? take_turns(draws, plan) : succession(draws, plan);
         return;
     }
     plan.faults = nemesis::make_schedule(
-        draw_classes(draws, stretch > 1, options),
+        draw_classes(draws, stretch > 1, options, plan),
         nemesis::ScheduleParameters{.seed = plan.seed,
                                     .nodes = plan.nodes,
                                     .length = plan.time_limit,
                                     .interval = plan.fault_interval,
-                                    .election_timeout = plan.timing.election_max * stretch});
+                                    .election_timeout = plan.timing.election_max * stretch,
+                                    .duplicates = !plan.hosted() || plan.host_survives("duplicate"),
+                                    .rot = !plan.hosted() || plan.host_survives("bit-flip")});
     choose_favourites(draws, plan.faults);
 }
 
@@ -380,17 +396,53 @@ void ask_for_queues_and_locks(Plan& plan) {
     }
 }
 
+/// Replaces the parts of a plan that only raft-node understands, and keeps to the host's offer.
+void fit_to_host(const HostOffer& host, Plan& plan) {
+    Draws draws(plan.seed, "swarm/host");
+    const auto any_of = [&draws](const std::vector<std::string>& values) {
+        return values[draws.between(0, values.size() - 1)];
+    };
+    plan.workload = draws.percent(50) ? host.workloads.front() : any_of(host.workloads);
+    plan.operations_per_key = std::min(
+        plan.operations_per_key, workloads::find_workload(plan.workload)->operations_per_key_max());
+    for (const auto& [name, values] : host.settings) {
+        plan.host_settings[name] = any_of(values);
+    }
+    if (plan.nodes >= 3 && draws.percent(30)) {
+        const std::string_view name = draws.percent(30) ? "transfer" : "member";
+        if (plan.host_survives(name)) {
+            add_member_class(plan, name, draws.time(300, 2000), &draws);
+        }
+    }
+    std::erase_if(plan.faults,
+                  [&plan](const auto& fault) { return !plan.host_survives(fault.name); });
+    plan.heal_quorum_only = plan.heal_quorum_only && plan.host_survives("heal-quorum");
+    plan.followers_serve = false;
+    plan.limits.reset();
+    plan.leader_by_writes = !host.traces.contains("role");
+    plan.recovery_bound = std::max(plan.recovery_bound, 16 * plan.timing.election_max);
+}
+
 }  // namespace
 
 Plan swarm_plan(std::uint64_t seed, const SwarmOptions& options) {
     Plan plan;
     plan.seed = seed;
     plan.swarm = true;
+    if (options.host != nullptr) {
+        plan.system = host_system;
+        plan.host_faults = options.host->faults;
+    }
     Draws draws(seed);
     draw_nodes(draws, options, plan);
     draw_load(draws, plan);
     draw_faults(draws, options, plan);
     plan.heal_quorum_only = draws.percent(30);
+    if (options.host != nullptr) {
+        fit_to_host(*options.host, plan);
+        pin_clients(plan);
+        return plan;
+    }
     add_member_faults(plan);
     if (options.newest) {
         add_operator(plan);

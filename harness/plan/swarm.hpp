@@ -6,6 +6,7 @@
 
 #include <cstdint>
 
+#include "harness/plan/host_offer.hpp"
 #include "harness/plan/plan.hpp"
 
 namespace squall::harness {
@@ -15,6 +16,10 @@ struct SwarmOptions {
     bool real_time = false;
     /// Also what earlier versions of Squall cannot read in a plan.
     bool newest = true;
+    /// If not null, the plan is for this host. The caller adds the program.
+    const HostOffer* host = nullptr;
+    /// Replaces the drawn timing, for a host that has its own.
+    std::optional<NodeTiming> timing = std::nullopt;
 };
 
 /// Everything about a run of the key-value store but the bug. Names only faults that the nodes of

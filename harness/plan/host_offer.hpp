@@ -1,0 +1,24 @@
+// The capabilities that a host declares in `hello_ok` (docs/reference/lockstep.md). Plans for the
+// host stay within them.
+#pragma once
+
+#include <map>
+#include <optional>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "history/event.hpp"
+
+namespace squall::harness {
+
+struct HostOffer {
+    std::vector<std::string> workloads{"lin-kv"};  ///< Never empty; the usual one is first.
+    std::set<std::string, std::less<>> traces;
+    std::vector<std::string> faults{"partition", "packet", "ramp", "pause", "clock", "kill"};
+    std::optional<history::Duration> election_timeout;  ///< Empty: it uses the plan's timing.
+    /// The values of each setting as JSON text. There is at least one, and the default is first.
+    std::map<std::string, std::vector<std::string>> settings;
+};
+
+}  // namespace squall::harness
