@@ -196,6 +196,7 @@ names_system() {
   for argument in "$@"; do
     case "$previous $argument" in
       "--system $system" | "check $system" | *" --system=$system" | *"harness/systems/$system.toml") return 0 ;;
+      "suite nightly") grep -qE "^[^#]*\"${system}\"" "$squall_root/scripts/suites/nightly.toml" && return 0 ;;
       *.toml) [ "$1" = suite ] && [ -f "$argument" ] && grep -qE "^[^#]*[\"']${system}[\"']" -- "$argument" && return 0 ;;
     esac
     previous=$argument
@@ -217,4 +218,29 @@ provide_systems() {
       [ ! -x "$directory/$program" ] || PATH=$PATH:$directory
     done
   done <"$squall_root/harness/systems/packages.txt"
+}
+
+# build_host NAME: installs the packages of a shipped host, and builds it into build/hosts if its sources are newer.
+build_host() (
+  sources=$squall_root/scripts/examples/hosts program=$squall_root/build/hosts/$1-host
+  may_build && mkdir -p "$squall_root/build/hosts" || exit 1
+  exec 9>"$program.lock"
+  flock 9
+  [ ! -x "$program" ] || [ -n "$(find "$sources" -type f ! -name '*.pyc' -newer "$program")" ] || exit 0
+  mapfile -t packages <"$sources/$1/packages.txt"
+  install_missing "${packages[@]}" || [ $? -eq 4 ] || exit 1
+  echo "squall: building the host $1" >&2
+  rm -f "$program"
+  "$sources/$1/build" "$program.new" >&2 && mv "$program.new" "$program"
+)
+
+# provide_hosts ARGS...: builds the shipped hosts that the arguments of squall select, and appends them to PATH. If one
+# stays missing, squall prints its build command.
+provide_hosts() {
+  local script
+  for script in "$squall_root"/scripts/examples/hosts/*/build; do
+    script=${script%/build}
+    ! names_system "${script##*/}" "$@" || build_host "${script##*/}" || true
+  done
+  PATH=$PATH:$squall_root/build/hosts
 }

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "harness/experiment/called_as.hpp"
+#include "harness/experiment/tested_system.hpp"
 #include "harness/experiment/version.hpp"
 #include "harness/failure.hpp"
 #include "harness/judge/judge.hpp"
@@ -71,6 +72,9 @@ void Trial::keep(const std::string& directory) {
         return;
     }
     explain();
+    if (record().plan.hosted() && !simulated->results.tested) {
+        simulated->results.tested = experiment::find_tested_system(record().plan, directory).tested;
+    }
     experiment::write_simulated_run(directory, *simulated);
 }
 
@@ -83,11 +87,16 @@ TrialOptions until_violation(const std::string& check,
 }
 
 Trial Simulator::run(const Plan& plan, const TrialOptions& options) {
+    const JudgeOptions judging{
+        .budget = budget_, .version = experiment::version(), .command = "sim"};
     experiment::SimulatedRun done;
-    done.simulation =
-        sim::simulate(plan, {.keep_traces = options.traces, .assertions_off = assertions_off_});
-    done.results = judge(done.simulation.record,
-                         {.budget = budget_, .version = experiment::version(), .command = "sim"});
+    if (plan.hosted()) {
+        done = hosts_.run(host_.applied_to(plan), judging, options.traces);
+    } else {
+        done.simulation =
+            sim::simulate(plan, {.keep_traces = options.traces, .assertions_off = assertions_off_});
+        done.results = judge(done.simulation.record, judging);
+    }
     Trial trial(std::move(done));
     if (options.traces) {
         trial.explain();
@@ -97,6 +106,9 @@ Trial Simulator::run(const Plan& plan, const TrialOptions& options) {
 
 Plan NodeProgram::applied_to(Plan plan) const {
     plan.program = program.empty() ? plan.program : program;
+    for (const auto& [name, value] : host_settings) {
+        plan.host_settings[name] = value;
+    }
     if (!service.empty()) {
         plan.service = service;
         plan.service_file = service_file;

@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "checker/check.hpp"
+#include "harness/experiment/hosts.hpp"
 #include "harness/experiment/process_run.hpp"
 #include "harness/experiment/simulated_run.hpp"
 #include "harness/judge/trial_verdict.hpp"
@@ -84,11 +85,26 @@ class Executor {
     }
 };
 
-/// The simulator in this process. Allows concurrent calls.
+/// The program that nodes run instead of the plan's. Empty members change nothing.
+struct NodeProgram {
+    std::string node_binary = {};           ///< Replaces raft-node.
+    std::vector<std::string> program = {};  ///< Replaces Plan::program.
+    std::string service = {};               ///< Replaces Plan::service, with the next member.
+    std::string service_file = {};
+    std::map<std::string, std::string> host_settings = {};  ///< Replace those of their names.
+
+    /// Returns the plan with these replacements.
+    [[nodiscard]] Plan applied_to(Plan plan) const;
+};
+
+/// The simulator in this process, with child processes for hosts. Allows concurrent calls.
 class Simulator final : public Executor {
   public:
     explicit Simulator(checker::Budget budget = {}, bool assertions_off = false)
         : budget_(budget), assertions_off_(assertions_off) {}
+
+    /// Runs hosted plans on this host instead of their own.
+    Simulator(checker::Budget budget, NodeProgram host) : budget_(budget), host_(std::move(host)) {}
 
     [[nodiscard]] Trial run(const Plan& plan, const TrialOptions& options) override;
 
@@ -96,23 +112,14 @@ class Simulator final : public Executor {
 
   private:
     checker::Budget budget_;
-    bool assertions_off_;
+    bool assertions_off_ = false;
+    NodeProgram host_;
+    experiment::Hosts hosts_;
 };
 
 /// Simulated runs are short, and a longer search would delay thousands of others.
 inline constexpr checker::Budget short_run_budget{.steps = 5'000'000,
                                                   .bytes = std::uint64_t{256} << 20U};
-
-/// The program that real nodes run instead of the plan's. Empty members change nothing.
-struct NodeProgram {
-    std::string node_binary = {};           ///< Replaces raft-node.
-    std::vector<std::string> program = {};  ///< Replaces Plan::program.
-    std::string service = {};               ///< Replaces Plan::service, with the next member.
-    std::string service_file = {};
-
-    /// Returns the plan with these replacements.
-    [[nodiscard]] Plan applied_to(Plan plan) const;
-};
 
 /// Real processes. The caller must run under a reaper.
 class Processes final : public Executor {

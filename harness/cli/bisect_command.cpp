@@ -8,6 +8,7 @@
 #include "harness/cli/stop_signals.hpp"
 #include "harness/compare/work/bisect.hpp"
 #include "harness/exit_code.hpp"
+#include "harness/experiment/read_files.hpp"
 #include "harness/failure.hpp"
 #include "harness/os/reaper.hpp"
 #include "harness/os/tool.hpp"
@@ -21,10 +22,14 @@ struct BisectFlags {
 };
 
 int run_bisect(const BisectFlags& flags) {
-    const experiment::PlanOptions& asked = flags.plan;
+    experiment::PlanOptions asked = flags.plan;
     if (asked.plan_file.empty() && !asked.seed) {
         throw UsageError(
             "--plan: is missing; name the plan of a failing run, or give its flags and --seed");
+    }
+    const std::string& file = asked.plan_file.empty() ? asked.like_file : asked.plan_file;
+    if (asked.system == host_system || (!file.empty() && experiment::read_plan(file).hosted())) {
+        asked.tier = Tier::simulation;
     }
     const Plan plan = experiment::make_plan(asked, 0);
     const std::atomic<int>& stop_requests = watch_stop_signals();

@@ -24,6 +24,7 @@
 #include "harness/exit_code.hpp"
 #include "harness/experiment/budget.hpp"
 #include "harness/experiment/fingerprint.hpp"
+#include "harness/experiment/host_options.hpp"
 #include "harness/experiment/make_plan.hpp"
 #include "harness/experiment/read_files.hpp"
 #include "harness/experiment/run_directory.hpp"
@@ -184,7 +185,12 @@ int run(compare::work::CompareOptions options) {
         const Plan like = experiment::read_plan(options.plan.like_file);
         options.system = like.service.empty() ? like.system : like.service_file;
     }
-    if (!options.plan.program.program.empty() && options.system == "raft-node") {
+    experiment::resolve_shipped_host(options.system, options.plan.program);
+    const bool named = !options.plan.program.program.empty();
+    if (options.system == "raft-node" && options.tier == "sim" &&
+        (named || !options.base_command.empty())) {
+        options.system = host_system;
+    } else if (options.system == "raft-node" && named) {
         options.system = "maelstrom";
     }
     compare::work::check_compare_options(options);

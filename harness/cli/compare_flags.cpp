@@ -37,7 +37,7 @@ void add_compare_options(CLI::App& command, compare::work::CompareOptions& optio
     command
         .add_option("--system",
                     options.system,
-                    "What both sides run: raft-node, maelstrom, or the file that describes "
+                    "What both sides run: raft-node, maelstrom, host, or the file that describes "
                     "a service")
         ->capture_default_str();
     command
@@ -46,8 +46,8 @@ void add_compare_options(CLI::App& command, compare::work::CompareOptions& optio
     command
         .add_option("--tier",
                     options.tier,
-                    "Simulated runs (sim), real processes (process) or both; commands always run "
-                    "as real processes")
+                    "Simulated runs (sim), real processes (process) or both; your own program is "
+                    "simulated only with sim, as a host")
         ->capture_default_str();
     command.add_option("--faults",
                        options.faults,

@@ -3,6 +3,7 @@
 
 #include "checker/model.hpp"
 #include "harness/cli/commands.hpp"
+#include "harness/experiment/host_options.hpp"
 #include "harness/experiment/service.hpp"
 #include "harness/judge/judge.hpp"
 #include "harness/remark.hpp"
@@ -20,6 +21,10 @@ int run() {
     }
     print_out("described services (--system NAME)\n");
     for (const std::string& name : experiment::described_services()) {
+        print_out("  {}\n", name);
+    }
+    print_out("hosts of the simulator (sim --system NAME)\n");
+    for (const std::string& name : experiment::shipped_hosts()) {
         print_out("  {}\n", name);
     }
     print_out("workloads\n");

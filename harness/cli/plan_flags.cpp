@@ -35,7 +35,9 @@ class AddedFlags {
     /// `flag` decides the same fields as these flags, except for the `allowed` ones.
     void exclude(CLI::Option* flag, const std::vector<std::string>& allowed) const {
         for (CLI::Option* other : all()) {
-            const auto is = [other](const std::string& name) { return other->check_lname(name); };
+            const auto is = [other](const std::string& name) {
+                return other->check_lname(name) || other->check_name(name);
+            };
             if (other != flag && std::ranges::none_of(allowed, is)) {
                 flag->excludes(other);
             }
@@ -182,10 +184,11 @@ CLI::Option* add_description_options(CLI::App& command, experiment::PlanOptions&
 void add_plan_options(CLI::App& command, experiment::PlanOptions& options, Tier tier) {
     const AddedFlags added(command);
     command
-        .add_option("--system",
-                    options.system,
-                    "System under test (see squall list), or the file that describes a service "
-                    "(docs/guides/service.md); default with --bin: maelstrom")
+        .add_option(
+            "--system",
+            options.system,
+            "System under test (see squall list), or the file that describes a service "
+            "(docs/guides/service.md); default with --bin: maelstrom, or host in the simulator")
         ->default_str(std::string(experiment::usual_system));
     add_workload_options(command, options);
     command
@@ -204,17 +207,29 @@ void add_plan_options(CLI::App& command, experiment::PlanOptions& options, Tier 
     command.add_option(
         "--bug", options.bug, "Switch on a documented bug in the nodes (see squall list)");
     options.tier = tier;
+    std::vector<std::string> with_swarm{"seed", "bug"};
     if (tier == Tier::processes) {
         add_program_options(command, options.program);
         add_system_options(command, options);
         add_upgrade_options(command, options);
+    } else {
+        add_host_options(command, options);
+        std::ranges::copy(std::array{"system",
+                                     "bin",
+                                     "arguments",
+                                     "set",
+                                     "strict-names",
+                                     "election-timeout",
+                                     "init-timeout",
+                                     "version-command"},
+                          std::back_inserter(with_swarm));
     }
     added.exclude(
         command.add_flag(
             "--swarm",
             options.swarm,
             "Draw the whole configuration, except --bug, from the seed (docs/internals/swarm.md)"),
-        {"seed", "bug"});
+        with_swarm);
     added.exclude(add_like(command, options), {"seed", "heal", "network"});
     added.exclude(command.add_option("--plan",
                                      options.plan_file,

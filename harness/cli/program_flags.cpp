@@ -25,6 +25,34 @@ void add_program_options(CLI::App& command, experiment::ProgramOptions& options)
     add_maelstrom_flags(command, options.remarks);
 }
 
+void add_host_options(CLI::App& command, experiment::PlanOptions& plan) {
+    experiment::ProgramOptions& options = plan.program;
+    for (CLI::Option* flag :
+         {command.add_option("--bin", options.program, "Host that holds all nodes"),
+          command.add_option("arguments", options.arguments, "After --: arguments for the host"),
+          command
+              .add_option("--set",
+                          plan.service_settings,
+                          "Fix a setting that the host declares: NAME=VALUE")
+              ->allow_extra_args(false),
+          command.add_flag("--strict-names",
+                           plan.strict_names,
+                           "Only sync_directory makes file names durable; default: any sync"),
+          takes_time(command.add_option("--election-timeout",
+                                        options.election_timeout_s,
+                                        "Longest election timeout; default: as the host declares")),
+          takes_time(
+              command.add_option("--init-timeout",
+                                 options.init_timeout_s,
+                                 "Real time that the host may take for one step; default: 10s")),
+          command.add_option(
+              "--version-command",
+              options.version_command,
+              "Shell command that prints the host's version; default: its commit or hash")}) {
+        flag->group("Your own Raft (docs/guides/simulate.md)");
+    }
+}
+
 void add_program_hints(CLI::App& command, experiment::ProgramOptions& options) {
     takes_time(
         command.add_option("--latency",

@@ -44,8 +44,10 @@ int run(const Options& options) {
         remark("squall: {}\n", process::loopback_remark);
     }
     std::unique_ptr<campaign::Executor> executor = std::make_unique<campaign::Simulator>();
-    if (failed->command != "sim") {
+    if (failed->command != "sim" || failed->observed.plan.hosted()) {
         os::live_under_a_reaper();
+    }
+    if (failed->command != "sim") {
         executor = std::make_unique<campaign::Processes>(
             campaign::NodeProgram{.node_binary = options.node_binary});
     }

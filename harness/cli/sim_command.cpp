@@ -1,8 +1,8 @@
 #include <algorithm>
 #include <atomic>
 #include <cstdio>
-#include <ctime>
 #include <memory>
+#include <sys/resource.h>
 #include <vector>
 
 #include <CLI/CLI.hpp>
@@ -22,6 +22,7 @@
 #include "harness/experiment/run_directory.hpp"
 #include "harness/failure.hpp"
 #include "harness/judge/sweep_coverage.hpp"
+#include "harness/os/reaper.hpp"
 #include "harness/remark.hpp"
 #include "harness/report/terminal.hpp"
 #include "harness/suite/fault_states.hpp"
@@ -55,6 +56,8 @@ struct Sweep {
     std::uint64_t core_steps = 0;
     Duration simulated{};
     std::optional<std::uint64_t> bad;  ///< Smallest ordinal of a seed that is invalid or void.
+    /// The run of that seed on a host, which may be unable to repeat it.
+    std::shared_ptr<campaign::Trial> hosted;
     /// The unknown seed to keep: one with an undecided check if possible, then the smallest
     /// ordinal. The first member tells whether the seed lacks only coverage.
     std::optional<std::pair<bool, std::uint64_t>> undecided;
@@ -101,7 +104,8 @@ void note_result(Sweep& sweep,
         const std::pair rank(lacks_only_coverage(results), ordinal);
         sweep.undecided = std::min(sweep.undecided.value_or(rank), rank);
     }
-    if (results.verdict == RunVerdict::invalid || results.verdict == RunVerdict::void_run) {
+    if (results.verdict == RunVerdict::invalid || results.verdict == RunVerdict::void_run ||
+        experiment::is_unrepeatable(results)) {
         sweep.bad = ordinal;
     }
     show_progress(sweep);
@@ -114,13 +118,21 @@ void simulate_seeds(const SimOptions& options, std::uint64_t base, Sweep& sweep)
         plan_options.seed = base + ordinal;
         now_simulating(base + ordinal);
         campaign::Trial trial = simulator.run(experiment::make_plan(plan_options, 0), {});
+        const bool may_be_kept =
+            trial.record().plan.hosted() && trial.results().verdict != RunVerdict::valid;
+        const std::uint64_t core_steps = trial.simulation()->core_steps;
+        auto covered = options.summary.empty() ? suite::Coverage()
+                                               : suite::fault_states(trial.record().events);
+        Results results = may_be_kept ? trial.results() : std::move(trial.results());
+        auto hosted = may_be_kept ? std::make_shared<campaign::Trial>(std::move(trial)) : nullptr;
         return [&sweep,
                 ordinal,
-                results = std::move(trial.results()),
-                core_steps = trial.simulation()->core_steps,
-                covered = options.summary.empty() ? suite::Coverage()
-                                                  : suite::fault_states(trial.record().events)] {
+                core_steps,
+                hosted,
+                results = std::move(results),
+                covered = std::move(covered)] {
             note_result(sweep, ordinal, results, core_steps, covered);
+            sweep.hosted = sweep.bad ? hosted : nullptr;
             return !sweep.bad;
         };
     };
@@ -132,11 +144,10 @@ void simulate_seeds(const SimOptions& options, std::uint64_t base, Sweep& sweep)
                     job);
 }
 
-/// Runs one plan once more and keeps everything about it; if it fails, also what is left of it.
-int keep_one(const Plan& plan, const SimOptions& options) {
-    now_simulating(plan.seed);
-    campaign::Simulator simulator;
-    campaign::Trial trial = simulator.run(plan, {.traces = true});
+/// Keeps everything about a run; if it fails, also what is left of it.
+int keep_trial(campaign::Simulator& simulator, campaign::Trial& trial, const SimOptions& options) {
+    const Plan& plan = trial.record().plan;
+    trial.explain();
     Results& results = trial.results();
     results.plan_given = !options.plan.plan_file.empty();
     const int judged = exit_code(results.verdict);
@@ -159,6 +170,10 @@ int keep_one(const Plan& plan, const SimOptions& options) {
     if (!kept || options.no_shrink || shrunk_before || results.verdict != RunVerdict::invalid) {
         return code;
     }
+    if (experiment::is_unrepeatable(results)) {
+        print_out("\nnot shrunk: the host is not deterministic, so this failure may not repeat\n");
+        return code;
+    }
     return experiment::exit_after_writing(code, [&] {
         const RunRecord& record = trial.record();
         const auto failed =
@@ -168,6 +183,26 @@ int keep_one(const Plan& plan, const SimOptions& options) {
                              {.budget = experiment::read_budget("--shrink-budget", options.budget),
                               .stop_requests = &watch_stop_signals()});
     });
+}
+
+int keep_one(const Plan& plan, const SimOptions& options) {
+    now_simulating(plan.seed);
+    campaign::Simulator simulator;
+    campaign::Trial trial = simulator.run(plan, {.traces = true});
+    return keep_trial(simulator, trial, options);
+}
+
+/// Includes the hosts that have ended.
+double processor_seconds() {
+    double seconds = 0;
+    for (const auto whose : {RUSAGE_SELF, RUSAGE_CHILDREN}) {
+        rusage usage{};
+        ::getrusage(whose, &usage);
+        for (const timeval& time : {usage.ru_utime, usage.ru_stime}) {
+            seconds += static_cast<double>(time.tv_sec) + static_cast<double>(time.tv_usec) / 1e6;
+        }
+    }
+    return seconds;
 }
 
 /// For whoever runs the command: what a sweep came to, whether or not a run is kept. False: it
@@ -218,7 +253,12 @@ int run(SimOptions options) {
     static_cast<void>(experiment::read_budget("--shrink-budget", options.budget));
     watch_for_aborts();
     const std::uint64_t base = options.plan.seed.value_or(experiment::fresh_seed());
+    options.plan = experiment::completed(options.plan);
     const Plan first = experiment::make_plan(options.plan, base);
+    if (first.hosted()) {
+        static_cast<void>(watch_stop_signals());
+        os::live_under_a_reaper();
+    }
     experiment::require_new_directory(options.out);
     const bool wants_sweep = time || !options.summary.empty();
     if ((options.seeds == 1 && !wants_sweep) || !options.plan.plan_file.empty()) {
@@ -226,7 +266,7 @@ int run(SimOptions options) {
     }
     Sweep sweep;
     sweep.seeds = options.seeds;
-    const std::clock_t began = std::clock();
+    const double began = processor_seconds();
     if (time) {
         sweep.until = std::chrono::steady_clock::now() + *time;
     }
@@ -234,23 +274,29 @@ int run(SimOptions options) {
     if (experiment::on_terminal()) {
         experiment::clear_in_place();
     }
-    const double cpu = std::max(static_cast<double>(std::clock() - began) / CLOCKS_PER_SEC, 1e-6);
+    const double cpu = std::max(processor_seconds() - began, 1e-6);
     const bool undecided = !sweep.total.gap(first).empty();
+    const bool failed =
+        sweep.bad && (!sweep.hosted || sweep.hosted->results().verdict != RunVerdict::unknown);
     const bool told = write_summary(options.summary,
                                     base,
                                     sweep,
-                                    sweep.bad   ? RunVerdict::invalid
+                                    failed      ? RunVerdict::invalid
                                     : undecided ? RunVerdict::unknown
                                                 : RunVerdict::valid);
     const auto keep = [&](std::uint64_t ordinal, const char* how) {
         print_out(
             "seed {} (number {} of {}) {}:\n", base + ordinal, ordinal + 1, options.seeds, how);
+        if (sweep.hosted) {
+            campaign::Simulator simulator;
+            return keep_trial(simulator, *sweep.hosted, options);
+        }
         experiment::PlanOptions plan_options = options.plan;
         plan_options.seed = base + ordinal;
         return keep_one(experiment::make_plan(plan_options, 0), options);
     };
     if (sweep.bad) {
-        return keep(*sweep.bad, "failed");
+        return keep(*sweep.bad, failed ? "failed" : "does not repeat");
     }
     const double simulated = std::chrono::duration<double>(sweep.simulated).count();
     const bool interrupted = sweep.stop_requests > 0;

@@ -13,6 +13,9 @@ squall_library(
           election_time.cpp
           fault_obstacles.cpp
           fingerprint.cpp
+          host_options.cpp
+          host_process.cpp
+          hosts.cpp
           live_line.cpp
           make_plan.cpp
           output_file.cpp
@@ -26,7 +29,7 @@ squall_library(
           simulated_run.cpp
           tested_system.cpp
           ${CMAKE_CURRENT_BINARY_DIR}/version.cpp
-  DEPS squall_harness squall_harness_maelstrom squall_harness_process squall_harness_report
+  DEPS squall_harness squall_harness_lockstep squall_harness_maelstrom squall_harness_process squall_harness_report
        squall_harness_services squall_harness_sim squall_harness_systems
        squall_harness_toml squall_harness_triage
   THIRD_PARTY fmt::fmt Boost::filesystem nlohmann_json::nlohmann_json)

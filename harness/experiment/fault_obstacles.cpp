@@ -41,6 +41,10 @@ FaultObstacles::FaultObstacles(const Plan& plan, Tier tier)
       classes_(plan, all_class_names(plan)),
       members_(system_.capabilities().members),
       transfers_(members_) {
+    if (plan.hosted()) {
+        members_ = plan.host_survives("member");
+        transfers_ = plan.host_survives("transfer");
+    }
     if (!plan.service.empty()) {
         const services::Description service =
             services::read_description(plan.service, plan.service_file);
@@ -58,9 +62,10 @@ std::string FaultObstacles::to_members(std::string_view name) const {
     if (!(name == "transfer" ? transfers_ : members_)) {
         return fmt::format("the system {} has no members that Squall can control{}",
                            system_.name(),
-                           plan_.service.empty() ? ""
-                           : name == "transfer"  ? "; add [transfer] to its definition"
-                                                 : "; add [member] tables to its definition");
+                           plan_.hosted()          ? "; declare this fault in hello_ok"
+                           : plan_.service.empty() ? ""
+                           : name == "transfer"    ? "; add [transfer] to its definition"
+                                                   : "; add [member] tables to its definition");
     }
     if (name == "operator" && system_.over_sockets() == nullptr) {
         return "its procedures are those of raft-node; use the class member";

@@ -10,6 +10,7 @@
 #include <fmt/format.h>
 
 #include "harness/experiment/described.hpp"
+#include "harness/experiment/host_options.hpp"
 #include "harness/experiment/plan_check.hpp"
 #include "harness/experiment/read_files.hpp"
 #include "harness/experiment/service.hpp"
@@ -37,12 +38,16 @@ void require_range(const char* flag, Number value, Number least, Number most, co
 }
 
 void require_tier(const PlanSource& source, Tier tier, const std::string& system) {
-    if (tier == Tier::simulation && systems::find_system(system)->over_sockets() == nullptr) {
-        source.fail(
-            "system",
-            "system",
-            fmt::format("{} runs your own program, which cannot be simulated; use squall run",
-                        system));
+    if (system == host_system && tier != Tier::simulation) {
+        source.fail("system", "system", "a host runs only in the simulator; use squall sim");
+    }
+    if (system != host_system && tier == Tier::simulation &&
+        systems::find_system(system)->over_sockets() == nullptr) {
+        source.fail("system",
+                    "system",
+                    fmt::format("{} runs your own program, which cannot be simulated; use squall "
+                                "run, or a host with squall sim --bin (docs/guides/simulate.md)",
+                                system));
     }
 }
 
@@ -53,8 +58,10 @@ bool heals_quorum_only(const PlanOptions& options, const Plan& plan) {
         }
         return false;
     }
-    return options.heal == "quorum" || (options.heal == "drawn" && !plan.fault_classes.empty() &&
-                                        draw_heal_quorum_only(plan.seed));
+    const bool possible = !plan.hosted() || plan.host_survives("heal-quorum");
+    return options.heal == "quorum" ||
+           (options.heal == "drawn" && possible && !plan.fault_classes.empty() &&
+            draw_heal_quorum_only(plan.seed));
 }
 
 void choose_audit(const PlanOptions& options, Plan& plan) {
@@ -84,8 +91,8 @@ void draw_from_seed(const PlanOptions& options, Plan& plan) {
     });
     plan.retry_faults = !plan.fault_classes.empty();
     plan.faults_wait = plan.retry_faults && options.tier == Tier::processes;
-    plan.followers_serve =
-        plan.service.empty() && changes_members(plan) && draw_followers_serve(plan.seed);
+    plan.followers_serve = plan.service.empty() && !plan.hosted() && changes_members(plan) &&
+                           draw_followers_serve(plan.seed);
     plan.snapshot_time =
         plan.program.empty() && plan.service.empty() ? usual_snapshot_time(plan) : Duration{};
     plan.repeated_values = draw_repeated_values(plan);
@@ -106,6 +113,9 @@ void choose_network(const std::string& network, Plan& plan) {
 
 Plan stored_plan(const PlanOptions& options, const std::string& file) {
     Plan plan = read_plan(file);
+    if (plan.hosted()) {
+        require_tier(PlanSource(file), options.tier, plan.system);
+    }
     check_plan(PlanSource(file), plan, options.tier);
     require_tier(PlanSource(file), options.tier, plan.system);
     PlanOptions environment;
@@ -137,12 +147,20 @@ Plan make_plan_like(const PlanOptions& options, std::uint64_t fallback_seed) {
     return plan;
 }
 
-/// With what is not said filled in.
+}  // namespace
+
 PlanOptions completed(PlanOptions options) {
     if (options.system.empty()) {
-        options.system = options.program.program.empty() ? usual_system : "maelstrom";
+        options.system = options.program.program.empty()    ? usual_system
+                         : options.tier == Tier::simulation ? host_system
+                                                            : "maelstrom";
     }
     options.nodes = options.node_count.value_or(options.nodes);
+    resolve_shipped_host(options.system, options.program);
+    if (options.system == host_system && !options.host) {
+        require_tier(PlanSource(), options.tier, options.system);
+        options.host = ask_host(options.program);
+    }
     if (systems::find_system(options.system) == nullptr) {
         if (auto file = find_description(options.system)) {
             options.system = "service";
@@ -151,8 +169,6 @@ PlanOptions completed(PlanOptions options) {
     }
     return options;
 }
-
-}  // namespace
 
 std::string workload_named(const std::string& name) {
     return name == "txn-list-append"   ? "list-append"
@@ -235,6 +251,8 @@ void apply_system_options(const PlanOptions& options, Plan& plan) {
         }
         apply_service_options(options.program, file, plan);
         choose_network(options.network, plan);
+    } else if (plan.hosted()) {
+        apply_host_options(options, plan);
     } else if (!options.service_settings.empty() || !options.network.empty()) {
         throw UsageError(
             fmt::format("{} is for services that a file describes (--system FILE.toml)",
@@ -283,7 +301,7 @@ void apply_client_options(const PlanOptions& options, Plan& plan) {
         plan.snapshot_interval = options.snapshot_interval;
     }
     if (!plan.program.empty()) {
-        plan.nodes_from_zero = options.node_count.has_value();
+        plan.nodes_from_zero = options.node_count.has_value() && !plan.hosted();
         // One client for each node, but half of the clients at most: the others find the leader.
         plan.pinned_clients = std::min(plan.nodes, plan.concurrency / 2);
         if (plan.availability > 0) {
@@ -304,6 +322,12 @@ Plan make_plan(const PlanOptions& typed, std::uint64_t fallback_seed) {
     }
     if (options.swarm) {
         require_bug(PlanSource(), require_system(PlanSource(), options.system), options.bug);
+        if (options.host) {
+            return hosted_swarm_plan(options, options.seed.value_or(fallback_seed));
+        }
+        // The swarm has no use for the flags of other systems, and must not ignore them.
+        require_tier(PlanSource(), options.tier, options.system);
+        static_cast<void>(plan_of_system(options));
         Plan plan = swarm_plan(options.seed.value_or(fallback_seed),
                                {.real_time = options.tier == Tier::processes});
         plan.bug = options.bug;

@@ -10,6 +10,7 @@
 
 #include "harness/experiment/plan_check.hpp"
 #include "harness/experiment/program.hpp"
+#include "harness/plan/host_offer.hpp"
 #include "harness/plan/plan.hpp"
 #include "harness/tier.hpp"
 
@@ -20,9 +21,9 @@ inline constexpr std::string_view usual_system = "raft-node";
 
 /// Flag values as typed; `make_plan` checks what they mean.
 struct PlanOptions {
-    std::string system;        ///< Empty: raft-node, or maelstrom if a program is named.
+    std::string system;        ///< Empty: raft-node; with a program, maelstrom or host by tier.
     std::string service_file;  ///< Not empty: what `system` meant was a description of a service.
-    std::vector<std::string> service_settings;  ///< NAME=VALUE, for such a description.
+    std::vector<std::string> service_settings;  ///< NAME=VALUE, for such a description or a host.
     std::string network;  ///< Of such a service: netns or loopback; empty: netns where possible.
     std::string upgrade_from;  ///< The command of the previous version.
     std::string rollback;      ///< Empty: none, or as the definition says.
@@ -44,6 +45,7 @@ struct PlanOptions {
     bool swarm = false;
     bool strict_names = false;
     ProgramOptions program;
+    std::optional<HostOffer> host;  ///< From `completed`, for system "host".
     Tier tier = Tier::processes;
     std::string plan_file;  ///< Not empty: the plan itself; all else is ignored.
     std::string like_file;  ///< Not empty: a plan that gives all but seed, faults and healing.
@@ -55,6 +57,10 @@ struct PlanOptions {
     /// Returns `given` as shell words, each after a space.
     [[nodiscard]] std::string given_words() const;
 };
+
+/// Returns the options with their system resolved. It starts a host to ask for its offer, so call
+/// it once before making many plans. Throws UsageError and Failure.
+[[nodiscard]] PlanOptions completed(PlanOptions options);
 
 /// Throws UsageError naming the flag and what it may be. Without a seed flag `fallback_seed` is
 /// used.

@@ -9,6 +9,7 @@
 
 #include "harness/experiment/described.hpp"
 #include "harness/experiment/fault_obstacles.hpp"
+#include "harness/experiment/host_options.hpp"
 #include "harness/experiment/service.hpp"
 #include "harness/failure.hpp"
 #include "harness/judge/workload_checks.hpp"
@@ -38,6 +39,7 @@ std::vector<std::string> names_of(const Range& entries) {
 std::vector<std::string> names_of_systems() {
     std::vector<std::string> names = names_of(systems::systems());
     std::ranges::copy(described_services(), std::back_inserter(names));
+    std::ranges::copy(shipped_hosts(), std::back_inserter(names));
     return names;
 }
 
@@ -180,7 +182,9 @@ std::vector<std::string> usual_fault_classes(const Plan& plan, Tier tier) {
     std::vector<std::string> names;
     for (const nemesis::FaultClass* entry : obstacles.classes()) {
         bool usual = !entry->only_when_asked();
-        if (entry->needs() == nemesis::Needs::members) {
+        if (plan.hosted()) {
+            usual = entry->name() != "duplicate" && plan.host_survives(entry->name());
+        } else if (entry->needs() == nemesis::Needs::members) {
             // In a service, a replaced node is missing for seconds, and with it the room for other
             // faults. The first release of raft-node cannot change members.
             usual = usual && own && plan.upgrade_from.empty();
@@ -328,7 +332,7 @@ void check_plan(const PlanSource& source, const Plan& plan, Tier tier) {
     if (system.over_sockets() == nullptr && plan.program.empty()) {
         source.fail("bin", "program", "must name the program of a node");
     }
-    if (system.over_sockets() != nullptr && plan.nodes_from_zero) {
+    if ((system.over_sockets() != nullptr || plan.hosted()) && plan.nodes_from_zero) {
         source.fail("node-count",
                     "nodes_from_zero",
                     fmt::format("nodes of {} are called n1, n2, ...", plan.system));

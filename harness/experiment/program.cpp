@@ -192,7 +192,7 @@ void apply_upgrade(const std::string& command, const std::string& rollback, Plan
 
 void leave_out_clocks_out_of_reach(Plan& plan) {
     const auto clock = std::find(plan.fault_classes.begin(), plan.fault_classes.end(), "clock");
-    if (plan.program.empty() || clock == plan.fault_classes.end()) {
+    if (plan.program.empty() || plan.hosted() || clock == plan.fault_classes.end()) {
         return;
     }
     const auto problem =

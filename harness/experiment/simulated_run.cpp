@@ -1,6 +1,7 @@
 #include "harness/experiment/simulated_run.hpp"
 
 #include <algorithm>
+#include <filesystem>
 #include <tuple>
 
 #include "harness/experiment/cause.hpp"
@@ -34,6 +35,12 @@ void write_simulated_run(const std::string& directory, const SimulatedRun& run) 
         write_history("/audit.jsonl", record.audit_events);
     }
     sim::write_trace_files(directory, run.simulation.traces);
+    for (const auto& [path, content] : run.simulation.files) {
+        const std::filesystem::path file = std::filesystem::path(directory) / path;
+        std::error_code ignored;  // Writing the file reports the problem.
+        std::filesystem::create_directories(file.parent_path(), ignored);
+        write_file(file, content);
+    }
     std::string messages;
     for (const NodeMessage& message : run.simulation.messages) {
         messages += to_line(message, messages.empty());

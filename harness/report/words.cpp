@@ -217,7 +217,7 @@ std::string reproduce_command(const Results& results) {
                         plan.keep_level_1 || plan.repeated_values != draw_repeated_values(plan) ||
                         (!plan.program.empty() && packets_are_copied(plan)));
     if (plan.operations || results.plan_given || configured || !plan.service.empty() ||
-        !plan.upgrade_from.empty()) {
+        !plan.upgrade_from.empty() || plan.hosted()) {
         const std::string kept = results.directory.empty() ? "" : results.directory + "/";
         return fmt::format("{} {} --plan {}",
                            as_shell_word(results.squall),

@@ -40,20 +40,34 @@ class Expander {
 
   private:
     void expand(const Matrix& matrix, Tier tier) {
-        if (matrix.swarm) {
-            Cell cell{.name = matrix.bug.empty() ? "sim/swarm" : "sim/swarm/" + matrix.bug,
-                      .swarm = true,
-                      .like = {},
-                      .heal = {}};
-            cell.like.bug = matrix.bug;
-            add(matrix, std::move(cell));
-            return;
-        }
         for (const std::string& system : matrix.systems) {
-            for (const std::string& workload : workloads_of(matrix, system)) {
-                add_points(matrix, tier, system, workload);
+            const Program* own = program(system);
+            if (own != nullptr && !own->missing.empty()) {
+                done_.left_out.push_back(
+                    {fmt::format("{}/{}", to_string(tier), system), own->missing});
+            } else if (matrix.swarm) {
+                add_swarm(matrix, own);
+            } else {
+                for (const std::string& workload : workloads_of(matrix, system)) {
+                    add_points(matrix, tier, system, workload);
+                }
             }
         }
+    }
+
+    /// `host` is null for raft-node.
+    void add_swarm(const Matrix& matrix, const Program* host) {
+        Cell cell{.name = matrix.bug.empty() ? "sim/swarm" : "sim/swarm/" + matrix.bug,
+                  .swarm = true,
+                  .like = {},
+                  .heal = {}};
+        cell.like.bug = matrix.bug;
+        if (host != nullptr) {
+            cell.name = fmt::format("sim/{}/swarm", host->name);
+            cell.like = host->plan;
+            cell.settings = host->settings;
+        }
+        add(matrix, std::move(cell));
     }
 
     void add_points(const Matrix& matrix,
@@ -115,7 +129,7 @@ class Expander {
             return *system;
         }
         const Program* own = program(name);
-        const bool described = own != nullptr && !own->system.empty();
+        const bool described = own != nullptr && !own->system.empty() && !own->plan.hosted();
         return *std::ranges::find_if(vocabulary_.systems, [&](const Vocabulary::System& system) {
             return system.needs_program && system.is_described == described;
         });
@@ -134,8 +148,9 @@ class Expander {
         const Vocabulary::System& system = kind_of(system_name);
         const Plan& plan = cell.like;
         const bool simulated = cell.tier == Tier::simulation;
-        if (simulated && !system.has_simulation) {
-            return "your own programs cannot be simulated";
+        if (simulated != plan.hosted() && !system.has_simulation) {
+            return simulated ? "your own programs cannot be simulated, unless they are hosts"
+                             : "a host runs only in the simulator";
         }
         if (std::ranges::find(system.workloads, plan.workload) == system.workloads.end()) {
             return fmt::format("{} has no workload {}", system_name, plan.workload);

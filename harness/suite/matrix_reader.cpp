@@ -163,7 +163,19 @@ Matrix MatrixReader::read_matrix(TomlFields& fields) {
 
 void MatrixReader::read_swarm(TomlFields& fields, Matrix& matrix) const {
     fields.read("bug", matrix.bug);
-    matrix.systems = {"raft-node"};
+    std::vector<Placed> names;
+    fields.read_texts("systems", names, limits::list_max);
+    for (const Placed& name : names) {
+        const auto program = std::ranges::find(programs_, name.text, &Program::name);
+        const bool host =
+            program != programs_.end() && (program->plan.hosted() || !program->missing.empty());
+        if (name.text != "raft-node" && (!host || !matrix.bug.empty())) {
+            fields.fail(name,
+                        "a swarm is for raft-node, or without bug for a program that is a host");
+        }
+        matrix.systems.push_back(name.text);
+    }
+    otherwise(matrix.systems, std::string("raft-node"));
     if (matrix.tiers != std::vector{Tier::simulation}) {
         fields.fail("tiers", "a swarm is always simulated; name only the tier sim");
     }

@@ -152,6 +152,14 @@ void read_head(TomlFields& root, SuiteFile& file) {
     fields.finish();
 }
 
+void read_settings(TomlFields& fields, Program& program) {
+    std::vector<Placed> settings;
+    fields.read_list("set", settings, limits::list_max);
+    for (const Placed& setting : settings) {
+        program.settings.push_back(setting.text);
+    }
+}
+
 /// Says everything about its nodes but their version.
 void read_service(TomlFields& fields, const Vocabulary& vocabulary, Program& program) {
     fields.read("system", program.system);
@@ -160,12 +168,17 @@ void read_service(TomlFields& fields, const Vocabulary& vocabulary, Program& pro
             fields.fail(other, "is said by the description that system names");
         }
     }
-    std::vector<Placed> settings;
-    fields.read_list("set", settings, limits::list_max);
-    for (const Placed& setting : settings) {
-        program.settings.push_back(setting.text);
+    read_settings(fields, program);
+    bool optional = false;
+    fields.read("optional", optional);
+    try {
+        program.plan = vocabulary.describe(program);
+    } catch (const UsageError& error) {
+        if (!optional) {
+            throw;
+        }
+        program.missing = error.what();
     }
-    program.plan = vocabulary.describe(program);
     program.command = program.plan.program;
     fields.read("version_command", program.version_command);
     fields.finish();
@@ -218,6 +231,11 @@ void read_programs(TomlFields& root, SuiteFile& file, const Vocabulary& vocabula
         fields.read_list("arguments", arguments, limits::list_max);
         for (const Placed& argument : arguments) {
             program.command.push_back(argument.text);
+        }
+        fields.read("host", program.host);
+        if (program.host) {
+            read_settings(fields, program);
+            program.election_timeout_s = 0;  // The host declares it.
         }
         fields.read("leader_pattern", program.leader_pattern);
         fields.read("version_command", program.version_command);

@@ -88,7 +88,10 @@ struct Program {
     double latency_ms = 0;
     double election_timeout_s = 1;
     std::string system = {};  ///< The description of a service; empty for a Maelstrom program.
-    std::vector<std::string> settings = {};      ///< NAME=VALUE, for that description.
+    std::vector<std::string> settings = {};  ///< NAME=VALUE, for that description or a host.
+    bool host = false;                       ///< The command is a host of the simulator.
+    /// Why an optional system cannot run here; `plan` is empty then.
+    std::string missing = {};
     std::vector<std::string> upgrade_from = {};  ///< As --upgrade-from.
     std::string rollback = {};
     Plan plan = {};  ///< From Vocabulary::describe.

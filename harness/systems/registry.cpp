@@ -1,6 +1,7 @@
 #include <algorithm>
 #include <array>
 
+#include "harness/systems/host.hpp"
 #include "harness/systems/maelstrom.hpp"
 #include "harness/systems/raft_node.hpp"
 #include "harness/systems/service.hpp"
@@ -9,7 +10,8 @@
 namespace squall::harness::systems {
 
 std::span<const System* const> systems() {
-    static const std::array<const System*, 3> all = {&raft_node(), &maelstrom(), &service()};
+    static const std::array<const System*, 4> all = {
+        &raft_node(), &maelstrom(), &service(), &host()};
     return all;
 }
 

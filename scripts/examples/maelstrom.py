@@ -3,11 +3,16 @@
 A node is an object with two methods. receive(message) gets every message; turn() is called when no
 more input is waiting, and returns the messages to send and the seconds after which it wants to be
 called at the latest (or None).
+
+The same program also runs in Squall's simulator, if it takes time and chance from now() and
+uniform(), and keeps its data in a Journal.
 """
 import json
 import os
+import random
 import select
 import sys
+import time
 
 CHUNK = 1 << 16
 CHUNKS_A_TURN = 16  # Timers wait for the input that is there, but not for a flood.
@@ -15,6 +20,17 @@ CHUNKS_A_TURN = 16  # Timers wait for the input that is there, but not for a flo
 FIELDS = {"read": ["key"], "write": ["key", "value"], "cas": ["key", "from", "to"],
           "append": ["key", "element"], "add": ["key", "element"], "increment": ["key", "delta"]}
 TYPES = ("read", "write", "cas", "append", "add")
+
+host = None  # In the simulator: the module squall_host.
+files = {}  # In the simulator: the disk of the node that is starting.
+
+
+def now():
+    return host.now() if host else time.monotonic()
+
+
+def uniform(low, high):
+    return (host.random if host else random).uniform(low, high)
 
 
 def canon(value):
@@ -60,7 +76,7 @@ def execute(store, op):
 
 
 def data_dir():
-    return os.environ.get("SQUALL_DATA_DIR") or os.environ.get("RAFT_DATA_DIR")
+    return "." if host else os.environ.get("SQUALL_DATA_DIR") or os.environ.get("RAFT_DATA_DIR")
 
 
 class Journal:
@@ -69,27 +85,37 @@ class Journal:
     then each new one."""
 
     def __init__(self, path, replay):
-        self.replay, self.unsynced, self.file = replay, [], open(path, "a+b") if path else None
+        self.replay, self.unsynced = replay, []
+        self.file = open(path, "a+b") if path and not host else None
+        self.name = os.path.basename(path) if path and host else None
+        if self.name in files:
+            host.effect("truncate", file=self.name, size=self.recover(files[self.name]))
+            host.sync(self.name)
         if self.file:
             self.file.seek(0)
-            whole = 0
-            for line in self.file:
-                if line.endswith(b"\n"):  # Else a kill tore a write that nobody knows of.
-                    replay(json.loads(line))
-                    whole += len(line)
-            self.file.truncate(whole)
+            self.file.truncate(self.recover(self.file.read()))
             # After a kill, the last records may be only in the cache. A new file's name is too.
             os.fsync(self.file.fileno())
             directory = os.open(os.path.dirname(path) or ".", os.O_RDONLY)
             os.fsync(directory)
             os.close(directory)
 
+    def recover(self, content):
+        """Returns the size of the whole records. A crash may have torn or zeroed unsynced ones."""
+        whole = content.partition(b"\0")[0].rfind(b"\n") + 1
+        for line in content[:whole].splitlines():
+            self.replay(json.loads(line))
+        return whole
+
     def write(self, record):
         self.replay(record)
         self.unsynced.append(json.dumps(record).encode() + b"\n")
 
     def sync(self):
-        if self.file and self.unsynced:
+        if self.name and self.unsynced:
+            host.write(self.name, b"".join(self.unsynced))
+            host.sync(self.name)
+        elif self.file and self.unsynced:
             self.file.write(b"".join(self.unsynced))
             self.file.flush()
             os.fsync(self.file.fileno())
@@ -114,16 +140,44 @@ def parse(line):
     return None
 
 
-def serve(make_node):
-    """Runs until the input ends; init makes the node, and is answered again if it comes again."""
+class Simulated:
+    """Adapts a node to the simulator's host."""
+
+    def __init__(self, make_node, start):
+        global files
+        files = start.files
+        self.node = make_node(start.name, start.nodes)
+        self.receive = self.node.receive
+
+    def step(self):
+        messages, wait = self.node.turn()
+        for message in messages:
+            host.send(message["dest"], message["body"])
+        return None if wait is None else now() + wait
+
+
+def simulate(make_node, pending, offer):
+    global host
+    from hosts import squall_host as host
+    host.serve(lambda start: Simulated(make_node, start), pending, **offer)
+
+
+def serve(make_node, **offer):
+    """Runs until the input ends; init makes the node, and is answered again if it comes again.
+    `offer` has the fields of hello_ok, for the simulator."""
     node, partial, wait = None, b"", None
     while True:
         chunks = []
         while len(chunks) < CHUNKS_A_TURN and select.select([0], [], [], 0 if chunks else wait)[0]:
             chunks.append(os.read(0, CHUNK))
-            if not chunks[-1]:
+            if not chunks[-1] and len(chunks) == 1:
                 return
-        *lines, partial = b"".join([partial, *chunks]).split(b"\n")
+            if not chunks[-1]:
+                break  # The last input is handled first.
+        pending = b"".join([partial, *chunks])
+        if not node and pending.startswith(b'{"src":"squall"'):
+            return simulate(make_node, pending, offer)
+        *lines, partial = pending.split(b"\n")
         for message in filter(None, map(parse, lines)):
             body = message["body"]
             if body["type"] == "init":

@@ -3,6 +3,7 @@
 
 Speaks Maelstrom's lin-kv and echo on stdin and stdout; the leader serves. No snapshots.
     scripts/squall run --system maelstrom --bin scripts/examples/raft.py
+    scripts/squall sim --bin scripts/examples/raft.py --swarm --seeds 100
 and with --leader-pattern 'became leader.*term (\\d+)' Squall knows its leaders; without it, it
 traces itself for Squall's invariants.
 With --forget after -- it persists nothing, which is correct until a node is killed. With
@@ -10,16 +11,13 @@ With --forget after -- it persists nothing, which is correct until a node is kil
 """
 import argparse
 import os
-import random
 import sys
-import time
 
-from maelstrom import TYPES, Journal, data_dir, error, execute, operation, reply, serve
+from maelstrom import TYPES, Journal, data_dir, error, execute, now, operation, reply, serve, uniform
 from tracing import NOTHING, Trace, chain
 
 BATCH = 200  # Entries in one append_entries at most.
 WINDOW = 2000  # Entries at most that are sent and not acknowledged, or not committed.
-now = time.monotonic
 
 
 class Raft:
@@ -28,7 +26,7 @@ class Raft:
         self.numbers = {None: 0, **{node: int(node[1:]) or len(nodes) for node in nodes}}
         self.me, self.peers, self.majority = me, [n for n in nodes if n != me], len(nodes) // 2 + 1
         self.term, self.vote, self.log = 0, None, [[0, None]]  # log[0] is a sentinel.
-        self.trace, self.told, self.hash = None, None, NOTHING
+        self.trace, self.told, self.durable, self.hash = None, None, None, NOTHING
         self.journal, self.store, self.commit = Journal(path, self.replay), {}, 0
         if args.forget_term:
             self.term, self.vote = 0, None
@@ -36,7 +34,7 @@ class Raft:
         self.waiting = {}  # Index -> [(term, request)]: answered when something is committed there.
         self.next, self.match, self.heard, self.valid_from = {}, {}, {}, {}
         self.election, self.heard_leader, self.beat_at = election, 0, 0
-        self.elect_at = now() + random.uniform(election, 2 * election)
+        self.elect_at = now() + uniform(election, 2 * election)
         self.trace = Trace(self.numbers[me])
         self.trace.event("init", term=self.term, vote=self.numbers[self.vote], snapshot_term=0,
                          snapshot_index=0, last_term=self.log[-1][0], last_index=self.last,
@@ -78,7 +76,7 @@ class Raft:
             self.told = (role, self.term, leader)
             kind = "pre_candidate" if role == "precandidate" else role
             self.trace.event("role", role=kind, term=self.term, leader=self.numbers[leader])
-        self.elect_at = now() + random.uniform(self.election, 2 * self.election)
+        self.elect_at = now() + uniform(self.election, 2 * self.election)
 
     def canvass(self, role):  # First as precandidate: changes no term, so disturbs nobody.
         if role == "candidate":
@@ -191,9 +189,15 @@ class Raft:
         self.waiting.setdefault(self.last, []).append((self.term, request))
         return None
 
+    def trace_durable(self):  # True by the time that the trace is flushed.
+        if self.journal.unsynced and self.durable != (self.log[-1][0], self.last):
+            self.durable = (self.log[-1][0], self.last)
+            self.trace.event("durable", term=self.log[-1][0], index=self.last)
+
     def turn(self):
         """What follows from the input, then from the time; then the disk; only then the network."""
         if self.role == "leader":
+            self.trace_durable()  # The commit below counts on it.
             reached = sorted([self.last, *self.match.values()])[-self.majority]
             if self.log[reached][0] == self.term:  # Older terms only along with it.
                 self.commit_to(reached)
@@ -204,8 +208,7 @@ class Raft:
             self.canvass("precandidate")
         if self.role == "leader":
             self.replicate()
-        if self.journal.unsynced:
-            self.trace.event("durable", term=self.log[-1][0], index=self.last)
+        self.trace_durable()
         self.journal.sync()
         self.trace.flush()
         sent, self.out = self.out, []
@@ -219,6 +222,15 @@ parser.add_argument("--election-ms", type=int, default=int(os.environ.get("RAFT_
 parser.add_argument("--forget", action="store_true", help="persist nothing: the bug")
 parser.add_argument("--forget-term", action="store_true", help="start in term 0: another bug")
 args = parser.parse_args()
-folder = None if args.forget else data_dir()
-serve(lambda me, nodes: Raft(
-    me, nodes, folder and os.path.join(folder, f"{me}.jsonl"), args.election_ms / 1000))
+
+
+def make_node(me, nodes):
+    folder = None if args.forget else data_dir()
+    return Raft(me, nodes, folder and os.path.join(folder, f"{me}.jsonl"), args.election_ms / 1000)
+
+
+serve(make_node, election_timeout_ms=2 * args.election_ms,
+      workloads=["lin-kv", "register", "append", "set", "counter"],
+      traces=["init", "hard_state", "role", "append", "durable", "commit", "apply"],
+      faults=["partition", "packet", "ramp", "pause", "clock", "kill", "power", "disk", "duplicate",
+              "heal-quorum"])

@@ -2,7 +2,7 @@
 
 A node tells what happened to it with event(); flush() writes that in one go, after what it speaks of
 is durable and before anything that others can see because of it. Without SQUALL_TRACE_DIR nothing is
-written.
+written, except in the simulator, which numbers the events itself.
 """
 import hashlib
 import itertools
@@ -10,13 +10,15 @@ import json
 import os
 import time
 
+import maelstrom
+
 
 class Trace:
     """One life of a node: a file of its own, in the directory that Squall gives to each node."""
 
     def __init__(self, node, folder=os.environ.get("SQUALL_TRACE_DIR")):
         self.node, self.lines, self.count, self.file, self.inc = node, [], 0, None, 0
-        for life in itertools.count(1) if folder else ():
+        for life in itertools.count(1) if folder and not maelstrom.host else ():
             try:
                 flags = os.O_CREAT | os.O_EXCL | os.O_WRONLY | os.O_APPEND
                 self.file = os.open(os.path.join(folder, f"trace-{life}.jsonl"), flags, 0o644)
@@ -27,13 +29,18 @@ class Trace:
             break
 
     def event(self, kind, **fields):
-        if self.file is not None:
+        if maelstrom.host:
+            self.lines.append({"type": kind, **fields})
+        elif self.file is not None:
             self.lines.append({"seq": self.count, "t": time.monotonic_ns(), "node": self.node,
                                "inc": self.inc, "type": kind, **fields})
             self.count += 1
 
     def flush(self):
-        if self.lines and self.file is not None:
+        if maelstrom.host:
+            for body in self.lines:
+                maelstrom.host.send("squall", body)
+        elif self.lines and self.file is not None:
             os.write(self.file, "".join(json.dumps(line) + "\n" for line in self.lines).encode())
         self.lines.clear()
 

@@ -49,6 +49,7 @@ MAY_INCLUDE = {
     "harness/os": {"harness"},
     "harness/disk": {"history", "nemesis"},
     "harness/sim": PLANNED | {"checker/trace", "raft", "raft/storage", "raft/replica", "raft/server", "raft/zoo"},
+    "harness/lockstep": PLANNED | {"checker/trace", "harness/maelstrom", "harness/services", "harness/sim", "raft/storage"},
     "harness/explore": {"history", "harness", "harness/sim", "raft", "raft/zoo"},
     "harness/report": RUN | {"checker/trace", "checker/transactions"},
     "harness/shrink": JUDGED | {"harness/plan", "harness/judge"},
@@ -68,7 +69,7 @@ for level in (["/clock_shim", "/disk_shim", "/volume"], ["/node", "/disk_server"
     below = below | {"harness/process" + part for part in level}
 # What runs an experiment, and what runs many: each knows what stands before it.
 MAY_INCLUDE["harness/experiment"] = RUN | {
-    "checker/trace", "harness/maelstrom", "harness/os", "harness/process", "harness/process/node", "harness/report",
+    "checker/trace", "harness/lockstep", "harness/maelstrom", "harness/os", "harness/process", "harness/process/node", "harness/report",
     "harness/sim", "harness/services", "harness/systems", "harness/triage",
 }
 WITH_EXPERIMENTS = MAY_INCLUDE["harness/experiment"] | {"harness/experiment"}
@@ -89,7 +90,7 @@ INCLUDE = re.compile(r'^\s*#\s*include\s+"([^"]+)"')
 PURE = {"history", "raft", "raft/maelstrom", "raft/replica", "raft/server", "checker", "checker/explain",
         "checker/models", "checker/search", "checker/trace", "checker/transactions", "checker/zones", "workloads", "nemesis", "harness",
         "harness/plan", "harness/run", "harness/judge", "harness/maelstrom", "harness/services", "harness/toml", "harness/sim", "harness/explore",
-        "harness/report", "harness/shrink", "harness/suite", "harness/triage", "harness/compare", "harness/disk"}
+        "harness/report", "harness/shrink", "harness/suite", "harness/triage", "harness/compare", "harness/disk", "harness/lockstep"}
 IMPURE = re.compile(
     r"#\s*include\s+<(thread|mutex|condition_variable|random|future|sys/socket\.h|boost/(asio|process)[^>]*)>"
     r"|(steady|system|high_resolution)_clock::now|random_device|clock_gettime|gettimeofday|\bstd::time\(|\brand\("
@@ -103,7 +104,7 @@ HEAVY_ALLOWED = ("harness/os/", "harness/process/", "raft/api/examples/", "raft/
 # Plans are run through a campaign::Executor. Only these files call the drivers themselves.
 RUNS_A_PLAN = re.compile(r"\b(run_on_processes|run_processes|sim::simulate)\(")
 MAY_RUN_A_PLAN = ("harness/campaign/executor.cpp", "harness/experiment/process_run.", "harness/process/run_processes.",
-                  "harness/experiment/election_time.cpp", "harness/compare/runner/")
+                  "harness/experiment/election_time.cpp", "harness/experiment/hosts.cpp", "harness/compare/runner/")
 # The diagram shows these folders without their subfolders, and harness/plan as a part of harness.
 DRAWN_WHOLE = ("checker", "history", "harness/process")
 

@@ -49,6 +49,17 @@ class ThreadPerRun final : public campaign::Executor {
     campaign::Executor& inner_;
 };
 
+/// Starts a new host for each run, because a build in between replaces its program.
+class HostPerRun final : public campaign::Executor {
+  public:
+    [[nodiscard]] campaign::Trial run(const Plan& plan,
+                                      const campaign::TrialOptions& options) override {
+        return campaign::Simulator().run(plan, options);
+    }
+
+    [[nodiscard]] bool deterministic() const override { return true; }
+};
+
 class Search {
   public:
     Search(const BisectOptions& options,
@@ -94,11 +105,12 @@ class Search {
   private:
     /// How often does it fail where it is known to?
     bool measure_rate(const Commit& bad) {
-        constexpr std::uint64_t enough = 3;
+        const bool exact = subject_.executor.deterministic();
+        const std::uint64_t enough = exact ? 1 : 3;
         require_built(bad);
         std::uint64_t failed = 0;
         std::uint64_t runs = 0;
-        while (failed < enough && runs < options_.runs) {
+        while (failed < enough && runs < (exact ? 1 : options_.runs)) {
             ++runs;
             failed += run(bad) == TrialVerdict::failed ? 1U : 0U;
         }
@@ -111,7 +123,7 @@ class Search {
                 runs);
             return false;
         }
-        clean_runs_ = *needed;
+        clean_runs_ = exact ? 1 : *needed;
         print_out("bad   {}: {} failed in {} of {} runs; a commit is good after {} clean ones\n",
                   bad.words(),
                   check_,
@@ -222,7 +234,10 @@ int bisect(const BisectOptions& options, const Plan& plan, const std::atomic<int
     } else if (!plan.service.empty()) {
         os::enter_user_namespace();
     }
-    ThreadPerRun executor(processes);
+    ThreadPerRun real(processes);
+    HostPerRun simulated;
+    campaign::Executor& executor =
+        plan.hosted() ? static_cast<campaign::Executor&>(simulated) : real;
     const std::string command = options.build.empty() ? own_build : options.build;
     const BisectCommits subject{
         .commits = repository.commits(options.good, options.bad),

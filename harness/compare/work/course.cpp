@@ -17,6 +17,7 @@
 #include "harness/compare/work/processes.hpp"
 #include "harness/compare/work/simulated.hpp"
 #include "harness/experiment/election_time.hpp"
+#include "harness/experiment/host_options.hpp"
 #include "harness/experiment/make_plan.hpp"
 #include "harness/experiment/read_files.hpp"
 #include "harness/failure.hpp"
@@ -70,13 +71,12 @@ class Comparing {
             std::function<Plan(std::uint64_t)> described;
             if (const auto& like = sides_.like) {
                 described = [this, &plan = *like](std::uint64_t seed) {
-                    return with_fixed_times(experiment::plan_with_seed(sides_.asked, plan, seed));
+                    return plan.swarm ? experiment::hosted_swarm_plan(sides_.asked, seed)
+                                      : with_fixed_times(
+                                            experiment::plan_with_seed(sides_.asked, plan, seed));
                 };
             }
-            simulations.emplace(session_,
-                                Simulators{sides_.base.simulator, sides_.patch.simulator},
-                                options_.jobs,
-                                described);
+            simulations.emplace(session_, sides_, options_.jobs, described);
         }
         if (!options_.plan_file.empty()) {
             replay(simulations ? &*simulations : nullptr);

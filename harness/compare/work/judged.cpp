@@ -51,6 +51,42 @@ JudgedRun judge_simulated(CompareRunner& runner, const SimulatedHead& head, cons
     return {campaign::Trial(std::move(run)), measured};
 }
 
+JudgedRun run_on_host(campaign::Executor& host, const Plan& plan) {
+    campaign::Trial trial = host.run(plan, {});
+    const sim::Simulation& run = *trial.simulation();
+    const compare::SimulatorFacts facts{run.messages_sent, run.payload_bytes, {}};
+    compare::Measured measured = compare::measure(run.record, run.traces, &facts);
+    measured.back().reset();  // The processor time of a host is not measured per run.
+    return {std::move(trial), measured};
+}
+
+JudgedPair pair_of_runners(CompareRunner& base_runner,
+                           CompareRunner& patch_runner,
+                           compare::PairOutcome outcome,
+                           Plan plan) {
+    base_runner.start(plan);
+    patch_runner.start(plan);
+    const SimulatedHead base = base_runner.await();
+    const SimulatedHead patch = patch_runner.await();
+    JudgedRun base_run = judge_simulated(base_runner, base, plan);
+    JudgedPair pair{std::move(outcome), std::move(plan), std::move(base_run)};
+    pair.outcome.identical = base.died.empty() && patch.died.empty() && base.digest == patch.digest;
+    pair.outcome.base = compare::outcome_of(pair.base.trial.results());
+    if (pair.outcome.identical) {
+        pair.outcome.patch = pair.outcome.base;
+        pair.patch_measured = pair.base.measured;
+        // All that can differ is how long it took.
+        auto& took = pair.patch_measured.back();
+        took = took.value_or(0) * static_cast<double>(patch.processor_time.count()) /
+               std::max(1.0, static_cast<double>(base.processor_time.count()));
+        return pair;
+    }
+    pair.patch = judge_simulated(patch_runner, patch, pair.plan);
+    pair.outcome.patch = compare::outcome_of(pair.patch->trial.results());
+    pair.patch_measured = pair.patch->measured;
+    return pair;
+}
+
 void tell_story(const Results& results,
                 const report::Material& material,
                 compare::KeptFailure& failure) {
@@ -75,31 +111,24 @@ campaign::Trial RunnerExecutor::run(const Plan& plan, const campaign::TrialOptio
     return trial;
 }
 
-JudgedPair simulate_pair(CompareRunner& base_runner,
-                         CompareRunner& patch_runner,
+JudgedPair simulate_pair(campaign::Executor& base,
+                         campaign::Executor& patch,
                          compare::PairOutcome outcome,
                          Plan plan) {
-    base_runner.start(plan);
-    patch_runner.start(plan);
-    const SimulatedHead base = base_runner.await();
-    const SimulatedHead patch = patch_runner.await();
-    JudgedRun base_run = judge_simulated(base_runner, base, plan);
-    JudgedPair pair{std::move(outcome), std::move(plan), std::move(base_run)};
-    pair.outcome.identical = base.died.empty() && patch.died.empty() && base.digest == patch.digest;
-    pair.outcome.base = compare::outcome_of(pair.base.trial.results());
-    if (pair.outcome.identical) {
-        pair.outcome.patch = pair.outcome.base;
-        pair.patch_measured = pair.base.measured;
-        // All that can differ is how long it took.
-        auto& took = pair.patch_measured.back();
-        took = took.value_or(0) * static_cast<double>(patch.processor_time.count()) /
-               std::max(1.0, static_cast<double>(base.processor_time.count()));
-        return pair;
+    auto* base_runner = dynamic_cast<RunnerExecutor*>(&base);
+    auto* patch_runner = dynamic_cast<RunnerExecutor*>(&patch);
+    if (base_runner != nullptr && patch_runner != nullptr) {
+        return pair_of_runners(
+            base_runner->runner(), patch_runner->runner(), std::move(outcome), std::move(plan));
     }
-    pair.patch = judge_simulated(patch_runner, patch, pair.plan);
-    pair.outcome.patch = compare::outcome_of(pair.patch->trial.results());
-    pair.patch_measured = pair.patch->measured;
-    return pair;
+    JudgedRun base_run = run_on_host(base, plan);
+    JudgedRun patch_run = run_on_host(patch, plan);
+    outcome.identical = base_run.trial.simulation()->digest == patch_run.trial.simulation()->digest;
+    outcome.base = compare::outcome_of(base_run.trial.results());
+    outcome.patch = compare::outcome_of(patch_run.trial.results());
+    const compare::Measured measured = patch_run.measured;
+    return {
+        std::move(outcome), std::move(plan), std::move(base_run), std::move(patch_run), measured};
 }
 
 void tell(const campaign::Trial& trial, compare::KeptFailure& failure) {

@@ -48,9 +48,9 @@ struct JudgedPair {
     compare::Measured patch_measured = {};  ///< Also then.
 };
 
-/// Both sides of one plan, at the same time. Throws Failure, Interrupted.
-[[nodiscard]] JudgedPair simulate_pair(CompareRunner& base,
-                                       CompareRunner& patch,
+/// Both sides of one plan; two runners work in parallel. Throws Failure, Interrupted.
+[[nodiscard]] JudgedPair simulate_pair(campaign::Executor& base,
+                                       campaign::Executor& patch,
                                        compare::PairOutcome outcome,
                                        Plan plan);
 

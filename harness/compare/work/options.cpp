@@ -22,7 +22,7 @@ void check_revisions(const CompareOptions& options) {
                              ? "--base: is missing; name the revision that the patch was made for"
                              : "--patch: is missing; name a revision or a file");
     }
-    if (options.system == "maelstrom" && options.plan.program.program.empty()) {
+    if (options.user_program() && options.plan.program.program.empty()) {
         throw UsageError("--bin: is missing; name the program that --build makes");
     }
     if (!options.own_revisions() && options.build.empty()) {
@@ -40,10 +40,10 @@ void check_sides(const CompareOptions& options) {
             "name either two revisions, --base REV --patch REV|FILE, or two programs, "
             "--base-cmd CMD --patch-cmd CMD, or two settings, --base-set and --patch-set");
     }
-    if (settings && !options.service()) {
+    if (settings && !options.service() && !options.hosted()) {
         throw UsageError("--base-set and --patch-set are for a service; name it with --system");
     }
-    if (!options.plan.program.program.empty() && options.system != "maelstrom") {
+    if (!options.plan.program.program.empty() && !options.user_program()) {
         throw UsageError("--bin: does not work with a service; its definition names the program");
     }
     if (!options.build.empty() && (options.commands() || options.own_revisions())) {
@@ -76,12 +76,14 @@ void check_compare_options(const CompareOptions& options) {
     if (options.tier != "sim" && options.tier != "process" && options.tier != "both") {
         throw UsageError("--tier: is neither sim, process nor both");
     }
-    if (!options.own_revisions() && options.tier == "sim") {
-        throw UsageError(fmt::format("{} cannot be simulated: leave out --tier sim",
-                                     options.commands() ? "two commands" : "your own program"));
+    if (!options.simulates() && !options.runs_processes()) {
+        throw UsageError(options.hosted()
+                             ? "a host runs only in the simulator: leave out --tier process"
+                             : "your own program cannot be simulated unless it is a host "
+                               "(docs/guides/simulate.md): leave out --tier sim or --system");
     }
     if (!options.pair.empty()) {
-        if (!options.simulates() || !options.plan_file.empty()) {
+        if (!options.simulates() || options.hosted() || !options.plan_file.empty()) {
             throw UsageError(
                 "--pair: repeats a simulated pair; leave out --plan, --tier process and commands");
         }
@@ -103,7 +105,7 @@ experiment::PlanOptions plan_options(const CompareOptions& options) {
     plan.system = options.system;
     plan.faults = options.faults.empty() ? plan.faults : options.faults;
     plan.tier = options.runs_processes() ? Tier::processes : Tier::simulation;
-    if (options.system == "maelstrom" && !options.base_command.empty()) {
+    if (options.user_program() && !options.base_command.empty()) {
         const std::vector<std::string> words = split_command("--base-cmd", options.base_command);
         plan.program.program = words.front();
         plan.program.arguments = {words.begin() + 1, words.end()};

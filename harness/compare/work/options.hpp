@@ -45,11 +45,18 @@ struct CompareOptions {
     /// Whether the sides are revisions of Squall's own Raft.
     [[nodiscard]] bool own_revisions() const { return !commands() && system == "raft-node"; }
 
-    [[nodiscard]] bool service() const { return system != "raft-node" && system != "maelstrom"; }
+    [[nodiscard]] bool hosted() const { return system == host_system; }
 
-    [[nodiscard]] bool simulates() const { return tier != "process" && own_revisions(); }
+    /// Whether --bin or a command names the program.
+    [[nodiscard]] bool user_program() const { return system == "maelstrom" || hosted(); }
 
-    [[nodiscard]] bool runs_processes() const { return tier != "sim"; }
+    [[nodiscard]] bool service() const { return system != "raft-node" && !user_program(); }
+
+    [[nodiscard]] bool simulates() const {
+        return tier != "process" && (own_revisions() || hosted());
+    }
+
+    [[nodiscard]] bool runs_processes() const { return tier != "sim" && !hosted(); }
 };
 
 /// What a simulated pair is drawn from.

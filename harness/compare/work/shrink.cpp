@@ -144,9 +144,9 @@ void shrink_failures(CompareSession& session,
     try {
         if (sides.simulated()) {
             const std::string log = session.directory + "/shrink-runner.log";
-            RunnerExecutor base(sides.base.simulator, log, session.stop_requests);
-            RunnerExecutor patch(sides.patch.simulator, log, session.stop_requests);
-            shrink_tier(session, {base, patch}, until);
+            const auto base = sides.simulator(false, log, session.stop_requests);
+            const auto patch = sides.simulator(true, log, session.stop_requests);
+            shrink_tier(session, {*base, *patch}, until);
         }
         campaign::Processes base(sides.real_base);
         campaign::Processes patch(sides.real_patch);

@@ -4,10 +4,20 @@
 
 #include <fmt/format.h>
 
+#include "harness/compare/work/judged.hpp"
 #include "harness/compare/work/scratch.hpp"
 #include "harness/remark.hpp"
 
 namespace squall::harness::compare::work {
+
+std::shared_ptr<campaign::Executor> ComparedSides::simulator(
+    bool of_patch, const std::string& log, const std::atomic<int>& stop_requests) const {
+    if (base_host) {
+        return of_patch ? patch_host : base_host;
+    }
+    return std::make_shared<RunnerExecutor>(
+        (of_patch ? patch : base).simulator, log, stop_requests);
+}
 
 ComparedSides build_sides(const CompareOptions& options,
                           const std::string& scratch,

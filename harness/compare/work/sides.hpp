@@ -15,14 +15,22 @@ struct ComparedSides {
     BuiltSide patch;
     campaign::NodeProgram real_base;
     campaign::NodeProgram real_patch;
+    /// Not null if the sides are hosts.
+    std::shared_ptr<campaign::Simulator> base_host;
+    std::shared_ptr<campaign::Simulator> patch_host;
     /// For plans that come from flags: the options of the base, and the plan that they give.
     experiment::PlanOptions asked;
     std::optional<Plan> like;
 
     /// Both have a simulator.
     [[nodiscard]] bool simulated() const {
-        return !base.simulator.empty() && !patch.simulator.empty();
+        return base_host || (!base.simulator.empty() && !patch.simulator.empty());
     }
+
+    /// Returns the simulator of one side. Unless it is a host, it is a new child process of the
+    /// calling thread, whose errors go to `log`.
+    [[nodiscard]] std::shared_ptr<campaign::Executor> simulator(
+        bool of_patch, const std::string& log, const std::atomic<int>& stop_requests) const;
 };
 
 /// Fills in what the session says of the sides. Equal trees are not built. Throws UsageError,

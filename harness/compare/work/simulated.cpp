@@ -5,6 +5,8 @@
 #include <optional>
 #include <utility>
 
+#include <fmt/format.h>
+
 #include "harness/campaign/sweep.hpp"
 #include "harness/compare/profiles.hpp"
 #include "harness/compare/work/confirm.hpp"
@@ -15,19 +17,19 @@
 namespace squall::harness::compare::work {
 
 SimulatedPairs::SimulatedPairs(CompareSession& session,
-                               Simulators simulators,
+                               const ComparedSides& sides,
                                unsigned lanes,
                                std::function<Plan(std::uint64_t)> described)
     : session_(session),
-      simulators_(std::move(simulators)),
+      sides_(sides),
       lanes_(lanes),
       described_(std::move(described)),
       turns_(session.target) {}
 
-RunnerExecutor SimulatedPairs::start(bool patch) const {
-    return {patch ? simulators_.patch : simulators_.base,
-            session_.directory + (patch ? "/patch-runner.log" : "/base-runner.log"),
-            session_.stop_requests};
+std::shared_ptr<campaign::Executor> SimulatedPairs::start(bool patch) const {
+    return sides_.simulator(patch,
+                            session_.directory + (patch ? "/patch-runner.log" : "/base-runner.log"),
+                            session_.stop_requests);
 }
 
 void SimulatedPairs::go(CompareSession::Clock::time_point until) {
@@ -49,15 +51,15 @@ void SimulatedPairs::go(CompareSession::Clock::time_point until) {
         explicit Lane(const SimulatedPairs& pairs)
             : base(pairs.start(false)), patch(pairs.start(true)) {}
 
-        RunnerExecutor base;
-        RunnerExecutor patch;
+        std::shared_ptr<campaign::Executor> base;
+        std::shared_ptr<campaign::Executor> patch;
     };
 
     const auto make_lane = [&]() -> campaign::SweepJob {
         return [&, lane = std::make_shared<Lane>(*this)](std::uint64_t number) {
             auto [outcome, plan] = pair_of(first + number);
-            auto pair = std::make_shared<JudgedPair>(simulate_pair(
-                lane->base.runner(), lane->patch.runner(), std::move(outcome), std::move(plan)));
+            auto pair = std::make_shared<JudgedPair>(
+                simulate_pair(*lane->base, *lane->patch, std::move(outcome), std::move(plan)));
             return [&step, pair] { return step(*pair); };
         };
     };
@@ -89,23 +91,37 @@ std::pair<compare::PairOutcome, Plan> SimulatedPairs::pair_of(std::uint64_t numb
 }
 
 void SimulatedPairs::go_once(const Plan& plan) {
-    RunnerExecutor base = start(false);
-    RunnerExecutor patch = start(true);
-    JudgedPair pair = simulate_pair(
-        base.runner(), patch.runner(), {.profile = "as given", .seed = plan.seed}, plan);
+    const auto base = start(false);
+    const auto patch = start(true);
+    JudgedPair pair =
+        simulate_pair(*base, *patch, {.profile = "as given", .seed = plan.seed}, plan);
     take(pair);
+}
+
+void SimulatedPairs::note_unrepeatable(const Results& results, bool patch) {
+    if (experiment::is_unrepeatable(results) &&
+        session_.kept.insert({patch, "determinism"}).second) {
+        session_.found.remarks.push_back(
+            fmt::format("the host of the {} is not deterministic, so its failures may not repeat; "
+                        "squall sim shows the first differing line",
+                        patch ? "patch" : "base"));
+    }
 }
 
 void SimulatedPairs::take(JudgedPair& pair) {
     session_.add_metrics(Tier::simulation, pair.base.measured, pair.patch_measured);
     session_.found.decider.add(pair.outcome);
+    note_unrepeatable(pair.base.trial.results(), false);
+    if (pair.patch) {
+        note_unrepeatable(pair.patch->trial.results(), true);
+    }
     if (const auto check = session_.found.decider.suspicious(pair.outcome)) {
         const JudgedRun& failing = pair.patch ? *pair.patch : pair.base;
         // The simulators of the lanes are busy.
-        RunnerExecutor base = start(false);
-        RunnerExecutor patch = start(true);
+        const auto base = start(false);
+        const auto patch = start(true);
         confirm(session_,
-                {base, patch},
+                {*base, *patch},
                 *check,
                 pair.plan,
                 {pair.base.trial.results(), failing.trial.results()});

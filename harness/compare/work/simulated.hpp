@@ -9,21 +9,16 @@
 #include "harness/compare/turns.hpp"
 #include "harness/compare/work/judged.hpp"
 #include "harness/compare/work/session.hpp"
+#include "harness/compare/work/sides.hpp"
 
 namespace squall::harness::compare::work {
-
-/// The simulators of both sides, each run as a process of its own.
-struct Simulators {
-    std::string base;
-    std::string patch;
-};
 
 class SimulatedPairs {
   public:
     /// `lanes`: pairs that are simulated side by side. `described` returns the plan of a seed; if
     /// it is empty, plans are drawn from profiles.
     SimulatedPairs(CompareSession& session,
-                   Simulators simulators,
+                   const ComparedSides& sides,
                    unsigned lanes,
                    std::function<Plan(std::uint64_t)> described);
 
@@ -36,11 +31,12 @@ class SimulatedPairs {
 
   private:
     [[nodiscard]] std::pair<compare::PairOutcome, Plan> pair_of(std::uint64_t number);
-    [[nodiscard]] RunnerExecutor start(bool patch) const;
+    [[nodiscard]] std::shared_ptr<campaign::Executor> start(bool patch) const;
+    void note_unrepeatable(const Results& results, bool patch);
     void take(JudgedPair& pair);
 
     CompareSession& session_;
-    Simulators simulators_;
+    const ComparedSides& sides_;
     unsigned lanes_;
     std::function<Plan(std::uint64_t)> described_;
     std::mutex mutex_;  ///< Of what follows: lanes ask for their plans by themselves.

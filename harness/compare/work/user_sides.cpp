@@ -1,4 +1,6 @@
 // The sides of a comparison that are not revisions of Squall's own Raft.
+#include <algorithm>
+#include <array>
 #include <filesystem>
 #include <fstream>
 
@@ -7,6 +9,7 @@
 
 #include "harness/compare/work/sides.hpp"
 #include "harness/compare/work/user_checkout.hpp"
+#include "harness/experiment/host_options.hpp"
 #include "harness/experiment/output_file.hpp"
 #include "harness/experiment/service.hpp"
 #include "harness/failure.hpp"
@@ -97,6 +100,32 @@ void build_revision(const CompareOptions& options,
     }
 }
 
+/// Other flags describe the load or the faults, which the swarm would draw.
+bool works_with_swarm(const std::pair<std::string, std::string>& given) {
+    constexpr std::array of_host{
+        "--set", "--strict-names", "--election-timeout", "--init-timeout", "--version-command"};
+    return std::ranges::count(of_host, given.first) > 0;
+}
+
+/// A setting that only one side names has its default on the other, also in a stored plan.
+void start_hosts(const CompareOptions& options, const Plan& like, ComparedSides& sides) {
+    const Plan usual = experiment::plan_of_system(sides.asked);
+    auto& base = sides.real_base.host_settings =
+        experiment::read_host_settings(options.base_settings, like);
+    auto& patch = sides.real_patch.host_settings =
+        experiment::read_host_settings(options.patch_settings, like);
+    for (const auto& [name, value] : usual.host_settings) {
+        if (base.contains(name) || patch.contains(name)) {
+            base.try_emplace(name, value);
+            patch.try_emplace(name, value);
+        }
+    }
+    sides.base_host =
+        std::make_shared<campaign::Simulator>(campaign::short_run_budget, sides.real_base);
+    sides.patch_host =
+        std::make_shared<campaign::Simulator>(campaign::short_run_budget, sides.real_patch);
+}
+
 /// Returns the side's program. Sets the plan of `sides` if it has none yet.
 campaign::NodeProgram user_side(const CompareOptions& options,
                                 const SideFlags& side,
@@ -110,9 +139,12 @@ campaign::NodeProgram user_side(const CompareOptions& options,
         build_revision(options, side, *checkout, session, asked);
     }
     if (!sides.like && options.described()) {
-        sides.asked = asked;
-        sides.like = options.plan_file.empty() ? experiment::make_plan(asked, session.found.seed)
-                                               : experiment::plan_of_system(asked);
+        asked.swarm = options.hosted() && options.faults.empty() &&
+                      std::ranges::all_of(asked.given, works_with_swarm);
+        sides.asked = experiment::completed(asked);
+        sides.like = options.plan_file.empty()
+                         ? experiment::make_plan(sides.asked, session.found.seed)
+                         : experiment::plan_of_system(sides.asked);
     }
     campaign::NodeProgram program;
     if (sides.like &&
@@ -178,6 +210,9 @@ ComparedSides user_sides(const CompareOptions& options,
     ComparedSides sides;
     sides.real_base = user_side(options, base, scratch, session, sides);
     sides.real_patch = user_side(options, patch, scratch, session, sides);
+    if (options.hosted() && sides.like) {
+        start_hosts(options, *sides.like, sides);
+    }
     return sides;
 }
 

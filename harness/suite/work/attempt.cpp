@@ -168,6 +168,14 @@ std::vector<std::string> arguments_of(const AttemptOrder& order) {
     }
     // Only who knows all failures can tell whether this one has to be shrunk.
     add({"--no-shrink"});
+    if (cell.swarm && cell.like.hosted()) {
+        for (const std::string& setting : cell.settings) {
+            add({"--set", setting});
+        }
+        add({"--init-timeout", fmt::format("{}", history::to_seconds(cell.like.start_bound))});
+        add({"--bin", cell.like.program.front(), "--"});
+        arguments.insert(arguments.end(), cell.like.program.begin() + 1, cell.like.program.end());
+    }
     return arguments;
 }
 

@@ -12,6 +12,7 @@
 #include <fmt/ranges.h>
 
 #include "harness/experiment/described.hpp"
+#include "harness/experiment/host_options.hpp"
 #include "harness/experiment/plan_check.hpp"
 #include "harness/experiment/program.hpp"
 #include "harness/experiment/service.hpp"
@@ -69,6 +70,18 @@ suite::Vocabulary::Faults faults_of_cluster(const Plan& plan, Tier tier) {
     return faults;
 }
 
+Plan plan_of_host(const suite::Program& program, const experiment::PlanOptions& flags) {
+    experiment::PlanOptions options{
+        .system = program.system, .service_settings = program.settings, .tier = Tier::simulation};
+    if (program.host) {
+        options.program.program = program.command.front();
+        options.program.arguments = {program.command.begin() + 1, program.command.end()};
+        options.program.election_timeout_s = program.election_timeout_s;
+    }
+    options.program.init_timeout_s = flags.program.init_timeout_s;
+    return experiment::plan_of_system(options);
+}
+
 /// Flags take precedence over the file, and each applies to the kind of program that has it.
 Plan plan_of_program(const suite::Program& program,
                      const fs::path& folder,
@@ -81,6 +94,9 @@ Plan plan_of_program(const suite::Program& program,
         options.upgrade_from += as_shell_word(beside.empty() ? word : beside) + " ";
     }
     options.rollback = program.rollback;
+    if (program.host || std::ranges::count(experiment::shipped_hosts(), program.system) > 0) {
+        return plan_of_host(program, flags);
+    }
     if (program.system.empty()) {
         own.program = program.command.front();
         own.arguments = {program.command.begin() + 1, program.command.end()};

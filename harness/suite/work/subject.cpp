@@ -63,7 +63,7 @@ Subject subject_of(const suite::SuiteFile& file,
     std::set<Words> commands;
     std::set<std::tuple<Words, Words, std::string>> programs;
     for (const suite::Cell& cell : cells) {
-        if (cell.tier == Tier::processes) {
+        if (cell.tier == Tier::processes || cell.like.hosted()) {
             commands.insert(experiment::node_command(cell.like, ""));
             if (programs.emplace(cell.like.program, cell.like.upgrade_from, cell.like.service)
                     .second) {
@@ -103,9 +103,12 @@ std::string identity_of(const suite::Cell& cell,
                         const std::string& version,
                         const std::string& said) {
     std::string all = version + "\n" + said + "\n" + cell.like.bug + "\n" + cell.like.service;
-    const std::vector<std::string> words = cell.tier == Tier::processes
+    const std::vector<std::string> words = cell.tier == Tier::processes || cell.like.hosted()
                                                ? experiment::node_command(cell.like, "")
                                                : std::vector{os::own_program()};
+    for (const auto& [name, value] : cell.like.host_settings) {
+        all += fmt::format("\n{}={}", name, value);
+    }
     for (const std::string& word : words) {
         std::error_code ignored;
         all += "\n" + word;
@@ -137,7 +140,7 @@ JudgedProgram judged_program(const suite::Cell& cell,
         program.folder = fs::path(cell.like.service_file).parent_path().string();
     }
     program.tested.version = experiment::version_line(said);
-    if (program.tested.version.empty() && cell.tier == Tier::processes) {
+    if (program.tested.version.empty() && (cell.tier == Tier::processes || cell.like.hosted())) {
         const auto found = experiment::find_tested_system(cell.like, directory).tested;
         program.tested.version = found ? found->version : "";
     }

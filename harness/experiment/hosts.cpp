@@ -1,0 +1,109 @@
+#include "harness/experiment/hosts.hpp"
+
+#include <algorithm>
+#include <utility>
+
+#include <fmt/format.h>
+
+#include "harness/experiment/host_process.hpp"
+#include "harness/failure.hpp"
+#include "harness/lockstep/hosted_cluster.hpp"
+
+namespace squall::harness::experiment {
+
+namespace {
+
+constexpr std::string_view determinism = "determinism";
+constexpr std::uint64_t checked_every = 100;
+/// Two processes often agree by chance on the hash order of a few peers. So a thorough check also
+/// gives the beginning of the run to further processes.
+constexpr int thorough_repeats = 5;
+constexpr std::size_t beginning_steps = 500;
+
+checker::Check check_determinism(const Plan& plan,
+                                 const lockstep::Transcript& transcript,
+                                 int repeats) {
+    checker::Check check{.name = std::string(determinism), .detector = "protocol"};
+    for (int repeat = 0; repeat < repeats && check.details.empty(); ++repeat) {
+        HostProcess host(plan.program, plan.start_bound);
+        check.details = transcript.first_difference(host, repeat == 0 ? SIZE_MAX : beginning_steps);
+    }
+    if (!check.details.empty()) {
+        check.verdict = checker::Verdict::unknown;
+        check.reason = fmt::format(
+            "the host is not deterministic: given the same input, a new process differs at {}",
+            check.details.front());
+        check.details.front() = check.reason;
+        check.details.emplace_back(
+            "look for an unseeded generator, a real clock, the iteration order of a hash table, or "
+            "state that outlives a run");
+    }
+    return check;
+}
+
+}  // namespace
+
+Hosts::Hosts() = default;
+Hosts::~Hosts() = default;
+
+std::unique_ptr<HostProcess> Hosts::take(const Plan& plan) {
+    {
+        const std::scoped_lock lock(mutex_);
+        const auto found = std::ranges::find(idle_, plan.program, &HostProcess::command);
+        if (found != idle_.end()) {
+            std::unique_ptr<HostProcess> host = std::move(*found);
+            idle_.erase(found);
+            return host;
+        }
+    }
+    return std::make_unique<HostProcess>(plan.program, plan.start_bound);
+}
+
+SimulatedRun Hosts::run(const Plan& plan, const JudgeOptions& options, bool to_keep) {
+    std::unique_ptr<HostProcess> host = take(plan);
+    if (std::ranges::count(host->offer().workloads, plan.workload) == 0) {
+        throw Failure(fmt::format("{} does not offer the workload {}, but only {}",
+                                  plan.program.front(),
+                                  plan.workload,
+                                  fmt::join(host->offer().workloads, ", ")));
+    }
+    for (const nemesis::PlannedFault& fault : plan.faults) {
+        if ((fault.name == "member" || fault.name == "transfer") &&
+            std::ranges::count(host->offer().faults, fault.name) == 0) {
+            throw Failure(fmt::format(
+                "{} does not declare the fault {} of the plan", plan.program.front(), fault.name));
+        }
+    }
+    lockstep::HostSession session{.host = *host, .offer = host->offer()};
+    SimulatedRun done;
+    done.simulation = sim::simulate(plan, {.keep_traces = true}, [&](auto& traces, auto& messages) {
+        return std::make_unique<lockstep::HostedCluster>(plan, session, traces, messages);
+    });
+    done.simulation.digest = session.transcript.digest();
+    RunRecord& record = done.simulation.record;
+    done.results = judge(record, options);
+    const bool thorough = !checked_.exchange(true) || to_keep;
+    const bool failed = done.results.verdict == RunVerdict::invalid;
+    if (!session.failed && (thorough || failed || plan.seed % checked_every == 0)) {
+        record.wiring_checks.push_back(
+            check_determinism(plan, session.transcript, thorough ? thorough_repeats : 1));
+        done.results = judge(record, options);
+    }
+    if (to_keep || done.results.verdict != RunVerdict::valid) {
+        done.simulation.files = session.transcript.files();
+    }
+    // After a panic, the state that the nodes share may be damaged.
+    if (!session.failed && record.unplanned_exits.empty()) {
+        const std::scoped_lock lock(mutex_);
+        idle_.push_back(std::move(host));
+    }
+    return done;
+}
+
+bool is_unrepeatable(const Results& results) {
+    return std::ranges::any_of(results.checks, [](const checker::Check& check) {
+        return check.name == determinism && check.verdict != checker::Verdict::valid;
+    });
+}
+
+}  // namespace squall::harness::experiment

@@ -1,0 +1,246 @@
+#include "harness/lockstep/effects.hpp"
+
+#include <algorithm>
+#include <charconv>
+#include <utility>
+
+#include <fmt/format.h>
+#include <nlohmann/json.hpp>
+
+#include "checker/trace/body.hpp"
+#include "harness/lockstep/host.hpp"
+#include "harness/maelstrom/messages.hpp"
+#include "harness/overloaded.hpp"
+#include "harness/services/base64.hpp"
+#include "history/text_input.hpp"
+#include "history/visible_text.hpp"
+
+namespace squall::harness::lockstep {
+
+namespace {
+
+using checker::Malformed;
+using Json = nlohmann::json;
+
+constexpr std::size_t effect_depth_max = 8;
+constexpr std::size_t file_name_max = 255;
+/// Leaves room for arithmetic on times; a later deadline is never reached.
+constexpr double latest_wake = 1e18;
+
+std::string& text_field(Json& body, const char* field) {
+    const auto found = body.find(field);
+    if (found == body.end() || !found->is_string()) {
+        throw Malformed{field, "is missing or no string"};
+    }
+    return found->get_ref<std::string&>();
+}
+
+std::string file_field(Json& body, const char* field) {
+    std::string& name = text_field(body, field);
+    if (name.empty() || name.size() > file_name_max || name.find('/') != std::string::npos) {
+        throw Malformed{field, "must be a file name without a slash"};
+    }
+    return std::move(name);
+}
+
+std::optional<std::uint64_t> optional_number(const Json& body, const char* field) {
+    const auto found = body.find(field);
+    return found == body.end() || found->is_null() ? std::nullopt
+                                                   : std::optional(checker::number(body, field));
+}
+
+/// Returns 0 unless it is the name of a server on one of the nodes.
+ServerId server_named(std::string_view name, std::uint32_t nodes) {
+    ServerId server = 0;
+    const char* end = name.data() + name.size();
+    const bool whole = name.starts_with('n') && !name.starts_with("n0") &&
+                       std::from_chars(name.data() + 1, end, server).ptr == end;
+    return whole && node_of(server) <= nodes ? server : 0;
+}
+
+std::optional<DiskOperation> disk_operation(std::string_view type, Json& body) {
+    using Kind = DiskOperation::Kind;
+    if (type == "write") {
+        std::optional<std::string> bytes = body.contains("base64")
+                                               ? services::from_base64(text_field(body, "base64"))
+                                               : std::move(text_field(body, "data"));
+        if (!bytes) {
+            throw Malformed{"base64", "is not base64 with padding"};
+        }
+        return DiskOperation{Kind::write,
+                             file_field(body, "file"),
+                             std::move(*bytes),
+                             optional_number(body, "offset")};
+    }
+    if (type == "sync") {
+        return DiskOperation{Kind::sync, file_field(body, "file"), {}, optional_number(body, "id")};
+    }
+    if (type == "sync_directory") {
+        return DiskOperation{Kind::sync_directory, {}, {}, optional_number(body, "id")};
+    }
+    if (type == "truncate") {
+        return DiskOperation{
+            Kind::truncate, file_field(body, "file"), {}, checker::number(body, "size")};
+    }
+    if (type == "rename") {
+        return DiskOperation{Kind::rename, file_field(body, "file"), file_field(body, "to"), {}};
+    }
+    if (type == "remove") {
+        return DiskOperation{Kind::remove, file_field(body, "file"), {}, {}};
+    }
+    return std::nullopt;
+}
+
+MembersReport members_report(const Json& body, std::uint32_t nodes) {
+    const Json& pending = checker::require(body, "pending");
+    if (!pending.is_boolean()) {
+        throw Malformed{"pending", "must be true or false"};
+    }
+    MembersReport report{.places = {}, .pending = pending.get<bool>()};
+    for (const auto& [field, place] :
+         {std::pair{"learners", Place::learner}, std::pair{"voters", Place::voter}}) {
+        // Iterating over null gives nothing, which is Go's encoding of an empty list.
+        for (const Json& name : checker::require(body, field)) {
+            const ServerId server =
+                name.is_string() ? server_named(name.get<std::string>(), nodes) : 0;
+            if (server == 0) {
+                throw Malformed{field, "must be a list of node names"};
+            }
+            report.places[server] = place;
+        }
+    }
+    return report;
+}
+
+/// Replaces the server ids in an event by node ids.
+void translate(checker::TraceBody& event, std::uint32_t nodes) {
+    const auto node = [nodes](const char* field, ServerId server) {
+        if (node_of(server) > nodes) {
+            throw Malformed{field, fmt::format("there is no node {}", server)};
+        }
+        return node_of(server);
+    };
+    std::visit(
+        Overloaded{
+            [&](checker::TraceInit& init) { init.vote = node("vote", init.vote); },
+            [&](checker::TraceHardState& state) { state.vote = node("vote", state.vote); },
+            [&](checker::TraceRole& role) {
+                role.leader = node("leader", role.leader);
+                if (role.role != "follower" && role.role != "leader" && role.role != "candidate" &&
+                    role.role != "pre_candidate") {
+                    throw Malformed{"role", "must be follower, pre_candidate, candidate or leader"};
+                }
+            },
+            [&](checker::TraceCommit& commit) {
+                for (const auto& [server, index] : std::exchange(commit.match, {})) {
+                    commit.match[node("match", server)] = index;
+                }
+            },
+            [&](checker::TraceConfiguration& members) {
+                for (auto* list : {&members.voters, &members.outgoing, &members.learners}) {
+                    std::ranges::transform(
+                        *list, list->begin(), [&](ServerId each) { return node("voters", each); });
+                    std::ranges::sort(*list);
+                }
+            },
+            [](auto&) {}},
+        event);
+}
+
+StepEnd step_end(const Json& body) {
+    const auto wake = body.find("wake");
+    if (wake == body.end() || wake->is_null() || (wake->is_number() && *wake > latest_wake)) {
+        return {};
+    }
+    if (!wake->is_number()) {
+        throw Malformed{"wake", "must be nanoseconds or null"};
+    }
+    return {history::Time(*wake < 0 ? 0 : wake->get<std::int64_t>())};
+}
+
+Effect effect_for_squall(Json& body, std::uint32_t nodes, const HostOffer& offer) {
+    const std::string& type = text_field(body, "type");
+    if (type == "step_ok") {
+        return step_end(body);
+    }
+    if (offer.traces.contains(type)) {
+        checker::TraceBody event = checker::trace_body_of(body);
+        translate(event, nodes);
+        return event;
+    }
+    if (std::optional<DiskOperation> operation = disk_operation(type, body)) {
+        return std::move(*operation);
+    }
+    if (type == "members") {
+        return members_report(body, nodes);
+    }
+    if (type == "crashed") {
+        return CaughtPanic{std::move(text_field(body, "message"))};
+    }
+    throw Malformed{"type",
+                    std::ranges::count(trace_types, type) > 0
+                        ? "is a trace type that hello_ok does not declare"
+                        : "is not in the protocol"};
+}
+
+Effect read_checked(std::string_view line,
+                    std::string_view name,
+                    std::uint32_t nodes,
+                    const HostOffer& offer) {
+    const auto require_source = [name](std::string_view source) {
+        if (source != name) {
+            throw Malformed{"src", fmt::format("must be {}, whose step it is", name)};
+        }
+    };
+    // A document is built only for the lines that Squall itself has to understand.
+    if (line.find(R"("squall")") != std::string_view::npos &&
+        !history::nests_deeper(line, effect_depth_max)) {
+        Json message = Json::parse(line, nullptr, false);
+        if (message.is_object() && message["dest"] == "squall") {
+            require_source(text_field(message, "src"));
+            return effect_for_squall(message["body"], nodes, offer);
+        }
+    }
+    auto read = maelstrom::read_envelope(line);
+    if (const auto* problem = std::get_if<std::string>(&read)) {
+        throw Malformed{"", *problem + "; logs belong on standard error"};
+    }
+    auto& envelope = std::get<maelstrom::Envelope>(read);
+    require_source(envelope.src);
+    if (envelope.size != line.size()) {
+        throw Malformed{"", "text follows the message on its line"};
+    }
+    if (maelstrom::client_of(envelope.dest)) {
+        return ClientResponse{std::move(envelope), std::string(line)};
+    }
+    const ServerId to = server_named(envelope.dest, nodes);
+    if (to == 0) {
+        throw Malformed{"dest", "is no node and no client"};
+    }
+    return PeerMessage{to, std::move(envelope.type), std::string(line)};
+}
+
+}  // namespace
+
+std::string quoted_line(std::string_view line) {
+    constexpr std::size_t shown_max = 300;
+    return history::visible_line(line.substr(0, shown_max)) +
+           (line.size() > shown_max ? "..." : "");
+}
+
+Effect read_effect(std::string_view line,
+                   std::string_view name,
+                   std::uint32_t nodes,
+                   const HostOffer& offer) {
+    try {
+        return read_checked(line, name, nodes, offer);
+    } catch (const Malformed& malformed) {
+        throw HostFailure{.problem = fmt::format("wrote a bad line ({}{}{}): {}",
+                                                 malformed.field,
+                                                 malformed.field.empty() ? "" : ": ",
+                                                 malformed.problem,
+                                                 quoted_line(line))};
+    }
+}
+
+}  // namespace squall::harness::lockstep

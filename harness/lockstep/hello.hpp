@@ -1,0 +1,19 @@
+// The first exchange with a host, in which it declares its capabilities.
+#pragma once
+
+#include <span>
+#include <string_view>
+
+#include "harness/lockstep/host.hpp"
+#include "harness/plan/host_offer.hpp"
+
+namespace squall::harness::lockstep {
+
+inline constexpr std::string_view hello_line =
+    R"({"src":"squall","dest":"host","body":{"type":"hello","version":1}})"
+    "\n";
+
+/// `workloads` are those that a host may offer. Throws HostFailure.
+[[nodiscard]] HostOffer greet(Host& host, std::span<const std::string_view> workloads);
+
+}  // namespace squall::harness::lockstep

@@ -1,0 +1,258 @@
+#include "harness/lockstep/hosted_cluster.hpp"
+
+#include <utility>
+
+#include <fmt/format.h>
+
+#include "harness/overloaded.hpp"
+#include "history/notes.hpp"
+
+namespace squall::harness::lockstep {
+
+namespace {
+
+constexpr std::size_t network_bytes_max = std::size_t{256} << 20U;
+/// The memory of a queued message, beside its line.
+constexpr std::size_t message_overhead = 256;
+constexpr std::size_t type_bytes_max = 40;
+
+/// A correct Raft needs a few steps per operation and heartbeat, so more show a message storm.
+bool is_storm(std::uint64_t steps, std::uint64_t operations, Time now) {
+    constexpr double reserve = 300'000;
+    constexpr double per_second = 10'000;
+    constexpr double per_operation = 200;
+    return static_cast<double>(steps) > reserve + per_second * history::to_seconds(now) +
+                                            per_operation * static_cast<double>(operations);
+}
+
+}  // namespace
+
+HostedCluster::HostedCluster(const Plan& plan,
+                             HostSession& session,
+                             sim::TraceFeed& traces,
+                             sim::MessageLog& messages)
+    : VirtualWorld(plan, traces, messages, [](NodeId, std::uint32_t) { return std::string(); }),
+      plan_(plan),
+      session_(session),
+      members_stream_(plan.seed, "members"),
+      exchange_(NodeNames(plan.nodes)) {
+    for (NodeId id = 1; id <= plan.nodes; ++id) {
+        Member& added = members_.emplace_back(plan, id, session.offer.traces.contains("role"));
+        add(added, added.node);
+    }
+    start_polling(plan);
+}
+
+void HostedCluster::start_node(NodeId id) {
+    Member& owner = member(id);
+    owner.node.start(now_);
+    if (faults_.paused(id)) {
+        owner.node.pause();
+    }
+    advance(owner);
+}
+
+void HostedCluster::step_node(NodeId id, bool timer) {
+    if (timer) {
+        member(id).node.deadline_reached();
+    }
+    advance(member(id));
+}
+
+void HostedCluster::node_resumed(NodeId id) {
+    advance(member(id));
+}
+
+void HostedCluster::node_ended(NodeId id) {
+    stop(member(id));
+    for (maelstrom::Exchange::Step& lost : exchange_.node_ended(id)) {
+        carry_out(std::move(lost), client_latency(++client_messages_, true));
+    }
+}
+
+void HostedCluster::stop(Member& owner) {
+    if (std::exchange(owner.in_host, false) && !session_.failed) {
+        const std::string line = owner.node.line_from_squall(R"("type":"stop")") + "\n";
+        session_.transcript.begin_step(owner.node.id(), now_, line);
+        session_.host.send(line);
+    }
+}
+
+void HostedCluster::advance(Member& owner) {
+    try {
+        while (!session_.failed && owner.node.running() && advance_once(owner)) {
+        }
+    } catch (const HostFailure& failure) {
+        host_failed(owner, failure);
+    }
+    if (!session_.failed && owner.node.running()) {
+        set_timer(owner);
+        tell_changes(owner);
+    }
+}
+
+bool HostedCluster::advance_once(Member& owner) {
+    HostedNode& node = owner.node;
+    std::optional<Effect> effect = node.next_effect();
+    write_began(owner, node.begin_write(now_));
+    if (effect) {
+        carry_out(owner, std::move(*effect));
+        return true;
+    }
+    if (!node.wants_step()) {
+        return false;
+    }
+    if (now_ < node.busy_until()) {
+        await_free(owner, node.busy_until());
+        return false;
+    }
+    step(owner);
+    return true;
+}
+
+void HostedCluster::step(Member& owner) {
+    HostedNode& node = owner.node;
+    Host& host = session_.host;
+    const std::string input = node.begin_step(now_);
+    session_.transcript.begin_step(node.id(), now_, input);
+    host.send(input);
+    owner.in_host = true;
+    for (bool ended = false; !ended;) {
+        const std::string_view line = host.receive();
+        session_.transcript.add_line(line);
+        ended = node.add(read_effect(line, node.name(), plan_.nodes, session_.offer));
+    }
+    if (!host.unread().empty()) {
+        throw HostFailure{.problem = "wrote after step_ok: " + quoted_line(host.unread())};
+    }
+    session_.transcript.add_errors(host.take_errors());
+    if (is_storm(++core_steps_, invoked_, now_)) {
+        throw HostFailure{
+            .problem = fmt::format("needed {} steps so far, which is a storm of messages or timers",
+                                   core_steps_)};
+    }
+    if (bytes_in_flight_ + node.waiting_bytes() > network_bytes_max) {
+        throw HostFailure{.problem = "has more than 256 MiB of messages and writes waiting"};
+    }
+}
+
+void HostedCluster::carry_out(Member& owner, Effect&& effect) {
+    HostedNode& node = owner.node;
+    std::visit(Overloaded{[&](PeerMessage& message) { transmit(owner, std::move(message)); },
+                          [&](ClientResponse& response) { respond(owner, response); },
+                          [&](checker::TraceBody& event) {
+                              node.follow(event);
+                              const auto* role = std::get_if<checker::TraceRole>(&event);
+                              pre_votes_ =
+                                  pre_votes_ || (role != nullptr && role->role == "pre_candidate");
+                              traces_.add(node.id(), node.incarnation(), now_, std::move(event));
+                          },
+                          [&](MembersReport& report) { node.set_members(std::move(report)); },
+                          [&](CaughtPanic& panic) {
+                              // A node may refuse to run on damaged files.
+                              const bool excused = node.disk().rotten();
+                              crashed(owner,
+                                      excused
+                                          ? std::string(history::refused_to_start)
+                                          : "a panic in " + session_.transcript.place(node.id()),
+                                      std::move(panic.message),
+                                      excused);
+                          },
+                          [](DiskOperation&) {},
+                          [](StepEnd&) {}},
+               effect);
+}
+
+void HostedCluster::transmit(const Member& sender, PeerMessage&& message) {
+    const nemesis::Link link{.from = sender.node.id(), .to = node_of(message.to)};
+    ++traffic_.messages;
+    traffic_.payload_bytes += message.line.size();
+    const auto log = [&](Fate fate, bool copy) {
+        return messages_.add(
+            now_,
+            {.fate = fate,
+             .from = link.from,
+             .to = link.to,
+             .name = message.type.empty() ? "message" : message.type.substr(0, type_bytes_max),
+             .copy = copy});
+    };
+    const auto sent = network_.send(now_, link, member(link.to).node.running());
+    const auto deliveries = sent.all();
+    if (deliveries.empty()) {
+        log(network_.cut(link) ? Fate::cut : Fate::dropped, false);
+    }
+    for (const auto& delivery : deliveries) {
+        const bool copy = &delivery != &deliveries.back();
+        bytes_in_flight_ += message.line.size() + message_overhead;
+        events_.push(delivery.at,
+                     sim::LineArrives{.link = link,
+                                      .era = delivery.era,
+                                      .addressee = message.to,
+                                      .line = message.line,
+                                      .logged = log(Fate::under_way, copy)});
+    }
+}
+
+void HostedCluster::on(sim::LineArrives&& event) {
+    if (event.link.to == 0) {
+        result_arrives(event);
+        return;
+    }
+    if (event.link.from == 0) {
+        request_arrives(std::move(event));
+        return;
+    }
+    bytes_in_flight_ -= event.line.size() + message_overhead;
+    Member& receiver = member(event.link.to);
+    const bool arrives = network_.arrives(event.link, event.era);
+    const bool listens = receiver.node.up() && receiver.node.server() == event.addressee;
+    messages_.ended(now_,
+                    event.logged,
+                    !arrives  ? Fate::cut
+                    : listens ? Fate::arrived
+                              : Fate::nobody);
+    if (arrives && listens) {
+        receiver.node.offer(std::move(event.line));
+        advance(receiver);
+    }
+}
+
+void HostedCluster::on(sim::WriteEnds&& event) {
+    Member& owner = member(event.node);
+    // A write that was sped up leaves its former event behind.
+    if (event.incarnation != owner.node.incarnation() || !owner.node.up() ||
+        now_ < owner.node.disk().idle_at()) {
+        return;
+    }
+    owner.node.end_write();
+    if (owner.node.doom().empty()) {
+        advance(owner);
+        return;
+    }
+    // After a failed sync, the page cache shows data that the disk will never get. Few programs
+    // survive that, so the machine reboots.
+    owner.power_cut_due = owner.power_cut_due.value_or(0);
+    if (owner.node.running()) {
+        die_of_disk(owner);
+    }
+}
+
+void HostedCluster::host_failed(Member& owner, const HostFailure& failure) {
+    session_.failed = true;
+    std::string errors = session_.host.take_errors();
+    session_.transcript.add_errors(errors);
+    const std::string words = fmt::format(
+        "in {}, the host {}", session_.transcript.place(owner.node.id()), failure.problem);
+    if (failure.crash) {
+        crashed(owner, words, std::move(errors));
+    } else {
+        violation_ = {.name = "protocol",
+                      .detector = "protocol",
+                      .verdict = checker::Verdict::invalid,
+                      .reason = words,
+                      .node = owner.node.id()};
+    }
+    inputs_.emplace_back(ViolationFound{});
+}
+
+}  // namespace squall::harness::lockstep

@@ -1,0 +1,123 @@
+// A simulated cluster whose nodes live in a host. It steps one node at a time, and carries out its
+// effects in order. A host that fails ends the run with a finding, since all nodes are lost with
+// it.
+//
+// Invariant: the host's input depends only on the plan and on its earlier output.
+#pragma once
+
+#include <cstdint>
+#include <deque>
+#include <map>
+#include <optional>
+#include <span>
+#include <string>
+
+#include "harness/lockstep/host.hpp"
+#include "harness/lockstep/hosted_node.hpp"
+#include "harness/lockstep/transcript.hpp"
+#include "harness/maelstrom/breach.hpp"
+#include "harness/maelstrom/exchange.hpp"
+#include "harness/sim/virtual_world.hpp"
+
+namespace squall::harness::lockstep {
+
+/// A greeted host for the duration of one run.
+struct HostSession {
+    Host& host;
+    const HostOffer& offer;
+    Transcript transcript{};
+    bool failed = false;  ///< The host must not be used again.
+};
+
+class HostedCluster final : public sim::VirtualWorld {
+  public:
+    /// All arguments must outlive it.
+    HostedCluster(const Plan& plan,
+                  HostSession& session,
+                  sim::TraceFeed& traces,
+                  sim::MessageLog& messages);
+
+    void invoke(const Invocation& invocation) override;
+    void abandon(OpId op) override;
+
+    /// Also stops all nodes, so that the host is ready for another run.
+    void conclude(RunRecord& record, std::span<const NodeId> without) override;
+
+  private:
+    struct Member : Seat {
+        Member(const Plan& plan, NodeId id, bool traces_roles) : node(plan, id, traces_roles) {}
+
+        HostedNode node;
+        bool in_host = false;  ///< The host has started this life.
+    };
+
+    void on(sim::LineArrives&& event) override;
+    void on(sim::WriteEnds&& event) override;
+    void on(sim::MembersWatched&& event) override;
+    using VirtualWorld::on;
+
+    void start_node(NodeId id) override;
+    void step_node(NodeId id, bool timer) override;
+    void node_resumed(NodeId id) override;
+    void node_ended(NodeId id) override;
+
+    [[nodiscard]] Member& member(NodeId id) { return members_[id - 1]; }
+
+    // Nodes.
+    /// Does all that the node can do at this instant.
+    void advance(Member& owner);
+    /// Returns false if the node has to wait.
+    [[nodiscard]] bool advance_once(Member& owner);
+    void step(Member& owner);
+    void carry_out(Member& owner, Effect&& effect);
+    void transmit(const Member& sender, PeerMessage&& message);
+    void stop(Member& owner);
+    void host_failed(Member& owner, const HostFailure& failure);
+
+    // Clients.
+    /// `delay` is the latency of the response that led to the step.
+    void carry_out(maelstrom::Exchange::Step step, Duration delay, sim::MessageLog::Id logged = 0);
+    void respond(const Member& owner, const ClientResponse& response);
+    void request_arrives(sim::LineArrives&& event);
+    void result_arrives(const sim::LineArrives& event);
+    void write_something() override;
+
+    // Members.
+    [[nodiscard]] static LeaderView view_of(const Member& leader);
+    void settle_members(const LeaderView& leader);
+
+    // The verdict.
+    [[nodiscard]] raft::Index highest_commit(std::span<const NodeId> without) const override;
+    [[nodiscard]] std::optional<NodeId> behind(raft::Index index,
+                                               std::span<const NodeId> without) const override;
+
+    [[nodiscard]] bool has_written(raft::Index /*committed*/,
+                                   std::span<const NodeId> /*without*/) const override {
+        return written_ || !last_write_;
+    }
+
+    void excuse_untraced(checker::Check& check) const;
+    [[nodiscard]] checker::Check protocol_check() const;
+
+    const Plan& plan_;
+    HostSession& session_;
+    std::deque<Member> members_;
+    history::Stream members_stream_;
+    std::uint64_t members_watched_ = 0;
+    std::size_t bytes_in_flight_ = 0;
+    bool pre_votes_ = false;
+
+    maelstrom::Exchange exchange_;
+    std::map<OpId, ClientId> open_;
+    std::map<OpId, Answer> answers_;  ///< On their way to the clients.
+    std::uint64_t client_messages_ = 0;
+    std::optional<Invocation> last_write_;  ///< The pattern of the writes after the run.
+    std::uint64_t invoked_ = 0;
+    OpId extra_writes_ = 0;
+    bool written_ = false;
+
+    maelstrom::BreachLog breaches_;
+    std::optional<checker::Check> violation_;  ///< Of the protocol, which ended the run.
+};
+
+}  // namespace squall::harness::lockstep

@@ -1,0 +1,40 @@
+// The files of one life of a hosted node, on its virtual disk. Must be gone before the disk
+// crashes.
+#pragma once
+
+#include <map>
+#include <memory>
+#include <string>
+
+#include "harness/lockstep/effects.hpp"
+#include "raft/storage/disk.hpp"
+
+namespace squall::harness::lockstep {
+
+class HostedFiles {
+  public:
+    /// With `strict_names`, only a sync of the directory makes names durable.
+    HostedFiles(raft::storage::Disk& disk, bool strict_names);
+
+    /// Returns the field `files` of `start`.
+    [[nodiscard]] std::string to_json() const;
+
+    /// Throws raft::storage::DiskError on an injected fault, and HostFailure on an impossible
+    /// operation.
+    void execute(const DiskOperation& operation);
+
+  private:
+    [[nodiscard]] raft::storage::File& existing(const std::string& name);
+    void write(const DiskOperation& operation);
+    void truncate(const std::string& name, std::uint64_t size);
+    void rename(const std::string& from, const std::string& to);
+    void sync_names();
+
+    raft::storage::Disk& disk_;
+    bool strict_names_;
+    std::map<std::string, std::unique_ptr<raft::storage::File>> files_;
+    bool names_changed_ = true;  ///< An earlier life may have left unsynced names.
+    bool truncated_ = false;
+};
+
+}  // namespace squall::harness::lockstep

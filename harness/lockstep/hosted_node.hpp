@@ -1,0 +1,122 @@
+// One node inside a host: its waiting input, and the effects of its last step in their order. An
+// effect is released only when the blocking disk operations before it have finished. It is passive,
+// and does not talk to the host itself.
+#pragma once
+
+#include <cstdint>
+#include <deque>
+#include <memory>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "harness/lockstep/effects.hpp"
+#include "harness/lockstep/hosted_files.hpp"
+#include "harness/plan/plan.hpp"
+#include "harness/sim/virtual_machine.hpp"
+
+namespace squall::harness::lockstep {
+
+class HostedNode final : public sim::VirtualMachine {
+  public:
+    /// `plan` must outlive it.
+    HostedNode(const Plan& plan, NodeId id, bool traces_roles);
+
+    /// Only when not up.
+    void start(Time now);
+
+    /// From its next start on, it has an empty disk and this id, and waits to be added. Only when
+    /// not up.
+    void replace(Time now, ServerId server);
+
+    void resume() override;
+
+    [[nodiscard]] ServerId server() const { return server_; }
+
+    [[nodiscard]] const std::string& name() const { return name_; }
+
+    /// Returns a line from Squall to this node. `fields` is the content of the body's braces.
+    [[nodiscard]] std::string line_from_squall(std::string_view fields) const;
+
+    /// Queues a line without its newline. As in a real process, it is lost if the buffers are full.
+    void offer(std::string line);
+
+    void deadline_reached() { life_.due = true; }
+
+    [[nodiscard]] bool wants_step() const {
+        return (life_.due || !life_.inbox.empty()) && !life_.blocked && life_.effects.empty();
+    }
+
+    [[nodiscard]] Time busy_until() const { return busy_until_; }
+
+    [[nodiscard]] std::size_t waiting_bytes() const { return life_.waiting_bytes; }
+
+    /// Returns the input of a step. Only if it wants one.
+    [[nodiscard]] std::string begin_step(Time now);
+    /// Returns true for the last effect of the step. Throws HostFailure if the node spins.
+    [[nodiscard]] bool add(Effect&& effect);
+
+    /// Returns the next released effect, which is never a disk operation.
+    [[nodiscard]] std::optional<Effect> next_effect();
+
+    /// Hands the next operations to an idle disk, and returns their end. Throws HostFailure.
+    [[nodiscard]] std::optional<Time> begin_write(Time now);
+    /// The operations have finished, or the node is doomed.
+    void end_write();
+
+    /// Follows a released trace event, and marks the first one after a replacement.
+    void follow(checker::TraceBody& event);
+
+    [[nodiscard]] std::optional<raft::Standing> claimed_standing() const override {
+        return traces_roles_ ? std::optional(life_.standing) : std::nullopt;
+    }
+
+    [[nodiscard]] std::uint64_t applied() const { return life_.applied; }
+
+    [[nodiscard]] const std::optional<MembersReport>& members() const { return life_.members; }
+
+    void set_members(MembersReport report) { life_.members = std::move(report); }
+
+  private:
+    /// Consecutive disk operations, up to the first sync.
+    using Write = std::vector<DiskOperation>;
+
+    /// The state that a kill destroys.
+    struct Life {
+        std::unique_ptr<HostedFiles> files;
+        std::string start_line;  ///< Until the first step.
+        std::deque<std::string> inbox;
+        std::size_t batch_max = SIZE_MAX;
+        std::size_t waiting_bytes = 0;  ///< Of the inbox and the queued writes.
+        bool due = false;
+        Time wake = Time::max();
+        Time stepped_at{};          ///< On its own clock.
+        std::uint32_t overdue = 0;  ///< Consecutive steps whose `wake` had already passed.
+        std::deque<Effect> effects;
+        std::deque<Write> writes;
+        bool writing = false;  ///< The first of `writes` is on the disk.
+        bool blocked = false;  ///< Until the last of `writes` has finished.
+        std::string write_error;
+        raft::Standing standing;
+        std::uint64_t applied = 0;
+        std::optional<MembersReport> members;
+    };
+
+    [[nodiscard]] Time own_deadline() const override {
+        return life_.due ? Time::max() : life_.wake;
+    }
+
+    void forget() override;
+
+    const Plan& plan_;
+    bool traces_roles_;
+    history::Stream stream_;
+    ServerId server_;
+    std::string name_;
+    bool emptied_ = false;  ///< No `init` was traced since the disk was replaced.
+    std::uint64_t steps_ = 0;
+    Time busy_until_{};
+    Life life_;
+};
+
+}  // namespace squall::harness::lockstep
