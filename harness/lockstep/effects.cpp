@@ -9,6 +9,7 @@
 
 #include "checker/trace/body.hpp"
 #include "harness/lockstep/host.hpp"
+#include "harness/lockstep/line_scan.hpp"
 #include "harness/maelstrom/messages.hpp"
 #include "harness/overloaded.hpp"
 #include "harness/services/base64.hpp"
@@ -183,6 +184,40 @@ Effect effect_for_squall(Json& body, std::uint32_t nodes, const HostOffer& offer
                         : "is not in the protocol"};
 }
 
+/// Returns nothing if the line needs the general parser.
+std::optional<Effect> read_usual(std::string_view line,
+                                 std::string_view name,
+                                 std::uint32_t nodes,
+                                 const HostOffer& offer) {
+    ScannedLine scanned;
+    if (!scanned.scan(line) || scanned.src != name) {
+        return std::nullopt;
+    }
+    if (scanned.dest == "squall") {
+        const auto wake = scanned.type == "step_ok" ? scanned.number("wake") : std::nullopt;
+        if (wake && static_cast<double>(*wake) <= latest_wake) {
+            return StepEnd{history::Time(static_cast<std::int64_t>(*wake))};
+        }
+        Json body = scanned.body();
+        return effect_for_squall(body, nodes, offer);
+    }
+    if (const ServerId to = server_named(scanned.dest, nodes); to != 0) {
+        return PeerMessage{to, std::string(scanned.type), std::string(line)};
+    }
+    const auto code = scanned.number("code");
+    if (!maelstrom::client_of(scanned.dest) || (scanned.type == "error" && !code) ||
+        code > INT32_MAX) {
+        return std::nullopt;
+    }
+    return ClientResponse{{.src = std::string(name),
+                           .dest = std::string(scanned.dest),
+                           .type = std::string(scanned.type),
+                           .in_reply_to = scanned.number("in_reply_to"),
+                           .code = code,
+                           .size = line.size()},
+                          std::string(line)};
+}
+
 Effect read_checked(std::string_view line,
                     std::string_view name,
                     std::uint32_t nodes,
@@ -233,7 +268,8 @@ Effect read_effect(std::string_view line,
                    std::uint32_t nodes,
                    const HostOffer& offer) {
     try {
-        return read_checked(line, name, nodes, offer);
+        std::optional<Effect> usual = read_usual(line, name, nodes, offer);
+        return usual ? std::move(*usual) : read_checked(line, name, nodes, offer);
     } catch (const Malformed& malformed) {
         throw HostFailure{.problem = fmt::format("wrote a bad line ({}{}{}): {}",
                                                  malformed.field,

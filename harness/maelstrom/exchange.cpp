@@ -81,7 +81,7 @@ Exchange::Heard Exchange::heard(const Envelope& envelope, std::string_view line)
         return {};  // Late.
     }
     Open& open = open_.at(op);
-    const NodeReply reply = read_reply(line, open.attempts.invocation().request);
+    const NodeReply reply = read_reply(envelope, line, open.attempts.invocation().request);
     Heard heard;
     if (reply.error == unexpected_reply_error) {
         heard.breach = Breach::unexpected_reply;

@@ -69,9 +69,13 @@ Json key_of(const std::string& key) {
     return parsed.ec == std::errc() && parsed.ptr == end ? Json(number) : Json(key);
 }
 
-std::string line_of(const std::string& src, const std::string& dest, Json body) {
-    const Json message{{"src", src}, {"dest", dest}, {"body", std::move(body)}};
-    return message.dump() + "\n";
+std::string line_of(const std::string& src, const std::string& dest, const Json& body) {
+    // Names need no escapes.
+    return fmt::format(R"({{"src":"{}","dest":"{}","body":{}}})"
+                       "\n",
+                       src,
+                       dest,
+                       body.dump());
 }
 
 NodeReply unexpected() {
@@ -81,12 +85,8 @@ NodeReply unexpected() {
     return reply;
 }
 
-NodeReply read_error(const nlohmann::json& body, const workloads::Request& request) {
-    // Without a code that is a number it is an error of the program's own, and those are
-    // indefinite.
-    const auto code = body.find("code");
-    const bool numbered = code != body.end() && code->is_number_integer();
-    const ErrorCode error = find_error(numbered ? code->get<std::int64_t>() : -1);
+NodeReply read_error(std::int64_t code, const workloads::Request& request) {
+    const ErrorCode error = find_error(code);
     NodeReply reply;
     constexpr int key_does_not_exist = 20;
     if (error.code == key_does_not_exist && request.function == "read") {
@@ -167,7 +167,10 @@ std::string request_line(ClientId client,
                          const workloads::Request& request,
                          const NodeNames& names) {
     const auto& [function, key, value, object] = request;
-    Json body{{"type", function}, {"msg_id", msg_id}};
+    Json body = Json::object();
+    body.get_ref<Json::object_t&>().reserve(6);
+    body["type"] = function;
+    body["msg_id"] = msg_id;
     if (function == "read" || function == "write") {
         body["key"] = key_of(key);
     }
@@ -200,7 +203,18 @@ std::string request_line(ClientId client,
     if (function == "echo") {
         body["echo"] = to_json(value);
     }
-    return line_of(client_name(client), names.name(node), std::move(body));
+    return line_of(client_name(client), names.name(node), body);
+}
+
+NodeReply read_reply(const Envelope& envelope,
+                     std::string_view line,
+                     const workloads::Request& request) {
+    if (envelope.type == "error" && envelope.code) {
+        return read_error(*envelope.code, request);
+    }
+    const std::string& asked = request.function;
+    const bool bare = asked == "write" || asked == "cas" || asked == "add" || asked == "append";
+    return bare && envelope.type == asked + "_ok" ? NodeReply{} : read_reply(line, request);
 }
 
 NodeReply read_reply(std::string_view line, const workloads::Request& request) {
@@ -211,7 +225,11 @@ NodeReply read_reply(std::string_view line, const workloads::Request& request) {
     }
     const nlohmann::json& type = (*body)["type"];
     if (type == "error") {
-        return read_error(*body, request);
+        // Without a code that is a number it is an error of the program's own, and those are
+        // indefinite.
+        const auto code = body->find("code");
+        const bool numbered = code != body->end() && code->is_number_integer();
+        return read_error(numbered ? code->get<std::int64_t>() : -1, request);
     }
     const std::string asked = request.function == "cas-or-create" ? "cas" : request.function;
     if (type != asked + "_ok") {

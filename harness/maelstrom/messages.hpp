@@ -6,6 +6,7 @@
 #include <string>
 #include <string_view>
 
+#include "harness/maelstrom/envelope.hpp"
 #include "harness/node_names.hpp"
 #include "harness/run/attempts.hpp"
 #include "harness/run/cluster.hpp"
@@ -41,6 +42,11 @@ inline constexpr std::string_view init_sender = "c0";
 /// unexpected type, or without the fields that it must have, is *unknown* with the error
 /// `unexpected_reply_error`.
 [[nodiscard]] NodeReply read_reply(std::string_view line, const workloads::Request& request);
+
+/// The same without parsing the line again, if its envelope says everything.
+[[nodiscard]] NodeReply read_reply(const Envelope& envelope,
+                                   std::string_view line,
+                                   const workloads::Request& request);
 
 inline constexpr std::string_view unexpected_reply_error = "unexpected-reply";
 

@@ -86,13 +86,15 @@ def sync(file: str) -> None:
 
 
 def _batches(pending: bytes) -> Iterator[list[bytes]]:
+    chunks = [pending]
     while True:
-        *lines, pending = pending.split(b"\n")
-        yield lines
-        chunk = os.read(0, 1 << 20)
-        if not chunk:
+        if b"\n" in chunks[-1]:
+            *lines, rest = b"".join(chunks).split(b"\n")
+            chunks = [rest]
+            yield lines
+        chunks.append(os.read(0, 1 << 16))
+        if not chunks[-1]:
             return
-        pending += chunk
 
 
 def _handle(message: Json, make_node: Callable[[Start], Node]) -> Optional[float]:
@@ -117,7 +119,7 @@ def serve(make_node: Callable[[Start], Node], pending: bytes = b"", **offer: Any
     output, sys.stdout = sys.stdout, sys.stderr  # A print must not disturb the protocol.
     lives = {"host": _current}
     for batch in _batches(pending):
-        for message in map(json.loads, batch):
+        for message in json.loads(b"[" + b",".join(batch) + b"]"):
             name, body = message["dest"], message["body"]
             kind = body["type"] if message["src"] == "squall" else None
             if kind == "stop":
@@ -135,7 +137,8 @@ def serve(make_node: Callable[[Start], Node], pending: bytes = b"", **offer: Any
                 effect("hello_ok", version=1, **offer)
             elif kind == "step":
                 # Rounded up, so that `now` has reached the deadline.
-                effect("step_ok", wake=None if wake is None else int(wake * 1e9) + 2)
+                due = "null" if wake is None else int(wake * 1e9) + 2
+                _lines.append(f'{{"src":"{name}","dest":"squall","body":{{"type":"step_ok","wake":{due}}}}}\n')
             if kind in ("hello", "step"):
                 output.write("".join(_lines))
                 output.flush()
