@@ -1,0 +1,219 @@
+// The network half of raft_io: libraft's messages as JSON, with entries and snapshots in base64.
+#include "node.h"
+
+struct sent {
+    struct sent* next;
+    struct raft_io_send* request;
+};
+
+static const char* const names[] = {[RAFT_IO_APPEND_ENTRIES] = "append",
+                                    [RAFT_IO_APPEND_ENTRIES_RESULT] = "append_result",
+                                    [RAFT_IO_REQUEST_VOTE] = "vote",
+                                    [RAFT_IO_REQUEST_VOTE_RESULT] = "vote_result",
+                                    [RAFT_IO_INSTALL_SNAPSHOT] = "install_snapshot",
+                                    [RAFT_IO_TIMEOUT_NOW] = "timeout_now"};
+
+/// An absent field reads as 0.
+static void put_field(squall_buffer* out, const char* name, unsigned long long value) {
+    if (value != 0) {
+        squall_printf(out, ",\"%s\":%llu", name, value);
+    }
+}
+
+static void put_data(squall_buffer* out, const squall_buffer* data) {
+    squall_puts(out, ",\"data\":");
+    squall_encode(out, data->data, data->size);
+}
+
+/// The result comes from raft_malloc.
+static struct reader get_data(squall_json body) {
+    const squall_json encoded = squall_field(body, "data");
+    char* data = raft_malloc(encoded.size);
+    return (struct reader){data, squall_decode(encoded, data)};
+}
+
+static void encode_append(struct node* node, const struct raft_append_entries* append) {
+    squall_buffer* out = node->host->out;
+    put_field(out, "term", append->term);
+    put_field(out, "prev", append->prev_log_index);
+    put_field(out, "prev_term", append->prev_log_term);
+    put_field(out, "commit", append->leader_commit);
+    put_field(out, "count", append->n_entries);
+    if (append->n_entries > 0) {
+        node->scratch.size = 0;
+        for (unsigned i = 0; i < append->n_entries; ++i) {
+            put_entry(&node->scratch, &append->entries[i]);
+        }
+        put_data(out, &node->scratch);
+    }
+}
+
+static struct raft_append_entries decode_append(squall_json body, raft_term term) {
+    struct raft_append_entries append = {.term = term,
+                                         .prev_log_index = squall_number_at(body, "prev"),
+                                         .prev_log_term = squall_number_at(body, "prev_term"),
+                                         .leader_commit = squall_number_at(body, "commit"),
+                                         .n_entries = (unsigned)squall_number_at(body, "count")};
+    if (append.n_entries > 0) {
+        struct reader in = get_data(body);
+        void* batch = (void*)in.data;
+        append.entries = raft_calloc(append.n_entries, sizeof *append.entries);
+        for (unsigned i = 0; i < append.n_entries; ++i) {
+            append.entries[i] = get_entry(&in, batch);
+        }
+    }
+    return append;
+}
+
+static void encode_install(struct node* node, struct raft_install_snapshot install) {
+    const struct raft_snapshot snapshot = {
+        install.last_index, install.last_term, install.conf, install.conf_index, &install.data, 1};
+    node->scratch.size = 0;
+    put_snapshot(&node->scratch, &snapshot);
+    put_field(node->host->out, "term", install.term);
+    put_data(node->host->out, &node->scratch);
+}
+
+static struct raft_install_snapshot decode_install(squall_json body, raft_term term) {
+    struct reader in = get_data(body);
+    void* data = (void*)in.data;
+    const struct raft_snapshot snapshot = get_snapshot(&in);
+    const struct raft_install_snapshot install = {.term = term,
+                                                  .last_index = snapshot.index,
+                                                  .last_term = snapshot.term,
+                                                  .conf = snapshot.configuration,
+                                                  .conf_index = snapshot.configuration_index,
+                                                  .data = snapshot.bufs[0]};
+    raft_free(snapshot.bufs);
+    raft_free(data);
+    return install;
+}
+
+static void encode(struct node* node, const struct raft_message* message) {
+    const struct address dest = address_of(message->server_id);
+    squall_buffer* out = squall_begin(node->host, dest.text, names[message->type]);
+    switch (message->type) {
+        case RAFT_IO_APPEND_ENTRIES:
+            encode_append(node, &message->append_entries);
+            break;
+        case RAFT_IO_APPEND_ENTRIES_RESULT:
+            put_field(out, "term", message->append_entries_result.term);
+            put_field(out, "last", message->append_entries_result.last_log_index);
+            put_field(out, "rejected", message->append_entries_result.rejected);
+            break;
+        case RAFT_IO_REQUEST_VOTE:
+            put_field(out, "term", message->request_vote.term);
+            put_field(out, "last", message->request_vote.last_log_index);
+            put_field(out, "last_term", message->request_vote.last_log_term);
+            put_field(out, "disrupt", message->request_vote.disrupt_leader);
+            put_field(out, "pre_vote", message->request_vote.pre_vote);
+            break;
+        case RAFT_IO_REQUEST_VOTE_RESULT:
+            put_field(out, "term", message->request_vote_result.term);
+            put_field(out, "granted", message->request_vote_result.vote_granted);
+            put_field(out, "pre_vote", message->request_vote_result.pre_vote == raft_tribool_true);
+            break;
+        case RAFT_IO_INSTALL_SNAPSHOT:
+            encode_install(node, message->install_snapshot);
+            break;
+        case RAFT_IO_TIMEOUT_NOW:
+            put_field(out, "term", message->timeout_now.term);
+            put_field(out, "last", message->timeout_now.last_log_index);
+            put_field(out, "last_term", message->timeout_now.last_log_term);
+            break;
+    }
+    squall_end(node->host);
+}
+
+/// Needs the type and the sender. libraft frees what this allocates.
+static void decode(squall_json body, struct raft_message* message) {
+    const raft_term term = squall_number_at(body, "term");
+    switch (message->type) {
+        case RAFT_IO_APPEND_ENTRIES:
+            message->append_entries = decode_append(body, term);
+            break;
+        case RAFT_IO_APPEND_ENTRIES_RESULT:
+            message->append_entries_result = (struct raft_append_entries_result){
+                term, squall_number_at(body, "rejected"), squall_number_at(body, "last")};
+            break;
+        case RAFT_IO_REQUEST_VOTE:
+            message->request_vote =
+                (struct raft_request_vote){.term = term,
+                                           .candidate_id = message->server_id,
+                                           .last_log_index = squall_number_at(body, "last"),
+                                           .last_log_term = squall_number_at(body, "last_term"),
+                                           .disrupt_leader = squall_number_at(body, "disrupt"),
+                                           .pre_vote = squall_number_at(body, "pre_vote")};
+            break;
+        case RAFT_IO_REQUEST_VOTE_RESULT:
+            message->request_vote_result = (struct raft_request_vote_result){
+                .term = term,
+                .vote_granted = squall_number_at(body, "granted"),
+                .pre_vote = TO_RAFT_TRIBOOL(squall_number_at(body, "pre_vote"))};
+            break;
+        case RAFT_IO_INSTALL_SNAPSHOT:
+            message->install_snapshot = decode_install(body, term);
+            break;
+        case RAFT_IO_TIMEOUT_NOW:
+            message->timeout_now = (struct raft_timeout_now){
+                term, squall_number_at(body, "last"), squall_number_at(body, "last_term")};
+            break;
+    }
+}
+
+/// Like a write to a socket, a send succeeds whether or not the message arrives.
+static int send_message(struct raft_io* io,
+                        struct raft_io_send* request,
+                        const struct raft_message* message,
+                        raft_io_send_cb callback) {
+    struct node* node = io->impl;
+    trace_changes(node);
+    struct raft_message amended = *message;
+    if (workarounds_outgoing(node, &amended)) {
+        encode(node, &amended);
+    }
+    request->cb = callback;
+    struct sent* sent = raft_malloc(sizeof *sent);
+    *sent = (struct sent){node->sent, request};
+    node->sent = sent;
+    return 0;
+}
+
+bool network_call_back(struct node* node) {
+    struct sent* sent = node->sent;
+    if (!sent) {
+        return false;
+    }
+    node->sent = sent->next;
+    if (sent->request->cb) {
+        sent->request->cb(sent->request, 0);
+    }
+    raft_free(sent);
+    return true;
+}
+
+void network_receive(struct node* node, const squall_message* line) {
+    unsigned short type = RAFT_IO_APPEND_ENTRIES;
+    while (!squall_is(line->type, names[type])) {
+        if (++type > RAFT_IO_TIMEOUT_NOW) {
+            return;
+        }
+    }
+    const raft_id sender = squall_number(line->src);
+    const struct address address = address_of(sender);
+    struct raft_message message = {
+        .type = type, .server_id = sender, .server_address = address.text};
+    decode(line->body, &message);
+    if (type == RAFT_IO_APPEND_ENTRIES || type == RAFT_IO_INSTALL_SNAPSHOT) {
+        const raft_term term = squall_number_at(line->body, "term");
+        node->heard_term = term > node->heard_term ? term : node->heard_term;
+    }
+    workarounds_incoming(node, &message);
+    node->receiving = true;
+    node->receive(&node->io, &message);
+    node->receiving = false;
+}
+
+void network_open(struct node* node) {
+    node->io.send = send_message;
+}

@@ -1,0 +1,141 @@
+// One libraft server inside the host, and what the source files offer each other.
+#ifndef NODE_H
+#define NODE_H
+
+#include <raft.h>
+
+#include "codec.h"
+#include "squall_host.h"
+
+struct block;
+struct job;
+struct pair;
+struct sent;
+
+struct disk {
+    raft_term term;
+    raft_id vote;
+    squall_buffer snapshot;  ///< Its record in the log file, or empty.
+    squall_buffer entries;   ///< The records of the entries that count in the log file.
+    raft_index first, end;   ///< Of those entries; `end` is one past the last.
+    raft_index next;         ///< The index of the next entry that libraft appends.
+    struct job* jobs;        ///< Oldest first.
+    struct job* last_job;
+    unsigned running;  ///< How many of the jobs the sync under way covers.
+    struct job* reads;
+};
+
+struct store {
+    struct pair* pairs;  ///< Newest first.
+    uint64_t hash;       ///< Of all commands so far.
+};
+
+/// What the traces have said so far.
+struct traced {
+    const char* role;
+    raft_term term;
+    raft_id leader;
+    raft_index commit, applied;
+    raft_index unreported;  ///< The number of applied entries in `terms` and `hashes`.
+    squall_buffer terms, hashes;
+    squall_buffer members;
+};
+
+/// Which workarounds are on, and their state. See workarounds.c.
+struct workarounds {
+    bool own_term, acks, stored, no_leader;
+    raft_term verified_term;
+    raft_index verified;  ///< The log is known to match that of this term's leader up to here.
+};
+
+struct node {
+    squall_node* host;
+    struct raft raft;
+    struct raft_io io;
+    struct raft_fsm fsm;
+    struct block* heap;
+    squall_buffer scratch;  ///< Free for use between calls into libraft.
+
+    raft_io_tick_cb tick;
+    raft_io_recv_cb receive;
+    raft_time next_tick;
+    unsigned election_max_ms;
+    raft_term heard_term;    ///< The latest in which a leader has sent something.
+    raft_term barrier_term;  ///< The latest in which it led and appended a barrier.
+    bool receiving;          ///< libraft is handling a peer's message.
+    bool failed;
+
+    struct sent* sent;  ///< Sends whose callback is due.
+    struct raft_change change;
+    struct raft_transfer transfer;
+
+    struct disk disk;
+    struct store store;
+    struct traced traced;
+    struct workarounds workarounds;
+};
+
+// heap.c
+
+/// Until the next call, raft_malloc and its relatives allocate for this node.
+void heap_use(struct node* node);
+/// Frees all that was allocated for the node.
+void heap_release(struct node* node);
+
+// disk.c
+
+/// Recovers from the `files` of `start`, and fills in the storage functions of node->io.
+void disk_open(struct node* node, squall_json files);
+void disk_synced(struct node* node);
+/// Starts the next write, unless one is under way.
+void disk_flush(struct node* node);
+/// Runs one callback that is due. Returns false if there is none.
+bool disk_call_back(struct node* node);
+void disk_close(struct node* node);
+
+// network.c
+
+void network_open(struct node* node);
+/// Takes a message from a peer.
+void network_receive(struct node* node, const squall_message* message);
+/// Runs one callback that is due. Returns false if there is none.
+bool network_call_back(struct node* node);
+
+// store.c
+
+void store_open(struct node* node);
+void store_request(struct node* node, const squall_message* request);
+uint64_t store_hash_of(const struct raft_buffer* snapshot);
+
+// members.c
+
+void members_change(struct node* node, squall_json changes);
+void members_transfer(struct node* node, raft_id to);
+/// Tells Squall the membership if it has changed.
+void members_report(struct node* node);
+
+// trace.c
+
+/// 0 if the log does not hold that entry.
+raft_term term_at(const struct raft* raft, raft_index index);
+/// The leader of the current term, or 0.
+raft_id known_leader(struct node* node);
+void trace_init(struct node* node);
+/// Reports changes of role, commit index and applied index. libraft has no hooks for these.
+void trace_changes(struct node* node);
+void trace_append(struct node* node, raft_index first, const struct raft_entry* entries, size_t n);
+/// Notes that the entries up to `index` are applied and have led to the store's present hash.
+void trace_applied(struct node* node, raft_index index);
+void trace_snapshot(struct node* node, const struct raft_snapshot* snapshot, bool installed);
+void trace_close(struct node* node);
+
+// workarounds.c
+
+void workarounds_open(struct node* node, squall_json settings);
+/// May amend the message.
+void workarounds_incoming(struct node* node, struct raft_message* message);
+/// May amend the message. Returns false to drop it.
+bool workarounds_outgoing(struct node* node, struct raft_message* message);
+bool workarounds_allow_tick(const struct node* node);
+
+#endif

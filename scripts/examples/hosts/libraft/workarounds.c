@@ -1,0 +1,87 @@
+// Workarounds for four bugs of libraft 0.15, without which a sweep soon ends. Each is a setting,
+// and `--set NAME=false` brings its bug back. Issue numbers are those of canonical/raft.
+//
+// fix_own_term   A leader commits entries of earlier terms by counting replicas (issue 220).
+// fix_acks       A follower acknowledges its whole log, also a tail from an earlier leader that the
+//                request did not cover. The leader counts that tail as its own entries, and can
+//                commit one that nobody else has.
+// fix_stored     A follower acknowledges a snapshot at once if it has the entries in memory, even
+//                while it is still writing them.
+// fix_no_leader  When a write ends, a server reports to its leader although it has none, or is a
+//                candidate by now. The libuv backend crashes on that address (issues 339, 350).
+//
+// Membership changes have bugs without a workaround, so the host does not declare that fault.
+#include "node.h"
+
+static raft_index min(raft_index a, raft_index b) {
+    return a < b ? a : b;
+}
+
+void workarounds_open(struct node* node, squall_json settings) {
+    node->workarounds =
+        (struct workarounds){.own_term = squall_true_at(settings, "fix_own_term"),
+                             .acks = squall_true_at(settings, "fix_acks"),
+                             .stored = squall_true_at(settings, "fix_stored"),
+                             .no_leader = squall_true_at(settings, "fix_no_leader")};
+}
+
+static void note_match(struct workarounds* state, raft_term term, raft_index index) {
+    if (term > state->verified_term || (term == state->verified_term && index > state->verified)) {
+        state->verified_term = term;
+        state->verified = index;
+    }
+}
+
+/// An acknowledgement commits nothing until both it and the leader's own disk have reached the
+/// current term. The barrier that begins each term makes sure that they do.
+static void discount_earlier_terms(const struct raft* raft,
+                                   struct raft_append_entries_result* result) {
+    const raft_index shared = min(result->last_log_index, raft->last_stored);
+    if (result->rejected == 0 && term_at(raft, shared) != raft->current_term) {
+        result->last_log_index = min(result->last_log_index, raft->commit_index);
+    }
+}
+
+void workarounds_incoming(struct node* node, struct raft_message* message) {
+    struct workarounds* state = &node->workarounds;
+    if (message->type == RAFT_IO_APPEND_ENTRIES) {
+        const struct raft_append_entries* append = &message->append_entries;
+        if (term_at(&node->raft, append->prev_log_index) == append->prev_log_term) {
+            note_match(state, append->term, append->prev_log_index + append->n_entries);
+        }
+    } else if (message->type == RAFT_IO_INSTALL_SNAPSHOT) {
+        note_match(state, message->install_snapshot.term, message->install_snapshot.last_index);
+    } else if (message->type == RAFT_IO_APPEND_ENTRIES_RESULT && state->own_term) {
+        discount_earlier_terms(&node->raft, &message->append_entries_result);
+    }
+}
+
+bool workarounds_outgoing(struct node* node, struct raft_message* message) {
+    const struct workarounds* state = &node->workarounds;
+    if (message->type != RAFT_IO_APPEND_ENTRIES_RESULT) {
+        return true;
+    }
+    struct raft_append_entries_result* result = &message->append_entries_result;
+    if (state->acks && result->rejected == 0) {
+        const raft_index verified = state->verified_term == result->term ? state->verified : 0;
+        result->last_log_index = min(result->last_log_index, verified);
+    }
+    if (state->stored && result->rejected == 0) {
+        result->last_log_index = min(result->last_log_index, node->raft.last_stored);
+    }
+    // An immediate answer goes to the sender. A later one takes its address from follower_state,
+    // which is part of a union.
+    if (node->receiving || (node->raft.state == RAFT_FOLLOWER && message->server_address)) {
+        return true;
+    }
+    if (!state->no_leader) {
+        squall_tell(node->host, "crashed", "\"message\":\"libraft sent to an invalid address\"");
+    }
+    return false;
+}
+
+/// As in later versions of libraft, no election begins while a snapshot is being installed.
+bool workarounds_allow_tick(const struct node* node) {
+    const bool installs = node->raft.last_stored == 0 && node->raft.snapshot.put.data;
+    return !(node->workarounds.no_leader && installs);
+}
