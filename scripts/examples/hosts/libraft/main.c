@@ -3,14 +3,19 @@
 
 enum { ns_per_ms = 1000000 };
 
-static const char hello[] =
-    "\"workloads\":[\"lin-kv\",\"register\",\"lin-kv-create\",\"set\",\"append\",\"counter\"],"
-    "\"traces\":[\"init\",\"hard_state\",\"role\",\"append\",\"durable\",\"commit\",\"apply\","
-    "\"snapshot\"],"
-    "\"faults\":[\"partition\",\"packet\",\"ramp\",\"pause\",\"clock\",\"kill\",\"power\",\"disk\","
-    "\"transfer\",\"duplicate\",\"heal-quorum\"],"
-    "\"settings\":{\"pre_vote\":[false,true],\"trailing\":[128,1,16],"
-    "\"fix_own_term\":[true],\"fix_acks\":[true],\"fix_stored\":[true],\"fix_no_leader\":[true]}";
+static void describe(squall_buffer* hello, bool members) {
+    squall_printf(
+        hello,
+        "\"workloads\":[\"lin-kv\",\"register\",\"lin-kv-create\",\"set\",\"append\",\"counter\"],"
+        "\"traces\":[\"init\",\"hard_state\",\"role\",\"append\",\"durable\",\"commit\",\"apply\","
+        "\"snapshot\"],"
+        "\"faults\":[\"partition\",\"packet\",\"ramp\",\"pause\",\"clock\",\"kill\",\"power\","
+        "\"disk\",\"transfer\",\"duplicate\",\"heal-quorum\"%s],"
+        "\"settings\":{\"pre_vote\":[false,true],\"trailing\":[128,1,16],\"fix_own_term\":[true],"
+        "\"fix_acks\":[true],\"fix_stored\":[true],\"fix_no_leader\":[true]}",
+        members ? ",\"member\"" : "");
+    squall_put(hello, "", 1);
+}
 
 static raft_time time_ms(struct raft_io* io) {
     return ((struct node*)io->impl)->host->now / ns_per_ms;
@@ -118,7 +123,7 @@ static void found_cluster(struct node* node, squall_json founders) {
 static void start(squall_node* host, squall_json body) {
     struct node* node = host->user = calloc(1, sizeof *node);
     require(node ? 0 : RAFT_NOMEM, "calloc");
-    require(host->id > 0 ? 0 : RAFT_BADID, "n0");
+    require(host->id > 0 ? 0 : RAFT_BADID, "a node named n0");
     node->host = host;
     heap_use(node);
     node->io = (struct raft_io){.version = 1,
@@ -204,7 +209,16 @@ static void stop(squall_node* host) {
     free(node);
 }
 
-int main(void) {
-    const squall_host host = {hello, start, receive, step, stop};
-    return squall_serve(&host);
+int main(int count, char** arguments) {
+    const bool members = count == 2 && strcmp(arguments[1], "--members") == 0;
+    if (count > 1 && !members) {
+        fprintf(stderr, "usage: %s [--members]\n", arguments[0]);
+        return EXIT_FAILURE;
+    }
+    squall_buffer hello = {0};
+    describe(&hello, members);
+    const squall_host host = {hello.data, start, receive, step, stop};
+    const int status = squall_serve(&host);
+    free(hello.data);
+    return status;
 }

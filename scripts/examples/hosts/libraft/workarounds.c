@@ -10,7 +10,8 @@
 // fix_no_leader  When a write ends, a server reports to its leader although it has none, or is a
 //                candidate by now. The libuv backend crashes on that address (issues 339, 350).
 //
-// Membership changes have bugs without a workaround, so the host does not declare that fault.
+// Membership changes have bugs without a workaround, so the host declares the fault `member` only
+// if it has the argument `--members`.
 #include "node.h"
 
 static raft_index min(raft_index a, raft_index b) {
