@@ -11,7 +11,7 @@ type settings struct {
 	MaxSizePerMsg    uint64 `json:"max_size_per_msg"`
 	MaxUncommitted   uint64 `json:"max_uncommitted_size"` // 0 is unlimited.
 	CompactionMargin uint64 `json:"compaction_margin"`    // Entries kept for slow followers.
-	ReadOnly         string `json:"read_only"`            // "lease" trusts clocks, so it is not listed.
+	ReadOnly         string `json:"read_only"`            // "safe" or "lease".
 	Verbose          bool   `json:"verbose"`              // The library logs to stderr.
 }
 
@@ -23,9 +23,11 @@ func main() {
 		Traces: []string{"init", "hard_state", "role", "append", "durable", "commit", "apply", "snapshot"},
 		Faults: []string{"partition", "packet", "ramp", "pause", "clock", "kill",
 			"power", "disk", "member", "transfer", "duplicate", "heal-quorum"},
+		// Without check_quorum, a leader that hears nobody keeps the others from electing a new one,
+		// which fails `progress` under heal-quorum. Reads by lease fail under pauses.
 		Settings: map[string][]any{
 			"pre_vote":             {true, false},
-			"check_quorum":         {true, false},
+			"check_quorum":         {true},
 			"max_inflight":         {256, 1, 2, 8},
 			"max_size_per_msg":     {1 << 20, 0, 256, 4096},
 			"max_uncommitted_size": {0, 1000, 1 << 20},

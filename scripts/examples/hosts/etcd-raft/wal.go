@@ -74,17 +74,14 @@ func (w wal) remember(snapshot pb.Snapshot, state pb.HardState, entries []pb.Ent
 	must(w.Append(entries))
 }
 
-// save stores a Ready, durably if it has a snapshot or if sync is set.
+// save stores a Ready, durably if it has a snapshot or if sync is set. Otherwise it has no entries,
+// and its commit index can wait for the next record.
 func (w wal) save(ready *raft.Ready, sync bool) {
 	w.remember(ready.Snapshot, ready.HardState, ready.Entries)
 	if !raft.IsEmptySnap(ready.Snapshot) {
 		w.rewrite()
-		return
-	}
-	if !raft.IsEmptyHardState(ready.HardState) || len(ready.Entries) > 0 {
-		w.env.Write(walFile, encodeRecord(nil, ready.HardState, ready.Entries))
-	}
-	if sync {
+	} else if sync {
+		w.env.Write(walFile, encodeRecord(nil, w.hardState(), ready.Entries))
 		w.env.Sync(walFile)
 	}
 }

@@ -6,18 +6,18 @@
 package squallhost
 
 import (
-	"bufio"
 	"bytes"
 	"encoding/base64"
 	"encoding/json"
 	"fmt"
-	"io"
 	"math/rand"
 	"os"
 	"runtime"
 	"runtime/debug"
 	"strconv"
+	"syscall"
 	"time"
+	"unsafe"
 )
 
 // Never is the deadline of a node that only waits for messages.
@@ -143,16 +143,30 @@ func Serve(hello Hello, create func(*Env, Start) Node) {
 	runtime.GOMAXPROCS(1)
 	debug.SetGCPercent(800)
 	h := host{hello: hello, create: create, nodes: map[string]*Env{}}
-	in := bufio.NewReaderSize(os.Stdin, 1<<16)
-	for begin := 0; ; {
-		part, err := in.ReadSlice('\n')
-		h.in = append(h.in, part...)
-		if err == io.EOF {
+	for chunk, begin := make([]byte, 1<<16), 0; ; {
+		size := transfer(syscall.SYS_READ, 0, chunk)
+		if size == 0 {
 			return
-		} else if err != bufio.ErrBufferFull {
-			check(err)
-			h.handle(h.in[begin:])
-			begin = len(h.in)
+		}
+		for rest := chunk[:size]; len(rest) > 0; {
+			part, after, whole := bytes.Cut(rest, []byte{'\n'})
+			if h.in, rest = append(h.in, part...), after; whole {
+				h.handle(h.in[begin:])
+				begin = len(h.in)
+			}
+		}
+	}
+}
+
+// transfer reads or writes without telling Go's scheduler, which would otherwise wake another
+// thread whenever the host waits for Squall.
+func transfer(call, descriptor uintptr, data []byte) int {
+	for {
+		size, _, errno := syscall.RawSyscall(call, descriptor, uintptr(unsafe.Pointer(&data[0])), uintptr(len(data)))
+		if errno == 0 {
+			return int(size)
+		} else if errno != syscall.EINTR {
+			check(errno)
 		}
 	}
 }
@@ -217,8 +231,9 @@ func (h *host) step(e *Env, now time.Duration) {
 }
 
 func (h *host) flush() {
-	_, err := os.Stdout.Write(h.out)
-	check(err)
+	for rest := h.out; len(rest) > 0; {
+		rest = rest[transfer(syscall.SYS_WRITE, 1, rest):]
+	}
 	h.in, h.out, h.inbox = h.in[:0], h.out[:0], h.inbox[:0]
 }
 
@@ -265,7 +280,7 @@ func (j JSON) Each(visit func(name, value JSON) bool) {
 		case depth > 1 && (c == '}' || c == ']'):
 			depth--
 		case depth == 1 && c == ':':
-			name, begin = bytes.Trim(j[begin:at], `" `), at+1
+			name, begin = unquote(bytes.TrimSpace(j[begin:at])), at+1
 		case depth == 1 && (c == ',' || c == '}' || c == ']'):
 			if value := bytes.TrimSpace(j[begin:at]); len(value) == 0 || !visit(name, value) {
 				return
@@ -287,9 +302,14 @@ func (j JSON) Get(member string) (found JSON) {
 }
 
 // Text returns a string without its quotes. Escapes stay as they are.
-func (j JSON) Text() string { return string(bytes.TrimSuffix(bytes.TrimPrefix(j, quote), quote)) }
+func (j JSON) Text() string { return string(unquote(j)) }
 
-var quote = []byte{'"'}
+func unquote(j JSON) JSON {
+	if len(j) > 0 && j[0] == '"' {
+		return j[1 : len(j)-1]
+	}
+	return j
+}
 
 // Int returns an integer, or 0 for anything else.
 func (j JSON) Int() int64 {
