@@ -91,7 +91,9 @@ Trial Simulator::run(const Plan& plan, const TrialOptions& options) {
         .budget = budget_, .version = experiment::version(), .command = "sim"};
     experiment::SimulatedRun done;
     if (plan.hosted()) {
-        done = hosts_.run(host_.applied_to(plan), judging, options.traces);
+        done = hosts_.run(host_.applied_to(plan),
+                          judging,
+                          options.traces ? experiment::SelfCheck::always : options.self_check);
     } else {
         done.simulation =
             sim::simulate(plan, {.keep_traces = options.traces, .assertions_off = assertions_off_});

@@ -59,6 +59,7 @@ struct TrialOptions {
     std::string parent = {};
     bool traces = false;  ///< A simulation keeps traces and messages, which reports need.
     experiment::ProcessRunOptions process = {};
+    experiment::SelfCheck self_check = experiment::SelfCheck::first_run;  ///< Of a host.
 };
 
 /// Returns options for a trial that may end as soon as `check` is violated; empty means any check.

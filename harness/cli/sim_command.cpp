@@ -117,7 +117,8 @@ void simulate_seeds(const SimOptions& options, std::uint64_t base, Sweep& sweep)
         experiment::PlanOptions plan_options = options.plan;
         plan_options.seed = base + ordinal;
         now_simulating(base + ordinal);
-        campaign::Trial trial = simulator.run(experiment::make_plan(plan_options, 0), {});
+        campaign::Trial trial = simulator.run(experiment::make_plan(plan_options, 0),
+                                              {.self_check = experiment::SelfCheck::sampled});
         const bool may_be_kept =
             trial.record().plan.hosted() && trial.results().verdict != RunVerdict::valid;
         const std::uint64_t core_steps = trial.simulation()->core_steps;

@@ -59,7 +59,18 @@ std::unique_ptr<HostProcess> Hosts::take(const Plan& plan) {
     return std::make_unique<HostProcess>(plan.program, plan.start_bound);
 }
 
-SimulatedRun Hosts::run(const Plan& plan, const JudgeOptions& options, bool to_keep) {
+SimulatedRun Hosts::run(const Plan& plan, const JudgeOptions& options, SelfCheck when) {
+    SimulatedRun done = run_once(plan, options, when);
+    if (when != SelfCheck::sampled || done.results.verdict != RunVerdict::invalid ||
+        is_unrepeatable(done.results)) {
+        return done;
+    }
+    // This failure may be reported, and only an unbatched run attributes logs and crashes exactly.
+    SimulatedRun exact = Hosts().run_once(plan, options, SelfCheck::always);
+    return exact.results.verdict == RunVerdict::invalid ? std::move(exact) : std::move(done);
+}
+
+SimulatedRun Hosts::run_once(const Plan& plan, const JudgeOptions& options, SelfCheck when) {
     std::unique_ptr<HostProcess> host = take(plan);
     if (std::ranges::count(host->offer().workloads, plan.workload) == 0) {
         throw Failure(fmt::format("{} does not offer the workload {}, but only {}",
@@ -74,7 +85,8 @@ SimulatedRun Hosts::run(const Plan& plan, const JudgeOptions& options, bool to_k
                 "{} does not declare the fault {} of the plan", plan.program.front(), fault.name));
         }
     }
-    lockstep::HostSession session{.host = *host, .offer = host->offer()};
+    lockstep::HostSession session{
+        .host = *host, .offer = host->offer(), .unbatched = when == SelfCheck::always};
     SimulatedRun done;
     done.simulation = sim::simulate(plan, {.keep_traces = true}, [&](auto& traces, auto& messages) {
         return std::make_unique<lockstep::HostedCluster>(plan, session, traces, messages);
@@ -82,14 +94,15 @@ SimulatedRun Hosts::run(const Plan& plan, const JudgeOptions& options, bool to_k
     done.simulation.digest = session.transcript.digest();
     RunRecord& record = done.simulation.record;
     done.results = judge(record, options);
-    const bool thorough = !checked_.exchange(true) || to_keep;
-    const bool failed = done.results.verdict == RunVerdict::invalid;
-    if (!session.failed && (thorough || failed || plan.seed % checked_every == 0)) {
+    const bool thorough = !checked_.exchange(true) || when == SelfCheck::always;
+    const bool sampled =
+        done.results.verdict == RunVerdict::invalid || plan.seed % checked_every == 0;
+    if (!session.failed && (thorough || (sampled && when == SelfCheck::sampled))) {
         record.wiring_checks.push_back(
             check_determinism(plan, session.transcript, thorough ? thorough_repeats : 1));
         done.results = judge(record, options);
     }
-    if (to_keep || done.results.verdict != RunVerdict::valid) {
+    if (when == SelfCheck::always || done.results.verdict != RunVerdict::valid) {
         done.simulation.files = session.transcript.files();
     }
     // After a panic, the state that the nodes share may be damaged.

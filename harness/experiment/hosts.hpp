@@ -14,17 +14,26 @@ namespace squall::harness::experiment {
 
 class HostProcess;
 
+/// When a run gets the determinism check, which takes as long as the run and a new process.
+enum class SelfCheck : std::uint8_t {
+    first_run,  ///< Only the first one on these hosts, as in shrinking.
+    sampled,    ///< Also every hundredth seed and every failure.
+    always
+};
+
 class Hosts {
   public:
     Hosts();
     ~Hosts();
 
-    /// Runs and judges a hosted plan, with traces and messages. The first run, every hundredth
-    /// seed, every failure and every run `to_keep` get the determinism check. Allows concurrent
-    /// calls. Throws Failure if the host cannot be started, or does not offer the workload.
-    [[nodiscard]] SimulatedRun run(const Plan& plan, const JudgeOptions& options, bool to_keep);
+    /// Runs and judges a hosted plan, with traces and messages. Allows concurrent calls. Throws
+    /// Failure if the host cannot be started, or does not offer what the plan needs.
+    [[nodiscard]] SimulatedRun run(const Plan& plan, const JudgeOptions& options, SelfCheck when);
 
   private:
+    [[nodiscard]] SimulatedRun run_once(const Plan& plan,
+                                        const JudgeOptions& options,
+                                        SelfCheck when);
     [[nodiscard]] std::unique_ptr<HostProcess> take(const Plan& plan);
 
     std::mutex mutex_;  ///< Guards `idle_`.

@@ -21,8 +21,8 @@ class Host {
     Host& operator=(const Host&) = delete;
     virtual ~Host() = default;
 
-    /// Queues whole lines, which are written when `receive` is called. Begins a step, with new
-    /// limits on time and output.
+    /// Queues whole lines, which are written when `receive` is called. Also renews the limits on
+    /// time and output.
     virtual void send(std::string_view lines) = 0;
 
     /// Blocks until there is a line, and returns it without its newline. It is valid until the next

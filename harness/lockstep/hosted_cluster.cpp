@@ -1,5 +1,6 @@
 #include "harness/lockstep/hosted_cluster.hpp"
 
+#include <algorithm>
 #include <utility>
 
 #include <fmt/format.h>
@@ -16,13 +17,13 @@ constexpr std::size_t network_bytes_max = std::size_t{256} << 20U;
 constexpr std::size_t message_overhead = 256;
 constexpr std::size_t type_bytes_max = 40;
 
-/// A correct Raft needs a few steps per operation and heartbeat, so more show a message storm.
-bool is_storm(std::uint64_t steps, std::uint64_t operations, Time now) {
+/// A correct Raft sends a few messages per operation, heartbeat and node.
+bool is_storm(std::uint64_t messages, std::uint64_t operations, Time now) {
     constexpr double reserve = 300'000;
-    constexpr double per_second = 10'000;
+    constexpr double per_second = 20'000;
     constexpr double per_operation = 200;
-    return static_cast<double>(steps) > reserve + per_second * history::to_seconds(now) +
-                                            per_operation * static_cast<double>(operations);
+    return static_cast<double>(messages) > reserve + per_second * history::to_seconds(now) +
+                                               per_operation * static_cast<double>(operations);
 }
 
 }  // namespace
@@ -35,7 +36,7 @@ HostedCluster::HostedCluster(const Plan& plan,
       plan_(plan),
       session_(session),
       members_stream_(plan.seed, "members"),
-      exchange_(NodeNames(plan.nodes)) {
+      exchange_(NodeNames(plan.nodes), true) {
     for (NodeId id = 1; id <= plan.nodes; ++id) {
         Member& added = members_.emplace_back(plan, id, session.offer.traces.contains("role"));
         add(added, added.node);
@@ -72,9 +73,8 @@ void HostedCluster::node_ended(NodeId id) {
 
 void HostedCluster::stop(Member& owner) {
     if (std::exchange(owner.in_host, false) && !session_.failed) {
-        const std::string line = owner.node.line_from_squall(R"("type":"stop")") + "\n";
-        session_.transcript.begin_step(owner.node.id(), now_, line);
-        session_.host.send(line);
+        unsent_.push_back(
+            {owner.node.id(), 0, {}, now_, owner.node.line_from_squall(R"("type":"stop")") + "\n"});
     }
 }
 
@@ -93,43 +93,77 @@ void HostedCluster::advance(Member& owner) {
 
 bool HostedCluster::advance_once(Member& owner) {
     HostedNode& node = owner.node;
+    if (node.stepping() && now_ >= node.busy_until()) {
+        if (std::ranges::count(unsent_, node.id(), &Unsent::node) > 0) {
+            round_trip();
+        }
+        node.end_step();
+        return true;
+    }
     std::optional<Effect> effect = node.next_effect();
     write_began(owner, node.begin_write(now_));
     if (effect) {
         carry_out(owner, std::move(*effect));
         return true;
     }
-    if (!node.wants_step()) {
-        return false;
+    if (node.wants_step()) {
+        step(owner);
     }
-    if (now_ < node.busy_until()) {
-        await_free(owner, node.busy_until());
-        return false;
-    }
-    step(owner);
-    return true;
+    return false;
 }
 
 void HostedCluster::step(Member& owner) {
     HostedNode& node = owner.node;
-    Host& host = session_.host;
-    const std::string input = node.begin_step(now_);
-    session_.transcript.begin_step(node.id(), now_, input);
-    host.send(input);
+    unsent_.push_back({node.id(), node.incarnation(), node.name(), now_, node.begin_step(now_)});
     owner.in_host = true;
+    await_free(owner, node.busy_until());
+    if (session_.unbatched) {
+        round_trip();
+    }
+}
+
+void HostedCluster::round_trip() {
+    for (const Unsent& each : unsent_) {
+        session_.host.send(each.input);
+    }
+    for (const Unsent& each : unsent_) {
+        try {
+            receive(each);
+        } catch (const HostFailure& failure) {
+            host_failed(member(each.node), failure);
+            break;
+        }
+    }
+    unsent_.clear();
+}
+
+void HostedCluster::receive(const Unsent& sent) {
+    session_.transcript.begin_step(sent.node, sent.at, sent.input, sent.incarnation != 0);
+    if (sent.incarnation == 0) {
+        return;
+    }
+    HostedNode& node = member(sent.node).node;
+    Host& host = session_.host;
+    host.send({});
     for (bool ended = false; !ended;) {
         const std::string_view line = host.receive();
         session_.transcript.add_line(line);
-        ended = node.add(read_effect(line, node.name(), plan_.nodes, session_.offer));
+        Effect effect = read_effect(line, sent.name, plan_.nodes, session_.offer);
+        ended = std::holds_alternative<StepEnd>(effect);
+        // A node that was killed during its step has no effects.
+        if (node.up() && node.incarnation() == sent.incarnation) {
+            node.add(std::move(effect));
+        }
     }
-    if (!host.unread().empty()) {
+    if (&sent == &unsent_.back() && !host.unread().empty()) {
         throw HostFailure{.problem = "wrote after step_ok: " + quoted_line(host.unread())};
     }
     session_.transcript.add_errors(host.take_errors());
-    if (is_storm(++core_steps_, invoked_, now_)) {
+    ++core_steps_;
+    if (is_storm(traffic_.messages, invoked_, now_)) {
         throw HostFailure{
-            .problem = fmt::format("needed {} steps so far, which is a storm of messages or timers",
-                                   core_steps_)};
+            .problem = fmt::format("has sent {} messages between nodes so far, which is a storm",
+                                   traffic_.messages)};
     }
     if (bytes_in_flight_ + node.waiting_bytes() > network_bytes_max) {
         throw HostFailure{.problem = "has more than 256 MiB of messages and writes waiting"};

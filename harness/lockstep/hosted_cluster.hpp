@@ -1,6 +1,6 @@
-// A simulated cluster whose nodes live in a host. It steps one node at a time, and carries out its
-// effects in order. A host that fails ends the run with a finding, since all nodes are lost with
-// it.
+// A simulated cluster whose nodes live in a host. A step takes virtual time, so its output is
+// needed only at its end, and all steps that overlap go to the host together. Effects are carried
+// out in order. A host that fails ends the run with a finding, since all nodes are lost with it.
 //
 // Invariant: the host's input depends only on the plan and on its earlier output.
 #pragma once
@@ -11,6 +11,7 @@
 #include <optional>
 #include <span>
 #include <string>
+#include <vector>
 
 #include "harness/lockstep/host.hpp"
 #include "harness/lockstep/hosted_node.hpp"
@@ -25,6 +26,9 @@ namespace squall::harness::lockstep {
 struct HostSession {
     Host& host;
     const HostOffer& offer;
+    /// One step per round trip: slower, but standard error and a crash belong to the right node.
+    /// The run is the same.
+    bool unbatched = false;
     Transcript transcript{};
     bool failed = false;  ///< The host must not be used again.
 };
@@ -51,6 +55,15 @@ class HostedCluster final : public sim::VirtualWorld {
         bool in_host = false;  ///< The host has started this life.
     };
 
+    /// Input that the host has yet to get.
+    struct Unsent {
+        NodeId node = 0;
+        std::uint64_t incarnation = 0;  ///< 0: a stop, which has no output.
+        std::string name;
+        Time at{};
+        std::string input;
+    };
+
     void on(sim::LineArrives&& event) override;
     void on(sim::WriteEnds&& event) override;
     void on(sim::MembersWatched&& event) override;
@@ -69,6 +82,9 @@ class HostedCluster final : public sim::VirtualWorld {
     /// Returns false if the node has to wait.
     [[nodiscard]] bool advance_once(Member& owner);
     void step(Member& owner);
+    /// Sends all unsent input, and hands the output to the nodes.
+    void round_trip();
+    void receive(const Unsent& sent);
     void carry_out(Member& owner, Effect&& effect);
     void transmit(const Member& sender, PeerMessage&& message);
     void stop(Member& owner);
@@ -102,6 +118,7 @@ class HostedCluster final : public sim::VirtualWorld {
     const Plan& plan_;
     HostSession& session_;
     std::deque<Member> members_;
+    std::vector<Unsent> unsent_;
     history::Stream members_stream_;
     std::uint64_t members_watched_ = 0;
     std::size_t bytes_in_flight_ = 0;

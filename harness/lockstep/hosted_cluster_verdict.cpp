@@ -73,10 +73,13 @@ void HostedCluster::conclude(RunRecord& record, std::span<const NodeId> without)
             record.trace_checks.push_back(std::move(converged));
         }
     }
-    record.wiring_checks.push_back(protocol_check());
     for (Member& each : members_) {
         stop(each);
     }
+    if (!session_.failed) {
+        round_trip();
+    }
+    record.wiring_checks.push_back(protocol_check());
 }
 
 raft::Index HostedCluster::highest_commit(std::span<const NodeId> without) const {

@@ -15,12 +15,16 @@ namespace squall::harness::lockstep {
 
 namespace {
 
-/// How long a step keeps a node busy. Input that arrives meanwhile makes the next batch.
+/// How long a step takes. Input that arrives meanwhile makes the next batch. Short steps give more
+/// interleavings; long ones give larger batches, and let several nodes share a round trip to the
+/// host.
 constexpr Duration step_min = std::chrono::microseconds(5);
-constexpr Duration step_max = std::chrono::microseconds(50);
+constexpr Duration short_step_max = std::chrono::microseconds(50);
+constexpr Duration long_step_max = std::chrono::milliseconds(3);
+constexpr std::uint64_t short_steps_every = 5;  ///< In one of so many runs.
 constexpr std::size_t inbox_lines_max = 20'000;
 constexpr std::size_t inbox_bytes_max = std::size_t{64} << 20U;
-constexpr std::uint32_t overdue_max = 10'000;
+constexpr std::uint32_t overdue_max = 1000;
 /// JavaScript has exact integers of only 53 bits.
 constexpr unsigned unused_seed_bits = 11;
 
@@ -49,6 +53,7 @@ HostedNode::HostedNode(const Plan& plan, NodeId id, bool traces_roles)
       plan_(plan),
       traces_roles_(traces_roles),
       stream_(plan.seed, "hosted-node"),
+      step_max_(stream_.below(short_steps_every, 0, 0) == 0 ? short_step_max : long_step_max),
       server_(id),
       name_(fmt::format("n{}", id)) {}
 
@@ -128,6 +133,7 @@ std::string HostedNode::begin_step(Time now) {
         life_.inbox.pop_front();
     }
     life_.due = false;
+    life_.stepping = true;
     life_.stepped_at = read_clock(now);
     fmt::format_to(std::back_inserter(input),
                    R"({{"src":"squall","dest":"{}","body":{{"type":"step","now":{}}}}})"
@@ -136,15 +142,15 @@ std::string HostedNode::begin_step(Time now) {
                    life_.stepped_at.count());
     busy_until_ =
         now +
-        sim::between(stream_.bits(id_ * node_draws + step_time, ++steps_), step_min, step_max);
+        sim::between(stream_.bits(id_ * node_draws + step_time, ++steps_), step_min, step_max_);
     return input;
 }
 
-bool HostedNode::add(Effect&& effect) {
+void HostedNode::add(Effect&& effect) {
     const auto* end = std::get_if<StepEnd>(&effect);
     if (end == nullptr) {
         life_.effects.push_back(std::move(effect));
-        return false;
+        return;
     }
     life_.wake = end->wake;
     life_.overdue = end->wake <= life_.stepped_at ? life_.overdue + 1 : 0;
@@ -156,10 +162,12 @@ bool HostedNode::add(Effect&& effect) {
                                    end->wake.count(),
                                    life_.stepped_at.count())};
     }
-    return true;
 }
 
 std::optional<Effect> HostedNode::next_effect() {
+    if (life_.stepping) {
+        return std::nullopt;
+    }
     std::deque<Effect>& effects = life_.effects;
     const auto disk_is_next = [&] {
         return !effects.empty() && std::holds_alternative<DiskOperation>(effects.front());

@@ -44,17 +44,25 @@ class HostedNode final : public sim::VirtualMachine {
     void deadline_reached() { life_.due = true; }
 
     [[nodiscard]] bool wants_step() const {
-        return (life_.due || !life_.inbox.empty()) && !life_.blocked && life_.effects.empty();
+        return (life_.due || !life_.inbox.empty()) && !life_.stepping && !life_.blocked &&
+               life_.effects.empty();
     }
 
+    [[nodiscard]] bool stepping() const { return life_.stepping; }
+
+    /// The end of the latest step in virtual time.
     [[nodiscard]] Time busy_until() const { return busy_until_; }
 
     [[nodiscard]] std::size_t waiting_bytes() const { return life_.waiting_bytes; }
 
     /// Returns the input of a step. Only if it wants one.
     [[nodiscard]] std::string begin_step(Time now);
-    /// Returns true for the last effect of the step. Throws HostFailure if the node spins.
-    [[nodiscard]] bool add(Effect&& effect);
+    /// Takes the effects of that step, at any time before its end. Throws HostFailure if the node
+    /// spins.
+    void add(Effect&& effect);
+
+    /// Only from now on do its effects and its deadline count.
+    void end_step() { life_.stepping = false; }
 
     /// Returns the next released effect, which is never a disk operation.
     [[nodiscard]] std::optional<Effect> next_effect();
@@ -89,6 +97,7 @@ class HostedNode final : public sim::VirtualMachine {
         std::size_t batch_max = SIZE_MAX;
         std::size_t waiting_bytes = 0;  ///< Of the inbox and the queued writes.
         bool due = false;
+        bool stepping = false;
         Time wake = Time::max();
         Time stepped_at{};          ///< On its own clock.
         std::uint32_t overdue = 0;  ///< Consecutive steps whose `wake` had already passed.
@@ -103,7 +112,7 @@ class HostedNode final : public sim::VirtualMachine {
     };
 
     [[nodiscard]] Time own_deadline() const override {
-        return life_.due ? Time::max() : life_.wake;
+        return life_.due || life_.stepping ? Time::max() : life_.wake;
     }
 
     void forget() override;
@@ -111,6 +120,7 @@ class HostedNode final : public sim::VirtualMachine {
     const Plan& plan_;
     bool traces_roles_;
     history::Stream stream_;
+    Duration step_max_;
     ServerId server_;
     std::string name_;
     bool emptied_ = false;  ///< No `init` was traced since the disk was replaced.

@@ -42,11 +42,12 @@ std::string Transcript::Place::text() const {
     return fmt::format("step {} of n{} (at {:.3f} s)", number, node, history::to_seconds(at));
 }
 
-void Transcript::begin_step(history::NodeId node, history::Time now, std::string_view input) {
+void Transcript::begin_step(history::NodeId node,
+                            history::Time now,
+                            std::string_view input,
+                            bool numbered) {
     Place& latest = latest_[node];
-    // A stop is an input without a step.
-    const bool stop = input.ends_with("\"stop\"}}\n");
-    latest = {node, latest.number + (stop ? 0 : 1), now};
+    latest = {node, latest.number + (numbered ? 1 : 0), now};
     full_ = full_ || input_.size() + output_.size() > transcript_bytes_max;
     if (!full_) {
         input_ += input;

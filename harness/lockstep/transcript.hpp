@@ -16,7 +16,8 @@ namespace squall::harness::lockstep {
 
 class Transcript {
   public:
-    void begin_step(history::NodeId node, history::Time now, std::string_view input);
+    /// Input that is no step, such as a stop, does not get a number.
+    void begin_step(history::NodeId node, history::Time now, std::string_view input, bool numbered);
     /// Both belong to the latest step.
     void add_line(std::string_view line);
     void add_errors(std::string_view errors);

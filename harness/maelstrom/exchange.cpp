@@ -19,6 +19,7 @@ Exchange::Step Exchange::invoke(const Invocation& invocation) {
 Exchange::Step Exchange::refused(OpId op) {
     Open& open = open_.at(op);
     request_of(open).op = 0;
+    leader_ = leader_ == open.node ? 0 : leader_;
     return take(op, open.attempts.on_refused());
 }
 
@@ -42,6 +43,7 @@ std::vector<Exchange::Step> Exchange::node_ended(NodeId node) {
 void Exchange::abandon(OpId op) {
     if (const auto found = open_.find(op); found != open_.end()) {
         request_of(found->second).op = 0;
+        leader_ = leader_ == found->second.node ? 0 : leader_;
         open_.erase(found);
     }
 }
@@ -81,7 +83,13 @@ Exchange::Heard Exchange::heard(const Envelope& envelope, std::string_view line)
         return {};  // Late.
     }
     Open& open = open_.at(op);
-    const NodeReply reply = read_reply(envelope, line, open.attempts.invocation().request);
+    NodeReply reply = read_reply(envelope, line, open.attempts.invocation().request);
+    if (remembers_leader_ && now == Said::done) {
+        leader_ = open.node;
+    } else if (reply.status == NodeReply::Status::not_leader) {
+        leader_ = leader_ == open.node ? 0 : leader_;
+        reply.leader = leader_;
+    }
     Heard heard;
     if (reply.error == unexpected_reply_error) {
         heard.breach = Breach::unexpected_reply;

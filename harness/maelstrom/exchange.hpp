@@ -40,7 +40,9 @@ class Exchange {
         std::optional<Breach> breach;  ///< The node had no business to say that.
     };
 
-    explicit Exchange(NodeNames names) : names_(names) {}
+    /// With `remembers_leader`, a refused request goes next to the node that last served a write.
+    explicit Exchange(NodeNames names, bool remembers_leader = false)
+        : names_(names), remembers_leader_(remembers_leader) {}
 
     [[nodiscard]] Step invoke(const Invocation& invocation);
 
@@ -80,6 +82,8 @@ class Exchange {
     [[nodiscard]] Step take(OpId op, const Attempts::Step& step);
 
     NodeNames names_;
+    bool remembers_leader_;
+    NodeId leader_ = 0;
     std::unordered_map<OpId, Open> open_;
     /// Every request of the run, by client; its id is its place, from 1.
     std::unordered_map<ClientId, std::vector<Asked>> asked_;

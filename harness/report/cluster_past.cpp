@@ -20,7 +20,11 @@ const Entry* latest(const std::vector<Entry>& list, Time at) {
 ClusterPast::ClusterPast(std::span<const checker::TraceRecord> traces,
                          Time origin,
                          std::span<const NodeMessage> messages)
-    : messages_(messages) {
+    // Messages of other Rafts have no terms, and tell nothing about votes.
+    : messages_(
+          std::ranges::any_of(messages, [](const NodeMessage& each) { return each.term != 0; })
+              ? messages
+              : messages.first(0)) {
     for (const checker::TraceRecord& record : traces) {
         const Time at = Time(record.raw_time_ns) - origin;
         add(record, at);

@@ -18,7 +18,7 @@ constexpr Time cause_within = std::chrono::milliseconds(4);
 
 bool routine_kind(const NodeMessage& message) {
     return message.name == "heartbeat" || message.name == "heartbeat_reply" || message.pre_vote ||
-           (message.name == "append_request" && message.entries == 0);
+           (message.name == "append_request" && message.entries == 0 && !message.opaque());
 }
 
 bool near_decision(const NodeMessage& message, const Story& story) {
@@ -173,6 +173,9 @@ std::string mark_label(const Happening& line, bool own_lanes) {
 }
 
 std::string message_label(const NodeMessage& message) {
+    if (message.opaque()) {
+        return message.name;
+    }
     const std::string term = message.term == 0 ? "" : fmt::format(" t{}", message.term);
     if (message.name == "vote_request") {
         return fmt::format("{}vote?{}", message.pre_vote ? "pre-" : "", term);

@@ -45,6 +45,9 @@ struct NodeMessage {
     bool copy = false;  ///< The second of two that a fault made of one.
     std::string word;   ///< reply: the node's word for what is not ok.
 
+    /// Whether it is between nodes of another Raft, so that only its name is known.
+    [[nodiscard]] bool opaque() const { return client < 0 && term == 0 && !pre_vote; }
+
     friend bool operator==(const NodeMessage&, const NodeMessage&) = default;
 };
 

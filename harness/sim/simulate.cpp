@@ -59,6 +59,14 @@ class Driver {
         record.trace_checks = traces_.results();
         record.elapsed = cluster_->now();
         cluster_->conclude(record, run_.given_up());
+        // A node may also crash in the time that the conclusion lets pass.
+        cluster_->take_inputs(inputs_);
+        for (const Input& input : inputs_) {
+            const auto* exited = std::get_if<NodeExited>(&input);
+            if (exited != nullptr && !exited->by_fault) {
+                record.unplanned_exits.push_back(*exited);
+            }
+        }
         simulation_.core_steps = cluster_->core_steps();
         simulation_.traces = traces_.take_records();
         simulation_.messages = messages_.take();

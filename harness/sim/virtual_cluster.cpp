@@ -92,7 +92,6 @@ checker::Check VirtualCluster::await_answers(const Plan& plan, std::span<const N
     const Time end = now_ + patience;
     while (owing_answers(without) && next_event() <= end) {
         handle_next();
-        inputs_.clear();
     }
     if (const std::optional<NodeId> silent = owing_answers(without)) {
         check.verdict = checker::Verdict::invalid;

@@ -123,7 +123,11 @@ Evidence evidence_of(const Results& results,
     Evidence evidence;
     evidence.faults = faults_of(results.plan);
     if (const Check* violation = nearest_violation(results)) {
-        Cause cause = cause_of(results, *violation, events, {records, messages});
+        // The rules about messages know only those of Squall's own Raft.
+        Cause cause = cause_of(results,
+                               *violation,
+                               events,
+                               {records, results.plan.hosted() ? messages.first(0) : messages});
         evidence.property = std::move(cause.property);
         evidence.state = std::move(cause.state);
         evidence.node = cause.node;

@@ -185,7 +185,8 @@ def main():
     if not (build / "build.ninja").exists():
         print("skipped, because this is not a Ninja build")
         return SKIPPED
-    pages = {page.stem: page.read_text() for page in (ROOT / "README.md", *sorted(ROOT.glob("docs/guides/*.md")))}
+    pages = {page.stem: page.read_text() for page in (ROOT / "README.md", ROOT / "docs/reference/jepsen.md",
+                                                    *sorted(ROOT.glob("docs/guides/*.md")))}
     commands = {name: [command for command, _ in read_page(text)[1]] for name, text in pages.items()}
     documented = set().union(*commands.values())
     assert not (missing := {f"scripts/squall {each}" for each in REQUIRED} - documented), f"not documented: {missing}"

@@ -52,7 +52,7 @@ JudgedRun judge_simulated(CompareRunner& runner, const SimulatedHead& head, cons
 }
 
 JudgedRun run_on_host(campaign::Executor& host, const Plan& plan) {
-    campaign::Trial trial = host.run(plan, {});
+    campaign::Trial trial = host.run(plan, {.self_check = experiment::SelfCheck::sampled});
     const sim::Simulation& run = *trial.simulation();
     const compare::SimulatorFacts facts{run.messages_sent, run.payload_bytes, {}};
     compare::Measured measured = compare::measure(run.record, run.traces, &facts);

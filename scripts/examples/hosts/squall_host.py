@@ -139,7 +139,6 @@ def serve(make_node: Callable[[Start], Node], pending: bytes = b"", **offer: Any
                 # Rounded up, so that `now` has reached the deadline.
                 due = "null" if wake is None else int(wake * 1e9) + 2
                 _lines.append(f'{{"src":"{name}","dest":"squall","body":{{"type":"step_ok","wake":{due}}}}}\n')
-            if kind in ("hello", "step"):
-                output.write("".join(_lines))
-                output.flush()
-                _lines.clear()
+        output.write("".join(_lines))
+        output.flush()
+        _lines.clear()

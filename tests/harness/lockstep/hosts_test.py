@@ -1,0 +1,201 @@
+"""Hosts of the lock-step protocol, as a user runs them: hosts_test.py SQUALL CASE"""
+import json
+import os
+import shutil
+import subprocess
+import sys
+import tempfile
+import unittest
+from pathlib import Path
+
+ROOT = Path(__file__).resolve().parents[3]
+EXAMPLES = ROOT / "scripts/examples"
+STORE = str(Path(__file__).with_name("store_host.py"))
+SQUALL = sys.argv[1]
+
+
+class Case(unittest.TestCase):
+    def setUp(self):
+        folder = tempfile.TemporaryDirectory()
+        self.addCleanup(folder.cleanup)
+        self.folder = Path(folder.name)
+        self.environment = {name: value for name, value in os.environ.items() if name != "PYTHONHASHSEED"}
+
+    def squall(self, code, words, *more):
+        done = subprocess.run([SQUALL, *words.split(), *map(str, more)], cwd=self.folder, env=self.environment,
+                              text=True, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, check=False)
+        self.assertEqual(done.returncode, code, done.stdout[-5000:])
+        return done.stdout
+
+    def store(self, code, defect, flags="--faults none"):
+        return self.squall(code, f"sim --seed 1 --nodes 1 --time-limit 3 --rate 60 {flags} --bin", sys.executable, "--",
+                           STORE, defect)
+
+    def raft(self, code, flags, *arguments):
+        return self.squall(code, f"sim --seed 1 {flags} --bin", sys.executable, "--", EXAMPLES / "raft.py", *arguments)
+
+    def read(self, name):
+        return (self.folder / "runs/latest" / name).read_text()
+
+    def checks(self, verdict, run=""):
+        return {check["name"] for check in json.loads(self.read(run + "results.json"))["checks"]
+                if check["verdict"] == verdict}
+
+    def assert_replays_alone(self, command, node):
+        replayed = subprocess.run(command, input=self.read(f"nodes/{node}/input.jsonl"), text=True, capture_output=True,
+                                  check=True).stdout
+        self.assertEqual(replayed.partition("\n")[2], self.read(f"nodes/{node}/output.jsonl"))
+
+
+class Misbehaviour(Case):
+    def test_each_kind_names_node_step_and_problem(self):
+        for defect, check, words in [("hang", "no-crash", "did not finish its response within 3 s"),
+                                     ("flood", "protocol", "more than 64 MiB"),
+                                     ("die", "no-crash", "ended with exit code 7"),
+                                     ("print", "protocol", "logs belong on standard error): debugging"),
+                                     ("raise", "no-crash", "ValueError: no such term")]:
+            with self.subTest(defect):
+                limit = "--init-timeout 3" if defect == "hang" else ""
+                output = self.store(1, defect, f"--faults none --no-shrink {limit}")
+                self.assertIn("step 20 of n1", output)
+                self.assertIn(words, output)
+                self.assertIn(check, self.checks("invalid"))
+                self.assertIn("the twentieth step", self.read("nodes/1/log"))
+
+    def test_a_deadline_that_never_moves(self):
+        self.assertIn("a time that had passed", self.store(1, "spin", "--faults none --no-shrink"))
+
+    def test_a_death_is_shrunk(self):
+        self.store(1, "die", "--faults kill --shrink-budget 3s")
+        self.assertIn("no-crash", self.checks("invalid", "shrunk/"))
+
+    def test_programs_that_are_no_hosts(self):
+        self.assertIn("no executable program", self.squall(64, "sim --seed 1 --bin ./missing"))
+        self.assertIn("ended with exit code 1", self.squall(3, "sim --seed 1 --bin false"))
+        self.assertIn("responded to hello with", self.squall(3, "sim --seed 1 --bin cat"))
+
+    def test_flags_beyond_the_offer(self):
+        self.assertIn("syncs", self.store(64, "none", "--set sync=false"))
+        self.assertIn("only lin-kv", self.store(64, "none", "-w set"))
+        self.assertIn("declare this fault", self.store(64, "none", "--faults member"))
+        self.assertIn("use squall sim", self.squall(64, "run --seed 1 --system host --bin cat"))
+
+
+class Determinism(Case):
+    def test_a_difference_is_shown_with_both_lines(self):
+        for defect, flags in [("unseeded", ""), ("hash-order", "--seeds 5"), ("leak", "--seeds 101 --jobs 1")]:
+            with self.subTest(defect):
+                output = self.store(2, defect, f"--faults none {flags}")
+                self.assertRegex(output, r"differs at line \d+ in step \d+ of n1")
+                self.assertRegex(output, r'first: \{"src":"n1".*"note".*\n.*again: \{"src":"n1".*"note"')
+                self.assertEqual(self.checks("unknown"), {"determinism"})
+
+    def test_the_generator_and_clock_of_the_library_repeat(self):
+        self.store(0, "none")
+        self.assertIn("determinism", self.checks("valid"))
+
+    def test_a_violation_counts_without_a_replay(self):
+        self.assertIn("not shrunk", self.store(1, "unseeded", "--faults power --set syncs=false --seeds 20"))
+
+
+class Store(Case):
+    def test_only_power_loss_detects_a_missing_sync(self):
+        self.store(0, "none", "--faults power,kill --seeds 10")
+        self.store(0, "none", "--faults kill --seeds 10 --set syncs=false")
+        self.store(1, "none", "--faults power --seeds 10 --set syncs=false --no-shrink")
+        self.assertEqual(self.checks("invalid"), {"linearizable"})
+
+    def test_a_node_that_takes_no_writes_after_healing(self):
+        self.store(1, "read-only", "--faults kill --no-shrink")
+        self.assertEqual(self.checks("invalid"), {"convergence"})
+
+    def test_the_host_of_the_guide(self):
+        source = (ROOT / "docs/guides/simulate.md").read_text().split("```python\n")[1].split("```")[0]
+        (self.folder / "host.py").write_text(source)
+        shutil.copy(EXAMPLES / "hosts/squall_host.py", self.folder)
+        self.squall(0, "sim --seed 1 --nodes 1 --time-limit 10 --bin", sys.executable, "--", "host.py")
+        self.squall(1, "sim --seed 1 --nodes 3 --time-limit 3 --no-shrink --bin", sys.executable, "--", "host.py")
+
+
+class ExampleRaft(Case):
+    def test_the_swarm_passes(self):
+        self.assertIn("; 0 unknown", self.raft(0, "--swarm --seeds 8"))
+
+    def test_a_forgotten_term_is_shrunk_and_drawn(self):
+        output = self.raft(1, "--nodes 3 --faults kill --time-limit 4 --rate 20 --shrink-budget 20s", "--forget-term")
+        self.assertIn("durable-hard-state", self.checks("invalid", "shrunk/"), output)
+        self.assertIn("candidate", self.read("shrunk/report.svg"))
+        self.assert_replays_alone([sys.executable, EXAMPLES / "raft.py", "--forget-term"], 2)
+        history = self.read("history.jsonl")
+        self.squall(1, "sim --plan runs/latest/plan.json --no-shrink")
+        self.assertEqual(self.read("history.jsonl"), history)
+
+
+class Campaigns(Case):
+    def test_compare(self):
+        sides = ["--base-cmd", f"{sys.executable} {STORE} none", "--patch-cmd", f"{sys.executable} {STORE} none"]
+        flags = "compare --seed 1 --tier sim --nodes 1 --faults power --time-limit 3 --shrink-budget 3s"
+        self.squall(1, f"{flags} --patch-set syncs=false --out bad", *sides)
+        failure = json.loads((self.folder / "bad/compare.json").read_text())["failures"][0]
+        self.assertEqual((failure["side"], failure["check"]), ("patch", "linearizable"))
+        self.assertNotEqual(failure["base_on_shrunk"], "fails, too")
+        self.assertEqual(subprocess.run(failure["replay"], shell=True, cwd=self.folder, capture_output=True,
+                                        check=False).returncode, 1)
+        plan = f"bad/{failure['directory']}/plan.json"
+        self.squall(0, f"compare --seed 1 --tier sim --set syncs=true --plan {plan}", *sides)
+
+    def test_revisions(self):
+        def git(*words):
+            subprocess.run(["git", "-c", "user.name=Test", "-c", "user.email=test@example.invalid", *words],
+                           cwd=self.folder, check=True, capture_output=True)
+        git("init")
+        for number, defect in enumerate(["none", "none", "read-only", "read-only"]):
+            (self.folder / "host").write_text(f"#!/bin/sh\n# {number}\nexec {sys.executable} {STORE} {defect}\n")
+            (self.folder / "host").chmod(0o755)
+            git("add", "host")
+            git("commit", "-m", f"version {number}")
+        flags = "--seed 1 --nodes 1 --faults kill --time-limit 3 --bin ./host"
+        self.squall(1, f"sim {flags} --no-shrink")
+        output = self.squall(0, "bisect HEAD~3 HEAD --plan runs/latest/plan.json --build true")
+        self.assertRegex(output, "first bad commit: .*version 2")
+        self.squall(1, f"compare --tier sim --base HEAD~3 --patch HEAD --build true --shrink-budget 1s {flags}")
+
+    def test_suite(self):
+        program = f'bin = "{sys.executable}"\nhost = true\narguments = ["{STORE}", "none"]'
+        (self.folder / "s.toml").write_text(f"""
+            [suite]
+            name = "s"
+            budget = "60s"
+            shrink = "2s"
+            [program.good]
+            {program}
+            [program.bad]
+            {program}
+            set = ["syncs=false"]
+            [program.absent]
+            system = "./absent.toml"
+            optional = true
+            [[matrix]]
+            tiers = ["sim", "process"]
+            systems = ["good", "bad", "absent"]
+            profiles = ["power"]
+            nodes = [1]
+            time_limit = "3s"
+            seeds = 5
+            [[matrix]]
+            tiers = ["sim"]
+            systems = ["good"]
+            swarm = true
+            seeds = 1
+            """)
+        self.squall(1, "suite s.toml --seed 1 --out night")
+        cells = json.loads((self.folder / "night/summary.json").read_text())["cells"]
+        # The store does not replicate, so the swarm's larger clusters fail.
+        self.assertEqual({cell["name"]: cell["verdict"] for cell in cells},
+                         {"sim/good/lin-kv/power/n1/default": "valid", "sim/bad/lin-kv/power/n1/default": "invalid",
+                          "sim/good/swarm": "invalid"})
+
+
+if __name__ == "__main__":
+    result = unittest.main(argv=[sys.argv[0], sys.argv[2]], exit=False).result
+    sys.exit(1 if not result.wasSuccessful() else 77 if result.skipped else 0)

@@ -1,0 +1,130 @@
+// The lines of a host: the fast scanner against a general parser, and the errors for bad lines.
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+#include <nlohmann/json.hpp>
+
+#include "harness/lockstep/effects.hpp"
+#include "harness/lockstep/hello.hpp"
+#include "harness/lockstep/line_scan.hpp"
+
+namespace squall::harness::lockstep {
+namespace {
+
+/// Returns whether the scanner took the line, in which case it must agree with the parser.
+bool scanned_like_parsed(const std::string& line) {
+    ScannedLine scanned;
+    if (!scanned.scan(line)) {
+        return false;
+    }
+    const nlohmann::json expected{
+        {"src", scanned.src}, {"dest", scanned.dest}, {"body", scanned.body()}};
+    EXPECT_EQ(nlohmann::json::parse(line, nullptr, false), expected) << line;
+    return true;
+}
+
+TEST(LineScan, AgreesWithTheParserAfterEveryEditOfOneByte) {
+    const std::string line =
+        R"({"src":"n1", "dest":"n2","body":{"type":"a","n":-10,"s":"x\"\n","l":[0,[],{"k":null}],"b":true}})";
+    ASSERT_TRUE(scanned_like_parsed(line));
+    int taken = 0;
+
+    for (std::size_t at = 0; at <= line.size(); ++at) {
+        scanned_like_parsed(line.substr(0, at));
+        scanned_like_parsed(std::string(line).erase(at, 1));
+        for (int byte = 0; byte < 256; ++byte) {
+            const std::string letter(1, static_cast<char>(byte));
+            taken += scanned_like_parsed(std::string(line).insert(at, letter)) ? 1 : 0;
+            taken += scanned_like_parsed(std::string(line).replace(at, 1, letter)) ? 1 : 0;
+        }
+    }
+
+    EXPECT_GT(taken, 1000);
+}
+
+std::string problem_with(const std::string& line) {
+    try {
+        static_cast<void>(read_effect(line, "n1", 3, {.traces = {"role"}}));
+    } catch (const HostFailure& failure) {
+        return failure.problem;
+    }
+    return "none";
+}
+
+std::string to_squall(const std::string& fields) {
+    return R"({"src":"n1","dest":"squall","body":{)" + fields + "}}";
+}
+
+TEST(HostLines, ABadLineIsQuotedWithItsField) {
+    const std::vector<std::pair<std::string, std::string>> cases{
+        {"started", "logs belong on standard error"},
+        {R"({"src":"n2","dest":"n1","body":{"type":"a"}})", "src: must be n1"},
+        {R"({"src":"n1","dest":"n4","body":{"type":"a"}})", "dest: is no node"},
+        {R"({"src":"n1","dest":"n2","body":{"type":"a"}} more)", "text follows"},
+        {R"({"src":"n1","dest":"squall","body":7})", "type: is missing"},
+        {to_squall(R"("type":"step_ok","wake":"soon")"), "wake: must be nanoseconds"},
+        {to_squall(R"("type":"write","file":"a/b","data":"")"), "file: must be a file name"},
+        {to_squall(R"("type":"write","file":"a","base64":"?")"), "base64: is not"},
+        {to_squall(R"("type":"write","file":"a","data":"","offset":-1)"),
+         "offset: not a non-negative"},
+        {to_squall(R"("type":"durable","term":1,"index":1)"), "does not declare"},
+        {to_squall(R"("type":"role","role":"king","term":1,"leader":1)"), "role: must be"},
+        {to_squall(R"("type":"role","role":"follower","term":1,"leader":4)"), "no node 4"},
+        {to_squall(R"("type":"members","voters":[1],"learners":[],"pending":false)"), "node names"},
+        {to_squall(R"("type":"fsync")"), "is not in the protocol"}};
+
+    for (const auto& [line, words] : cases) {
+        EXPECT_THAT(problem_with(line),
+                    testing::AllOf(testing::HasSubstr(words), testing::EndsWith(line)));
+    }
+}
+
+TEST(HostLines, UnusualButValidLinesAreTaken) {
+    for (const std::string& line :
+         {to_squall(R"("type":"step_ok","wake":1.5e9,"later":[1.0])"),
+          to_squall(R"("type":"write","file":"\u00e9","data":"\u0000")"),
+          std::string(R"({"id":1,"src":"n1","dest":"n1003","body":{}})") + "\r"}) {
+        EXPECT_EQ(problem_with(line), "none");
+    }
+}
+
+class OneLine final : public Host {
+  public:
+    explicit OneLine(const std::string& fields)
+        : line_(R"({"src":"host","dest":"squall","body":{"type":"hello_ok",)" + fields + "}}") {}
+
+    void send(std::string_view /*lines*/) override {}
+
+    std::string_view receive() override { return line_; }
+
+    [[nodiscard]] std::string_view unread() const override { return {}; }
+
+    std::string take_errors() override { return {}; }
+
+  private:
+    std::string line_;
+};
+
+TEST(Hello, ABadOfferNamesItsField) {
+    const std::vector<std::pair<std::string, std::string>> cases{
+        {R"("version":2)", "version: must be 1"},
+        {R"("version":1,"faults":["partitoin"])", "partition"},
+        {R"("version":1,"faults":["member"])", "need \"role\""},
+        {R"("version":1,"workloads":[])", "at least one"},
+        {R"("version":1,"traces":"role")", "traces: must be a list"},
+        {R"("version":1,"settings":{"a":[]})", "settings.a: must be a list"},
+        {R"("version":1,"election_timeout_ms":0.3)", "from 50"}};
+    constexpr std::array<std::string_view, 1> workloads{"lin-kv"};
+
+    for (const auto& [fields, words] : cases) {
+        OneLine host(fields);
+        try {
+            static_cast<void>(greet(host, workloads));
+            ADD_FAILURE() << fields;
+        } catch (const HostFailure& failure) {
+            EXPECT_THAT(failure.problem, testing::HasSubstr(words));
+        }
+    }
+}
+
+}  // namespace
+}  // namespace squall::harness::lockstep

@@ -1,0 +1,137 @@
+// The order of a hosted node's effects, and the files that its next life finds.
+#include <set>
+
+#include <gtest/gtest.h>
+#include <nlohmann/json.hpp>
+
+#include "harness/lockstep/host.hpp"
+#include "harness/lockstep/hosted_node.hpp"
+#include "harness/services/base64.hpp"
+
+namespace squall::harness::lockstep {
+namespace {
+
+using Kind = DiskOperation::Kind;
+using Files = std::map<std::string, std::string>;
+
+DiskOperation appended(const char* file, const char* text) {
+    return {Kind::write, file, text, {}};
+}
+
+DiskOperation synced(const char* file, std::optional<std::uint64_t> id = {}) {
+    return {Kind::sync, file, {}, id};
+}
+
+struct StartedNode {
+    explicit StartedNode(Plan given = {}) : plan(std::move(given)) { node.start(now); }
+
+    void step(std::vector<Effect> effects) {
+        static_cast<void>(node.begin_step(now));
+        effects.emplace_back(StepEnd{});
+        for (Effect& effect : effects) {
+            node.add(std::move(effect));
+        }
+        node.end_step();
+    }
+
+    /// Returns false if the disk has nothing to do.
+    bool finish_write() {
+        const std::optional<Time> end = node.begin_write(now);
+        now = end.value_or(now);
+        node.end_write();
+        return end.has_value();
+    }
+
+    Plan plan;
+    HostedNode node{plan, 1, false};
+    Time now{};
+};
+
+/// Returns the states in which a power loss after these operations leaves the disk, over seeds.
+std::set<Files> after_power_loss(const std::vector<Effect>& operations, bool strict_names = false) {
+    std::set<Files> states;
+    for (std::uint64_t seed = 1; seed <= 60; ++seed) {
+        StartedNode life({.seed = seed, .strict_names = strict_names});
+        life.step(operations);
+        while (life.node.next_effect() || life.finish_write()) {
+        }
+        life.node.lose_power(life.now);
+        life.node.start(life.now);
+        const std::string input = life.node.begin_step(life.now);
+        const auto start = nlohmann::json::parse(input.substr(0, input.find('\n')));
+        Files files;
+        for (const auto& [name, text] : start.at("body").at("files").items()) {
+            files[name] = services::from_base64(text.get<std::string>()).value_or("?");
+        }
+        states.insert(files);
+    }
+    return states;
+}
+
+TEST(HostedNode, AMessageAfterASyncWaitsForIt) {
+    StartedNode life;
+    life.step({PeerMessage{}, appended("a", "x"), synced("a"), PeerMessage{}});
+    life.node.offer("waiting");
+
+    EXPECT_TRUE(life.node.next_effect());
+    EXPECT_FALSE(life.node.next_effect());
+    EXPECT_FALSE(life.node.wants_step());
+    EXPECT_TRUE(life.finish_write());
+    EXPECT_TRUE(life.node.next_effect());
+    EXPECT_TRUE(life.node.wants_step());
+}
+
+TEST(HostedNode, ASyncWithAnIdBlocksNothingAndIsConfirmed) {
+    StartedNode life;
+    life.step({appended("a", "x"), synced("a", 7), PeerMessage{}});
+
+    EXPECT_TRUE(life.node.next_effect());
+    EXPECT_FALSE(life.node.wants_step());
+    EXPECT_TRUE(life.finish_write());
+    EXPECT_NE(life.node.begin_step(life.now).find(R"("type":"synced","id":7)"), std::string::npos);
+}
+
+TEST(HostedNode, AKillLosesTheEffectsThatWait) {
+    StartedNode life;
+    life.step({appended("a", "x"), synced("a"), PeerMessage{}});
+    EXPECT_FALSE(life.node.next_effect());
+
+    life.node.kill(life.now);
+    life.node.start(life.now);
+
+    EXPECT_FALSE(life.node.next_effect());
+}
+
+TEST(HostedFiles, OnlySyncedDataIsSafeFromAPowerLoss) {
+    EXPECT_EQ(after_power_loss({appended("a", "x"), synced("a")}), (std::set<Files>{{{"a", "x"}}}));
+    const auto states = after_power_loss({appended("a", "x"), synced("a"), appended("a", "y")});
+    EXPECT_TRUE(states.contains({{"a", "x"}}));
+    EXPECT_TRUE(states.contains({{"a", "xy"}}));
+}
+
+TEST(HostedFiles, StrictNamesNeedASyncOfTheDirectory) {
+    EXPECT_TRUE(after_power_loss({appended("a", "x"), synced("a")}, true).contains({}));
+    EXPECT_EQ(
+        after_power_loss(
+            {appended("a", "x"), synced("a"), DiskOperation{Kind::sync_directory, {}, {}, {}}},
+            true)
+            .size(),
+        1U);
+}
+
+TEST(HostedFiles, ATruncationLeavesEitherLengthUntilItIsSynced) {
+    std::vector<Effect> operations{
+        appended("a", "xy"), synced("a"), DiskOperation{Kind::truncate, "a", {}, 1}};
+    EXPECT_EQ(after_power_loss(operations), (std::set<Files>{{{"a", "x"}}, {{"a", "xy"}}}));
+
+    operations.emplace_back(synced("a"));
+    EXPECT_EQ(after_power_loss(operations), (std::set<Files>{{{"a", "x"}}}));
+}
+
+TEST(HostedFiles, ImpossibleOperationsAreTheHostsFault) {
+    EXPECT_THROW(after_power_loss({synced("missing")}), HostFailure);
+    EXPECT_THROW(after_power_loss({DiskOperation{Kind::write, "a", "x", UINT64_MAX}}), HostFailure);
+}
+
+}  // namespace
+}  // namespace squall::harness::lockstep

@@ -1,0 +1,64 @@
+"""A correct store of one node on the Python host library, or with the defect that its argument names."""
+import os
+import random
+import sys
+import time
+from pathlib import Path
+
+sys.path.insert(0, str(Path(__file__).resolve().parents[3] / "scripts/examples"))
+import maelstrom
+from hosts import squall_host as host
+
+DEFECT = sys.argv[1]
+starts = []
+
+
+class Store:
+    def __init__(self, start):
+        maelstrom.host, maelstrom.files = host, start.files
+        self.values, self.steps, self.life = {}, 0, start.body["life"]
+        self.journal = maelstrom.Journal("log", self.apply)
+        self.syncs = start.settings["syncs"]
+        starts.append(start.body["seed"])
+
+    def apply(self, op):
+        self.result = maelstrom.execute(self.values, op)
+
+    def receive(self, request):
+        op = maelstrom.operation(request["body"])
+        if DEFECT == "read-only" and self.life > 1 and op[0] != "read":
+            return host.reply(request, maelstrom.error(11, "read-only"))
+        self.journal.write(op)
+        if not self.syncs:
+            host.write("log", self.journal.unsynced.pop())
+        self.journal.sync()
+        return host.reply(request, {**self.result, "note": self.note()})
+
+    def note(self):
+        if DEFECT == "unseeded":
+            return random.random()
+        if DEFECT == "hash-order":
+            return list({"n1", "n2", "n3", "n4", "n5"})
+        return len(starts) if DEFECT == "leak" else [host.random.random(), host.now()]
+
+    def step(self):
+        self.steps += 1
+        if self.steps == 20:
+            print("the twentieth step", file=sys.stderr, flush=True)
+            self.misbehave()
+        return 0 if DEFECT == "spin" else None
+
+    def misbehave(self):
+        if DEFECT == "hang":
+            time.sleep(600)
+        while DEFECT == "flood":
+            os.write(1, b"x" * 65536)
+        if DEFECT == "die":
+            os._exit(7)
+        if DEFECT == "print":
+            os.write(1, b"debugging\n")
+        if DEFECT == "raise":
+            raise ValueError("no such term")
+
+
+host.serve(Store, faults=["kill", "power"], settings={"syncs": [True]})
