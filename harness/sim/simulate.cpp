@@ -134,7 +134,8 @@ class Driver {
 
 Simulation simulate(const Plan& plan, const SimulationOptions& options) {
     return simulate(plan, options, [&](TraceFeed& traces, MessageLog& messages) {
-        return std::make_unique<VirtualCluster>(plan, traces, messages, options.assertions_off);
+        return std::make_unique<VirtualCluster>(
+            plan, traces, messages, options.assertions_off, options.application);
     });
 }
 

@@ -17,6 +17,8 @@
 
 namespace squall::harness::sim {
 
+class Application;
+
 struct SimulationOptions {
     /// And the messages. A run is the same without them.
     bool keep_traces = false;
@@ -24,6 +26,8 @@ struct SimulationOptions {
     bool assertions_off = false;
     /// More virtual events than this end the run as void: something spins.
     std::uint64_t events_max = 500'000'000;
+    /// If not null, the nodes replicate this instead of the key-value store. It outlives the run.
+    Application* application = nullptr;
 };
 
 struct Simulation {

@@ -10,18 +10,20 @@ namespace squall::harness::sim {
 VirtualCluster::VirtualCluster(const Plan& plan,
                                TraceFeed& traces,
                                MessageLog& messages,
-                               bool assertions_off)
+                               bool assertions_off,
+                               Application* application)
     : VirtualWorld(plan,
                    traces,
                    messages,
                    [](NodeId node, std::uint32_t address) {
                        return "n" + std::to_string(node) + "/" + std::to_string(address);
                    }),
+      application_(application),
       members_change_(changes_members(plan)),
       founders_(founders_of(plan)),
       members_stream_(plan.seed, "members") {
     for (NodeId id = 1; id <= plan.nodes; ++id) {
-        members_.emplace_back(plan, id, assertions_off);
+        members_.emplace_back(plan, id, assertions_off, application);
         if (members_book_.identity(id).joins) {
             members_.back().node.join_as(id);
         }

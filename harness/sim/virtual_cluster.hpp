@@ -27,12 +27,13 @@ namespace squall::harness::sim {
 
 class VirtualCluster final : public VirtualWorld {
   public:
-    /// `traces` and `messages` outlive the cluster. Throws UsageError when this build does not know
-    /// the plan's bug.
+    /// `traces`, `messages` and `application` outlive the cluster. Throws UsageError when this
+    /// build does not know the plan's bug.
     VirtualCluster(const Plan& plan,
                    TraceFeed& traces,
                    MessageLog& messages,
-                   bool assertions_off = false);
+                   bool assertions_off = false,
+                   Application* application = nullptr);
 
     // ---- the port
 
@@ -54,7 +55,8 @@ class VirtualCluster final : public VirtualWorld {
     static constexpr raft::server::RequestToken operators_token = 0;
 
     struct Member : Seat {
-        Member(const Plan& plan, NodeId id, bool assertions_off) : node(plan, id, assertions_off) {}
+        Member(const Plan& plan, NodeId id, bool assertions_off, Application* application)
+            : node(plan, id, assertions_off, application) {}
 
         VirtualNode node;
         std::vector<raft::server::RequestToken> unanswered;
@@ -67,7 +69,7 @@ class VirtualCluster final : public VirtualWorld {
     };
 
     struct OpenOperation {
-        OpenOperation(const Invocation& invocation, std::uint32_t nodes);
+        OpenOperation(const Invocation& invocation, std::uint32_t nodes, Application* application);
 
         Attempts attempts;
         raft::server::Request request;  ///< Of every attempt.
@@ -141,6 +143,7 @@ class VirtualCluster final : public VirtualWorld {
     void ask_for_members(Member& leader);
     void settle_members(const Member& leader);
 
+    Application* application_;
     bool members_change_;  ///< Otherwise every node can connect to every other.
     std::vector<NodeId> founders_;
     history::Stream members_stream_;

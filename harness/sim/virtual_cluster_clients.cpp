@@ -25,12 +25,16 @@ constexpr OpId op_of(RequestToken token) {
 
 }  // namespace
 
-VirtualCluster::OpenOperation::OpenOperation(const Invocation& invocation, std::uint32_t nodes)
-    : attempts(invocation, nodes), request(to_server_request(invocation)) {}
+VirtualCluster::OpenOperation::OpenOperation(const Invocation& invocation,
+                                             std::uint32_t nodes,
+                                             Application* application)
+    : attempts(invocation, nodes),
+      request(to_server_request(application == nullptr ? invocation
+                                                       : application->carrier(invocation))) {}
 
 void VirtualCluster::invoke(const Invocation& invocation) {
-    const auto [place, fresh] =
-        open_.try_emplace(invocation.op, invocation, static_cast<std::uint32_t>(members_.size()));
+    const auto [place, fresh] = open_.try_emplace(
+        invocation.op, invocation, static_cast<std::uint32_t>(members_.size()), application_);
     carry_out(invocation.op, place->second, place->second.attempts.start());
 }
 

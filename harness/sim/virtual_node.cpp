@@ -45,8 +45,9 @@ raft::zoo::Bugs bugs_of(const Plan& plan) {
 
 }  // namespace
 
-VirtualNode::VirtualNode(const Plan& plan, NodeId id, bool assertions_off)
+VirtualNode::VirtualNode(const Plan& plan, NodeId id, bool assertions_off, Application* application)
     : VirtualMachine(plan.seed, id),
+      application_(application),
       stream_(plan.seed, "node"),
       snapshot_stream_(plan.seed, "snapshots"),
       snapshot_time_(plan.snapshot_time) {
@@ -95,7 +96,12 @@ std::optional<VirtualNode::Refusal> VirtualNode::start(Time now) {
         storage_ = std::make_unique<raft::storage::Storage>(disk_, storage_config_);
         raft::Recovered recovered = storage_->take_recovered();
         found_ = FoundOnDisk::of(recovered);
-        server_.emplace(config, std::move(recovered), read_clock(now));
+        if (application_ == nullptr) {
+            server_.emplace(raft::server::Server(config, std::move(recovered), read_clock(now)));
+        } else {
+            const auto make = [this] { return application_->make_state_machine(id_); };
+            server_.emplace(config, make, std::move(recovered), read_clock(now));
+        }
     } catch (const raft::storage::DiskError& error) {
         crash(disk_.idle_at(), VirtualDisk::Crash::process);
         return Refusal{error.what(), true};

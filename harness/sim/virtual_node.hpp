@@ -18,6 +18,7 @@
 #include <vector>
 
 #include "harness/plan/plan.hpp"
+#include "harness/sim/application.hpp"
 #include "harness/sim/promise_audit.hpp"
 #include "harness/sim/virtual_machine.hpp"
 #include "history/random.hpp"
@@ -29,7 +30,10 @@ namespace squall::harness::sim {
 class VirtualNode final : public VirtualMachine {
   public:
     /// Throws UsageError when this build does not know the plan's bug.
-    VirtualNode(const Plan& plan, NodeId id, bool assertions_off = false);
+    VirtualNode(const Plan& plan,
+                NodeId id,
+                bool assertions_off = false,
+                Application* application = nullptr);
 
     // ---- the process
 
@@ -130,13 +134,14 @@ class VirtualNode final : public VirtualMachine {
     /// What the buffers between a paused node and the others hold.
     static constexpr std::size_t inbox_max = 20'000;
 
+    Application* application_;
     raft::server::ServerConfig server_config_;
     raft::storage::StorageConfig storage_config_;
     history::Stream stream_;
 
     std::uint64_t disks_ = 0;  ///< That it has had.
     std::unique_ptr<raft::storage::Storage> storage_;
-    std::optional<raft::server::Server> server_;
+    std::optional<raft::replica::Replica> server_;
 
     std::vector<raft::server::Input> inbox_;
     std::vector<raft::server::Input> batch_;  ///< What the last step took out of it.
