@@ -27,6 +27,7 @@ if(SQUALL_HARNESS)
 endif()
 
 squall_define_parts()
+include(Testing)
 if(SQUALL_INSTALL)
   squall_install_package()
   if(SQUALL_HARNESS AND PROJECT_IS_TOP_LEVEL)

@@ -18,6 +18,11 @@ constexpr std::array check_entries{
         safety,
         several_ways,
         "No node ends by itself, whether through an assertion, a signal or a refusal to start."},
+    CheckEntry{"state-machine",
+               safety,
+               several_ways,
+               "A state machine is deterministic, throws nothing, is not changed by queries, and "
+               "behaves the same after it was restored from its snapshot."},
     CheckEntry{"durable-hard-state",
                safety,
                one_way,

@@ -1,6 +1,6 @@
 # What other projects get of Squall: the parts squall::raft, squall::checker and squall::history, whether they find an
 # installation (find_package, pkg-config) or take the sources in (FetchContent), and the files that `cmake --install`
-# copies. cmake/Package.cmake makes packages of the same files.
+# copies. cmake/Testing.cmake adds squall::testing, and cmake/Package.cmake makes packages of the same files.
 #
 # The programs find lib/squall and share/squall from their own place (harness/os/own_program.cpp), so that an
 # installation can be moved.

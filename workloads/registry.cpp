@@ -71,7 +71,7 @@ bool may_be_refused(std::string_view function) {
 
 bool answers_with_value(std::string_view function) {
     return !is_mutation(function) || function == "dequeue" || function == "generate" ||
-           function == "acquire" || function == "release";
+           function == "acquire" || function == "release" || function == "apply";
 }
 
 bool is_conditional(std::string_view function) {

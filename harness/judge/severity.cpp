@@ -29,13 +29,14 @@ constexpr std::array only_outdated{Anomaly::stale_read,
 
 /// By check. Logs or states that differ lose writes as soon as another node leads, and a client
 /// that takes another's answer for its own believes in a write that never happened.
-constexpr std::array<std::pair<std::string_view, Severity>, 37> severities{{
+constexpr std::array<std::pair<std::string_view, Severity>, 38> severities{{
     {"linearizable", lost_write},
     {"claimed-order", lost_write},
     {"transactions", lost_write},
     {"consistency", lost_write},
     {"durability", lost_write},
     {"replicas", lost_write},
+    {"state-machine", lost_write},
     {"bank", lost_write},
     {"unique-ids", lost_write},
     {"durable-acknowledgement", lost_write},

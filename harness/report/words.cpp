@@ -204,6 +204,9 @@ bool heals_quorum_by_itself(const Results& results) {
 
 std::string reproduce_command(const Results& results) {
     const Plan& plan = results.plan;
+    if (plan.system == state_machine_system && !plan.program.empty()) {
+        return plan.program.front();
+    }
     if (results.command == "check") {
         return fmt::format("{} check --model {} {}",
                            as_shell_word(results.squall),

@@ -34,12 +34,12 @@ constexpr Duration heal_bound = std::chrono::seconds(10);
 constexpr Duration heal_bound_at_violation = std::chrono::milliseconds(500);
 
 std::unique_ptr<workloads::Generator> make_generator(const Plan& plan) {
+    if (plan.operations) {
+        return listed_generator(plan);
+    }
     const workloads::Workload* workload = workloads::find_workload(plan.workload);
     if (workload == nullptr) {
         throw Failure("unknown workload '" + plan.workload + "'");
-    }
-    if (plan.operations) {
-        return listed_generator(plan);
     }
     return workload->generator(workloads::GeneratorConfig{
         plan.seed, plan.concurrency, plan.keys, plan.operations_per_key, plan.repeated_values});

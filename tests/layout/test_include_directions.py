@@ -79,6 +79,7 @@ WITH_CAMPAIGNS = MAY_INCLUDE["harness/campaign"] | {"harness/campaign"}
 MAY_INCLUDE["harness/scorecard"] = WITH_CAMPAIGNS | {"raft/zoo"}
 MAY_INCLUDE["harness/suite/work"] = WITH_CAMPAIGNS | {"harness/suite", "harness/store", "harness/toml", "harness/triage"}
 MAY_INCLUDE["harness/compare/work"] = WITH_CAMPAIGNS | {"harness/compare"}
+MAY_INCLUDE["harness/testing"] = WITH_CAMPAIGNS | {"raft", "raft/replica", "raft/server"}
 MAY_INCLUDE["harness/cli"] = {folder for folder in MAY_INCLUDE if not folder.startswith("raft")}
 # The headers of the checker's face that its parts may include: what a check, a model and an engine are.
 SHARED_BY_THE_CHECKER = {f"checker/{name}.hpp" for name in
@@ -104,7 +105,8 @@ HEAVY_ALLOWED = ("harness/os/", "harness/process/", "raft/api/examples/", "raft/
 # Plans are run through a campaign::Executor. Only these files call the drivers themselves.
 RUNS_A_PLAN = re.compile(r"\b(run_on_processes|run_processes|sim::simulate)\(")
 MAY_RUN_A_PLAN = ("harness/campaign/executor.cpp", "harness/experiment/process_run.", "harness/process/run_processes.",
-                  "harness/experiment/election_time.cpp", "harness/experiment/hosts.cpp", "harness/compare/runner/")
+                  "harness/experiment/election_time.cpp", "harness/experiment/hosts.cpp", "harness/compare/runner/",
+                  "harness/testing/machine_simulator.cpp")
 # The diagram shows these folders without their subfolders, and harness/plan as a part of harness.
 DRAWN_WHOLE = ("checker", "history", "harness/process")
 

@@ -1,5 +1,5 @@
 find_package(Python3 REQUIRED COMPONENTS Interpreter)
-foreach(case Installed Debian Fetched Tarball Page)
+foreach(case Installed Testing Debian Fetched Tarball Page)
   string(TOLOWER ${case} name)
   add_test(NAME package.${name}
            COMMAND ${Python3_EXECUTABLE} ${CMAKE_CURRENT_SOURCE_DIR}/package_test.py ${PROJECT_SOURCE_DIR}

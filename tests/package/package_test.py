@@ -18,6 +18,9 @@ CONSUMER = PROJECT / "tests/package/consumer"
 PAGE = (PROJECT / "docs/guides/check-from-cpp.md").read_text()
 # These flags are the consumer's own: no header of Squall may break them.
 STRICT = "-Wall -Wextra -Wconversion -Wshadow -Werror"
+# What only the harness needs must not be looked for: it would not be found.
+HIDDEN = [f"-DCMAKE_DISABLE_FIND_PACKAGE_{name}=ON"
+          for name in ("CLI11", "GTest", "OpenSSL", "SQLite3", "ZLIB", "rapidcheck", "tomlplusplus")]
 
 
 def run(*command, cwd=None, **environment):
@@ -28,9 +31,9 @@ def run(*command, cwd=None, **environment):
     return done.stdout
 
 
-def block(language, beginning=""):
+def block(language, beginning="", page=PAGE):
     """The page's first block of that language which begins like this."""
-    return next(text for text in re.findall(rf"```{language}\n(.*?)```", PAGE, re.DOTALL) if text.startswith(beginning))
+    return next(text for text in re.findall(rf"```{language}\n(.*?)```", page, re.DOTALL) if text.startswith(beginning))
 
 
 class Case(unittest.TestCase):
@@ -68,7 +71,7 @@ class Installed(Case):
         prefix = prefix.rename(self.scratch / "moved")
 
         with self.subTest("find_package"):
-            self.build_consumer("-DSQUALL_COMES=installed", f"-DCMAKE_PREFIX_PATH={prefix}")
+            self.build_consumer("-DSQUALL_COMES=installed", f"-DCMAKE_PREFIX_PATH={prefix}", *HIDDEN)
         with self.subTest("pkg-config"):
             self.check_pkg_config(prefix)
         with self.subTest("headers"):
@@ -119,6 +122,52 @@ class Installed(Case):
         self.assertIn("process/raft-node/register", squall("suite", "smoke", "--dry-run"))
 
 
+class Testing(Case):
+    """The test in docs/guides/raft-library.md, with the guide's counter and with two broken ones."""
+
+    GUIDE = (PROJECT / "docs/guides/raft-library.md").read_text()
+    # One program has all three counters, because compiling it takes most of the time.
+    DEFECTS = {"sum_ += number;": 'sum_ += number + (std::getenv("RANDOM_APPLY") ? std::rand() % 2 : 0);',
+               "snapshot() const override { return ":
+               'snapshot() const override { return std::getenv("NO_SUM") ? "0" : '}
+
+    def build_test(self):
+        prefix, source = self.scratch / "prefix", self.scratch / "source"
+        run("cmake", "--install", BUILD, "--prefix", prefix)
+        self.assertEqual(sorted(path.name for path in (prefix / "include/squall/harness").rglob("*.hpp")),
+                         ["gtest.hpp", "state_machine_test.hpp"])
+        counter = block("cpp", page=self.GUIDE).partition("int main(")[0]
+        for correct, broken in self.DEFECTS.items():
+            self.assertIn(correct, counter)
+            counter = counter.replace(correct, broken)
+        test = block("cpp", '#include "counter.hpp"', self.GUIDE)
+        self.assertLessEqual(len(test.splitlines()), 25)
+        source.mkdir()
+        (source / "counter.hpp").write_text(counter)
+        (source / "counter_test.cpp").write_text(test)
+        (source / "CMakeLists.txt").write_text(block("cmake", page=self.GUIDE).partition("add_executable")[0] +
+                                               block("cmake", "find_package", self.GUIDE))
+        build = self.configure(source, f"-DCMAKE_PREFIX_PATH={prefix}", f"-DCMAKE_CXX_FLAGS={STRICT}")
+        run("cmake", "--build", build)
+        return build / "counter_test"
+
+    def failure(self, *command, **environment):
+        with self.assertRaises(AssertionError) as failed:
+            run(*command, cwd=self.scratch, **environment)
+        return str(failed.exception)
+
+    def test_counter(self):
+        program = self.build_test()
+
+        run(program, cwd=self.scratch)
+        self.assertIn("is not deterministic", self.failure(program, RANDOM_APPLY="1"))
+        said = self.failure(program, NO_SUM="1", SQUALL_SEED="5")
+        reason = re.search("The snapshot does not restore the state.*", said)[0]
+        command = re.search("repeat  (.*)", said)[1]
+        self.assertIn(command, Path(re.search("report  (.*)", said)[1]).with_suffix(".md").read_text())
+        self.assertIn(reason, self.failure("sh", "-c", command, NO_SUM="1"))
+
+
 class Debian(Case):
     def test_consumer(self):
         run("cpack", "--config", BUILD / "CPackConfig.cmake", "-B", self.scratch)
@@ -140,17 +189,16 @@ class Fetched(Case):
                "-c", "user.name=test", "-c", "user.email=test"]
         run(*git, "add", "--all", cwd=PROJECT)
         run(*git, "commit", "-q", "-m", "now", cwd=PROJECT)
-        # What only the harness needs must not be looked for: it would not be found.
-        hidden = [f"-DCMAKE_DISABLE_FIND_PACKAGE_{name}=ON"
-                  for name in ("CLI11", "GTest", "SQLite3", "ZLIB", "rapidcheck", "tomlplusplus")]
 
-        build = self.build_consumer("-DSQUALL_COMES=fetched", f"-DSQUALL_URL=file://{origin}", *hidden)
+        build = self.build_consumer("-DSQUALL_COMES=fetched", f"-DSQUALL_URL=file://{origin}", *HIDDEN)
 
         self.assertNotIn("npm ci", (build / "build.ninja").read_text())
         for entry in json.loads((build / "compile_commands.json").read_text()):
             self.assertNotIn("SQUALL_ZOO", entry["command"])
             if "_deps" not in entry["file"]:
                 self.assertNotIn("-Wswitch-enum", entry["command"], "Squall's own warnings are not the consumer's")
+        with self.assertRaisesRegex(AssertionError, "configure with -D SQUALL_HARNESS=ON"):
+            run("cmake", "--build", build, "--target", "squall_testing_needs_the_harness")
 
 
 class Tarball(Case):

@@ -1,0 +1,90 @@
+#include "harness/testing/machine_simulator.hpp"
+
+#include <algorithm>
+#include <utility>
+#include <vector>
+
+#include "harness/experiment/version.hpp"
+#include "harness/judge/judge.hpp"
+#include "harness/plan/swarm.hpp"
+#include "harness/report/words.hpp"
+#include "harness/testing/machine_checks.hpp"
+#include "harness/testing/observed_replicas.hpp"
+#include "history/random.hpp"
+
+namespace squall::testing {
+
+using harness::campaign::Trial;
+
+MachineSimulator::MachineSimulator(const StateMachineTest& test,
+                                   std::uint64_t seed,
+                                   const std::string& repeat)
+    : test_(test), plan_(harness::swarm_plan(seed)) {
+    plan_.system = harness::report::state_machine_system;
+    plan_.program = {repeat};
+    plan_.workload = "commands";
+    // The swarm's small limits suit the key-value store; a large snapshot would not arrive in time.
+    plan_.limits.reset();
+    // These runs have fewer entries than the swarm's, and should take as many snapshots.
+    plan_.snapshot_interval /= 4;
+
+    enum Draw : std::uint64_t { slot, kind, input };
+
+    const history::Stream stream(seed, "testing");
+    // RapidCheck's sizes go from 0 to 100. The first seeds have small ones, and any eight seeds in
+    // a row cover the range.
+    const auto size = static_cast<int>(seed % 101 * 13 % 101);
+    std::vector<harness::PlannedOperation>& operations = plan_.operations.emplace();
+    for (std::uint32_t i = 0; i < test.operations; ++i) {
+        harness::PlannedOperation& operation = operations.emplace_back();
+        operation.slot = static_cast<std::uint32_t>(stream.below(plan_.concurrency, slot, i));
+        operation.node = operation.slot % plan_.nodes + 1;
+        operation.at = plan_.time_limit / test.operations * i;
+        if (test.queries && stream.below(3, kind, i) == 0) {
+            std::string bytes = test.queries(stream.bits(input, i), size);
+            operation.request = {"read", '"' + text_of(bytes) + '"', {}};
+            inputs_.queries.emplace(operation.request.key, std::move(bytes));
+        } else {
+            std::string bytes = test.commands(stream.bits(input, i), size);
+            const std::string text = text_of(bytes);
+            operation.request = {"apply", std::string(command_key), text};
+            inputs_.commands.emplace(text, std::move(bytes));
+        }
+    }
+}
+
+Trial MachineSimulator::run(const harness::Plan& plan,
+                            const harness::campaign::TrialOptions& options) {
+    constexpr int tries_max = 20;
+    Trial trial = run_once(plan, options.traces);
+    for (int tries = 1;
+         options.traces && tries < tries_max && trial.verdict() != harness::TrialVerdict::failed;
+         ++tries) {
+        trial = run_once(plan, true);
+    }
+    return trial;
+}
+
+Trial MachineSimulator::run_once(const harness::Plan& plan, bool traces) const {
+    ObservedReplicas replicas(test_.machine, inputs_);
+    harness::experiment::SimulatedRun run;
+    run.simulation =
+        harness::sim::simulate(plan, {.keep_traces = traces, .application = &replicas});
+    harness::RunRecord& record = run.simulation.record;
+    // They come first, because shrinking preserves the first check that is violated.
+    const std::vector<checker::Check> checks = machine_checks(test_, replicas, record.events);
+    record.trace_checks.insert(record.trace_checks.begin(), checks.begin(), checks.end());
+    run.results = harness::judge(record,
+                                 {.budget = harness::campaign::short_run_budget,
+                                  .version = harness::experiment::version(),
+                                  .command = "sim"});
+    if (traces) {
+        harness::experiment::name_cause(run);
+    }
+    if (checks.back().verdict == checker::Verdict::invalid) {
+        run.results.cause = harness::Headline{checks.back().reason};
+    }
+    return Trial(std::move(run));
+}
+
+}  // namespace squall::testing
