@@ -1,6 +1,5 @@
 #include "harness/testing/machine_simulator.hpp"
 
-#include <algorithm>
 #include <utility>
 #include <vector>
 
@@ -8,6 +7,7 @@
 #include "harness/judge/judge.hpp"
 #include "harness/plan/swarm.hpp"
 #include "harness/report/words.hpp"
+#include "harness/shrink/observed_run.hpp"
 #include "harness/testing/machine_checks.hpp"
 #include "harness/testing/observed_replicas.hpp"
 #include "history/random.hpp"
@@ -55,21 +55,10 @@ MachineSimulator::MachineSimulator(const StateMachineTest& test,
 
 Trial MachineSimulator::run(const harness::Plan& plan,
                             const harness::campaign::TrialOptions& options) {
-    constexpr int tries_max = 20;
-    Trial trial = run_once(plan, options.traces);
-    for (int tries = 1;
-         options.traces && tries < tries_max && trial.verdict() != harness::TrialVerdict::failed;
-         ++tries) {
-        trial = run_once(plan, true);
-    }
-    return trial;
-}
-
-Trial MachineSimulator::run_once(const harness::Plan& plan, bool traces) const {
     ObservedReplicas replicas(test_.machine, inputs_);
     harness::experiment::SimulatedRun run;
     run.simulation =
-        harness::sim::simulate(plan, {.keep_traces = traces, .application = &replicas});
+        harness::sim::simulate(plan, {.keep_traces = options.traces, .application = &replicas});
     harness::RunRecord& record = run.simulation.record;
     // They come first, because shrinking preserves the first check that is violated.
     const std::vector<checker::Check> checks = machine_checks(test_, replicas, record.events);
@@ -78,11 +67,20 @@ Trial MachineSimulator::run_once(const harness::Plan& plan, bool traces) const {
                                  {.budget = harness::campaign::short_run_budget,
                                   .version = harness::experiment::version(),
                                   .command = "sim"});
-    if (traces) {
+    if (options.traces) {
         harness::experiment::name_cause(run);
     }
     if (checks.back().verdict == checker::Verdict::invalid) {
         run.results.cause = harness::Headline{checks.back().reason};
+    }
+    if (run.results.verdict == harness::RunVerdict::invalid) {
+        failures_[harness::shrink::failing_check(run.results)] = run;
+    } else if (options.traces) {
+        for (const auto& [check, failure] : failures_) {
+            if (to_json(failure.results.plan) == to_json(plan)) {
+                return Trial(failure);
+            }
+        }
     }
     return Trial(std::move(run));
 }

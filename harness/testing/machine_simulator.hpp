@@ -3,6 +3,7 @@
 #pragma once
 
 #include <cstdint>
+#include <map>
 #include <string>
 
 #include "harness/campaign/executor.hpp"
@@ -20,19 +21,18 @@ class MachineSimulator final : public harness::campaign::Executor {
     [[nodiscard]] const harness::Plan& plan() const { return plan_; }
 
     /// Traces are wanted only for the report of a failure. A state machine that is not
-    /// deterministic may pass by chance, so a run with traces is repeated a few times until it
-    /// fails.
+    /// deterministic may pass that run by chance; the plan's earlier failure then takes its place.
     [[nodiscard]] harness::campaign::Trial run(
         const harness::Plan& plan, const harness::campaign::TrialOptions& options) override;
 
     [[nodiscard]] bool deterministic() const override { return true; }
 
   private:
-    [[nodiscard]] harness::campaign::Trial run_once(const harness::Plan& plan, bool traces) const;
-
     const StateMachineTest& test_;
     harness::Plan plan_;
     Inputs inputs_;
+    /// The latest run that violated each check.
+    std::map<std::string, harness::experiment::SimulatedRun> failures_;
 };
 
 }  // namespace squall::testing

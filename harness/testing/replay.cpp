@@ -107,8 +107,7 @@ std::optional<Violation> compare(const Twin& twin,
         const auto differs =
             [&](std::string_view what, const std::string& seen, const std::string& expected) {
                 return Violation{i + 1,
-                                 fmt::format(R"({}: {} {} is "{}", but "{}" {})",
-                                             twin.defect,
+                                 fmt::format(R"({} {} is "{}", but "{}" {})",
                                              what,
                                              calls[i].text,
                                              expected,
@@ -120,9 +119,8 @@ std::optional<Violation> compare(const Twin& twin,
             machine = i == 0 ? make() : std::move(machine);
             twin.play(turn);
         } catch (...) {
-            return Violation{
-                i + 1,
-                fmt::format("The state machine fails {}: {}", twin.instance, exception_text())};
+            return Violation{i + 1,
+                             fmt::format("a call fails {}: {}", twin.instance, exception_text())};
         }
         if (turn.response && turn.response != reference.responses[i]) {
             return differs("the response to", *turn.response, reference.responses[i]);
@@ -154,9 +152,7 @@ std::optional<Violation> unexpected_change(std::span<const Call> calls, const Re
     return std::nullopt;
 }
 
-}  // namespace
-
-Replay replay(const MakeStateMachine& make, std::span<const Call> calls) {
+Replay play_reference(const MakeStateMachine& make, std::span<const Call> calls) {
     Replay reference;
     try {
         const std::unique_ptr<StateMachine> machine = make();
@@ -168,11 +164,39 @@ Replay replay(const MakeStateMachine& make, std::span<const Call> calls) {
     } catch (...) {
         reference.violation = {reference.snapshots.size(),
                                "The state machine throws: " + exception_text()};
+    }
+    return reference;
+}
+
+/// Chance can spare the first twin and hit any other. The defect of a twin is therefore blamed only
+/// for a difference that is the same every time.
+bool recurs(const Twin& twin,
+            const MakeStateMachine& make,
+            std::span<const Call> calls,
+            const Violation& violation) {
+    constexpr int repetitions = 20;
+    for (int i = 0; i < repetitions; ++i) {
+        const Replay reference = play_reference(make, calls);
+        if (reference.violation || compare(twin, make, calls, reference) != violation) {
+            return false;
+        }
+    }
+    return true;
+}
+
+}  // namespace
+
+Replay replay(const MakeStateMachine& make, std::span<const Call> calls) {
+    Replay reference = play_reference(make, calls);
+    if (reference.violation) {
         return reference;
     }
     for (const Twin& twin : twins) {
-        reference.violation = compare(twin, make, calls, reference);
-        if (reference.violation) {
+        if (const std::optional<Violation> found = compare(twin, make, calls, reference)) {
+            const Twin& blamed =
+                recurs(twin, make, calls.first(found->calls), *found) ? twin : twins.front();
+            reference.violation = {found->calls,
+                                   fmt::format("{}: {}", blamed.defect, found->reason)};
             return reference;
         }
     }

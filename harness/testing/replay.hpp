@@ -20,6 +20,7 @@ struct Violation {
     /// The calls up to and including the one that shows it.
     std::size_t calls = 0;
     std::string reason;
+    friend bool operator==(const Violation&, const Violation&) = default;
 };
 
 /// What the reference instance did, as texts. An exception ends it early.

@@ -79,14 +79,8 @@ std::string describe(const harness::Results& results) {
 }
 
 /// Writes the run's directory and shrinks the run. Returns the description of the smallest failure.
-std::string keep_and_shrink(const StateMachineTest& test,
-                            MachineSimulator& simulator,
-                            campaign::Trial trial) {
-    // A failure that depends on the time or on chance may not come again; it then has no traces.
-    campaign::Trial traced = simulator.run(simulator.plan(), {.traces = true});
-    if (traced.verdict() == TrialVerdict::failed) {
-        trial = std::move(traced);
-    }
+std::string keep_and_shrink(const StateMachineTest& test, MachineSimulator& simulator) {
+    campaign::Trial trial = simulator.run(simulator.plan(), {.traces = true});
     harness::Results smallest = trial.results();
     try {
         std::string directory = fs::absolute(experiment::make_run_directory(simulator.plan(), ""));
@@ -97,12 +91,8 @@ std::string keep_and_shrink(const StateMachineTest& test,
             *campaign::failed_run(directory, smallest, record.realised, record.events, ""),
             {.budget = test.time_limit / 2, .quiet = true});
         if (shrunk.reproduced()) {
-            harness::Results reduced =
-                experiment::read_results(directory + "/shrunk/results.json", shrunk.plan);
-            if (reduced.verdict == harness::RunVerdict::invalid) {
-                smallest = std::move(reduced);
-                directory += "/shrunk";
-            }
+            directory += "/shrunk";
+            smallest = experiment::read_results(directory + "/results.json", shrunk.plan);
         }
         return fmt::format("{}  report  {}/report.html\n", describe(smallest), directory);
     } catch (const std::runtime_error& error) {
@@ -120,12 +110,10 @@ Conclusion sweep_seeds(const StateMachineTest& test, const std::string& argument
     for (std::uint64_t seed = first_seed(test); passed < test.runs; ++seed) {
         const std::string repeat = repeat_command(seed, argument);
         MachineSimulator simulator(test, seed, repeat);
-        campaign::Trial trial = simulator.run(simulator.plan(), {});
+        const campaign::Trial trial = simulator.run(simulator.plan(), {});
         if (trial.verdict() == TrialVerdict::failed) {
             return {false,
-                    fmt::format("{}  repeat  {}\n",
-                                keep_and_shrink(test, simulator, std::move(trial)),
-                                repeat)};
+                    fmt::format("{}  repeat  {}\n", keep_and_shrink(test, simulator), repeat)};
         }
         const std::string why = why_inconclusive(test, trial);
         ++(why.empty() ? passed : inconclusive);

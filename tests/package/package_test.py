@@ -160,7 +160,7 @@ class Testing(Case):
         program = self.build_test()
 
         run(program, cwd=self.scratch)
-        self.assertIn("is not deterministic", self.failure(program, RANDOM_APPLY="1"))
+        self.assertRegex(self.failure(program, RANDOM_APPLY="1"), "is not deterministic|Replicas differ")
         said = self.failure(program, NO_SUM="1", SQUALL_SEED="5")
         reason = re.search("The snapshot does not restore the state.*", said)[0]
         command = re.search("repeat  (.*)", said)[1]

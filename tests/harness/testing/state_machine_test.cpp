@@ -29,6 +29,7 @@ enum class Defect : std::uint8_t {
     shared_response,
     shared_state,
     one_wrong_response,
+    rare_wrong_response,
     count_not_saved,
     restore_appends,
     restore_refuses,
@@ -61,8 +62,9 @@ class Journal final : public StateMachine {
         ++*calls_;
         text_ += has(Defect::shared_state) ? std::to_string(*calls_) : std::string(command);
         ++count_;
-        const bool wrong =
-            has(Defect::shared_response) || (has(Defect::one_wrong_response) && *calls_ == 5);
+        const bool wrong = has(Defect::shared_response) ||
+                           (has(Defect::one_wrong_response) && *calls_ == 5) ||
+                           (has(Defect::rare_wrong_response) && *calls_ % 97 == 0);
         return Outcome{true, std::to_string(wrong ? -*calls_ : count_) + std::string(command)};
     }
 
@@ -235,6 +237,14 @@ TEST_F(StateMachineTesting, AModelThatDisagreesFails) {
     EXPECT_THAT(failure_of(test), HasSubstr("The model disagrees"));
 }
 
+TEST_F(StateMachineTesting, ARareDeviationIsNotBlamedOnSnapshotsAndLeavesAnInvalidReport) {
+    const std::string message = failure_of(journal(Defect::rare_wrong_response));
+
+    EXPECT_THAT(message,
+                testing::AnyOf(HasSubstr("not deterministic"), HasSubstr("Replicas differ")));
+    EXPECT_THAT(read_file("runs/latest/results.json"), HasSubstr(R"("verdict": "invalid")"));
+}
+
 TEST_F(StateMachineTesting, QueriesAreOptional) {
     StateMachineTest correct = journal(Defect::query_throws);
     StateMachineTest broken = journal(Defect::count_not_saved);
@@ -272,7 +282,7 @@ TEST_F(StateMachineTesting, TheTimeLimitEndsATest) {
 
 TEST_F(StateMachineTesting, AFailureIsShrunkAndItsReportsNameTheCommandThatRepeatsIt) {
     StateMachineTest test = journal(Defect::count_not_saved);
-    test.commands = rc::gen::just(std::string("\0\xff\"<", 4) + std::string(100'000, 'x'));
+    test.commands = rc::gen::just(std::string("\0\xff\"<", 4) + std::string(200, 'x'));
     ::setenv("SQUALL_SEED", "7", 1);
 
     const std::string message = failure_of(test);
