@@ -102,7 +102,7 @@ std::string keep_and_shrink(const StateMachineTest& test, MachineSimulator& simu
 
 Conclusion sweep_seeds(const StateMachineTest& test, const std::string& argument) {
     // Faults make a few runs inconclusive. Many of them mean that the generators do not fit.
-    const std::uint64_t inconclusive_max = std::uint64_t{test.runs} + 10;
+    constexpr std::uint64_t surplus_max = 20;
     const auto begun = std::chrono::steady_clock::now();
     std::uint64_t passed = 0;
     std::uint64_t inconclusive = 0;
@@ -120,11 +120,11 @@ Conclusion sweep_seeds(const StateMachineTest& test, const std::string& argument
         lack = why.empty() ? lack : why;
         const auto spent = std::chrono::duration_cast<std::chrono::milliseconds>(
             std::chrono::steady_clock::now() - begun);
-        if (inconclusive > inconclusive_max || spent >= test.time_limit) {
+        if (inconclusive > passed + surplus_max || spent >= test.time_limit) {
             break;
         }
     }
-    if (passed == 0 || inconclusive > inconclusive_max) {
+    if (passed == 0 || inconclusive > passed + surplus_max) {
         return {false,
                 fmt::format(
                     "only {} of {} runs tested anything: {}", passed, passed + inconclusive, lack)};

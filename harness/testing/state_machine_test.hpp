@@ -60,7 +60,7 @@ struct StateMachineTest {
     /// The seed of the first run; each further run takes the next. $SQUALL_SEED overrides it.
     std::uint64_t seed = 1;
     /// So many runs must pass. A run counts only if a client saw a command accepted and, if there
-    /// are queries, one of them answered.
+    /// are queries, one of them answered. The test fails if most runs do not count.
     std::uint32_t runs = 200;
     /// Commands and queries in each run.
     std::uint32_t operations = 200;
