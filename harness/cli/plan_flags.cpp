@@ -208,12 +208,14 @@ void add_plan_options(CLI::App& command, experiment::PlanOptions& options, Tier 
         "--bug", options.bug, "Switch on a documented bug in the nodes (see squall list)");
     options.tier = tier;
     std::vector<std::string> with_swarm{"seed", "bug"};
+    std::vector<std::string> with_plan{"network"};
     if (tier == Tier::processes) {
         add_program_options(command, options.program);
         add_system_options(command, options);
         add_upgrade_options(command, options);
     } else {
         add_host_options(command, options);
+        with_plan = {"bin", "arguments", "set", "init-timeout"};
         std::ranges::copy(std::array{"system",
                                      "bin",
                                      "arguments",
@@ -236,7 +238,7 @@ void add_plan_options(CLI::App& command, experiment::PlanOptions& options, Tier 
                                      "Run this plan.json or realised.json, or the plan of this "
                                      "report.html, which contains all "
                                      "settings above"),
-                  {"network"});
+                  with_plan);
 }
 
 }  // namespace squall::harness::cli

@@ -28,7 +28,9 @@ void add_program_options(CLI::App& command, experiment::ProgramOptions& options)
 void add_host_options(CLI::App& command, experiment::PlanOptions& plan) {
     experiment::ProgramOptions& options = plan.program;
     for (CLI::Option* flag :
-         {command.add_option("--bin", options.program, "Host that holds all nodes"),
+         {command.add_option("--bin",
+                             options.program,
+                             "Host that holds all nodes; with --plan, instead of the stored one"),
           command.add_option("arguments", options.arguments, "After --: arguments for the host"),
           command
               .add_option("--set",

@@ -286,8 +286,9 @@ int run(SimOptions options) {
                                     : undecided ? RunVerdict::unknown
                                                 : RunVerdict::valid);
     const auto keep = [&](std::uint64_t ordinal, const char* how) {
-        print_out(
-            "seed {} (number {} of {}) {}:\n", base + ordinal, ordinal + 1, options.seeds, how);
+        const std::string total =
+            options.seeds == seeds_max ? "" : fmt::format(" of {}", options.seeds);
+        print_out("seed {} (number {}{}) {}:\n", base + ordinal, ordinal + 1, total, how);
         if (sweep.hosted) {
             campaign::Simulator simulator;
             return keep_trial(simulator, *sweep.hosted, options);

@@ -85,7 +85,9 @@ HostProcess::HostProcess(std::vector<std::string> command, history::Duration pat
     ::fcntl(to_host_.number(), F_SETFL, O_NONBLOCK);
     ::fcntl(from_errors_.number(), F_SETFL, O_NONBLOCK);
     try {
-        offer_ = lockstep::greet(*this, systems::host().workloads());
+        send(lockstep::hello_line);
+        hello_ok_ = receive();
+        offer_ = lockstep::read_offer(hello_ok_, systems::host().workloads());
     } catch (const HostFailure& failure) {
         constexpr std::size_t shown_max = 1000;
         errors_.erase(0, errors_.size() - std::min(errors_.size(), shown_max));

@@ -34,6 +34,8 @@ class HostProcess final : public lockstep::Host {
 
     [[nodiscard]] const HostOffer& offer() const { return offer_; }
 
+    [[nodiscard]] const std::string& hello_ok() const { return hello_ok_; }
+
   private:
     class Process;
 
@@ -52,6 +54,7 @@ class HostProcess final : public lockstep::Host {
     os::Descriptor from_host_;
     os::Descriptor from_errors_;
     std::unique_ptr<Process> process_;
+    std::string hello_ok_;
     HostOffer offer_;
 
     std::string input_;

@@ -103,7 +103,7 @@ SimulatedRun Hosts::run_once(const Plan& plan, const JudgeOptions& options, Self
         done.results = judge(record, options);
     }
     if (when == SelfCheck::always || done.results.verdict != RunVerdict::valid) {
-        done.simulation.files = session.transcript.files();
+        done.simulation.files = session.transcript.files(host->hello_ok());
     }
     // After a panic, the state that the nodes share may be damaged.
     if (!session.failed && record.unplanned_exits.empty()) {

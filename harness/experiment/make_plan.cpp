@@ -120,7 +120,23 @@ Plan stored_plan(const PlanOptions& options, const std::string& file) {
     require_tier(PlanSource(file), options.tier, plan.system);
     PlanOptions environment;
     environment.network = options.network;
+    if (options.tier == Tier::simulation) {
+        // A stored plan may run on another host, to try a fix.
+        environment.program = options.program;
+        environment.service_settings = options.service_settings;
+        const bool renamed = !options.program.program.empty();
+        if (renamed ? !plan.hosted() : !options.program.arguments.empty()) {
+            throw UsageError(
+                "--bin, with its arguments after --, can replace only the host of a plan that has "
+                "one");
+        }
+        if (renamed) {
+            plan.program.clear();
+        }
+    }
+    const NodeTiming timing = plan.timing;
     apply_system_options(environment, plan);
+    plan.timing = timing;
     return plan;
 }
 

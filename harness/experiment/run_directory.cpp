@@ -38,7 +38,7 @@ namespace fs = std::filesystem;
 
 std::string profile_of(const Plan& plan) {
     if (plan.fault_classes.empty()) {
-        return "none";
+        return plan.swarm && plan.hosted() ? "swarm" : "none";
     }
     std::vector<std::string> usual;
     std::vector<std::string> others;

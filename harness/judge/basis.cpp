@@ -67,7 +67,8 @@ Basis basis_of(const RunRecord& record, const Results& results) {
     basis.replicas = record.replicas.compared;
     basis.leader_changes = record.leader_changes;
     const bool traced = std::ranges::any_of(results.checks, [](const checker::Check& check) {
-        return check.name == "applied-hash" && check.verdict != checker::Verdict::unknown;
+        return check.name == "applied-hash" && check.verdict != checker::Verdict::unknown &&
+               !check.idle;
     });
     if (basis.replica_method == ReplicaMethod::none && traced && record.plan.nodes > 1) {
         basis.replica_method = ReplicaMethod::traces;

@@ -93,9 +93,8 @@ nlohmann::json hello_body(std::string_view line) {
 
 }  // namespace
 
-HostOffer greet(Host& host, std::span<const std::string_view> workloads) {
-    host.send(hello_line);
-    const nlohmann::json body = hello_body(host.receive());
+HostOffer read_offer(std::string_view hello_ok, std::span<const std::string_view> workloads) {
+    const nlohmann::json body = hello_body(hello_ok);
     HostOffer offer;
     read_names(body, "workloads", workloads, offer.workloads);
     if (offer.workloads.empty()) {

@@ -14,6 +14,7 @@ inline constexpr std::string_view hello_line =
     "\n";
 
 /// `workloads` are those that a host may offer. Throws HostFailure.
-[[nodiscard]] HostOffer greet(Host& host, std::span<const std::string_view> workloads);
+[[nodiscard]] HostOffer read_offer(std::string_view hello_ok,
+                                   std::span<const std::string_view> workloads);
 
 }  // namespace squall::harness::lockstep

@@ -15,7 +15,7 @@ using maelstrom::Exchange;
 
 namespace {
 
-/// The writes after the run have ids that no operation reaches.
+/// The writes after the run have ids that no operation reaches. Reports do not show them.
 constexpr OpId first_extra_write = OpId{1} << 62U;
 
 }  // namespace
@@ -51,7 +51,7 @@ void HostedCluster::carry_out(Exchange::Step step, Duration delay, sim::MessageL
         const HostedNode& target = member(send->node).node;
         messages_.ended(now_ + delay, std::exchange(logged, 0), Fate::arrived);
         const sim::MessageLog::Id asked =
-            messages_.asked(now_ + delay, open_.at(send->op), send->node);
+            extra_writes_ > 0 ? 0 : messages_.asked(now_ + delay, open_.at(send->op), send->node);
         delay += client_latency(++client_messages_, false);
         if (!target.up()) {
             messages_.ended(now_ + delay, asked, Fate::nobody);
@@ -100,13 +100,18 @@ void HostedCluster::respond(const Member& owner, const ClientResponse& response)
         return;
     }
     const bool error = envelope.type == "error";
-    const sim::MessageLog::Id logged = messages_.add(
-        now_,
-        {.from = owner.node.id(),
-         .client = maelstrom::client_of(envelope.dest).value_or(0),
-         .name = "reply",
-         .agreed = !error,
-         .word = error ? std::string(maelstrom::find_error(envelope.code.value_or(-1)).slug) : ""});
+    const sim::MessageLog::Id logged =
+        extra_writes_ > 0
+            ? 0
+            : messages_.add(
+                  now_,
+                  {.from = owner.node.id(),
+                   .client = maelstrom::client_of(envelope.dest).value_or(0),
+                   .name = "reply",
+                   .agreed = !error,
+                   .word = error
+                               ? std::string(maelstrom::find_error(envelope.code.value_or(-1)).slug)
+                               : ""});
     carry_out(std::move(*heard.step), client_latency(++client_messages_, true), logged);
 }
 

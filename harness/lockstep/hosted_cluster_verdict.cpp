@@ -69,6 +69,10 @@ void HostedCluster::conclude(RunRecord& record, std::span<const NodeId> without)
     }
     if (record.void_reason.empty() && !session_.failed) {
         checker::Check converged = converge(plan_, without);
+        if (!session_.offer.traces.contains("apply")) {
+            converged.details.emplace_back(
+                "only a write was required, because the host does not trace apply");
+        }
         if (!session_.failed) {
             record.trace_checks.push_back(std::move(converged));
         }

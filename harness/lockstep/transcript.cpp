@@ -100,12 +100,12 @@ std::vector<std::string> Transcript::first_difference(Host& host, std::size_t st
     return {};
 }
 
-std::map<std::string, std::string> Transcript::files() const {
+std::map<std::string, std::string> Transcript::files(const std::string& hello_ok) const {
     std::map<std::string, std::string> all;
     for (const auto& [node, unused] : latest_) {
         const std::string folder = fmt::format("nodes/{}/", node);
         std::string& input = all[folder + "input.jsonl"] = hello_line;
-        std::string& output = all[folder + "output.jsonl"];
+        std::string& output = all[folder + "output.jsonl"] = hello_ok + "\n";
         std::string& log = all[folder + "log"];
         for (std::size_t i = 1; i < steps_.size(); ++i) {
             if (steps_[i].place.node != node) {

@@ -34,7 +34,7 @@ class Transcript {
                                                             std::size_t steps_max) const;
 
     /// Returns each node's input, output and log, by their paths in the directory of a run.
-    [[nodiscard]] std::map<std::string, std::string> files() const;
+    [[nodiscard]] std::map<std::string, std::string> files(const std::string& hello_ok) const;
 
   private:
     struct Place {

@@ -417,6 +417,10 @@ void fit_to_host(const HostOffer& host, Plan& plan) {
     std::erase_if(plan.faults,
                   [&plan](const auto& fault) { return !plan.host_survives(fault.name); });
     plan.heal_quorum_only = plan.heal_quorum_only && plan.host_survives("heal-quorum");
+    if (host.election_timeout) {
+        // Its heartbeats are unknown, and a commit may wait for several.
+        plan.operation_timeout = std::max(plan.operation_timeout, plan.timing.election_max / 2);
+    }
     plan.followers_serve = false;
     plan.limits.reset();
     plan.leader_by_writes = !host.traces.contains("role");

@@ -1,6 +1,7 @@
 """Hosts of the lock-step protocol, as a user runs them: hosts_test.py SQUALL CASE"""
 import json
 import os
+import re
 import shutil
 import subprocess
 import sys
@@ -44,7 +45,7 @@ class Case(unittest.TestCase):
     def assert_replays_alone(self, command, node):
         replayed = subprocess.run(command, input=self.read(f"nodes/{node}/input.jsonl"), text=True, capture_output=True,
                                   check=True).stdout
-        self.assertEqual(replayed.partition("\n")[2], self.read(f"nodes/{node}/output.jsonl"))
+        self.assertEqual(replayed, self.read(f"nodes/{node}/output.jsonl"))
 
 
 class Misbehaviour(Case):
@@ -93,6 +94,7 @@ class Determinism(Case):
     def test_the_generator_and_clock_of_the_library_repeat(self):
         self.store(0, "none")
         self.assertIn("determinism", self.checks("valid"))
+        self.assertEqual(json.loads(self.read("results.json"))["basis"]["replicas_compared_by"], "none")
 
     def test_a_violation_counts_without_a_replay(self):
         self.assertIn("not shrunk", self.store(1, "unseeded", "--faults power --set syncs=false --seeds 20"))
@@ -129,6 +131,13 @@ class ExampleRaft(Case):
         history = self.read("history.jsonl")
         self.squall(1, "sim --plan runs/latest/plan.json --no-shrink")
         self.assertEqual(self.read("history.jsonl"), history)
+        self.squall(0, "sim --plan runs/latest/plan.json --bin", sys.executable, "--", EXAMPLES / "raft.py")
+
+    def test_a_run_is_the_same_in_a_sweep(self):
+        """A sweep sends steps together, and a single run one at a time."""
+        counts = [re.search(r"(\d+) (ok )?operations", self.raft(0, f"--swarm {flags}"))[1]
+                  for flags in ("--seeds 1 --for 10m", "")]
+        self.assertEqual(*counts)
 
 
 class Campaigns(Case):
@@ -194,6 +203,55 @@ class Campaigns(Case):
         self.assertEqual({cell["name"]: cell["verdict"] for cell in cells},
                          {"sim/good/lin-kv/power/n1/default": "valid", "sim/bad/lin-kv/power/n1/default": "invalid",
                           "sim/good/swarm": "invalid"})
+
+
+class Shipped(Case):
+    def provide(self, name):
+        """Builds the host as scripts/squall does, but runs the program under test."""
+        self.environment["SQUALL_BIN_DIR"] = str(Path(SQUALL).parent)
+        done = subprocess.run([ROOT / "scripts/squall", "sim", "--system", name, "--swarm", "--seed", "1", "--seeds",
+                               "25"], cwd=self.folder, env=self.environment, text=True, capture_output=True, check=False)
+        if "could not install" in done.stderr or "no sudo" in done.stderr:
+            self.skipTest(done.stderr)
+        self.assertEqual(done.returncode, 0, done.stdout + done.stderr)
+        self.assertIn("; 0 unknown", done.stdout)
+        self.assertIn(f"{name}/build ", self.squall(64, f"sim --seed 1 --system {name}"))
+        self.environment["PATH"] += f":{ROOT}/build/hosts"
+
+
+class EtcdRaft(Shipped):
+    def test_snapshots_members_and_lease_reads(self):
+        self.provide("etcd-raft")
+        self.squall(0, "sim --seed 1 --system etcd-raft --faults member,transfer,kill --rate 50 --snapshot-interval 20")
+        faults = json.loads(self.read("results.json"))["faults"]
+        self.assertGreater(faults["member"]["effect"]["members_changed"], 0)
+        self.assertGreater(faults["transfer"]["effect"]["leaders_changed"], 0)
+        self.assertTrue(any('"installed":true' in self.read(f"nodes/{node}/output.jsonl") for node in range(1, 6)))
+        self.assert_replays_alone([ROOT / "build/hosts/etcd-raft-host"], 2)
+        self.squall(1, "sim --seed 1 --system etcd-raft --swarm --seeds 300 --set read_only=lease --no-shrink")
+        self.assertEqual(self.checks("invalid"), {"linearizable"})
+
+
+class Libraft(Shipped):
+    def test_commits_by_counting_without_its_workaround(self):
+        self.provide("libraft")
+        self.squall(1, "sim --seed 1 --system libraft --swarm --seeds 300 --set fix_own_term=false --no-shrink")
+        self.assertIn("commit-certificate", self.checks("invalid"))
+        self.assert_replays_alone([ROOT / "build/hosts/libraft-host"], 1)
+
+    def test_its_library_is_also_valid_cpp(self):
+        subprocess.run(["g++", "-std=c++17", "-Wall", "-Wextra", "-Werror", "-fsyntax-only", "-x", "c++",
+                        EXAMPLES / "hosts/squall_host.h"], check=True)
+
+
+class PySyncObj(Case):
+    def test_kills_lose_a_write_and_pauses_do_not(self):
+        if subprocess.run(["/usr/bin/python3", "-c", "import pysyncobj"], capture_output=True, check=False).returncode:
+            self.skipTest("python3-pysyncobj is not installed")
+        flags = f"sim --seed 1 --bin {EXAMPLES}/hosts/pysyncobj_host.py --nodes 3 --rate 20 --no-shrink"
+        self.squall(0, f"{flags} --faults pause")
+        self.squall(1, f"{flags} --faults kill --seeds 40")
+        self.assertIn("linearizable", self.checks("invalid"))
 
 
 if __name__ == "__main__":

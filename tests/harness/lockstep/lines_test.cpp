@@ -87,23 +87,6 @@ TEST(HostLines, UnusualButValidLinesAreTaken) {
     }
 }
 
-class OneLine final : public Host {
-  public:
-    explicit OneLine(const std::string& fields)
-        : line_(R"({"src":"host","dest":"squall","body":{"type":"hello_ok",)" + fields + "}}") {}
-
-    void send(std::string_view /*lines*/) override {}
-
-    std::string_view receive() override { return line_; }
-
-    [[nodiscard]] std::string_view unread() const override { return {}; }
-
-    std::string take_errors() override { return {}; }
-
-  private:
-    std::string line_;
-};
-
 TEST(Hello, ABadOfferNamesItsField) {
     const std::vector<std::pair<std::string, std::string>> cases{
         {R"("version":2)", "version: must be 1"},
@@ -116,9 +99,9 @@ TEST(Hello, ABadOfferNamesItsField) {
     constexpr std::array<std::string_view, 1> workloads{"lin-kv"};
 
     for (const auto& [fields, words] : cases) {
-        OneLine host(fields);
         try {
-            static_cast<void>(greet(host, workloads));
+            static_cast<void>(
+                read_offer(R"({"body":{"type":"hello_ok",)" + fields + "}}", workloads));
             ADD_FAILURE() << fields;
         } catch (const HostFailure& failure) {
             EXPECT_THAT(failure.problem, testing::HasSubstr(words));
