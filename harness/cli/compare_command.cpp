@@ -125,7 +125,7 @@ std::string cut_short(const compare::work::CompareSession& session, const std::s
                            session.found.compare_seconds,
                            session.found.budget_seconds);
     }
-    return changed.empty() ? ""
+    return changed.empty() ? session.obstacle_to_pass
                            : "a program under comparison changed during the comparison: " + changed;
 }
 

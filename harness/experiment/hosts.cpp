@@ -67,10 +67,21 @@ SimulatedRun Hosts::run(const Plan& plan, const JudgeOptions& options, SelfCheck
     }
     // This failure may be reported, and only an unbatched run attributes logs and crashes exactly.
     SimulatedRun exact = Hosts().run_once(plan, options, SelfCheck::always);
-    return exact.results.verdict == RunVerdict::invalid ? std::move(exact) : std::move(done);
+    if (exact.results.verdict == RunVerdict::invalid) {
+        return exact;
+    }
+    std::vector<checker::Check>& checks = done.simulation.record.wiring_checks;
+    std::erase_if(checks, [](const checker::Check& check) { return check.name == determinism; });
+    checks.push_back({.name = std::string(determinism),
+                      .detector = "protocol",
+                      .verdict = checker::Verdict::unknown,
+                      .reason = "the failure did not repeat in a new process; it may come from an "
+                                "earlier run on the host, or from a stalled machine"});
+    done.results = judge(done.simulation.record, options);
+    return done;
 }
 
-SimulatedRun Hosts::run_once(const Plan& plan, const JudgeOptions& options, SelfCheck when) {
+SimulatedRun Hosts::run_once(Plan plan, const JudgeOptions& options, SelfCheck when) {
     std::unique_ptr<HostProcess> host = take(plan);
     if (std::ranges::count(host->offer().workloads, plan.workload) == 0) {
         throw Failure(fmt::format("{} does not offer the workload {}, but only {}",
@@ -84,6 +95,10 @@ SimulatedRun Hosts::run_once(const Plan& plan, const JudgeOptions& options, Self
             throw Failure(fmt::format(
                 "{} does not declare the fault {} of the plan", plan.program.front(), fault.name));
         }
+    }
+    // This version of the host may have settings that the plan does not know.
+    for (const auto& [name, values] : host->offer().settings) {
+        plan.host_settings.try_emplace(name, values.front());
     }
     lockstep::HostSession session{
         .host = *host, .offer = host->offer(), .unbatched = when == SelfCheck::always};

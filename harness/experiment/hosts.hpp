@@ -31,9 +31,7 @@ class Hosts {
     [[nodiscard]] SimulatedRun run(const Plan& plan, const JudgeOptions& options, SelfCheck when);
 
   private:
-    [[nodiscard]] SimulatedRun run_once(const Plan& plan,
-                                        const JudgeOptions& options,
-                                        SelfCheck when);
+    [[nodiscard]] SimulatedRun run_once(Plan plan, const JudgeOptions& options, SelfCheck when);
     [[nodiscard]] std::unique_ptr<HostProcess> take(const Plan& plan);
 
     std::mutex mutex_;  ///< Guards `idle_`.

@@ -15,6 +15,7 @@ namespace {
 constexpr std::size_t network_bytes_max = std::size_t{256} << 20U;
 /// The memory of a queued message, beside its line.
 constexpr std::size_t message_overhead = 256;
+constexpr std::size_t trace_bytes_max = std::size_t{1} << 30U;
 constexpr std::size_t type_bytes_max = 40;
 
 /// A correct Raft sends a few messages per operation, heartbeat and node.
@@ -86,6 +87,9 @@ void HostedCluster::advance(Member& owner) {
         host_failed(owner, failure);
     }
     if (!session_.failed && owner.node.running()) {
+        if (owner.node.stepping()) {
+            await_free(owner, owner.node.busy_until());
+        }
         set_timer(owner);
         tell_changes(owner);
     }
@@ -116,7 +120,6 @@ void HostedCluster::step(Member& owner) {
     HostedNode& node = owner.node;
     unsent_.push_back({node.id(), node.incarnation(), node.name(), now_, node.begin_step(now_)});
     owner.in_host = true;
-    await_free(owner, node.busy_until());
     if (session_.unbatched) {
         round_trip();
     }
@@ -150,6 +153,7 @@ void HostedCluster::receive(const Unsent& sent) {
         session_.transcript.add_line(line);
         Effect effect = read_effect(line, sent.name, plan_.nodes, session_.offer);
         ended = std::holds_alternative<StepEnd>(effect);
+        trace_bytes_ += std::holds_alternative<checker::TraceBody>(effect) ? line.size() : 0;
         // A node that was killed during its step has no effects.
         if (node.up() && node.incarnation() == sent.incarnation) {
             node.add(std::move(effect));
@@ -164,6 +168,9 @@ void HostedCluster::receive(const Unsent& sent) {
         throw HostFailure{
             .problem = fmt::format("has sent {} messages between nodes so far, which is a storm",
                                    traffic_.messages)};
+    }
+    if (trace_bytes_ > trace_bytes_max) {
+        throw HostFailure{.problem = "has traced more than 1 GiB in one run"};
     }
     if (bytes_in_flight_ + node.waiting_bytes() > network_bytes_max) {
         throw HostFailure{.problem = "has more than 256 MiB of messages and writes waiting"};
@@ -183,8 +190,8 @@ void HostedCluster::carry_out(Member& owner, Effect&& effect) {
                           },
                           [&](MembersReport& report) { node.set_members(std::move(report)); },
                           [&](CaughtPanic& panic) {
-                              // A node may refuse to run on damaged files.
-                              const bool excused = node.disk().rotten();
+                              // A node may refuse to start on damaged files.
+                              const bool excused = node.disk().rotten() && node.in_first_step();
                               crashed(owner,
                                       excused
                                           ? std::string(history::refused_to_start)

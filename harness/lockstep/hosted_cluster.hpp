@@ -122,6 +122,7 @@ class HostedCluster final : public sim::VirtualWorld {
     history::Stream members_stream_;
     std::uint64_t members_watched_ = 0;
     std::size_t bytes_in_flight_ = 0;
+    std::size_t trace_bytes_ = 0;
     bool pre_votes_ = false;
 
     maelstrom::Exchange exchange_;

@@ -13,7 +13,7 @@ namespace {
 
 struct NeededTraces {
     std::string_view check;
-    std::array<std::string_view, 3> types;
+    std::array<std::string_view, 4> types;
 };
 
 /// Without these event types, an invariant would give false positives or prove nothing.
@@ -25,7 +25,7 @@ constexpr std::array<NeededTraces, 12> needed_traces{{
     {"truncate-on-conflict", {"append"}},
     {"leader-append-only", {"role", "append"}},
     {"leader-completeness", {"role", "append", "commit"}},
-    {"commit-certificate", {"init", "commit", "durable"}},
+    {"commit-certificate", {"init", "append", "commit", "durable"}},
     {"applied-hash", {"apply"}},
     {"monotone-commit-and-applied", {"apply"}},
     {"membership", {"configuration", "append", "commit"}},

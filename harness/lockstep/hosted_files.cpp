@@ -20,8 +20,8 @@ constexpr const char* shortened = "/shortened";
 
 }  // namespace
 
-HostedFiles::HostedFiles(raft::storage::Disk& disk, bool strict_names)
-    : disk_(disk), strict_names_(strict_names) {
+HostedFiles::HostedFiles(raft::storage::Disk& disk, bool strict_names, bool unsynced_truncation)
+    : disk_(disk), strict_names_(strict_names), unsynced_truncation_(unsynced_truncation) {
     for (const std::string& name : disk_.list()) {
         if (name != shortened) {
             files_[name] = disk_.open(name, false);
@@ -65,7 +65,7 @@ void HostedFiles::execute(const DiskOperation& operation) {
             break;
         case DiskOperation::Kind::sync:
             existing(operation.file).sync_data();
-            if (truncated_ || (names_changed_ && !strict_names_)) {
+            if (unsynced_truncation_ || (names_changed_ && !strict_names_)) {
                 sync_names();
             }
             break;
@@ -108,7 +108,8 @@ void HostedFiles::truncate(const std::string& name, std::uint64_t size) {
     copy->sync_data();
     disk_.rename(shortened, name);
     files_[name] = std::move(copy);
-    truncated_ = true;
+    unsynced_truncation_ = true;
+    has_truncated_ = true;
 }
 
 void HostedFiles::rename(const std::string& from, const std::string& to) {
@@ -123,7 +124,7 @@ void HostedFiles::rename(const std::string& from, const std::string& to) {
 void HostedFiles::sync_names() {
     disk_.sync_directory();
     names_changed_ = false;
-    truncated_ = false;
+    unsynced_truncation_ = false;
 }
 
 }  // namespace squall::harness::lockstep

@@ -14,7 +14,8 @@ namespace squall::harness::lockstep {
 class HostedFiles {
   public:
     /// With `strict_names`, only a sync of the directory makes names durable.
-    HostedFiles(raft::storage::Disk& disk, bool strict_names);
+    /// `unsynced_truncation`: an earlier life may have left one.
+    HostedFiles(raft::storage::Disk& disk, bool strict_names, bool unsynced_truncation);
 
     /// Returns the field `files` of `start`.
     [[nodiscard]] std::string to_json() const;
@@ -22,6 +23,8 @@ class HostedFiles {
     /// Throws raft::storage::DiskError on an injected fault, and HostFailure on an impossible
     /// operation.
     void execute(const DiskOperation& operation);
+
+    [[nodiscard]] bool has_truncated() const { return has_truncated_; }
 
   private:
     [[nodiscard]] raft::storage::File& existing(const std::string& name);
@@ -34,7 +37,8 @@ class HostedFiles {
     bool strict_names_;
     std::map<std::string, std::unique_ptr<raft::storage::File>> files_;
     bool names_changed_ = true;  ///< An earlier life may have left unsynced names.
-    bool truncated_ = false;
+    bool unsynced_truncation_;
+    bool has_truncated_ = false;
 };
 
 }  // namespace squall::harness::lockstep

@@ -65,7 +65,7 @@ void HostedNode::start(Time now) {
     ++incarnation_;
     up_ = true;
     disk_.begin(now);
-    life_.files = std::make_unique<HostedFiles>(disk_, plan_.strict_names);
+    life_.files = std::make_unique<HostedFiles>(disk_, plan_.strict_names, unsynced_truncation_);
     std::vector<std::string> founders(plan_.nodes);
     for (NodeId node = 1; node <= plan_.nodes; ++node) {
         founders[node - 1] = fmt::format(R"("n{}")", node);
@@ -103,6 +103,10 @@ void HostedNode::replace(Time now, ServerId server) {
 }
 
 void HostedNode::forget() {
+    // A kill may take back the sync that was to make a truncation durable.
+    if (life_.files) {
+        unsynced_truncation_ = unsynced_truncation_ || life_.files->has_truncated();
+    }
     life_ = {};
 }
 
@@ -134,6 +138,7 @@ std::string HostedNode::begin_step(Time now) {
     }
     life_.due = false;
     life_.stepping = true;
+    ++life_.steps;
     life_.stepped_at = read_clock(now);
     fmt::format_to(std::back_inserter(input),
                    R"({{"src":"squall","dest":"{}","body":{{"type":"step","now":{}}}}})"

@@ -48,6 +48,8 @@ class HostedNode final : public sim::VirtualMachine {
                life_.effects.empty();
     }
 
+    [[nodiscard]] bool in_first_step() const { return life_.steps == 1; }
+
     [[nodiscard]] bool stepping() const { return life_.stepping; }
 
     /// The end of the latest step in virtual time.
@@ -98,6 +100,7 @@ class HostedNode final : public sim::VirtualMachine {
         std::size_t waiting_bytes = 0;  ///< Of the inbox and the queued writes.
         bool due = false;
         bool stepping = false;
+        std::uint64_t steps = 0;
         Time wake = Time::max();
         Time stepped_at{};          ///< On its own clock.
         std::uint32_t overdue = 0;  ///< Consecutive steps whose `wake` had already passed.
@@ -124,6 +127,7 @@ class HostedNode final : public sim::VirtualMachine {
     ServerId server_;
     std::string name_;
     bool emptied_ = false;  ///< No `init` was traced since the disk was replaced.
+    bool unsynced_truncation_ = false;
     std::uint64_t steps_ = 0;
     Time busy_until_{};
     Life life_;

@@ -82,6 +82,10 @@ void draw_nodes(Draws& draws, const SwarmOptions& options, Plan& plan) {
         timing.election_min = timing.heartbeat * 5;
         timing.election_max = timing.election_min * 2;
     }
+    if (plan.hosted()) {
+        // Most libraries draw from this range. Those that count in ticks need all of its width.
+        timing.election_max = 2 * timing.election_min;
+    }
     timing = options.timing.value_or(timing);
     plan.snapshot_interval = draws.between(20, 100);
     plan.limits = NodeLimits{.segment_bytes = draws.one_of(segment_sizes),

@@ -59,14 +59,7 @@ class Driver {
         record.trace_checks = traces_.results();
         record.elapsed = cluster_->now();
         cluster_->conclude(record, run_.given_up());
-        // A node may also crash in the time that the conclusion lets pass.
-        cluster_->take_inputs(inputs_);
-        for (const Input& input : inputs_) {
-            const auto* exited = std::get_if<NodeExited>(&input);
-            if (exited != nullptr && !exited->by_fault) {
-                record.unplanned_exits.push_back(*exited);
-            }
-        }
+        add_late_findings(record);
         simulation_.core_steps = cluster_->core_steps();
         simulation_.traces = traces_.take_records();
         simulation_.messages = messages_.take();
@@ -76,6 +69,25 @@ class Driver {
     }
 
   private:
+    /// Nodes may also crash or violate an invariant in the time that the conclusion lets pass.
+    void add_late_findings(RunRecord& record) {
+        cluster_->take_inputs(inputs_);
+        for (const Input& input : inputs_) {
+            const auto* exited = std::get_if<NodeExited>(&input);
+            if (exited != nullptr && !exited->by_fault) {
+                record.unplanned_exits.push_back(*exited);
+            }
+        }
+        for (checker::Check& late : traces_.results()) {
+            checker::Check& check =
+                *std::ranges::find(record.trace_checks, late.name, &checker::Check::name);
+            if (late.verdict == checker::Verdict::invalid && check.verdict != late.verdict &&
+                !check.idle) {
+                check = std::move(late);
+            }
+        }
+    }
+
     void move() {
         if (++simulation_.steps > options_.events_max) {
             simulation_.record.void_reason = "the simulation did not end within its event limit";

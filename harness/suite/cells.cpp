@@ -65,7 +65,13 @@ class Expander {
         if (host != nullptr) {
             cell.name = fmt::format("sim/{}/swarm", host->name);
             cell.like = host->plan;
-            cell.settings = host->settings;
+            for (const std::string& setting : host->settings) {
+                cell.host_flags.push_back("--set=" + setting);
+            }
+            if (host->host && host->election_timeout_s != 0) {
+                cell.host_flags.push_back(
+                    fmt::format("--election-timeout={}", host->election_timeout_s));
+            }
         }
         add(matrix, std::move(cell));
     }

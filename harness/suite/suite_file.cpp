@@ -171,13 +171,9 @@ void read_service(TomlFields& fields, const Vocabulary& vocabulary, Program& pro
     read_settings(fields, program);
     bool optional = false;
     fields.read("optional", optional);
-    try {
+    program.missing = optional ? vocabulary.missing_host(program.system) : "";
+    if (program.missing.empty()) {
         program.plan = vocabulary.describe(program);
-    } catch (const UsageError& error) {
-        if (!optional) {
-            throw;
-        }
-        program.missing = error.what();
     }
     program.command = program.plan.program;
     fields.read("version_command", program.version_command);

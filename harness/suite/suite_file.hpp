@@ -56,6 +56,10 @@ struct Vocabulary {
     std::function<std::string(const std::string& bin)> find_program = {};
     /// Returns the plan that `squall run` starts from for this program. Throws UsageError.
     std::function<Plan(const Program& program)> describe = {};
+    /// Returns why the shipped host of this name cannot run here, or nothing.
+    std::function<std::string(const std::string& system)> missing_host = [](const std::string&) {
+        return std::string();
+    };
     /// Applies the command's flags and assigns clients to nodes, as `squall run` does.
     std::function<void(Plan& plan)> complete = [](Plan&) {};
     /// Those that runs of a workload can be judged by, the strictest first.
@@ -90,7 +94,7 @@ struct Program {
     std::string system = {};  ///< The description of a service; empty for a Maelstrom program.
     std::vector<std::string> settings = {};  ///< NAME=VALUE, for that description or a host.
     bool host = false;                       ///< The command is a host of the simulator.
-    /// Why an optional system cannot run here; `plan` is empty then.
+    /// Why an optional host cannot run here; `plan` is empty then.
     std::string missing = {};
     std::vector<std::string> upgrade_from = {};  ///< As --upgrade-from.
     std::string rollback = {};

@@ -88,9 +88,11 @@ class Journal:
         self.replay, self.unsynced = replay, []
         self.file = open(path, "a+b") if path and not host else None
         self.name = os.path.basename(path) if path and host else None
-        if self.name in files:
-            host.effect("truncate", file=self.name, size=self.recover(files[self.name]))
+        if self.name:
+            host.write(self.name, b"")
+            host.effect("truncate", file=self.name, size=self.recover(files.get(self.name, b"")))
             host.sync(self.name)
+            host.effect("sync_directory")
         if self.file:
             self.file.seek(0)
             self.file.truncate(self.recover(self.file.read()))

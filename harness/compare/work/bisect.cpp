@@ -3,6 +3,7 @@
 #include <cstdio>
 #include <ctime>
 #include <future>
+#include <memory>
 #include <optional>
 #include <sstream>
 #include <vector>
@@ -11,6 +12,7 @@
 #include <fmt/format.h>
 
 #include "harness/compare/bisection.hpp"
+#include "harness/compare/profiles.hpp"
 #include "harness/compare/work/scratch.hpp"
 #include "harness/compare/work/user_checkout.hpp"
 #include "harness/exit_code.hpp"
@@ -49,15 +51,20 @@ class ThreadPerRun final : public campaign::Executor {
     campaign::Executor& inner_;
 };
 
-/// Starts a new host for each run, because a build in between replaces its program.
-class HostPerRun final : public campaign::Executor {
+/// The simulator for hosts, whose processes must not outlive the build that they came from.
+class HostPerBuild final : public campaign::Executor {
   public:
+    void renew() { simulator_ = std::make_unique<campaign::Simulator>(); }
+
     [[nodiscard]] campaign::Trial run(const Plan& plan,
                                       const campaign::TrialOptions& options) override {
-        return campaign::Simulator().run(plan, options);
+        return simulator_->run(plan, options);
     }
 
     [[nodiscard]] bool deterministic() const override { return true; }
+
+  private:
+    std::unique_ptr<campaign::Simulator> simulator_ = std::make_unique<campaign::Simulator>();
 };
 
 class Search {
@@ -105,14 +112,13 @@ class Search {
   private:
     /// How often does it fail where it is known to?
     bool measure_rate(const Commit& bad) {
-        const bool exact = subject_.executor.deterministic();
-        const std::uint64_t enough = exact ? 1 : 3;
+        constexpr std::uint64_t enough = 3;
         require_built(bad);
         std::uint64_t failed = 0;
         std::uint64_t runs = 0;
-        while (failed < enough && runs < (exact ? 1 : options_.runs)) {
+        while (failed < enough && runs < options_.runs) {
             ++runs;
-            failed += run(bad) == TrialVerdict::failed ? 1U : 0U;
+            failed += run(bad, runs) == TrialVerdict::failed ? 1U : 0U;
         }
         const auto needed = clean_runs_needed(failed, runs);
         if (!needed) {
@@ -123,7 +129,7 @@ class Search {
                 runs);
             return false;
         }
-        clean_runs_ = exact ? 1 : *needed;
+        clean_runs_ = *needed;
         print_out("bad   {}: {} failed in {} of {} runs; a commit is good after {} clean ones\n",
                   bad.words(),
                   check_,
@@ -153,7 +159,7 @@ class Search {
         }
         std::uint64_t clean = 0;
         for (std::uint64_t runs = 1; clean < clean_runs_; ++runs) {
-            const TrialVerdict verdict = run(commit);
+            const TrialVerdict verdict = run(commit, runs);
             if (verdict == TrialVerdict::failed) {
                 print_out("bad   {}: failed in run {}\n", commit.words(), runs);
                 return Bisection::Commit::bad;
@@ -172,9 +178,23 @@ class Search {
         return Bisection::Commit::good;
     }
 
-    TrialVerdict run(const Commit& commit) {
+    /// `number` counts the runs of this commit from 1.
+    TrialVerdict run(const Commit& commit, std::uint64_t number) {
+        if (!plan_.hosted()) {
+            return run(commit, plan_);
+        }
+        // Any change of a host may shift its messages enough to hide the failure from one plan.
+        try {
+            return run(commit, number == 1 ? plan_ : neighbour(plan_, number));
+        } catch (const Failure& failure) {
+            doubt_ = failure.what();
+            return TrialVerdict::inconclusive;
+        }
+    }
+
+    TrialVerdict run(const Commit& commit, const Plan& plan) {
         campaign::Trial trial = subject_.executor.run(
-            plan_, campaign::until_violation(check_, subject_.out, &stop_requests_));
+            plan, campaign::until_violation(check_, subject_.out, &stop_requests_));
         if (stop_requests_ > 0) {
             throw os::Interrupted();
         }
@@ -235,7 +255,7 @@ int bisect(const BisectOptions& options, const Plan& plan, const std::atomic<int
         os::enter_user_namespace();
     }
     ThreadPerRun real(processes);
-    HostPerRun simulated;
+    HostPerBuild simulated;
     campaign::Executor& executor =
         plan.hosted() ? static_cast<campaign::Executor&>(simulated) : real;
     const std::string command = options.build.empty() ? own_build : options.build;
@@ -243,6 +263,7 @@ int bisect(const BisectOptions& options, const Plan& plan, const std::atomic<int
         .commits = repository.commits(options.good, options.bad),
         .build =
             [&](const Commit& commit) {
+                simulated.renew();
                 std::optional<std::string> problem = repository.build(commit, command);
                 if (!problem && !plan.program.empty() &&
                     commit.id == repository.commit("BAD", options.bad).id &&

@@ -142,6 +142,10 @@ class Comparing {
                             options_.plan_file,
                             plan.system));
         }
+        if (plan.hosted()) {
+            experiment::apply_system_options({.service_settings = options_.plan.service_settings},
+                                             plan);
+        }
         if (simulations != nullptr) {
             simulations->go_once(plan);
             return;

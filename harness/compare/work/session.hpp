@@ -41,8 +41,9 @@ struct CompareSession {
     Clock::time_point shown{};
     std::optional<std::vector<std::string>> fault_classes;  ///< See compare_faults.hpp.
 
-    Duration run_time{};        ///< Of one run of the user's system; zero for raft-node.
-    unsigned clusters_max = 1;  ///< Of real processes, in parallel.
+    Duration run_time{};                ///< Of one run of the user's system; zero for raft-node.
+    std::string obstacle_to_pass = {};  ///< Why "no difference" would mean too little.
+    unsigned clusters_max = 1;          ///< Of real processes, in parallel.
 
     [[nodiscard]] bool over(Clock::time_point until) const {
         return stop_requests > 0 || found.decider.settled() || Clock::now() >= until;

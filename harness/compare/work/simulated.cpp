@@ -99,12 +99,10 @@ void SimulatedPairs::go_once(const Plan& plan) {
 }
 
 void SimulatedPairs::note_unrepeatable(const Results& results, bool patch) {
-    if (experiment::is_unrepeatable(results) &&
-        session_.kept.insert({patch, "determinism"}).second) {
-        session_.found.remarks.push_back(
-            fmt::format("the host of the {} is not deterministic, so its failures may not repeat; "
-                        "squall sim shows the first differing line",
-                        patch ? "patch" : "base"));
+    if (experiment::is_unrepeatable(results)) {
+        session_.obstacle_to_pass = fmt::format(
+            "the host of the {} is not deterministic; squall sim shows the first differing line",
+            patch ? "patch" : "base");
     }
 }
 

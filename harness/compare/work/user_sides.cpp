@@ -126,6 +126,23 @@ void start_hosts(const CompareOptions& options, const Plan& like, ComparedSides&
         std::make_shared<campaign::Simulator>(campaign::short_run_budget, sides.real_patch);
 }
 
+/// Returns an event type that the base traces and the patch does not, or nothing.
+std::string lost_trace(const ComparedSides& sides) {
+    const auto traces_of = [&](const campaign::NodeProgram& side) {
+        return experiment::ask_host({.program = side.program.front(),
+                                     .arguments = {side.program.begin() + 1, side.program.end()},
+                                     .init_timeout_s = sides.asked.program.init_timeout_s})
+            .traces;
+    };
+    const auto patch = traces_of(sides.real_patch);
+    for (const std::string& type : traces_of(sides.real_base)) {
+        if (!patch.contains(type)) {
+            return type;
+        }
+    }
+    return "";
+}
+
 /// Returns the side's program. Sets the plan of `sides` if it has none yet.
 campaign::NodeProgram user_side(const CompareOptions& options,
                                 const SideFlags& side,
@@ -212,6 +229,10 @@ ComparedSides user_sides(const CompareOptions& options,
     sides.real_patch = user_side(options, patch, scratch, session, sides);
     if (options.hosted() && sides.like) {
         start_hosts(options, *sides.like, sides);
+        if (const std::string type = lost_trace(sides); !type.empty()) {
+            session.obstacle_to_pass =
+                fmt::format("the patch no longer traces {}, so fewer invariants are checked", type);
+        }
     }
     return sides;
 }

@@ -169,9 +169,7 @@ std::vector<std::string> arguments_of(const AttemptOrder& order) {
     // Only who knows all failures can tell whether this one has to be shrunk.
     add({"--no-shrink"});
     if (cell.swarm && cell.like.hosted()) {
-        for (const std::string& setting : cell.settings) {
-            add({"--set", setting});
-        }
+        arguments.insert(arguments.end(), cell.host_flags.begin(), cell.host_flags.end());
         add({"--init-timeout", fmt::format("{}", history::to_seconds(cell.like.start_bound))});
         add({"--bin", cell.like.program.front(), "--"});
         arguments.insert(arguments.end(), cell.like.program.begin() + 1, cell.like.program.end());

@@ -70,6 +70,16 @@ suite::Vocabulary::Faults faults_of_cluster(const Plan& plan, Tier tier) {
     return faults;
 }
 
+std::string why_host_is_missing(std::string system) {
+    try {
+        experiment::ProgramOptions program;
+        experiment::resolve_shipped_host(system, program);
+        return "";
+    } catch (const UsageError& error) {
+        return error.what();
+    }
+}
+
 Plan plan_of_host(const suite::Program& program, const experiment::PlanOptions& flags) {
     experiment::PlanOptions options{
         .system = program.system, .service_settings = program.settings, .tier = Tier::simulation};
@@ -199,6 +209,7 @@ suite::Vocabulary suite_vocabulary(const std::string& suite_file,
         return plan_of_program(program, folder, flags);
     };
     vocabulary.complete = [flags](Plan& plan) { experiment::apply_client_options(flags, plan); };
+    vocabulary.missing_host = why_host_is_missing;
     vocabulary.consistency_models = consistency_models;
     vocabulary.faults_of = faults_of_cluster;
     vocabulary.check_plan = check_cell_plan;

@@ -102,7 +102,7 @@ class Determinism(Case):
 
 class Store(Case):
     def test_only_power_loss_detects_a_missing_sync(self):
-        self.store(0, "none", "--faults power,kill --seeds 10")
+        self.store(0, "none", "--faults power,kill --seeds 10 --strict-names")
         self.store(0, "none", "--faults kill --seeds 10 --set syncs=false")
         self.store(1, "none", "--faults power --seeds 10 --set syncs=false --no-shrink")
         self.assertEqual(self.checks("invalid"), {"linearizable"})
@@ -151,7 +151,14 @@ class Campaigns(Case):
         self.assertEqual(subprocess.run(failure["replay"], shell=True, cwd=self.folder, capture_output=True,
                                         check=False).returncode, 1)
         plan = f"bad/{failure['directory']}/plan.json"
-        self.squall(0, f"compare --seed 1 --tier sim --set syncs=true --plan {plan}", *sides)
+        self.squall(2, f"compare --seed 1 --tier sim --set syncs=true --plan {plan} --out same", *sides)
+        self.assertEqual(json.loads((self.folder / "same/compare.json").read_text())["failures"], [])
+
+    def test_compare_does_not_pass_a_host_that_cannot_repeat(self):
+        self.store(0, "none")
+        output = self.squall(2, "compare --seed 1 --tier sim --plan runs/latest/plan.json", "--base-cmd",
+                             f"{sys.executable} {STORE} none", "--patch-cmd", f"{sys.executable} {STORE} unseeded")
+        self.assertIn("the host of the patch is not deterministic", output)
 
     def test_revisions(self):
         def git(*words):
@@ -182,7 +189,7 @@ class Campaigns(Case):
             {program}
             set = ["syncs=false"]
             [program.absent]
-            system = "./absent.toml"
+            system = "libraft"
             optional = true
             [[matrix]]
             tiers = ["sim", "process"]

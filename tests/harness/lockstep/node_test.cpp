@@ -42,6 +42,24 @@ struct StartedNode {
         return end.has_value();
     }
 
+    void run(const std::vector<Effect>& operations) {
+        step(operations);
+        while (node.next_effect() || finish_write()) {
+        }
+    }
+
+    Files files_after_power_loss() {
+        node.lose_power(now);
+        node.start(now);
+        const std::string input = node.begin_step(now);
+        const auto start = nlohmann::json::parse(input.substr(0, input.find('\n')));
+        Files files;
+        for (const auto& [name, text] : start.at("body").at("files").items()) {
+            files[name] = services::from_base64(text.get<std::string>()).value_or("?");
+        }
+        return files;
+    }
+
     Plan plan;
     HostedNode node{plan, 1, false};
     Time now{};
@@ -52,18 +70,8 @@ std::set<Files> after_power_loss(const std::vector<Effect>& operations, bool str
     std::set<Files> states;
     for (std::uint64_t seed = 1; seed <= 60; ++seed) {
         StartedNode life({.seed = seed, .strict_names = strict_names});
-        life.step(operations);
-        while (life.node.next_effect() || life.finish_write()) {
-        }
-        life.node.lose_power(life.now);
-        life.node.start(life.now);
-        const std::string input = life.node.begin_step(life.now);
-        const auto start = nlohmann::json::parse(input.substr(0, input.find('\n')));
-        Files files;
-        for (const auto& [name, text] : start.at("body").at("files").items()) {
-            files[name] = services::from_base64(text.get<std::string>()).value_or("?");
-        }
-        states.insert(files);
+        life.run(operations);
+        states.insert(life.files_after_power_loss());
     }
     return states;
 }
@@ -126,6 +134,21 @@ TEST(HostedFiles, ATruncationLeavesEitherLengthUntilItIsSynced) {
 
     operations.emplace_back(synced("a"));
     EXPECT_EQ(after_power_loss(operations), (std::set<Files>{{{"a", "x"}}}));
+}
+
+TEST(HostedFiles, ASyncAfterAKillMakesAnEarlierTruncationDurable) {
+    for (std::uint64_t seed = 1; seed <= 20; ++seed) {
+        StartedNode life({.seed = seed, .strict_names = true});
+        life.run({appended("a", "xy"),
+                  DiskOperation{Kind::sync_directory, {}, {}, {}},
+                  DiskOperation{Kind::truncate, "a", {}, 1}});
+        life.node.kill(life.now);
+        life.node.start(life.now);
+
+        life.run({appended("a", "z"), synced("a")});
+
+        EXPECT_EQ(life.files_after_power_loss(), (Files{{"a", "xz"}}));
+    }
 }
 
 TEST(HostedFiles, ImpossibleOperationsAreTheHostsFault) {

@@ -24,8 +24,7 @@ static raft_time time_ms(struct raft_io* io) {
 /// libraft draws only election timeouts, of up to twice the shortest. Squall's may end earlier.
 static int random_between(struct raft_io* io, int min, int max) {
     struct node* node = io->impl;
-    const int longest = (int)node->election_max_ms;
-    const int span = (longest < max ? longest : max) - min;
+    const int span = max - min;
     return span > 0 ? min + (int)(squall_random(node->host) % (uint64_t)span) : min;
 }
 
