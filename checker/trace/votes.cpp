@@ -50,7 +50,9 @@ void DurableVotes::durable(const TraceRecord& record,
                                         what,
                                         state.term,
                                         before.term));
-    } else if (state.term == before.term && before.vote != 0 && state.vote != before.vote) {
+    } else if (state.term == before.term && before.vote != 0 && state.vote != before.vote &&
+               // A second vote within one life is no loss of memory; vote-once reports it.
+               (state.vote == 0 || last->second.event.incarnation != record.incarnation)) {
         hard_state_.violate(
             event,
             last->second.event,
