@@ -12,7 +12,8 @@ static void describe(squall_buffer* hello, bool members) {
         "\"faults\":[\"partition\",\"packet\",\"ramp\",\"pause\",\"clock\",\"kill\",\"power\","
         "\"disk\",\"transfer\",\"duplicate\",\"heal-quorum\"%s],"
         "\"settings\":{\"pre_vote\":[false,true],\"trailing\":[128,1,16],\"fix_own_term\":[true],"
-        "\"fix_acks\":[true],\"fix_stored\":[true],\"fix_no_leader\":[true]}",
+        "\"fix_acks\":[true],\"fix_stored\":[true],\"fix_no_leader\":[true],\"fix_backtrack\":["
+        "true]}",
         members ? ",\"member\"" : "");
     squall_put(hello, "", 1);
 }

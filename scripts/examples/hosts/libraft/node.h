@@ -43,7 +43,7 @@ struct traced {
 
 /// Which workarounds are on, and their state. See workarounds.c.
 struct workarounds {
-    bool own_term, acks, stored, no_leader;
+    bool own_term, acks, stored, backtrack, no_leader;
     raft_term verified_term;
     raft_index verified;  ///< The log is known to match that of this term's leader up to here.
 };

@@ -1,4 +1,4 @@
-// Workarounds for four bugs of libraft 0.15, without which a sweep soon ends. Each is a setting,
+// Workarounds for five bugs of libraft 0.15, without which a sweep soon ends. Each is a setting,
 // and `--set NAME=false` brings its bug back. Issue numbers are those of canonical/raft.
 //
 // fix_own_term   A leader commits entries of earlier terms by counting replicas (issue 220).
@@ -9,6 +9,9 @@
 //                while it is still writing them.
 // fix_no_leader  When a write ends, a server reports to its leader although it has none, or is a
 //                candidate by now. The libuv backend crashes on that address (issues 339, 350).
+// fix_backtrack  A leader finds the end of a follower's conflicting tail by one entry per
+// heartbeat,
+//                so a cluster that needs this follower can be unavailable for many seconds.
 //
 // Membership changes have bugs without a workaround, so the host declares the fault `member` only
 // if it has the argument `--members`.
@@ -23,6 +26,7 @@ void workarounds_open(struct node* node, squall_json settings) {
         (struct workarounds){.own_term = squall_true_at(settings, "fix_own_term"),
                              .acks = squall_true_at(settings, "fix_acks"),
                              .stored = squall_true_at(settings, "fix_stored"),
+                             .backtrack = squall_true_at(settings, "fix_backtrack"),
                              .no_leader = squall_true_at(settings, "fix_no_leader")};
 }
 
@@ -69,6 +73,9 @@ bool workarounds_outgoing(struct node* node, struct raft_message* message) {
     }
     if (state->stored && result->rejected == 0) {
         result->last_log_index = min(result->last_log_index, node->raft.last_stored);
+    }
+    if (state->backtrack && result->rejected != 0) {
+        result->last_log_index = min(result->last_log_index, node->raft.commit_index);
     }
     // An immediate answer goes to the sender. A later one takes its address from follower_state,
     // which is part of a union.
