@@ -14,7 +14,11 @@ struct ConfirmationLimits {
 };
 
 /// No run on real processes is like another, so there the plan itself stands for its neighbours.
-ConfirmationLimits limits_of(bool deterministic, bool service) {
+ConfirmationLimits limits_of(bool deterministic, bool service, bool hosted) {
+    if (hosted && !service) {
+        // A run on a host takes ten to fifty times as long as one of our own Raft.
+        return {.repeats = 1, .around_min = 8, .around_max = 8};
+    }
     if (deterministic) {
         return {.repeats = 1, .around_min = 20, .around_max = service ? 100U : 20U};
     }
@@ -30,7 +34,8 @@ void confirm(CompareSession& session,
              const Plan& plan,
              const PairResults& pair) {
     const bool exact = sides.patch.deterministic();
-    const ConfirmationLimits limits = limits_of(exact, kind_of(check) == FindingKind::service);
+    const ConfirmationLimits limits =
+        limits_of(exact, kind_of(check) == FindingKind::service, plan.hosted());
     Confirmation found{.check = check,
                        .tier = exact ? Tier::simulation : Tier::processes,
                        .alpha_around = session.found.decider.alpha_of_next_around()};
