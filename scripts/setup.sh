@@ -218,6 +218,7 @@ provide_systems() {
       [ ! -x "$directory/$program" ] || PATH=$PATH:$directory
     done
   done <"$squall_root/harness/systems/packages.txt"
+  provide_hosts "$@"
 }
 
 # build_host NAME: installs the packages of a shipped host, and builds it into build/hosts if its sources are newer.

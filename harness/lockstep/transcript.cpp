@@ -22,6 +22,15 @@ std::string_view take_line(std::string_view& text) {
     return line;
 }
 
+/// Returns a description instead if the host fails.
+std::string next_line_of(Host& host) {
+    try {
+        return std::string(host.receive());
+    } catch (const HostFailure& failure) {
+        return "the host " + failure.problem;
+    }
+}
+
 /// Long lines are shown from shortly before the place at which they differ.
 std::vector<std::string> both_lines(std::string place,
                                     std::string_view first,
@@ -84,16 +93,9 @@ std::vector<std::string> Transcript::first_difference(Host& host, std::size_t st
         std::string_view expected = part(output_, &Step::output_end, i);
         for (std::size_t number = 1; !expected.empty(); ++number) {
             const std::string_view first = take_line(expected);
-            const auto place = [&] {
-                return fmt::format("line {} in {}", number, steps_[i].place.text());
-            };
-            try {
-                if (const std::string_view again = host.receive(); again != first) {
-                    return both_lines(place(), first, again);
-                }
-            } catch (const HostFailure& failure) {
-                return {
-                    place(), "first: " + quoted_line(first), "again: the host " + failure.problem};
+            if (const std::string again = next_line_of(host); again != first) {
+                return both_lines(
+                    fmt::format("line {} in {}", number, steps_[i].place.text()), first, again);
             }
         }
     }

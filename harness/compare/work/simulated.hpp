@@ -15,8 +15,8 @@ namespace squall::harness::compare::work {
 
 class SimulatedPairs {
   public:
-    /// `lanes`: pairs that are simulated side by side. `described` returns the plan of a seed; if
-    /// it is empty, plans are drawn from profiles.
+    /// `sides` must outlive it. `lanes`: pairs that are simulated side by side. `described` returns
+    /// the plan of a seed; if it is empty, plans are drawn from profiles.
     SimulatedPairs(CompareSession& session,
                    const ComparedSides& sides,
                    unsigned lanes,

@@ -100,7 +100,7 @@ TEST_F(Help, ZshGetsCommandsAndFlags) {
     expect_word(told, "explore:Search every order of events");
     expect_word(told, "--nodes[Number of nodes]:value:");
     expect_word(told, "--system[");
-    expect_word(told, ":value:(raft-node maelstrom consul etcd nomad rabbitmq");
+    expect_word(told, ":value:(raft-node maelstrom host consul etcd nomad rabbitmq");
     EXPECT_EQ(told.find("--sweep-summary["), std::string::npos) << "that is a flag of sim";
 }
 

@@ -31,7 +31,9 @@ TEST_F(Runner, RunsAPlanLikeTheSimulatorInThisProcess) {
 
 TEST_F(Runner, GivesIdenticalPairsOnEveryLane) {
     // A stop request would interrupt running pairs, so the source of plans ends the sweep.
-    SimulatedPairs pairs(session, {SQUALL_RUNNER, SQUALL_RUNNER}, 3, [](std::uint64_t seed) {
+    const ComparedSides sides{.base = {.simulator = SQUALL_RUNNER},
+                              .patch = {.simulator = SQUALL_RUNNER}};
+    SimulatedPairs pairs(session, sides, 3, [](std::uint64_t seed) {
         return seed < 10 ? plan_of(profiles().front(), seed, false) : throw Failure("enough");
     });
 
@@ -41,7 +43,9 @@ TEST_F(Runner, GivesIdenticalPairsOnEveryLane) {
 }
 
 TEST_F(Runner, RefusesAProgramThatIsNoSimulator) {
-    SimulatedPairs pairs(session, {"/bin/echo", "/bin/echo"}, 2, nullptr);
+    const ComparedSides sides{.base = {.simulator = "/bin/echo"},
+                              .patch = {.simulator = "/bin/echo"}};
+    SimulatedPairs pairs(session, sides, 2, nullptr);
 
     EXPECT_THROW(pairs.go(CompareSession::Clock::time_point::max()), Failure);
 }

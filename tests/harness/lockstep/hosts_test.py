@@ -135,7 +135,7 @@ class ExampleRaft(Case):
 
     def test_a_run_is_the_same_in_a_sweep(self):
         """A sweep sends steps together, and a single run one at a time."""
-        counts = [re.search(r"(\d+) (ok )?operations", self.raft(0, f"--swarm {flags}"))[1]
+        counts = [re.search(r"(\d+) ok(,| operations)", self.raft(0, f"--swarm {flags}"))[1]
                   for flags in ("--seeds 1 --for 10m", "")]
         self.assertEqual(*counts)
 
@@ -217,7 +217,8 @@ class Shipped(Case):
         """Builds the host as scripts/squall does, but runs the program under test."""
         self.environment["SQUALL_BIN_DIR"] = str(Path(SQUALL).parent)
         done = subprocess.run([ROOT / "scripts/squall", "sim", "--system", name, "--swarm", "--seed", "1", "--seeds",
-                               "25"], cwd=self.folder, env=self.environment, text=True, capture_output=True, check=False)
+                               "25"], cwd=self.folder, env=self.environment, text=True, capture_output=True,
+                              check=False)
         if "could not install" in done.stderr or "no sudo" in done.stderr:
             self.skipTest(done.stderr)
         self.assertEqual(done.returncode, 0, done.stdout + done.stderr)
