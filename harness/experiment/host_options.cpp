@@ -72,7 +72,7 @@ HostOffer ask_host(const ProgramOptions& program) {
     Plan plan;
     apply_program_options(program, systems::host(), plan);
     if (os::find_program(plan.program.front(), ".").empty()) {
-        throw UsageError(fmt::format(R"(--bin: there is no executable program "{}")",
+        throw UsageError(fmt::format(R"(there is no executable program "{}" to start as a host)",
                                      history::printable(program.program)));
     }
     return HostProcess(plan.program, plan.start_bound).offer();

@@ -141,7 +141,7 @@ class Service:
 
 defect = Defect()
 maelstrom.execute = defect.execute
-maelstrom.serve = lambda make_node: Service(make_node(me, list(peers))).run()
+maelstrom.serve = lambda make_node, **_offer: Service(make_node(me, list(peers))).run()
 os.environ["SQUALL_DATA_DIR"] = data
 os.environ.pop("SQUALL_TRACE_DIR", None)
 sys.argv[1:] = []

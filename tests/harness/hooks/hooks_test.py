@@ -98,7 +98,8 @@ class Steps(Service):
     def test_commands(self):
         self.define(cluster_hooks(ctl("/leader/n1"), ctl("/status"), ctl("/leader/{to_node}"), ctl("/members"),
                                   ctl("/remove/{id}", "{via_host}"), ctl("/add/{node}", "{via_host}"))
-                    + "[client.local_read]\n" + ctl("/local/{key}"))
+                    # Each local read starts an interpreter, which can take a second on a busy machine.
+                    + '[client]\ntimeout = "5s"\n[client.local_read]\n' + ctl("/local/{key}"))
         self.check_all()
         self.assertIn("every replica has what was written", self.output)
 

@@ -97,7 +97,10 @@ class Determinism(Case):
         self.assertEqual(json.loads(self.read("results.json"))["basis"]["replicas_compared_by"], "none")
 
     def test_a_violation_counts_without_a_replay(self):
-        self.assertIn("not shrunk", self.store(1, "unseeded", "--faults power --set syncs=false --seeds 20"))
+        # The store does not replicate, so three nodes always fail.
+        output = self.squall(1, "sim --seed 1 --nodes 3 --time-limit 3 --faults none --seeds 2 --bin", sys.executable,
+                             "--", STORE, "unseeded")
+        self.assertIn("not shrunk", output)
 
 
 class Store(Case):
