@@ -28,13 +28,26 @@ ServiceMembers::ServiceMembers(ServiceHooks& hooks,
 
 void ServiceMembers::begin(FaultId id, const nemesis::Fault& fault) {
     membership_.begin(id, fault);
+    unlisted_[id] = false;
     if (!std::exchange(looking_, true)) {
         look();
     }
 }
 
 void ServiceMembers::heal(FaultId id) {
-    membership_.heal(id);
+    if (const auto found = unlisted_.find(id); found != unlisted_.end()) {
+        found->second = true;
+    } else {
+        membership_.heal(id);
+    }
+}
+
+void ServiceMembers::heal_unlisted() {
+    for (const auto& [id, healed] : std::exchange(unlisted_, {})) {
+        if (healed) {
+            membership_.heal(id);
+        }
+    }
 }
 
 void ServiceMembers::look() {
@@ -62,11 +75,13 @@ void ServiceMembers::heard_list(const ServiceHooks::Result& result) {
                        ? services::members_in(hooks_.service(), hooks_.places(), *result.answer)
                        : std::nullopt;
     if (!members || membership_.outdated(*members)) {
+        heal_unlisted();
         look_later(true);
         return;
     }
     members_ = std::move(*members);
     const services::Membership::Next next = membership_.next(members_);
+    heal_unlisted();
     for (const FaultEnded& ended : membership_.take_ended()) {
         events_.ended(ended);
     }

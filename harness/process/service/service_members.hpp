@@ -36,6 +36,7 @@ class ServiceMembers {
     void heard_list(const ServiceHooks::Result& result);
     void act(const services::Membership::Next& next);
     void look_later(bool elsewhere);
+    void heal_unlisted();
 
     ServiceHooks& hooks_;
     const services::Members& described_;
@@ -46,6 +47,9 @@ class ServiceMembers {
     std::shared_ptr<ServiceHooks::Call> call_;
     NodeId asked_ = 1;
     bool looking_ = false;
+    /// Faults that began after the latest response to the list hook, and whether each is healed.
+    /// Their healing waits for the next response, or a slow hook would leave them without effect.
+    std::map<FaultId, bool> unlisted_;
 };
 
 }  // namespace squall::harness::process

@@ -108,6 +108,12 @@ class Steps(Service):
         self.define(cluster_hooks(*ops), PROGRAM)
         self.check_all()
 
+    def test_a_member_list_that_outlasts_the_fault(self):
+        slow = shell("sleep 1.6; exec python3 -BS {folder}/hooked_store.py ctl {host}:{admin_port} /members")
+        self.define(cluster_hooks(admin("/leader/n1"), admin("/status"), admin("/leader/{to_node}"), slow,
+                                  admin("/remove/{id}"), admin("/add/{node}")))
+        self.check_all()
+
     def test_a_transfer_that_changes_nothing_has_no_effect(self):
         self.define(cluster_hooks(admin("/leader/n1"), admin("/status"), admin("/other/{to_id}"), admin("/members"),
                                   admin("/remove/{id}"), admin("/add/{node}")))
