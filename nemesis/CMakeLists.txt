@@ -11,6 +11,7 @@ squall_library(
           link_fate.cpp
           member.cpp
           member_words.cpp
+          message.cpp
           operator.cpp
           packet.cpp
           partition.cpp

@@ -40,7 +40,8 @@ LinkRule combine(const LinkRule& a, const LinkRule& b) {
                     .law = law_of_both(a, b),
                     .drop = either(a.drop, b.drop),
                     .duplicate = either(a.duplicate, b.duplicate),
-                    .reorder = either(a.reorder, b.reorder)};
+                    .reorder = either(a.reorder, b.reorder),
+                    .message = std::max(a.message, b.message)};
 }
 
 ClockRule combine(const ClockRule& a, const ClockRule& b) {

@@ -31,6 +31,18 @@ struct Link {
     friend auto operator<=>(const Link&, const Link&) = default;
 };
 
+/// What happens to one message, or to the messages of one type, while all others pass. Only the
+/// simulator applies it.
+struct MessageRule {
+    enum class Effect : std::uint8_t { none, hold, drop, duplicate };
+    Effect effect = Effect::none;
+    std::string type{};  ///< Empty: the type of the next message on the link.
+    bool once = false;   ///< Only the first matching message is affected.
+    Duration delay{};    ///< Of a held message, or of a copy.
+
+    friend auto operator<=>(const MessageRule&, const MessageRule&) = default;
+};
+
 /// What happens to whole messages on a link. Probabilities in [0, 1].
 struct LinkRule {
     bool cut = false;   ///< Everything that arrives is dropped, and so is what was still queued.
@@ -39,13 +51,15 @@ struct LinkRule {
     JitterLaw law = JitterLaw::uniform;  ///< Of what `jitter` bounds.
     double drop = 0;                     ///< Lost.
     double duplicate = 0;  ///< Delivered twice, the copy right after or later by up to `jitter`.
-    double reorder =
-        0;  ///< Overtaken: held back by up to `delay + jitter` (at least 10 ms) while others pass.
+    double reorder = 0;  ///< Overtaken: held back by up to `delay + jitter` (at least 10 ms) while
+                         ///< others pass.
+    MessageRule message{};
+
     friend bool operator==(const LinkRule&, const LinkRule&) = default;
 };
 
 /// Both rules at once: cuts win, delays add up, the heavier tail wins, probabilities combine as
-/// independent.
+/// independent. Of two message rules, only the greater applies.
 [[nodiscard]] LinkRule combine(const LinkRule& a, const LinkRule& b);
 
 struct LinkFault {

@@ -1,4 +1,5 @@
 // Cuts between nodes. Clients reach every node all the same, also one that is cut off.
+#include <algorithm>
 #include <array>
 
 #include "history/random.hpp"
@@ -88,7 +89,32 @@ Nodes leader_side(const Nodes& leader, const Nodes& order, bool alone) {
     return side;
 }
 
+constexpr std::array<std::string_view, 3> role_shapes{
+    "followers", "leader-with-one", "leader-from-one"};
+
+/// The entry may name the leader's peer, such as a learner or a candidate.
+std::optional<Cut> cut_by_role(const PlannedFault& planned, const ClusterView& view) {
+    const Nodes followers = others(view.nodes, {view.leader});
+    if (view.leader == 0 || followers.empty()) {
+        return std::nullopt;
+    }
+    if (planned.shape == "followers") {
+        return Cut{one_way(followers, followers),
+                   followers,
+                   "cut the followers " + to_text(followers) + " from one another"};
+    }
+    const Nodes named = others(planned.nodes, {view.leader});
+    const NodeId peer = named.empty() ? shuffled(followers, planned.draw).front() : named.front();
+    const Nodes pair{std::min(view.leader, peer), std::max(view.leader, peer)};
+    return planned.shape == "leader-with-one"
+               ? apart(view.nodes, pair)
+               : Cut{one_way(pair, pair), pair, "cut the link between " + to_text(pair)};
+}
+
 std::optional<Cut> decide(const PlannedFault& planned, const ClusterView& view) {
+    if (std::ranges::find(role_shapes, planned.shape) != role_shapes.end()) {
+        return cut_by_role(planned, view);
+    }
     if (!planned.nodes.empty()) {
         return apart(view.nodes, planned.nodes);
     }

@@ -13,6 +13,7 @@ const FaultClass& disk_class();
 const FaultClass& duplicate_class();
 const FaultClass& kill_class();
 const FaultClass& member_class();
+const FaultClass& message_class();
 const FaultClass& operator_class();
 const FaultClass& packet_class();
 const FaultClass& partition_class();
@@ -40,6 +41,7 @@ std::span<const FaultClass* const> fault_classes() {
         &corrupt_class(),
         &restart_class(),
         &upgrade_class(),
+        &message_class(),
     };
     return classes;
 }

@@ -6,6 +6,7 @@
 
 #include "harness/process/node/mounted_disk.hpp"
 #include "harness/services/description.hpp"
+#include "nemesis/message.hpp"
 #include "nemesis/restart.hpp"
 
 namespace squall::harness::experiment {
@@ -21,6 +22,14 @@ std::vector<std::string> all_class_names(const Plan& plan) {
         names.push_back(fault.name);
     }
     return names;
+}
+
+bool has_message_rule(const nemesis::PlannedFault& fault) {
+    const auto* links = fault.action ? std::get_if<nemesis::LinkFault>(&*fault.action) : nullptr;
+    return links == nullptr ? fault.name == nemesis::message_fault
+                            : std::ranges::any_of(links->rules, [](const auto& entry) {
+                                  return entry.second.message != nemesis::MessageRule{};
+                              });
 }
 
 }  // namespace
@@ -80,6 +89,9 @@ std::string FaultObstacles::to(const nemesis::FaultClass& fault) const {
     if (needs == Needs::links && plan_.nodes < 2) {
         return "a cluster of one node has no links";
     }
+    if (fault.name() == nemesis::message_fault && !simulated) {
+        return "it is for the simulator; use squall sim";
+    }
     if (needs == Needs::members) {
         return to_members(fault.name());
     }
@@ -111,6 +123,10 @@ std::string FaultObstacles::to(const nemesis::FaultClass& fault) const {
 
 std::string FaultObstacles::to(const nemesis::PlannedFault& fault) const {
     std::string name = fault.name;
+    if (has_message_rule(fault)) {
+        const std::string why = to(*find(std::string(nemesis::message_fault)));
+        return why.empty() ? "" : "message is not possible: " + why;
+    }
     if (fault.action) {
         const auto* restart = std::get_if<nemesis::RestartFault>(&*fault.action);
         const auto* hook = std::get_if<nemesis::HookFault>(&*fault.action);

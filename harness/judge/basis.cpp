@@ -8,6 +8,7 @@
 #include "harness/judge/results.hpp"
 #include "harness/run/serving.hpp"
 #include "nemesis/fault_class.hpp"
+#include "nemesis/message.hpp"
 
 namespace squall::harness {
 namespace {
@@ -75,7 +76,8 @@ Basis basis_of(const RunRecord& record, const Results& results) {
     }
     for (const nemesis::FaultClass* each : nemesis::fault_classes()) {
         const auto found = results.faults.find(std::string(each->name()));
-        const bool applies = each->needs() != nemesis::Needs::restarts || results.command != "sim";
+        const bool applies = results.command == "sim" ? each->needs() != nemesis::Needs::restarts
+                                                      : each->name() != nemesis::message_fault;
         if (applies && (found == results.faults.end() || found->second.injected == 0)) {
             basis.faults_left_out.emplace_back(each->name());
         }

@@ -217,7 +217,7 @@ void HostedCluster::transmit(const Member& sender, PeerMessage&& message) {
              .name = message.type.empty() ? "message" : message.type.substr(0, type_bytes_max),
              .copy = copy});
     };
-    const auto sent = network_.send(now_, link, member(link.to).node.running());
+    const auto sent = network_.send(now_, link, member(link.to).node.running(), message.type);
     const auto deliveries = sent.all();
     if (deliveries.empty()) {
         log(network_.cut(link) ? Fate::cut : Fate::dropped, false);

@@ -9,6 +9,7 @@
 #include "harness/plan/faults_json.hpp"
 #include "harness/plan/json_fields.hpp"
 #include "harness/plan/limits.hpp"
+#include "nemesis/message.hpp"
 
 namespace squall::harness {
 
@@ -139,6 +140,10 @@ class FaultReader {
             fields.read_number("drop", rule.drop, 0, 1);
             fields.read_number("duplicate", rule.duplicate, 0, 1);
             fields.read_number("reorder", rule.reorder, 0, 1);
+            if (const Json* message = fields.find("message")) {
+                rule.message = read_message_rule(
+                    *message, JsonFields::element(path, fault.rules.size()) + ".message");
+            }
             fields.finish();
             if (link.from == link.to || link.from == 0 || link.to == 0) {
                 fields.fail("to", "a link joins two different nodes");
@@ -148,6 +153,23 @@ class FaultReader {
             }
         }
         return fault;
+    }
+
+    nemesis::MessageRule read_message_rule(const Json& json, const std::string& path) {
+        JsonFields fields(json, file_, path);
+        nemesis::MessageRule rule;
+        std::string name;
+        fields.read("effect", name);
+        fields.read("type", rule.type);
+        fields.read("once", rule.once);
+        fields.read_ms("delay_ms", rule.delay, Duration::zero(), limits::duration_max);
+        fields.finish();
+        const auto effect = nemesis::find_message_effect(name);
+        if (!effect) {
+            fields.fail("effect", "must be hold, drop or duplicate");
+        }
+        rule.effect = *effect;
+        return rule;
     }
 
     static void read_jitter_law(JsonFields& fields, LinkRule& rule) {

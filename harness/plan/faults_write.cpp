@@ -5,6 +5,7 @@
 
 #include "harness/plan/faults_json.hpp"
 #include "harness/plan/json_fields.hpp"
+#include "nemesis/message.hpp"
 
 namespace squall::harness {
 
@@ -55,6 +56,12 @@ Json write_links(const LinkFault& fault) {
                    {"reorder", rule.reorder}};
         if (rule.law != JitterLaw::uniform) {
             entry["jitter_law"] = nemesis::to_string(rule.law);
+        }
+        if (rule.message != nemesis::MessageRule{}) {
+            entry["message"] = {{"effect", nemesis::to_string(rule.message.effect)},
+                                {"type", rule.message.type},
+                                {"once", rule.message.once},
+                                {"delay_ms", JsonFields::to_ms(rule.message.delay)}};
         }
         links.push_back(std::move(entry));
     }

@@ -9,6 +9,7 @@
 
 #include "harness/overloaded.hpp"
 #include "nemesis/member_words.hpp"
+#include "nemesis/message.hpp"
 #include "nemesis/restart.hpp"
 #include "nemesis/targets.hpp"
 #include "nemesis/user_fault.hpp"
@@ -66,6 +67,7 @@ std::vector<LinkRule> plainer(const LinkRule& rule) {
     without(&LinkRule::drop);
     without(&LinkRule::duplicate);
     without(&LinkRule::reorder);
+    without(&LinkRule::message);
     return rules;
 }
 
@@ -187,6 +189,7 @@ std::string in_words(const Link& link, const LinkRule& rule) {
     add(rule.drop > 0, fmt::format("drop {}", rule.drop));
     add(rule.duplicate > 0, fmt::format("duplicate {}", rule.duplicate));
     add(rule.reorder > 0, fmt::format("reorder {}", rule.reorder));
+    add(rule.message != nemesis::MessageRule{}, nemesis::describe(rule.message));
     return words;
 }
 

@@ -16,19 +16,20 @@ void add_link_effect(FaultLedger::Effect& effect,
                      const nemesis::LinkRule& rule,
                      const LinkCounters& before,
                      const LinkCounters& after) {
+    using Effect = nemesis::MessageRule::Effect;
     if (rule.cut) {
         effect["messages_cut"] += after.cut - before.cut;
     }
-    if (rule.drop > 0) {
+    if (rule.drop > 0 || rule.message.effect == Effect::drop) {
         effect["messages_dropped"] += after.dropped - before.dropped;
     }
     if (rule.delay > Duration::zero() || rule.jitter > Duration::zero()) {
         effect["messages_delayed"] += after.delayed - before.delayed;
     }
-    if (rule.duplicate > 0) {
+    if (rule.duplicate > 0 || rule.message.effect == Effect::duplicate) {
         effect["messages_duplicated"] += after.duplicated - before.duplicated;
     }
-    if (rule.reorder > 0) {
+    if (rule.reorder > 0 || rule.message.effect == Effect::hold) {
         effect["messages_reordered"] += after.reordered - before.reordered;
     }
 }

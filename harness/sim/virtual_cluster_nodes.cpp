@@ -88,7 +88,8 @@ void VirtualCluster::send(raft::Envelope&& envelope) {
 
 void VirtualCluster::transmit(raft::Envelope&& envelope) {
     const nemesis::Link link{.from = node_of(envelope.from), .to = node_of(envelope.to)};
-    const auto sent = network_.send(now_, link, member(link.to).node.running());
+    const auto sent =
+        network_.send(now_, link, member(link.to).node.running(), raft::name_of(envelope.message));
     const auto deliveries = sent.all();
     if (deliveries.empty()) {
         messages_.sent(now_, envelope, network_.cut(link) ? Fate::cut : Fate::dropped);

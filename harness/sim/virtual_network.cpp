@@ -28,7 +28,10 @@ std::size_t VirtualNetwork::index(Link link) const {
     return std::size_t{link.from - 1} * nodes_ + (link.to - 1);
 }
 
-VirtualNetwork::Deliveries VirtualNetwork::send(Time now, Link link, bool counts) {
+VirtualNetwork::Deliveries VirtualNetwork::send(Time now,
+                                                Link link,
+                                                bool counts,
+                                                std::string_view type) {
     const std::size_t entity = index(link);
     State& state = links_[entity];
     const Duration usual =
@@ -37,7 +40,7 @@ VirtualNetwork::Deliveries VirtualNetwork::send(Time now, Link link, bool counts
                           static_cast<double>((latency_max - latency_min).count())));
     Deliveries deliveries;
     if (state.faulty) {
-        deliveries = send_under_rule(now, state, link, usual, counts);
+        deliveries = send_under_rule(now, state, link, usual, counts, type);
     } else {
         state.last_arrival = std::max(now + usual, state.last_arrival + Duration(1));
         deliveries.add({state.last_arrival, state.era});
@@ -48,7 +51,7 @@ VirtualNetwork::Deliveries VirtualNetwork::send(Time now, Link link, bool counts
 }
 
 VirtualNetwork::Deliveries VirtualNetwork::send_under_rule(
-    Time now, State& state, Link link, Duration usual, bool counts) {
+    Time now, State& state, Link link, Duration usual, bool counts, std::string_view type) {
     LinkCounters ignored;
     LinkCounters& counters = counts ? state.counters : ignored;
     Deliveries deliveries;
@@ -56,7 +59,8 @@ VirtualNetwork::Deliveries VirtualNetwork::send_under_rule(
         ++counters.cut;
         return deliveries;
     }
-    const nemesis::Fate fate = nemesis::decide_fate(state.rule, fates_, link, state.sent);
+    nemesis::Fate fate = nemesis::decide_fate(state.rule, fates_, link, state.sent);
+    apply_message_rule(state, type, fate);
     if (fate.dropped) {
         ++counters.dropped;
         return deliveries;
@@ -77,6 +81,25 @@ VirtualNetwork::Deliveries VirtualNetwork::send_under_rule(
     return deliveries;
 }
 
+void VirtualNetwork::apply_message_rule(State& state, std::string_view type, nemesis::Fate& fate) {
+    using Effect = nemesis::MessageRule::Effect;
+    const nemesis::MessageRule& rule = state.rule.message;
+    const bool matches = state.matched_type ? !rule.once && type == *state.matched_type
+                                            : rule.type.empty() || type == rule.type;
+    if (rule.effect == Effect::none || !matches) {
+        return;
+    }
+    state.matched_type = type;
+    if (rule.effect == Effect::drop) {
+        fate.dropped = true;
+    } else if (rule.effect == Effect::duplicate) {
+        fate.copy_after = rule.delay;
+    } else {
+        fate.held_back = true;
+        fate.delay += rule.delay;
+    }
+}
+
 bool VirtualNetwork::arrives(Link link, std::uint64_t era) {
     State& state = links_[index(link)];
     if (era != state.era) {
@@ -94,6 +117,9 @@ void VirtualNetwork::set_rule(Link link, const LinkRule& rule, bool counts) {
         }
         state.in_flight = 0;
         ++state.era;
+    }
+    if (rule.message != state.rule.message) {
+        state.matched_type.reset();
     }
     state.rule = rule;
     state.faulty = rule != LinkRule{};

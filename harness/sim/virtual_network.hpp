@@ -7,12 +7,16 @@
 
 #include <array>
 #include <cstdint>
+#include <optional>
 #include <span>
+#include <string>
+#include <string_view>
 #include <vector>
 
 #include "history/event.hpp"
 #include "history/random.hpp"
 #include "nemesis/active_faults.hpp"
+#include "nemesis/link_fate.hpp"
 
 namespace squall::harness::sim {
 
@@ -48,8 +52,11 @@ class VirtualNetwork {
     VirtualNetwork(std::uint64_t seed, std::uint32_t nodes);
 
     /// A message leaves. `counts`: the receiver is up and running, so that what a fault does to the
-    /// message is an effect.
-    [[nodiscard]] Deliveries send(history::Time now, nemesis::Link link, bool counts);
+    /// message is an effect. `type` is for message rules.
+    [[nodiscard]] Deliveries send(history::Time now,
+                                  nemesis::Link link,
+                                  bool counts,
+                                  std::string_view type = {});
 
     /// A delivery is due: does it arrive?
     [[nodiscard]] bool arrives(nemesis::Link link, std::uint64_t era);
@@ -71,6 +78,7 @@ class VirtualNetwork {
         std::uint64_t sent = 0;
         history::Time last_arrival{};
         LinkCounters counters;
+        std::optional<std::string> matched_type;  ///< Set at the message rule's first match.
     };
 
     [[nodiscard]] std::size_t index(nemesis::Link link) const;
@@ -78,7 +86,9 @@ class VirtualNetwork {
                                              State& state,
                                              nemesis::Link link,
                                              history::Duration latency,
-                                             bool counts);
+                                             bool counts,
+                                             std::string_view type);
+    static void apply_message_rule(State& state, std::string_view type, nemesis::Fate& fate);
 
     history::Stream latencies_;
     history::Stream fates_;
