@@ -1,5 +1,5 @@
 find_package(Python3 REQUIRED COMPONENTS Interpreter)
-foreach(script setup nightly report build steps lint)
+foreach(script setup nightly report build steps lint mutants)
   add_test(NAME scripts.${script} COMMAND ${Python3_EXECUTABLE} ${CMAKE_CURRENT_SOURCE_DIR}/${script}_test.py
                                           ${PROJECT_SOURCE_DIR})
   set_tests_properties(scripts.${script} PROPERTIES LABELS unit)
