@@ -8,5 +8,5 @@ squall_library(
           shrink_run.cpp
           shrink_summary.cpp
           sweep.cpp
-  DEPS squall_harness_experiment squall_harness_shrink
+  DEPS squall_harness_experiment squall_harness_search squall_harness_shrink
   THIRD_PARTY fmt::fmt Threads::Threads)

@@ -95,8 +95,10 @@ Trial Simulator::run(const Plan& plan, const TrialOptions& options) {
                           judging,
                           options.traces ? experiment::SelfCheck::always : options.self_check);
     } else {
-        done.simulation =
-            sim::simulate(plan, {.keep_traces = options.traces, .assertions_off = assertions_off_});
+        done.simulation = sim::simulate(plan,
+                                        {.keep_traces = options.traces || options.records,
+                                         .assertions_off = assertions_off_,
+                                         .keep_messages = options.traces});
         done.results = judge(done.simulation.record, judging);
     }
     Trial trial(std::move(done));

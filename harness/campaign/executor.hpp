@@ -60,6 +60,7 @@ struct TrialOptions {
     bool traces = false;  ///< A simulation keeps traces and messages, which reports need.
     experiment::ProcessRunOptions process = {};
     experiment::SelfCheck self_check = experiment::SelfCheck::first_run;  ///< Of a host.
+    bool records = false;  ///< A simulation keeps trace records in the order of their times.
 };
 
 /// Returns options for a trial that may end as soon as `check` is violated; empty means any check.

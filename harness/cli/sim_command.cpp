@@ -1,6 +1,7 @@
 #include <algorithm>
 #include <atomic>
 #include <cstdio>
+#include <map>
 #include <memory>
 #include <sys/resource.h>
 #include <vector>
@@ -25,6 +26,7 @@
 #include "harness/os/reaper.hpp"
 #include "harness/remark.hpp"
 #include "harness/report/terminal.hpp"
+#include "harness/search/search.hpp"
 #include "harness/suite/fault_states.hpp"
 #include "harness/suite/sweep_summary.hpp"
 #include "harness/suite/work/runs_folder.hpp"
@@ -42,6 +44,7 @@ struct SimOptions {
     std::string budget = "30s";
     std::string time;  ///< Empty: all seeds.
     std::string summary;
+    bool search = false;
 };
 
 /// The totals of the seeds up to the first bad one.
@@ -62,6 +65,9 @@ struct Sweep {
     /// ordinal. The first member tells whether the seed lacks only coverage.
     std::optional<std::pair<bool, std::uint64_t>> undecided;
     suite::Coverage covered;  ///< Gathered for a summary only.
+    std::optional<search::Search> search;
+    /// The plans of `bad` and `undecided`, which a search cannot derive from their seeds.
+    std::map<std::uint64_t, Plan> kept_plans;
 };
 
 /// Four times a second on a terminal, else twice a minute.
@@ -103,22 +109,40 @@ void note_result(Sweep& sweep,
     if (results.verdict == RunVerdict::unknown) {
         const std::pair rank(lacks_only_coverage(results), ordinal);
         sweep.undecided = std::min(sweep.undecided.value_or(rank), rank);
+        if (sweep.undecided == rank) {
+            sweep.kept_plans[ordinal] = results.plan;
+        }
     }
     if (results.verdict == RunVerdict::invalid || results.verdict == RunVerdict::void_run ||
         experiment::is_unrepeatable(results)) {
         sweep.bad = ordinal;
+        sweep.kept_plans[ordinal] = results.plan;
     }
     show_progress(sweep);
 }
 
 void simulate_seeds(const SimOptions& options, std::uint64_t base, Sweep& sweep) {
     campaign::Simulator simulator;
-    const auto job = [&](std::uint64_t ordinal) {
+    const auto plan_of = [&options](std::uint64_t seed) {
         experiment::PlanOptions plan_options = options.plan;
-        plan_options.seed = base + ordinal;
+        plan_options.seed = seed;
+        return experiment::make_plan(plan_options, 0);
+    };
+    if (options.search) {
+        sweep.search.emplace(search::SearchOptions{.seed = base, .swarm = plan_of});
+    }
+    const auto job = [&](std::uint64_t ordinal) {
         now_simulating(base + ordinal);
-        campaign::Trial trial = simulator.run(experiment::make_plan(plan_options, 0),
-                                              {.self_check = experiment::SelfCheck::sampled});
+        const search::Proposal next = options.search
+                                          ? sweep.search->propose(ordinal)
+                                          : search::Proposal{.plan = plan_of(base + ordinal)};
+        campaign::Trial trial = simulator.run(
+            next.plan, {.self_check = experiment::SelfCheck::sampled, .records = options.search});
+        auto seen =
+            options.search
+                ? search::observe(
+                      next.method, trial.record(), trial.results(), trial.simulation()->traces)
+                : search::Observation();
         const bool may_be_kept =
             trial.record().plan.hosted() && trial.results().verdict != RunVerdict::valid;
         const std::uint64_t core_steps = trial.simulation()->core_steps;
@@ -131,18 +155,23 @@ void simulate_seeds(const SimOptions& options, std::uint64_t base, Sweep& sweep)
                 core_steps,
                 hosted,
                 results = std::move(results),
+                seen = std::move(seen),
                 covered = std::move(covered)] {
+            if (sweep.search) {
+                sweep.search->tell(seen);
+            }
             note_result(sweep, ordinal, results, core_steps, covered);
             sweep.hosted = sweep.bad ? hosted : nullptr;
             return !sweep.bad;
         };
     };
-    campaign::sweep({.count = options.seeds,
-                     .threads = options.jobs,
-                     .ahead = std::uint64_t{64} * options.jobs,
-                     .until = sweep.until.value_or(std::chrono::steady_clock::time_point::max()),
-                     .stop_requests = &sweep.stop_requests},
-                    job);
+    campaign::sweep(
+        {.count = options.seeds,
+         .threads = options.jobs,
+         .ahead = options.search ? search::Search::lag : std::uint64_t{64} * options.jobs,
+         .until = sweep.until.value_or(std::chrono::steady_clock::time_point::max()),
+         .stop_requests = &sweep.stop_requests},
+        job);
 }
 
 /// Keeps everything about a run; if it fails, also what is left of it.
@@ -150,7 +179,7 @@ int keep_trial(campaign::Simulator& simulator, campaign::Trial& trial, const Sim
     const Plan& plan = trial.record().plan;
     trial.explain();
     Results& results = trial.results();
-    results.plan_given = !options.plan.plan_file.empty();
+    results.plan_given = !options.plan.plan_file.empty() || options.search;
     const int judged = exit_code(results.verdict);
     const int without_directory = experiment::exit_after_writing(
         judged, [&] { results.directory = experiment::make_run_directory(plan, options.out); });
@@ -225,6 +254,9 @@ double processor_seconds() {
     summary.simulated_s = std::chrono::duration<double>(sweep.simulated).count();
     summary.verdict = to_string(verdict);
     summary.covered = sweep.covered;
+    if (sweep.search) {
+        summary.missing_pairs = sweep.search->pairs().missing(sweep.search->possible());
+    }
     try {
         experiment::write_file(path, suite::to_json(summary));
     } catch (const Failure& failure) {
@@ -239,6 +271,10 @@ constexpr std::uint64_t seeds_max = 1'000'000'000;
 int run(SimOptions options) {
     constexpr unsigned jobs_max = 256;
     std::optional<std::chrono::nanoseconds> time;
+    options.plan.swarm = options.plan.swarm || options.search;
+    if (options.search && !options.seeds_given && options.time.empty()) {
+        options.time = "1m";
+    }
     if (!options.time.empty()) {
         time = experiment::read_budget("--for", options.time);
         options.seeds = options.seeds_given ? options.seeds : seeds_max;
@@ -261,7 +297,7 @@ int run(SimOptions options) {
         os::live_under_a_reaper();
     }
     experiment::require_new_directory(options.out);
-    const bool wants_sweep = time || !options.summary.empty();
+    const bool wants_sweep = time || options.search || !options.summary.empty();
     if ((options.seeds == 1 && !wants_sweep) || !options.plan.plan_file.empty()) {
         return keep_one(first, options);
     }
@@ -288,14 +324,16 @@ int run(SimOptions options) {
     const auto keep = [&](std::uint64_t ordinal, const char* how) {
         const std::string total =
             options.seeds == seeds_max ? "" : fmt::format(" of {}", options.seeds);
-        print_out("seed {} (number {}{}) {}:\n", base + ordinal, ordinal + 1, total, how);
+        if (options.search) {
+            print_out("plan {}{} of the search with seed {} {}:\n", ordinal + 1, total, base, how);
+        } else {
+            print_out("seed {} (number {}{}) {}:\n", base + ordinal, ordinal + 1, total, how);
+        }
         if (sweep.hosted) {
             campaign::Simulator simulator;
             return keep_trial(simulator, *sweep.hosted, options);
         }
-        experiment::PlanOptions plan_options = options.plan;
-        plan_options.seed = base + ordinal;
-        return keep_one(experiment::make_plan(plan_options, 0), options);
+        return keep_one(sweep.kept_plans.at(ordinal), options);
     };
     if (sweep.bad) {
         return keep(*sweep.bad, failed ? "failed" : "does not repeat");
@@ -317,6 +355,11 @@ int run(SimOptions options) {
         sweep.total.explanation(first),
         simulated / cpu,
         static_cast<double>(sweep.core_steps) / cpu);
+    if (sweep.search) {
+        print_out("  search: {} abstract states; {}\n",
+                  sweep.search->states(),
+                  sweep.search->pairs().summary(sweep.search->possible()));
+    }
     if (interrupted) {
         end_by_signal();
     }
@@ -354,6 +397,13 @@ void add_sim_command(CLI::App& app, Command* chosen) {
                      options->summary,
                      "Write a summary of all seeds to this file (docs/reference/suites.md)")
         ->excludes("--plan");
+    CLI::Option* search = command->add_flag("--search",
+                                            options->search,
+                                            "As --swarm, but guided: mostly short plans, and "
+                                            "branches from rare states; default: --for 1m");
+    for (CLI::Option* excluded : command->get_option("--swarm")->get_excludes()) {
+        search->excludes(excluded);
+    }
     command->add_option("--jobs", options->jobs, "Number of simulations in parallel")
         ->capture_default_str();
     command->add_option("--out",

@@ -68,6 +68,9 @@ scorecard::ZooOptions checked(const Typed& typed) {
     if (options.tier != "sim" && options.tier != "process") {
         throw UsageError(fmt::format("--tier: '{}' is neither sim nor process", options.tier));
     }
+    if (options.search && !options.simulated()) {
+        throw UsageError("--search: needs the simulator; leave out --tier process");
+    }
     const auto from_one = [](const char* flag, std::uint64_t value, std::uint64_t most) {
         if (value < 1 || value > most) {
             throw UsageError(
@@ -103,7 +106,7 @@ scorecard::ZooOptions checked(const Typed& typed) {
 std::string settings_of(const scorecard::ZooOptions& options) {
     return fmt::format("{}, tier {}, {} tries of {} seeds and {} s from {}, {} alone{}{}",
                        experiment::version(),
-                       options.tier,
+                       options.search ? "sim with search" : options.tier,
                        options.tries,
                        options.seeds,
                        options.seconds_max,
@@ -230,6 +233,8 @@ void add_zoo_command(CLI::App& app, Command* chosen) {
         ->capture_default_str();
     command->add_flag(
         "--no-alone", options.no_alone, "Do not measure each detector alone (--tier sim)");
+    command->add_flag(
+        "--search", options.search, "Use the guided search instead of the swarm (--tier sim)");
     command->add_flag("--no-shrink", options.no_shrink, "Do not reduce failing runs (--tier sim)");
     command->add_option(
         "--shrink-budget",

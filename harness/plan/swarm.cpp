@@ -11,6 +11,7 @@
 
 #include <fmt/format.h>
 
+#include "harness/plan/draws.hpp"
 #include "harness/plan/swarm_limits.hpp"
 #include "history/random.hpp"
 #include "nemesis/fault_class.hpp"
@@ -43,32 +44,6 @@ constexpr std::array<std::uint32_t, 3> chunk_sizes{256, 4096, 262144};
 constexpr std::array<std::uint32_t, 6> stretches{1, 1, 1, 3, 8, 8};
 constexpr std::array<std::string_view, 7> classes{
     "partition", "kill", "pause", "packet", "ramp", "clock", "disk"};
-
-class Draws {
-  public:
-    explicit Draws(std::uint64_t seed, std::string_view purpose = "swarm")
-        : stream_(seed, purpose) {}
-
-    /// Uniform in [low, high].
-    std::uint64_t between(std::uint64_t low, std::uint64_t high) {
-        return low + stream_.below(high - low + 1, 0, next_++);
-    }
-
-    milliseconds time(std::uint64_t low_ms, std::uint64_t high_ms) {
-        return milliseconds(static_cast<milliseconds::rep>(between(low_ms, high_ms)));
-    }
-
-    bool percent(std::uint64_t chance) { return between(0, 99) < chance; }
-
-    template <typename Value, std::size_t count>
-    Value one_of(const std::array<Value, count>& values) {
-        return values[between(0, count - 1)];
-    }
-
-  private:
-    history::Stream stream_;
-    std::uint64_t next_ = 0;
-};
 
 void draw_nodes(Draws& draws, const SwarmOptions& options, Plan& plan) {
     plan.nodes = draws.one_of(cluster_sizes);

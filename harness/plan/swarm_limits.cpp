@@ -49,10 +49,10 @@ bool reads_need_sessions(const Plan& plan) {
 
 }  // namespace
 
-void draw_small_limits(Plan& plan, bool real_time) {
+void draw_small_limits(Plan& plan, bool real_time, std::uint64_t factor) {
     const history::Stream draws(plan.seed, "swarm/limits");
     const auto percent = [&](Purpose purpose, std::uint64_t chance) {
-        return draws.below(100, purpose, 0) < chance;
+        return draws.below(100, purpose, 0) < chance * factor;
     };
     const auto one_of = [&](Purpose purpose, const auto& values) {
         return values[draws.below(values.size(), purpose, 0)];

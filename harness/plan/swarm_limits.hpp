@@ -7,6 +7,7 @@
 namespace squall::harness {
 
 /// In some runs a few of them are small. Everything else about the plan is drawn already.
-void draw_small_limits(Plan& plan, bool real_time);
+/// `factor` multiplies the probability of each.
+void draw_small_limits(Plan& plan, bool real_time, std::uint64_t factor = 1);
 
 }  // namespace squall::harness

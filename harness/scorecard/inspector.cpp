@@ -11,6 +11,7 @@
 #include "harness/failure.hpp"
 #include "harness/judge/judge.hpp"
 #include "harness/plan/swarm.hpp"
+#include "harness/search/search.hpp"
 #include "harness/shrink/size.hpp"
 
 namespace squall::harness::scorecard {
@@ -30,6 +31,12 @@ constexpr const char* canary = "canary";
 constexpr std::uint64_t plans_max = 4000;
 /// Runs of a shrunk plan.
 constexpr std::uint64_t confirmations = 3;
+
+Plan plan_of(const BugScore& score, std::uint64_t seed, const campaign::Executor& executor) {
+    Plan plan = swarm_plan(seed, {.real_time = !executor.deterministic()});
+    plan.bug = score.slug;
+    return plan;
+}
 
 /// Returns the first violation of each detector that finds one.
 std::vector<Finding> findings_of(const campaign::Trial& trial) {
@@ -83,6 +90,8 @@ std::optional<Conviction> ZooInspector::one_try(BugScore& score, std::uint64_t n
     const Clock::time_point begun = Clock::now();
     const std::uint64_t first = options_.seed + number * try_distance;
     double longest = 0;
+    const auto swarm = [&](std::uint64_t seed) { return plan_of(score, seed, executor_); };
+    search::Search search({.seed = first, .swarm = swarm});
     for (std::uint64_t i = 0; i < options_.seeds && !stopped(); ++i) {
         const double before = experiment::seconds_since(begun);
         // What would end too late would not count.
@@ -90,7 +99,13 @@ std::optional<Conviction> ZooInspector::one_try(BugScore& score, std::uint64_t n
             break;
         }
         callbacks_.on_step(fmt::format("{}, try {}, seed {}", score.slug, number + 1, first + i));
-        const campaign::Trial trial = run(executor_, score, first + i);
+        const search::Proposal next =
+            options_.search ? search.propose(i) : search::Proposal{.plan = swarm(first + i)};
+        const campaign::Trial trial = run(executor_, score, next.plan);
+        if (options_.search) {
+            search.tell(search::observe(
+                next.method, trial.record(), trial.results(), trial.simulation()->traces));
+        }
         ++score.seeds_run;
         longest = std::max(longest, experiment::seconds_since(begun) - before);
         if (const std::vector<Finding> findings = findings_of(trial); !findings.empty()) {
@@ -106,11 +121,10 @@ std::optional<Conviction> ZooInspector::one_try(BugScore& score, std::uint64_t n
 
 campaign::Trial ZooInspector::run(campaign::Executor& executor,
                                   BugScore& score,
-                                  std::uint64_t seed) const {
-    Plan plan = swarm_plan(seed, {.real_time = !executor.deterministic()});
-    plan.bug = score.slug;
+                                  const Plan& plan) const {
     for (int runs = 1;; ++runs) {
-        campaign::Trial trial = executor.run(plan, {.process = {.stop_requests = &stop_requests_}});
+        campaign::Trial trial = executor.run(
+            plan, {.process = {.stop_requests = &stop_requests_}, .records = options_.search});
         if (trial.results().verdict != RunVerdict::void_run || stopped()) {
             return trial;
         }
@@ -118,7 +132,7 @@ campaign::Trial ZooInspector::run(campaign::Executor& executor,
         if (runs == runs_max || executor.deterministic()) {
             throw Failure(fmt::format("bug '{}', seed {}: void {} times: {}",
                                       score.slug,
-                                      seed,
+                                      plan.seed,
                                       runs,
                                       trial.record().void_reason));
         }
@@ -208,7 +222,8 @@ void ZooInspector::each_alone(BugScore& score) const {
         callbacks_.on_step(
             fmt::format("{}, detectors alone, seed {}", score.slug, options_.seed + i));
         score.alone_seeds = i + 1;
-        for (const Finding& finding : findings_of(run(unchecked, score, options_.seed + i))) {
+        for (const Finding& finding :
+             findings_of(run(unchecked, score, plan_of(score, options_.seed + i, unchecked)))) {
             std::optional<Conviction>& first = score.alone.at(finding.detector);
             if (!first) {
                 first = Conviction{.finding = finding,

@@ -47,7 +47,7 @@ class ZooInspector {
                                                         const std::string& name) const;
     [[nodiscard]] campaign::Trial run(campaign::Executor& executor,
                                       BugScore& score,
-                                      std::uint64_t seed) const;
+                                      const Plan& plan) const;
     void each_alone(BugScore& score) const;
 
     [[nodiscard]] bool stopped() const { return stop_requests_ > 0; }

@@ -18,6 +18,7 @@ struct ZooOptions {
     unsigned jobs = 2;
     bool no_alone = false;
     bool no_shrink = false;
+    bool search = false;  ///< Tries use the guided search instead of the swarm.
 
     [[nodiscard]] bool simulated() const { return tier == "sim"; }
 

@@ -31,7 +31,7 @@ class Driver {
     Driver(const Plan& plan, const SimulationOptions& options, const MakeWorld& make_world)
         : options_(options),
           traces_(options.keep_traces),
-          messages_(options.keep_traces),
+          messages_(options.keep_traces && options.keep_messages),
           run_(plan),
           cluster_(make_world(traces_, messages_)) {
         simulation_.record.plan = plan;

@@ -28,6 +28,7 @@ struct SimulationOptions {
     std::uint64_t events_max = 500'000'000;
     /// If not null, the nodes replicate this instead of the key-value store. It outlives the run.
     Application* application = nullptr;
+    bool keep_messages = true;  ///< If traces are kept.
 };
 
 struct Simulation {

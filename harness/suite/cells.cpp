@@ -57,13 +57,16 @@ class Expander {
 
     /// `host` is null for raft-node.
     void add_swarm(const Matrix& matrix, const Program* host) {
-        Cell cell{.name = matrix.bug.empty() ? "sim/swarm" : "sim/swarm/" + matrix.bug,
-                  .swarm = true,
-                  .like = {},
-                  .heal = {}};
+        const char* kind = matrix.search ? "search" : "swarm";
+        Cell cell{
+            .name = fmt::format("sim/{}{}{}", kind, matrix.bug.empty() ? "" : "/", matrix.bug),
+            .swarm = true,
+            .like = {},
+            .heal = {}};
+        cell.search = matrix.search;
         cell.like.bug = matrix.bug;
         if (host != nullptr) {
-            cell.name = fmt::format("sim/{}/swarm", host->name);
+            cell.name = fmt::format("sim/{}/{}", host->name, kind);
             cell.like = host->plan;
             for (const std::string& setting : host->settings) {
                 cell.host_flags.push_back("--set=" + setting);

@@ -24,6 +24,7 @@ struct Cell {
     double run_s = 1;             ///< How long one run takes, about: of a simulated one, nothing.
     std::uint64_t seeds_max = 0;  ///< 0: as many as fit.
     std::vector<std::string> host_flags = {};  ///< They fix what the swarm of a host would draw.
+    bool search = false;                       ///< The swarm is guided.
 };
 
 /// A combination that cannot be, or that was not wanted.

@@ -150,6 +150,8 @@ Matrix MatrixReader::read_matrix(TomlFields& fields) {
     fields.read_number("weight", matrix.weight, 0.001, 1000);
     fields.read_whole("seeds", matrix.seeds, std::uint64_t{1}, std::uint64_t{1'000'000'000});
     fields.read("swarm", matrix.swarm);
+    fields.read("search", matrix.search);
+    matrix.swarm = matrix.swarm || matrix.search;
     if (matrix.swarm) {
         read_swarm(fields, matrix);
         return matrix;

@@ -112,8 +112,9 @@ struct Matrix {
     std::vector<Profile> profiles;
     std::vector<std::uint32_t> nodes;
     std::vector<Configuration> configurations;
-    bool swarm = false;  ///< One cell in which every seed draws all of the above.
-    std::string bug;     ///< Of a swarm.
+    bool swarm = false;   ///< One cell in which every seed draws all of the above.
+    std::string bug;      ///< Of a swarm.
+    bool search = false;  ///< The swarm is guided, as by `sim --search`.
     double weight = 1;
     double time_limit_s = 20;  ///< Of one run.
     double rate = 0;           ///< 0: 150 simulated, 300 on processes.

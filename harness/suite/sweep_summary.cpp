@@ -19,18 +19,20 @@ std::string to_json(const SweepSummary& summary) {
     for (const auto& [pair, times] : summary.covered) {
         covered.push_back({{"fault", pair.first}, {"state", pair.second}, {"times", times}});
     }
-    return Json{{"squall_sweep", sweep_version},
-                {"verdict", summary.verdict},
-                {"first_seed", summary.first_seed},
-                {"seeds", summary.seeds},
-                {"unknown", summary.unknown},
-                {"hollow", summary.hollow},
-                {"ok_operations", summary.ok_operations},
-                {"simulated_s", summary.simulated_s},
-                {"effective", summary.effective},
-                {"fault_states", std::move(covered)}}
-               .dump(2) +
-           "\n";
+    Json json{{"squall_sweep", sweep_version},
+              {"verdict", summary.verdict},
+              {"first_seed", summary.first_seed},
+              {"seeds", summary.seeds},
+              {"unknown", summary.unknown},
+              {"hollow", summary.hollow},
+              {"ok_operations", summary.ok_operations},
+              {"simulated_s", summary.simulated_s},
+              {"effective", summary.effective},
+              {"fault_states", std::move(covered)}};
+    if (summary.missing_pairs) {
+        json["missing_pairs"] = *summary.missing_pairs;
+    }
+    return json.dump(2) + "\n";
 }
 
 SweepSummary sweep_from_json(const std::string& text, const std::string& name) {
@@ -80,6 +82,7 @@ SweepSummary sweep_from_json(const std::string& text, const std::string& name) {
             summary.covered[{fault, met}] += times;
         }
     }
+    static_cast<void>(fields.find("missing_pairs"));  // For people; suites do not use it.
     fields.finish();
     return summary;
 }

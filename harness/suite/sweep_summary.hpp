@@ -3,8 +3,10 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <set>
 #include <string>
+#include <vector>
 
 #include "harness/suite/fault_states.hpp"
 
@@ -22,6 +24,8 @@ struct SweepSummary {
     std::string verdict;
     Coverage covered;
     std::set<std::string> effective;  ///< Fault classes that took effect in some seed.
+    /// Of a search: the pairs of features that no run had.
+    std::optional<std::vector<std::string>> missing_pairs{};
 };
 
 [[nodiscard]] std::string to_json(const SweepSummary& summary);

@@ -53,11 +53,12 @@ MAY_INCLUDE = {
     "harness/explore": {"history", "harness", "harness/sim", "raft", "raft/zoo"},
     "harness/report": RUN | {"checker/trace", "checker/transactions"},
     "harness/shrink": JUDGED | {"harness/plan", "harness/judge"},
+    "harness/search": RUN | {"checker/trace"},
     "harness/store": {"checker", "harness"},
     "harness/triage": RUN | {"checker/trace", "harness/store"},
     "harness/suite": JUDGED | {"harness/plan", "harness/judge", "harness/report", "harness/store", "harness/toml",
                                "harness/triage"},
-    "harness/compare": RUN | {"checker/trace", "harness/report"},
+    "harness/compare": RUN | {"checker/trace", "harness/report", "harness/search"},
     "harness/compare/runner": RUN | {"harness/compare", "harness/sim"},
 }
 # The parts of the process driver, from the bottom up. Parts on one level do not include each other.
@@ -74,7 +75,7 @@ MAY_INCLUDE["harness/experiment"] = RUN | {
 }
 WITH_EXPERIMENTS = MAY_INCLUDE["harness/experiment"] | {"harness/experiment"}
 MAY_INCLUDE["harness/check"] = WITH_EXPERIMENTS | {"checker/transactions", "history/formats"}
-MAY_INCLUDE["harness/campaign"] = WITH_EXPERIMENTS | {"harness/shrink"}
+MAY_INCLUDE["harness/campaign"] = WITH_EXPERIMENTS | {"harness/search", "harness/shrink"}
 WITH_CAMPAIGNS = MAY_INCLUDE["harness/campaign"] | {"harness/campaign"}
 MAY_INCLUDE["harness/scorecard"] = WITH_CAMPAIGNS | {"raft/zoo"}
 MAY_INCLUDE["harness/suite/work"] = WITH_CAMPAIGNS | {"harness/suite", "harness/store", "harness/toml", "harness/triage"}
@@ -91,7 +92,7 @@ INCLUDE = re.compile(r'^\s*#\s*include\s+"([^"]+)"')
 PURE = {"history", "raft", "raft/maelstrom", "raft/replica", "raft/server", "checker", "checker/explain",
         "checker/models", "checker/search", "checker/trace", "checker/transactions", "checker/zones", "workloads", "nemesis", "harness",
         "harness/plan", "harness/run", "harness/judge", "harness/maelstrom", "harness/services", "harness/toml", "harness/sim", "harness/explore",
-        "harness/report", "harness/shrink", "harness/suite", "harness/triage", "harness/compare", "harness/disk", "harness/lockstep"}
+        "harness/report", "harness/search", "harness/shrink", "harness/suite", "harness/triage", "harness/compare", "harness/disk", "harness/lockstep"}
 IMPURE = re.compile(
     r"#\s*include\s+<(thread|mutex|condition_variable|random|future|sys/socket\.h|boost/(asio|process)[^>]*)>"
     r"|(steady|system|high_resolution)_clock::now|random_device|clock_gettime|gettimeofday|\bstd::time\(|\brand\("

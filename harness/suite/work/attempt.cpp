@@ -141,7 +141,7 @@ std::vector<std::string> arguments_of(const AttemptOrder& order) {
         arguments.insert(arguments.end(), more);
     };
     if (cell.swarm) {
-        add({"--swarm"});
+        add({cell.search ? "--search" : "--swarm"});
         if (!cell.like.bug.empty()) {
             add({"--bug", cell.like.bug});
         }

@@ -1,0 +1,8 @@
+squall_library(squall_harness_search SOURCES
+  bursts.cpp
+  features.cpp
+  search.cpp
+  short_plan.cpp
+  states.cpp
+  DEPS squall_harness squall_checker squall_nemesis
+  THIRD_PARTY fmt::fmt)

@@ -1,0 +1,240 @@
+#include "harness/search/bursts.hpp"
+
+#include <algorithm>
+#include <array>
+#include <numeric>
+
+#include <fmt/format.h>
+
+#include "harness/plan/draws.hpp"
+#include "nemesis/fault_class.hpp"
+#include "nemesis/topology.hpp"
+
+namespace squall::harness::search {
+namespace {
+
+using nemesis::PlannedFault;
+
+// In the tables of shapes, "focus" and "others" name nodes by the burst's focus. Repeated entries
+// are likelier.
+constexpr std::array partition_shapes{"leader",
+                                      "leader",
+                                      "leader",
+                                      "deaf-leader",
+                                      "mute-leader",
+                                      "focus",
+                                      "focus",
+                                      "deaf",
+                                      "mute",
+                                      "leader-with-one",
+                                      "leader-from-one",
+                                      "followers",
+                                      "majority",
+                                      "bridge",
+                                      "half-open"};
+constexpr std::array process_shapes{"leader",
+                                    "leader",
+                                    "leader",
+                                    "focus",
+                                    "focus",
+                                    "focus",
+                                    "followers",
+                                    "others",
+                                    "majority",
+                                    "all"};
+constexpr std::array joint_shapes{"remove", "remove", "replace", "shrink", "shrink", "leader"};
+constexpr std::array procedure_shapes{
+    "replace", "replace", "replace", "alone", "wipe", "move", "settings", "absent-joiner"};
+constexpr std::array<std::string_view, 13> own_message_types{"vote_request",
+                                                             "vote_reply",
+                                                             "append_request",
+                                                             "append_reply",
+                                                             "heartbeat",
+                                                             "heartbeat_reply",
+                                                             "snapshot_chunk",
+                                                             "snapshot_reply",
+                                                             "timeout_now",
+                                                             "read_request",
+                                                             "read_reply",
+                                                             "forward",
+                                                             "forward_reply"};
+/// Those before it occur in every configuration.
+constexpr std::size_t first_follower_type = 9;
+
+class BurstWriter {
+  public:
+    BurstWriter(const Burst& burst, Plan& plan)
+        : plan_(plan),
+          draws_(burst.draw, "burst"),
+          at_(burst.at),
+          focus_(burst.focus),
+          all_(plan.nodes) {
+        std::iota(all_.begin(), all_.end(), NodeId{1});
+        for (const PlannedFault& fault : plan.faults) {
+            last_id_ = std::max(last_id_, fault.id);
+        }
+    }
+
+    void add(Feature kind) {
+        PlannedFault fault = timed();
+        fault.name = to_string(kind);
+        using enum Feature;
+        if (FeatureSet{packet, ramp, clock, disk}.has(kind)) {
+            add_injection(fault);
+            return;
+        }
+        if (kind == partition) {
+            shape_partition(fault);
+        } else if (FeatureSet{kill, pause, power}.has(kind)) {
+            shape_process(fault);
+        } else if (kind == message) {
+            shape_message(fault);
+        } else {
+            shape_request(kind, fault);
+        }
+        append(std::move(fault));
+    }
+
+  private:
+    /// Each fault starts with the one before it, a few messages later, or within an election.
+    PlannedFault timed() {
+        const Duration timeout = plan_.timing.election_max;
+        const std::uint64_t gap = draws_.between(0, 9);
+        at_ += gap < 3   ? Duration{}
+               : gap < 7 ? std::chrono::microseconds(draws_.between(0, 20'000))
+                         : draws_.share(timeout, 0, 120);
+        const std::uint64_t length = draws_.between(0, 9);
+        PlannedFault fault;
+        fault.at = at_;
+        fault.duration = length < 2   ? draws_.share(timeout, 1, 15)
+                         : length < 4 ? draws_.share(timeout, 15, 100)
+                                      : draws_.share(timeout, 100, 300);
+        fault.draw = draws_.bits();
+        return fault;
+    }
+
+    void append(PlannedFault fault) {
+        fault.id = ++last_id_;
+        plan_.faults.push_back(std::move(fault));
+    }
+
+    void shape_partition(PlannedFault& fault) {
+        fault.shape = draws_.percent(25) ? "leader" : draws_.one_of(partition_shapes);
+        const bool one_way = fault.shape == "deaf" || fault.shape == "mute";
+        if (one_way || fault.shape == "focus" || fault.shape.ends_with("-one")) {
+            fault.nodes = {focus_};
+        }
+        if (one_way) {
+            const nemesis::Nodes rest = nemesis::others(all_, fault.nodes);
+            const bool deaf = fault.shape == "deaf";
+            nemesis::LinkFault links;
+            for (const auto& link :
+                 nemesis::one_way(deaf ? rest : fault.nodes, deaf ? fault.nodes : rest)) {
+                links.rules[link].cut = true;
+            }
+            fault.action = std::move(links);
+            fault.detail = fmt::format("n{} is {}", focus_, fault.shape);
+        }
+        fault.shape = one_way ? "one-way" : fault.shape == "focus" ? "one" : fault.shape;
+    }
+
+    void shape_process(PlannedFault& fault) {
+        fault.shape = draws_.one_of(process_shapes);
+        if (fault.shape == "focus" || fault.shape == "others") {
+            const bool alone = fault.shape == "focus";
+            fault.nodes = alone ? nemesis::Nodes{focus_} : nemesis::others(all_, {focus_});
+            fault.shape = alone ? "one" : "majority";
+        }
+        // A node that returns at once meets the state that it left.
+        if (fault.name != "pause" && draws_.percent(30)) {
+            fault.duration = draws_.time(5, 50);
+        }
+    }
+
+    void shape_message(PlannedFault& fault) {
+        const bool copies = !plan_.hosted() || plan_.host_survives("duplicate");
+        fault.shape = draws_.percent(50)             ? "hold"
+                      : copies && draws_.percent(50) ? "duplicate"
+                                                     : "drop";
+        if (!plan_.hosted() && draws_.percent(85)) {
+            const auto types = message_types();
+            fault.shape += fmt::format(
+                ":{}",
+                draws_.one_of(plan_.followers_serve ? types : types.first(first_follower_type)));
+        }
+        fault.nodes = {focus_};
+        fault.duration = draws_.share(plan_.timing.election_max, 110, 400);
+    }
+
+    void shape_request(Feature kind, PlannedFault& fault) {
+        const bool procedure = kind == Feature::priorities || kind == Feature::procedures;
+        fault.name = procedure ? "operator" : kind == Feature::transfer ? "transfer" : "member";
+        fault.shape = kind == Feature::transfer     ? "follower"
+                      : kind == Feature::learners   ? "demote"
+                      : kind == Feature::priorities ? "priority"
+                      : kind == Feature::joint      ? draws_.one_of(joint_shapes)
+                                                    : draws_.one_of(procedure_shapes);
+        const bool group = fault.shape == "shrink" || fault.shape == "alone";
+        if (!group && fault.shape != "leader" && draws_.percent(70)) {
+            fault.nodes = {focus_};
+        }
+    }
+
+    /// Adds the first injection of the class's own schedule, which may have several steps.
+    void add_injection(const PlannedFault& timing) {
+        const Duration timeout = plan_.timing.election_max;
+        // The delays of overlapping ramps add up, beyond the time that recovery is given.
+        if (timing.name == "ramp" && std::ranges::any_of(plan_.faults, [&](const auto& other) {
+                return other.name == timing.name && other.at + other.duration > timing.at;
+            })) {
+            return;
+        }
+        std::vector<PlannedFault> steps =
+            nemesis::find_fault_class(timing.name)
+                ->schedule({.seed = timing.draw,
+                            .nodes = plan_.nodes,
+                            .length = 5 * timeout,
+                            .interval = 40 * timeout,
+                            .election_timeout = timeout,
+                            .duplicates = !plan_.hosted() || plan_.host_survives("duplicate"),
+                            .rot = false,
+                            .proven = true,
+                            .episode = true,
+                            .reboot_after_errors = true});
+        const Duration shift = steps.empty() ? Duration{} : timing.at - steps.front().at;
+        for (PlannedFault& step : steps) {
+            step.at += shift;
+            append(std::move(step));
+        }
+    }
+
+    Plan& plan_;
+    Draws draws_;
+    Time at_;
+    NodeId focus_;
+    nemesis::Nodes all_;
+    FaultId last_id_ = 0;
+};
+
+}  // namespace
+
+void add_burst(const Burst& burst, Plan& plan) {
+    BurstWriter writer(burst, plan);
+    for (const Feature kind : burst.kinds) {
+        writer.add(kind);
+    }
+}
+
+void tidy_faults(Plan& plan) {
+    std::erase_if(plan.faults, [&plan](const auto& fault) { return fault.at >= plan.time_limit; });
+    for (PlannedFault& fault : plan.faults) {
+        fault.duration = std::min(fault.duration, plan.time_limit - fault.at);
+    }
+    std::ranges::stable_sort(plan.faults, {}, &PlannedFault::at);
+}
+
+std::span<const std::string_view> message_types() {
+    return own_message_types;
+}
+
+}  // namespace squall::harness::search

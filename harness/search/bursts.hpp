@@ -1,0 +1,31 @@
+// A burst is one to three faults that start within an election timeout and involve one node. Faults
+// that are scheduled independently rarely meet in the few milliseconds in which a protocol step is
+// open.
+#pragma once
+
+#include <cstdint>
+#include <span>
+#include <vector>
+
+#include "harness/plan/plan.hpp"
+#include "harness/search/features.hpp"
+
+namespace squall::harness::search {
+
+struct Burst {
+    Time at{};
+    NodeId focus = 1;                ///< The target of the faults that do not aim at a role.
+    std::span<const Feature> kinds;  ///< One fault for each; `is_fault` must hold.
+    std::uint64_t draw = 0;          ///< Equal draws give equal shapes, offsets and durations.
+};
+
+/// Appends the burst's faults to the plan. Call `tidy_faults` afterwards.
+void add_burst(const Burst& burst, Plan& plan);
+
+/// Sorts the faults, and cuts them off at the time limit.
+void tidy_faults(Plan& plan);
+
+/// The message types of raft-node. For a host, a fault takes the type of the next message.
+[[nodiscard]] std::span<const std::string_view> message_types();
+
+}  // namespace squall::harness::search

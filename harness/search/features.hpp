@@ -1,0 +1,106 @@
+// The features that a search samples independently. Many bugs need two of them in one run, so a
+// sweep accounts for every pair.
+#pragma once
+
+#include <array>
+#include <bitset>
+#include <cstdint>
+#include <optional>
+#include <span>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "checker/trace/trace.hpp"
+#include "harness/judge/results.hpp"
+#include "harness/plan/plan.hpp"
+
+namespace squall::harness::search {
+
+enum class Feature : std::uint8_t {
+    // Settings.
+    snapshots,
+    leases,
+    follower_reads,
+    forwarding,
+    small_limits,
+    // Requests of an operator.
+    learners,
+    joint,
+    transfer,
+    priorities,
+    procedures,
+    // Fault classes, under their own names.
+    partition,
+    kill,
+    pause,
+    packet,
+    ramp,
+    clock,
+    disk,
+    power,
+    message
+};
+inline constexpr std::size_t feature_count = static_cast<std::size_t>(Feature::message) + 1;
+
+class FeatureSet {
+  public:
+    FeatureSet() = default;
+    FeatureSet(std::initializer_list<Feature> features);
+
+    [[nodiscard]] bool has(Feature feature) const {
+        return bits_[static_cast<std::size_t>(feature)];
+    }
+
+    void set(Feature feature, bool on = true) { bits_[static_cast<std::size_t>(feature)] = on; }
+
+    [[nodiscard]] std::vector<Feature> all() const;
+    [[nodiscard]] FeatureSet without(const FeatureSet& other) const;
+    [[nodiscard]] FeatureSet with(const FeatureSet& other) const;
+
+    friend bool operator==(const FeatureSet&, const FeatureSet&) = default;
+
+  private:
+    std::bitset<feature_count> bits_;
+};
+
+[[nodiscard]] std::string_view to_string(Feature feature);
+
+/// Returns whether the feature is a fault in a plan, instead of a setting.
+[[nodiscard]] inline bool is_fault(Feature feature) {
+    return feature >= Feature::learners;
+}
+
+/// The features that make `needs_members` true.
+[[nodiscard]] FeatureSet member_features();
+
+/// The limits of whatever runs the plans.
+struct Scope {
+    bool real_time = false;
+    bool newest = true;  ///< If false, plans must suit the simulator of an earlier version.
+};
+
+/// Returns the features that the system of `plan` supports within the scope.
+[[nodiscard]] FeatureSet possible_features(const Plan& plan, const Scope& scope);
+
+/// Returns the features that took effect. Faults and snapshots count only with evidence in the
+/// results or the traces; other settings count if an operation succeeded.
+[[nodiscard]] FeatureSet exercised_features(const Results& results,
+                                            std::span<const checker::TraceRecord> traces);
+
+/// The pairs of features that have occurred together in some run.
+class PairCoverage {
+  public:
+    void add(const FeatureSet& exercised);
+
+    /// Returns the pairs out of `possible` that no run had, as "leases+disk".
+    [[nodiscard]] std::vector<std::string> missing(const FeatureSet& possible) const;
+
+    /// Returns one line for people, which names at most a few missing pairs.
+    [[nodiscard]] std::string summary(const FeatureSet& possible) const;
+
+  private:
+    std::array<FeatureSet, feature_count> partners_{};
+};
+
+}  // namespace squall::harness::search
