@@ -66,6 +66,7 @@ squall_library(
           trace/load.cpp
           trace/logs.cpp
           trace/majority.cpp
+          trace/quorums.cpp
           trace/truncations.cpp
           trace/votes.cpp
           zones/cell.cpp

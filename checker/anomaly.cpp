@@ -59,6 +59,10 @@ constexpr std::array anomaly_rows{
         "one-node-does-not-serve",
         "one node does not serve after healing"},
     Row{Anomaly::no_write_served, "no-write-served", "no write succeeded after healing"},
+    Row{Anomaly::led_without_quorum, "led-without-quorum", "led without a majority of votes"},
+    Row{Anomaly::impossible_term, "impossible-term", "log entry with an impossible term"},
+    Row{Anomaly::overlapping_changes, "overlapping-changes", "two membership changes in flight"},
+    Row{Anomaly::learner_campaigned, "learner-campaigned", "a learner campaigned"},
 };
 
 const Row& row_of(Anomaly anomaly) {

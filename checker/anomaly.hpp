@@ -40,6 +40,11 @@ enum class Anomaly : std::uint8_t {
     nobody_served,
     one_node_does_not_serve,
     no_write_served,
+    // Further rules of the dissertation.
+    led_without_quorum,
+    impossible_term,      ///< Of a log entry.
+    overlapping_changes,  ///< Of the membership.
+    learner_campaigned,
 };
 
 /// "stale-read": for files.

@@ -7,6 +7,7 @@
 #include "checker/trace/elections.hpp"
 #include "checker/trace/invariant.hpp"
 #include "checker/trace/logs.hpp"
+#include "checker/trace/quorums.hpp"
 #include "checker/trace/trace.hpp"
 #include "checker/trace/truncations.hpp"
 #include "checker/trace/votes.hpp"
@@ -16,7 +17,7 @@ namespace squall::checker {
 /// Follows each life, and tells every group of invariants what concerns it.
 class TraceChecker::Impl {
   public:
-    explicit Impl(TraceOrder order) : truncations_(order), certificate_(order) {}
+    explicit Impl(TraceOrder order) : quorums_(order), truncations_(order), certificate_(order) {}
 
     bool add(const TraceRecord& record) {
         TracedLife& life = lives_[record.node];
@@ -30,7 +31,7 @@ class TraceChecker::Impl {
     }
 
     [[nodiscard]] std::vector<Check> results() const {
-        return {election_safety_.invariant().check(),
+        return {quorums_.added_to(election_safety_.invariant()).check(),
                 votes_.vote_once().check(),
                 votes_.hard_state().check(),
                 logs_.matching().check(),
@@ -62,6 +63,7 @@ class TraceChecker::Impl {
             votes_.forget(record.node);
         }
         votes_.durable(record, {init.term, init.vote}, "recovered");
+        quorums_.durable(record, {init.term, init.vote});
         term_growth_.durable(record, init.term);
         certificate_.reached(record, init.last_index);
         life.log.reset(init.last_index, init.last_term);
@@ -75,6 +77,7 @@ class TraceChecker::Impl {
 
     void handle(const TraceRecord& record, TracedLife& /*life*/, const TraceHardState& state) {
         votes_.durable(record, state, "made durable");
+        quorums_.durable(record, state);
         term_growth_.durable(record, state.term);
     }
 
@@ -83,11 +86,17 @@ class TraceChecker::Impl {
             term_growth_.candidate(record, role.term);
         }
         election_safety_.role(record, role);
+        quorums_.role(record, role, configurations_.in_force(record));
+        logs_.current_term(record, life, role.term);
+        if (role.role == "candidate" || role.role == "pre_candidate") {
+            configurations_.campaigns(record, life);
+        }
         life.leads = role.role == "leader";
         if (!life.leads) {
             return;
         }
         life.leads_since = TraceEventId::of(record);
+        life.leads_term = role.term;
         if (life.log.end() > 0) {
             completeness_.elected(record, role.term, life.log.end() - 1, [&life](auto index) {
                 return life.log.term_at(index);
@@ -106,7 +115,9 @@ class TraceChecker::Impl {
     }
 
     void handle(const TraceRecord& record, TracedLife& life, const TraceCommit& commit) {
+        logs_.current_term(record, life, commit.term);
         if (!commit.match.empty()) {
+            quorums_.committed(commit);
             configurations_.committed(record, life, commit);
             certificate_.leader_commit(record, life, commit, configurations_.in_force(record));
             // What a leader commits lies above every snapshot that it received, so that its log
@@ -168,11 +179,13 @@ class TraceChecker::Impl {
     void handle(const TraceRecord& record,
                 TracedLife& life,
                 const TraceConfiguration& configuration) {
+        quorums_.configured();
         configurations_.told(record, life, configuration);
     }
 
     std::map<NodeId, TracedLife> lives_;
     ElectionSafety election_safety_;
+    ElectionQuorums quorums_;
     DurableVotes votes_;
     LogInvariants logs_;
     Truncations truncations_;

@@ -104,6 +104,30 @@ void Configurations::changed(const TraceRecord& record,
                                        record.node,
                                        term),
                            Anomaly::configured_too_early);
+    } else if (life.committed_in > 0 && before.configuration.index > traced.commit) {
+        invariant_.violate(TraceEventId::of(record),
+                           before.event,
+                           fmt::format("n{} appended a configuration at index {} before the one at "
+                                       "index {} was committed",
+                                       record.node,
+                                       next.index,
+                                       before.configuration.index),
+                           Anomaly::overlapping_changes);
+    }
+}
+
+/// A demoted voter may campaign until its demotion is committed (dissertation §4.2.2).
+void Configurations::campaigns(const TraceRecord& record, const TracedLife& life) {
+    const Told* told = last_told(record);
+    if (told != nullptr && told->configuration.index <= life.commit &&
+        std::ranges::count(told->configuration.learners, record.node) > 0 &&
+        std::ranges::count(electors(told->configuration), record.node) == 0) {
+        invariant_.violate(TraceEventId::of(record),
+                           told->event,
+                           fmt::format("n{} campaigned, although it is a learner in its committed "
+                                       "configuration",
+                                       record.node),
+                           Anomaly::learner_campaigned);
     }
 }
 

@@ -18,6 +18,8 @@ namespace squall::checker {
 ///   voter, or a joint configuration lies between them.
 /// * A leader changes members only once it has committed an entry of its own term (Ongaro,
 ///   raft-dev 2015), and does not lead on when it is none any more.
+/// * A leader begins a change only after the previous one is committed, and a learner does not
+///   campaign (dissertation §4.1, §4.2.1).
 class Configurations {
   public:
     /// `life` has the entry already.
@@ -34,6 +36,9 @@ class Configurations {
     /// The record's node leads, and counted on the nodes in `commit.match`. `life.commit` is still
     /// the index before.
     void committed(const TraceRecord& record, const TracedLife& life, const TraceCommit& commit);
+
+    /// The node became a candidate or pre-candidate.
+    void campaigns(const TraceRecord& record, const TracedLife& life);
 
     /// By the node's log; null where it has not told.
     [[nodiscard]] const TraceConfiguration* in_force(const TraceRecord& record) const;

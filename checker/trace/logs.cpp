@@ -39,7 +39,9 @@ void LogInvariants::appended(const TraceRecord& record,
                                              record.node,
                                              append.first));
         }
+        check_own_term(record, life, append);
     }
+    life.appended_term = append.terms.empty() ? 0 : append.terms.back();
     life.log.append(append);
     life.unconfirmed.erase(life.unconfirmed.lower_bound(append.first), life.unconfirmed.end());
     const bool doubtful = life.snapshot_untold(append.first);
@@ -51,6 +53,35 @@ void LogInvariants::appended(const TraceRecord& record,
         } else if (const auto before = life.log.term_at(index - 1)) {
             follows(event, index, append.terms[i], *before);
         }
+    }
+}
+
+/// A program may trace its role at the start or at the end of a step. An append may therefore begin
+/// with entries that the node received as a follower, or belong to the leader that deposed it.
+void LogInvariants::check_own_term(const TraceRecord& record,
+                                   const TracedLife& life,
+                                   const TraceAppend& append) {
+    if (!append.terms.empty() && append.terms.back() < life.leads_term) {
+        append_only_.violate(TraceEventId::of(record),
+                             life.leads_since,
+                             fmt::format("n{} led term {} and appended an entry of term {}",
+                                         record.node,
+                                         life.leads_term,
+                                         append.terms.back()),
+                             Anomaly::impossible_term);
+    }
+}
+
+void LogInvariants::current_term(const TraceRecord& record,
+                                 const TracedLife& life,
+                                 std::uint64_t term) {
+    if (term < life.appended_term) {
+        matching_.violate(TraceEventId::of(record),
+                          fmt::format("n{} was in term {} with an entry of term {} in its log",
+                                      record.node,
+                                      term,
+                                      life.appended_term),
+                          Anomaly::impossible_term);
     }
 }
 
@@ -74,6 +105,15 @@ void LogInvariants::follows(const TraceEventId& event,
                                       event.node,
                                       known->second.term,
                                       known->second.event.node));
+    } else if (first && before > term) {
+        matching_.violate(
+            event,
+            fmt::format("entry {} of term {} follows an entry of the later term {} on n{}",
+                        index,
+                        term,
+                        before,
+                        event.node),
+            Anomaly::impossible_term);
     }
 }
 

@@ -76,6 +76,9 @@ struct TracedLife {
     [[nodiscard]] bool snapshot_untold(std::uint64_t first) const {
         return committed_since_append && first == commit + 1 && applied < commit;
     }
+
+    std::uint64_t leads_term = 0;
+    std::uint64_t appended_term = 0;  ///< Of the last entry that it appended.
 };
 
 /// Leader append-only and log matching (§5.3).
@@ -87,6 +90,9 @@ class LogInvariants {
     /// The node's entry at this index certainly has this term: what was appended after it in doubt
     /// can be judged.
     void confirm(TracedLife& life, std::uint64_t index, std::uint64_t term);
+
+    /// The node reports its current term, which none of the entries that it appended may exceed.
+    void current_term(const TraceRecord& record, const TracedLife& life, std::uint64_t term);
 
     [[nodiscard]] const TraceInvariant& matching() const { return matching_; }
 
@@ -106,6 +112,9 @@ class LogInvariants {
         TraceEventId event;  ///< That told it first.
     };
 
+    void check_own_term(const TraceRecord& record,
+                        const TracedLife& life,
+                        const TraceAppend& append);
     void follows(const TraceEventId& event,
                  std::uint64_t index,
                  std::uint64_t term,

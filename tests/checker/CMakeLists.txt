@@ -24,6 +24,7 @@ squall_test(
           trace_configurations_test.cpp
           trace_elections_test.cpp
           trace_load_test.cpp
+          trace_rules_test.cpp
           trace_truncations_test.cpp
           unique_ids_test.cpp
           bank_test.cpp

@@ -33,6 +33,7 @@ TEST(Configurations, VotersChangeOneByOneOrJointly) {
     EXPECT_EQ(next({2, {1, 2, 4}, {}, {}}), "membership");
     EXPECT_EQ(next({2, {1}, {}, {}}), "membership");
     EXPECT_EQ(joint()
+                  .add(1, TraceCommit{2, 1, {{1, 2}, {2, 2}, {3, 2}, {4, 2}, {5, 2}}})
                   .add(1, TraceAppend{4, {1}})
                   .add(1, TraceConfiguration{4, {1, 4, 5}, {}, {}})
                   .violated(),
