@@ -158,6 +158,27 @@ constexpr std::array check_entries{
                several_ways,
                "The data that a node keeps in memory does not grow far beyond the limits that the "
                "node declares."},
+    // These follow the checks of their consequences, which keep naming the failures that have some.
+    CheckEntry{"vote-rules",
+               safety,
+               several_ways,
+               "A node votes durably, only for an up-to-date candidate, and not while it hears a "
+               "leader. A candidate leads only with the votes of a quorum."},
+    CheckEntry{"log-rules",
+               safety,
+               several_ways,
+               "A node acknowledges only durable entries and commits only what a leader committed. "
+               "Its configuration and its snapshots agree with the log."},
+    CheckEntry{"read-rules",
+               safety,
+               several_ways,
+               "A read reflects every committed entry, and a quorum or a lease confirms the leader "
+               "that serves it."},
+    CheckEntry{"participation",
+               service,
+               several_ways,
+               "A node answers candidates, campaigns only after a pre-vote, and steps down neither "
+               "too early nor too late."},
     CheckEntry{"node-log",
                safety,
                several_ways,

@@ -29,7 +29,7 @@ constexpr std::array only_outdated{Anomaly::stale_read,
 
 /// By check. Logs or states that differ lose writes as soon as another node leads, and a client
 /// that takes another's answer for its own believes in a write that never happened.
-constexpr std::array<std::pair<std::string_view, Severity>, 38> severities{{
+constexpr std::array<std::pair<std::string_view, Severity>, 42> severities{{
     {"linearizable", lost_write},
     {"claimed-order", lost_write},
     {"transactions", lost_write},
@@ -68,6 +68,10 @@ constexpr std::array<std::pair<std::string_view, Severity>, 38> severities{{
     {"ok-fraction", no_progress},
     {"term-growth", slow},
     {"bounded-resources", slow},
+    {"vote-rules", two_leaders},
+    {"log-rules", lost_write},
+    {"read-rules", stale_read},
+    {"participation", slow},
 }};
 
 }  // namespace

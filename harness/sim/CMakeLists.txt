@@ -1,9 +1,13 @@
 squall_library(squall_harness_sim SOURCES
   client_requests.cpp
   fault_ledger.cpp
+  log_rules.cpp
   message_log.cpp
   node_crash.cpp
+  observed_cluster.cpp
+  participation.cpp
   promise_audit.cpp
+  read_rules.cpp
   simulate.cpp
   trace_files.cpp
   trace_records.cpp
@@ -19,5 +23,6 @@ squall_library(squall_harness_sim SOURCES
   virtual_world.cpp
   virtual_world_faults.cpp
   virtual_world_processes.cpp
+  vote_rules.cpp
   DEPS squall_harness squall_raft_server squall_raft_storage squall_checker squall_nemesis
   THIRD_PARTY fmt::fmt)

@@ -44,6 +44,9 @@ void VirtualCluster::conclude(RunRecord& record, std::span<const NodeId> without
         }
     }
     record.trace_checks.push_back(answers());
+    for (checker::Check& check : rules_.checks()) {
+        record.trace_checks.push_back(std::move(check));
+    }
 }
 
 raft::Index VirtualCluster::highest_commit(std::span<const NodeId> without) const {

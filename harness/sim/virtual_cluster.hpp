@@ -19,6 +19,7 @@
 #include "harness/run/run.hpp"
 #include "harness/sim/node_crash.hpp"
 #include "harness/sim/promise_audit.hpp"
+#include "harness/sim/rule_audit.hpp"
 #include "harness/sim/virtual_node.hpp"
 #include "harness/sim/virtual_peers.hpp"
 #include "harness/sim/virtual_world.hpp"
@@ -150,6 +151,7 @@ class VirtualCluster final : public VirtualWorld {
     std::deque<Member> members_;
     VirtualPeers peers_;
     PromiseAudit audit_;
+    RuleAudit rules_;
     AnswerLog strays_;
     std::map<OpId, OpenOperation> open_;
     std::uint64_t members_watched_ = 0;

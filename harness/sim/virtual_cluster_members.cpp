@@ -179,6 +179,7 @@ void VirtualCluster::empty_disk(Member& member) {
     kill(member);
     member.node.replace_disk(now_);
     audit_.forget(member.node.server());
+    rules_.forget(member.node.server());
 }
 
 void VirtualCluster::write_something() {

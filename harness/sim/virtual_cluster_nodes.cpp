@@ -45,6 +45,7 @@ void VirtualCluster::run_node(Member& member) {
 void VirtualCluster::carry_out(Member& member, raft::server::Output& output) {
     VirtualNode& node = member.node;
     audit_.asked(node.server(), node.asked());
+    rules_.observe(node.last_step(now_));
     begin_write(member);
     if (!node.up()) {
         return;

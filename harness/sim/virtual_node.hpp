@@ -19,6 +19,7 @@
 
 #include "harness/plan/plan.hpp"
 #include "harness/sim/application.hpp"
+#include "harness/sim/observed_cluster.hpp"
 #include "harness/sim/promise_audit.hpp"
 #include "harness/sim/virtual_machine.hpp"
 #include "history/random.hpp"
@@ -97,6 +98,20 @@ class VirtualNode final : public VirtualMachine {
     /// The writes that the last step asked for.
     [[nodiscard]] std::span<const raft::Persist> asked() const {
         return std::span(queued_writes_).last(asked_);
+    }
+
+    /// The step that was just taken, at true time `now`. Valid until its writes begin.
+    [[nodiscard]] ObservedStep last_step(Time now) const {
+        return {.config = server_config_.core,
+                .incarnation = incarnation_,
+                .now = now + clock_reading().offset,
+                .inputs = batch_,
+                .writes = asked(),
+                .output = output_,
+                .standing = server_->standing(),
+                .members = members(),
+                .found = found_,
+                .damaged = disk_.rotten()};
     }
 
     /// What the last start found.

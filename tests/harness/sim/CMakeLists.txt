@@ -6,6 +6,7 @@ squall_test(squall_harness_sim_test LABEL sim SOURCES
   members_test.cpp
   operator_test.cpp
   promise_audit_test.cpp
+  rule_audit_test.cpp
   simulate_test.cpp
   trace_files_test.cpp
   virtual_disk_test.cpp

@@ -18,7 +18,7 @@ struct Failed {
     sim::Simulation simulation;
 };
 
-/// The first seed from `from` on under which the bug is convicted.
+/// The first seed from `from` on under which the bug does more than break a rule of RuleAudit.
 Failed failing(const std::string& bug, std::uint64_t from) {
     for (std::uint64_t seed = from; seed < from + 500; ++seed) {
         Plan plan = swarm_plan(seed);
@@ -26,6 +26,9 @@ Failed failing(const std::string& bug, std::uint64_t from) {
         // What a leader does wrong is told by what it answered itself.
         plan.followers_serve = false;
         Failed failed{.results = {}, .simulation = sim::simulate(plan, {.keep_traces = true})};
+        std::erase_if(failed.simulation.record.trace_checks, [](const checker::Check& check) {
+            return check.name.ends_with("-rules") || check.name == "participation";
+        });
         failed.results = judge(failed.simulation.record, {.version = "v", .command = "sim"});
         if (failed.results.verdict == RunVerdict::invalid) {
             return failed;

@@ -1,0 +1,176 @@
+// A model of the simulated nodes, built from their inputs and outputs, for the rules of RuleAudit.
+#pragma once
+
+#include <cstdint>
+#include <deque>
+#include <map>
+#include <optional>
+#include <span>
+#include <utility>
+#include <variant>
+#include <vector>
+
+#include "checker/check.hpp"
+#include "harness/sim/promise_audit.hpp"
+#include "raft/replica/replica.hpp"
+
+namespace squall::harness::sim {
+
+/// One step of a node. The first step of an incarnation begins with an InitTrace.
+struct ObservedStep {
+    const raft::CoreConfig& config;
+    std::uint64_t incarnation = 0;
+    raft::Time now{};                              ///< On the node's own clock.
+    std::span<const raft::replica::Input> inputs;  ///< Their payloads may have been moved.
+    std::span<const raft::Persist> writes;
+    const raft::replica::Output& output;
+    raft::Standing standing;          ///< After the step.
+    const raft::Membership& members;  ///< After the step.
+    const FoundOnDisk& found;
+    bool damaged = false;  ///< A fault has corrupted the disk.
+};
+
+/// Calls `visit(envelope, message)` for each message of type `Kind` that the step handled.
+template <typename Kind, typename Visit>
+void for_each_received(const ObservedStep& step, const Visit& visit) {
+    for (const raft::replica::Input& input : step.inputs) {
+        if (const auto* peer = std::get_if<raft::replica::PeerInput>(&input)) {
+            if (const auto* message = std::get_if<Kind>(&peer->envelope.message)) {
+                visit(peer->envelope, *message);
+            }
+        }
+    }
+}
+
+/// Calls `visit(receiver, message)` for each message of type `Kind` that the step sent.
+template <typename Kind, typename Visit>
+void for_each_sent(const ObservedStep& step, const Visit& visit) {
+    for (const raft::Envelope& envelope : step.output.messages) {
+        if (const auto* message = std::get_if<Kind>(&envelope.message)) {
+            visit(envelope.to, *message);
+        }
+    }
+}
+
+/// Counts the steps of all nodes, from 1.
+using StepNumber = std::uint64_t;
+
+/// A node after its latest step.
+struct ObservedNode {
+    /// A peer's latest responses to appends, heartbeats and snapshots in this node's term.
+    struct Contact {
+        StepNumber sent = 0;
+        StepNumber received = 0;
+        raft::Time received_at = raft::Time::min();
+        raft::Time earlier_at = raft::Time::min();  ///< In a step before `received`.
+    };
+
+    struct Write {
+        raft::PersistId id = 0;
+        raft::Time asked_at{};
+        std::optional<raft::HardState> hard_state;
+        std::optional<raft::Index> changes_from;
+        raft::Index last = 0;
+    };
+
+    checker::TraceEventId event;  ///< Its latest trace event, which locates a finding.
+    std::uint64_t events = 0;
+    raft::Time now{};
+    raft::Standing before;
+    raft::Standing standing;
+
+    // Properties of the latest step.
+    bool started = false;
+    bool log_changed = false;
+    bool reconfigured = false;  ///< The last configuration in its log may be another one.
+    bool role_changed = false;
+    raft::Duration disk_delay{};  ///< The age of its oldest unconfirmed write before the step.
+    raft::Index owed = 0;         ///< At a start: the log was durable up to here.
+
+    StepNumber stable_since = 0;  ///< The latest change of role or configuration.
+    raft::Time stable_at{};
+    raft::Duration lease{};
+    raft::Duration election_min{};
+
+    raft::LogId last;
+    raft::Index commit = 0;
+    raft::Index base = 0;  ///< The snapshot that it recovered or installed.
+    std::map<raft::Index, raft::SharedMembership> configurations;  ///< In its log, above `base`.
+    raft::HardState durable_state;
+    raft::Index durable_last = 0;
+    std::deque<Write> unconfirmed;
+
+    std::map<raft::NodeId, Contact> contacts;
+    /// The term that a TimeoutNow last allowed it to begin.
+    raft::Term transfer_term = 0;
+};
+
+class ObservedCluster {
+  public:
+    /// Updates the model and returns the node that took the step.
+    const ObservedNode& observe(const ObservedStep& step);
+
+    /// The server's disk was emptied on purpose.
+    void forget(raft::NodeId server) { nodes_.erase(server); }
+
+    [[nodiscard]] StepNumber step_number() const { return steps_; }
+
+    /// The highest index that any leader has committed.
+    [[nodiscard]] raft::Index committed() const { return committed_; }
+
+    /// The highest term that has had a leader.
+    [[nodiscard]] raft::Term led_term() const { return led_term_; }
+
+    /// Returns the last committed configuration entry up to `index`, or null if there is none.
+    [[nodiscard]] const raft::Membership* committed_members(raft::Index index) const;
+
+    /// The extremes of all election timeouts and leases so far.
+    [[nodiscard]] raft::Duration shortest_timeout() const { return shortest_; }
+
+    [[nodiscard]] raft::Duration longest_timeout() const { return longest_; }
+
+  private:
+    void start(ObservedNode& node, const ObservedStep& step, const raft::InitTrace& init);
+    void read_trace(ObservedNode& node, const ObservedStep& step);
+    void read_writes(ObservedNode& node, const ObservedStep& step);
+    void read_inputs(ObservedNode& node, const ObservedStep& step) const;
+    void read_settings(ObservedNode& node, const ObservedStep& step);
+
+    std::map<raft::NodeId, ObservedNode> nodes_;
+    std::map<raft::LogId, raft::SharedMembership> written_;  ///< Every configuration entry.
+    std::map<raft::Index, raft::SharedMembership> committed_configurations_;
+    StepNumber steps_ = 0;
+    raft::Index committed_ = 0;
+    raft::Term led_term_ = 0;
+    raft::Duration shortest_ = raft::Duration::max();
+    raft::Duration longest_{};
+};
+
+/// Returns whether the servers that satisfy `counts` are a majority of the voters and, in a joint
+/// configuration, of the outgoing voters. It is independent of the code under test.
+template <typename Counts>
+[[nodiscard]] bool is_quorum(const raft::Membership& members, const Counts& counts) {
+    const auto majority = [&counts](const std::vector<raft::NodeId>& voters) {
+        std::size_t agreeing = 0;
+        for (const raft::NodeId voter : voters) {
+            agreeing += counts(voter) ? 1U : 0U;
+        }
+        return 2 * agreeing > voters.size();
+    };
+    return majority(members.voters) && (!members.joint() || majority(members.outgoing));
+}
+
+/// The same for the node itself and the peers whose contact satisfies `recent`.
+template <typename Recent>
+[[nodiscard]] bool hears_quorum(const ObservedStep& step,
+                                const ObservedNode& node,
+                                const Recent& recent) {
+    return is_quorum(step.members, [&](raft::NodeId voter) {
+        const auto contact = node.contacts.find(voter);
+        return voter == step.config.id ||
+               recent(voter,
+                      contact == node.contacts.end() ? ObservedNode::Contact{} : contact->second);
+    });
+}
+
+}  // namespace squall::harness::sim
