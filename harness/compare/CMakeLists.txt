@@ -8,12 +8,15 @@ squall_library(squall_harness_recorded SOURCES
 squall_library(squall_harness_compare COLD SOURCES
   ambushes.cpp
   bisection.cpp
+  change_sites.cpp
   changes.cpp
   comparison_json.cpp
   comparison_junit.cpp
   comparison_markdown.cpp
   comparison_text.cpp
   comparison_words.cpp
+  coverage.cpp
+  coverage_words.cpp
   decider.cpp
   graft.cpp
   metrics.cpp
@@ -21,8 +24,10 @@ squall_library(squall_harness_compare COLD SOURCES
   pair_outcome.cpp
   paired_difference.cpp
   patch_text.cpp
+  probes.cpp
   profiles.cpp
   sequential_test.cpp
+  source_outline.cpp
   targeting.cpp
   turns.cpp
   ways.cpp

@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "harness/compare/changes.hpp"
+#include "harness/compare/coverage.hpp"
 #include "harness/compare/decider.hpp"
 #include "harness/compare/metrics.hpp"
 #include "harness/compare/neighbours.hpp"
@@ -72,6 +73,7 @@ struct Comparison {
     std::vector<Neighbour> neighbours;   ///< Documented bugs that sit where the patch changes.
     Decision decision;
     Decider decider;
+    Coverage coverage;
     std::string compiler_output;  ///< Of the side that does not build.
     std::vector<KeptFailure> failures;
     std::vector<MetricDifference> metrics;

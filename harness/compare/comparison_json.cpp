@@ -32,6 +32,7 @@ Json pairs_of(const Decider& decider) {
         rows.push_back({{"tier", word_of(where.first)},
                         {"profile", where.second},
                         {"pairs", tally.pairs},
+                        {"reached", tally.reached},
                         {"identical", tally.identical},
                         {"undecided", tally.undecided},
                         {"patch_only", tally.patch_only},
@@ -89,6 +90,35 @@ Json neighbours_of(const Comparison& comparison) {
     return rows;
 }
 
+Json by_tier(const TierCounts& counts) {
+    return {{"simulator", counts[0]}, {"real", counts[1]}};
+}
+
+Json coverage_of(const Coverage& coverage) {
+    if (!coverage.map()) {
+        return nullptr;
+    }
+    Json rows = Json::array();
+    for (const LineCoverage& each : coverage.lines()) {
+        Json branches = Json::array();
+        for (const BranchCoverage& branch : each.branches) {
+            branches.push_back({{"column", branch.column},
+                                {"jumped", by_tier(branch.jumped)},
+                                {"fell_through", by_tier(branch.fell_through)}});
+        }
+        rows.push_back({{"path", coverage.map()->patch.files[each.where.file].path},
+                        {"line", each.where.line},
+                        {"removal", each.removal},
+                        {"state", to_string(each.state)},
+                        {"executions", by_tier(each.executions)},
+                        {"runs", by_tier(each.runs)},
+                        {"branches", std::move(branches)}});
+    }
+    return {{"gaps", coverage.gaps()},
+            {"unmeasured", coverage.map()->patch.unmeasured},
+            {"lines", std::move(rows)}};
+}
+
 Json reproduced_of(const KeptFailure& failure) {
     if (!failure.reproduced) {
         return nullptr;
@@ -137,6 +167,7 @@ std::string to_json(const Comparison& comparison) {
         const Sight seen = decider.sight(tier);
         sight.push_back({{"tier", word_of(tier)},
                          {"pairs", seen.pairs},
+                         {"reached", seen.reached},
                          {"safety_rate", or_null(seen.safety)},
                          {"service_rate", or_null(seen.service)}});
     }
@@ -150,6 +181,7 @@ std::string to_json(const Comparison& comparison) {
                        {"patch", side(comparison.patch)},
                        {"seed", comparison.seed},
                        {"changes", std::move(changes)},
+                       {"coverage", coverage_of(comparison.coverage)},
                        {"not_taken", comparison.not_taken},
                        {"remarks", comparison.remarks},
                        {"targets", comparison.targets},

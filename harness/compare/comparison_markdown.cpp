@@ -6,6 +6,7 @@
 #include <fmt/format.h>
 
 #include "harness/compare/comparison_words.hpp"
+#include "harness/compare/coverage_words.hpp"
 #include "harness/report/escape.hpp"
 #include "harness/report/markdown_text.hpp"
 #include "harness/tier.hpp"
@@ -181,6 +182,20 @@ const KeptFailure* decisive(const Comparison& comparison) {
     return best;
 }
 
+std::string coverage_section(const Comparison& comparison) {
+    const std::string summary = coverage_summary(comparison);
+    if (summary.empty()) {
+        return "";
+    }
+    const std::string patch = annotated_patch(comparison.coverage);
+    return fmt::format("\n### Coverage of the patch\n\nIn total, {}.{}",
+                       cell(summary),
+                       patch.empty() ? "\n"
+                                     : " The columns count executions; a branch has one count for "
+                                       "each direction.\n\n" +
+                                           report::code_block(patch));
+}
+
 /// For whoever wonders how sure this is, and where the time went.
 std::string how_it_was_compared(const Comparison& comparison) {
     std::string out;
@@ -231,6 +246,7 @@ std::string to_markdown(const Comparison& comparison) {
     if (main != nullptr) {
         tell_failure(*main, out);
     }
+    out += coverage_section(comparison);
     for (const std::string& line : limits_of(comparison)) {
         out += fmt::format("\n{}\n", cell(line));
     }

@@ -5,6 +5,7 @@
 #include <fmt/format.h>
 
 #include "harness/compare/comparison_words.hpp"
+#include "harness/compare/coverage_words.hpp"
 
 namespace squall::harness::compare {
 namespace {
@@ -61,6 +62,9 @@ std::string to_text(const Comparison& comparison, const std::string& directory) 
         line(out, "note", remark);
     }
     tallies(comparison, out);
+    if (const std::string summary = coverage_summary(comparison); !summary.empty()) {
+        line(out, "coverage", summary);
+    }
     for (const std::string& limit : limits_of(comparison)) {
         line(out, "limit", limit);
     }

@@ -5,6 +5,7 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include "harness/compare/coverage_words.hpp"
 #include "harness/compare/sequential_test.hpp"
 #include "harness/tier.hpp"
 
@@ -22,16 +23,17 @@ std::vector<std::string> sight_lines(const Comparison& comparison) {
     std::vector<std::string> lines;
     for (const Tier tier : {Tier::simulation, Tier::processes}) {
         const Sight sight = comparison.decider.sight(tier);
-        if (sight.pairs > 0) {
+        if (sight.reached > 0) {
             const auto convicted = [](const char* kind, const std::optional<double>& rate) {
                 return rate ? fmt::format("{1} {0}", rate_words(rate), kind)
                             : fmt::format("too few pairs for {}", kind);
             };
             lines.push_back(fmt::format(
-                "{}: {} pairs{}; lowest failure rate of the patch that they detect with "
+                "{}: {} pairs{}{}; lowest failure rate of the patch that they detect with "
                 "{:.0f} % power: {}, {}",
                 word_of(tier),
-                sight.pairs,
+                sight.reached,
+                sight.reached < sight.pairs ? " that reached the change" : "",
                 tier == Tier::processes && comparison.decider.total().patch_only > 0
                     ? " and the runs of the patch alone"
                     : "",
@@ -44,7 +46,7 @@ std::vector<std::string> sight_lines(const Comparison& comparison) {
 }
 
 std::vector<std::string> limits_of(const Comparison& comparison) {
-    std::vector<std::string> lines;
+    std::vector<std::string> lines = coverage_limits(comparison.coverage);
     std::uint64_t pairs = 0;
     std::uint64_t identical = 0;
     std::vector<std::string> quiet;
@@ -69,10 +71,14 @@ std::vector<std::string> limits_of(const Comparison& comparison) {
                         fmt::join(quiet, ", ")));
     }
     const std::optional<double> safety = comparison.decider.sight(Tier::simulation).safety;
-    if (comparison.decision.verdict != Verdict::introduces_failures && safety) {
+    if (comparison.decision.verdict != Verdict::introduces_failures && safety &&
+        comparison.coverage.gaps().empty()) {
         lines.push_back(
-            fmt::format("A bug that shows in fewer than {} simulated runs may have been missed.",
-                        rate_words(safety)));
+            fmt::format("A bug that shows in fewer than {} simulated runs{} may have been missed.",
+                        rate_words(safety),
+                        comparison.coverage.map() && !comparison.coverage.map()->probes.empty()
+                            ? " that reach the change"
+                            : ""));
     }
     return lines;
 }

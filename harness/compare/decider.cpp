@@ -31,6 +31,7 @@ Tally& operator+=(Tally& sum, const Tally& more) {
     sum.service.opposite += more.service.opposite;
     sum.both += more.both;
     sum.patch_only += more.patch_only;
+    sum.reached += more.reached;
     return sum;
 }
 
@@ -164,6 +165,7 @@ void Decider::add(const PairOutcome& pair) {
         return;
     }
     ++tally.pairs;
+    tally.reached += pair.reached ? 1U : 0U;
     tally.identical += pair.identical ? 1U : 0U;
     if (pair.base_run == BaseRun::planned) {
         count(!pair.patch.safety.empty(), !pair.base.safety.empty(), tally.safety);
@@ -254,6 +256,33 @@ bool Decider::patch_evades_judgement() const {
     return (patch_void_ >= 2 || often) && patch_unfit_ > 4 * base_unfit_;
 }
 
+std::vector<std::string> Decider::too_few_pairs(const Tally& simulated, const Tally& real) const {
+    const Tally all = total();
+    // Where most could not be judged, time is not what they need.
+    const bool unfit =
+        all.undecided > all.pairs + all.patch_only || (all.pairs == 0 && all.undecided > 0);
+    if (!unfit && all.reached == 0 && !gaps_.empty()) {
+        return {};
+    }
+    std::vector<std::string> open{fmt::format(
+        "only {} simulated and {} real pairs{} {}could be judged{}; {}",
+        simulated.reached,
+        real.reached,
+        real.patch_only == 0 ? ""
+                             : fmt::format(", and {} runs of the patch alone,", real.patch_only),
+        all.reached < all.pairs ? "reached the change and " : "",
+        simulated_ ? "" : ", and the simulator does not run all that the patch changes",
+        unfit ? fmt::format("{} could not", all.undecided) : "give it more time (--budget)")};
+    for (const auto& [who, problem] :
+         {std::pair("base", base_problem_), std::pair("patch", patch_problem_)}) {
+        if (unfit && !problem.empty()) {
+            open.push_back(
+                fmt::format("the {}'s first run that could not be judged is {}", who, problem));
+        }
+    }
+    return open;
+}
+
 std::vector<std::string> Decider::open_questions() const {
     std::vector<std::string> open;
     for (const std::string& check : patch_failed_) {
@@ -278,33 +307,11 @@ std::vector<std::string> Decider::open_questions() const {
     for (const auto& [where, tally] : tallies_) {
         (where.first == Tier::simulation ? simulated : real) += tally;
     }
-    if (!never_run_.empty()) {
-        open.push_back(
-            fmt::format("neither side runs {}, which the patch changes; its own tests "
-                        "have to judge that",
-                        fmt::join(never_run_, ", ")));
-    }
-    if ((simulated.pairs < simulated_min || !simulated_) &&
-        (real.pairs == 0 || real.pairs + real.patch_only < real_runs_min)) {
-        // Where most could not be judged, time is not what they need.
-        const bool unfit =
-            all.undecided > all.pairs + all.patch_only || (all.pairs == 0 && all.undecided > 0);
-        open.push_back(fmt::format(
-            "only {} simulated and {} real pairs{} could be judged{}; {}",
-            simulated.pairs,
-            real.pairs,
-            real.patch_only == 0
-                ? ""
-                : fmt::format(", and {} runs of the patch alone,", real.patch_only),
-            simulated_ ? "" : ", and the simulator does not run all that the patch changes",
-            unfit ? fmt::format("{} could not", all.undecided) : "give it more time (--budget)"));
-        for (const auto& [who, problem] :
-             {std::pair("base", base_problem_), std::pair("patch", patch_problem_)}) {
-            if (unfit && !problem.empty()) {
-                open.push_back(
-                    fmt::format("the {}'s first run that could not be judged is {}", who, problem));
-            }
-        }
+    open.insert(open.end(), gaps_.begin(), gaps_.end());
+    if ((simulated.reached < simulated_min || !simulated_) &&
+        (real.reached == 0 || real.reached + real.patch_only < real_runs_min)) {
+        const std::vector<std::string> few = too_few_pairs(simulated, real);
+        open.insert(open.end(), few.begin(), few.end());
     } else if (real.pairs == 0 && patch_unfit_ > 0) {
         open.push_back("on real processes, no run of the patch could be judged: " + patch_problem_);
     } else if (patch_evades_judgement()) {
@@ -375,11 +382,11 @@ Sight Decider::sight(Tier tier) const {
         }
     }
     const Tally all = total();
-    Sight sight{tier, sum.pairs, {}, {}};
+    Sight sight{tier, sum.pairs, {}, {}, sum.reached};
     const std::uint64_t proof = tier == Tier::simulation ? 1 : 2;
-    sight.safety = smallest_rate(sum.pairs + sum.patch_only, proof, options_.power);
+    sight.safety = smallest_rate(sum.reached + sum.patch_only, proof, options_.power);
     sight.service = smallest_rate(
-        sum.pairs, convicting_pairs(alpha_of_test(), all.service.opposite), options_.power);
+        sum.reached, convicting_pairs(alpha_of_test(), all.service.opposite), options_.power);
     return sight;
 }
 

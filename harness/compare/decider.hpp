@@ -63,6 +63,7 @@ struct Tally {
     Discordant service;            ///< The same.
     std::uint64_t both = 0;        ///< Both failed in some way.
     std::uint64_t patch_only = 0;  ///< Plans that the patch passed, and the base did not run.
+    std::uint64_t reached = 0;     ///< Those of `pairs` in which changed code ran.
 };
 
 enum class Verdict : std::uint8_t {
@@ -90,6 +91,7 @@ struct Sight {
     std::uint64_t pairs = 0;
     std::optional<double> safety;
     std::optional<double> service;
+    std::uint64_t reached = 0;  ///< Those of `pairs` that the rates are computed from.
 };
 
 class Decider {
@@ -99,8 +101,8 @@ class Decider {
     /// Whether the simulator runs all that the patch changes. If not, its pairs acquit nobody.
     void set_simulated(bool simulated) { simulated_ = simulated; }
 
-    /// Changed files that neither side ever runs.
-    void set_never_run(std::vector<std::string> files) { never_run_ = std::move(files); }
+    /// Takes the result of Coverage::gaps. Any gap prevents a pass.
+    void set_gaps(std::vector<std::string> gaps) { gaps_ = std::move(gaps); }
 
     void add(const PairOutcome& pair);
 
@@ -146,13 +148,15 @@ class Decider {
 
     [[nodiscard]] std::vector<std::string> proofs() const;
     [[nodiscard]] std::vector<std::string> open_questions() const;
+    [[nodiscard]] std::vector<std::string> too_few_pairs(const Tally& simulated,
+                                                         const Tally& real) const;
     [[nodiscard]] bool patch_evades_judgement() const;
     [[nodiscard]] std::string unsettled_words(const std::string& check) const;
     [[nodiscard]] std::vector<std::string> shared_failures() const;
 
     DeciderOptions options_;
     bool simulated_ = true;
-    std::vector<std::string> never_run_;
+    std::vector<std::string> gaps_;
     std::uint64_t patch_unfit_ = 0;  ///< Runs on processes in which only the base could be judged.
     std::uint64_t base_unfit_ = 0;   ///< Only the patch could.
     std::uint64_t patch_void_ = 0;   ///< Those of `patch_unfit_` that were void.

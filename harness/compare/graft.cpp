@@ -70,8 +70,9 @@ class Grafting {
   public:
     Grafting(const FinishedBuild& finished,
              const std::string& source,
-             std::set<std::string> objects)
-        : finished_(finished), source_(source), made_(std::move(objects)) {}
+             std::set<std::string> objects,
+             bool counters)
+        : finished_(finished), source_(source), made_(std::move(objects)), counters_(counters) {}
 
     void take(const std::string& line) {
         Words words = command_words(line);
@@ -94,21 +95,52 @@ class Grafting {
         for (std::string& word : words) {
             word = compiles ? compiled(word) : linked(word);
         }
+        if (counters_ && compiles) {
+            compile_in_two_steps(out, std::move(words));
+            return;
+        }
+        if (counters_ && archive.empty()) {
+            inputs.emplace_back("counters.o");
+            words.insert(std::ranges::find(words, "-o"), inputs.back());
+        }
         add(out, inputs, fmt::format("{}", fmt::join(words, " ")));
     }
 
     /// One that the patch does not affect is copied.
     void finish(const std::string& program) {
-        const std::string out = "bin/" + program;
+        const std::string out = program_file(program);
         if (!made_.contains(out)) {
-            add(out, {}, fmt::format("mkdir -p bin && cp {}/{} {}", finished_.build, out, out));
+            add(out, {}, fmt::format("cp {}/{} {}", finished_.build, out, out));
         }
-        graft_.ninja += fmt::format("build {}: phony {}\n", program, out);
+        if (out != program) {
+            graft_.ninja += fmt::format("build {}: phony {}\n", program, out);
+        }
     }
 
-    [[nodiscard]] Graft result() && { return std::move(graft_); }
+    [[nodiscard]] Graft result() && {
+        graft_.ninja += fmt::format("build assembly: phony {}\n", fmt::join(graft_.assembly, " "));
+        return std::move(graft_);
+    }
 
   private:
+    void compile_in_two_steps(const std::string& object, Words words) {
+        const auto first_flag = std::ranges::find_if(
+            words, [](const std::string& word) { return word.starts_with('-'); });
+        const std::string compiler = fmt::format("{}", fmt::join(words.begin(), first_flag, " "));
+        if (graft_.assembly.empty()) {
+            add("counters.o",
+                {},
+                fmt::format("{} -o counters.o -c {}", compiler, counters_source_name));
+        }
+        const std::string assembly = graft_.assembly.emplace_back(object + ".s");
+        std::ranges::replace(words, object, assembly);
+        std::ranges::replace(words, std::string("-c"), std::string("-S"));
+        add(assembly, {}, fmt::format("{} -g1 -Wno-pragmas", fmt::join(words, " ")));
+        add(object,
+            {assembly},
+            fmt::format("{} -o {} -c {}{}", compiler, object, assembly, probed_suffix));
+    }
+
     void add(const std::string& out, const Words& inputs, std::string line) {
         for (std::size_t at = line.find('$'); at != std::string::npos;
              at = line.find('$', at + 2)) {
@@ -145,6 +177,7 @@ class Grafting {
     const FinishedBuild& finished_;
     const std::string& source_;
     std::set<std::string> made_;
+    bool counters_;
     Graft graft_{.ninja = "rule run\n  command = $line\n  description = $out\n", .generated = {}};
 };
 
@@ -167,15 +200,20 @@ bool can_graft(const FinishedBuild& finished,
            std::ranges::none_of(changed, unknown);
 }
 
+std::string program_file(const std::string& program) {
+    return program.find('/') == std::string::npos ? "bin/" + program : program;
+}
+
 Graft graft(const FinishedBuild& finished,
             const std::string& source,
             const std::vector<std::string>& changed,
-            const std::vector<std::string>& programs) {
+            const std::vector<std::string>& programs,
+            bool counters) {
     std::set<std::string> affected;
     for (auto& [file, objects] : objects_of(finished, changed)) {
         affected.insert(objects.begin(), objects.end());
     }
-    Grafting grafting(finished, source, std::move(affected));
+    Grafting grafting(finished, source, std::move(affected), counters);
     // Ninja names commands after those whose outputs they need.
     std::istringstream in(finished.commands);
     for (std::string line; std::getline(in, line);) {

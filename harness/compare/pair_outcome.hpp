@@ -49,6 +49,7 @@ struct PairOutcome {
     SideOutcome base;
     SideOutcome patch;
     BaseRun base_run = BaseRun::planned;  ///< With `none`, the patch must have passed.
+    bool reached = true;  ///< The patch's run executed changed code; see RunCoverage.
 };
 
 }  // namespace squall::harness::compare

@@ -15,16 +15,13 @@ namespace {
 constexpr double real_share_usual = 0.2;
 constexpr double real_share_not_simulated = 0.9;
 
-/// Part of the node that no simulation runs.
+/// Code that no simulation runs. This only divides the budget; measured coverage decides the
+/// verdict.
 bool only_real(std::string_view path) {
     return path.starts_with("raft/node/") || path.starts_with("raft/runtime/") ||
            path.starts_with("raft/net/") || path.starts_with("raft/storage/posix_disk") ||
-           path.starts_with("raft/message.cpp");
-}
-
-/// Neither raft-node on sockets nor the simulator has it.
-bool never_run(std::string_view path) {
-    return path.starts_with("raft/api/") || path.starts_with("raft/maelstrom/");
+           path.starts_with("raft/message.cpp") || path.starts_with("raft/api/") ||
+           path.starts_with("raft/maelstrom/");
 }
 
 /// Neither compiled nor run.
@@ -213,16 +210,12 @@ Target target_of(const std::vector<ChangedFile>& changes, const std::vector<BugS
         if (no_code(file.path)) {
             continue;
         }
-        if (never_run(file.path)) {
-            target.never_run.push_back(file.path);
-        }
         ++files;
         unsimulated += only_real(file.path) ? 1U : 0U;
         weigh_file(file, target);
         weigh_words(file, target);
     }
     target.real_share = real_share_usual;
-    target.partly_real = unsimulated > 0;
     if (files > 0 && unsimulated == files) {
         target.real_share = real_share_not_simulated;
         target.only_real = true;

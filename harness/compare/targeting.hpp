@@ -36,11 +36,9 @@ struct Target {
     std::map<std::string, unsigned> weights;
     /// Of the time, on real processes. The simulator does not run the threads nor the real disk.
     double real_share = 0;
-    bool only_real = false;              ///< The simulator runs nothing of what is changed.
-    bool partly_real = false;            ///< There is something that it does not run.
-    std::vector<std::string> never_run;  ///< Changed files that no comparison runs.
-    std::vector<Neighbour> neighbours;   ///< Each gets as many pairs as the others.
-    std::vector<std::string> reasons;    ///< A line each.
+    bool only_real = false;             ///< The simulator runs nothing of what is changed.
+    std::vector<Neighbour> neighbours;  ///< Each gets as many pairs as the others.
+    std::vector<std::string> reasons;   ///< A line each.
 };
 
 /// More files than this are a refactoring, which gets the general mix.

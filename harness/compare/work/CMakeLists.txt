@@ -3,6 +3,7 @@ squall_library(
   SOURCES bisect.cpp
           build.cpp
           confirm.cpp
+          counter_file.cpp
           course.cpp
           cpu_gate.cpp
           faults.cpp

@@ -11,6 +11,7 @@
 #include <vector>
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include "harness/compare/work/scratch.hpp"
 #include "harness/failure.hpp"
@@ -73,11 +74,15 @@ class Builder {
           tree_(tree_lock_.held() ? fs::path(options.cache) / "tree"
                                   : fs::path(options.scratch) / "tree"),
           source_(tree_ / "source"),
-          build_(options.finished == nullptr ? source_ / "build" / "compare" : tree_ / "graft"),
+          build_(source_ / "build" / "compare"),
           checkout_(checkout) {}
 
     BuiltSide go() {
-        kept_ = fs::path(options_.cache) / "builds" / (side_.tree + "-" + toolchain());
+        const char* chosen = std::getenv("CXX");
+        const std::string compiler = chosen == nullptr ? "c++" : chosen;
+        const std::string version = call({"sh", "-c", compiler + " --version"}).output;
+        not_instrumented_ = obstacle_to_counters(version);
+        kept_ = fs::path(options_.cache) / "builds" / (side_.tree + "-" + toolchain(version));
         if (fs::exists(kept_ / "raft-node") && fs::exists(kept_ / "done")) {
             std::error_code ignored;
             fs::last_write_time(kept_, fs::file_time_type::clock::now(), ignored);
@@ -86,33 +91,124 @@ class Builder {
         checkout_.write_tree(side_.tree, source_.string(), (tree_ / "index").string());
         if (options_.finished == nullptr) {
             configure();
-        } else {
-            write_graft(*options_.finished);
+            build_programs();
         }
-        os::ToolResult node = ninja("raft-node");
-        if (node.code != 0) {
-            require_same_checkout();
-            throw failed(node, "raft-node");
+        // Counters are always grafted, if necessary onto the full build of the same tree.
+        if (options_.finished != nullptr || counts()) {
+            write_graft(options_.finished != nullptr ? *options_.finished : own_build());
+            build_programs();
         }
-        const os::ToolResult simulator = ninja("squall-runner");
         require_same_checkout();
-        keep(simulator.code == 0 ? "" : problem_with(simulator, "squall-runner"));
+        keep(simulator_problem_);
         drop_oldest();
         return kept(false);
     }
 
   private:
+    [[nodiscard]] bool counts() const {
+        return options_.sites != nullptr && not_instrumented_.empty();
+    }
+
+    [[nodiscard]] std::string obstacle_to_counters(const std::string& compiler_version) const {
+#ifdef __x86_64__
+        constexpr bool supported = true;
+#else
+        constexpr bool supported = false;
+#endif
+        if (options_.sites == nullptr) {
+            return "";
+        }
+        if (!supported || compiler_version.find("clang") != std::string::npos) {
+            return "it needs g++ on x86-64";
+        }
+        const bool plain = options_.finished != nullptr ||
+                           compare::can_graft({.root = source_, .build = build_}, tree_, {});
+        return plain ? ""
+                     : "the path of SQUALL_COMPARE_CACHE contains blanks or special characters";
+    }
+
+    void build_programs() {
+        if (const os::ToolResult node = ninja("raft-node"); node.code != 0) {
+            require_same_checkout();
+            throw failed(node, "raft-node");
+        }
+        if (simulator_problem_.empty()) {
+            const os::ToolResult simulator = ninja("squall-runner");
+            simulator_problem_ =
+                simulator.code == 0 ? "" : problem_with(simulator, "squall-runner");
+        }
+    }
+
+    /// Returns the programs that have not failed to build.
+    [[nodiscard]] std::vector<std::string> targets() const {
+        std::vector<std::string> names = programs;
+        if (!simulator_problem_.empty()) {
+            std::erase(names, "squall-runner");
+        }
+        return names;
+    }
+
+    [[nodiscard]] compare::FinishedBuild own_build() {
+        std::vector<std::string> words = targets();
+        words.insert(words.begin(), {"ninja", "-C", build_.string(), "-t", "commands"});
+        const auto ask = [&](std::vector<std::string> question) {
+            return os::run_tool({.words = std::move(question),
+                                 .log = options_.scratch + "/ninja.log",
+                                 .stop_requests = options_.stop_requests})
+                .output;
+        };
+        return {.tree = side_.tree,
+                .root = source_,
+                .build = build_,
+                .commands = ask(std::move(words)),
+                .deps = ask({"ninja", "-C", build_.string(), "-t", "deps"})};
+    }
+
+    /// The next `write_tree` restores the sources.
+    void instrument(const compare::Graft& graft) {
+        const compare::PatchSites& patch = *options_.sites;
+        for (std::size_t i = 0; i < patch.files.size(); ++i) {
+            const fs::path file = source_ / patch.files[i].path;
+            if (!compare::watched_lines(patch, i).empty() && !fs::is_symlink(file)) {
+                std::ofstream(file, std::ios::binary) << compare::unoptimised_source(patch, i);
+            }
+        }
+        std::ofstream(build_ / compare::counters_source_name) << compare::counters_source();
+        // A unit that fails here fails again, and is reported, when a program needs it.
+        static_cast<void>(call({"ninja",
+                                "-C",
+                                build_.string(),
+                                "-j",
+                                std::to_string(options_.jobs),
+                                "-k",
+                                "0",
+                                "assembly"}));
+        compare::Instrumenter instrumenter(patch);
+        for (const std::string& name : graft.assembly) {
+            if (std::ifstream in(build_ / name); in) {
+                std::ofstream out(build_ / (name + compare::probed_suffix));
+                instrumenter.rewrite(in, out);
+                if (!out.flush()) {
+                    throw Failure("cannot write in " + build_.string());
+                }
+            }
+        }
+        probes_ = instrumenter.probes();
+    }
+
     /// What makes another program of the same tree: a side that was built before the compiler was
     /// replaced differs from one that was built after.
-    std::string toolchain() {
-        const char* chosen = std::getenv("CXX");
-        const std::string compiler = chosen == nullptr ? "c++" : chosen;
-        std::string said = call({"sh", "-c", compiler + " --version"}).output;
+    [[nodiscard]] std::string toolchain(std::string said) const {
         for (const char* flag : flags) {
             said += flag;
         }
         if (options_.finished != nullptr) {
             said += "graft 2" + options_.finished->commands;
+        }
+        for (std::size_t i = 0; counts() && i < options_.sites->files.size(); ++i) {
+            said += fmt::format("counters 1 {} {}\n",
+                                options_.sites->files[i].path,
+                                fmt::join(compare::watched_lines(*options_.sites, i), " "));
         }
         return fmt::format("{:016x}", history::stream_hash(said));
     }
@@ -132,9 +228,10 @@ class Builder {
         }
     }
 
-    void write_graft(const compare::FinishedBuild& finished) const {
+    void write_graft(const compare::FinishedBuild& finished) {
         const compare::Graft graft =
-            compare::graft(finished, source_.string(), options_.changed, programs);
+            compare::graft(finished, source_.string(), options_.changed, targets(), counts());
+        build_ = tree_ / "graft";
         fs::remove_all(build_);
         fs::create_directories(build_);
         std::ofstream(build_ / "build.ninja", std::ios::binary) << graft.ninja;
@@ -142,6 +239,9 @@ class Builder {
             fs::create_directories((build_ / name).parent_path());
             std::ofstream(build_ / name, std::ios::binary) << compare::moved_source(
                 os::content_of(fs::path(finished.build) / name), finished, source_.string());
+        }
+        if (counts()) {
+            instrument(graft);
         }
     }
 
@@ -206,6 +306,7 @@ class Builder {
                 fs::copy_file(build_ / "bin" / name, fresh / name);
             }
         }
+        std::ofstream(fresh / "probes") << compare::write_probes(probes_);
         std::ofstream(fresh / "done") << problem;
         fs::create_directories(kept_.parent_path());
         std::error_code ignored;  // Somebody else may have built the same meanwhile.
@@ -218,6 +319,8 @@ class Builder {
             built.simulator = (kept_ / "squall-runner").string();
         }
         built.problem = os::content_of(kept_ / "done");
+        built.probes = compare::read_probes(os::content_of(kept_ / "probes"));
+        built.not_instrumented = not_instrumented_;
         return built;
     }
 
@@ -241,6 +344,9 @@ class Builder {
     fs::path source_;
     fs::path build_;
     GitCheckout& checkout_;
+    std::string simulator_problem_;
+    std::string not_instrumented_;
+    std::vector<compare::Probe> probes_;
 };
 
 }  // namespace

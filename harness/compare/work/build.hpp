@@ -12,6 +12,7 @@
 #include <vector>
 
 #include "harness/compare/graft.hpp"
+#include "harness/compare/probes.hpp"
 #include "harness/compare/work/trees.hpp"
 
 namespace squall::harness::compare::work {
@@ -21,6 +22,8 @@ struct BuiltSide {
     std::string simulator;  ///< squall-runner; empty: it could not be built.
     std::string problem;    ///< Why it could not.
     bool from_cache = false;
+    std::vector<compare::Probe> probes = {};
+    std::string not_instrumented = {};  ///< Why the programs lack the counters that were asked for.
 };
 
 /// A side does not compile: what the compiler said.
@@ -48,7 +51,8 @@ struct BuildOptions {
     unsigned jobs = 2;
     /// Of the base's tree; null: everything is built.
     const compare::FinishedBuild* finished = nullptr;
-    std::vector<std::string> changed;  ///< By this side, of that tree.
+    std::vector<std::string> changed;            ///< By this side, of that tree.
+    const compare::PatchSites* sites = nullptr;  ///< The code to count; null: none.
     const std::atomic<int>* stop_requests = nullptr;
 };
 

@@ -53,8 +53,6 @@ class Comparing {
     Comparing(const CompareOptions& options, CompareSession& session, const ComparedSides& sides)
         : options_(options), session_(session), sides_(sides) {
         session_.target = compare::target_of(session_.found.changes, session_.bug_sites);
-        session_.found.decider.set_simulated(!session_.target.partly_real);
-        session_.found.decider.set_never_run(session_.target.never_run);
         session_.found.neighbours = session_.target.neighbours;
         for (const auto& [profile, weight] : session_.target.weights) {
             session_.found.targets.push_back(fmt::format("{}: weight {}", profile, weight));
@@ -94,11 +92,7 @@ class Comparing {
                             : simulated                ? session_.target.real_share
                                                        : 1;
         const double simulation = 1 - real;
-        if (!session_.target.never_run.empty()) {
-            remark("squall: note: this comparison cannot pass, because neither side runs {}\n",
-                   session_.target.never_run.front());
-        }
-        if (!sides_.like && (!simulated || session_.target.partly_real)) {
+        if (!sides_.like && (!simulated || session_.target.only_real)) {
             warn_of_small_budget(real, {.run_time = real_length() + around_a_run / 2});
         }
         if (simulated) {
@@ -246,6 +240,8 @@ void run_course(const CompareOptions& options,
                 CompareSession& session,
                 const ComparedSides& sides) {
     Comparing(options, session, sides).go();
+    session.found.decider.set_simulated(!session.found.coverage.needs_processes());
+    session.found.decider.set_gaps(session.found.coverage.gaps());
 }
 
 }  // namespace squall::harness::compare::work

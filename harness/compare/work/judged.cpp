@@ -118,8 +118,16 @@ JudgedPair simulate_pair(campaign::Executor& base,
     auto* base_runner = dynamic_cast<RunnerExecutor*>(&base);
     auto* patch_runner = dynamic_cast<RunnerExecutor*>(&patch);
     if (base_runner != nullptr && patch_runner != nullptr) {
-        return pair_of_runners(
+        patch_runner->take_coverage();  // Discards earlier runs.
+        JudgedPair pair = pair_of_runners(
             base_runner->runner(), patch_runner->runner(), std::move(outcome), std::move(plan));
+        pair.coverage = patch_runner->take_coverage();
+        pair.outcome.reached = pair.coverage.reached;
+        if (!pair.coverage.counts.empty()) {
+            // Instrumented functions are not optimised, so processor times are not comparable.
+            pair.patch_measured.back().reset();
+        }
+        return pair;
     }
     JudgedRun base_run = run_on_host(base, plan);
     JudgedRun patch_run = run_on_host(patch, plan);

@@ -8,6 +8,7 @@
 #include "harness/compare/metrics.hpp"
 #include "harness/compare/pair_outcome.hpp"
 #include "harness/compare/recorded_run.hpp"
+#include "harness/compare/work/counter_file.hpp"
 #include "harness/compare/work/runner.hpp"
 #include "harness/judge/results.hpp"
 
@@ -20,8 +21,16 @@ inline constexpr const char* simulator_crash = "crash";
 /// simulator that crashed counts as a crashed node, and one that hung as a run without an end.
 class RunnerExecutor final : public campaign::Executor {
   public:
-    RunnerExecutor(std::string program, std::string log, const std::atomic<int>& stop_requests)
-        : runner_(std::move(program), std::move(log), stop_requests) {}
+    /// `probes` describes the counters of the program; null: its coverage is not measured.
+    RunnerExecutor(std::string program,
+                   std::string log,
+                   const std::atomic<int>& stop_requests,
+                   const std::shared_ptr<const compare::ProbeMap>& probes = nullptr)
+        : counters_(probes ? std::make_unique<CounterFile>(probes) : nullptr),
+          runner_(std::move(program),
+                  std::move(log),
+                  stop_requests,
+                  counters_ ? counters_->path() : "") {}
 
     /// Throws Failure, Interrupted.
     [[nodiscard]] campaign::Trial run(const Plan& plan,
@@ -31,7 +40,13 @@ class RunnerExecutor final : public campaign::Executor {
 
     [[nodiscard]] CompareRunner& runner() { return runner_; }
 
+    /// Returns what ran since the previous call.
+    compare::RunCoverage take_coverage() {
+        return counters_ ? counters_->take() : compare::RunCoverage();
+    }
+
   private:
+    std::unique_ptr<CounterFile> counters_;
     CompareRunner runner_;
 };
 
@@ -46,6 +61,7 @@ struct JudgedPair {
     JudgedRun base;
     std::optional<JudgedRun> patch = {};    ///< Nothing: the same as the base's, byte for byte.
     compare::Measured patch_measured = {};  ///< Also then.
+    compare::RunCoverage coverage = {};     ///< Of the patch's run.
 };
 
 /// Both sides of one plan; two runners work in parallel. Throws Failure, Interrupted.

@@ -23,6 +23,7 @@ struct RealPairs::Runs {
     Plan plan;
     std::optional<campaign::Trial> base = {};
     std::optional<campaign::Trial> patch = {};
+    compare::RunCoverage coverage = {};
 };
 
 RealPairs::RealPairs(CompareSession& session,
@@ -106,10 +107,18 @@ std::shared_ptr<RealPairs::Runs> RealPairs::run(const std::string& profile,
             .parent = session_.directory,
             .process = {.stop_requests = &stop_requests, .until_violation = brief}};
         compare::SideOutcome& side = patch ? runs->outcome.patch : runs->outcome.base;
+        CounterFile* const counters = patch ? session_.real_counters.get() : nullptr;
+        if (counters != nullptr) {
+            counters->take();  // Discards the runs that confirmed a failure.
+        }
         side = compare::outcome_of(
             (patch ? runs->patch : runs->base)
                 .emplace((patch ? sides_.patch : sides_.base).run(runs->plan, options))
                 .results());
+        if (counters != nullptr) {
+            runs->coverage = counters->take();
+            runs->outcome.reached = runs->coverage.reached;
+        }
         const bool clean = side.safety.empty() && side.service.empty();
         if (!clean) {
             failure_seen_ = true;
@@ -132,7 +141,7 @@ std::shared_ptr<RealPairs::Runs> RealPairs::run(const std::string& profile,
 
 void RealPairs::take(Runs& runs) {
     const compare::PairOutcome& outcome = runs.outcome;
-    session_.found.decider.add(outcome);
+    session_.add_pair(outcome, runs.coverage);
     if (!runs.base || !runs.patch) {
         ++judged_;
         if (suspicion_) {

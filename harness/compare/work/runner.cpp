@@ -13,6 +13,7 @@
 #include <fmt/format.h>
 #include <nlohmann/json.hpp>
 
+#include "harness/compare/probes.hpp"
 #include "harness/compare/recorded_run.hpp"
 #include "harness/failure.hpp"
 #include "harness/os/child.hpp"
@@ -44,7 +45,10 @@ bool asks_for_queues_or_locks(const Plan& plan) {
 /// The child and both ends of its pipes that are ours, never blocking.
 class CompareRunner::Pipes {
   public:
-    Pipes(const std::string& program, const std::string& log, const std::atomic<int>& stop_requests)
+    Pipes(const std::string& program,
+          const std::string& log,
+          const std::string& counters,
+          const std::atomic<int>& stop_requests)
         : stop_requests_(stop_requests) {
         int to[2] = {-1, -1};
         int from[2] = {-1, -1};
@@ -60,6 +64,7 @@ class CompareRunner::Pipes {
                            os::Command{.program = program,
                                        .arguments = {},
                                        .log_file = log,
+                                       .environment = {{compare::counters_variable, counters}},
                                        .input = to[0],
                                        .output = from[1]},
                            [](int /*status*/) {});
@@ -165,8 +170,12 @@ class CompareRunner::Pipes {
 
 CompareRunner::CompareRunner(std::string program,
                              std::string log,
-                             const std::atomic<int>& stop_requests)
-    : program_(std::move(program)), log_(std::move(log)), stop_requests_(stop_requests) {
+                             const std::atomic<int>& stop_requests,
+                             std::string counters)
+    : program_(std::move(program)),
+      log_(std::move(log)),
+      stop_requests_(stop_requests),
+      counters_(std::move(counters)) {
     // A runner that is gone is noticed by what write says. Blocked, not ignored: what is ignored
     // would stay so in the nodes that are started later.
     sigset_t pipes;
@@ -180,7 +189,7 @@ CompareRunner::~CompareRunner() = default;
 
 void CompareRunner::launch() {
     pipes_.reset();
-    pipes_ = std::make_unique<Pipes>(program_, log_, stop_requests_);
+    pipes_ = std::make_unique<Pipes>(program_, log_, counters_, stop_requests_);
     std::string greeting;
     try {
         greeting = pipes_->read_line();

@@ -25,7 +25,11 @@ struct SimulatedHead {
 class CompareRunner {
   public:
     /// Throws Failure when the program is no squall-runner of our version.
-    CompareRunner(std::string program, std::string log, const std::atomic<int>& stop_requests);
+    /// `counters` is the path of a CounterFile, or empty.
+    CompareRunner(std::string program,
+                  std::string log,
+                  const std::atomic<int>& stop_requests,
+                  std::string counters = "");
     ~CompareRunner();
     CompareRunner(const CompareRunner&) = delete;
     CompareRunner& operator=(const CompareRunner&) = delete;
@@ -47,6 +51,7 @@ class CompareRunner {
     std::string program_;
     std::string log_;
     const std::atomic<int>& stop_requests_;
+    std::string counters_;
     std::unique_ptr<Pipes> pipes_;
     // What simulators of earlier versions cannot do.
     bool knows_members_ = false;

@@ -30,6 +30,14 @@ const char* to_string(ComparePhase phase) {
     return "";
 }
 
+void CompareSession::add_pair(const compare::PairOutcome& pair,
+                              const compare::RunCoverage& coverage) {
+    found.decider.add(pair);
+    if (pair.base.judged && pair.patch.judged) {
+        found.coverage.add(pair.tier, coverage);
+    }
+}
+
 void CompareSession::add_metrics(Tier tier,
                                  const compare::Measured& base,
                                  const compare::Measured& patch) {

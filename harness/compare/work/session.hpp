@@ -13,6 +13,7 @@
 #include "harness/compare/comparison.hpp"
 #include "harness/compare/metrics.hpp"
 #include "harness/compare/targeting.hpp"
+#include "harness/compare/work/counter_file.hpp"
 #include "harness/judge/results.hpp"
 #include "harness/plan/plan.hpp"
 #include "harness/tier.hpp"
@@ -44,6 +45,8 @@ struct CompareSession {
     Duration run_time{};                ///< Of one run of the user's system; zero for raft-node.
     std::string obstacle_to_pass = {};  ///< Why "no difference" would mean too little.
     unsigned clusters_max = 1;          ///< Of real processes, in parallel.
+    /// Of the patch's real nodes, which then run one cluster at a time; null: not measured.
+    std::unique_ptr<CounterFile> real_counters = {};
 
     [[nodiscard]] bool over(Clock::time_point until) const {
         return stop_requests > 0 || found.decider.settled() || Clock::now() >= until;
@@ -58,6 +61,9 @@ struct CompareSession {
         constexpr std::uint64_t apart = 1'000'000'000;
         return found.seed + static_cast<std::uint64_t>(phase) * apart + number;
     }
+
+    /// Tells the decider and the coverage of a pair.
+    void add_pair(const compare::PairOutcome& pair, const compare::RunCoverage& coverage);
 
     void add_metrics(Tier tier, const compare::Measured& base, const compare::Measured& patch);
 

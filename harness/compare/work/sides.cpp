@@ -1,5 +1,6 @@
 #include "harness/compare/work/sides.hpp"
 
+#include <cstdlib>
 #include <utility>
 
 #include <fmt/format.h>
@@ -9,6 +10,31 @@
 #include "harness/remark.hpp"
 
 namespace squall::harness::compare::work {
+namespace {
+
+void note_missing_simulator(const ComparedSides& sides, compare::Comparison& found) {
+    // What the base lacks outside of its Raft, the patch's side lacks as well.
+    const bool of_base = sides.base.simulator.empty();
+    const BuiltSide& side = of_base ? sides.base : sides.patch;
+    if (side.simulator.empty()) {
+        found.remarks.push_back(fmt::format(
+            "the simulator of the {} cannot be built, so only real processes are compared: {}",
+            of_base ? "base" : "patch",
+            side.problem.substr(0, side.problem.find('\n'))));
+        remark("squall: note: {}\n", found.remarks.back());
+    }
+}
+
+void start_coverage(compare::PatchSites sites, ComparedSides& sides, CompareSession& session) {
+    sides.probes = std::make_shared<const compare::ProbeMap>(
+        std::move(sites), sides.patch.probes, sides.patch.not_instrumented);
+    session.found.coverage = compare::Coverage(sides.probes);
+    session.real_counters = std::make_unique<CounterFile>(sides.probes);
+    // Real nodes inherit the variable. Each simulator overrides it with a file of its own.
+    ::setenv(compare::counters_variable, session.real_counters->path().c_str(), 1);
+}
+
+}  // namespace
 
 std::shared_ptr<campaign::Executor> ComparedSides::simulator(
     bool of_patch, const std::string& log, const std::atomic<int>& stop_requests) const {
@@ -16,7 +42,7 @@ std::shared_ptr<campaign::Executor> ComparedSides::simulator(
         return of_patch ? patch_host : base_host;
     }
     return std::make_shared<RunnerExecutor>(
-        (of_patch ? patch : base).simulator, log, stop_requests);
+        (of_patch ? patch : base).simulator, log, stop_requests, of_patch ? probes : nullptr);
 }
 
 ComparedSides build_sides(const CompareOptions& options,
@@ -51,35 +77,26 @@ ComparedSides build_sides(const CompareOptions& options,
     if (finished && !compare::can_graft(*finished, scratch, changed)) {
         finished.reset();
     }
+    compare::PatchSites sites = compare::sites_of(checkout.patched_files(trees));
     const auto build = [&](const compare::Side& side, const char* name) {
         remark("squall: building the {}, {}\n", name, side.name);
-        return build_side(checkout,
-                          side,
-                          {.role = name,
-                           .cache = compare_cache_directory(),
-                           .scratch = scratch,
-                           .log = fmt::format("{}/{}-build.log", session.directory, name),
-                           .jobs = options.jobs,
-                           .finished = finished ? &*finished : nullptr,
-                           .changed = &side == &trees.patch ? changed : std::vector<std::string>(),
-                           .stop_requests = &session.stop_requests});
+        return build_side(
+            checkout,
+            side,
+            {.role = name,
+             .cache = compare_cache_directory(),
+             .scratch = scratch,
+             .log = fmt::format("{}/{}-build.log", session.directory, name),
+             .jobs = options.jobs,
+             .finished = finished ? &*finished : nullptr,
+             .changed = &side == &trees.patch ? changed : std::vector<std::string>(),
+             .sites = &side == &trees.patch && !sites.sites.empty() ? &sites : nullptr,
+             .stop_requests = &session.stop_requests});
     };
     sides.base = build(trees.base, "base");
     sides.patch = build(trees.patch, "patch");
-    const auto without = [&](const BuiltSide& side, const char* name) {
-        if (side.simulator.empty()) {
-            found.remarks.push_back(fmt::format(
-                "the simulator of the {} cannot be built, so only real processes are compared: {}",
-                name,
-                side.problem.substr(0, side.problem.find('\n'))));
-            remark("squall: note: {}\n", found.remarks.back());
-        }
-    };
-    without(sides.base, "base");
-    // What the base lacks outside of its Raft, the patch's side lacks as well.
-    if (!sides.base.simulator.empty()) {
-        without(sides.patch, "patch");
-    }
+    note_missing_simulator(sides, found);
+    start_coverage(std::move(sites), sides, session);
     sides.real_base.node_binary = sides.base.node;
     sides.real_patch.node_binary = sides.patch.node;
     return sides;

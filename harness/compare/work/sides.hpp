@@ -21,6 +21,7 @@ struct ComparedSides {
     /// For plans that come from flags: the options of the base, and the plan that they give.
     experiment::PlanOptions asked;
     std::optional<Plan> like;
+    std::shared_ptr<const compare::ProbeMap> probes;  ///< Of the patch; null: not measured.
 
     /// Both have a simulator.
     [[nodiscard]] bool simulated() const {

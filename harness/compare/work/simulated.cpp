@@ -108,7 +108,7 @@ void SimulatedPairs::note_unrepeatable(const Results& results, bool patch) {
 
 void SimulatedPairs::take(JudgedPair& pair) {
     session_.add_metrics(Tier::simulation, pair.base.measured, pair.patch_measured);
-    session_.found.decider.add(pair.outcome);
+    session_.add_pair(pair.outcome, pair.coverage);
     note_unrepeatable(pair.base.trial.results(), false);
     if (pair.patch) {
         note_unrepeatable(pair.patch->trial.results(), true);

@@ -272,6 +272,20 @@ CompareTrees GitCheckout::trees(const std::string& base, const std::string& patc
                                               trees.patch.tree,
                                               "--",
                                               "raft"}));
+    // The diff has no lines for binary files and for changes of the mode, and quotes unusual names.
+    for (const std::string& path : names({"diff",
+                                          "--name-only",
+                                          "-z",
+                                          "--no-renames",
+                                          trees.base.tree,
+                                          trees.patch.tree,
+                                          "--",
+                                          "raft"})) {
+        if (std::ranges::count(trees.changes, path, &compare::ChangedFile::path) == 0 &&
+            trees.changes.size() < compare::changed_files_max) {
+            trees.changes.push_back({path, {}, 0, {}});
+        }
+    }
     if (!trees.not_taken.empty()) {
         trees.remarks.push_back(fmt::format(
             "the patch also changes {} files outside raft/ ({}{}); these changes are NOT part of "
@@ -286,6 +300,30 @@ CompareTrees GitCheckout::trees(const std::string& base, const std::string& patc
             "compare them: git diff > my.patch, and --patch my.patch)");
     }
     return trees;
+}
+
+std::vector<compare::PatchedFile> GitCheckout::patched_files(const CompareTrees& trees) {
+    std::vector<compare::PatchedFile> files;
+    std::size_t bytes = 0;
+    for (const compare::ChangedFile& file : trees.changes) {
+        const std::string diff = must({"diff",
+                                       fmt::format("-U{}", compare::diff_bytes_max),
+                                       "--no-renames",
+                                       "--no-color",
+                                       "--no-ext-diff",
+                                       "--no-textconv",
+                                       trees.base.tree,
+                                       trees.patch.tree,
+                                       "--",
+                                       ":(literal)" + file.path});
+        bytes += diff.size();
+        if (bytes > compare::diff_bytes_max) {
+            throw Failure(fmt::format("the changed files are larger than {} MiB",
+                                      compare::diff_bytes_max >> 20U));
+        }
+        files.push_back(compare::read_patched_file(file.path, diff));
+    }
+    return files;
 }
 
 void GitCheckout::write_tree(const std::string& tree,

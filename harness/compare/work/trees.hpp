@@ -8,6 +8,7 @@
 #include <string>
 #include <vector>
 
+#include "harness/compare/change_sites.hpp"
 #include "harness/compare/changes.hpp"
 #include "harness/compare/comparison.hpp"
 #include "harness/compare/neighbours.hpp"
@@ -30,6 +31,9 @@ class GitCheckout {
     /// Throws UsageError naming the flag: no such revision, no such file, a patch that does not
     /// apply, not this project.
     [[nodiscard]] CompareTrees trees(const std::string& base, const std::string& patch);
+
+    /// Returns the complete diffs of `trees.changes`, in the same order.
+    [[nodiscard]] std::vector<compare::PatchedFile> patched_files(const CompareTrees& trees);
 
     /// Makes the files below `directory` those of a tree, which it remembers in the file `index`
     /// (an absolute path; both need not exist). Only files that differ are written, so that what

@@ -67,8 +67,30 @@ TEST(Decider, AcquitsNobodyByAFewRealPairs) {
 
 TEST(Decider, AcquitsNobodyWhoseChangeNeitherSideRuns) {
     Decider decider = after(500);
-    decider.set_never_run({"raft/api/node.cpp"});
+    decider.set_gaps({"changed code never ran: raft/api/node.cpp:7"});
     EXPECT_EQ(decider.decision().verdict, Verdict::could_not_tell);
+}
+
+TEST(Decider, ReportsAFailureDespiteGapsInCoverage) {
+    Decider decider = after(10);
+    decider.set_gaps({"changed code never ran: raft/log.cpp:7"});
+    decider.add(safety_failure());
+    decider.add(confirmed());
+    EXPECT_EQ(decider.decision().verdict, Verdict::introduces_failures);
+}
+
+TEST(Decider, CountsOnlyPairsThatReachedTheChange) {
+    Decider decider = after(99);
+    PairOutcome missed = valid_pair();
+    missed.reached = false;
+    for (int i = 0; i < 1000; ++i) {
+        decider.add(missed);
+    }
+    EXPECT_EQ(decider.decision().verdict, Verdict::could_not_tell);
+    EXPECT_EQ(decider.sight(Tier::simulation).safety, after(99).sight(Tier::simulation).safety);
+
+    decider.add(valid_pair());
+    EXPECT_EQ(decider.decision().verdict, Verdict::no_difference);
 }
 
 TEST(Decider, AcquitsNobodyWhoNeverRunsOnProcesses) {
