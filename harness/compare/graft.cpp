@@ -84,6 +84,12 @@ class Grafting {
         }
         Words inputs;
         if (!compiles) {
+            // CMake writes "name.dir/./a.o" for objects that a program links directly.
+            for (std::string& word : words) {
+                word = word.ends_with(".o")
+                           ? std::filesystem::path(word).lexically_normal().string()
+                           : word;
+            }
             std::ranges::copy_if(words, std::back_inserter(inputs), [&](const std::string& word) {
                 return word != out && made_.contains(word);
             });

@@ -203,7 +203,7 @@ class Builder {
             said += flag;
         }
         if (options_.finished != nullptr) {
-            said += "graft 2" + options_.finished->commands;
+            said += "graft 3" + options_.finished->commands;
         }
         for (std::size_t i = 0; counts() && i < options_.sites->files.size(); ++i) {
             said += fmt::format("counters 1 {} {}\n",

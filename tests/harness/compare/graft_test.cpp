@@ -65,6 +65,14 @@ TEST(Graft, KnowsFilesByPathsFromTheBuildDirectory) {
                 HasSubstr("-c /cache/source/raft/a.cpp"));
 }
 
+TEST(Graft, ReplacesObjectsThatAProgramLinksDirectly) {
+    FinishedBuild direct = finished;
+    direct.commands += ": && c++ -o bin/node raft/./a.o raft/libraft.a && :\n";
+
+    EXPECT_THAT(graft(direct, "/cache/source", {"raft/a.cpp"}, {"node"}).ninja,
+                HasSubstr("c++ -o bin/node raft/a.o raft/libraft.a"));
+}
+
 TEST(Graft, CopiesTheProgramsOfTheBase) {
     const Graft made = graft(finished, "/cache/source", {}, {"runner"});
 
