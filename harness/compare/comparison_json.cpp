@@ -91,7 +91,7 @@ Json neighbours_of(const Comparison& comparison) {
 }
 
 Json by_tier(const TierCounts& counts) {
-    return {{"simulator", counts[0]}, {"real", counts[1]}};
+    return {{"simulator", counts[0]}, {"processes", counts[1]}};
 }
 
 Json coverage_of(const Coverage& coverage) {

@@ -55,7 +55,7 @@ std::string annotated_line(const DiffLine& source, const LineCoverage* row) {
 void annotate_file(const PatchedFile& file,
                    std::map<std::uint32_t, const LineCoverage*> rows,
                    std::string& out) {
-    out += patch_row("simulator", "real", report::shortened(file.path, source_bytes_max));
+    out += patch_row("simulator", "processes", report::shortened(file.path, source_bytes_max));
     const std::vector<DiffLine>& all = file.lines;
     std::size_t shown_end = 0;
     for (std::size_t i = 0; i < all.size() && out.size() < annotated_bytes_max; ++i) {

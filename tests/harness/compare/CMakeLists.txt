@@ -31,8 +31,9 @@ squall_test(
   TIMEOUT 600
   SOURCES command_test.cpp
   DEPS squall_options nlohmann_json::nlohmann_json)
-add_dependencies(test_compare_command squall raft-node)
+add_dependencies(test_compare_command squall raft-node squall-runner)
 target_compile_definitions(test_compare_command PRIVATE SQUALL_PROGRAM="$<TARGET_FILE:squall>"
-                                                        RAFT_NODE="$<TARGET_FILE:raft-node>")
+                                                        RAFT_NODE="$<TARGET_FILE:raft-node>"
+                                                        SQUALL_RUNNER="$<TARGET_FILE:squall-runner>")
 
 squall_test_properties(test_compare_command ConvictsAProgram COST 50)

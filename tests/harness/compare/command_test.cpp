@@ -34,6 +34,27 @@ class Compare : public Command {
               "commit -qm one");
     }
 
+    /// A checkout that builds in seconds. Its programs call raft/core.cpp and forward to ours.
+    void make_small_project() const {
+        make_checkout();
+        write("CMakeLists.txt",
+              "cmake_minimum_required(VERSION 3.25)\nproject(x CXX)\n"
+              "set(CMAKE_RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/bin)\n"
+              "add_library(core OBJECT raft/core.cpp)\nlink_libraries(core)\n"
+              "add_executable(raft-node node.cpp)\nadd_executable(squall-runner runner.cpp)\n");
+        write("raft/core.cpp",
+              "#include <cstdlib>\nint sum;\nvoid step(long n) {\n    sum += 1;\n}\n");
+        const std::string head = "#include <cstdio>\n#include <unistd.h>\nvoid step(long);\n";
+        write("node.cpp",
+              head + "int main(int n, char** words) { step(n); execv(\"" RAFT_NODE "\", words); }");
+        write("runner.cpp",
+              head + "int main() { FILE* to = popen(\"" SQUALL_RUNNER
+                     "\", \"w\"); char b[4096];"
+                     "for (long n; (n = read(0, b, sizeof b)) > 0; fflush(to)) {"
+                     "step(n); fwrite(b, 1, n, to); } }");
+        shell(std::string(calm_git) + "add -A && " + calm_git + "commit -qm two");
+    }
+
     void make_patch(const std::string& name, const std::string& edit) const {
         shell(edit + " && git diff > " + name + " && git checkout -q -- .");
     }
@@ -149,6 +170,30 @@ TEST_F(Compare, APatchThatLeavesTheRaftAloneBuildsNothingOfItsOwn) {
     EXPECT_EQ(outcome.code, 0) << outcome.output;
     EXPECT_NE(outcome.output.find("does not change raft/"), std::string::npos) << outcome.output;
     EXPECT_FALSE(fs::exists(directory_ + "/out/base-build.log"));
+}
+
+TEST_F(Compare, PassesOnlyIfAllChangedCodeRan) {
+    make_small_project();
+    make_patch("hot.patch", "sed -i 's/sum += 1/sum += 2/' raft/core.cpp");
+    make_patch("cold.patch", "sed -i 's/sum += 1;/if (n < 0) { abort(); }/' raft/core.cpp");
+    const std::string common =
+        "compare --base HEAD --seed 1 --nodes 3 --faults none --time-limit 1 ";
+
+    const Outcome hot = squall(common + "--patch hot.patch --tier sim --budget 5s --out hot");
+    const Outcome cold =
+        squall(common + "--patch cold.patch --tier process --budget 1s --out cold");
+
+    // How many pairs fit into the budget depends on the machine.
+    const auto passed = nlohmann::json::parse(read("hot/compare.json"));
+    EXPECT_EQ(hot.code, passed["pairs"][0]["pairs"] >= 100 ? 0 : 2) << hot.output;
+    EXPECT_EQ(passed["pairs"][0]["reached"], passed["pairs"][0]["pairs"]);
+    EXPECT_TRUE(passed["coverage"]["gaps"].empty()) << hot.output;
+    EXPECT_EQ(read("hot/compare.json").find("processor time"), std::string::npos);
+    expect_refused(2, cold, "changed code never ran: raft/core.cpp:4");
+    EXPECT_GT(nlohmann::json::parse(
+                  read("cold/compare.json"))["coverage"]["lines"][0]["executions"]["processes"],
+              0);
+    EXPECT_NE(read("cold/compare.md").find("in part: never ran"), std::string::npos);
 }
 
 // The comparison ends at its verdict and the shrinking when it has no candidates left. The budgets
