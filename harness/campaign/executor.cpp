@@ -110,6 +110,11 @@ Trial Simulator::run(const Plan& plan, const TrialOptions& options) {
 
 Plan NodeProgram::applied_to(Plan plan) const {
     plan.program = program.empty() ? plan.program : program;
+    if (!plan.program.empty()) {
+        std::string& path = plan.program.front();
+        const auto found = program_paths.find(path.substr(path.rfind('/') + 1));
+        path = found == program_paths.end() ? path : found->second;
+    }
     for (const auto& [name, value] : host_settings) {
         plan.host_settings[name] = value;
     }

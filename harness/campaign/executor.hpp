@@ -94,6 +94,8 @@ struct NodeProgram {
     std::string service = {};               ///< Replaces Plan::service, with the next member.
     std::string service_file = {};
     std::map<std::string, std::string> host_settings = {};  ///< Replace those of their names.
+    /// Replaces the first word of Plan::program by the path that its file name has here, if any.
+    std::map<std::string, std::string> program_paths = {};
 
     /// Returns the plan with these replacements.
     [[nodiscard]] Plan applied_to(Plan plan) const;

@@ -26,6 +26,7 @@ squall_library(squall_harness_compare COLD SOURCES
   patch_text.cpp
   probes.cpp
   profiles.cpp
+  real_programs.cpp
   sequential_test.cpp
   source_outline.cpp
   targeting.cpp

@@ -13,6 +13,7 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include "harness/compare/real_programs.hpp"
 #include "harness/compare/work/scratch.hpp"
 #include "harness/failure.hpp"
 #include "harness/os/files.hpp"
@@ -34,7 +35,18 @@ constexpr std::array<const char*, 5> flags{"-DCMAKE_BUILD_TYPE=Release",
 /// Finished builds in the cache; the oldest goes.
 constexpr std::size_t cached_builds_max = 24;
 constexpr std::chrono::seconds build_limit = std::chrono::minutes(60);
-const std::vector<std::string> programs{"raft-node", "squall-runner"};
+
+std::string example_target(const std::string& name) {
+    return fmt::format("{}/{}", compare::examples_directory, name);
+}
+
+std::vector<std::string> targets_with(const std::vector<std::string>& examples) {
+    std::vector<std::string> names{"raft-node", "squall-runner"};
+    for (const std::string& name : examples) {
+        names.push_back(example_target(name));
+    }
+    return names;
+}
 
 /// The first complaints of a compiler or of cmake, with some of what follows.
 std::string complaints(const std::string& output, const std::string& source) {
@@ -75,7 +87,8 @@ class Builder {
                                   : fs::path(options.scratch) / "tree"),
           source_(tree_ / "source"),
           build_(source_ / "build" / "compare"),
-          checkout_(checkout) {}
+          checkout_(checkout),
+          examples_(options.examples) {}
 
     BuiltSide go() {
         const char* chosen = std::getenv("CXX");
@@ -137,11 +150,18 @@ class Builder {
             simulator_problem_ =
                 simulator.code == 0 ? "" : problem_with(simulator, "squall-runner");
         }
+        std::erase_if(examples_, [&](const std::string& name) {
+            const os::ToolResult result = ninja(example_target(name));
+            if (result.code != 0 && result.output.find("unknown target") == std::string::npos) {
+                throw failed(result, name);
+            }
+            return result.code != 0;
+        });
     }
 
     /// Returns the programs that have not failed to build.
     [[nodiscard]] std::vector<std::string> targets() const {
-        std::vector<std::string> names = programs;
+        std::vector<std::string> names = targets_with(examples_);
         if (!simulator_problem_.empty()) {
             std::erase(names, "squall-runner");
         }
@@ -202,6 +222,7 @@ class Builder {
         for (const char* flag : flags) {
             said += flag;
         }
+        said += fmt::format("{}", fmt::join(options_.examples, " "));
         if (options_.finished != nullptr) {
             said += "graft 3" + options_.finished->commands;
         }
@@ -219,8 +240,11 @@ class Builder {
         if (options_.finished == nullptr) {
             return;
         }
-        const auto now = finished_build(
-            checkout_, options_.finished->tree, options_.scratch, *options_.stop_requests);
+        const auto now = finished_build(checkout_,
+                                        options_.finished->tree,
+                                        options_.examples,
+                                        options_.scratch,
+                                        *options_.stop_requests);
         if (!now || now->commands != options_.finished->commands) {
             throw Failure(
                 "the checkout was changed or built during the comparison; run it again, or work in "
@@ -301,9 +325,9 @@ class Builder {
     void keep(const std::string& problem) {
         const fs::path fresh = fs::path(options_.scratch) / (side_.tree.substr(0, 12) + "-kept");
         fs::create_directories(fresh);
-        for (const std::string& name : programs) {
-            if (fs::exists(build_ / "bin" / name) && (problem.empty() || name == "raft-node")) {
-                fs::copy_file(build_ / "bin" / name, fresh / name);
+        for (const std::string& name : targets()) {
+            if (const fs::path file = build_ / compare::program_file(name); fs::exists(file)) {
+                fs::copy_file(file, fresh / file.filename());
             }
         }
         std::ofstream(fresh / "probes") << compare::write_probes(probes_);
@@ -319,6 +343,11 @@ class Builder {
             built.simulator = (kept_ / "squall-runner").string();
         }
         built.problem = os::content_of(kept_ / "done");
+        for (const std::string& name : options_.examples) {
+            if (fs::exists(kept_ / name)) {
+                built.examples[name] = kept_ / name;
+            }
+        }
         built.probes = compare::read_probes(os::content_of(kept_ / "probes"));
         built.not_instrumented = not_instrumented_;
         return built;
@@ -344,6 +373,7 @@ class Builder {
     fs::path source_;
     fs::path build_;
     GitCheckout& checkout_;
+    std::vector<std::string> examples_;
     std::string simulator_problem_;
     std::string not_instrumented_;
     std::vector<compare::Probe> probes_;
@@ -353,6 +383,7 @@ class Builder {
 
 std::optional<compare::FinishedBuild> finished_build(GitCheckout& checkout,
                                                      const std::string& tree,
+                                                     const std::vector<std::string>& examples,
                                                      const std::string& scratch,
                                                      const std::atomic<int>& stop_requests) {
     compare::FinishedBuild finished{.tree = tree,
@@ -373,7 +404,8 @@ std::optional<compare::FinishedBuild> finished_build(GitCheckout& checkout,
                              .log = scratch + "/ninja.log",
                              .stop_requests = &stop_requests});
     };
-    const auto with_programs = [](std::vector<std::string> words) {
+    const auto programs = targets_with(examples);
+    const auto with_programs = [&](std::vector<std::string> words) {
         words.insert(words.end(), programs.begin(), programs.end());
         return words;
     };

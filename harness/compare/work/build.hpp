@@ -7,6 +7,7 @@
 #pragma once
 
 #include <atomic>
+#include <map>
 #include <optional>
 #include <string>
 #include <vector>
@@ -24,6 +25,8 @@ struct BuiltSide {
     bool from_cache = false;
     std::vector<compare::Probe> probes = {};
     std::string not_instrumented = {};  ///< Why the programs lack the counters that were asked for.
+    /// The paths of those of BuildOptions::examples that the revision has, by name.
+    std::map<std::string, std::string> examples = {};
 };
 
 /// A side does not compile: what the compiler said.
@@ -53,6 +56,7 @@ struct BuildOptions {
     const compare::FinishedBuild* finished = nullptr;
     std::vector<std::string> changed;            ///< By this side, of that tree.
     const compare::PatchSites* sites = nullptr;  ///< The code to count; null: none.
+    std::vector<std::string> examples = {};      ///< Names of API programs to build as well.
     const std::atomic<int>* stop_requests = nullptr;
 };
 
@@ -61,6 +65,7 @@ struct BuildOptions {
 [[nodiscard]] std::optional<compare::FinishedBuild> finished_build(
     GitCheckout& checkout,
     const std::string& tree,
+    const std::vector<std::string>& examples,
     const std::string& scratch,
     const std::atomic<int>& stop_requests);
 

@@ -1,6 +1,7 @@
 #include "harness/compare/work/course.hpp"
 
 #include <algorithm>
+#include <array>
 #include <chrono>
 #include <cmath>
 #include <cstdint>
@@ -11,6 +12,7 @@
 #include <fmt/format.h>
 
 #include "harness/compare/profiles.hpp"
+#include "harness/compare/real_programs.hpp"
 #include "harness/compare/targeting.hpp"
 #include "harness/compare/work/cpu_gate.hpp"
 #include "harness/compare/work/faults.hpp"
@@ -130,7 +132,12 @@ class Comparing {
     /// In the simulators, if there are any and nothing else is asked for.
     void replay(SimulatedPairs* simulations) {
         Plan plan = experiment::read_plan(options_.plan_file);
-        if (plan.system != (options_.service() ? "service" : options_.system)) {
+        const bool of_api =
+            plan.system == "maelstrom" && !plan.program.empty() &&
+            std::ranges::count(sides_.api_programs,
+                               plan.program.front().substr(plan.program.front().rfind('/') + 1)) >
+                0;
+        if (!of_api && plan.system != (options_.service() ? "service" : options_.system)) {
             throw UsageError(
                 fmt::format("--plan: {} is for the system {}, but both sides run another one",
                             options_.plan_file,
@@ -140,7 +147,7 @@ class Comparing {
             experiment::apply_system_options({.service_settings = options_.plan.service_settings},
                                              plan);
         }
-        if (simulations != nullptr) {
+        if (simulations != nullptr && !of_api) {
             simulations->go_once(plan);
             return;
         }
@@ -209,14 +216,37 @@ class Comparing {
         });
     }
 
+    [[nodiscard]] Plan api_plan(const std::string& program, std::uint64_t seed) const {
+        constexpr std::array faults{"partition", "kill", "power"};
+        experiment::PlanOptions asked{
+            .system = "maelstrom",
+            .nodes = 3,
+            .workload = program == "election_service" ? "election" : "lin-kv",
+            .faults = options_.faults.empty() ? faults[seed % faults.size()] : options_.faults,
+            .interval_s = 1.5,
+            .time_limit_s = 6,
+            .rate = 200};
+        asked.program.program = sides_.base.examples.at(program);
+        asked.program.election_timeout_s = 1;
+        return with_fixed_times(experiment::make_plan(asked, seed));
+    }
+
     void processes(Clock::time_point end) {
         if (const auto& like = sides_.like) {
             described_processes(end, *like);
             return;
         }
         RealPairs pairs(session_, {base_, patch_}, [this](auto& mix, auto seed) {
+            if (mix.profile == nullptr) {
+                return api_plan(mix.name, seed);
+            }
             Plan plan = compare::plan_of(*mix.profile, seed, true, mix.narrowing);
             plan.time_limit = real_length();
+            // Two plans in three.
+            if (!session_.fault_classes && seed % 3 != 0 &&
+                compare::needs_disk_faults(session_.found.changes)) {
+                add_disk_faults(plan);
+            }
             keep_to_faults(session_.fault_classes, true, plan);
             std::erase_if(plan.faults, [&](const nemesis::PlannedFault& fault) {
                 return fault.at + fault.duration > plan.time_limit;
@@ -224,7 +254,16 @@ class Comparing {
             plan.power_during_sync = has_disk_faults(plan);
             return plan;
         });
-        pairs.go(end, targeted());
+        // Pairs run one at a time, so the results of all earlier ones are known.
+        pairs.go(end, [this](std::uint64_t number) {
+            const compare::Comparison& found = session_.found;
+            const std::string program = compare::next_api_program(sides_.api_programs,
+                                                                  found.changes,
+                                                                  found.decider,
+                                                                  !found.coverage.gaps().empty(),
+                                                                  number);
+            return program.empty() ? targeted()(number) : compare::Mix{.name = program};
+        });
     }
 
     const CompareOptions& options_;

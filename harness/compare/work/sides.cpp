@@ -5,6 +5,7 @@
 
 #include <fmt/format.h>
 
+#include "harness/compare/real_programs.hpp"
 #include "harness/compare/work/judged.hpp"
 #include "harness/compare/work/scratch.hpp"
 #include "harness/remark.hpp"
@@ -68,8 +69,11 @@ ComparedSides build_sides(const CompareOptions& options,
     if (trees.base.tree == trees.patch.tree) {
         return sides;
     }
+    const std::vector<std::string> examples = options.runs_processes() && !options.described()
+                                                  ? compare::api_programs_for(trees.changes)
+                                                  : std::vector<std::string>();
     std::optional<compare::FinishedBuild> finished =
-        finished_build(checkout, trees.base.tree, scratch, session.stop_requests);
+        finished_build(checkout, trees.base.tree, examples, scratch, session.stop_requests);
     std::vector<std::string> changed;
     for (const compare::ChangedFile& file : trees.changes) {
         changed.push_back(file.path);
@@ -91,14 +95,19 @@ ComparedSides build_sides(const CompareOptions& options,
              .finished = finished ? &*finished : nullptr,
              .changed = &side == &trees.patch ? changed : std::vector<std::string>(),
              .sites = &side == &trees.patch && !sites.sites.empty() ? &sites : nullptr,
+             .examples = examples,
              .stop_requests = &session.stop_requests});
     };
     sides.base = build(trees.base, "base");
     sides.patch = build(trees.patch, "patch");
     note_missing_simulator(sides, found);
     start_coverage(std::move(sites), sides, session);
-    sides.real_base.node_binary = sides.base.node;
-    sides.real_patch.node_binary = sides.patch.node;
+    sides.real_base = {.node_binary = sides.base.node, .program_paths = sides.base.examples};
+    sides.real_patch = {.node_binary = sides.patch.node, .program_paths = sides.patch.examples};
+    sides.api_programs = examples;
+    std::erase_if(sides.api_programs, [&](const std::string& name) {
+        return !sides.base.examples.contains(name) || !sides.patch.examples.contains(name);
+    });
     return sides;
 }
 

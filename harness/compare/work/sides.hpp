@@ -22,6 +22,7 @@ struct ComparedSides {
     experiment::PlanOptions asked;
     std::optional<Plan> like;
     std::shared_ptr<const compare::ProbeMap> probes;  ///< Of the patch; null: not measured.
+    std::vector<std::string> api_programs;  ///< Names of the example services that both sides have.
 
     /// Both have a simulator.
     [[nodiscard]] bool simulated() const {

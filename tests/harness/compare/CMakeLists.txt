@@ -2,7 +2,7 @@ squall_test(
   test_compare
   LABEL unit
   SOURCES bisection_test.cpp comparison_test.cpp coverage_test.cpp decider_test.cpp error_rate_test.cpp graft_test.cpp neighbours_test.cpp patch_text_test.cpp patches_test.cpp
-          sequential_test_test.cpp targeting_test.cpp turns_test.cpp
+          real_programs_test.cpp sequential_test_test.cpp targeting_test.cpp turns_test.cpp
   DEPS squall_harness_compare nlohmann_json::nlohmann_json)
 target_compile_definitions(test_compare PRIVATE SQUALL_SOURCE_DIR="${PROJECT_SOURCE_DIR}" ${jenkins_schema})
 
