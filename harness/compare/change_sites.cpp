@@ -92,10 +92,11 @@ class SiteFinder {
     }
 
     void find(const Uses& uses) {
-        const std::size_t before = patch_.sites.size() + patch_.unmeasured.size();
+        std::ptrdiff_t unexplained = std::ssize(outline_.tokens) - std::ssize(old_tokens_);
         for (const Hunk& hunk : hunks_of(patch_.files[file_])) {
             const auto removed = tokens_on(old_tokens_, hunk.old_begin, hunk.old_end);
             const auto added = tokens_on(outline_.tokens, hunk.begin, hunk.end);
+            unexplained -= std::ssize(added) - std::ssize(removed);
             if (same(removed, added)) {
                 continue;
             }
@@ -108,9 +109,8 @@ class SiteFinder {
             }
         }
         // Opening or closing a comment changes the code on lines that the diff does not mark.
-        if (patch_.sites.size() + patch_.unmeasured.size() == before &&
-            code_size(old_tokens_) > code_size(outline_.tokens)) {
-            patch_.unmeasured.push_back(patch_.files[file_].path + " (code turned into a comment)");
+        if (unexplained != 0) {
+            patch_.unmeasured.push_back(patch_.files[file_].path + " (code commented in or out)");
         }
     }
 
@@ -120,10 +120,6 @@ class SiteFinder {
     }
 
     static bool is_include(const SourceToken& token) { return token.text.starts_with("#include"); }
-
-    static std::ptrdiff_t code_size(std::span<const SourceToken> tokens) {
-        return std::ssize(tokens) - std::ranges::count_if(tokens, is_include);
-    }
 
     [[nodiscard]] std::span<const SourceToken> tokens_in(const SourceStatement& statement) const {
         return std::span(outline_.tokens)

@@ -16,6 +16,7 @@ struct Instrumenter::Unit {
     std::optional<Probe> place;                ///< Of the next instruction, if it is watched.
     bool entered = false;                      ///< An instruction has followed the last `.loc`.
     std::map<Probe, std::uint32_t> ordinals;   ///< In the current function.
+    std::uint32_t first_ordinal = 0;
     std::size_t branches = 0;
 };
 
@@ -54,7 +55,7 @@ void Instrumenter::read_directive(const std::string& text, Unit& unit) const {
 std::string Instrumenter::increment(Unit& unit, ProbeKind kind) {
     Probe probe = unit.place.value_or(Probe());
     probe.kind = kind;
-    const std::uint32_t ordinal = unit.ordinals[probe]++;
+    const std::uint32_t ordinal = unit.first_ordinal + unit.ordinals[probe]++;
     probe.ordinal = ordinal;
     const auto [found, is_new] = indices_.try_emplace(probe, probes_.size());
     if (is_new) {
@@ -103,6 +104,8 @@ void Instrumenter::rewrite(std::istream& in, std::ostream& out) {
             text = counted(text, unit);
         } else if (text.ends_with(':') && !text.starts_with(".L")) {
             unit.ordinals.clear();
+            // A lambda has code at the same position as the statement that creates it.
+            unit.first_ordinal = text.starts_with("_ZZ") ? probes_max : 0;
             unit.place = unit.entered ? std::nullopt : unit.place;
         } else if (text.size() > 2 && text.starts_with(".L") &&
                    std::isdigit(static_cast<unsigned char>(text[2])) != 0) {

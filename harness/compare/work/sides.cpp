@@ -75,6 +75,7 @@ ComparedSides build_sides(const CompareOptions& options,
     std::optional<compare::FinishedBuild> finished =
         finished_build(checkout, trees.base.tree, examples, scratch, session.stop_requests);
     std::vector<std::string> changed;
+    changed.reserve(trees.changes.size());
     for (const compare::ChangedFile& file : trees.changes) {
         changed.push_back(file.path);
     }

@@ -58,6 +58,8 @@ TEST(Coverage, RequiresNothingOfCommentsIncludesAndLayout) {
     EXPECT_TRUE(after_run(lines, {}).map()->of_run({}).reached);
     EXPECT_THAT(after_run("+/*\n void f() {}\n+*/\n", {}).gaps(),
                 ElementsAre(HasSubstr("comment")));
+    EXPECT_THAT(after_run("-/*\n void f() {}\n-*/\n", {}).gaps(),
+                ElementsAre(HasSubstr("comment")));
 }
 
 TEST(Coverage, LetsALineWithoutCodeFollowItsStatementOrBlock) {
