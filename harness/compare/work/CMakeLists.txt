@@ -7,6 +7,7 @@ squall_library(
           course.cpp
           cpu_gate.cpp
           faults.cpp
+          instrument.cpp
           judged.cpp
           options.cpp
           processes.cpp

@@ -14,6 +14,7 @@
 #include <fmt/ranges.h>
 
 #include "harness/compare/real_programs.hpp"
+#include "harness/compare/work/instrument.hpp"
 #include "harness/compare/work/scratch.hpp"
 #include "harness/failure.hpp"
 #include "harness/os/files.hpp"
@@ -94,7 +95,12 @@ class Builder {
         const char* chosen = std::getenv("CXX");
         const std::string compiler = chosen == nullptr ? "c++" : chosen;
         const std::string version = call({"sh", "-c", compiler + " --version"}).output;
-        not_instrumented_ = obstacle_to_counters(version);
+        if (options_.sites != nullptr) {
+            const bool can_graft =
+                options_.finished != nullptr ||
+                compare::can_graft({.root = source_, .build = build_}, tree_, {});
+            not_instrumented_ = obstacle_to_counters(version, can_graft);
+        }
         kept_ = fs::path(options_.cache) / "builds" / (side_.tree + "-" + toolchain(version));
         if (fs::exists(kept_ / "raft-node") && fs::exists(kept_ / "done")) {
             std::error_code ignored;
@@ -120,24 +126,6 @@ class Builder {
   private:
     [[nodiscard]] bool counts() const {
         return options_.sites != nullptr && not_instrumented_.empty();
-    }
-
-    [[nodiscard]] std::string obstacle_to_counters(const std::string& compiler_version) const {
-#ifdef __x86_64__
-        constexpr bool supported = true;
-#else
-        constexpr bool supported = false;
-#endif
-        if (options_.sites == nullptr) {
-            return "";
-        }
-        if (!supported || compiler_version.find("clang") != std::string::npos) {
-            return "it needs g++ on x86-64";
-        }
-        const bool plain = options_.finished != nullptr ||
-                           compare::can_graft({.root = source_, .build = build_}, tree_, {});
-        return plain ? ""
-                     : "the path of SQUALL_COMPARE_CACHE contains blanks or special characters";
     }
 
     void build_programs() {
@@ -186,34 +174,10 @@ class Builder {
 
     /// The next `write_tree` restores the sources.
     void instrument(const compare::Graft& graft) {
-        const compare::PatchSites& patch = *options_.sites;
-        for (std::size_t i = 0; i < patch.files.size(); ++i) {
-            const fs::path file = source_ / patch.files[i].path;
-            if (!compare::watched_lines(patch, i).empty() && !fs::is_symlink(file)) {
-                std::ofstream(file, std::ios::binary) << compare::unoptimised_source(patch, i);
-            }
-        }
-        std::ofstream(build_ / compare::counters_source_name) << compare::counters_source();
+        write_counted_sources(*options_.sites, source_, build_);
         // A unit that fails here fails again, and is reported, when a program needs it.
-        static_cast<void>(call({"ninja",
-                                "-C",
-                                build_.string(),
-                                "-j",
-                                std::to_string(options_.jobs),
-                                "-k",
-                                "0",
-                                "assembly"}));
-        compare::Instrumenter instrumenter(patch);
-        for (const std::string& name : graft.assembly) {
-            if (std::ifstream in(build_ / name); in) {
-                std::ofstream out(build_ / (name + compare::probed_suffix));
-                instrumenter.rewrite(in, out);
-                if (!out.flush()) {
-                    throw Failure("cannot write in " + build_.string());
-                }
-            }
-        }
-        probes_ = instrumenter.probes();
+        static_cast<void>(ninja("assembly", "0"));
+        probes_ = insert_counters(*options_.sites, graft, build_);
     }
 
     /// What makes another program of the same tree: a side that was built before the compiler was
@@ -303,8 +267,16 @@ class Builder {
                 problem_with(result, target)};
     }
 
-    os::ToolResult ninja(const std::string& target) {
-        return call({"ninja", "-C", build_.string(), "-j", std::to_string(options_.jobs), target});
+    /// Stops after `failures` failed commands; "0" is no limit.
+    os::ToolResult ninja(const std::string& target, const char* failures = "1") {
+        return call({"ninja",
+                     "-C",
+                     build_.string(),
+                     "-j",
+                     std::to_string(options_.jobs),
+                     "-k",
+                     failures,
+                     target});
     }
 
     os::ToolResult call(std::vector<std::string> words) {
