@@ -5,15 +5,16 @@
 #include <fmt/format.h>
 
 #include "history/jsonl.hpp"
+#include "history/line_buffer.hpp"
 
 namespace squall::history {
 
 namespace {
 
-using Buffer = fmt::memory_buffer;
+using Buffer = LineBuffer;
 
 void raw(Buffer& out, std::string_view text) {
-    out.append(text.data(), text.data() + text.size());
+    put_part(out, text);
 }
 
 /// Length of the well-formed UTF-8 sequence at the front of `text` (RFC 3629), 0 if there is none.
@@ -49,6 +50,8 @@ void quoted(Buffer& out, std::string_view text) {
             out.push_back(text.front());
         } else if (c < 0x20U) {
             fmt::format_to(std::back_inserter(out), "\\u{:04x}", c);
+        } else if (c < 0x80U) {
+            out.push_back(text.front());
         } else if (const std::size_t sequence = utf8_length(text); sequence != 0) {
             length = sequence;
             raw(out, text.substr(0, length));
@@ -64,7 +67,7 @@ void quoted(Buffer& out, std::string_view text) {
 
 void value_json(Buffer& out, const Value& value) {
     if (const auto* number = value.as_int()) {
-        fmt::format_to(std::back_inserter(out), "{}", *number);
+        put_part(out, *number);
     } else if (const auto* text = value.as_string()) {
         quoted(out, *text);
     } else if (const auto* list = value.as_list()) {
@@ -85,15 +88,15 @@ void value_json(Buffer& out, const Value& value) {
 
 void text_field(Buffer& out, std::string_view name, const std::string& text) {
     if (!text.empty()) {
-        fmt::format_to(std::back_inserter(out), ",\"{}\":", name);
+        put_parts(out, ",\"", name, "\":");
         quoted(out, text);
     }
 }
 
 void operation_fields(Buffer& out, const Event& event) {
-    fmt::format_to(std::back_inserter(out), ",\"client\":{}", event.client);
+    put_parts(out, ",\"client\":", event.client);
     if (event.node != 0) {
-        fmt::format_to(std::back_inserter(out), ",\"node\":{}", event.node);
+        put_parts(out, ",\"node\":", event.node);
     }
     text_field(out, "f", event.function);
     text_field(out, "key", event.key);
@@ -102,14 +105,12 @@ void operation_fields(Buffer& out, const Event& event) {
         value_json(out, event.value);
     }
     if (event.applied) {
-        fmt::format_to(std::back_inserter(out), ",\"applied\":{}", *event.applied);
+        raw(out, *event.applied ? ",\"applied\":true" : ",\"applied\":false");
     }
     text_field(out, "error", event.error);
     if (event.position) {
-        fmt::format_to(std::back_inserter(out),
-                       ",\"position\":{{\"term\":{},\"index\":{}}}",
-                       event.position->term,
-                       event.position->index);
+        put_parts(out, ",\"position\":{\"term\":", event.position->term);
+        put_parts(out, ",\"index\":", event.position->index, "}");
     }
     if (event.final_read) {
         raw(out, ",\"final\":true");
@@ -173,11 +174,8 @@ std::string header_line() {
 
 std::string to_line(const Event& event) {
     Buffer out;
-    fmt::format_to(std::back_inserter(out),
-                   "{{\"index\":{},\"time\":{},\"type\":\"{}\"",
-                   event.index,
-                   event.time.count(),
-                   to_string(event.type));
+    put_parts(out, "{\"index\":", event.index, ",\"time\":", event.time.count());
+    put_parts(out, ",\"type\":\"", to_string(event.type), "\"");
     if (event.type == EventType::fault) {
         fault_fields(out, event.fault.value_or(FaultRecord{}));
     } else if (event.type == EventType::note) {

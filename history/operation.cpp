@@ -23,6 +23,8 @@ namespace {
 
 class Pairer {
   public:
+    explicit Pairer(std::size_t events) { operations_.reserve(events / 2 + 1); }
+
     /// Says what is wrong with the event, if anything.
     std::optional<std::string> add(const Event& event) {
         switch (event.type) {
@@ -97,7 +99,7 @@ class Pairer {
 }  // namespace
 
 Pairing pair(std::span<const Event> events) {
-    Pairer pairer;
+    Pairer pairer(events.size());
     Pairing pairing;
     for (const Event& event : events) {
         if (auto problem = pairer.add(event)) {
