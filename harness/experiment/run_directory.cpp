@@ -222,16 +222,23 @@ NodeTraces load_node_traces(const std::string& directory, const NodeNames& names
     return traces;
 }
 
-void write_pages(const std::string& directory,
-                 const Results& results,
-                 std::span<const history::Event> events,
-                 const NodeTraces& traces) {
-    report::Material material{events,
-                              traces.records,
-                              traces.logs,
-                              traces.messages,
-                              traces.problem,
-                              NodeNames(results.plan)};
+namespace {
+
+report::Material material_of(const Results& results,
+                             std::span<const history::Event> events,
+                             const NodeTraces& traces) {
+    return {events,
+            traces.records,
+            traces.logs,
+            traces.messages,
+            traces.problem,
+            NodeNames(results.plan)};
+}
+
+void write_pages_of(const std::string& directory,
+                    const Results& results,
+                    report::Material material) {
+    const std::span<const history::Event> events = material.events;
     // Without the origin nobody can say where on the run's axis a trace belongs.
     if (results.command != "sim" && results.monotonic_origin.count() == 0) {
         material.traces = {};
@@ -253,12 +260,27 @@ void write_pages(const std::string& directory,
     write_file(directory + "/junit.xml", report::junit(results));
 }
 
+}  // namespace
+
+void write_pages(const std::string& directory,
+                 const Results& results,
+                 std::span<const history::Event> events,
+                 const NodeTraces& traces) {
+    write_pages_of(directory, results, material_of(results, events, traces));
+}
+
 void write_reports(const std::string& directory,
                    const Results& results,
                    std::span<const history::Event> events,
                    const NodeTraces& traces) {
+    write_reports(directory, results, material_of(results, events, traces));
+}
+
+void write_reports(const std::string& directory,
+                   const Results& results,
+                   const report::Material& material) {
     write_file(directory + "/results.json", report::results_json(results));
-    write_pages(directory, results, events, traces);
+    write_pages_of(directory, results, material);
 }
 
 }  // namespace squall::harness::experiment

@@ -64,4 +64,9 @@ void write_reports(const std::string& directory,
                    std::span<const history::Event> events,
                    const NodeTraces& traces);
 
+/// The same, without copying traces and messages that the caller holds elsewhere.
+void write_reports(const std::string& directory,
+                   const Results& results,
+                   const report::Material& material);
+
 }  // namespace squall::harness::experiment

@@ -1,8 +1,6 @@
 #include "harness/experiment/simulated_run.hpp"
 
-#include <algorithm>
 #include <filesystem>
-#include <tuple>
 
 #include "harness/experiment/cause.hpp"
 #include "harness/experiment/run_directory.hpp"
@@ -12,9 +10,7 @@
 namespace squall::harness::experiment {
 
 void name_cause(SimulatedRun& run) {
-    std::ranges::stable_sort(run.simulation.traces, {}, [](const checker::TraceRecord& record) {
-        return std::tuple(record.node, record.incarnation, record.sequence);
-    });
+    sim::sort_traces(run.simulation.traces);
     name_cause(
         run.results, run.simulation.record.events, run.simulation.traces, run.simulation.messages);
 }
@@ -26,7 +22,8 @@ void write_simulated_run(const std::string& directory, const SimulatedRun& run) 
     const auto write_history = [&](const char* name, const std::vector<history::Event>& events) {
         std::string lines = history::header_line() + "\n";
         for (const history::Event& event : events) {
-            lines += history::to_line(event) + "\n";
+            lines += history::to_line(event);
+            lines += '\n';
         }
         write_file(directory + name, lines);
     };
@@ -41,19 +38,21 @@ void write_simulated_run(const std::string& directory, const SimulatedRun& run) 
         std::filesystem::create_directories(file.parent_path(), ignored);
         write_file(file, content);
     }
+    constexpr std::size_t usual_line_bytes = 160;
     std::string messages;
+    messages.reserve(run.simulation.messages.size() * usual_line_bytes);
     for (const NodeMessage& message : run.simulation.messages) {
         messages += to_line(message, messages.empty());
     }
     write_file(directory + "/messages.jsonl", messages);
     write_reports(directory,
                   run.results,
-                  record.events,
-                  {.records = run.simulation.traces,
+                  {.events = record.events,
+                   .traces = run.simulation.traces,
                    .logs = {},
                    .messages = run.simulation.messages,
-                   .problem = "",
-                   .unreadable = {}});
+                   .no_traces = "",
+                   .names = NodeNames(run.results.plan)});
 }
 
 }  // namespace squall::harness::experiment

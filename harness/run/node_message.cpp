@@ -12,6 +12,7 @@
 
 #include "harness/failure.hpp"
 #include "history/format_version.hpp"
+#include "history/line_buffer.hpp"
 #include "history/text_input.hpp"
 
 namespace squall::harness {
@@ -67,6 +68,18 @@ Fate fate_from(const std::string& word) {
     throw Failure("fate: there is no " + history::printable(word));
 }
 
+bool needs_no_escape(char c) {
+    return c != '"' && c != '\\' && c >= ' ' && c <= '~';
+}
+
+void put_quoted(history::LineBuffer& out, const std::string& text) {
+    if (std::ranges::all_of(text, needs_no_escape)) {
+        history::put_parts(out, "\"", text, "\"");
+    } else {
+        history::put_part(out, Json(text).dump(-1, ' ', false, Json::error_handler_t::replace));
+    }
+}
+
 /// Reads the lines that `to_line` writes, which is most of the time that triage takes. Whatever is
 /// unusual (blanks, escapes, unknown fields, numbers out of range, anything malformed) it leaves to
 /// `message_from`.
@@ -106,8 +119,7 @@ class Scan {
         if (!take('"')) {
             return std::nullopt;
         }
-        const auto* end = std::ranges::find_if(
-            rest_, [](char c) { return c == '"' || c == '\\' || c < ' ' || c > '~'; });
+        const auto* end = std::ranges::find_if_not(rest_, needs_no_escape);
         const std::string_view found(rest_.begin(), end);
         rest_.remove_prefix(found.size());
         return take('"') ? std::optional(found) : std::nullopt;
@@ -220,30 +232,34 @@ const char* to_string(Fate fate) {
 }
 
 std::string to_line(const NodeMessage& message, bool first) {
-    Json json;
+    using history::put_parts;
+    history::LineBuffer out;
+    put_parts(out, "{");
     if (first) {
-        json["squall_messages"] = messages_version;
+        put_parts(out, R"("squall_messages":)", messages_version, ",");
     }
-    json.update(Json{{"sent", message.sent.count()},
-                     {"received", message.received.count()},
-                     {"fate", to_string(message.fate)},
-                     {"from", message.from},
-                     {"to", message.to},
-                     {"name", message.name}});
-    const auto add = [&](const char* field, const auto& value, const auto& usual) {
-        if (value != usual) {
-            json[field] = value;
+    put_parts(out, R"("sent":)", message.sent.count(), R"(,"received":)", message.received.count());
+    put_parts(out, R"(,"fate":")", to_string(message.fate), R"(","from":)", message.from);
+    put_parts(out, R"(,"to":)", message.to, R"(,"name":)");
+    put_quoted(out, message.name);
+    const auto put_if = [&out](bool unusual, const auto&... parts) {
+        if (unusual) {
+            put_parts(out, parts...);
         }
     };
-    add("client", message.client, history::ClientId{-1});
-    add("term", message.term, std::uint64_t{0});
-    add("index", message.index, std::uint64_t{0});
-    add("entries", message.entries, std::uint64_t{0});
-    add("agreed", message.agreed, false);
-    add("pre_vote", message.pre_vote, false);
-    add("copy", message.copy, false);
-    add("word", message.word, std::string());
-    return json.dump(-1, ' ', false, Json::error_handler_t::replace) + "\n";
+    put_if(message.client != -1, R"(,"client":)", message.client);
+    put_if(message.term != 0, R"(,"term":)", message.term);
+    put_if(message.index != 0, R"(,"index":)", message.index);
+    put_if(message.entries != 0, R"(,"entries":)", message.entries);
+    put_if(message.agreed, R"(,"agreed":true)");
+    put_if(message.pre_vote, R"(,"pre_vote":true)");
+    put_if(message.copy, R"(,"copy":true)");
+    if (!message.word.empty()) {
+        put_parts(out, R"(,"word":)");
+        put_quoted(out, message.word);
+    }
+    put_parts(out, "}\n");
+    return fmt::to_string(out);
 }
 
 LoadedMessages load_messages(std::istream& in, const std::string& name) {

@@ -5,6 +5,7 @@
 
 #include <span>
 #include <string>
+#include <vector>
 
 #include "checker/trace/trace.hpp"
 
@@ -12,6 +13,9 @@ namespace squall::harness::sim {
 
 /// One line, with its newline.
 [[nodiscard]] std::string trace_line(const checker::TraceRecord& record);
+
+/// Sorts by node, incarnation and sequence; stable.
+void sort_traces(std::vector<checker::TraceRecord>& records);
 
 /// Writes `<directory>/nodes/<id>/trace/trace-<incarnation>.jsonl` for every life. `records`: per
 /// node by incarnation and sequence. Throws Failure.

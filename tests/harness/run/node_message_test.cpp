@@ -42,6 +42,20 @@ TEST(NodeMessage, ComesBackAsItWasWritten) {
     EXPECT_EQ(loaded.messages[1], request);
 }
 
+TEST(NodeMessage, LineHasFixedBytes) {
+    NodeMessage request{.name = "request", .word = "\xc3\xa4\xff"};
+    request.client = 0;
+
+    EXPECT_EQ(to_line(vote(), true),
+              R"({"squall_messages":1,"sent":12,"received":34,"fate":"nobody","from":1,"to":2,)"
+              R"("name":"vote_reply","term":4,"index":5,"entries":6,"agreed":true,"pre_vote":true,)"
+              R"("copy":true,"word":"no \"word\"\n"})"
+              "\n");
+    EXPECT_EQ(to_line(request),
+              R"({"sent":0,"received":0,"fate":"under_way","from":0,"to":0,"name":"request",)"
+              "\"client\":0,\"word\":\"\xc3\xa4\xef\xbf\xbd\"}\n");
+}
+
 /// Lines that a recorder wrote take a shorter way than others, which a blank is enough for.
 RC_GTEST_PROP(NodeMessage, BothWaysOfReadingAgree, ()) {
     NodeMessage message{.sent = history::Time(*rc::gen::inRange(0, 1'000'000)),
