@@ -40,13 +40,12 @@ std::string escape_markup(std::string_view text) {
 std::string escape_script_json(std::string_view json) {
     std::string escaped;
     escaped.reserve(json.size());
-    for (const char c : json) {
-        if (c == '<') {
-            escaped += "\\u003c";
-        } else {
-            escaped += c;
-        }
+    for (std::size_t at = json.find('<'); at != json.npos; at = json.find('<')) {
+        escaped += json.substr(0, at);
+        escaped += "\\u003c";
+        json.remove_prefix(at + 1);
     }
+    escaped += json;
     return escaped;
 }
 

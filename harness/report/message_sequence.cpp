@@ -31,7 +31,7 @@ class Layout {
         if (nodes.empty()) {
             nodes = named_in_messages();
         }
-        if (story_.lines.empty() || nodes.empty()) {
+        if (nodes.empty()) {
             return {};
         }
         sequence_.left_out = keep_nearest(messages_, story_, limits_.arrows);
@@ -151,6 +151,9 @@ MessageSequence message_sequence(const Story& story,
                                  const Material& material,
                                  Time origin,
                                  const SequenceLimits& limits) {
+    if (story.lines.empty()) {
+        return {};
+    }
     return Layout(story, material, origin, limits).go();
 }
 

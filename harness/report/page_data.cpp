@@ -10,6 +10,7 @@
 #include "checker/catalogue.hpp"
 #include "harness/report/basis_rows.hpp"
 #include "harness/report/escape.hpp"
+#include "harness/report/json_object.hpp"
 #include "harness/report/page_plan.hpp"
 #include "harness/report/reproduction.hpp"
 #include "harness/report/words.hpp"
@@ -154,7 +155,7 @@ Json page_json(const Results& results,
                const Material& material,
                const Story& story,
                std::span<const history::Operation> operations,
-               const Json& orders,
+               Json orders,
                const Json& cycle,
                const PageLimits& limits) {
     const Time last = material.events.empty() ? Time{} : material.events.back().time;
@@ -165,7 +166,7 @@ Json page_json(const Results& results,
     for (std::size_t i = 0; i < std::min(results.reasons.size(), limits.lines); ++i) {
         reasons.push_back(shortened(results.reasons[i], reason_bytes_max));
     }
-    return {
+    return json_object<Json>({
         {"verdict", to_string(results.verdict)},
         {"verdict_meaning", verdict_meaning(results.verdict)},
         {"undecided", undecided_words(results)},
@@ -205,20 +206,22 @@ Json page_json(const Results& results,
         {"n0", material.names.numbered(0)},
         {"remarks", results.remarks},
         {"operations", page_operations(operations, evidence, limits)},
-        {"orders", orders},
+        {"orders", std::move(orders)},
         {"cycle", cycle},
         {"basis", basis_json_rows(results)},
         {"worth", worth_words(results)},
         {"never_hit", classes_never_hit(results)},
-    };
+    });
 }
 
 /// Every text of the page: what others wrote must not hide or turn what stands beside it.
 void make_visible(Json& json) {
-    if (json.is_string()) {
-        json = history::visible(json.get_ref<const std::string&>());
-    } else if (json.is_structured()) {
-        for (Json& each : json) {
+    if (auto* text = json.get_ptr<std::string*>()) {
+        *text = history::visible(*text);
+    } else if (auto* array = json.get_ptr<Json::array_t*>()) {
+        std::ranges::for_each(*array, make_visible);
+    } else if (auto* object = json.get_ptr<Json::object_t*>()) {
+        for (auto& [name, each] : *object) {
             make_visible(each);
         }
     }
@@ -277,14 +280,20 @@ std::string page_data(const Results& results,
     Json orders = page_orders(results, material, pairing.operations);
     const Json cycle = page_cycle(results, pairing.operations);
     for (PageLimits limits;; limits = halved(limits)) {
-        Json json = page_json(results, material, story, pairing.operations, orders, cycle, limits);
+        // Only the first attempt has orders: what is sampled has none, and room is short.
+        Json json = page_json(results,
+                              material,
+                              story,
+                              pairing.operations,
+                              std::exchange(orders, Json::array()),
+                              cycle,
+                              limits);
         make_visible(json);
         std::string page =
             escape_script_json(json.dump(-1, ' ', false, Json::error_handler_t::replace));
         if (page.size() <= bytes_max || limits.operations < operations_least) {
             return page;
         }
-        orders = Json::array();  // What is sampled has no order, and room is short.
     }
 }
 

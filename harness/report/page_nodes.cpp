@@ -6,6 +6,7 @@
 
 #include <nlohmann/json.hpp>
 
+#include "harness/report/json_object.hpp"
 #include "harness/report/page_data.hpp"
 
 namespace squall::harness::report {
@@ -36,7 +37,7 @@ Json thinned(const std::vector<Point>& points, std::size_t most) {
     const std::size_t step = points.size() / most + 1;
     for (std::size_t i = 0; i < points.size(); ++i) {
         if (i % step == 0 || i + 1 == points.size()) {
-            kept.push_back({points[i].at, points[i].value});
+            kept.emplace_back(Json::array_t{points[i].at, points[i].value});
         }
     }
     return kept;
@@ -89,16 +90,16 @@ Json page_nodes(std::span<const checker::TraceRecord> traces,
     }
     Json nodes = Json::array();
     for (const auto& [node, lane] : lanes) {
-        nodes.push_back({{"node", node},
-                         {"starts", lane.starts},
-                         {"last_heard", lane.last_heard},
-                         {"roles", lane.roles},
-                         {"roles_dropped", lane.roles_dropped},
-                         {"snapshots", lane.snapshots},
-                         {"snapshots_total", lane.snapshots_total},
-                         {"durable", thinned(lane.durable, limits.points)},
-                         {"commit", thinned(lane.commit, limits.points)},
-                         {"applied", thinned(lane.applied, limits.points)}});
+        nodes.push_back(json_object<Json>({{"node", node},
+                                           {"starts", lane.starts},
+                                           {"last_heard", lane.last_heard},
+                                           {"roles", lane.roles},
+                                           {"roles_dropped", lane.roles_dropped},
+                                           {"snapshots", lane.snapshots},
+                                           {"snapshots_total", lane.snapshots_total},
+                                           {"durable", thinned(lane.durable, limits.points)},
+                                           {"commit", thinned(lane.commit, limits.points)},
+                                           {"applied", thinned(lane.applied, limits.points)}}));
     }
     return nodes;
 }

@@ -7,6 +7,7 @@
 #include <nlohmann/json.hpp>
 
 #include "harness/report/escape.hpp"
+#include "harness/report/json_object.hpp"
 #include "harness/report/page_data.hpp"
 #include "harness/report/transaction_words.hpp"
 
@@ -156,20 +157,21 @@ Json page_operations(std::span<const Operation> operations,
         last_invoked = operation->invoked;
         last_start = at;
     }
-    return {{"total", operations.size()},
-            {"sample", {{"every", sample.every}, {"window", window_json(sample)}}},
-            {"texts", texts.take()},
-            {"invoked", std::move(invoked)},
-            {"span", std::move(span)},
-            {"start", std::move(start)},
-            {"length", std::move(length)},
-            {"client", std::move(client)},
-            {"node", std::move(node)},
-            {"function", std::move(function)},
-            {"key", std::move(key)},
-            {"argument", std::move(argument)},
-            {"answer", std::move(answer)},
-            {"outcome", std::move(outcome)}};
+    return json_object<Json>(
+        {{"total", operations.size()},
+         {"sample", {{"every", sample.every}, {"window", window_json(sample)}}},
+         {"texts", texts.take()},
+         {"invoked", std::move(invoked)},
+         {"span", std::move(span)},
+         {"start", std::move(start)},
+         {"length", std::move(length)},
+         {"client", std::move(client)},
+         {"node", std::move(node)},
+         {"function", std::move(function)},
+         {"key", std::move(key)},
+         {"argument", std::move(argument)},
+         {"answer", std::move(answer)},
+         {"outcome", std::move(outcome)}});
 }
 
 }  // namespace squall::harness::report

@@ -4,6 +4,7 @@
 
 #include <nlohmann/json.hpp>
 
+#include "harness/report/json_object.hpp"
 #include "harness/report/page_data.hpp"
 
 namespace squall::harness::report {
@@ -74,13 +75,13 @@ Json page_series(std::span<const history::Operation> operations, Time end) {
                 bucket.latencies.empty() ? Json() : Json(bucket.latency(shares.at(i))));
         }
     }
-    return {{"width", width.count() / 1000},
-            {"ok", outcomes[0]},
-            {"fail", outcomes[1]},
-            {"info", outcomes[2]},
-            {"p50", latencies[0]},
-            {"p99", latencies[1]},
-            {"max", latencies[2]}};
+    return json_object<Json>({{"width", width.count() / 1000},
+                              {"ok", std::move(outcomes[0])},
+                              {"fail", std::move(outcomes[1])},
+                              {"info", std::move(outcomes[2])},
+                              {"p50", std::move(latencies[0])},
+                              {"p99", std::move(latencies[1])},
+                              {"max", std::move(latencies[2])}});
 }
 
 }  // namespace squall::harness::report
