@@ -283,7 +283,6 @@ class Scanner {
             return false;
         }
         seen_ |= bit(field);
-        std::string_view passed_over;
         switch (field) {
             case Field::index:
                 return natural(event.index);
@@ -304,7 +303,7 @@ class Scanner {
             case Field::applied:
                 return applied(event.applied);
             case Field::error:
-                return string(passed_over);
+                return string(event.error);
             case Field::position:
                 return position(event.position);
             case Field::final_read:

@@ -36,6 +36,7 @@ struct ScannedEvent {
     Applied applied = Applied::unsaid;
     std::optional<LogPosition> position;
     bool final_read = false;
+    std::string_view error;
 };
 
 /// False: the line is for `event_of_line`. Values are interned on the way.

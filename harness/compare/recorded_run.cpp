@@ -11,6 +11,8 @@
 #include "harness/compare/trace_bytes.hpp"
 #include "harness/failure.hpp"
 #include "history/jsonl.hpp"
+#include "history/jsonl_lines.hpp"
+#include "history/jsonl_scan.hpp"
 #include "history/random.hpp"
 #include "history/text_input.hpp"
 
@@ -141,6 +143,46 @@ std::string history_of(const std::vector<history::Event>& events) {
     return lines;
 }
 
+history::Event event_from(const history::ScannedEvent& scanned, history::ValueTable& values) {
+    history::Event event;
+    event.index = scanned.index;
+    event.time = Time(scanned.time);
+    event.type = scanned.type;
+    event.client = scanned.client;
+    event.node = scanned.node;
+    event.function = scanned.function;
+    event.key = scanned.key;
+    event.value = values.value(history::whole(scanned.value, values));
+    if (scanned.applied != history::Applied::unsaid) {
+        event.applied = scanned.applied == history::Applied::yes;
+    }
+    event.error = scanned.error;
+    event.position = scanned.position;
+    event.final_read = scanned.final_read;
+    return event;
+}
+
+/// Equivalent to `history::load`, but parses as JSON only the lines that the scanner declines.
+std::vector<history::Event> events_from(std::string_view bytes) {
+    std::vector<history::Event> events;
+    history::ValueTable values;
+    history::ScannedEvent scanned;
+    const auto add = [&](std::string_view line, std::uint64_t index) {
+        const Time before = events.empty() ? Time{} : events.back().time;
+        const bool usual = history::scan_event(line, values, scanned) && scanned.index == index &&
+                           scanned.time >= before.count();
+        events.push_back(usual ? event_from(scanned, values)
+                               : history::event_of_line(line, index, before));
+    };
+    std::istringstream lines{std::string(bytes)};
+    std::vector<std::string> warnings;
+    if (const auto error =
+            history::read_event_lines(lines, "a recorded run's history", warnings, add)) {
+        throw Failure(error->message());
+    }
+    return events;
+}
+
 }  // namespace
 
 std::string encode(const RecordedRun& run) {
@@ -165,12 +207,7 @@ RecordedRun decode(std::string_view bytes, const Plan& plan) {
                                   history::printable(error.what())));
     }
     run.record.realised = plan_from_json(std::string(sections.next()), "a recorded run's plan");
-    std::istringstream lines{std::string(sections.next())};
-    history::Loaded loaded = history::load(lines, "a recorded run's history");
-    if (loaded.error) {
-        throw Failure(loaded.error->message());
-    }
-    run.record.events = std::move(loaded.events);
+    run.record.events = events_from(sections.next());
     run.traces = traces_from(sections.next());
     judge_traces(run);
     return run;

@@ -52,6 +52,25 @@ TEST(RecordedRun, IsJudgedLikeTheRunItself) {
     }
 }
 
+TEST(RecordedRun, KeepsEventsThatTheScannerDeclines) {
+    const Plan plan = plan_with("", 3);
+    RecordedRun run = recorded(plan);
+    run.record.events.push_back({.index = run.record.events.size(),
+                                 .time = run.record.events.back().time,
+                                 .type = history::EventType::fail,
+                                 .client = 1,
+                                 .error = "a \"quoted\" word"});
+    EXPECT_EQ(decode(encode(run), plan).record.events, run.record.events);
+
+    history::Event& last = run.record.events.back();
+    last.error = "plain";
+    ++last.index;
+    EXPECT_THROW(static_cast<void>(decode(encode(run), plan)), Failure);
+    --last.index;
+    last.time = {};
+    EXPECT_THROW(static_cast<void>(decode(encode(run), plan)), Failure);
+}
+
 TEST(RecordedRun, SaysTheSameTwice) {
     const Plan plan = plan_with("", 3);
     EXPECT_EQ(digest(encode(recorded(plan))), digest(encode(recorded(plan))));
