@@ -88,3 +88,11 @@ add_subdirectory(scorecard)
 add_subdirectory(suite/work)
 add_subdirectory(compare/work)
 add_subdirectory(testing)
+
+# Sanitizers bring their own allocator, and must see every block being freed.
+if(NOT SQUALL_SANITIZE AND NOT CMAKE_CXX_FLAGS MATCHES "-fsanitize")
+  add_library(squall_block_cache OBJECT block_cache.cpp)
+  target_link_libraries(squall_block_cache PRIVATE squall_options)
+  target_link_libraries(squall PRIVATE squall_block_cache)
+  target_link_libraries(squall-runner PRIVATE squall_block_cache)
+endif()

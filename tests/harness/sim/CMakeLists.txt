@@ -18,3 +18,7 @@ add_executable(sim_bench ${PROJECT_SOURCE_DIR}/tests/bench/sim_bench.cpp)
 add_dependencies(benchmarks sim_bench)
 target_link_libraries(sim_bench PRIVATE squall_harness_sim)
 set_target_properties(sim_bench PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/bin)
+
+if(TARGET squall_block_cache)
+  squall_test(test_block_cache LABEL unit SOURCES block_cache_test.cpp DEPS squall_block_cache)
+endif()
