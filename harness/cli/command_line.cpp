@@ -12,6 +12,7 @@
 #include "harness/exit_code.hpp"
 #include "harness/experiment/version.hpp"
 #include "harness/failure.hpp"
+#include "harness/os/huge_pages.hpp"
 
 namespace squall::harness::cli {
 
@@ -49,6 +50,9 @@ int run_command_line(int argc, char** argv) {
         if (!chosen) {
             std::fprintf(stderr, "squall: no command was given\n\n%s", app.help().c_str());
             return exit_usage;
+        }
+        if (app.got_subcommand("sim")) {
+            os::prefer_huge_pages();
         }
         return chosen();
     } catch (const CLI::ParseError& error) {

@@ -4,6 +4,7 @@ squall_library(
           child.cpp
           files.cpp
           find_program.cpp
+          huge_pages.cpp
           own_program.cpp
           reaper.cpp
           sparse_files.cpp
