@@ -30,6 +30,7 @@ void remove(Nodes& nodes, NodeId node) {
 
 [[nodiscard]] Nodes both(const Nodes& a, const Nodes& b) {
     Nodes all;
+    all.reserve(a.size() + b.size());
     std::ranges::set_union(a, b, std::back_inserter(all));
     return all;
 }
