@@ -2,6 +2,7 @@
 #include <cstdio>
 #include <exception>
 #include <new>
+#include <string_view>
 
 #include <CLI/CLI.hpp>
 
@@ -15,19 +16,9 @@
 #include "harness/os/huge_pages.hpp"
 
 namespace squall::harness::cli {
+namespace {
 
-int run_command_line(int argc, char** argv) {
-    CLI::App app(
-        "Squall tests whether a Raft implementation is correct. It runs a cluster, injects faults, "
-        "and judges what clients and nodes observed.",
-        "squall");
-    app.set_version_flag("--version", experiment::version());
-    app.footer(
-        "Exit codes: 0 valid, 1 invalid, 2 unknown, 3 void (the harness failed), 64 wrong usage.");
-    use_this_help(app);
-    // What follows a command is its own, also when it is another's name: `squall help run`.
-    app.require_subcommand(0, 1);
-    Command chosen;
+void add_all_commands(CLI::App& app, Command& chosen) {
     add_run_command(app, &chosen);
     add_sim_command(app, &chosen);
     add_check_command(app, &chosen);
@@ -44,15 +35,35 @@ int run_command_line(int argc, char** argv) {
     add_system_command(app, &chosen);
     add_list_command(app, &chosen);
     add_help_commands(app, &chosen);
+}
+
+}  // namespace
+
+int run_command_line(int argc, char** argv) {
+    CLI::App app(
+        "Squall tests whether a Raft implementation is correct. It runs a cluster, injects faults, "
+        "and judges what clients and nodes observed.",
+        "squall");
+    app.set_version_flag("--version", experiment::version());
+    app.footer(
+        "Exit codes: 0 valid, 1 invalid, 2 unknown, 3 void (the harness failed), 64 wrong usage.");
+    use_this_help(app);
+    // What follows a command is its own, also when it is another's name: `squall help run`.
+    app.require_subcommand(0, 1);
+    Command chosen;
+    if (argc > 1 && std::string_view(argv[1]) == "sim") {
+        // A simulation takes milliseconds, so declaring the other commands' flags would show.
+        add_sim_command(app, &chosen);
+        os::prefer_huge_pages();
+    } else {
+        add_all_commands(app, chosen);
+    }
     read_whole_numbers(app);
     try {
         app.parse(argc, argv);
         if (!chosen) {
             std::fprintf(stderr, "squall: no command was given\n\n%s", app.help().c_str());
             return exit_usage;
-        }
-        if (app.got_subcommand("sim")) {
-            os::prefer_huge_pages();
         }
         return chosen();
     } catch (const CLI::ParseError& error) {
