@@ -67,7 +67,10 @@ void name_replays(const compare::work::CompareOptions& options,
         const std::string directory = session.directory + "/" + failure.directory;
         compare::work::CompareOptions again = options;
         const bool real = failure.tier == Tier::processes;
-        if (!real && !options.described() && options.plan_file.empty() && options.pair.empty()) {
+        // Only its plan file names a branch.
+        const bool drawn = failure.profile == "general" || failure.profile == "short";
+        if (!real && drawn && !options.described() && options.plan_file.empty() &&
+            options.pair.empty()) {
             compare::work::CompareOptions pair = options;
             pair.tier = "sim";
             pair.pair = fmt::format("{}:{}", failure.profile, failure.seed);
@@ -200,10 +203,7 @@ int run(compare::work::CompareOptions options) {
     os::live_under_a_reaper();
     std::string directory = new_directory(options.out);
     compare::Comparison nothing_yet;
-    compare::Target no_target;
     compare::work::CompareSession session{.found = std::move(nothing_yet),
-                                          .bug_sites = {},
-                                          .target = std::move(no_target),
                                           .directory = std::move(directory),
                                           .stop_requests = stop_requests};
     session.fault_classes = std::move(fault_classes);

@@ -356,9 +356,7 @@ int run(SimOptions options) {
         simulated / cpu,
         static_cast<double>(sweep.core_steps) / cpu);
     if (sweep.search) {
-        print_out("  search: {} abstract states; {}\n",
-                  sweep.search->states(),
-                  sweep.search->pairs().summary(sweep.search->possible()));
+        print_out("  search: {}\n", sweep.search->summary());
     }
     if (interrupted) {
         end_by_signal();

@@ -6,7 +6,6 @@ squall_library(squall_harness_recorded SOURCES
   THIRD_PARTY fmt::fmt nlohmann_json::nlohmann_json)
 
 squall_library(squall_harness_compare COLD SOURCES
-  ambushes.cpp
   bisection.cpp
   change_sites.cpp
   changes.cpp
@@ -20,19 +19,15 @@ squall_library(squall_harness_compare COLD SOURCES
   decider.cpp
   graft.cpp
   metrics.cpp
-  neighbours.cpp
   pair_outcome.cpp
+  pair_plans.cpp
   paired_difference.cpp
   patch_text.cpp
   probes.cpp
-  profiles.cpp
   real_programs.cpp
   sequential_test.cpp
   source_outline.cpp
-  targeting.cpp
-  turns.cpp
-  ways.cpp
-  DEPS squall_harness_recorded squall_harness_report squall_nemesis
+  DEPS squall_harness_recorded squall_harness_report squall_harness_search squall_nemesis
   THIRD_PARTY fmt::fmt nlohmann_json::nlohmann_json Boost::headers)
 
 squall_program(squall-runner SOURCES runner/main.cpp

@@ -10,7 +10,6 @@
 #include "harness/compare/coverage.hpp"
 #include "harness/compare/decider.hpp"
 #include "harness/compare/metrics.hpp"
-#include "harness/compare/neighbours.hpp"
 #include "harness/compare/paired_difference.hpp"
 #include "harness/tier.hpp"
 
@@ -69,8 +68,9 @@ struct Comparison {
     std::vector<ChangedFile> changes;    ///< In raft/.
     std::vector<std::string> not_taken;  ///< Files that the patch changes elsewhere.
     std::vector<std::string> remarks;    ///< What a reader must know, a sentence each.
-    std::vector<std::string> targets;    ///< "elections: weight 4", and why.
-    std::vector<Neighbour> neighbours;   ///< Documented bugs that sit where the patch changes.
+    std::vector<std::string> targets;    ///< How plans were chosen, a sentence each.
+    /// Of the search: the pairs of features that no run had.
+    std::vector<std::string> missing_pairs;
     Decision decision;
     Decider decider;
     Coverage coverage;

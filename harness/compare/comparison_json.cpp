@@ -78,18 +78,6 @@ Json metrics_of(const Comparison& comparison) {
     return rows;
 }
 
-Json neighbours_of(const Comparison& comparison) {
-    Json rows = Json::array();
-    for (const Neighbour& each : comparison.neighbours) {
-        rows.push_back({{"bug", each.site.bug},
-                        {"path", each.site.path},
-                        {"function", each.site.function},
-                        {"function_changed", each.same_function},
-                        {"plans", to_text(*each.way)}});
-    }
-    return rows;
-}
-
 Json by_tier(const TierCounts& counts) {
     return {{"simulator", counts[0]}, {"processes", counts[1]}};
 }
@@ -185,7 +173,8 @@ std::string to_json(const Comparison& comparison) {
                        {"not_taken", comparison.not_taken},
                        {"remarks", comparison.remarks},
                        {"targets", comparison.targets},
-                       {"neighbours", neighbours_of(comparison)},
+                       {"neighbours", Json::array()},
+                       {"missing_pairs", comparison.missing_pairs},
                        {"alpha", decider.options().alpha},
                        {"power", decider.options().power},
                        {"pairs", pairs_of(decider)},

@@ -207,7 +207,7 @@ std::string how_it_was_compared(const Comparison& comparison) {
         "repeated, and that the base does not have, is proof and needs no statistics.\n",
         comparison.decider.options().alpha);
     table_of_metrics(comparison, out);
-    list("How the time was used, depending on what the patch changes:", comparison.targets, out);
+    list("How plans were chosen:", comparison.targets, out);
     std::vector<std::string> changed;
     for (const ChangedFile& file : comparison.changes) {
         changed.push_back(fmt::format("{} ({} lines)", file.path, file.lines));

@@ -62,6 +62,9 @@ std::string to_text(const Comparison& comparison, const std::string& directory) 
         line(out, "note", remark);
     }
     tallies(comparison, out);
+    for (const std::string& target : comparison.targets) {
+        line(out, "plans", target);
+    }
     if (const std::string summary = coverage_summary(comparison); !summary.empty()) {
         line(out, "coverage", summary);
     }

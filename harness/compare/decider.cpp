@@ -32,6 +32,7 @@ Tally& operator+=(Tally& sum, const Tally& more) {
     sum.both += more.both;
     sum.patch_only += more.patch_only;
     sum.reached += more.reached;
+    sum.sampled += more.sampled;
     return sum;
 }
 
@@ -168,6 +169,7 @@ void Decider::add(const PairOutcome& pair) {
     tally.reached += pair.reached ? 1U : 0U;
     tally.identical += pair.identical ? 1U : 0U;
     if (pair.base_run == BaseRun::planned) {
+        tally.sampled += pair.reached ? 1U : 0U;
         count(!pair.patch.safety.empty(), !pair.base.safety.empty(), tally.safety);
         count(!pair.patch.service.empty(), !pair.base.service.empty(), tally.service);
     }
@@ -386,7 +388,7 @@ Sight Decider::sight(Tier tier) const {
     const std::uint64_t proof = tier == Tier::simulation ? 1 : 2;
     sight.safety = smallest_rate(sum.reached + sum.patch_only, proof, options_.power);
     sight.service = smallest_rate(
-        sum.reached, convicting_pairs(alpha_of_test(), all.service.opposite), options_.power);
+        sum.sampled, convicting_pairs(alpha_of_test(), all.service.opposite), options_.power);
     return sight;
 }
 

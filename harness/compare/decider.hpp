@@ -64,6 +64,7 @@ struct Tally {
     std::uint64_t both = 0;        ///< Both failed in some way.
     std::uint64_t patch_only = 0;  ///< Plans that the patch passed, and the base did not run.
     std::uint64_t reached = 0;     ///< Those of `pairs` in which changed code ran.
+    std::uint64_t sampled = 0;     ///< Those of `reached` that count for the sequential test.
 };
 
 enum class Verdict : std::uint8_t {

@@ -93,9 +93,9 @@ FeatureSet possible_features(const Plan& plan, const Scope& scope) {
         possible.set(feature, !plan.hosted() || host_offers(plan, feature));
     }
     if (!scope.newest) {
-        possible = possible.without({small_limits, priorities, procedures, message});
+        possible = possible.without({small_limits, priorities, procedures, power, message});
     }
-    return scope.real_time ? possible.without({disk, message}) : possible;
+    return possible;
 }
 
 FeatureSet exercised_features(const Results& results,

@@ -76,7 +76,6 @@ class FeatureSet {
 
 /// The limits of whatever runs the plans.
 struct Scope {
-    bool real_time = false;
     bool newest = true;  ///< If false, plans must suit the simulator of an earlier version.
 };
 

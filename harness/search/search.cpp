@@ -1,6 +1,9 @@
 #include "harness/search/search.hpp"
 
 #include <algorithm>
+#include <utility>
+
+#include <fmt/format.h>
 
 #include "harness/search/bursts.hpp"
 #include "harness/search/short_plan.hpp"
@@ -78,6 +81,7 @@ void mark_change(const RunRecord& record, const checker::TraceRecord* first, Obs
         seen.changes = seen.moments;
         return;
     }
+    seen.differs = true;
     // The effect itself, in the state of the event before it, and the events that follow it.
     const Time at = Time(first->raw_time_ns) - main_phase_start(record);
     const auto next = std::ranges::upper_bound(seen.moments, at, {}, &Moment::at);
@@ -184,7 +188,13 @@ void Search::tell(const Observation& seen) {
     pairs_.add(seen.features);
     if (seen.plan) {
         rare_.add(seen.plan, seen.moments, draws);
-        changed_.add(seen.plan, seen.changes, draws);
+        // A difference is a better guide than a changed line that merely ran.
+        if (seen.differs && !std::exchange(differs_, true)) {
+            changed_ = {};
+        }
+        if (seen.differs == differs_) {
+            changed_.add(seen.plan, seen.changes, draws);
+        }
     }
     std::optional<Point>& next = next_.at(number % lag);
     next.reset();
@@ -196,6 +206,10 @@ void Search::tell(const Observation& seen) {
     } else {
         next = rare_.choose(draws);
     }
+}
+
+std::string Search::summary() const {
+    return fmt::format("{} abstract states; {}", rare_.size(), pairs_.summary(possible()));
 }
 
 FeatureSet Search::possible() const {

@@ -37,6 +37,7 @@ struct Observation {
     std::shared_ptr<const Plan> plan;  ///< Null if the run cannot be branched from.
     std::vector<Moment> moments;
     std::vector<Moment> changes;  ///< See `mark_change`.
+    bool differs = false;         ///< `changes` begin at a known difference.
     FeatureSet features;
 };
 
@@ -78,7 +79,8 @@ class Search {
     /// Call it for every run, in order.
     void tell(const Observation& seen);
 
-    [[nodiscard]] std::size_t states() const { return rare_.size(); }
+    /// Returns one line about the states and the pairs of features so far.
+    [[nodiscard]] std::string summary() const;
 
     [[nodiscard]] const PairCoverage& pairs() const { return pairs_; }
 
@@ -118,6 +120,7 @@ class Search {
     SearchOptions options_;
     Pool rare_;
     Pool changed_;
+    bool differs_ = false;  ///< Then `changed_` has only points at differences.
     PairCoverage pairs_;
     std::array<std::optional<Point>, lag> next_{};  ///< By plan number modulo `lag`.
     std::uint64_t told_ = 0;

@@ -38,10 +38,10 @@ FeatureSet draw_features(Draws& draws, const FeatureSet& possible, const Feature
     return features;
 }
 
-void draw_size(Draws& draws, const Scope& scope, Plan& plan) {
+void draw_size(Draws& draws, Plan& plan) {
     plan.nodes = draws.one_of(small_clusters);
     NodeTiming& timing = plan.timing;
-    if (!plan.hosted() && !scope.real_time) {
+    if (!plan.hosted()) {
         // Long timeouts make small errors in time larger than a round trip, at no cost in events.
         timing.heartbeat *= draws.percent(25) ? 3 : 1;
         timing.election_min = timing.heartbeat * static_cast<int>(draws.between(3, 4));
@@ -63,7 +63,7 @@ void draw_size(Draws& draws, const Scope& scope, Plan& plan) {
     plan.keys = static_cast<std::uint32_t>(draws.between(1, 2));
 }
 
-void draw_settings(Draws& draws, const FeatureSet& features, const Scope& scope, Plan& plan) {
+void draw_settings(Draws& draws, const FeatureSet& features, Plan& plan) {
     const bool snapshots = features.has(Feature::snapshots);
     plan.snapshot_interval = snapshots ? draws.between(3, 20) : draws.between(50, 1000);
     plan.followers_serve =
@@ -77,12 +77,11 @@ void draw_settings(Draws& draws, const FeatureSet& features, const Scope& scope,
                              .max_inflight = plan.limits->max_inflight,
                              .max_append_bytes = plan.limits->max_append_bytes,
                              .snapshot_chunk_bytes = draws.one_of(std::array{64U, 256U, 4096U})};
-    plan.keep_level_1 = false;
     if (plan.snapshot_time != Duration{}) {
         plan.snapshot_time = usual_snapshot_time(plan);
     }
     if (features.has(Feature::small_limits)) {
-        draw_small_limits(plan, scope.real_time, 3);
+        draw_small_limits(plan, false, 3);
     }
 }
 
@@ -152,8 +151,8 @@ Plan short_plan(Plan plan, const Scope& scope, const FeatureSet& required) {
         features = features.without(member_features());
     }
     plan.faults.clear();
-    draw_size(draws, scope, plan);
-    draw_settings(draws, features, scope, plan);
+    draw_size(draws, plan);
+    draw_settings(draws, features, plan);
     if (features.has(Feature::leases) && features.has(Feature::clock)) {
         features.set(Feature::clock, false);
         add_bounded_drift(static_cast<NodeId>(draws.between(1, plan.nodes)), plan);
@@ -164,13 +163,12 @@ Plan short_plan(Plan plan, const Scope& scope, const FeatureSet& required) {
     if (possible.has(Feature::partition) && (faults.empty() || features.has(Feature::partition))) {
         faults.push_back(Feature::partition);
     }
-    if (!faults.empty() && !scope.real_time && draws.percent(6)) {
+    if (!faults.empty() && draws.percent(6)) {
         draw_lasting_fault(draws, faults, plan);
     } else if (!faults.empty()) {
         draw_bursts(draws, faults, plan);
     }
     tidy_faults(plan);
-    plan.keep_level_1 = plan.keep_level_1 && !needs_newest_level(plan);
     return plan;
 }
 

@@ -50,7 +50,8 @@ Recording run(const std::string& text) {
     try {
         const Plan plan = plan_from_json(text, "plan");
         const std::uint64_t begun = processor_time_ns();
-        sim::Simulation simulation = sim::simulate(plan, {.keep_traces = true});
+        sim::Simulation simulation =
+            sim::simulate(plan, {.keep_traces = true, .keep_messages = false});
         line["processor_ns"] = processor_time_ns() - begun;
         compare::RecordedRun run{.record = std::move(simulation.record),
                                  .traces = std::move(simulation.traces),
@@ -76,7 +77,7 @@ std::string read_line() {
 void serve() {
     say(
         fmt::format("{{\"squall_runner\":{},\"members\":true,\"transactions\":true,\"queues\":true,"
-                    "\"retries\":true}}\n",
+                    "\"retries\":true,\"search\":true}}\n",
                     compare::runner_version));
     Recording last;
     for (std::string line = read_line(); !line.empty(); line = read_line()) {

@@ -12,7 +12,7 @@
 #include <fmt/format.h>
 
 #include "harness/compare/bisection.hpp"
-#include "harness/compare/profiles.hpp"
+#include "harness/compare/pair_plans.hpp"
 #include "harness/compare/work/scratch.hpp"
 #include "harness/compare/work/user_checkout.hpp"
 #include "harness/exit_code.hpp"

@@ -2,7 +2,7 @@
 
 #include <cstdint>
 
-#include "harness/compare/profiles.hpp"
+#include "harness/compare/pair_plans.hpp"
 
 namespace squall::harness::compare::work {
 namespace {

@@ -11,9 +11,8 @@
 
 #include <fmt/format.h>
 
-#include "harness/compare/profiles.hpp"
+#include "harness/compare/pair_plans.hpp"
 #include "harness/compare/real_programs.hpp"
-#include "harness/compare/targeting.hpp"
 #include "harness/compare/work/cpu_gate.hpp"
 #include "harness/compare/work/faults.hpp"
 #include "harness/compare/work/processes.hpp"
@@ -23,6 +22,7 @@
 #include "harness/experiment/make_plan.hpp"
 #include "harness/experiment/read_files.hpp"
 #include "harness/failure.hpp"
+#include "harness/plan/swarm.hpp"
 #include "harness/process/run_processes.hpp"
 #include "harness/remark.hpp"
 
@@ -31,6 +31,9 @@ namespace {
 
 using Clock = CompareSession::Clock;
 
+// Of the budget, for real processes: usually, and if the simulator runs none of the changed code.
+constexpr double real_share_usual = 0.2;
+constexpr double real_share_not_simulated = 0.9;
 /// Of the time for simulations, before real processes get theirs.
 constexpr double first_share = 0.5;
 /// Length of a run on real processes, at least and at most; and how many of them a budget is to
@@ -42,6 +45,7 @@ constexpr double real_runs = 12;
 /// Starting the nodes, healing, the audit and judging.
 constexpr auto around_a_run = std::chrono::seconds(4);
 constexpr std::uint64_t base_every = 4;
+constexpr const char* swarm_mix = "general";
 
 /// Both sides get the same faults at the same times.
 Plan with_fixed_times(Plan plan) {
@@ -53,15 +57,7 @@ Plan with_fixed_times(Plan plan) {
 class Comparing {
   public:
     Comparing(const CompareOptions& options, CompareSession& session, const ComparedSides& sides)
-        : options_(options), session_(session), sides_(sides) {
-        session_.target = compare::target_of(session_.found.changes, session_.bug_sites);
-        session_.found.neighbours = session_.target.neighbours;
-        for (const auto& [profile, weight] : session_.target.weights) {
-            session_.found.targets.push_back(fmt::format("{}: weight {}", profile, weight));
-        }
-        auto& reasons = session_.target.reasons;
-        session_.found.targets.insert(session_.found.targets.end(), reasons.begin(), reasons.end());
-    }
+        : options_(options), session_(session), sides_(sides) {}
 
     void go() {
         session_.begun = Clock::now();
@@ -90,11 +86,13 @@ class Comparing {
             repeat(*simulations);
             return;
         }
+        const bool only_real = compare::needs_only_processes(session_.found.changes);
         const double real = !options_.runs_processes() ? 0
-                            : simulated                ? session_.target.real_share
-                                                       : 1;
+                            : !simulated               ? 1
+                            : only_real                ? real_share_not_simulated
+                                                       : real_share_usual;
         const double simulation = 1 - real;
-        if (!sides_.like && (!simulated || session_.target.only_real)) {
+        if (!sides_.like && (!simulated || only_real)) {
             warn_of_small_budget(real, {.run_time = real_length() + around_a_run / 2});
         }
         if (simulated) {
@@ -106,6 +104,9 @@ class Comparing {
         if (simulated && !session_.over(until(1))) {
             simulations->go(until(1));
         }
+        if (simulated) {
+            simulations->describe_search();
+        }
         CompareSession::hide_progress();
     }
 
@@ -116,15 +117,10 @@ class Comparing {
                    std::chrono::duration<double>(share * session_.found.budget_seconds));
     }
 
-    [[nodiscard]] std::function<compare::Mix(std::uint64_t)> targeted() const {
-        return
-            [this](std::uint64_t number) { return compare::mix_of_pair(session_.target, number); };
-    }
-
     /// The pair that was drawn so.
     void repeat(SimulatedPairs& simulations) {
         const PairName name = read_pair(options_.pair);
-        Plan plan = compare::plan_of(*name.mix.profile, name.seed, false, name.mix.narrowing);
+        Plan plan = compare::plan_of_mix(name.mix, name.seed, simulations.scope()).value();
         keep_to_faults(session_.fault_classes, false, plan);
         simulations.go_once(plan);
     }
@@ -194,7 +190,7 @@ class Comparing {
         }
         const bool own = options_.system == "raft-node";
         const bool varied = !own && asked.like_file.empty();
-        const auto plan_of = [&](const compare::Mix&, std::uint64_t seed) {
+        const auto plan_of = [&](const std::string&, std::uint64_t seed) {
             return with_fixed_times(varied ? experiment::varied_plan(asked, like, seed)
                                            : experiment::plan_with_seed(asked, like, seed));
         };
@@ -212,7 +208,7 @@ class Comparing {
         pacing.run_time = own ? Duration{} : pacing.run_time;
         const char* name = varied ? "varied" : described_profile;
         RealPairs(session_, {base_, patch_}, plan_of, pacing).go(end, [name](std::uint64_t) {
-            return compare::Mix{.name = name};
+            return std::string(name);
         });
     }
 
@@ -237,10 +233,11 @@ class Comparing {
             return;
         }
         RealPairs pairs(session_, {base_, patch_}, [this](auto& mix, auto seed) {
-            if (mix.profile == nullptr) {
-                return api_plan(mix.name, seed);
+            if (mix != swarm_mix) {
+                return api_plan(mix, seed);
             }
-            Plan plan = compare::plan_of(*mix.profile, seed, true, mix.narrowing);
+            // The nodes may be those of an earlier version.
+            Plan plan = swarm_plan(seed, {.real_time = true, .newest = false});
             plan.time_limit = real_length();
             // Two plans in three.
             if (!session_.fault_classes && seed % 3 != 0 &&
@@ -262,7 +259,7 @@ class Comparing {
                                                                   found.decider,
                                                                   !found.coverage.gaps().empty(),
                                                                   number);
-            return program.empty() ? targeted()(number) : compare::Mix{.name = program};
+            return program.empty() ? std::string(swarm_mix) : program;
         });
     }
 

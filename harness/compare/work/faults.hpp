@@ -1,5 +1,5 @@
 // `squall compare --faults`: the faults of every plan of a comparison are of these classes, instead
-// of those that profiles draw.
+// of those that the search draws.
 #pragma once
 
 #include <optional>

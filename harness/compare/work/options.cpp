@@ -6,6 +6,7 @@
 
 #include <fmt/format.h>
 
+#include "harness/compare/pair_plans.hpp"
 #include "harness/experiment/budget.hpp"
 #include "harness/experiment/called_as.hpp"
 #include "harness/failure.hpp"
@@ -116,17 +117,15 @@ experiment::PlanOptions plan_options(const CompareOptions& options) {
 PairName read_pair(const std::string& text) {
     const std::size_t colon = text.rfind(':');
     const std::string name = text.substr(0, colon);
-    PairName pair{.mix = {}, .seed = 0};
-    const std::optional<compare::Mix> mix = compare::find_mix(name);
+    PairName pair{.mix = name, .seed = 0};
     const char* const end = text.data() + text.size();
     const char* const digits = colon == std::string::npos ? end : text.data() + colon + 1;
     const auto [rest, error] = std::from_chars(digits, end, pair.seed);
-    if (!mix || error != std::errc{} || rest != end) {
+    if (!compare::plan_of_mix(name, 0, {}) || error != std::errc{} || rest != end) {
         throw UsageError(fmt::format(
-            "--pair: \"{}\" is not MIX:SEED, as compare.md names a pair, such as elections:17",
+            "--pair: \"{}\" is not MIX:SEED, as compare.md names a pair, such as short:17",
             history::printable(text)));
     }
-    pair.mix = *mix;
     return pair;
 }
 

@@ -7,7 +7,6 @@
 #include <string>
 #include <vector>
 
-#include "harness/compare/profiles.hpp"
 #include "harness/experiment/make_plan.hpp"
 
 namespace squall::harness::compare::work {
@@ -36,7 +35,7 @@ struct CompareOptions {
     /// Short runs at a low rate, so that a budget has room for many pairs.
     experiment::PlanOptions plan = {.time_limit_s = 10, .rate = 100};
 
-    /// Whether plans come from the flags, as in `squall run`, instead of from profiles.
+    /// Whether plans come from the flags, as in `squall run`, instead of from the search.
     [[nodiscard]] bool described() const { return system != "raft-node" || !plan.given.empty(); }
 
     /// Whether the sides are commands or settings, instead of revisions.
@@ -61,7 +60,7 @@ struct CompareOptions {
 
 /// What a simulated pair is drawn from.
 struct PairName {
-    compare::Mix mix;
+    std::string mix;
     std::uint64_t seed = 0;
 };
 

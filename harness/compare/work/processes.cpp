@@ -33,7 +33,7 @@ RealPairs::RealPairs(CompareSession& session,
     : session_(session), sides_(sides), plan_of_(std::move(plan_of)), pacing_(pacing) {}
 
 void RealPairs::go(CompareSession::Clock::time_point until,
-                   const std::function<compare::Mix(std::uint64_t number)>& mix_of) {
+                   const std::function<std::string(std::uint64_t number)>& mix_of) {
     // Runs that nobody waits for end at once, as after a second request to stop.
     std::atomic<int> abandoned = 0;
     CpuGate gate(pacing_.clusters_max);
@@ -66,9 +66,9 @@ void RealPairs::go(CompareSession::Clock::time_point until,
         const bool fits =
             pacing_.base_every == 1 || CompareSession::Clock::now() + 2 * pacing_.run_time <= until;
         const bool paired = fits && (failure_seen_ || (number + 1) % pacing_.base_every == 0);
-        const compare::Mix mix = mix_of(number);
+        const std::string mix = mix_of(number);
         const Plan plan = plan_for(mix, number);
-        return [&step, runs = run(mix.name, plan, paired, abandoned)] { return step(*runs); };
+        return [&step, runs = run(mix, plan, paired, abandoned)] { return step(*runs); };
     };
     campaign::sweep(
         {.threads = pacing_.clusters_max,
@@ -80,7 +80,7 @@ void RealPairs::go(CompareSession::Clock::time_point until,
     close_suspicion();
 }
 
-Plan RealPairs::plan_for(const compare::Mix& mix, std::uint64_t number) {
+Plan RealPairs::plan_for(const std::string& mix, std::uint64_t number) {
     const std::scoped_lock lock(mutex_);
     return suspect_plan_ && number % 2 == 0
                ? *suspect_plan_

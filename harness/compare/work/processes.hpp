@@ -24,13 +24,13 @@ struct RealPacing {
 
 class RealPairs {
   public:
-    using PlanOf = std::function<Plan(const compare::Mix& mix, std::uint64_t seed)>;
+    using PlanOf = std::function<Plan(const std::string& mix, std::uint64_t seed)>;
 
     RealPairs(CompareSession& session, SideExecutors sides, PlanOf plan_of, RealPacing pacing = {});
 
     /// As SimulatedPairs::go. The executors must have been prepared. Under a reaper only.
     void go(CompareSession::Clock::time_point until,
-            const std::function<compare::Mix(std::uint64_t number)>& mix_of);
+            const std::function<std::string(std::uint64_t number)>& mix_of);
 
     /// This plan only.
     void go_once(const Plan& plan);
@@ -47,7 +47,7 @@ class RealPairs {
     void close_suspicion();
 
     /// Returns the suspect plan for every second job, and otherwise a new one.
-    [[nodiscard]] Plan plan_for(const compare::Mix& mix, std::uint64_t number);
+    [[nodiscard]] Plan plan_for(const std::string& mix, std::uint64_t number);
     void keep(const compare::PairOutcome& outcome, campaign::Trial& trial, bool patch);
 
     CompareSession& session_;

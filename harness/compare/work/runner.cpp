@@ -208,6 +208,7 @@ void CompareRunner::launch() {
     knows_members_ = json.value("members", false);
     knows_transactions_ = json.value("transactions", false);
     knows_retries_ = json.value("retries", false);
+    knows_search_ = json.value("search", false);
     knows_queues_ = json.value("queues", false);
 }
 

@@ -43,6 +43,9 @@ class CompareRunner {
     /// Of the last plan, which did not end it; for compare::decode.
     [[nodiscard]] std::string recording();
 
+    /// Returns whether it accepts every plan of a search.
+    [[nodiscard]] bool knows_search() const { return knows_search_; }
+
   private:
     class Pipes;
     void launch();
@@ -58,6 +61,7 @@ class CompareRunner {
     bool knows_transactions_ = false;
     bool knows_queues_ = false;  ///< And locks.
     bool knows_retries_ = false;
+    bool knows_search_ = false;
 };
 
 }  // namespace squall::harness::compare::work

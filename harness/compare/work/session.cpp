@@ -24,8 +24,6 @@ const char* to_string(ComparePhase phase) {
             return "general";
         case ComparePhase::real:
             return "real processes";
-        case ComparePhase::targeted:
-            return "targeted";
     }
     return "";
 }

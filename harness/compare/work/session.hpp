@@ -12,7 +12,6 @@
 
 #include "harness/compare/comparison.hpp"
 #include "harness/compare/metrics.hpp"
-#include "harness/compare/targeting.hpp"
 #include "harness/compare/work/counter_file.hpp"
 #include "harness/judge/results.hpp"
 #include "harness/plan/plan.hpp"
@@ -22,7 +21,7 @@ namespace squall::harness::compare::work {
 
 /// Every phase draws seeds of its own, so that its pair number n does not depend on how many the
 /// phase before it had time for.
-enum class ComparePhase : std::uint8_t { general, real, targeted };
+enum class ComparePhase : std::uint8_t { general, real };
 
 [[nodiscard]] const char* to_string(ComparePhase phase);
 
@@ -33,8 +32,6 @@ struct CompareSession {
     using Clock = std::chrono::steady_clock;
 
     compare::Comparison found;
-    std::vector<compare::BugSite> bug_sites;  ///< Of the base's Raft.
-    compare::Target target;
     std::string directory;
     const std::atomic<int>& stop_requests;
     Clock::time_point begun = Clock::now();

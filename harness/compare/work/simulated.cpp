@@ -8,23 +8,82 @@
 #include <fmt/format.h>
 
 #include "harness/campaign/sweep.hpp"
-#include "harness/compare/profiles.hpp"
 #include "harness/compare/work/confirm.hpp"
 #include "harness/compare/work/faults.hpp"
 #include "harness/os/tool.hpp"
+#include "harness/plan/swarm.hpp"
 #include "harness/tier.hpp"
 
 namespace squall::harness::compare::work {
+
+namespace {
+
+/// Returns the patch's first trace record that differs from the base's, or null.
+const checker::TraceRecord* first_difference(const JudgedPair& pair) {
+    if (!pair.patch) {
+        return nullptr;
+    }
+    const auto& patch = pair.patch->trial.simulation()->traces;
+    const auto place = std::ranges::mismatch(patch,
+                                             pair.base.trial.simulation()->traces,
+                                             [](const auto& a, const auto& b) {
+                                                 return a.node == b.node &&
+                                                        a.raw_time_ns == b.raw_time_ns &&
+                                                        a.body.index() == b.body.index();
+                                             })
+                           .in1;
+    return place == patch.end() ? nullptr : &*place;
+}
+
+/// Branches follow the patch's run. A branch of a failed run would mostly repeat its failure.
+search::Observation observe_pair(search::Method method, const JudgedPair& pair) {
+    const campaign::Trial& trial = (pair.patch ? *pair.patch : pair.base).trial;
+    search::Observation seen =
+        search::observe(method, trial.record(), trial.results(), trial.simulation()->traces);
+    if (trial.verdict() != TrialVerdict::passed ||
+        pair.base.trial.verdict() != TrialVerdict::passed) {
+        seen.plan = nullptr;
+    } else if (pair.patch || pair.coverage.reached) {
+        search::mark_change(trial.record(), first_difference(pair), seen);
+    }
+    return seen;
+}
+
+}  // namespace
 
 SimulatedPairs::SimulatedPairs(CompareSession& session,
                                const ComparedSides& sides,
                                unsigned lanes,
                                std::function<Plan(std::uint64_t)> described)
-    : session_(session),
-      sides_(sides),
-      lanes_(lanes),
-      described_(std::move(described)),
-      turns_(session.target) {}
+    : session_(session), sides_(sides), lanes_(lanes), described_(std::move(described)) {}
+
+search::Scope SimulatedPairs::scope() const {
+    const auto base = start(false);
+    auto* own = dynamic_cast<RunnerExecutor*>(base.get());
+    return {.newest = own == nullptr || own->runner().knows_search()};
+}
+
+void SimulatedPairs::begin_search() {
+    if (search_ || (described_ && !(sides_.like && sides_.like->swarm))) {
+        return;
+    }
+    const search::Scope limits = scope();
+    const auto swarm = [limits](std::uint64_t seed) {
+        return swarm_plan(seed, {.newest = limits.newest});
+    };
+    // --faults replaces the faults of every plan, and with them the start of a branch.
+    search_.emplace(search::SearchOptions{.seed = session_.seed_of(ComparePhase::general, 0),
+                                          .swarm = described_ ? described_ : swarm,
+                                          .scope = limits,
+                                          .branches = !session_.fault_classes});
+}
+
+void SimulatedPairs::describe_search() const {
+    if (search_) {
+        session_.found.missing_pairs = search_->pairs().missing(search_->possible());
+        session_.found.targets.push_back("guided search: " + search_->summary());
+    }
+}
 
 std::shared_ptr<campaign::Executor> SimulatedPairs::start(bool patch) const {
     return sides_.simulator(patch,
@@ -35,13 +94,13 @@ std::shared_ptr<campaign::Executor> SimulatedPairs::start(bool patch) const {
 void SimulatedPairs::go(CompareSession::Clock::time_point until) {
     const auto show = [&] { session_.show_progress("simulated"); };
     const std::uint64_t first = taken_;
-    const auto step = [&](JudgedPair& pair) {
-        {
-            const std::scoped_lock lock(mutex_);
-            turns_.told(pair.outcome.profile, pair.outcome.identical);
-            ++taken_;
+    begin_search();
+    const auto step = [&](Tried& tried) {
+        ++taken_;
+        if (search_) {
+            search_->tell(tried.seen);
         }
-        take(pair);
+        take(tried.pair);
         show();
         return !session_.found.decider.settled();
     };
@@ -57,15 +116,14 @@ void SimulatedPairs::go(CompareSession::Clock::time_point until) {
 
     const auto make_lane = [&]() -> campaign::SweepJob {
         return [&, lane = std::make_shared<Lane>(*this)](std::uint64_t number) {
-            auto [outcome, plan] = pair_of(first + number);
-            auto pair = std::make_shared<JudgedPair>(
-                simulate_pair(*lane->base, *lane->patch, std::move(outcome), std::move(plan)));
-            return [&step, pair] { return step(*pair); };
+            auto tried =
+                std::make_shared<Tried>(try_pair(*lane->base, *lane->patch, first + number));
+            return [&step, tried] { return step(*tried); };
         };
     };
     try {
         campaign::sweep({.threads = lanes_,
-                         .ahead = std::min(std::uint64_t{4} * lanes_, compare::Turns::pairs_ahead),
+                         .ahead = std::min(std::uint64_t{8} * lanes_, search::Search::lag),
                          .until = until,
                          .stop_requests = &session_.stop_requests,
                          .waiting = show},
@@ -75,19 +133,25 @@ void SimulatedPairs::go(CompareSession::Clock::time_point until) {
     }
 }
 
-std::pair<compare::PairOutcome, Plan> SimulatedPairs::pair_of(std::uint64_t number) {
-    if (described_) {
+SimulatedPairs::Tried SimulatedPairs::try_pair(campaign::Executor& base,
+                                               campaign::Executor& patch,
+                                               std::uint64_t number) const {
+    if (!search_) {
         const std::uint64_t seed = session_.seed_of(ComparePhase::general, number);
-        return {{.profile = described_profile, .seed = seed}, described_(seed)};
+        return {simulate_pair(
+                    base, patch, {.profile = described_profile, .seed = seed}, described_(seed)),
+                {}};
     }
-    std::unique_lock lock(mutex_);
-    const compare::Turns::Turn turn = turns_.of_pair(number);
-    lock.unlock();
-    const std::uint64_t seed = session_.seed_of(
-        turn.targeted ? ComparePhase::targeted : ComparePhase::general, turn.number);
-    Plan plan = compare::plan_of(*turn.mix.profile, seed, false, turn.mix.narrowing);
-    keep_to_faults(session_.fault_classes, false, plan);
-    return {{.profile = turn.mix.name, .seed = seed}, std::move(plan)};
+    search::Proposal next = search_->propose(number);
+    keep_to_faults(session_.fault_classes, false, next.plan);
+    const bool drawn =
+        next.method == search::Method::swarm || next.method == search::Method::short_plan;
+    compare::PairOutcome outcome{.profile = search::to_string(next.method),
+                                 .seed = next.plan.seed,
+                                 .base_run = drawn ? BaseRun::planned : BaseRun::after_patch};
+    JudgedPair pair = simulate_pair(base, patch, std::move(outcome), std::move(next.plan));
+    search::Observation seen = observe_pair(next.method, pair);
+    return {std::move(pair), std::move(seen)};
 }
 
 void SimulatedPairs::go_once(const Plan& plan) {
@@ -127,6 +191,7 @@ void SimulatedPairs::take(JudgedPair& pair) {
     const auto keep = [&](campaign::Trial& trial, bool patch) {
         const std::string directory = session_.keep(pair.outcome, trial.results(), patch);
         if (!directory.empty()) {
+            trial.results().plan_given = trial.results().plan_given || search_.has_value();
             trial.keep(directory);
             tell(trial, session_.found.failures.back());
         }

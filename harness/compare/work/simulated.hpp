@@ -3,20 +3,20 @@
 
 #include <cstdint>
 #include <functional>
-#include <mutex>
+#include <optional>
 #include <string>
 
-#include "harness/compare/turns.hpp"
 #include "harness/compare/work/judged.hpp"
 #include "harness/compare/work/session.hpp"
 #include "harness/compare/work/sides.hpp"
+#include "harness/search/search.hpp"
 
 namespace squall::harness::compare::work {
 
 class SimulatedPairs {
   public:
     /// `sides` must outlive it. `lanes`: pairs that are simulated side by side. `described` returns
-    /// the plan of a seed; if it is empty, plans are drawn from profiles.
+    /// the plan of a seed; if it is empty, or gives swarm plans, a search chooses the plans.
     SimulatedPairs(CompareSession& session,
                    const ComparedSides& sides,
                    unsigned lanes,
@@ -29,8 +29,22 @@ class SimulatedPairs {
     /// This plan only.
     void go_once(const Plan& plan);
 
+    /// Returns the limits of the base's simulator. Throws Failure if it is none.
+    [[nodiscard]] search::Scope scope() const;
+
+    /// Adds the search's states and missing pairs of features to the session's findings.
+    void describe_search() const;
+
   private:
-    [[nodiscard]] std::pair<compare::PairOutcome, Plan> pair_of(std::uint64_t number);
+    struct Tried {
+        JudgedPair pair;
+        search::Observation seen;
+    };
+
+    void begin_search();
+    [[nodiscard]] Tried try_pair(campaign::Executor& base,
+                                 campaign::Executor& patch,
+                                 std::uint64_t number) const;
     [[nodiscard]] std::shared_ptr<campaign::Executor> start(bool patch) const;
     void note_unrepeatable(const Results& results, bool patch);
     void take(JudgedPair& pair);
@@ -39,8 +53,7 @@ class SimulatedPairs {
     const ComparedSides& sides_;
     unsigned lanes_;
     std::function<Plan(std::uint64_t)> described_;
-    std::mutex mutex_;  ///< Of what follows: lanes ask for their plans by themselves.
-    compare::Turns turns_;
+    std::optional<search::Search> search_;
     std::uint64_t taken_ = 0;
 };
 

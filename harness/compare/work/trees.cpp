@@ -368,23 +368,6 @@ bool GitCheckout::stands_at(const std::string& tree) {
                .code == 0;
 }
 
-std::vector<compare::BugSite> GitCheckout::bug_sites(const std::string& tree) {
-    // Functions are told by the rule by which git diff names those of its hunks.
-    const Answer answer = git({"grep",
-                               "--line-number",
-                               "--show-function",
-                               "--full-name",
-                               "--no-column",
-                               "--no-color",
-                               "--fixed-strings",
-                               "-e",
-                               std::string(compare::bug_site_pattern),
-                               tree,
-                               "--",
-                               "raft"});
-    return answer.code == 0 ? compare::bug_sites_in(answer.text) : std::vector<compare::BugSite>();
-}
-
 std::string GitCheckout::build_files(const std::string& tree) {
     std::istringstream all(must({"ls-tree", "-r", "--full-tree", tree}));
     std::string found;

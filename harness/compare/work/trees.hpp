@@ -11,7 +11,6 @@
 #include "harness/compare/change_sites.hpp"
 #include "harness/compare/changes.hpp"
 #include "harness/compare/comparison.hpp"
-#include "harness/compare/neighbours.hpp"
 
 namespace squall::harness::compare::work {
 
@@ -46,9 +45,6 @@ class GitCheckout {
 
     /// The checkout's files, as they are on the disk, are those of a tree: all that is compiled.
     [[nodiscard]] bool stands_at(const std::string& tree);
-
-    /// Where in the Raft of a tree bugs of the zoo can be switched on; none, if it has no zoo.
-    [[nodiscard]] std::vector<compare::BugSite> bug_sites(const std::string& tree);
 
     /// The build descriptions of a tree, as one text that is the same if they are.
     [[nodiscard]] std::string build_files(const std::string& tree);

@@ -1,8 +1,8 @@
 squall_test(
   test_compare
   LABEL unit
-  SOURCES bisection_test.cpp comparison_test.cpp coverage_test.cpp decider_test.cpp error_rate_test.cpp graft_test.cpp neighbours_test.cpp patch_text_test.cpp patches_test.cpp
-          real_programs_test.cpp sequential_test_test.cpp targeting_test.cpp turns_test.cpp
+  SOURCES bisection_test.cpp comparison_test.cpp coverage_test.cpp decider_test.cpp error_rate_test.cpp graft_test.cpp pair_plans_test.cpp patch_text_test.cpp patches_test.cpp
+          real_programs_test.cpp sequential_test_test.cpp
   DEPS squall_harness_compare nlohmann_json::nlohmann_json)
 target_compile_definitions(test_compare PRIVATE SQUALL_SOURCE_DIR="${PROJECT_SOURCE_DIR}" ${jenkins_schema})
 
@@ -17,13 +17,8 @@ target_compile_definitions(test_compare_runner PRIVATE SQUALL_RUNNER="$<TARGET_F
 squall_test(
   test_compare_simulated
   LABEL sim
-  SOURCES recorded_run_test.cpp ways_test.cpp
+  SOURCES recorded_run_test.cpp
   DEPS squall_harness_compare squall_harness_sim)
-
-# Where the table of harness/compare/ways.cpp comes from; built only when asked for.
-add_executable(measure_neighbours EXCLUDE_FROM_ALL measure_neighbours.cpp)
-target_link_libraries(measure_neighbours PRIVATE squall_harness_compare squall_harness_sim)
-target_compile_definitions(measure_neighbours PRIVATE SQUALL_SOURCE_DIR="${PROJECT_SOURCE_DIR}")
 
 squall_test(
   test_compare_command

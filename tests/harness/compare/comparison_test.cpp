@@ -138,19 +138,6 @@ TEST(Comparison, SaysWhyAFailureIsNotShrunk) {
     EXPECT_TRUE(nlohmann::json::parse(to_json(comparison))["failures"][0]["reproduced"].is_null());
 }
 
-TEST(Comparison, NamesTheNeighbours) {
-    Comparison comparison = convicted();
-    comparison.neighbours = {{.site = {"some-bug", "raft/a.cpp", "void f() {"},
-                              .same_function = true,
-                              .way = &ways().front()}};
-
-    const auto json = nlohmann::json::parse(to_json(comparison));
-
-    EXPECT_EQ(json["neighbours"][0]["bug"], "some-bug");
-    EXPECT_EQ(json["neighbours"][0]["function"], "void f() {");
-    EXPECT_EQ(json["neighbours"][0]["plans"], to_text(ways().front()));
-}
-
 TEST(Comparison, JsonIsWhatTheDocumentationSays) {
     const auto json = nlohmann::json::parse(to_json(convicted()));
 

@@ -4,9 +4,9 @@
 #include <gtest/gtest.h>
 
 #include "harness/compare/metrics.hpp"
-#include "harness/compare/profiles.hpp"
 #include "harness/failure.hpp"
 #include "harness/judge/judge.hpp"
+#include "harness/plan/swarm.hpp"
 #include "harness/sim/simulate.hpp"
 
 namespace squall::harness::compare {
@@ -30,7 +30,7 @@ std::string judged(const RunRecord& record) {
 }
 
 Plan plan_with(const std::string& bug, std::uint64_t seed) {
-    Plan plan = plan_of(profiles().front(), seed, false);
+    Plan plan = swarm_plan(seed, {.newest = false});
     plan.bug = bug;
     return plan;
 }

@@ -1,17 +1,15 @@
 // The simulator of another build as an executor.
 #include <gtest/gtest.h>
 
-#include "harness/compare/profiles.hpp"
 #include "harness/compare/work/simulated.hpp"
 #include "harness/failure.hpp"
+#include "harness/plan/swarm.hpp"
 
 namespace squall::harness::compare::work {
 namespace {
 
 class Runner : public ::testing::Test {
   protected:
-    Runner() { session.target = target_of({}, {}); }
-
     os::ScratchDirectory out{""};
     std::atomic<int> stop = 0;
     CompareSession session{
@@ -20,7 +18,7 @@ class Runner : public ::testing::Test {
 
 TEST_F(Runner, RunsAPlanLikeTheSimulatorInThisProcess) {
     RunnerExecutor runner(SQUALL_RUNNER, out.path() + "/log", stop);
-    const Plan plan = plan_of(profiles().front(), 100, false);
+    const Plan plan = swarm_plan(100, {.newest = false});
 
     const campaign::Trial there = runner.run(plan, {});
     const campaign::Trial here = campaign::Simulator().run(plan, {});
@@ -34,12 +32,31 @@ TEST_F(Runner, GivesIdenticalPairsOnEveryLane) {
     const ComparedSides sides{.base = {.simulator = SQUALL_RUNNER},
                               .patch = {.simulator = SQUALL_RUNNER}};
     SimulatedPairs pairs(session, sides, 3, [](std::uint64_t seed) {
-        return seed < 10 ? plan_of(profiles().front(), seed, false) : throw Failure("enough");
+        return seed < 10 ? swarm_plan(seed, {.newest = false}) : throw Failure("enough");
     });
 
     EXPECT_THROW(pairs.go(CompareSession::Clock::time_point::max()), Failure);
 
     EXPECT_EQ(session.found.decider.total().identical, 10U);
+}
+
+TEST_F(Runner, AcceptsThePlansOfASearch) {
+    const ComparedSides sides{.base = {.simulator = SQUALL_RUNNER},
+                              .patch = {.simulator = SQUALL_RUNNER},
+                              .like = swarm_plan(1)};
+    SimulatedPairs pairs(session, sides, 2, [](std::uint64_t seed) {
+        return seed < 200 ? swarm_plan(seed) : throw Failure("enough");
+    });
+
+    EXPECT_THROW(pairs.go(CompareSession::Clock::time_point::max()), Failure);
+
+    EXPECT_TRUE(pairs.scope().newest);
+    const Tally all = session.found.decider.total();
+    const Tally branches = session.found.decider.tallies().at({Tier::simulation, "branch"});
+    EXPECT_GE(all.identical, 200U);
+    EXPECT_GT(branches.pairs, 20U);
+    EXPECT_EQ(branches.sampled, 0U);
+    EXPECT_EQ(all.sampled, all.pairs - branches.pairs);
 }
 
 TEST_F(Runner, RefusesAProgramThatIsNoSimulator) {

@@ -147,12 +147,8 @@ TEST(Search, BranchesWhereAPatchHadAnEffect) {
 TEST(ShortPlan, KeepsToItsScope) {
     for (std::uint64_t seed = 1; seed <= 300; ++seed) {
         const Plan old = short_plan(swarm_plan(seed, {.newest = false}), {.newest = false});
-        const Plan real = short_plan(swarm_plan(seed, {.real_time = true}), {.real_time = true});
         for (const nemesis::PlannedFault& fault : old.faults) {
             EXPECT_TRUE(fault.name != "message" && fault.name != "operator") << seed;
-        }
-        for (const nemesis::PlannedFault& fault : real.faults) {
-            EXPECT_TRUE(fault.name != "message" && fault.name != "disk") << seed;
         }
     }
 }

@@ -1,0 +1,70 @@
+#include "harness/compare/pair_plans.hpp"
+
+#include <algorithm>
+#include <array>
+#include <utility>
+
+#include "harness/plan/swarm.hpp"
+#include "harness/search/short_plan.hpp"
+#include "history/random.hpp"
+
+namespace squall::harness::compare {
+
+std::optional<Plan> plan_of_mix(std::string_view mix,
+                                std::uint64_t seed,
+                                const search::Scope& scope) {
+    using enum search::Feature;
+    constexpr std::array<std::pair<std::string_view, search::Feature>, 9> former_mixes{
+        {{"elections", partition},
+         {"replication", packet},
+         {"snapshots", snapshots},
+         {"storage", disk},
+         {"reads", follower_reads},
+         {"leases", leases},
+         {"clients", packet},
+         {"members", joint},
+         {"transactions", partition}}};
+    Plan plan = swarm_plan(seed, {.newest = scope.newest});
+    if (mix == "general") {
+        return plan;
+    }
+    if (mix == "short" || mix.starts_with("near ")) {
+        return search::short_plan(std::move(plan), scope);
+    }
+    for (const auto& [name, feature] : former_mixes) {
+        if (name == mix) {
+            return search::short_plan(std::move(plan), scope, {feature});
+        }
+    }
+    return std::nullopt;
+}
+
+Plan neighbour(const Plan& plan, std::uint64_t number) {
+    Plan other = plan;
+    other.seed = history::Stream(plan.seed, "neighbour").bits(number, 0);
+    return other;
+}
+
+bool needs_only_processes(const std::vector<ChangedFile>& changes) {
+    constexpr std::array unsimulated{"raft/node/",
+                                     "raft/runtime/",
+                                     "raft/net/",
+                                     "raft/storage/posix_disk",
+                                     "raft/message.cpp",
+                                     "raft/api/",
+                                     "raft/maelstrom/"};
+    bool any = false;
+    for (const ChangedFile& file : changes) {
+        if (file.path.ends_with(".md")) {
+            continue;
+        }
+        if (std::ranges::none_of(
+                unsimulated, [&](const char* prefix) { return file.path.starts_with(prefix); })) {
+            return false;
+        }
+        any = true;
+    }
+    return any;
+}
+
+}  // namespace squall::harness::compare

@@ -1,0 +1,28 @@
+// The plans of pairs outside the search, and the division of the budget between the tiers. Pure.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string_view>
+#include <vector>
+
+#include "harness/compare/changes.hpp"
+#include "harness/plan/plan.hpp"
+#include "harness/search/features.hpp"
+
+namespace squall::harness::compare {
+
+/// Returns the plan that `--pair MIX:SEED` names, or nothing if there is no such mix. The mixes are
+/// "general" and "short". The names of earlier versions give short plans with a related feature.
+[[nodiscard]] std::optional<Plan> plan_of_mix(std::string_view mix,
+                                              std::uint64_t seed,
+                                              const search::Scope& scope);
+
+/// Returns the plan with the same faults at the same times, and everything else drawn again.
+[[nodiscard]] Plan neighbour(const Plan& plan, std::uint64_t number);
+
+/// Returns whether all changed code is outside the simulator. This only divides the budget;
+/// measured coverage decides the verdict.
+[[nodiscard]] bool needs_only_processes(const std::vector<ChangedFile>& changes);
+
+}  // namespace squall::harness::compare
