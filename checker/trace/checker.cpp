@@ -17,7 +17,8 @@ namespace squall::checker {
 /// Follows each life, and tells every group of invariants what concerns it.
 class TraceChecker::Impl {
   public:
-    explicit Impl(TraceOrder order) : quorums_(order), truncations_(order), certificate_(order) {}
+    explicit Impl(TraceOrder order)
+        : quorums_(order), truncations_(order), configurations_(order), certificate_(order) {}
 
     bool add(const TraceRecord& record) {
         TracedLife& life = lives_[record.node];
@@ -92,6 +93,7 @@ class TraceChecker::Impl {
             configurations_.campaigns(record, life);
         }
         life.leads = role.role == "leader";
+        life.foreign_append.reset();
         if (!life.leads) {
             return;
         }
@@ -118,6 +120,7 @@ class TraceChecker::Impl {
         logs_.current_term(record, life, commit.term);
         if (!commit.match.empty()) {
             quorums_.committed(commit);
+            logs_.still_leads(record, life, commit.term);
             configurations_.committed(record, life, commit);
             certificate_.leader_commit(record, life, commit, configurations_.in_force(record));
             // What a leader commits lies above every snapshot that it received, so that its log

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <iterator>
 #include <string>
+#include <utility>
 
 #include <fmt/format.h>
 
@@ -82,7 +83,7 @@ void Configurations::told(const TraceRecord& record,
 /// The leader has appended `next`.
 void Configurations::changed(const TraceRecord& record,
                              const TracedLife& traced,
-                             const Life& life,
+                             Life& life,
                              const TraceConfiguration& next) {
     const Told& before = std::prev(life.configurations.end())->second;
     if (!overlap(before.configuration, next)) {
@@ -105,13 +106,22 @@ void Configurations::changed(const TraceRecord& record,
                                        term),
                            Anomaly::configured_too_early);
     } else if (life.committed_in > 0 && before.configuration.index > traced.commit) {
-        invariant_.violate(TraceEventId::of(record),
-                           before.event,
+        life.overlap = {before, {next, TraceEventId::of(record)}, record.raw_time_ns};
+    }
+}
+
+/// Only in a simulator do the events of a step have one time.
+void Configurations::settle_overlap(const TraceRecord& record, const TraceCommit& commit) {
+    const std::optional<Overlap> overlap = std::exchange(life_of(record).overlap, std::nullopt);
+    if (overlap && (commit.index < overlap->before.configuration.index ||
+                    (order_ == TraceOrder::real && record.raw_time_ns > overlap->time_ns))) {
+        invariant_.violate(overlap->next.event,
+                           overlap->before.event,
                            fmt::format("n{} appended a configuration at index {} before the one at "
                                        "index {} was committed",
                                        record.node,
-                                       next.index,
-                                       before.configuration.index),
+                                       overlap->next.configuration.index,
+                                       overlap->before.configuration.index),
                            Anomaly::overlapping_changes);
     }
 }
@@ -170,6 +180,7 @@ const TraceConfiguration* Configurations::in_force(const TraceRecord& record) co
 void Configurations::committed(const TraceRecord& record,
                                const TracedLife& traced,
                                const TraceCommit& commit) {
+    settle_overlap(record, commit);
     life_of(record).committed_in = commit.term;
     const Told* told = last_told(record);
     if (told == nullptr) {

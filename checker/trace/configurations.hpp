@@ -3,6 +3,7 @@
 
 #include <cstdint>
 #include <map>
+#include <optional>
 #include <vector>
 
 #include "checker/trace/invariant.hpp"
@@ -22,6 +23,8 @@ namespace squall::checker {
 ///   campaign (dissertation §4.1, §4.2.1).
 class Configurations {
   public:
+    explicit Configurations(TraceOrder order = TraceOrder::per_node) : order_(order) {}
+
     /// `life` has the entry already.
     void told(const TraceRecord& record,
               const TracedLife& life,
@@ -51,6 +54,13 @@ class Configurations {
         TraceEventId event;
     };
 
+    /// A change that seems to overlap the one before. Its step may still trace that one's commit.
+    struct Overlap {
+        Told before;
+        Told next;
+        std::int64_t time_ns = 0;
+    };
+
     /// Of a node's current life.
     struct Life {
         std::uint64_t incarnation = 0;
@@ -59,15 +69,19 @@ class Configurations {
         std::uint64_t appended_first = 0;  ///< Of the latest append...
         std::uint64_t appended_end = 0;    ///< ...and behind it.
         std::uint64_t committed_in = 0;    ///< The latest term in which it led a commit.
+        std::optional<Overlap> overlap{};
     };
 
     [[nodiscard]] const Told* last_told(const TraceRecord& record) const;
     [[nodiscard]] Life& life_of(const TraceRecord& record);
     void changed(const TraceRecord& record,
                  const TracedLife& traced,
-                 const Life& life,
+                 Life& life,
                  const TraceConfiguration& next);
 
+    void settle_overlap(const TraceRecord& record, const TraceCommit& commit);
+
+    TraceOrder order_;
     TraceInvariant invariant_{
         "membership", "Cluster membership changes (§6)", "configuration", TraceInvariant::IfTold{}};
     std::map<NodeId, Life> lives_;

@@ -1,5 +1,7 @@
 #include "checker/trace/logs.hpp"
 
+#include <utility>
+
 #include <fmt/format.h>
 
 namespace squall::checker {
@@ -39,7 +41,9 @@ void LogInvariants::appended(const TraceRecord& record,
                                              record.node,
                                              append.first));
         }
-        check_own_term(record, life, append);
+        if (!append.terms.empty() && append.terms.back() < life.leads_term) {
+            life.foreign_append = {TraceEventId::of(record), append.terms.back()};
+        }
     }
     life.appended_term = append.terms.empty() ? 0 : append.terms.back();
     life.log.append(append);
@@ -58,16 +62,16 @@ void LogInvariants::appended(const TraceRecord& record,
 
 /// A program may trace its role at the start or at the end of a step. An append may therefore begin
 /// with entries that the node received as a follower, or belong to the leader that deposed it.
-void LogInvariants::check_own_term(const TraceRecord& record,
-                                   const TracedLife& life,
-                                   const TraceAppend& append) {
-    if (!append.terms.empty() && append.terms.back() < life.leads_term) {
-        append_only_.violate(TraceEventId::of(record),
+/// Only a later commit in the same term shows that the node still led.
+void LogInvariants::still_leads(const TraceRecord& record, TracedLife& life, std::uint64_t term) {
+    if (const auto foreign = std::exchange(life.foreign_append, std::nullopt);
+        foreign && term == life.leads_term) {
+        append_only_.violate(foreign->first,
                              life.leads_since,
                              fmt::format("n{} led term {} and appended an entry of term {}",
                                          record.node,
                                          life.leads_term,
-                                         append.terms.back()),
+                                         foreign->second),
                              Anomaly::impossible_term);
     }
 }

@@ -79,6 +79,8 @@ struct TracedLife {
 
     std::uint64_t leads_term = 0;
     std::uint64_t appended_term = 0;  ///< Of the last entry that it appended.
+    /// An append since it became leader that ended in an earlier term, and that term.
+    std::optional<std::pair<TraceEventId, std::uint64_t>> foreign_append{};
 };
 
 /// Leader append-only and log matching (§5.3).
@@ -93,6 +95,9 @@ class LogInvariants {
 
     /// The node reports its current term, which none of the entries that it appended may exceed.
     void current_term(const TraceRecord& record, const TracedLife& life, std::uint64_t term);
+
+    /// The node commits as the leader of `term`.
+    void still_leads(const TraceRecord& record, TracedLife& life, std::uint64_t term);
 
     [[nodiscard]] const TraceInvariant& matching() const { return matching_; }
 
@@ -112,9 +117,6 @@ class LogInvariants {
         TraceEventId event;  ///< That told it first.
     };
 
-    void check_own_term(const TraceRecord& record,
-                        const TracedLife& life,
-                        const TraceAppend& append);
     void follows(const TraceEventId& event,
                  std::uint64_t index,
                  std::uint64_t term,

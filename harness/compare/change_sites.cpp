@@ -102,9 +102,13 @@ class SiteFinder {
             }
             const std::size_t known = patch_.sites.size();
             for (std::uint32_t number = hunk.begin; number < hunk.end; ++number) {
-                add_line(number, uses);
+                add_line(number, differing(removed, added), uses);
             }
-            if (patch_.sites.size() == known) {
+            if (patch_.sites.size() == known && std::ranges::count_if(removed, begins_arm) >
+                                                    std::ranges::count_if(added, begins_arm)) {
+                // The remaining arms run exactly when the removed one would not.
+                add({file_, hunk.begin, SiteKind::removal, {}});
+            } else if (patch_.sites.size() == known) {
                 add_place(hunk.begin, !std::ranges::all_of(removed, is_include), uses);
             }
         }
@@ -117,6 +121,33 @@ class SiteFinder {
   private:
     static bool same(std::span<const SourceToken> a, std::span<const SourceToken> b) {
         return std::ranges::equal(a, b, {}, &SourceToken::text, &SourceToken::text);
+    }
+
+    /// Returns `added` without the tokens that it shares with `removed` at both ends. One more
+    /// token stays at the end, because the code of a call belongs to its parenthesis.
+    static std::span<const SourceToken> differing(std::span<const SourceToken> removed,
+                                                  std::span<const SourceToken> added) {
+        while (!removed.empty() && !added.empty() && removed.front().text == added.front().text) {
+            removed = removed.subspan(1);
+            added = added.subspan(1);
+        }
+        std::size_t shared = 0;
+        while (shared < std::min(removed.size(), added.size()) &&
+               removed[removed.size() - 1 - shared].text == added[added.size() - 1 - shared].text) {
+            ++shared;
+        }
+        const std::size_t own = added.size() - shared;
+        return added.first(own == 0 ? 0 : std::min(own + 1, added.size()));
+    }
+
+    static bool begins_arm(const SourceToken& token) {
+        return token.text == "else" || token.text == "case" || token.text == "default" ||
+               token.text == "catch";
+    }
+
+    static bool is_jump(const SourceToken& token) {
+        return token.text == "return" || token.text == "break" || token.text == "continue" ||
+               token.text == "throw";
     }
 
     static bool is_include(const SourceToken& token) { return token.text.starts_with("#include"); }
@@ -165,6 +196,10 @@ class SiteFinder {
         }
         most = site.evidence.size() + stand_ins_max;
         for (std::size_t i = previous_end; i > 0 && all[i - 1].block >= block; --i) {
+            // Code before a conditional jump can run without the place behind it.
+            if (all[i - 1].block > block && std::ranges::any_of(tokens_in(all[i - 1]), is_jump)) {
+                break;
+            }
             take(all[i - 1]);
             if (site.evidence.size() == most ||
                 (all[i - 1].block == block && is_label(all[i - 1]))) {
@@ -188,7 +223,7 @@ class SiteFinder {
         add(std::move(site));
     }
 
-    void add_line(std::uint32_t number, const Uses& uses) {
+    void add_line(std::uint32_t number, std::span<const SourceToken> changed, const Uses& uses) {
         const std::vector<SourceStatement>& all = outline_.statements;
         for (std::size_t i = statement_from(number); i < all.size(); ++i) {
             const auto part = tokens_on(tokens_in(all[i]), number, number + 1);
@@ -196,7 +231,15 @@ class SiteFinder {
                 return;
             }
             if (all[i].kind != StatementKind::inert) {
-                add_statement(i, {file_, number, SiteKind::code, {span_of(part)}}, uses);
+                ChangeSite site{file_, number, SiteKind::code, {span_of(part)}};
+                // A changed operand may never be evaluated although its line runs.
+                if (!changed.empty() && all[i].kind == StatementKind::code) {
+                    const SourceSpan own{file_,
+                                         std::max(part.front().at, changed.front().at),
+                                         std::min(part.back().at, changed.back().at)};
+                    site.evidence.insert(site.evidence.begin(), own.begin <= own.end ? 1 : 0, own);
+                }
+                add_statement(i, std::move(site), uses);
             }
         }
     }

@@ -140,8 +140,14 @@ std::vector<std::string> Coverage::gaps() const {
     if (!map_->problem.empty()) {
         return {"coverage of the patch cannot be measured: " + map_->problem};
     }
-    if (map_->patch.sites.empty() && !map_->patch.unmeasured.empty()) {
-        return {"no run can show that it reached this change: " + map_->patch.unmeasured.front()};
+    for (const std::string& change : map_->patch.unmeasured) {
+        // Build files and removed declarations accompany many changes of code, and add none.
+        const bool adds_no_code = change.ends_with("CMakeLists.txt") ||
+                                  change.ends_with(".cmake") ||
+                                  change.ends_with("(removed outside functions)");
+        if (!adds_no_code || map_->patch.sites.empty()) {
+            return {"no run can show that it reached this change: " + change};
+        }
     }
     std::map<LineState, std::vector<ChangedLine>> by_state;
     for (const LineCoverage& row : lines()) {

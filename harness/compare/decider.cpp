@@ -309,6 +309,7 @@ std::vector<std::string> Decider::open_questions() const {
     for (const auto& [where, tally] : tallies_) {
         (where.first == Tier::simulation ? simulated : real) += tally;
     }
+    simulated.reached = simulated.sampled;  // A branch repeats the executions of its parent.
     open.insert(open.end(), gaps_.begin(), gaps_.end());
     if ((simulated.reached < simulated_min || !simulated_) &&
         (real.reached == 0 || real.reached + real.patch_only < real_runs_min)) {
@@ -384,6 +385,7 @@ Sight Decider::sight(Tier tier) const {
         }
     }
     const Tally all = total();
+    sum.reached = tier == Tier::simulation ? sum.sampled : sum.reached;
     Sight sight{tier, sum.pairs, {}, {}, sum.reached};
     const std::uint64_t proof = tier == Tier::simulation ? 1 : 2;
     sight.safety = smallest_rate(sum.reached + sum.patch_only, proof, options_.power);

@@ -50,7 +50,7 @@ bool needs_only_processes(const std::vector<ChangedFile>& changes) {
                                      "raft/runtime/",
                                      "raft/net/",
                                      "raft/storage/posix_disk",
-                                     "raft/message.cpp",
+
                                      "raft/api/",
                                      "raft/maelstrom/"};
     bool any = false;

@@ -68,7 +68,8 @@ class BurstWriter {
           draws_(burst.draw, "burst"),
           at_(burst.at),
           focus_(burst.focus),
-          all_(plan.nodes) {
+          all_(plan.nodes),
+          rot_(burst.rot && plan.nodes >= 3 && (!plan.hosted() || plan.host_survives("bit-flip"))) {
         std::iota(all_.begin(), all_.end(), NodeId{1});
         for (const PlannedFault& fault : plan.faults) {
             last_id_ = std::max(last_id_, fault.id);
@@ -79,11 +80,13 @@ class BurstWriter {
         PlannedFault fault = timed();
         fault.name = to_string(kind);
         using enum Feature;
-        if (FeatureSet{packet, ramp, clock, disk}.has(kind)) {
+        if (kind == disk && rot_ && draws_.percent(40)) {
+            fault.shape = "bit-flip";
+            fault.nodes = {plan_.nodes};
+        } else if (FeatureSet{packet, ramp, clock, disk}.has(kind)) {
             add_injection(fault);
             return;
-        }
-        if (kind == partition) {
+        } else if (kind == partition) {
             shape_partition(fault);
         } else if (FeatureSet{kill, pause, power}.has(kind)) {
             shape_process(fault);
@@ -213,6 +216,7 @@ class BurstWriter {
     Time at_;
     NodeId focus_;
     nemesis::Nodes all_;
+    bool rot_;
     FaultId last_id_ = 0;
 };
 

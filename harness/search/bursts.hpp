@@ -17,6 +17,9 @@ struct Burst {
     NodeId focus = 1;                ///< The target of the faults that do not aim at a role.
     std::span<const Feature> kinds;  ///< One fault for each; `is_fault` must hold.
     std::uint64_t draw = 0;          ///< Equal draws give equal shapes, offsets and durations.
+    /// Synced data of the last node may be damaged. Not where members change, since it could
+    /// become part of every majority.
+    bool rot = false;
 };
 
 /// Appends the burst's faults to the plan. Call `tidy_faults` afterwards.

@@ -116,7 +116,12 @@ Plan branch(const Plan& parent, const Moment& moment, const Scope& scope, Draws&
     std::ranges::generate(kinds, [&] { return draws.one_of(faults); });
     const NodeId focus =
         draws.percent(70) ? moment.node : static_cast<NodeId>(draws.between(1, plan.nodes));
-    add_burst({.at = at, .focus = focus, .kinds = kinds, .draw = draws.bits()}, plan);
+    add_burst({.at = at,
+               .focus = focus,
+               .kinds = kinds,
+               .draw = draws.bits(),
+               .rot = !needs_members(parent)},
+              plan);
     tidy_faults(plan);
     if (needs_members(parent) && !needs_members(plan)) {
         const bool transfers = possible_features(parent, scope).has(Feature::transfer);

@@ -103,7 +103,7 @@ void add_bounded_drift(NodeId slow, Plan& plan) {
 }
 
 /// Half of the bursts repeat the previous one, which then meets the state that it has caused.
-void draw_bursts(Draws& draws, const std::vector<Feature>& faults, Plan& plan) {
+void draw_bursts(Draws& draws, const std::vector<Feature>& faults, bool rot, Plan& plan) {
     const Duration timeout = plan.timing.election_max;
     std::vector<Feature> kinds;
     Burst burst;
@@ -112,7 +112,7 @@ void draw_bursts(Draws& draws, const std::vector<Feature>& faults, Plan& plan) {
         if (kinds.empty() || draws.percent(70)) {
             kinds.resize(draws.between(1, 3));
             std::ranges::generate(kinds, [&] { return draws.one_of(faults); });
-            burst = {.focus = burst.focus, .kinds = kinds, .draw = draws.bits()};
+            burst = {.focus = burst.focus, .kinds = kinds, .draw = draws.bits(), .rot = rot};
         }
         if (plan.faults.empty() || draws.percent(50)) {
             burst.focus = static_cast<NodeId>(draws.between(1, plan.nodes));
@@ -146,8 +146,10 @@ Plan short_plan(Plan plan, const Scope& scope, const FeatureSet& required) {
     const FeatureSet possible = possible_features(plan, scope);
     FeatureSet features = draw_features(draws, possible, required);
     const workloads::Workload* workload = workloads::find_workload(plan.workload);
-    if (!plan.hosted() && workload != nullptr && workload->needs_newest_level()) {
-        // Members serve no transactions before all of them were up together, which may never be.
+    // Members serve no transactions before all of them were up together, which may never be. Some
+    // other clusters keep their members too, because independent draws rarely leave that case.
+    if ((!plan.hosted() && workload != nullptr && workload->needs_newest_level()) ||
+        (required == FeatureSet() && draws.percent(10))) {
         features = features.without(member_features());
     }
     plan.faults.clear();
@@ -166,7 +168,7 @@ Plan short_plan(Plan plan, const Scope& scope, const FeatureSet& required) {
     if (!faults.empty() && draws.percent(6)) {
         draw_lasting_fault(draws, faults, plan);
     } else if (!faults.empty()) {
-        draw_bursts(draws, faults, plan);
+        draw_bursts(draws, faults, features == features.without(member_features()), plan);
     }
     tidy_faults(plan);
     return plan;

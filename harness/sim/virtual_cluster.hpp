@@ -17,6 +17,7 @@
 #include "harness/run/cluster.hpp"
 #include "harness/run/members.hpp"
 #include "harness/run/run.hpp"
+#include "harness/sim/codec_audit.hpp"
 #include "harness/sim/node_crash.hpp"
 #include "harness/sim/promise_audit.hpp"
 #include "harness/sim/rule_audit.hpp"
@@ -152,6 +153,7 @@ class VirtualCluster final : public VirtualWorld {
     VirtualPeers peers_;
     PromiseAudit audit_;
     RuleAudit rules_;
+    CodecAudit codec_;
     AnswerLog strays_;
     std::map<OpId, OpenOperation> open_;
     std::uint64_t members_watched_ = 0;

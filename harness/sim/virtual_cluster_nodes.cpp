@@ -32,7 +32,10 @@ void VirtualCluster::run_node(Member& member) {
     if (now_ >= node.busy_until()) {
         raft::server::Output* output = nullptr;
         ++core_steps_;
-        if (!survives(member, [&] { output = &node.step(now_); })) {
+        if (!survives(member, [&] {
+                output = &node.step(now_);
+                codec_.check(output->messages);
+            })) {
             return;
         }
         carry_out(member, *output);

@@ -104,12 +104,22 @@ TEST(EntryTerms, ALeaderAppendsItsOwn) {
         if (traces_role) {
             cluster.add(1, leads(3, 1));
         }
-        return cluster.add(1, TraceAppend{1, {term}}).violated();
+        cluster.add(1, TraceAppend{1, {term}})
+            .add(1, TraceAppend{2, {3}})
+            .add(1, TraceDurable{3, 2});
+        return cluster.add(1, TraceCommit{2, 3, {{1, 2}}}).violated();
     };
 
     EXPECT_EQ(appends(true, 2), "leader-append-only");
     EXPECT_EQ(appends(true, 3), "");
     EXPECT_EQ(appends(false, 2), "");
+}
+
+TEST(EntryTerms, OfTheLeaderThatDeposesItMayBeEarlier) {
+    TracedCluster cluster;
+    cluster.start(1).add(1, leads(4, 1)).add(1, TraceHardState{5, 0}).add(1, TraceAppend{1, {3}});
+
+    EXPECT_EQ(cluster.add(1, TraceRole{"follower", 5, 2}).violated(), "");
 }
 
 TEST(EntryTerms, NeverDecrease) {
@@ -134,20 +144,23 @@ TEST(EntryTerms, NeverExceedTheCurrentTerm) {
 }
 
 TEST(MembershipRules, OneChangeIsInFlight) {
-    const auto second_change = [](std::uint64_t committed, bool traces_first) {
+    const auto second_change = [](std::uint64_t before, std::uint64_t after, bool traces_first) {
         TracedCluster cluster;
-        cluster.start(1).add(1, leads(1, 1)).add(1, TraceAppend{1, {1, 1}});
+        cluster.start(1).add(1, leads(1, 1)).add(1, TraceAppend{1, {1, 1, 1}});
+        cluster.add(1, TraceCommit{1, 1, {{1, 1}, {2, 1}}});
         if (traces_first) {
-            cluster.add(1, TraceConfiguration{2, {1, 2}, {}, {}});
+            cluster.add(1, TraceConfiguration{3, {1, 2}, {}, {}});
         }
-        cluster.add(1, TraceCommit{committed, 1, {{1, committed}, {2, committed}}});
-        cluster.add(1, TraceAppend{3, {1}}).add(1, TraceConfiguration{3, {1, 2, 3}, {}, {}});
+        cluster.add(1, TraceCommit{before, 1, {{1, before}, {2, before}}});
+        cluster.add(1, TraceAppend{4, {1}}).add(1, TraceConfiguration{4, {1, 2, 3}, {}, {}});
+        cluster.add(1, TraceCommit{after, 1, {{1, after}, {2, after}, {3, 0}}});
         return cluster.check("membership").anomaly;
     };
 
-    EXPECT_EQ(second_change(1, true), Anomaly::overlapping_changes);
-    EXPECT_EQ(second_change(2, true), std::nullopt);
-    EXPECT_EQ(second_change(1, false), std::nullopt);
+    EXPECT_EQ(second_change(1, 2, true), Anomaly::overlapping_changes);
+    EXPECT_EQ(second_change(3, 4, true), std::nullopt);
+    EXPECT_EQ(second_change(1, 3, true), std::nullopt) << "the commit may be traced last";
+    EXPECT_EQ(second_change(1, 2, false), std::nullopt);
 }
 
 TEST(MembershipRules, ALearnerDoesNotCampaign) {

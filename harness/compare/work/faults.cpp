@@ -30,6 +30,9 @@ void keep_to_faults(const std::optional<std::vector<std::string>>& classes, bool
     std::erase_if(plan.fault_classes, [&](const std::string& name) {
         return std::ranges::find(possible, name) == possible.end();
     });
+    if (std::ranges::count(plan.fault_classes, "clock") > 0) {
+        plan.lease = {};  // It is unsafe beyond the agreed drift.
+    }
     materialise_faults(plan, real ? Tier::processes : Tier::simulation);
     plan.fault_classes = std::move(required);
 }

@@ -151,8 +151,9 @@ void RealPairs::take(Runs& runs) {
     }
     campaign::Trial& base = *runs.base;
     campaign::Trial& patch = *runs.patch;
-    if (outcome.base_run == compare::BaseRun::planned && !base.results().ended_at_violation &&
-        !patch.results().ended_at_violation) {
+    // Code with counters is not optimised, so its speed would mislead.
+    if (outcome.base_run == compare::BaseRun::planned && runs.coverage.counts.empty() &&
+        !base.results().ended_at_violation && !patch.results().ended_at_violation) {
         session_.add_metrics(Tier::processes,
                              compare::measure(base.record(), base.traces(), nullptr),
                              compare::measure(patch.record(), patch.traces(), nullptr));

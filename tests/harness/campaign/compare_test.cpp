@@ -23,7 +23,7 @@ class ScriptedCompare : public ::testing::Test {
 
     /// Runs plans until the patch has run about so many, with the base in one of four.
     void sample(Scripted& base, Scripted& patch, int plans) {
-        const auto plan_of = [&](const compare::Mix&, std::uint64_t seed) {
+        const auto plan_of = [&](const std::string&, std::uint64_t seed) {
             if (patch.runs >= plans) {
                 stop = 1;
             }
@@ -33,7 +33,7 @@ class ScriptedCompare : public ::testing::Test {
         };
         compare::work::RealPairs(session, {base, patch}, plan_of, {.base_every = 4})
             .go(std::chrono::steady_clock::time_point::max(),
-                [](std::uint64_t) { return compare::Mix{.name = "varied"}; });
+                [](std::uint64_t) { return std::string("varied"); });
     }
 
     os::ScratchDirectory out{""};

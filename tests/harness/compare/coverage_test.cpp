@@ -90,6 +90,27 @@ TEST(Coverage, RequiresThePlaceOfADeletion) {
                 ElementsAre("changed code never ran: raft/a.cpp:4"));
 }
 
+TEST(Coverage, DoesNotCreditADeletionToCodeThatRunsInstead) {
+    const std::vector<Counted> all_ran{{{2, 1}, 1}, {{3, 2}, 1}};
+    EXPECT_THAT(
+        after_run(" void f() {\n if (x) {\n a();\n-} else {\n-b();\n }\n }\n", all_ran).gaps(),
+        ElementsAre(HasSubstr("raft/a.cpp:4")));
+    EXPECT_THAT(after_run(" void f() {\n if (x) {\n return;\n }\n-b();\n }\n", all_ran).gaps(),
+                ElementsAre(HasSubstr("raft/a.cpp:5")));
+}
+
+TEST(Coverage, RequiresTheChangedOperand) {
+    const std::string lines = " void f() {\n-g(x && a());\n+g(x && b());\n }\n";
+    EXPECT_THAT(after_run(lines, {{{2, 2}, 9}, {{2, 9}, 0}}).gaps(),
+                ElementsAre("changed code never ran: raft/a.cpp:2"));
+    EXPECT_THAT(after_run(lines, {{{2, 2}, 9}, {{2, 9}, 1}}).gaps(), IsEmpty());
+}
+
+TEST(Coverage, DoesNotPassUnmeasuredCodeBesideALineThatRan) {
+    EXPECT_THAT(after_run("-/*\n void e() {}\n-*/\n void f() {\n+g();\n }\n", {{{3, 2}, 1}}).gaps(),
+                ElementsAre(HasSubstr("comment")));
+}
+
 TEST(Coverage, DoesNotPassAPatchThatHasNoPlaceToRun) {
     EXPECT_THAT(after_run("-void f() {}\n void g() {}\n", {}).gaps(),
                 ElementsAre(HasSubstr("removed outside functions")));

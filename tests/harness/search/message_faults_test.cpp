@@ -4,6 +4,7 @@
 
 #include "harness/failure.hpp"
 #include "harness/search/bursts.hpp"
+#include "harness/sim/codec_audit.hpp"
 #include "harness/sim/simulate.hpp"
 #include "harness/sim/virtual_network.hpp"
 #include "nemesis/fault_class.hpp"
@@ -62,6 +63,15 @@ TEST(MessageRule, TakesEffectAndSurvivesThePlanFormat) {
     EXPECT_THAT(
         [&] { static_cast<void>(plan_from_json(text, "plan")); },
         ::testing::ThrowsMessage<Failure>(::testing::HasSubstr("must be hold, drop or duplicate")));
+}
+
+TEST(CodecAudit, DetectsAMessageThatChangesOnTheWire) {
+    const auto heartbeat = [](std::uint64_t round) {
+        return std::array{raft::Envelope{1, 2, raft::Heartbeat{.term = 1, .round = round}}};
+    };
+    EXPECT_NO_THROW(CodecAudit().check(heartbeat(1)));
+    const NodeCrashGuard guard;
+    EXPECT_THROW(CodecAudit().check(heartbeat(std::uint64_t{1} << 60U)), NodeCrash);
 }
 
 template <std::size_t... index>
