@@ -15,7 +15,7 @@ namespace {
 /// Swarm plans keep large clusters, high load and long faults in the search. Each costs about as
 /// much as five others.
 bool is_swarm_turn(std::uint64_t number) {
-    return number % 20 == 20 - 1;
+    return number % 20 == 19;
 }
 
 // In election timeouts.
@@ -112,16 +112,20 @@ Plan branch(const Plan& parent, const Moment& moment, const Scope& scope, Draws&
         }
     }
     const std::vector<Feature> faults = branch_faults(parent, scope);
-    std::vector<Feature> kinds(faults.empty() ? 0 : draws.between(1, 3));
-    std::ranges::generate(kinds, [&] { return draws.one_of(faults); });
     const NodeId focus =
         draws.percent(70) ? moment.node : static_cast<NodeId>(draws.between(1, plan.nodes));
-    add_burst({.at = at,
-               .focus = focus,
-               .kinds = kinds,
-               .draw = draws.bits(),
-               .rot = !needs_members(parent)},
-              plan);
+    // Later bursts use the rest of the run, as in a short plan.
+    for (Time start = at; !faults.empty() && (start == at || start + timeout < plan.time_limit);
+         start += draws.share(timeout, 50, 250)) {
+        std::vector<Feature> kinds(draws.between(1, 3));
+        std::ranges::generate(kinds, [&] { return draws.one_of(faults); });
+        add_burst({.at = start,
+                   .focus = focus,
+                   .kinds = kinds,
+                   .draw = draws.bits(),
+                   .rot = !needs_members(parent)},
+                  plan);
+    }
     tidy_faults(plan);
     if (needs_members(parent) && !needs_members(plan)) {
         const bool transfers = possible_features(parent, scope).has(Feature::transfer);
@@ -158,7 +162,7 @@ void Search::Pool::add(const std::shared_ptr<const Plan>& plan,
 
 std::optional<Search::Point> Search::Pool::choose(Draws& draws) {
     // The best of a sample approximates a draw by weight in constant time.
-    const int sample = 8;
+    constexpr int sample = 16;
     const auto burden = [](const Entry& entry) {
         return static_cast<double>(entry.runs + entry.chosen) * entry.cost * entry.cost;
     };

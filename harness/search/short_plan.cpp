@@ -3,12 +3,14 @@
 #include <algorithm>
 #include <array>
 #include <cmath>
+#include <numeric>
 
 #include <fmt/format.h>
 
 #include "harness/plan/draws.hpp"
 #include "harness/plan/swarm_limits.hpp"
 #include "harness/search/bursts.hpp"
+#include "nemesis/member_words.hpp"
 #include "workloads/workload.hpp"
 
 namespace squall::harness::search {
@@ -23,11 +25,10 @@ constexpr int recovery_timeouts = 16;
 /// In percent. Partitions and kills end most terms, which nearly every bug needs.
 std::uint64_t chance_of(Feature feature) {
     using enum Feature;
-    return feature == partition                               ? 85
-           : FeatureSet{kill, snapshots}.has(feature)         ? 40
-           : FeatureSet{leases, joint, learners}.has(feature) ? 40
-           : FeatureSet{priorities, ramp, clock}.has(feature) ? 10
-                                                              : 20;
+    return feature == partition                                                ? 85
+           : FeatureSet{kill, snapshots, leases, joint, learners}.has(feature) ? 40
+           : FeatureSet{priorities, ramp, clock}.has(feature)                  ? 10
+                                                                               : 20;
 }
 
 FeatureSet draw_features(Draws& draws, const FeatureSet& possible, const FeatureSet& required) {
@@ -102,7 +103,21 @@ void add_bounded_drift(NodeId slow, Plan& plan) {
          .detail = fmt::format("clock: n{} runs 4 % slow, the others 4 % fast", slow)});
 }
 
-/// Half of the bursts repeat the previous one, which then meets the state that it has caused.
+/// The cluster grows from one node, whose log then begins with a configuration of it alone.
+void add_bootstrap(Draws& draws, Plan& plan) {
+    std::vector<NodeId> joiners(plan.nodes - 1);
+    std::iota(joiners.begin(), joiners.end(), NodeId{2});
+    const nemesis::MemberFault joining{joiners, nemesis::MemberWay::joining};
+    plan.faults.push_back({.id = plan.faults.size() + 1,
+                           .name = "operator",
+                           .shape = "bootstrap",
+                           .duration = draws.share(plan.timing.election_max, 110, 200),
+                           .nodes = joiners,
+                           .action = joining,
+                           .detail = nemesis::describe(joining)});
+}
+
+/// A burst may repeat the previous one, which then meets the state that it has caused.
 void draw_bursts(Draws& draws, const std::vector<Feature>& faults, bool rot, Plan& plan) {
     const Duration timeout = plan.timing.election_max;
     std::vector<Feature> kinds;
@@ -112,9 +127,13 @@ void draw_bursts(Draws& draws, const std::vector<Feature>& faults, bool rot, Pla
         if (kinds.empty() || draws.percent(70)) {
             kinds.resize(draws.between(1, 3));
             std::ranges::generate(kinds, [&] { return draws.one_of(faults); });
-            burst = {.focus = burst.focus, .kinds = kinds, .draw = draws.bits(), .rot = rot};
+            burst = {.at = burst.at,
+                     .focus = burst.focus,
+                     .kinds = kinds,
+                     .draw = draws.bits(),
+                     .rot = rot};
         }
-        if (plan.faults.empty() || draws.percent(50)) {
+        if (burst.at == Time{} || draws.percent(50)) {
             burst.focus = static_cast<NodeId>(draws.between(1, plan.nodes));
         }
         burst.at = at;
@@ -159,13 +178,18 @@ Plan short_plan(Plan plan, const Scope& scope, const FeatureSet& required) {
         features.set(Feature::clock, false);
         add_bounded_drift(static_cast<NodeId>(draws.between(1, plan.nodes)), plan);
     }
+    if (features.has(Feature::procedures) && draws.percent(50)) {
+        add_bootstrap(draws, plan);
+    }
     std::vector<Feature> faults = features.all();
     std::erase_if(faults, [](Feature feature) { return !is_fault(feature); });
+    // There are many procedures, so they get more shares.
+    faults.insert(faults.end(), features.has(Feature::procedures) ? 2 : 0, Feature::procedures);
     // A partition ends terms under all other faults, so it gets a second share.
     if (possible.has(Feature::partition) && (faults.empty() || features.has(Feature::partition))) {
         faults.push_back(Feature::partition);
     }
-    if (!faults.empty() && draws.percent(6)) {
+    if (!faults.empty() && plan.faults.empty() && draws.percent(6)) {
         draw_lasting_fault(draws, faults, plan);
     } else if (!faults.empty()) {
         draw_bursts(draws, faults, features == features.without(member_features()), plan);

@@ -135,6 +135,7 @@ TEST(Schedule, ShowsEveryShapeOfAClassWithinItsFirstRound) {
         {"ramp", {"towards", "from", "towards-then-cut", "leader"}},
         {"clock", {"drift-fast", "drift-slow", "freeze", "jump-forward", "jump-back", "strobe"}},
         {"duplicate", {"duplicate"}},
+        {"message", {"hold", "drop", "duplicate"}},
         {"corrupt", {"bit-flip", "truncate"}},
         {"restart", {"one", "minority", "all", "leader"}},
         {"member", {"remove", "replace", "demote", "shrink", "leader", "unheard"}},
