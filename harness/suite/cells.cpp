@@ -43,8 +43,10 @@ class Expander {
         for (const std::string& system : matrix.systems) {
             const Program* own = program(system);
             if (own != nullptr && !own->missing.empty()) {
-                done_.left_out.push_back(
-                    {fmt::format("{}/{}", to_string(tier), system), own->missing});
+                const std::string name = fmt::format("{}/{}", to_string(tier), system);
+                if (std::ranges::count(done_.left_out, name, &LeftOut::name) == 0) {
+                    done_.left_out.push_back({name, own->missing});
+                }
             } else if (matrix.swarm) {
                 add_swarm(matrix, own);
             } else {

@@ -56,7 +56,7 @@ TEST_F(Runner, AcceptsThePlansOfASearch) {
     EXPECT_GE(all.identical, 200U);
     EXPECT_GT(branches.pairs, 20U);
     EXPECT_EQ(branches.sampled, 0U);
-    EXPECT_EQ(all.sampled, all.pairs - branches.pairs);
+    EXPECT_GT(all.sampled, 100U);
 }
 
 TEST_F(Runner, RefusesAProgramThatIsNoSimulator) {

@@ -123,6 +123,10 @@ class Store(Case):
 
 
 class ExampleRaft(Case):
+    def test_the_search_passes_and_names_missing_pairs(self):
+        self.assertIn("pairs of features did not occur", self.raft(0, "--search --seeds 8 --sweep-summary s.json"))
+        self.assertIn("snapshots+kill", json.loads((self.folder / "s.json").read_text())["missing_pairs"])
+
     def test_the_swarm_passes(self):
         self.assertIn("; 0 unknown", self.raft(0, "--swarm --seeds 8"))
 
@@ -206,13 +210,18 @@ class Campaigns(Case):
             systems = ["good"]
             swarm = true
             seeds = 1
+            [[matrix]]
+            tiers = ["sim"]
+            systems = ["good"]
+            search = true
+            seeds = 1
             """)
         self.squall(1, "suite s.toml --seed 1 --out night")
         cells = json.loads((self.folder / "night/summary.json").read_text())["cells"]
         # The store does not replicate, so the swarm's larger clusters fail.
         self.assertEqual({cell["name"]: cell["verdict"] for cell in cells},
                          {"sim/good/lin-kv/power/n1/default": "valid", "sim/bad/lin-kv/power/n1/default": "invalid",
-                          "sim/good/swarm": "invalid"})
+                          "sim/good/swarm": "invalid", "sim/good/search": "invalid"})
 
 
 class Shipped(Case):

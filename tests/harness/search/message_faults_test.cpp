@@ -65,6 +65,25 @@ TEST(MessageRule, TakesEffectAndSurvivesThePlanFormat) {
         ::testing::ThrowsMessage<Failure>(::testing::HasSubstr("must be hold, drop or duplicate")));
 }
 
+TEST(MessageFaults, ExposeAnAppendFromAnEarlierTerm) {
+    const auto failures = [](const char* bug, std::vector<std::string> classes) {
+        int count = 0;
+        for (std::uint64_t seed = 1; seed <= 30; ++seed) {
+            Plan plan = calm_plan(seed);
+            plan.time_limit = seconds(8);
+            plan.bug = bug;
+            plan.fault_classes = classes;
+            plan.fault_interval = seconds(1);
+            materialise_faults(plan);
+            count += problems(simulate(plan).record).empty() ? 0 : 1;
+        }
+        return count;
+    };
+    EXPECT_GT(failures("stale-leader-ae-accepted", {"message"}), 0);
+    EXPECT_EQ(failures("stale-leader-ae-accepted", {}), 0);
+    EXPECT_EQ(failures("", {"message"}), 0);
+}
+
 TEST(CodecAudit, DetectsAMessageThatChangesOnTheWire) {
     const auto heartbeat = [](std::uint64_t round) {
         return std::array{raft::Envelope{1, 2, raft::Heartbeat{.term = 1, .round = round}}};

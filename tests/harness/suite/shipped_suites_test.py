@@ -24,7 +24,8 @@ def shortened(text):
     text = text.replace('bin = "../', f'bin = "{SUITE.resolve().parent}/../')
     # A swarm chooses its own length.
     return re.sub(r"^\[\[matrix\]\]\n(?:.+\n)+",
-                  lambda matrix: matrix[0] + "seeds = 1\n" + ("" if "swarm" in matrix[0] else 'time_limit = "5s"\n'),
+                  lambda matrix: matrix[0] + "seeds = 1\n"
+                  + ("" if re.search("swarm|search", matrix[0]) else 'time_limit = "5s"\n'),
                   text, flags=re.MULTILINE)
 
 
