@@ -210,7 +210,8 @@ void Search::tell(const Observation& seen) {
     if (!options_.branches || is_swarm_turn(number) || !draws.percent(50)) {
         return;
     }
-    if (draws.percent(60) && (next = changed_.choose(draws))) {
+    next = draws.percent(60) ? changed_.choose(draws) : std::nullopt;
+    if (next) {
         next->method = Method::change;
     } else {
         next = rare_.choose(draws);

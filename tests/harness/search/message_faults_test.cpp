@@ -66,7 +66,7 @@ TEST(MessageRule, TakesEffectAndSurvivesThePlanFormat) {
 }
 
 TEST(MessageFaults, ExposeAnAppendFromAnEarlierTerm) {
-    const auto failures = [](const char* bug, std::vector<std::string> classes) {
+    const auto failures = [](const char* bug, const std::vector<std::string>& classes) {
         int count = 0;
         for (std::uint64_t seed = 1; seed <= 30; ++seed) {
             Plan plan = calm_plan(seed);
