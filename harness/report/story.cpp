@@ -225,9 +225,16 @@ const std::string& words_in_list(const Happening& line) {
 }
 
 FirstViolation first_violation(const Results& results, const Material& material) {
+    // A broken rule is often earlier, but the headline names its damage if there is any.
+    const auto is_rule = [](const Check& check) {
+        return check.name.ends_with("-rules") || check.name == "participation";
+    };
+    const bool damage = std::ranges::any_of(results.checks, [&](const Check& check) {
+        return check.verdict == checker::Verdict::invalid && !is_rule(check);
+    });
     FirstViolation first;
     for (const Check& check : results.checks) {
-        if (check.verdict != checker::Verdict::invalid) {
+        if (check.verdict != checker::Verdict::invalid || (damage && is_rule(check))) {
             continue;
         }
         const std::optional<Time> at = moment_of(check, material, results.monotonic_origin);
