@@ -11,6 +11,7 @@ using enum CheckKind;
 
 constexpr bool one_way = true;
 constexpr bool several_ways = false;
+constexpr bool a_rule = true;
 
 constexpr std::array check_entries{
     CheckEntry{
@@ -163,22 +164,49 @@ constexpr std::array check_entries{
                safety,
                several_ways,
                "A node votes durably, only for an up-to-date candidate, and not while it hears a "
-               "leader. A candidate leads only with the votes of a quorum."},
+               "leader. A candidate leads only with the votes of a quorum.",
+               a_rule},
     CheckEntry{"log-rules",
                safety,
                several_ways,
                "A node acknowledges only durable entries and commits only what a leader committed. "
-               "Its configuration and its snapshots agree with the log."},
+               "Its configuration and its snapshots agree with the log.",
+               a_rule},
     CheckEntry{"read-rules",
                safety,
                several_ways,
                "A read reflects every committed entry, and a quorum or a lease confirms the leader "
-               "that serves it."},
+               "that serves it.",
+               a_rule},
     CheckEntry{"participation",
                service,
                several_ways,
                "A node answers candidates, campaigns only after a pre-vote, and steps down neither "
-               "too early nor too late."},
+               "too early nor too late.",
+               a_rule},
+    CheckEntry{"step-rules",
+               safety,
+               several_ways,
+               "A node responds to each message as the protocol requires, and keeps its timeouts, "
+               "size limits and client sessions.",
+               a_rule},
+    CheckEntry{"storage-rules",
+               safety,
+               several_ways,
+               "Storage stops at a failed system call, recovers from a crash at any point, detects "
+               "damage and deletes obsolete files.",
+               a_rule},
+    CheckEntry{"input-rules",
+               safety,
+               several_ways,
+               "A node rejects damaged frames and messages that no correct node sends.",
+               a_rule},
+    CheckEntry{"features",
+               service,
+               several_ways,
+               "After all faults are healed, forwarding, transfers, settings, limits and the other "
+               "features work as documented.",
+               a_rule},
     CheckEntry{"node-log",
                safety,
                several_ways,

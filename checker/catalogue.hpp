@@ -23,6 +23,8 @@ struct CheckEntry {
     bool one_way = false;
     /// What it asks, for somebody who has never met it.
     std::string_view meaning;
+    /// It detects a broken rule before any damage, which other checks then describe better.
+    bool rule = false;
 };
 
 /// From the cause of a failure to what is seen of it: of several violated checks the first one

@@ -141,7 +141,10 @@ class Grafting {
         const std::string assembly = graft_.assembly.emplace_back(object + ".s");
         std::ranges::replace(words, object, assembly);
         std::ranges::replace(words, std::string("-c"), std::string("-S"));
-        add(assembly, {}, fmt::format("{} -g1 -Wno-pragmas", fmt::join(words, " ")));
+        // Reading an empty optional or container would otherwise go unnoticed. The ABI is the same.
+        add(assembly,
+            {},
+            fmt::format("{} -g1 -Wno-pragmas -D_GLIBCXX_ASSERTIONS", fmt::join(words, " ")));
         add(object,
             {assembly},
             fmt::format("{} -o {} -c {}{}", compiler, object, assembly, probed_suffix));

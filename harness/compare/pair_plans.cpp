@@ -49,7 +49,7 @@ bool needs_only_processes(const std::vector<ChangedFile>& changes) {
     constexpr std::array unsimulated{"raft/node/",
                                      "raft/runtime/",
                                      "raft/net/",
-                                     "raft/storage/posix_disk",
+                                     "raft/storage/system_calls",
 
                                      "raft/api/",
                                      "raft/maelstrom/"};

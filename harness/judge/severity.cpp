@@ -29,7 +29,7 @@ constexpr std::array only_outdated{Anomaly::stale_read,
 
 /// By check. Logs or states that differ lose writes as soon as another node leads, and a client
 /// that takes another's answer for its own believes in a write that never happened.
-constexpr std::array<std::pair<std::string_view, Severity>, 42> severities{{
+constexpr std::array<std::pair<std::string_view, Severity>, 46> severities{{
     {"linearizable", lost_write},
     {"claimed-order", lost_write},
     {"transactions", lost_write},
@@ -72,6 +72,10 @@ constexpr std::array<std::pair<std::string_view, Severity>, 42> severities{{
     {"log-rules", lost_write},
     {"read-rules", stale_read},
     {"participation", slow},
+    {"step-rules", slow},
+    {"storage-rules", lost_write},
+    {"input-rules", crash},
+    {"features", no_progress},
 }};
 
 }  // namespace

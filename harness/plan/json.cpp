@@ -141,6 +141,14 @@ class PlanReader {
             "snapshot_interval", plan_.snapshot_interval, 1, limits::snapshot_interval_max);
         fields_.read_ms(
             "snapshot_time_ms", plan_.snapshot_time, Duration{}, std::chrono::seconds(3));
+        read_strings(fields_, "extra_checks", plan_.extra_checks);
+        for (const std::string& name : plan_.extra_checks) {
+            if (std::ranges::count(extra_check_names, name) == 0) {
+                fields_.fail(
+                    "extra_checks",
+                    fmt::format("may contain only {}", fmt::join(extra_check_names, ", ")));
+            }
+        }
         fields_.read("bug", plan_.bug);
         fields_.read("swarm", plan_.swarm);
         fields_.read("keep_level_1", plan_.keep_level_1);
@@ -363,6 +371,9 @@ std::string to_json(const Plan& plan) {
               {"deleted_operations", plan.deleted_operations}};
     if (plan.snapshot_time != Duration{}) {
         json["snapshot_time_ms"] = JsonFields::to_ms(plan.snapshot_time);
+    }
+    if (!plan.extra_checks.empty()) {
+        json["extra_checks"] = plan.extra_checks;
     }
     if (plan.nodes_from_zero) {
         json["nodes_from_zero"] = true;

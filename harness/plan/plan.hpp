@@ -3,6 +3,7 @@
 // Deleting an entry changes nothing else.
 #pragma once
 
+#include <array>
 #include <chrono>
 #include <cstdint>
 #include <map>
@@ -64,6 +65,9 @@ struct NodeLimits {
     std::optional<std::uint64_t> compaction_margin{};
     friend bool operator==(const NodeLimits&, const NodeLimits&) = default;
 };
+
+inline constexpr std::array<std::string_view, 4> extra_check_names{
+    "step-rules", "storage-rules", "input-rules", "features"};
 
 struct Plan {
     std::uint64_t seed = 0;
@@ -128,6 +132,8 @@ struct Plan {
     /// The longest time that a simulated node's snapshot thread takes before it writes its file.
     /// 0: snapshots take no time, and the log thread writes them.
     Duration snapshot_time{};
+    /// Out of `extra_check_names`: costly checks of Squall's own Raft, in the simulator only.
+    std::vector<std::string> extra_checks;
     std::optional<NodeLimits> limits;  ///< Nothing: as the nodes have them by themselves.
     /// Real nodes stay with what the first release knows, unless the plan needs more.
     bool keep_level_1 = false;

@@ -8,6 +8,7 @@
 
 #include <fmt/format.h>
 
+#include "checker/catalogue.hpp"
 #include "harness/overloaded.hpp"
 #include "harness/report/cluster_past.hpp"
 #include "harness/report/escape.hpp"
@@ -227,7 +228,8 @@ const std::string& words_in_list(const Happening& line) {
 FirstViolation first_violation(const Results& results, const Material& material) {
     // A broken rule is often earlier, but the headline names its damage if there is any.
     const auto is_rule = [](const Check& check) {
-        return check.name.ends_with("-rules") || check.name == "participation";
+        const checker::CheckEntry* entry = checker::find_check(check.name);
+        return entry != nullptr && entry->rule;
     };
     const bool damage = std::ranges::any_of(results.checks, [&](const Check& check) {
         return check.verdict == checker::Verdict::invalid && !is_rule(check);

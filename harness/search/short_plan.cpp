@@ -86,6 +86,16 @@ void draw_settings(Draws& draws, const FeatureSet& features, Plan& plan) {
     }
 }
 
+/// Each one costs time that would otherwise go to faults, so most plans get few.
+void draw_extra_checks(Plan& plan) {
+    Draws draws(plan.seed, "search/checks");
+    for (const std::string_view name : extra_check_names) {
+        if (draws.percent(name == "step-rules" ? 80 : 20)) {
+            plan.extra_checks.emplace_back(name);
+        }
+    }
+}
+
 /// A lease is safe only within the agreed drift of 5 %, so its clocks stay just inside that.
 void add_bounded_drift(NodeId slow, Plan& plan) {
     nemesis::ClockFault clocks;
@@ -174,6 +184,9 @@ Plan short_plan(Plan plan, const Scope& scope, const FeatureSet& required) {
     plan.faults.clear();
     draw_size(draws, plan);
     draw_settings(draws, features, plan);
+    if (scope.newest && !plan.hosted()) {
+        draw_extra_checks(plan);
+    }
     if (features.has(Feature::leases) && features.has(Feature::clock)) {
         features.set(Feature::clock, false);
         add_bounded_drift(static_cast<NodeId>(draws.between(1, plan.nodes)), plan);

@@ -1,22 +1,38 @@
 squall_library(squall_harness_sim SOURCES
+  client_features.cpp
   client_requests.cpp
   fault_ledger.cpp
+  feature_check.cpp
+  feature_probe.cpp
+  input_rules.cpp
+  invalid_messages.cpp
   log_rules.cpp
+  member_rules.cpp
   message_log.cpp
   node_crash.cpp
   observed_cluster.cpp
+  operator_features.cpp
   participation.cpp
   promise_audit.cpp
   read_rules.cpp
+  response_rules.cpp
+  session_rules.cpp
   simulate.cpp
+  step_rules.cpp
+  storage_drill.cpp
+  storage_rules.cpp
+  stored_state.cpp
+  timer_rules.cpp
   trace_files.cpp
   trace_records.cpp
   virtual_cluster.cpp
   virtual_cluster_clients.cpp
+  virtual_cluster_features.cpp
   virtual_cluster_members.cpp
   virtual_cluster_nodes.cpp
   virtual_cluster_processes.cpp
   virtual_disk.cpp
+  virtual_kernel.cpp
   virtual_network.cpp
   virtual_node.cpp
   virtual_peers.cpp
@@ -24,5 +40,6 @@ squall_library(squall_harness_sim SOURCES
   virtual_world_faults.cpp
   virtual_world_processes.cpp
   vote_rules.cpp
+  wire_drill.cpp
   DEPS squall_harness squall_raft_server squall_raft_storage squall_checker squall_nemesis
   THIRD_PARTY fmt::fmt)

@@ -12,7 +12,17 @@ namespace squall::harness::sim {
 
 namespace {
 
-/// Returns the term of a response to a leader, or 0 for any other message.
+void confirm_writes(ObservedNode& node, raft::PersistId id) {
+    while (!node.unconfirmed.empty() && node.unconfirmed.front().id <= id) {
+        const ObservedNode::Write& write = node.unconfirmed.front();
+        node.durable_state = write.hard_state.value_or(node.durable_state);
+        node.durable_last = write.last;
+        node.unconfirmed.pop_front();
+    }
+}
+
+}  // namespace
+
 raft::Term response_term(const raft::Message& message) {
     if (const auto* append = std::get_if<raft::AppendReply>(&message)) {
         return append->term;
@@ -24,16 +34,29 @@ raft::Term response_term(const raft::Message& message) {
     return snapshot == nullptr ? 0 : snapshot->term;
 }
 
-void confirm_writes(ObservedNode& node, raft::PersistId id) {
-    while (!node.unconfirmed.empty() && node.unconfirmed.front().id <= id) {
-        const ObservedNode::Write& write = node.unconfirmed.front();
-        node.durable_state = write.hard_state.value_or(node.durable_state);
-        node.durable_last = write.last;
-        node.unconfirmed.pop_front();
+bool is_leader_request(const raft::Message& message) {
+    return std::holds_alternative<raft::AppendRequest>(message) ||
+           std::holds_alternative<raft::Heartbeat>(message) ||
+           std::holds_alternative<raft::SnapshotChunk>(message);
+}
+
+bool is_from_leader(const ObservedStep& step, const raft::Envelope& envelope) {
+    return is_leader_request(envelope.message) && envelope.to == step.config.id &&
+           (envelope.disk == 0 || envelope.disk == step.config.disk);
+}
+
+void report_step(checker::TraceInvariant& invariant,
+                 const ObservedNode& node,
+                 const std::string& problem) {
+    if (!problem.empty()) {
+        invariant.violate(node.event, "n" + std::to_string(node.event.node) + " " + problem);
     }
 }
 
-}  // namespace
+const ObservedNode* ObservedCluster::find(raft::NodeId server) const {
+    const auto found = nodes_.find(server);
+    return found == nodes_.end() ? nullptr : &found->second;
+}
 
 const ObservedNode& ObservedCluster::observe(const ObservedStep& step) {
     ++steps_;

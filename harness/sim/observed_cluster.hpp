@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "checker/check.hpp"
+#include "checker/trace/invariant.hpp"
 #include "harness/sim/promise_audit.hpp"
 #include "raft/replica/replica.hpp"
 
@@ -29,6 +30,15 @@ struct ObservedStep {
     const FoundOnDisk& found;
     bool damaged = false;  ///< A fault has corrupted the disk.
 };
+
+/// Returns the term of a response to a leader, or 0 for any other message.
+[[nodiscard]] raft::Term response_term(const raft::Message& message);
+
+/// Returns whether the message is an append, a heartbeat or a snapshot chunk.
+[[nodiscard]] bool is_leader_request(const raft::Message& message);
+
+/// The same, unless the message is meant for a former server on the node.
+[[nodiscard]] bool is_from_leader(const ObservedStep& step, const raft::Envelope& envelope);
 
 /// Calls `visit(envelope, message)` for each message of type `Kind` that the step handled.
 template <typename Kind, typename Visit>
@@ -105,6 +115,12 @@ struct ObservedNode {
     raft::Term transfer_term = 0;
 };
 
+/// Reports a violation at the node's latest step, unless `problem` is empty. Its subject is the
+/// node.
+void report_step(checker::TraceInvariant& invariant,
+                 const ObservedNode& node,
+                 const std::string& problem);
+
 class ObservedCluster {
   public:
     /// Updates the model and returns the node that took the step.
@@ -112,6 +128,9 @@ class ObservedCluster {
 
     /// The server's disk was emptied on purpose.
     void forget(raft::NodeId server) { nodes_.erase(server); }
+
+    /// Returns null for a server that has taken no step.
+    [[nodiscard]] const ObservedNode* find(raft::NodeId server) const;
 
     [[nodiscard]] StepNumber step_number() const { return steps_; }
 

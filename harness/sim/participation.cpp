@@ -42,9 +42,7 @@ void Participation::read_inputs(State& state, const ObservedStep& step) {
         const raft::Message& message = envelope.message;
         state.mistaken =
             state.mistaken || (envelope.disk != 0 && envelope.disk != step.config.disk);
-        if (std::holds_alternative<raft::AppendRequest>(message) ||
-            std::holds_alternative<raft::Heartbeat>(message) ||
-            std::holds_alternative<raft::SnapshotChunk>(message)) {
+        if (is_leader_request(message)) {
             state.leader_heard_at = step.now;
         } else if (const auto* reply = std::get_if<raft::VoteReply>(&message);
                    reply != nullptr && reply->granted && reply->pre_vote) {

@@ -14,14 +14,18 @@ namespace squall::harness::sim {
 
 class RuleAudit {
   public:
-    void observe(const ObservedStep& step) {
+    /// Returns the model of the node that took the step.
+    const ObservedNode& observe(const ObservedStep& step) {
         reads_.before_step(cluster_);
         const ObservedNode& node = cluster_.observe(step);
         votes_.observe(step, node);
         logs_.observe(step, node, cluster_);
         reads_.observe(step, node, cluster_);
         participation_.observe(step, node, cluster_);
+        return node;
     }
+
+    [[nodiscard]] const ObservedCluster& cluster() const { return cluster_; }
 
     /// The server's disk was emptied on purpose.
     void forget(raft::NodeId server) {

@@ -7,6 +7,14 @@
 
 namespace squall::harness::sim {
 
+namespace {
+
+[[nodiscard]] bool wants_check(const Plan& plan, std::string_view name) {
+    return std::ranges::count(plan.extra_checks, name) > 0;
+}
+
+}  // namespace
+
 VirtualCluster::VirtualCluster(const Plan& plan,
                                TraceFeed& traces,
                                MessageLog& messages,
@@ -21,7 +29,17 @@ VirtualCluster::VirtualCluster(const Plan& plan,
       application_(application),
       members_change_(changes_members(plan)),
       founders_(founders_of(plan)),
-      members_stream_(plan.seed, "members") {
+      members_stream_(plan.seed, "members"),
+      tries_features_(wants_check(plan, "features") && application == nullptr) {
+    if (wants_check(plan, "step-rules") && application == nullptr) {
+        step_rules_.emplace(plan.limits.value_or(NodeLimits{}));
+    }
+    if (wants_check(plan, "storage-rules")) {
+        storage_rules_.emplace(plan.seed);
+    }
+    if (wants_check(plan, "input-rules") && application == nullptr) {
+        input_rules_.emplace(plan.seed);
+    }
     for (NodeId id = 1; id <= plan.nodes; ++id) {
         members_.emplace_back(plan, id, assertions_off, application);
         if (members_book_.identity(id).joins) {
@@ -42,11 +60,23 @@ void VirtualCluster::conclude(RunRecord& record, std::span<const NodeId> without
         if (record.trace_checks.back().verdict == checker::Verdict::valid) {
             record.trace_checks.push_back(await_answers(record.plan, without));
         }
+        if (tries_features_ && without.empty() &&
+            record.trace_checks.back().verdict == checker::Verdict::valid) {
+            record.trace_checks.push_back(try_features(record.plan));
+        }
     }
     record.trace_checks.push_back(answers());
     for (checker::Check& check : rules_.checks()) {
         record.trace_checks.push_back(std::move(check));
     }
+    const auto add = [&record](const auto& rules) {
+        if (rules) {
+            record.trace_checks.push_back(rules->check());
+        }
+    };
+    add(step_rules_);
+    add(storage_rules_);
+    add(input_rules_);
 }
 
 raft::Index VirtualCluster::highest_commit(std::span<const NodeId> without) const {

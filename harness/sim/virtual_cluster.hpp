@@ -18,16 +18,19 @@
 #include "harness/run/members.hpp"
 #include "harness/run/run.hpp"
 #include "harness/sim/codec_audit.hpp"
+#include "harness/sim/feature_probe.hpp"
+#include "harness/sim/input_rules.hpp"
 #include "harness/sim/node_crash.hpp"
 #include "harness/sim/promise_audit.hpp"
 #include "harness/sim/rule_audit.hpp"
+#include "harness/sim/step_rules.hpp"
 #include "harness/sim/virtual_node.hpp"
 #include "harness/sim/virtual_peers.hpp"
 #include "harness/sim/virtual_world.hpp"
 
 namespace squall::harness::sim {
 
-class VirtualCluster final : public VirtualWorld {
+class VirtualCluster final : public VirtualWorld, private HealthyCluster {
   public:
     /// `traces`, `messages` and `application` outlive the cluster. Throws UsageError when this
     /// build does not know the plan's bug.
@@ -106,7 +109,27 @@ class VirtualCluster final : public VirtualWorld {
 
     [[nodiscard]] Member& member(NodeId id) { return members_[id - 1]; }
 
+    // The check "features".
+    [[nodiscard]] checker::Check try_features(const Plan& plan);
+
+    [[nodiscard]] const VirtualNode& node(NodeId id) const override {
+        return members_[id - 1].node;
+    }
+
+    void submit(NodeId id,
+                std::vector<raft::replica::Input> requests,
+                std::size_t reply_room) override;
+    [[nodiscard]] const raft::replica::Reply* response(
+        raft::replica::RequestToken token) const override;
+    bool run_until(const std::function<bool()>& done, Duration limit) override;
+    void pause_for(NodeId id, Duration duration) override;
+    void reboot(NodeId id) override;
+
+    [[nodiscard]] Time time() const override { return now_; }
+
     // Nodes.
+    void deliver_invalid(Member& member, const raft::Envelope& genuine);
+    void observe_step(VirtualNode& stepped);
     void run_node(Member& member);
     void carry_out(Member& member, raft::server::Output& output);
     void send(raft::Envelope&& envelope);
@@ -154,6 +177,15 @@ class VirtualCluster final : public VirtualWorld {
     PromiseAudit audit_;
     RuleAudit rules_;
     CodecAudit codec_;
+    // Those of Plan::extra_checks.
+    std::optional<StepRules> step_rules_;
+    std::optional<StorageRules> storage_rules_;
+    std::optional<InputRules> input_rules_;
+    bool tries_features_;
+    bool probing_ = false;  ///< The operator has left the cluster to the check "features".
+    std::map<raft::server::RequestToken, raft::server::Reply> probe_responses_;
+    /// The only input of the next step, and the status before it.
+    std::optional<std::pair<InvalidMessage, raft::Status>> invalid_;
     AnswerLog strays_;
     std::map<OpId, OpenOperation> open_;
     std::uint64_t members_watched_ = 0;

@@ -52,7 +52,7 @@ void VirtualCluster::on(MembersWatched&&) {
         ask_for_addresses(each);
     }
     const std::vector<Member*> found = leaders();
-    if (found.empty()) {
+    if (found.empty() || probing_) {
         return;
     }
     for (Member& each : members_) {

@@ -45,10 +45,48 @@ void VirtualCluster::run_node(Member& member) {
     }
 }
 
+void VirtualCluster::observe_step(VirtualNode& stepped) {
+    ObservedStep step = stepped.last_step(now_);
+    if (invalid_) {
+        step.inputs = {};  // The other rules hold for genuine messages.
+    }
+    const ObservedNode& observed = rules_.observe(step);
+    if (step_rules_) {
+        step_rules_->observe(
+            step, observed, rules_.cluster(), stepped.status(), stepped.own_deadline());
+    }
+    if (!input_rules_) {
+        return;
+    }
+    for (const raft::Envelope& envelope : step.output.messages) {
+        input_rules_->sent(envelope, observed);
+    }
+    if (invalid_) {
+        input_rules_->delivered(
+            invalid_->first, invalid_->second, stepped.status(), step.output, observed);
+    }
+}
+
+void VirtualCluster::deliver_invalid(Member& member, const raft::Envelope& genuine) {
+    VirtualNode& target = member.node;
+    if (!target.idle(now_)) {
+        return;
+    }
+    const raft::Status before = target.status();
+    auto message = input_rules_->derive(genuine, before, target.members(), target.disk_id());
+    if (message && target.offer<raft::server::PeerInput>(message->envelope)) {
+        invalid_.emplace(std::move(*message), before);
+        run_node(member);
+        invalid_.reset();
+    }
+}
+
 void VirtualCluster::carry_out(Member& member, raft::server::Output& output) {
     VirtualNode& node = member.node;
     audit_.asked(node.server(), node.asked());
-    rules_.observe(node.last_step(now_));
+    if (!survives(member, [&] { observe_step(node); })) {
+        return;
+    }
     begin_write(member);
     if (!node.up()) {
         return;
@@ -68,6 +106,10 @@ void VirtualCluster::carry_out(Member& member, raft::server::Output& output) {
             strays_.add(node.id(), AnswerLog::Stray::unasked, describe(reply.token));
             continue;
         }
+        if (probing_ && reply.token < tokens_end) {
+            probe_responses_.insert_or_assign(reply.token, std::move(reply.reply));
+            continue;
+        }
         answer(reply.token, to_node_reply(std::move(reply.reply)), node.id());
     }
     set_timer(member);
@@ -78,11 +120,12 @@ void VirtualCluster::send(raft::Envelope&& envelope) {
     audit_.said(envelope);
     ++traffic_.messages;
     traffic_.payload_bytes += payload_of(envelope.message);
+    if (node_of(envelope.to) - 1 >= members_.size()) {
+        return;
+    }
     if (members_change_) {
         if (!peers_.reaches(envelope.from, envelope.to)) {
-            if (node_of(envelope.to) <= members_.size()) {
-                messages_.sent(now_, envelope, Fate::nobody);
-            }
+            messages_.sent(now_, envelope, Fate::nobody);
             return;
         }
         keep_response(envelope);
@@ -113,7 +156,13 @@ void VirtualCluster::begin_write(Member& member) {
         return;
     }
     std::optional<Time> end;
-    if (!survives(member, [&] { end = member.node.begin_write(now_); })) {
+    const auto write = [&] {
+        end = storage_rules_
+                  ? member.node.begin_write(
+                        now_, &*storage_rules_, rules_.cluster().find(member.node.server()))
+                  : member.node.begin_write(now_);
+    };
+    if (!survives(member, write)) {
         return;
     }
     write_began(member, end);
@@ -129,6 +178,9 @@ void VirtualCluster::on(MessageArrives&& event) {
                     !arrives             ? Fate::cut
                     : receiver.node.up() ? Fate::arrived
                                          : Fate::nobody);
+    if (arrives && input_rules_) {
+        deliver_invalid(receiver, event.envelope);
+    }
     if (!arrives || !receiver.node.up()) {
         return;
     }

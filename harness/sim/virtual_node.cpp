@@ -164,7 +164,7 @@ raft::server::Output& VirtualNode::step(Time now) {
         inbox_.erase(inbox_.begin(), end);
     }
     batch_max_ = no_limit;
-    server_->step(read_clock(now), batch_, output_);
+    server_->step(read_clock(now), batch_, output_, std::exchange(reply_room_, no_limit));
     asked_ = output_.persist.size();
     for (raft::Persist& persist : output_.persist) {
         queued_writes_.push_back(std::move(persist));
@@ -184,7 +184,9 @@ raft::server::Output& VirtualNode::step(Time now) {
     return output_;
 }
 
-std::optional<Time> VirtualNode::begin_write(Time now) {
+std::optional<Time> VirtualNode::begin_write(Time now,
+                                             StorageRules* rules,
+                                             const ObservedNode* observed) {
     if (!can_write()) {
         return std::nullopt;
     }
@@ -195,7 +197,14 @@ std::optional<Time> VirtualNode::begin_write(Time now) {
             raft::storage::store_snapshot(disk_, snapshot_);
         } else {
             writing_.swap(queued_writes_);
+            const bool checked = rules != nullptr && observed != nullptr && !disk_.rotten();
+            if (checked) {
+                rules->before_write(disk_, storage_config_, writing_, *observed);
+            }
             storage_->write(writing_);
+            if (checked) {
+                rules->after_write(disk_, writing_, *observed);
+            }
         }
     } catch (const raft::storage::DiskError& error) {
         write_error_ = error.what();

@@ -21,6 +21,7 @@
 #include "harness/sim/application.hpp"
 #include "harness/sim/observed_cluster.hpp"
 #include "harness/sim/promise_audit.hpp"
+#include "harness/sim/storage_rules.hpp"
 #include "harness/sim/virtual_machine.hpp"
 #include "history/random.hpp"
 #include "raft/server/server.hpp"
@@ -60,6 +61,8 @@ class VirtualNode final : public VirtualMachine {
     /// What the Raft calls it: another one since its disk was replaced.
     [[nodiscard]] raft::NodeId server() const { return server_config_.core.id; }
 
+    [[nodiscard]] raft::DiskId disk_id() const { return server_config_.core.disk; }
+
     /// Only when up.
     [[nodiscard]] raft::Status status() const { return server_->status(); }
 
@@ -87,6 +90,12 @@ class VirtualNode final : public VirtualMachine {
 
     [[nodiscard]] bool has_input() const { return !inbox_.empty(); }
 
+    /// Returns whether the next input would get a step at once, with no other work in it.
+    [[nodiscard]] bool idle(Time now) const {
+        return running() && inbox_.empty() && batch_max_ == no_limit && now >= busy_until_ &&
+               next_deadline(now) > now;
+    }
+
     /// Until when it is busy with its last batch.
     [[nodiscard]] Time busy_until() const { return busy_until_; }
 
@@ -94,6 +103,11 @@ class VirtualNode final : public VirtualMachine {
     /// pause some of the inbox may be left. The writes that it asks for are queued.
     /// The result is valid until the next step.
     [[nodiscard]] raft::server::Output& step(Time now);
+
+    /// Limits the values in the responses of the next step, as Replica::step does.
+    void set_reply_room(std::size_t bytes) { reply_room_ = bytes; }
+
+    [[nodiscard]] Time own_deadline() const override { return server_->next_deadline(); }
 
     /// The writes that the last step asked for.
     [[nodiscard]] std::span<const raft::Persist> asked() const {
@@ -134,8 +148,11 @@ class VirtualNode final : public VirtualMachine {
     void snapshot_encoded() { snapshot_state_ = SnapshotState::encoded; }
 
     /// Hands the queued writes to the disk if it is idle: when that ends (the end of time while the
-    /// disk is stuck), or nothing to do. Only when running.
-    [[nodiscard]] std::optional<Time> begin_write(Time now);
+    /// disk is stuck), or nothing to do. Only when running. If `rules` is not null, it sees
+    /// the write, as one of `observed`.
+    [[nodiscard]] std::optional<Time> begin_write(Time now,
+                                                  StorageRules* rules = nullptr,
+                                                  const ObservedNode* observed = nullptr);
 
     /// The write that was begun has ended: it is durable, or the node is doomed. A paused node
     /// learns it when it goes on.
@@ -162,10 +179,9 @@ class VirtualNode final : public VirtualMachine {
     std::vector<raft::server::Input> batch_;  ///< What the last step took out of it.
     std::size_t batch_max_ = no_limit;        ///< Of the next step.
     raft::server::Output output_;             ///< Of the last one.
+    std::size_t reply_room_ = no_limit;
     Time busy_until_{};
     std::uint64_t steps_ = 0;
-
-    [[nodiscard]] Time own_deadline() const override { return server_->next_deadline(); }
 
     void forget() override;
     [[nodiscard]] raft::DiskId next_disk();

@@ -143,6 +143,7 @@ class VirtualWorld : public Cluster {
     void crashed(Seat& owner, std::string how, std::string last_words, bool by_fault = false);
     void die_of_disk(Seat& owner);
     void restart(Seat& owner);
+    void resume(Seat& owner);
     /// Tells the run if the node's role or leader has changed.
     void tell_changes(Seat& owner);
     [[nodiscard]] Duration client_latency(std::uint64_t request, bool reply) const;
@@ -171,7 +172,6 @@ class VirtualWorld : public Cluster {
     void order_start(Seat& owner, Duration delay);
     void cut_power_soon(Seat& owner, std::uint32_t bit_flips);
     void cut_power(Seat& owner, std::uint32_t bit_flips);
-    void resume(Seat& owner);
     void tell(Seat& owner);
 
     /// Returns the running nodes that the fault hit.

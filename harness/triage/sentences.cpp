@@ -178,6 +178,10 @@ constexpr std::array sentences{
     Sentence{"log-rules", "", "the state or a message of {} contradicts the log"},
     Sentence{"read-rules", "", "{} served a read that could have been stale"},
     Sentence{"participation", "", "{} broke a rule that keeps the cluster available"},
+    Sentence{"step-rules", "", "{} broke a rule for responses, timeouts, limits or sessions"},
+    Sentence{"storage-rules", "", "the storage of {} mishandles a crash, an error or its files"},
+    Sentence{"input-rules", "", "{} did not reject invalid input"},
+    Sentence{"features", "", "a feature did not work in a healthy cluster"},
 };
 
 }  // namespace

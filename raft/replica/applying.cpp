@@ -49,11 +49,13 @@ CoreConfig Replica::Impl::with_check(CoreConfig config) {
 }
 
 bool Replica::Impl::usable(const Snapshot& snapshot) {
-    received_.emplace(fresh_state());
-    if (!received_->decode(*snapshot.data, snapshot.last)) {
-        received_.reset();
+    // An earlier snapshot may still be on its way to the disk, so a bad one must not replace it.
+    AppliedState state = fresh_state();
+    if (!state.decode(*snapshot.data, snapshot.last)) {
+        return false;
     }
-    return received_.has_value();
+    received_ = std::move(state);
+    return true;
 }
 
 void Replica::Impl::drain(Time now) {

@@ -10,6 +10,7 @@ squall_library(squall_raft_storage SOURCES
   segment.cpp
   snapshot_file.cpp
   storage.cpp
+  system_calls.cpp
   DEPS squall_raft squall_raft_checksum
   THIRD_PARTY fmt::fmt
   INSTALL raft)

@@ -10,6 +10,8 @@
 #include <unistd.h>
 #include <utility>
 
+#include "raft/storage/system_calls.hpp"
+
 namespace squall::raft::storage {
 
 namespace {
@@ -33,14 +35,15 @@ auto retry(const Call& call) {
 
 class PosixFile final : public File {
   public:
-    PosixFile(int fd, std::string path) : fd_(fd), path_(std::move(path)) {}
+    PosixFile(SystemCalls& system, int fd, std::string path)
+        : system_(system), fd_(fd), path_(std::move(path)) {}
 
-    ~PosixFile() override { ::close(fd_); }
+    ~PosixFile() override { system_.close(fd_); }
 
     void write(std::uint64_t offset, std::string_view bytes) override {
         while (!bytes.empty()) {
             const ssize_t written = retry([&] {
-                return ::pwrite(fd_, bytes.data(), bytes.size(), static_cast<off_t>(offset));
+                return system_.pwrite(fd_, bytes.data(), bytes.size(), static_cast<off_t>(offset));
             });
             if (written <= 0) {
                 fail("write", path_, written == 0 ? EIO : errno);
@@ -60,10 +63,10 @@ class PosixFile final : public File {
         std::size_t done = 0;
         while (done < bytes.size()) {
             const ssize_t got = retry([&] {
-                return ::pread(fd_,
-                               bytes.data() + done,
-                               bytes.size() - done,
-                               static_cast<off_t>(offset + done));
+                return system_.pread(fd_,
+                                     bytes.data() + done,
+                                     bytes.size() - done,
+                                     static_cast<off_t>(offset + done));
             });
             if (got < 0) {
                 fail("read", path_, errno);
@@ -79,7 +82,7 @@ class PosixFile final : public File {
 
     void allocate(std::uint64_t size) override {
         const auto length = static_cast<off_t>(size);
-        if (retry([&] { return ::fallocate(fd_, 0, 0, length); }) == 0) {
+        if (retry([&] { return system_.fallocate(fd_, 0, 0, length); }) == 0) {
             return;
         }
         // Some file systems cannot reserve; then the size alone has to do. (posix_fallocate would
@@ -87,7 +90,7 @@ class PosixFile final : public File {
         if (errno != EOPNOTSUPP && errno != ENOSYS) {
             fail("allocate", path_, errno);
         }
-        if (size > this->size() && retry([&] { return ::ftruncate(fd_, length); }) != 0) {
+        if (size > this->size() && retry([&] { return system_.ftruncate(fd_, length); }) != 0) {
             fail("allocate", path_, errno);
         }
     }
@@ -95,33 +98,35 @@ class PosixFile final : public File {
     std::uint64_t size() override {
         struct stat status {};
 
-        if (::fstat(fd_, &status) != 0) {
+        if (system_.fstat(fd_, &status) != 0) {
             fail("stat", path_, errno);
         }
         return static_cast<std::uint64_t>(status.st_size);
     }
 
     void sync_data() override {
-        if (retry([&] { return ::fdatasync(fd_); }) != 0) {
+        if (retry([&] { return system_.fdatasync(fd_); }) != 0) {
             fail("fdatasync", path_, errno);
         }
     }
 
   private:
+    SystemCalls& system_;
     int fd_;
     std::string path_;
 };
 
-void sync_parent(const std::string& directory) {
+void sync_parent(SystemCalls& system, const std::string& directory) {
     const std::string parent =
         std::filesystem::absolute(directory).lexically_normal().parent_path().string();
-    const int fd =
-        retry([&] { return ::open(parent.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC); });
+    const int fd = retry([&] {
+        return system.openat(AT_FDCWD, parent.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC, 0);
+    });
     if (fd < 0) {
         fail("open", parent, errno);
     }
-    const int error = ::fsync(fd) == 0 ? 0 : errno;
-    ::close(fd);
+    const int error = system.fsync(fd) == 0 ? 0 : errno;
+    system.close(fd);
     if (error != 0) {
         fail("fsync", parent, error);
     }
@@ -129,25 +134,30 @@ void sync_parent(const std::string& directory) {
 
 }  // namespace
 
-PosixDisk::PosixDisk(const std::string& directory) : directory_(directory) {
-    if (::mkdir(directory.c_str(), directory_mode) == 0) {
-        sync_parent(directory);
+PosixDisk::PosixDisk(const std::string& directory) : PosixDisk(directory, SystemCalls::real()) {}
+
+PosixDisk::PosixDisk(const std::string& directory, SystemCalls& system)
+    : system_(system), directory_(directory) {
+    if (system_.mkdir(directory.c_str(), directory_mode) == 0) {
+        sync_parent(system_, directory);
     } else if (errno != EEXIST) {
         fail("mkdir", directory, errno);
     }
-    directory_fd_ =
-        retry([&] { return ::open(directory.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC); });
+    directory_fd_ = retry([&] {
+        return system_.openat(AT_FDCWD, directory.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC, 0);
+    });
     if (directory_fd_ < 0) {
         fail("open", directory, errno);
     }
-    lock_fd_ = retry(
-        [&] { return ::openat(directory_fd_, "lock", O_RDWR | O_CREAT | O_CLOEXEC, file_mode); });
+    lock_fd_ = retry([&] {
+        return system_.openat(directory_fd_, "lock", O_RDWR | O_CREAT | O_CLOEXEC, file_mode);
+    });
     const bool locked =
-        lock_fd_ >= 0 && retry([&] { return ::flock(lock_fd_, LOCK_EX | LOCK_NB); }) == 0;
+        lock_fd_ >= 0 && retry([&] { return system_.flock(lock_fd_, LOCK_EX | LOCK_NB); }) == 0;
     if (!locked) {
         const int error = errno;
-        ::close(lock_fd_);
-        ::close(directory_fd_);
+        system_.close(lock_fd_);
+        system_.close(directory_fd_);
         if (error == EWOULDBLOCK) {
             throw DiskError(directory + ": another process uses this directory");
         }
@@ -156,8 +166,8 @@ PosixDisk::PosixDisk(const std::string& directory) : directory_(directory) {
 }
 
 PosixDisk::~PosixDisk() {
-    ::close(lock_fd_);
-    ::close(directory_fd_);
+    system_.close(lock_fd_);
+    system_.close(directory_fd_);
 }
 
 std::string PosixDisk::path(const std::string& name) const {
@@ -166,41 +176,52 @@ std::string PosixDisk::path(const std::string& name) const {
 
 std::unique_ptr<File> PosixDisk::open(const std::string& name, bool create) {
     const int flags = O_RDWR | O_CLOEXEC | (create ? O_CREAT | O_TRUNC : 0);
-    const int fd = retry([&] { return ::openat(directory_fd_, name.c_str(), flags, file_mode); });
+    const int fd =
+        retry([&] { return system_.openat(directory_fd_, name.c_str(), flags, file_mode); });
     if (fd < 0) {
         fail("open", path(name), errno);
     }
-    return std::make_unique<PosixFile>(fd, path(name));
+    return std::make_unique<PosixFile>(system_, fd, path(name));
 }
 
 void PosixDisk::rename(const std::string& from, const std::string& to) {
-    if (::renameat(directory_fd_, from.c_str(), directory_fd_, to.c_str()) != 0) {
+    if (system_.renameat(directory_fd_, from.c_str(), directory_fd_, to.c_str()) != 0) {
         fail("rename", path(from), errno);
     }
 }
 
 void PosixDisk::remove(const std::string& name) {
-    if (::unlinkat(directory_fd_, name.c_str(), 0) != 0) {
+    if (system_.unlinkat(directory_fd_, name.c_str(), 0) != 0) {
         fail("remove", path(name), errno);
     }
 }
 
 std::vector<std::string> PosixDisk::list() {
-    std::vector<std::string> names;
-    std::error_code error;
-    for (std::filesystem::directory_iterator at(directory_, error), end; !error && at != end;
-         at.increment(error)) {
-        names.push_back(at->path().filename().string());
+    const auto close = [this](DIR* open) { system_.closedir(open); };
+    const std::unique_ptr<DIR, decltype(close)> stream(system_.opendir(directory_.c_str()), close);
+    if (!stream) {
+        fail("list", directory_, errno);
     }
-    if (error) {
-        fail("list", directory_, error.value());
+    std::vector<std::string> names;
+    for (;;) {
+        errno = 0;
+        const dirent* entry = system_.readdir(stream.get());
+        if (entry == nullptr) {
+            break;
+        }
+        if (const std::string_view name = entry->d_name; name != "." && name != "..") {
+            names.emplace_back(name);
+        }
+    }
+    if (errno != 0) {
+        fail("list", directory_, errno);
     }
     std::sort(names.begin(), names.end());
     return names;
 }
 
 void PosixDisk::sync_directory() {
-    if (retry([&] { return ::fsync(directory_fd_); }) != 0) {
+    if (retry([&] { return system_.fsync(directory_fd_); }) != 0) {
         fail("fsync", directory_, errno);
     }
 }

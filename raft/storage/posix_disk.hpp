@@ -9,11 +9,15 @@
 
 namespace squall::raft::storage {
 
+class SystemCalls;
+
 class PosixDisk final : public Disk {
   public:
     /// Creates the directory if it is missing (its parent must exist). Throws DiskError, also when
     /// another process uses it.
     explicit PosixDisk(const std::string& directory);
+    /// `system` must outlive the disk and its files.
+    PosixDisk(const std::string& directory, SystemCalls& system);
     ~PosixDisk() override;
 
     [[nodiscard]] std::unique_ptr<File> open(const std::string& name, bool create) override;
@@ -25,6 +29,7 @@ class PosixDisk final : public Disk {
   private:
     [[nodiscard]] std::string path(const std::string& name) const;
 
+    SystemCalls& system_;
     std::string directory_;
     int directory_fd_ = -1;
     int lock_fd_ = -1;

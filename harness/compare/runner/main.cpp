@@ -77,7 +77,7 @@ std::string read_line() {
 void serve() {
     say(
         fmt::format("{{\"squall_runner\":{},\"members\":true,\"transactions\":true,\"queues\":true,"
-                    "\"retries\":true,\"search\":true}}\n",
+                    "\"retries\":true,\"extra_checks\":true}}\n",
                     compare::runner_version));
     Recording last;
     for (std::string line = read_line(); !line.empty(); line = read_line()) {

@@ -208,7 +208,7 @@ void CompareRunner::launch() {
     knows_members_ = json.value("members", false);
     knows_transactions_ = json.value("transactions", false);
     knows_retries_ = json.value("retries", false);
-    knows_search_ = json.value("search", false);
+    knows_search_ = json.value("extra_checks", false);
     knows_queues_ = json.value("queues", false);
 }
 
@@ -224,6 +224,9 @@ void CompareRunner::start(const Plan& plan) {
     known.faults_wait = false;
     known.power_during_sync = false;
     known.strict_names = false;
+    if (!knows_search_) {
+        known.extra_checks.clear();
+    }
     const std::string text = to_json(known);
     try {
         pipes_->write(fmt::format("run {}\n", text.size()));

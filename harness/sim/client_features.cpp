@@ -1,0 +1,205 @@
+#include <algorithm>
+#include <utility>
+
+#include "harness/sim/feature_check.hpp"
+#include "raft/replica/command.hpp"
+#include "raft/server/command.hpp"
+
+namespace squall::harness::sim {
+
+namespace {
+
+using raft::replica::Freshness;
+using raft::replica::Reply;
+using raft::replica::ReplyStatus;
+using raft::server::Operation;
+using Submission = raft::replica::Input;
+using Roles = FeatureProbe::Roles;
+
+[[nodiscard]] Submission query(std::string key, Freshness freshness = Freshness::current) {
+    return raft::replica::ClientInput{0, raft::replica::Question{std::move(key), freshness}};
+}
+
+[[nodiscard]] Submission command(std::string bytes, bool forward = false) {
+    return raft::replica::ClientInput{0, raft::replica::Proposal{std::move(bytes), forward}};
+}
+
+[[nodiscard]] Submission put_command(const std::string& key,
+                                     std::string value,
+                                     bool forward = false) {
+    return command(raft::server::encode_command({0, 0, Operation::put, key, std::move(value), {}}),
+                   forward);
+}
+
+[[nodiscard]] bool is_ok(const Reply& reply) {
+    return reply.status == ReplyStatus::ok;
+}
+
+[[nodiscard]] std::string fresh_key(FeatureProbe& probe) {
+    return "feature" + std::to_string(probe.fresh());
+}
+
+void try_followers(FeatureProbe& probe, const NodeLimits& limits) {
+    probe.require("a follower must refuse ordinary requests and name its leader",
+                  [&](const Roles& roles) {
+                      const std::string key = fresh_key(probe);
+                      const auto redirects = [&](const Reply& reply) {
+                          return reply.status == ReplyStatus::not_leader && !reply.applied &&
+                                 reply.leader == probe.node(roles.leader).server();
+                      };
+                      return redirects(probe.ask(roles.follower, query(key))) &&
+                             redirects(probe.ask(roles.follower, put_command(key, "a")));
+                  });
+    probe.require("a follower must forward writes and serve reads", [&](const Roles& roles) {
+        const std::string key = fresh_key(probe);
+        std::vector<Submission> writes(std::min(limits.max_waiting, 3U),
+                                       put_command(key, "a", true));
+        const auto replies = probe.ask_all(roles.gateway, std::move(writes));
+        return std::ranges::all_of(replies, is_ok) &&
+               probe.ask(roles.gateway, query(key, Freshness::current_anywhere)).value == "a" &&
+               probe.everywhere([&](const VirtualNode& node) {
+                   return node.status().applied >= replies.back().position.index;
+               }) &&
+               probe.ask(roles.follower, query(key, Freshness::stale)).value == "a";
+    });
+}
+
+/// A restart must change nothing, whether the session is in the log or in a snapshot.
+void try_sessions(FeatureProbe& probe, bool restart, std::size_t value_bytes) {
+    const std::string value(value_bytes, 'v');
+    std::string key;
+    std::uint64_t session = 0;
+    Reply failed;
+    const auto request = [&](std::uint64_t id, std::uint64_t sequence) {
+        const Operation operation = sequence == 1 ? Operation::append : Operation::cas;
+        return command(raft::server::encode_command({id, sequence, operation, key, value, {}}));
+    };
+    probe.require("a repeated request must get its first response and no second effect",
+                  [&](const Roles& roles) {
+                      key = fresh_key(probe);
+                      session = (std::uint64_t{1} << 40U) + probe.fresh();
+                      const Reply first = probe.ask(roles.leader, request(session, 1));
+                      const bool once =
+                          is_ok(first) && probe.ask(roles.leader, request(session, 1)) == first;
+                      failed = probe.ask(roles.leader, request(session, 2));
+                      return once && is_ok(failed) && !failed.applied && failed.value == value;
+                  });
+    if (restart) {
+        probe.require("a leader must take writes", [&](const Roles& roles) {
+            const std::uint64_t count = std::min<std::uint64_t>(probe.plan().snapshot_interval, 20);
+            return is_ok(probe
+                             .ask_all(roles.leader,
+                                      std::vector<Submission>(count, put_command("filler", "x")))
+                             .front());
+        });
+        for (NodeId id = 1; id <= probe.plan().nodes; ++id) {
+            probe.cluster().reboot(id);
+        }
+    }
+    probe.require(
+        "a session must remember its latest response, and refuse older and unknown requests",
+        [&](const Roles& roles) {
+            const auto expired = [](const Reply& reply) {
+                return reply.status == ReplyStatus::session_expired && !reply.applied;
+            };
+            const Reply again = probe.ask(roles.leader, request(session, 2));
+            return (value_bytes > raft::limits::recorded_value_bytes ? expired(again)
+                                                                     : again == failed) &&
+                   expired(probe.ask(roles.leader, request(session, 1))) &&
+                   expired(probe.ask(roles.leader, request(~session, 2)));
+        });
+}
+
+void try_malformed(FeatureProbe& probe, bool large) {
+    probe.require("malformed requests must be refused with a reason", [&](const Roles& roles) {
+        std::string later = raft::server::encode_command({0, 0, Operation::put, "k", "v", {}});
+        later.front() = 100;
+        std::vector<Submission> requests{command("?"),
+                                         command(later),
+                                         command(raft::replica::encode_command({}, "?")),
+                                         raft::server::client_input(0, {})};
+        if (large) {
+            requests.push_back(command(std::string(raft::max_command_bytes + 1, 'x')));
+        }
+        return std::ranges::all_of(requests, [&](Submission& request) {
+            const Reply reply = probe.ask(roles.leader, std::move(request));
+            return reply.status == ReplyStatus::malformed && !reply.message.empty();
+        });
+    });
+}
+
+void try_limits(FeatureProbe& probe, const NodeLimits& limits, bool large) {
+    const auto overloaded = [](const Reply& reply) {
+        return reply.status == ReplyStatus::overloaded;
+    };
+    if (limits.max_waiting <= 256) {
+        probe.require("a node must take exactly as many waiting requests as its limit allows",
+                      [&](const Roles& roles) {
+                          const auto replies = probe.ask_all(
+                              roles.leader,
+                              std::vector<Submission>(limits.max_waiting + 1, query("k")));
+                          return std::ranges::count_if(replies, is_ok) == limits.max_waiting &&
+                                 overloaded(replies.back());
+                      });
+        return;
+    }
+    probe.require("values beyond the room for responses must be withheld", [&](const Roles& roles) {
+        const std::string key = fresh_key(probe);
+        const std::size_t bytes = raft::limits::small_value_bytes + 1;
+        if (!is_ok(probe.ask(roles.leader, put_command(key, std::string(bytes, 'v'))))) {
+            return false;
+        }
+        const auto replies = probe.ask_all(
+            roles.leader, std::vector<Submission>(3, query(key, Freshness::stale)), 2 * bytes);
+        return is_ok(replies[0]) && is_ok(replies[1]) && overloaded(replies[2]) &&
+               !replies[2].value;
+    });
+    if (large && probe.plan().lease == Duration{}) {
+        probe.require("the keys of waiting reads must be limited", [&](const Roles& roles) {
+            std::vector<Submission> requests;
+            requests.push_back(query(std::string(raft::limits::waiting_read_bytes, 'k'),
+                                     Freshness::current_anywhere));
+            const auto first = probe.submit(roles.gateway, std::move(requests));
+            const Reply second = probe.ask(roles.gateway, query("k", Freshness::current_anywhere));
+            return is_ok(probe.await(first, 1).front()) && overloaded(second) &&
+                   is_ok(probe.ask(roles.gateway, query("k", Freshness::current_anywhere)));
+        });
+    }
+}
+
+/// Large entries must cause a snapshot long before their number does.
+void try_large_entries(FeatureProbe& probe) {
+    probe.require("large entries must be compacted", [&](const Roles& roles) {
+        const raft::Index before = probe.node(roles.leader).status().last;
+        const std::string bytes(raft::max_command_bytes, '?');
+        for (std::size_t written = 0; written < raft::limits::snapshot_after_bytes;
+             written += bytes.size()) {
+            if (probe.ask(roles.leader, command(bytes)).position.index == 0) {
+                return false;
+            }
+        }
+        return probe.everywhere(
+            [before](const VirtualNode& node) { return node.status().base > before; });
+    });
+}
+
+}  // namespace
+
+void try_client_features(FeatureProbe& probe, Draws& draws) {
+    const Plan& plan = probe.plan();
+    const NodeLimits limits = plan.limits.value_or(NodeLimits{});
+    const bool large = draws.percent(3);
+    try_followers(probe, limits);
+    try_malformed(probe, large);
+    try_limits(probe, limits, large);
+    if (limits.max_sessions == NodeLimits{}.max_sessions && draws.percent(50)) {
+        const bool restart = draws.percent(50);
+        const std::size_t longest = raft::limits::recorded_value_bytes;
+        try_sessions(probe, restart, draws.percent(50) ? 1 : draws.between(longest, longest + 1));
+    }
+    if (plan.nodes == 3 && plan.snapshot_interval > 100 && draws.between(0, 199) == 0) {
+        try_large_entries(probe);
+    }
+}
+
+}  // namespace squall::harness::sim

@@ -1,0 +1,75 @@
+#include "harness/sim/input_rules.hpp"
+
+#include <algorithm>
+#include <exception>
+
+#include <fmt/format.h>
+
+#include "harness/sim/wire_drill.hpp"
+#include "raft/membership.hpp"
+
+namespace squall::harness::sim {
+
+void InputRules::sent(const raft::Envelope& envelope, const ObservedNode& sender) {
+    constexpr std::uint64_t first = 2;
+    constexpr std::uint64_t one_in = 32;
+    const std::uint64_t number = counts_.at(envelope.message.index())++;
+    if (number >= first && number % one_in != 0) {
+        return;
+    }
+    invariant_.seen();
+    try {
+        report_step(invariant_, sender, drill_wire(envelope, draws_));
+    } catch (const std::exception& error) {
+        report_step(
+            invariant_,
+            sender,
+            fmt::format(
+                "threw on a damaged {}: {}", raft::name_of(envelope.message), error.what()));
+    }
+}
+
+std::optional<InvalidMessage> InputRules::derive(const raft::Envelope& genuine,
+                                                 const raft::Status& receiver,
+                                                 const raft::Membership& members,
+                                                 raft::DiskId disk) {
+    if (genuine.to != receiver.id || raft::term_of(genuine.message) != receiver.term ||
+        (genuine.disk != 0 && genuine.disk != disk)) {
+        return std::nullopt;
+    }
+    if (std::holds_alternative<raft::Heartbeat>(genuine.message) &&
+        receiver.leader == genuine.from && draws_.percent(20)) {
+        // A newcomer ignores vote requests that do not name its disk, before it looks at them.
+        return invalid_request({genuine.from, genuine.to, genuine.message, disk}, receiver, draws_);
+    }
+    if (std::holds_alternative<raft::HeartbeatReply>(genuine.message) &&
+        receiver.role == raft::Role::leader &&
+        std::ranges::count(members.voters, genuine.from) > 0 && draws_.percent(3)) {
+        return invalid_response(genuine, receiver, draws_);
+    }
+    return std::nullopt;
+}
+
+void InputRules::delivered(const InvalidMessage& message,
+                           const raft::Status& before,
+                           const raft::Status& after,
+                           const raft::replica::Output& output,
+                           const ObservedNode& receiver) {
+    const bool answered = std::ranges::any_of(output.messages, [](const raft::Envelope& sent) {
+        return response_term(sent.message) != 0;
+    });
+    const bool unchanged = after.term == before.term && after.leader == before.leader &&
+                           after.last == before.last && after.commit == before.commit &&
+                           after.snapshot == before.snapshot;
+    if (answered || !unchanged ||
+        after.refusals.*message.counter <= before.refusals.*message.counter) {
+        report_step(invariant_,
+                    receiver,
+                    fmt::format("{} a {} with {}",
+                                unchanged && !answered ? "did not count as refused" : "acted on",
+                                raft::name_of(message.envelope.message),
+                                message.defect));
+    }
+}
+
+}  // namespace squall::harness::sim

@@ -1,0 +1,139 @@
+#include "harness/sim/member_rules.hpp"
+
+#include <algorithm>
+#include <iterator>
+
+#include <fmt/format.h>
+
+#include "harness/run/server_ids.hpp"
+
+namespace squall::harness::sim {
+
+namespace {
+
+[[nodiscard]] bool is_elector(const raft::Membership& members, raft::NodeId server) {
+    return std::ranges::count(members.voters, server) +
+               std::ranges::count(members.outgoing, server) >
+           0;
+}
+
+[[nodiscard]] bool is_member(const raft::Membership& members, raft::NodeId server) {
+    return is_elector(members, server) || std::ranges::count(members.learners, server) +
+                                                  std::ranges::count(members.joining, server) >
+                                              0;
+}
+
+/// Requires a configuration entry above the node's base.
+[[nodiscard]] raft::Membership previous_members(const ObservedStep& step,
+                                                const ObservedNode& node,
+                                                const ObservedCluster& cluster) {
+    if (node.configurations.size() > 1) {
+        return *std::next(node.configurations.rbegin())->second;
+    }
+    const raft::Membership* committed = cluster.committed_members(node.base);
+    return committed == nullptr ? raft::Membership(step.config.voters) : *committed;
+}
+
+[[nodiscard]] std::string judge_campaign(const ObservedStep& step,
+                                         const ObservedNode& node,
+                                         const ObservedCluster& cluster,
+                                         bool newcomer) {
+    const raft::NodeId self = step.config.id;
+    const auto disk = step.members.disks.find(self);
+    if (disk == step.members.disks.end() ? newcomer : disk->second != step.config.disk) {
+        return "campaigned in a configuration that may mean a former server with its id";
+    }
+    // §4.2.2: a removed server may be needed until its removal is committed.
+    const bool leaving = !node.configurations.empty() &&
+                         node.configurations.rbegin()->first > node.commit &&
+                         is_elector(previous_members(step, node, cluster), self);
+    return is_elector(step.members, self) || leaving ? "" : "campaigned without being a voter";
+}
+
+/// The node is a leader that has just appended a configuration.
+[[nodiscard]] std::string judge_configuration(const ObservedStep& step,
+                                              const ObservedNode& node,
+                                              const ObservedCluster& cluster) {
+    const raft::Membership& members = step.members;
+    const auto names_stranger = [&members](const auto& map) {
+        return std::ranges::any_of(
+            map, [&members](const auto& entry) { return !is_member(members, entry.first); });
+    };
+    if (names_stranger(members.addresses) || names_stranger(members.disks) ||
+        names_stranger(members.priorities)) {
+        return "kept the address, disk or priority of a server that is no member";
+    }
+    if (members.level == raft::first_level) {
+        return "appended a configuration that does not raise the cluster version";
+    }
+    if (node.configurations.size() < 2) {
+        return {};
+    }
+    const auto& [index, before] = *std::next(node.configurations.rbegin());
+    for (const raft::NodeId voter : members.voters) {
+        const ObservedNode* promoted = is_elector(before, voter) ? &node : cluster.find(voter);
+        if (promoted == nullptr || promoted->last.index < index) {
+            return fmt::format(
+                "made n{} a voter before it had caught up to index {}", node_of(voter), index);
+        }
+    }
+    return {};
+}
+
+}  // namespace
+
+void MemberRules::observe(const ObservedStep& step,
+                          const ObservedNode& node,
+                          const ObservedCluster& cluster,
+                          checker::TraceInvariant& invariant) {
+    const bool was_newcomer = node.started || newcomers_.contains(step.config.id);
+    const bool newcomer = is_newcomer(step, node);
+    for (const raft::Persist& write : step.writes) {
+        if (was_newcomer && newcomer && write.hard_state &&
+            write.hard_state->voted_for == raft::no_node) {
+            report_step(invariant,
+                        node,
+                        "stored a term without the mark of a server that is still catching up");
+        }
+    }
+    if (node.role_changed && node.standing.role == raft::Role::pre_candidate &&
+        !node.reconfigured) {
+        report_step(invariant, node, judge_campaign(step, node, cluster, newcomer));
+    }
+    if (node.reconfigured && !node.role_changed && !node.configurations.empty() &&
+        node.standing.role == raft::Role::leader) {
+        report_step(invariant, node, judge_configuration(step, node, cluster));
+    }
+}
+
+bool MemberRules::is_newcomer(const ObservedStep& step, const ObservedNode& node) {
+    const raft::NodeId self = step.config.id;
+    if (node.started) {
+        const bool empty = step.found.hard_state == raft::HardState{} && step.found.last() == 0;
+        newcomers_.erase(self);
+        if (step.found.hard_state.voted_for == raft::joining_mark ||
+            (empty && step.config.voters.empty())) {
+            newcomers_.insert(self);
+        }
+    }
+    for (const raft::replica::Input& input : step.inputs) {
+        const auto* peer = std::get_if<raft::replica::PeerInput>(&input);
+        if (peer == nullptr || !is_leader_request(peer->envelope.message)) {
+            continue;
+        }
+        const auto* append = std::get_if<raft::AppendRequest>(&peer->envelope.message);
+        if (!is_from_leader(step, peer->envelope)) {
+            // A founder learns from this that it has lost its data.
+            if (node.last.index == 0 && step.config.voters.size() != 1) {
+                newcomers_.insert(self);
+            }
+        } else if (append != nullptr &&
+                   (step.inputs.size() > 1 ||
+                    (node.last.term >= append->term && node.last.index >= append->commit))) {
+            newcomers_.erase(self);
+        }
+    }
+    return newcomers_.contains(self);
+}
+
+}  // namespace squall::harness::sim

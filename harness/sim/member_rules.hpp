@@ -1,0 +1,27 @@
+// Part of the check "step-rules": who may campaign, and the content of configurations
+// (dissertation §4.2).
+#pragma once
+
+#include <set>
+#include <string>
+
+#include "checker/trace/invariant.hpp"
+#include "harness/sim/observed_cluster.hpp"
+
+namespace squall::harness::sim {
+
+class MemberRules {
+  public:
+    void observe(const ObservedStep& step,
+                 const ObservedNode& node,
+                 const ObservedCluster& cluster,
+                 checker::TraceInvariant& invariant);
+
+  private:
+    /// Returns whether the node began with an empty disk and has certainly not caught up since.
+    [[nodiscard]] bool is_newcomer(const ObservedStep& step, const ObservedNode& node);
+
+    std::set<raft::NodeId> newcomers_;
+};
+
+}  // namespace squall::harness::sim

@@ -1,0 +1,256 @@
+#include <algorithm>
+#include <utility>
+
+#include "harness/run/server_ids.hpp"
+#include "harness/sim/feature_check.hpp"
+#include "raft/membership.hpp"
+#include "raft/server/command.hpp"
+
+namespace squall::harness::sim {
+
+namespace {
+
+using raft::MemberChange;
+using raft::Setting;
+using raft::replica::MembersInput;
+using raft::replica::ReplyStatus;
+using Roles = FeatureProbe::Roles;
+using To = MemberChange::To;
+
+/// Returns whether the request succeeds, and all nodes then have a settled configuration that
+/// satisfies the predicate.
+[[nodiscard]] bool changes_to(FeatureProbe& probe,
+                              NodeId asked,
+                              MembersInput request,
+                              const std::function<bool(const raft::Membership&)>& holds) {
+    return probe.ask(asked, std::move(request)).status == ReplyStatus::ok &&
+           probe.everywhere([&holds](const VirtualNode& node) {
+               return node.members_settled() && holds(node.members());
+           });
+}
+
+void set_settings(FeatureProbe& probe, const raft::Settings& settings) {
+    probe.require("a change of settings must reach every node", [&](const Roles& roles) {
+        return changes_to(
+            probe, roles.gateway, {0, {}, settings}, [&](const raft::Membership& members) {
+                return std::ranges::all_of(settings, [&members](const auto& wanted) {
+                    const auto found = members.settings.find(wanted.first);
+                    return found == members.settings.end() ? wanted.second == 0
+                                                           : found->second == wanted.second;
+                });
+            });
+    });
+}
+
+/// Leaves the plan's nodes as the only members, without priorities.
+void reset_members(FeatureProbe& probe) {
+    probe.require("members and priorities must be removable", [&](const Roles& roles) {
+        MembersInput request;
+        for (const raft::NodeId server : receivers(probe.node(roles.leader).members())) {
+            const bool runs = node_of(server) <= probe.plan().nodes &&
+                              probe.node(node_of(server)).server() == server;
+            request.changes.push_back({server, runs ? To::voter : To::nobody, {}, 0});
+        }
+        return changes_to(probe, roles.gateway, request, [&](const raft::Membership& members) {
+            return receivers(members).size() == probe.plan().nodes && members.learners.empty() &&
+                   members.priorities.empty();
+        });
+    });
+}
+
+[[nodiscard]] MembersInput absent_learners(std::size_t count) {
+    MembersInput request;
+    for (raft::NodeId server = absent_server + 1; request.changes.size() < count; ++server) {
+        request.changes.push_back({server, To::learner, std::string(raft::max_address_bytes, 'a')});
+    }
+    return request;
+}
+
+void try_refusals(FeatureProbe& probe) {
+    probe.require("impossible changes must be refused with a reason", [&](const Roles& roles) {
+        const raft::Membership before = probe.node(roles.leader).members();
+        const raft::NodeId other = probe.node(roles.follower).server();
+        const auto timing =
+            [](std::uint64_t heartbeat, std::uint64_t shortest, std::uint64_t longest) {
+                return MembersInput{0,
+                                    {},
+                                    {{Setting::heartbeat_ms, heartbeat},
+                                     {Setting::election_min_ms, shortest},
+                                     {Setting::election_max_ms, longest}}};
+            };
+        std::vector<MembersInput> requests{
+            {},
+            {0, {{raft::no_node, To::voter}}},
+            {0, {{other, To::voter, std::string(raft::max_address_bytes + 1, 'a')}}},
+            {0, {{other, To::voter}, {other, To::leader}}},
+            {0, {{absent_server, To::leader}}},
+            absent_learners(raft::max_members + 1 - probe.plan().nodes),
+            {0, {}, {{Setting::clock_drift_permille, 501}}},
+            {0, {}, {{static_cast<Setting>(200), 1}}},
+            timing(10, 0, 0),
+            timing(0, 20, 0),
+            timing(0, 0, 30),
+            timing(0, 20, 30),
+            timing(20, 20, 30),
+            timing(10, 30, 30)};
+        for (const raft::NodeId voter : before.voters) {
+            requests.front().changes.push_back({voter, To::nobody});
+        }
+        const NodeId asked = probe.fresh() % 2 == 0 ? roles.leader : roles.gateway;
+        return std::ranges::all_of(requests, [&](MembersInput& request) {
+            const raft::replica::Reply reply = probe.ask(asked, std::move(request));
+            return reply.status == ReplyStatus::malformed && !reply.message.empty();
+        });
+    });
+    probe.require(
+        "a request that changes nothing must succeed without an entry", [&](const Roles& roles) {
+            const VirtualNode& leader = probe.node(roles.leader);
+            const raft::Index last = leader.status().last;
+            const raft::Settings settings = leader.members().settings;
+            const auto unchanged = [&](const raft::Membership&) {
+                return leader.running() && leader.status().last == last;
+            };
+            return changes_to(
+                       probe, roles.gateway, {0, {{leader.server(), To::voter}}}, unchanged) &&
+                   changes_to(probe, roles.leader, {0, {}, settings}, unchanged);
+        });
+}
+
+void try_leadership(FeatureProbe& probe, bool by_priority) {
+    probe.require(
+        by_priority ? "the voter with the highest priority must take over"
+                    : "a leader must hand over on request",
+        [&](const Roles& roles) {
+            const VirtualNode& target = probe.node(roles.follower);
+            MembersInput request{0, {{target.server(), To::leader}}};
+            if (by_priority) {
+                const auto priority = static_cast<std::uint32_t>(probe.fresh());
+                request.changes = {{target.server(), To::voter, {}, priority + 1},
+                                   {probe.node(roles.leader).server(), To::voter, {}, priority}};
+            }
+            const raft::replica::Reply reply = probe.ask(
+                probe.fresh() % 2 == 0 ? roles.leader : roles.gateway, std::move(request));
+            // The response to a forwarded transfer may be overtaken by the election.
+            return reply.status != ReplyStatus::malformed &&
+                   probe.everywhere([&target](const VirtualNode& node) {
+                       return node.claimed_standing()->leader == target.server();
+                   });
+        });
+}
+
+void try_writes_in_transfer(FeatureProbe& probe) {
+    probe.require("a leader must refuse writes while it hands over", [&](const Roles& roles) {
+        const VirtualNode& target = probe.node(roles.follower);
+        const raft::replica::Input write =
+            raft::server::client_input(0, {0, 0, raft::server::Operation::put, "k", "v", {}});
+        const auto request =
+            probe.submit(roles.leader, {MembersInput{0, {{target.server(), To::leader}}}});
+        const auto refused = probe.submit(roles.leader, {write});
+        return probe.await(request, 1).front().status == ReplyStatus::ok &&
+               probe.await(refused, 1).front().status == ReplyStatus::overloaded &&
+               probe.everywhere([&target](const VirtualNode& node) {
+                   return node.claimed_standing()->leader == target.server();
+               });
+    });
+}
+
+void try_timeouts(FeatureProbe& probe) {
+    const NodeTiming& timing = probe.plan().timing;
+    const auto ms = [](Duration duration) {
+        return static_cast<std::uint64_t>(duration / std::chrono::milliseconds(1));
+    };
+    set_settings(probe,
+                 {{Setting::heartbeat_ms, ms(timing.heartbeat)},
+                  {Setting::election_min_ms, ms(4 * timing.election_max)},
+                  {Setting::election_max_ms, ms(5 * timing.election_max)}});
+    probe.require("followers must wait for the agreed election timeout", [&](const Roles& roles) {
+        probe.cluster().pause_for(roles.leader, 2 * timing.election_max);
+        const VirtualNode& follower = probe.node(roles.follower);
+        return follower.running() &&
+               follower.claimed_standing()->leader == probe.node(roles.leader).server();
+    });
+    set_settings(
+        probe,
+        {{Setting::heartbeat_ms, 0}, {Setting::election_min_ms, 0}, {Setting::election_max_ms, 0}});
+}
+
+void try_backpressure(FeatureProbe& probe) {
+    set_settings(probe, {{Setting::max_append_bytes, 1}, {Setting::max_uncommitted_bytes, 1}});
+    probe.require("a leader must refuse writes beyond its limit of uncommitted bytes",
+                  [&](const Roles& roles) {
+                      const raft::replica::Input write = raft::server::client_input(
+                          0, {0, 0, raft::server::Operation::put, "k", "v", {}});
+                      const auto first = probe.submit(roles.leader, {write, write});
+                      const ReplyStatus second = probe.ask(roles.leader, write).status;
+                      return probe.await(first, 1).front().status == ReplyStatus::ok &&
+                             second == ReplyStatus::overloaded;
+                  });
+}
+
+void try_learner(FeatureProbe& probe) {
+    raft::NodeId server = raft::no_node;
+    probe.require("a voter must be demotable", [&](const Roles& roles) {
+        server = server == raft::no_node ? probe.node(roles.follower).server() : server;
+        return changes_to(probe,
+                          roles.gateway,
+                          {0, {{server, To::learner}}},
+                          [&](const raft::Membership& members) {
+                              return members.learners == std::vector{server} &&
+                                     members.voters.size() + 1 == probe.plan().nodes;
+                          });
+    });
+}
+
+}  // namespace
+
+void try_operator_features(FeatureProbe& probe, Draws& draws) {
+    reset_members(probe);
+    // The largest values. This also raises a cluster to the version that the rest needs.
+    set_settings(probe,
+                 {{Setting::max_append_bytes, raft::max_message_bytes / 2},
+                  {Setting::max_uncommitted_bytes, std::uint64_t{1} << 32U},
+                  {Setting::clock_drift_permille, 500}});
+    probe.require("the configuration must record the disk of every member", [&](const Roles&) {
+        return probe.everywhere([&](const VirtualNode& node) {
+            const auto& disks = node.members().disks;
+            return disks.contains(node.server()) && disks.at(node.server()) == node.disk_id();
+        });
+    });
+    switch (draws.between(0, 7)) {
+        case 0:
+            try_refusals(probe);
+            break;
+        case 1:
+            try_leadership(probe, true);
+            break;
+        case 2:
+            try_leadership(probe, false);
+            break;
+        case 3:
+            try_writes_in_transfer(probe);
+            break;
+        case 4:
+            try_timeouts(probe);
+            break;
+        case 5:
+            try_backpressure(probe);
+            break;
+        case 6:
+            try_learner(probe);
+            reset_members(probe);
+            break;
+        default:
+            probe.require(
+                "a cluster must take the largest number of members", [&](const Roles& roles) {
+                    return changes_to(probe,
+                                      roles.gateway,
+                                      absent_learners(raft::max_members - probe.plan().nodes),
+                                      [](const raft::Membership& members) {
+                                          return receivers(members).size() == raft::max_members;
+                                      });
+                });
+            reset_members(probe);
+    }
+}
+
+}  // namespace squall::harness::sim

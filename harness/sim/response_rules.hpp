@@ -1,0 +1,40 @@
+// Part of the check "step-rules": the receiver's rules of the dissertation's Figures 3.1 and 5.3.
+#pragma once
+
+#include <map>
+#include <set>
+#include <string>
+#include <utility>
+
+#include "checker/trace/invariant.hpp"
+#include "harness/sim/observed_cluster.hpp"
+
+namespace squall::harness::sim {
+
+class ResponseRules {
+  public:
+    void observe(const ObservedStep& step,
+                 const ObservedNode& node,
+                 checker::TraceInvariant& invariant);
+
+  private:
+    struct State {
+        raft::Index commit = 0;                   ///< Before the step.
+        std::map<raft::Index, raft::Term> terms;  ///< Of its log, by the first index of each.
+        raft::Index last = 0;
+        /// Responses that are due once the disk is idle, by receiver and index in raft::Message.
+        std::set<std::pair<raft::NodeId, std::size_t>> owed;
+    };
+
+    static void follow_log(State& state, const ObservedStep& step, const ObservedNode& node);
+    [[nodiscard]] static std::string judge_append(const State& state,
+                                                  const ObservedStep& step,
+                                                  const raft::AppendRequest& request);
+    [[nodiscard]] static std::string judge_debts(State& state,
+                                                 const ObservedStep& step,
+                                                 const ObservedNode& node);
+
+    std::map<raft::NodeId, State> states_;
+};
+
+}  // namespace squall::harness::sim

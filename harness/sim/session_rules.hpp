@@ -1,0 +1,41 @@
+// Part of the check "step-rules": client sessions (dissertation §6.3). It checks their contract,
+// and leaves open which idle session a full table forgets.
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <string>
+
+#include "checker/trace/invariant.hpp"
+#include "harness/plan/plan.hpp"
+#include "harness/sim/observed_cluster.hpp"
+
+namespace squall::harness::sim {
+
+class SessionRules {
+  public:
+    explicit SessionRules(const NodeLimits& limits)
+        : limit_(limits.max_sessions), guard_(limits.session_guard) {}
+
+    void observe(const ObservedStep& step,
+                 const ObservedNode& node,
+                 checker::TraceInvariant& invariant);
+
+  private:
+    struct Session {
+        std::uint64_t sequence = 0;
+        raft::Index used = 0;
+    };
+
+    [[nodiscard]] std::string apply(raft::Index index,
+                                    raft::SessionEffect request,
+                                    bool took_effect);
+
+    std::size_t limit_;
+    raft::Index guard_;
+    std::map<raft::LogId, raft::SessionEffect> requests_;  ///< In some log, and not yet applied.
+    std::map<std::uint64_t, Session> sessions_;            ///< Including forgotten ones.
+    raft::Index applied_ = 0;
+};
+
+}  // namespace squall::harness::sim

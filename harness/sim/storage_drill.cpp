@@ -1,0 +1,306 @@
+#include "harness/sim/storage_drill.hpp"
+
+#include <algorithm>
+#include <array>
+#include <functional>
+#include <optional>
+#include <utility>
+
+#include <fmt/format.h>
+
+#include "harness/sim/node_crash.hpp"
+#include "harness/sim/stored_state.hpp"
+#include "harness/sim/virtual_kernel.hpp"
+#include "raft/bytes.hpp"
+#include "raft/crc32c.hpp"
+#include "raft/storage/disk_id.hpp"
+#include "raft/storage/posix_disk.hpp"
+
+namespace squall::harness::sim {
+
+namespace {
+
+using raft::storage::CrashPolicy;
+using raft::storage::MemoryDisk;
+
+/// Ends a drill.
+struct Breach {
+    std::string problem;
+};
+
+/// One start of a node on a disk.
+struct Mount {
+    raft::DiskId id = 0;
+    raft::Recovered found;
+    std::uint64_t calls_to_open = 0;
+    std::uint64_t calls = 0;
+    std::string failed_call;
+};
+
+void load_image(MemoryDisk& disk, const DiskImage& image) {
+    for (const auto& [name, bytes] : image) {
+        static_cast<void>(disk.open(name, true));
+        disk.set_contents(name, bytes);
+    }
+    disk.sync_directory();
+}
+
+[[nodiscard]] DiskImage image_of(MemoryDisk& disk) {
+    DiskImage image;
+    for (const std::string& name : disk.list()) {
+        image.emplace(name, disk.contents(name));
+    }
+    return image;
+}
+
+class StorageDrill {
+  public:
+    using Batch = std::vector<raft::Persist>;
+
+    StorageDrill(const DiskImage& image,
+                 const raft::storage::StorageConfig& config,
+                 Batch batch,
+                 std::uint64_t seed)
+        : image_(image),
+          config_(config),
+          batches_{std::move(batch)},
+          draws_(seed, "storage-drill"),
+          kernel_seed_(draws_.bits()) {}
+
+    void run() {
+        MemoryDisk disk;
+        load_image(disk, image_);
+        before_ = mount(disk).found;
+        extend_batch();
+        const Mount whole = write_whole();
+        const bool complex = whole.calls - whole.calls_to_open > 6;
+        for (int i = 0; i < (complex ? 3 : 1); ++i) {
+            interrupt(draws_.between(whole.calls_to_open, whole.calls - 1));
+        }
+        interrupt(draws_.between(0, whole.calls_to_open - 1));
+    }
+
+  private:
+    /// Recovers and writes as raft-node does. Throws if the storage refuses without a failed call.
+    Mount mount(MemoryDisk& disk,
+                std::span<const Batch> batches = {},
+                std::optional<std::uint64_t> failing = {}) {
+        VirtualKernel kernel(disk, kernel_seed_);
+        kernel.fail_call(failing.value_or(UINT64_MAX));
+        Mount result;
+        try {
+            raft::storage::PosixDisk files(VirtualKernel::directory, kernel);
+            result.id = raft::storage::identify(files, ++ids_);
+            raft::storage::Storage storage(files, config_);
+            result.found = storage.take_recovered();
+            result.calls_to_open = kernel.calls();
+            for (const Batch& batch : batches) {
+                storage.write(batch);
+                result.calls = result.calls == 0 ? kernel.calls() : result.calls;
+            }
+            if (kernel.failed() != nullptr) {
+                throw Breach{fmt::format("continued after a failed {} call", kernel.failed())};
+            }
+            if (batches.size() > 1) {
+                check_lock(kernel);
+            }
+        } catch (const raft::storage::DiskError&) {
+            if (kernel.failed() == nullptr) {
+                throw;
+            }
+            result.failed_call = kernel.failed();
+        }
+        if (std::string misuse = kernel.misuse(); !misuse.empty()) {
+            throw Breach{std::move(misuse)};
+        }
+        return result;
+    }
+
+    static void check_lock(VirtualKernel& kernel) {
+        try {
+            const raft::storage::PosixDisk second(VirtualKernel::directory, kernel);
+        } catch (const raft::storage::DiskError&) {
+            return;
+        }
+        throw Breach{"let two nodes share a directory"};
+    }
+
+    [[nodiscard]] static raft::Persist filler(raft::LogId last, std::size_t bytes) {
+        raft::Persist write;
+        write.append.push_back(
+            {last.term, last.index + 1, raft::EntryKind::command, std::string(bytes, 'x')});
+        return write;
+    }
+
+    /// Recovery deletes a snapshot that the log does not name yet, so the batch must store it
+    /// again. Some batches also get an entry that spans sectors or needs a new segment.
+    void extend_batch() {
+        Batch& batch = batches_.front();
+        for (raft::Persist& write : batch) {
+            write.snapshot_stored = false;
+        }
+        if (draws_.percent(50)) {
+            const std::size_t bytes =
+                draws_.percent(50) ? draws_.between(1, 2000) : config_.segment_bytes;
+            batch.push_back(filler(last_of(after_writes(before_, batch)), bytes));
+        }
+    }
+
+    /// Two more batches follow, because damage to a sector of the last one looks like a torn write.
+    Mount write_whole() {
+        raft::Recovered expected = after_writes(before_, batches_.front());
+        std::vector<Batch> batches = batches_;
+        for (const std::size_t bytes : {2 * raft::storage::sector_bytes, std::size_t{1}}) {
+            batches.push_back({filler(last_of(expected), bytes)});
+            expected = after_writes(std::move(expected), batches.back());
+        }
+        MemoryDisk disk;
+        load_image(disk, image_);
+        Mount written = mount(disk, batches);
+        static_cast<void>(disk.crash({CrashPolicy::Unsynced::drop}));
+        const DiskImage image = image_of(disk);
+        const Mount again = mount(disk);
+        expect_same(again, written.id, expected, "after a power loss that followed the write");
+        damage(image, written.id, expected);
+        return written;
+    }
+
+    static void expect_same(const Mount& mounted,
+                            raft::DiskId id,
+                            const raft::Recovered& expected,
+                            std::string_view when) {
+        const std::string part = mounted.id == id ? difference(mounted.found, expected) : "disk id";
+        if (!part.empty()) {
+            throw Breach{fmt::format("recovered a different {} {}", part, when)};
+        }
+    }
+
+    /// A node acts on whatever it recovers, so that must survive the next power loss.
+    void interrupt(std::uint64_t call) {
+        using Unsynced = CrashPolicy::Unsynced;
+        constexpr std::array crashes{
+            Unsynced::keep, Unsynced::drop, Unsynced::prefix, Unsynced::scatter};
+        MemoryDisk disk;
+        load_image(disk, image_);
+        const std::string failed = mount(disk, batches_, call).failed_call;
+        const Unsynced crash = draws_.one_of(crashes);
+        static_cast<void>(disk.crash({crash, draws_.bits()}));
+        const std::string when = fmt::format(
+            "after {} at a {} call", crash == Unsynced::keep ? "an error" : "a power loss", failed);
+        try {
+            const Mount first = mount(disk);
+            if (!is_partial_result(first.found, before_, batches_.front())) {
+                throw Breach{"recovered a state that it never had " + when};
+            }
+            static_cast<void>(disk.crash({Unsynced::drop}));
+            expect_same(mount(disk), first.id, first.found, "at the second start " + when);
+        } catch (const raft::storage::Corruption& error) {
+            throw Breach{fmt::format("refused to start {}: {}", when, error.what())};
+        }
+    }
+
+    /// Returns a description. The loss of the newest segment or of the id cannot be detected.
+    [[nodiscard]] std::string harm(DiskImage& image) {
+        const auto file = std::next(
+            image.begin(), static_cast<std::ptrdiff_t>(draws_.between(0, image.size() - 1)));
+        const std::string name = file->first;
+        std::string& bytes = file->second;
+        const bool replaceable = std::next(file) != image.end() && name != "disk-id";
+        const std::size_t used = bytes.find_last_not_of('\0') + 1;
+        const std::size_t at =
+            draws_.between(0, draws_.percent(30) ? std::min<std::size_t>(used - 1, 90) : used - 1);
+        const std::size_t sector = at - at % raft::storage::sector_bytes;
+        const std::uint64_t kind = draws_.between(0, 5);
+        if (kind == 0 && replaceable) {
+            image.erase(file);
+            return "the loss of " + name;
+        }
+        if (kind == 1 && std::next(file) != image.end()) {
+            bytes.resize(at);
+            return "the truncation of " + name;
+        }
+        if (kind <= 3 && sector + 2 * raft::storage::sector_bytes < used) {
+            bytes.replace(sector, raft::storage::sector_bytes, raft::storage::sector_bytes, '\0');
+            return fmt::format("a zeroed sector at offset {} of {}", sector, name);
+        }
+        bytes[at] = static_cast<char>(bytes[at] ^ (1 << draws_.between(0, 7)));
+        return fmt::format("a flipped bit at offset {} of {}", at, name);
+    }
+
+    void damage(DiskImage image, raft::DiskId id, const raft::Recovered& expected) {
+        if (draws_.percent(15)) {
+            open_foreign(std::move(image));
+            return;
+        }
+        const std::string harmed = harm(image);
+        MemoryDisk disk;
+        load_image(disk, image);
+        try {
+            expect_same(mount(disk), id, expected, "after " + harmed);
+        } catch (const raft::storage::LaterVersion&) {
+            throw Breach{"took " + harmed + " for a later format"};
+        } catch (const raft::storage::Corruption&) {
+            return;
+        }
+    }
+
+    /// The directory of another node, of another cluster, or of a later version must be refused.
+    void open_foreign(DiskImage image) {
+        const raft::storage::StorageConfig own = config_;
+        const std::uint64_t kind = draws_.between(0, 2);
+        config_.node += kind == 0 ? 1 : 0;
+        config_.cluster += kind == 1 ? 1 : 0;
+        if (kind == 2) {
+            constexpr std::size_t version_offset = 8;
+            constexpr std::size_t checksum_offset = 80;
+            std::string& segment = image.rbegin()->second;
+            segment[version_offset] = 100;
+            const auto checksum =
+                raft::to_bytes(raft::crc32c(std::string_view(segment).substr(0, checksum_offset)));
+            std::ranges::copy(checksum, segment.begin() + checksum_offset);
+        }
+        MemoryDisk disk;
+        load_image(disk, image);
+        try {
+            mount(disk);
+        } catch (const raft::storage::Corruption& error) {
+            config_ = own;
+            if ((dynamic_cast<const raft::storage::LaterVersion*>(&error) != nullptr) ==
+                (kind == 2)) {
+                return;
+            }
+        }
+        throw Breach{fmt::format("did not recognise the files of {}",
+                                 kind == 2 ? "a later version" : "another node or cluster")};
+    }
+
+    const DiskImage& image_;
+    raft::storage::StorageConfig config_;
+    std::vector<Batch> batches_;  ///< The one under test.
+    Draws draws_;
+    /// The same for all mounts, so that a call has the same number in each.
+    std::uint64_t kernel_seed_;
+    raft::DiskId ids_ = 0;
+    raft::Recovered before_;
+};
+
+}  // namespace
+
+std::string drill_storage(const DiskImage& image,
+                          const raft::storage::StorageConfig& config,
+                          std::vector<raft::Persist> batch,
+                          std::uint64_t seed) {
+    try {
+        const NodeCrashGuard guard;
+        StorageDrill(image, config, std::move(batch), seed).run();
+        return {};
+    } catch (const Breach& breach) {
+        return breach.problem;
+    } catch (const NodeCrash& crash) {
+        return "crashed: " + crash.last_words;
+    } catch (const std::exception& error) {
+        return std::string("failed on a healthy disk: ") + error.what();
+    }
+}
+
+}  // namespace squall::harness::sim

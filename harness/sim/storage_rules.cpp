@@ -1,0 +1,120 @@
+#include "harness/sim/storage_rules.hpp"
+
+#include <algorithm>
+#include <utility>
+#include <vector>
+
+#include <fmt/format.h>
+
+#include "raft/bytes.hpp"
+
+namespace squall::harness::sim {
+
+namespace {
+
+/// In percent. Rare kinds of writes have the most system calls and the fewest tests.
+[[nodiscard]] std::uint64_t drill_chance(const raft::Persist& write) {
+    constexpr std::size_t large = std::size_t{1} << 20U;
+    if (!write.append.empty() && write.append.front().data.size() > large) {
+        return 0;
+    }
+    return write.discard_log || write.truncate_from ? 60
+           : write.snapshot                         ? 8
+           : write.hard_state                       ? 3
+                                                    : 1;
+}
+
+[[nodiscard]] bool needs_second_format(const raft::Persist& write) {
+    return (write.snapshot && write.snapshot->members.level > raft::first_level) ||
+           std::ranges::count(write.append, raft::EntryKind::configuration, &raft::Entry::kind) > 0;
+}
+
+}  // namespace
+
+void StorageRules::before_write(raft::storage::Disk& disk,
+                                const raft::storage::StorageConfig& config,
+                                std::span<const raft::Persist> batch,
+                                const ObservedNode& node) {
+    constexpr int drills_max = 6;
+    Files& files = files_[node.event.node];
+    std::uint64_t chance = 0;
+    for (const raft::Persist& write : batch) {
+        chance = std::max(chance, drill_chance(write));
+        files.highest =
+            std::max(files.highest, write.append.empty() ? 0 : write.append.back().index);
+        files.second_format = files.second_format || needs_second_format(write);
+    }
+    // The first write of a run also stands for the creation of a directory.
+    const bool first =
+        drills_ == 0 && node.durable_last == 0 && node.durable_state == raft::HardState{};
+    if (drills_ == drills_max || !(first || draws_.percent(chance))) {
+        return;
+    }
+    ++drills_;
+    DiskImage image;
+    for (const std::string& name : first ? std::vector<std::string>{} : disk.list()) {
+        const auto file = disk.open(name, false);
+        image.emplace(name, file->read(0, file->size()));
+    }
+    invariant_.seen();
+    const std::string problem =
+        drill_storage(image, config, {batch.begin(), batch.end()}, draws_.bits());
+    if (!problem.empty()) {
+        invariant_.violate(node.event,
+                           fmt::format("on a copy of its disk, n{} {}", node.event.node, problem));
+    }
+}
+
+void StorageRules::after_write(raft::storage::Disk& disk,
+                               std::span<const raft::Persist> batch,
+                               const ObservedNode& node) {
+    Files& files = files_[node.event.node];
+    if (std::exchange(files.incarnation, node.event.incarnation) != node.event.incarnation) {
+        files.sealed.clear();  // The disk may be another one.
+    }
+    for (const raft::Persist& write : batch) {
+        if (!write.snapshot && !needs_second_format(write)) {
+            continue;
+        }
+        const std::vector<std::string> names = disk.list();
+        // The previous release must be able to read the files exactly until members can change.
+        constexpr std::size_t version_offset = 8;
+        const bool second = disk.open(names.back(), false)->read(version_offset, 1) != "\1";
+        if (second ? !files.second_format : needs_second_format(write)) {
+            report_step(invariant_,
+                        node,
+                        second ? "left the log format that the first release reads"
+                               : "wrote members into a log of the first format");
+        }
+        if (write.compact_to) {
+            report_step(invariant_, node, judge_space(files, names, *write.compact_to));
+        }
+    }
+}
+
+/// A file may outlive the compaction that makes it obsolete, but not the next one.
+std::string StorageRules::judge_space(Files& files,
+                                      const std::vector<std::string>& names,
+                                      raft::Index compact_to) {
+    constexpr std::ptrdiff_t snapshots_max = 3;
+    if (std::ranges::count_if(names, [](const std::string& name) {
+            return name.starts_with("snap-");
+        }) > snapshots_max) {
+        return "keeps superseded snapshots";
+    }
+    std::string problem;
+    for (const std::string& name : std::span(names).first(names.size() - 1)) {
+        const auto sealed = files.sealed.find(name);
+        if (sealed != files.sealed.end() && sealed->second < files.compacted) {
+            problem = fmt::format(
+                "keeps {}, although its log is compacted to index {}", name, compact_to);
+        }
+        if (name.starts_with("wal-")) {
+            files.sealed.try_emplace(name, files.highest);
+        }
+    }
+    files.compacted = compact_to;
+    return problem;
+}
+
+}  // namespace squall::harness::sim

@@ -1,0 +1,81 @@
+// The simulated cluster as the check "features" sees it.
+#include <algorithm>
+#include <utility>
+
+#include "harness/sim/feature_check.hpp"
+#include "harness/sim/virtual_cluster.hpp"
+
+namespace squall::harness::sim {
+
+checker::Check VirtualCluster::try_features(const Plan& plan) {
+    const auto healthy = [](const Member& each) {
+        return each.node.running() && !each.node.disk().rotten();
+    };
+    if (members_.size() < 2 || !std::ranges::all_of(members_, healthy)) {
+        checker::Check check;
+        check.name = "features";
+        check.detector = "answers";
+        check.idle = true;
+        check.details = {"not judged: it needs two or more nodes, all running and undamaged"};
+        return check;
+    }
+    probing_ = true;
+    return check_features(*this, plan);
+}
+
+void VirtualCluster::submit(NodeId id,
+                            std::vector<raft::replica::Input> requests,
+                            std::size_t reply_room) {
+    Member& target = member(id);
+    // Earlier input gets a step of its own.
+    run_until([&] { return !target.node.has_input(); }, std::chrono::milliseconds(1));
+    if (!target.node.running()) {
+        return;
+    }
+    for (raft::replica::Input& request : requests) {
+        if (auto* client = std::get_if<raft::replica::ClientInput>(&request)) {
+            target.unanswered.push_back(client->token);
+            static_cast<void>(target.node.offer<raft::replica::ClientInput>(std::move(*client)));
+        } else if (auto* change = std::get_if<raft::replica::MembersInput>(&request)) {
+            target.unanswered.push_back(change->token);
+            static_cast<void>(target.node.offer<raft::replica::MembersInput>(std::move(*change)));
+        }
+    }
+    target.node.set_reply_room(reply_room);
+    run_node(target);
+}
+
+const raft::replica::Reply* VirtualCluster::response(raft::replica::RequestToken token) const {
+    const auto found = probe_responses_.find(token);
+    return found == probe_responses_.end() ? nullptr : &found->second;
+}
+
+bool VirtualCluster::run_until(const std::function<bool()>& done, Duration limit) {
+    // A node that never rests must not keep the simulation from ending.
+    constexpr int events_max = 200'000;
+    const Time end = now_ + limit;
+    for (int events = 0; !done(); ++events) {
+        if (next_event() > end) {
+            advance_to(end);
+            return done();
+        }
+        if (events == events_max) {
+            throw FeatureProbe::Broken{"an idle cluster kept sending messages or firing timers"};
+        }
+        handle_next();
+    }
+    return true;
+}
+
+void VirtualCluster::pause_for(NodeId id, Duration duration) {
+    member(id).node.pause();
+    run_until([] { return false; }, duration);
+    resume(member(id));
+}
+
+void VirtualCluster::reboot(NodeId id) {
+    kill(member(id));
+    restart(member(id));
+}
+
+}  // namespace squall::harness::sim

@@ -1,0 +1,100 @@
+#include "harness/sim/wire_drill.hpp"
+
+#include <algorithm>
+#include <optional>
+#include <string_view>
+#include <vector>
+
+#include <fmt/format.h>
+
+#include "raft/frame.hpp"
+
+namespace squall::harness::sim {
+
+namespace {
+
+struct StreamResult {
+    std::vector<std::string> payloads;
+    bool error = false;
+    std::size_t waiting = 0;
+};
+
+[[nodiscard]] StreamResult read_in_pieces(std::string_view stream,
+                                          std::size_t max_payload,
+                                          Draws& draws) {
+    StreamResult result;
+    raft::FrameReader reader(max_payload);
+    while (!stream.empty()) {
+        const std::size_t piece = draws.between(
+            1, draws.percent(50) ? std::min<std::size_t>(stream.size(), 9) : stream.size());
+        reader.feed(stream.substr(0, piece));
+        stream.remove_prefix(piece);
+        for (auto payload = reader.next(); payload && result.payloads.size() < 3;
+             payload = reader.next()) {
+            result.payloads.emplace_back(*payload);
+        }
+    }
+    result.error = reader.error() != raft::FrameReader::Error::none;
+    result.waiting = reader.waiting_bytes();
+    return result;
+}
+
+[[nodiscard]] std::string drill_frames(const std::string& payload, Draws& draws) {
+    std::string stream;
+    raft::append_frame(stream, payload);
+    const std::size_t first_end = stream.size();
+    raft::append_frame(stream, payload);
+    const StreamResult whole = read_in_pieces(stream, payload.size(), draws);
+    if (whole.error || whole.waiting != 0 || whole.payloads != std::vector{payload, payload}) {
+        return "did not read two intact frames";
+    }
+    const std::size_t at =
+        draws.between(0, (draws.percent(50) ? raft::frame_header_bytes : first_end) - 1);
+    stream.at(at) = static_cast<char>(stream.at(at) ^ (1 << draws.between(0, 7)));
+    const StreamResult damaged = read_in_pieces(stream, payload.size(), draws);
+    return damaged.error && damaged.payloads.empty()
+               ? ""
+               : fmt::format("did not reject a frame with a flipped bit at offset {}", at);
+}
+
+/// Returns a message like `message` with a value that its type does not have, if there is one.
+[[nodiscard]] std::optional<raft::Message> with_unknown_value(raft::Message message, Draws& draws) {
+    if (auto* append = std::get_if<raft::AppendRequest>(&message);
+        append != nullptr && !append->entries.empty()) {
+        append->entries.front().kind = static_cast<raft::EntryKind>(200);
+    } else if (auto* reply = std::get_if<raft::ForwardReply>(&message)) {
+        reply->outcome = raft::ForwardOutcome::lost;
+    } else if (auto* forward = std::get_if<raft::Forward>(&message)) {
+        forward->changes.push_back(
+            {1, static_cast<raft::MemberChange::To>(draws.percent(50) ? 0 : 200)});
+    } else {
+        return std::nullopt;
+    }
+    return message;
+}
+
+}  // namespace
+
+std::string drill_wire(const raft::Envelope& sent, Draws& draws) {
+    const std::string bytes = raft::encode(sent);
+    const auto decodes = [&sent](std::string_view some) {
+        return raft::decode(some, sent.from, sent.to).has_value();
+    };
+    const char* const name = raft::name_of(sent.message);
+    if (bytes.empty() ||
+        decodes(std::string_view(bytes).substr(0, draws.between(0, bytes.size() - 1))) ||
+        decodes(bytes + 'x')) {
+        return fmt::format("accepted a {} that was too short or too long", name);
+    }
+    if (const auto unknown = with_unknown_value(sent.message, draws);
+        unknown && decodes(raft::encode(*unknown))) {
+        return fmt::format("accepted a {} with an unknown value", name);
+    }
+    // Any result will do, as long as it neither crashes nor believes an absurd length.
+    std::string changed = bytes;
+    changed[draws.between(0, bytes.size() - 1)] = static_cast<char>(draws.between(128, 255));
+    static_cast<void>(decodes(changed));
+    return drill_frames(bytes, draws);
+}
+
+}  // namespace squall::harness::sim
