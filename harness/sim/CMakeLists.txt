@@ -6,6 +6,7 @@ squall_library(squall_harness_sim SOURCES
   feature_probe.cpp
   input_rules.cpp
   invalid_messages.cpp
+  leader_rules.cpp
   log_rules.cpp
   member_rules.cpp
   message_log.cpp

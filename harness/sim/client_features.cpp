@@ -27,7 +27,11 @@ using Roles = FeatureProbe::Roles;
 [[nodiscard]] Submission put_command(const std::string& key,
                                      std::string value,
                                      bool forward = false) {
-    return command(raft::server::encode_command({0, 0, Operation::put, key, std::move(value), {}}),
+    // Programs with their own state machine add the header like this.
+    const std::string whole =
+        raft::server::encode_command({0, 0, Operation::put, key, std::move(value), {}});
+    const std::size_t header = raft::replica::encode_command({}, {}).size();
+    return command(raft::replica::encode_command({}, std::string_view(whole).substr(header)),
                    forward);
 }
 
@@ -154,13 +158,14 @@ void try_limits(FeatureProbe& probe, const NodeLimits& limits, bool large) {
         return is_ok(replies[0]) && is_ok(replies[1]) && overloaded(replies[2]) &&
                !replies[2].value;
     });
-    if (large && probe.plan().lease == Duration{}) {
+    if (large) {
         probe.require("the keys of waiting reads must be limited", [&](const Roles& roles) {
             std::vector<Submission> requests;
             requests.push_back(query(std::string(raft::limits::waiting_read_bytes, 'k'),
                                      Freshness::current_anywhere));
             const auto first = probe.submit(roles.gateway, std::move(requests));
             const Reply second = probe.ask(roles.gateway, query("k", Freshness::current_anywhere));
+
             return is_ok(probe.await(first, 1).front()) && overloaded(second) &&
                    is_ok(probe.ask(roles.gateway, query("k", Freshness::current_anywhere)));
         });
@@ -197,7 +202,7 @@ void try_client_features(FeatureProbe& probe, Draws& draws) {
         const std::size_t longest = raft::limits::recorded_value_bytes;
         try_sessions(probe, restart, draws.percent(50) ? 1 : draws.between(longest, longest + 1));
     }
-    if (plan.nodes == 3 && plan.snapshot_interval > 100 && draws.between(0, 199) == 0) {
+    if (plan.nodes == 3 && plan.snapshot_interval > 100 && draws.percent(1)) {
         try_large_entries(probe);
     }
 }

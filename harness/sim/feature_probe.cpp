@@ -40,8 +40,7 @@ void FeatureProbe::require(const std::string& feature,
         if (cluster_.run_until(stable, end - cluster_.time()) && attempt(*found)) {
             return;
         }
-        cluster_.run_until([] { return false; },
-                           i < 4 ? plan_.timing.heartbeat : bound / (attempts_max - 4));
+        wait(i < 4 ? plan_.timing.heartbeat : bound / (attempts_max - 4));
     }
     throw Broken{
         fmt::format("{}; this failed in every attempt for {:.3f} s after all faults were healed",

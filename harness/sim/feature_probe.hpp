@@ -30,7 +30,7 @@ class HealthyCluster {
         raft::replica::RequestToken token) const = 0;
     /// Lets time pass until `done` returns true, for at most `limit`. Returns its last result.
     virtual bool run_until(const std::function<bool()>& done, Duration limit) = 0;
-    virtual void pause_for(NodeId id, Duration duration) = 0;
+    virtual void set_paused(NodeId id, bool paused) = 0;
     /// Kills the node, which starts again soon.
     virtual void reboot(NodeId id) = 0;
     [[nodiscard]] virtual Time time() const = 0;
@@ -70,6 +70,10 @@ class FeatureProbe {
                                   std::vector<raft::replica::Input> requests,
                                   std::size_t reply_room = SIZE_MAX);
     [[nodiscard]] raft::replica::Reply ask(NodeId id, raft::replica::Input request);
+
+    void wait(Duration duration) {
+        cluster_.run_until([] { return false; }, duration);
+    }
 
     /// Returns whether all nodes soon run and satisfy the predicate.
     [[nodiscard]] bool everywhere(const std::function<bool(const VirtualNode&)>& holds);

@@ -33,6 +33,18 @@ std::optional<InvalidMessage> InputRules::derive(const raft::Envelope& genuine,
                                                  const raft::Status& receiver,
                                                  const raft::Membership& members,
                                                  raft::DiskId disk) {
+    if (genuine.to == receiver.id && members.voters.empty() && receiver.last == 0 &&
+        is_leader_request(genuine.message)) {
+        const raft::VoteRequest request{receiver.term + 1, {}, false, true};
+        const bool reserved = draws_.percent(30);
+        return InvalidMessage{{reserved ? raft::joining_mark : genuine.from,
+                               genuine.to,
+                               request,
+                               reserved ? disk : 0},
+                              reserved ? "the reserved id as its sender"
+                                       : "no sign that it is meant for a new server",
+                              nullptr};
+    }
     if (genuine.to != receiver.id || raft::term_of(genuine.message) != receiver.term ||
         (genuine.disk != 0 && genuine.disk != disk)) {
         return std::nullopt;
@@ -62,7 +74,8 @@ void InputRules::delivered(const InvalidMessage& message,
                            after.last == before.last && after.commit == before.commit &&
                            after.snapshot == before.snapshot;
     if (answered || !unchanged ||
-        after.refusals.*message.counter <= before.refusals.*message.counter) {
+        (message.counter != nullptr &&
+         after.refusals.*message.counter <= before.refusals.*message.counter)) {
         report_step(invariant_,
                     receiver,
                     fmt::format("{} a {} with {}",

@@ -11,7 +11,8 @@ namespace squall::harness::sim {
 struct InvalidMessage {
     raft::Envelope envelope;
     const char* defect = "";
-    std::uint64_t raft::Refusals::*counter = &raft::Refusals::bad_content;  ///< It must increase.
+    std::uint64_t raft::Refusals::*counter =
+        &raft::Refusals::bad_content;  ///< If any, it must increase.
 };
 
 /// Derives one from `heartbeat`, which the leader of a follower with this status has sent.

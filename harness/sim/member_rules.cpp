@@ -85,16 +85,34 @@ namespace {
 void MemberRules::observe(const ObservedStep& step,
                           const ObservedNode& node,
                           const ObservedCluster& cluster,
+                          bool timer,
                           checker::TraceInvariant& invariant) {
     const bool was_newcomer = node.started || newcomers_.contains(step.config.id);
     const bool newcomer = is_newcomer(step, node);
+    if (newcomer || (node.started && node.last.index == 0 && step.incarnation > 1)) {
+        ever_new_.insert(step.config.id);
+    }
+    const auto disk = step.members.disks.find(step.config.id);
+    const bool recorded = disk != step.members.disks.end() && disk->second == step.config.disk;
     for (const raft::Persist& write : step.writes) {
         if (was_newcomer && newcomer && write.hard_state &&
             write.hard_state->voted_for == raft::no_node) {
             report_step(invariant,
                         node,
                         "stored a term without the mark of a server that is still catching up");
+        } else if (write.hard_state && write.hard_state->voted_for == raft::joining_mark &&
+                   recorded && !node.reconfigured && is_elector(step.members, step.config.id)) {
+            report_step(invariant,
+                        node,
+                        "is a voter, and stored the mark of a server that is still catching up");
         }
+    }
+    const bool named =
+        recorded || (!step.config.voters.empty() && !ever_new_.contains(step.config.id));
+    if (!timer && named && !step.inputs.empty() &&
+        judge_campaign(step, node, cluster, newcomer).empty()) {
+        report_step(
+            invariant, node, "has no election timer, although it may be needed as a candidate");
     }
     if (node.role_changed && node.standing.role == raft::Role::pre_candidate &&
         !node.reconfigured) {

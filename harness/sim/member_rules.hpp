@@ -12,9 +12,11 @@ namespace squall::harness::sim {
 
 class MemberRules {
   public:
+    /// `timer`: the node has a deadline for its next step.
     void observe(const ObservedStep& step,
                  const ObservedNode& node,
                  const ObservedCluster& cluster,
+                 bool timer,
                  checker::TraceInvariant& invariant);
 
   private:
@@ -22,6 +24,7 @@ class MemberRules {
     [[nodiscard]] bool is_newcomer(const ObservedStep& step, const ObservedNode& node);
 
     std::set<raft::NodeId> newcomers_;
+    std::set<raft::NodeId> ever_new_;  ///< Each server that may have been a newcomer.
 };
 
 }  // namespace squall::harness::sim

@@ -53,6 +53,19 @@ void report_step(checker::TraceInvariant& invariant,
     }
 }
 
+bool resigned_needlessly(const ObservedStep& step,
+                         const ObservedNode& node,
+                         const ObservedCluster& cluster) {
+    // Responses in this step may have arrived after the decision.
+    const auto recent = [&](raft::NodeId, const ObservedNode::Contact& contact) {
+        const bool now = contact.received == cluster.step_number();
+        return (now ? contact.earlier_at : contact.received_at) >
+               step.now - cluster.shortest_timeout();
+    };
+    return node.before.term == node.standing.term && node.disk_delay < cluster.shortest_timeout() &&
+           hears_quorum(step, node, recent);
+}
+
 const ObservedNode* ObservedCluster::find(raft::NodeId server) const {
     const auto found = nodes_.find(server);
     return found == nodes_.end() ? nullptr : &found->second;

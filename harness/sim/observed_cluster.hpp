@@ -165,6 +165,12 @@ class ObservedCluster {
     raft::Duration longest_{};
 };
 
+/// The node led before the step and no longer does. Returns whether it has kept its term, a working
+/// disk and a responding quorum.
+[[nodiscard]] bool resigned_needlessly(const ObservedStep& step,
+                                       const ObservedNode& node,
+                                       const ObservedCluster& cluster);
+
 /// Returns whether the servers that satisfy `counts` are a majority of the voters and, in a joint
 /// configuration, of the outgoing voters. It is independent of the code under test.
 template <typename Counts>

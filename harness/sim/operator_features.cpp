@@ -1,4 +1,5 @@
 #include <algorithm>
+#include <array>
 #include <utility>
 
 #include "harness/run/server_ids.hpp"
@@ -27,6 +28,10 @@ using To = MemberChange::To;
            probe.everywhere([&holds](const VirtualNode& node) {
                return node.members_settled() && holds(node.members());
            });
+}
+
+[[nodiscard]] raft::replica::Input any_write() {
+    return raft::server::client_input(0, {0, 0, raft::server::Operation::put, "feature", "v", {}});
 }
 
 void set_settings(FeatureProbe& probe, const raft::Settings& settings) {
@@ -112,7 +117,13 @@ void try_refusals(FeatureProbe& probe) {
             };
             return changes_to(
                        probe, roles.gateway, {0, {{leader.server(), To::voter}}}, unchanged) &&
-                   changes_to(probe, roles.leader, {0, {}, settings}, unchanged);
+                   changes_to(
+                       probe,
+                       roles.leader,
+                       {0,
+                        {},
+                        settings.empty() ? raft::Settings{{Setting::lease_ms, 0}} : settings},
+                       unchanged);
         });
 }
 
@@ -138,20 +149,54 @@ void try_leadership(FeatureProbe& probe, bool by_priority) {
         });
 }
 
-void try_writes_in_transfer(FeatureProbe& probe) {
-    probe.require("a leader must refuse writes while it hands over", [&](const Roles& roles) {
-        const VirtualNode& target = probe.node(roles.follower);
-        const raft::replica::Input write =
-            raft::server::client_input(0, {0, 0, raft::server::Operation::put, "k", "v", {}});
-        const auto request =
-            probe.submit(roles.leader, {MembersInput{0, {{target.server(), To::leader}}}});
-        const auto refused = probe.submit(roles.leader, {write});
-        return probe.await(request, 1).front().status == ReplyStatus::ok &&
-               probe.await(refused, 1).front().status == ReplyStatus::overloaded &&
-               probe.everywhere([&target](const VirtualNode& node) {
-                   return node.claimed_standing()->leader == target.server();
-               });
+/// The target misses a write and a heartbeat, so the transfer has to wait for it.
+void try_slow_transfer(FeatureProbe& probe) {
+    probe.require(
+        "a transfer must wait for its target, and refuse writes meanwhile",
+        [&](const Roles& roles) {
+            const VirtualNode& target = probe.node(roles.follower);
+            probe.cluster().set_paused(roles.follower, true);
+            probe.submit(roles.leader, {any_write()});
+            const ReplyStatus accepted =
+                probe.ask(roles.leader, MembersInput{0, {{target.server(), To::leader}}}).status;
+            probe.wait(probe.plan().timing.heartbeat);
+            const auto refused = probe.submit(roles.leader, {any_write()});
+            probe.cluster().set_paused(roles.follower, false);
+            return accepted == ReplyStatus::ok &&
+                   probe.await(refused, 1).front().status == ReplyStatus::overloaded &&
+                   probe.everywhere([&target](const VirtualNode& node) {
+                       return node.claimed_standing()->leader == target.server();
+                   });
+        });
+}
+
+/// The follower misses more entries than the leader keeps, and restarts during the transfer.
+void try_interrupted_snapshot(FeatureProbe& probe) {
+    const std::uint64_t entries =
+        probe.plan().snapshot_interval + probe.plan().compaction_margin() + 1;
+    probe.require("a leader must take writes", [&](const Roles& roles) {
+        const VirtualNode& leader = probe.node(roles.leader);
+        probe.cluster().reboot(roles.follower);
+        static_cast<void>(probe.ask_all(roles.leader, std::vector(entries, any_write())));
+        const auto transfers = [&leader] {
+            return leader.running() &&
+                   std::ranges::any_of(leader.progress(), [](const raft::Progress& peer) {
+                       return peer.transfer && peer.transfer->offset > 0;
+                   });
+        };
+        if (probe.cluster().run_until(transfers, probe.plan().timing.election_max)) {
+            probe.cluster().reboot(roles.follower);
+        }
+        return true;
     });
+    std::optional<raft::Index> committed;
+    probe.require("a follower that restarted during a snapshot transfer must catch up",
+                  [&](const Roles& roles) {
+                      committed = committed.value_or(probe.node(roles.leader).status().commit);
+                      return probe.everywhere([&](const VirtualNode& node) {
+                          return node.status().applied >= *committed;
+                      });
+                  });
 }
 
 void try_timeouts(FeatureProbe& probe) {
@@ -164,7 +209,9 @@ void try_timeouts(FeatureProbe& probe) {
                   {Setting::election_min_ms, ms(4 * timing.election_max)},
                   {Setting::election_max_ms, ms(5 * timing.election_max)}});
     probe.require("followers must wait for the agreed election timeout", [&](const Roles& roles) {
-        probe.cluster().pause_for(roles.leader, 2 * timing.election_max);
+        probe.cluster().set_paused(roles.leader, true);
+        probe.wait(2 * timing.election_max);
+        probe.cluster().set_paused(roles.leader, false);
         const VirtualNode& follower = probe.node(roles.follower);
         return follower.running() &&
                follower.claimed_standing()->leader == probe.node(roles.leader).server();
@@ -178,8 +225,7 @@ void try_backpressure(FeatureProbe& probe) {
     set_settings(probe, {{Setting::max_append_bytes, 1}, {Setting::max_uncommitted_bytes, 1}});
     probe.require("a leader must refuse writes beyond its limit of uncommitted bytes",
                   [&](const Roles& roles) {
-                      const raft::replica::Input write = raft::server::client_input(
-                          0, {0, 0, raft::server::Operation::put, "k", "v", {}});
+                      const raft::replica::Input write = any_write();
                       const auto first = probe.submit(roles.leader, {write, write});
                       const ReplyStatus second = probe.ask(roles.leader, write).status;
                       return probe.await(first, 1).front().status == ReplyStatus::ok &&
@@ -201,55 +247,108 @@ void try_learner(FeatureProbe& probe) {
     });
 }
 
+/// A joiner that never arrives must not block the removal of a voter.
+void try_absent_joiner(FeatureProbe& probe) {
+    probe.require("a voter must be demotable while a joiner is absent", [&](const Roles& roles) {
+        const VirtualNode& demoted = probe.node(roles.follower);
+        return probe.ask(roles.leader, MembersInput{0, {{absent_server, To::voter}}}).status ==
+                   ReplyStatus::ok &&
+               probe.ask(roles.leader, MembersInput{0, {{demoted.server(), To::learner}}}).status ==
+                   ReplyStatus::ok &&
+               probe.everywhere([&demoted](const VirtualNode& node) {
+                   return !node.members().joint() &&
+                          std::ranges::count(node.members().voters, demoted.server()) == 0;
+               });
+    });
+}
+
+/// With all followers paused, only a lease can serve a read, and only while it is safe.
+void try_lease(FeatureProbe& probe, std::uint64_t drift_permille) {
+    const auto lease =
+        std::chrono::floor<std::chrono::milliseconds>(probe.plan().timing.election_min);
+    set_settings(probe,
+                 {{Setting::lease_ms, static_cast<std::uint64_t>(lease.count())},
+                  {Setting::clock_drift_permille, drift_permille}});
+    const auto drift = static_cast<Duration::rep>(drift_permille == 0 ? 50 : drift_permille);
+    const Duration safe = Duration(lease) * (1000 - drift) / (1000 + drift);
+    probe.require("a leader must serve reads during its lease without a round of heartbeats",
+                  [&](const Roles& roles) {
+                      const auto pause_followers = [&](bool paused) {
+                          for (NodeId id = 1; id <= probe.plan().nodes; ++id) {
+                              probe.cluster().set_paused(id, paused && id != roles.leader);
+                          }
+                      };
+                      const auto serves = [&] {
+                          const auto token = probe.submit(
+                              roles.leader,
+                              {raft::replica::ClientInput{0, raft::replica::Question{"k"}}});
+                          probe.wait(std::chrono::microseconds(100));
+                          const raft::replica::Reply* reply = probe.cluster().response(token);
+                          return reply != nullptr && reply->status == ReplyStatus::ok;
+                      };
+                      probe.wait(probe.plan().timing.heartbeat *
+                                 static_cast<Duration::rep>(10 + probe.fresh() % 10) / 9);
+                      pause_followers(true);
+                      const bool early = serves();
+                      probe.wait(safe);
+                      if (serves()) {
+                          throw FeatureProbe::Broken{
+                              "a leader served a read after its lease, less the agreed clock "
+                              "drift, had expired"};
+                      }
+                      pause_followers(false);
+                      return early;
+                  });
+}
+
+void try_most_members(FeatureProbe& probe) {
+    probe.require("a cluster must take the largest number of members", [&](const Roles& roles) {
+        return changes_to(probe,
+                          roles.gateway,
+                          absent_learners(raft::max_members - probe.plan().nodes),
+                          [](const raft::Membership& members) {
+                              return receivers(members).size() == raft::max_members;
+                          });
+    });
+}
+
 }  // namespace
 
 void try_operator_features(FeatureProbe& probe, Draws& draws) {
+    if (probe.plan().snapshot_interval <= 20 && draws.percent(50)) {
+        try_interrupted_snapshot(probe);
+    }
     reset_members(probe);
-    // The largest values. This also raises a cluster to the version that the rest needs.
-    set_settings(probe,
-                 {{Setting::max_append_bytes, raft::max_message_bytes / 2},
-                  {Setting::max_uncommitted_bytes, std::uint64_t{1} << 32U},
-                  {Setting::clock_drift_permille, 500}});
+    // Either request raises a cluster to the version that the rest needs.
+    if (draws.percent(30)) {
+        try_learner(probe);
+        reset_members(probe);
+    } else {
+        set_settings(probe,
+                     {{Setting::max_append_bytes, raft::max_message_bytes / 2},
+                      {Setting::max_uncommitted_bytes, std::uint64_t{1} << 32U},
+                      {Setting::clock_drift_permille, 500}});
+    }
     probe.require("the configuration must record the disk of every member", [&](const Roles&) {
-        return probe.everywhere([&](const VirtualNode& node) {
+        return probe.everywhere([](const VirtualNode& node) {
             const auto& disks = node.members().disks;
             return disks.contains(node.server()) && disks.at(node.server()) == node.disk_id();
         });
     });
-    switch (draws.between(0, 7)) {
-        case 0:
-            try_refusals(probe);
-            break;
-        case 1:
-            try_leadership(probe, true);
-            break;
-        case 2:
-            try_leadership(probe, false);
-            break;
-        case 3:
-            try_writes_in_transfer(probe);
-            break;
-        case 4:
-            try_timeouts(probe);
-            break;
-        case 5:
-            try_backpressure(probe);
-            break;
-        case 6:
-            try_learner(probe);
-            reset_members(probe);
-            break;
-        default:
-            probe.require(
-                "a cluster must take the largest number of members", [&](const Roles& roles) {
-                    return changes_to(probe,
-                                      roles.gateway,
-                                      absent_learners(raft::max_members - probe.plan().nodes),
-                                      [](const raft::Membership& members) {
-                                          return receivers(members).size() == raft::max_members;
-                                      });
-                });
-            reset_members(probe);
+    const std::uint64_t drift = draws.percent(50) ? 0 : draws.between(1, 200);
+    const std::array<std::function<void(FeatureProbe&)>, 9> parts{
+        try_refusals,
+        try_slow_transfer,
+        try_timeouts,
+        try_backpressure,
+        try_absent_joiner,
+        try_most_members,
+        [](FeatureProbe& same) { try_leadership(same, false); },
+        [](FeatureProbe& same) { try_leadership(same, true); },
+        [drift](FeatureProbe& same) { try_lease(same, drift); }};
+    draws.one_of(parts)(probe);
+    if (draws.percent(30)) {
+        reset_members(probe);
     }
 }
 

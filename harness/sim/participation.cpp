@@ -120,20 +120,11 @@ void Participation::check_resignation(const ObservedStep& step,
                                       const ObservedNode& node,
                                       const ObservedCluster& cluster) {
     const raft::NodeId self = step.config.id;
-    if (node.before.role != raft::Role::leader || node.before.term != node.standing.term ||
-        node.configurations.upper_bound(node.commit) == node.configurations.end() ||
-        std::ranges::count(step.members.voters, self) > 0 ||
-        std::ranges::count(step.members.outgoing, self) > 0 ||
-        node.disk_delay >= cluster.shortest_timeout()) {
-        return;
-    }
-    // Responses in this step may have arrived after the decision.
-    const auto recent = [&](raft::NodeId, const ObservedNode::Contact& contact) {
-        const bool now = contact.received == cluster.step_number();
-        return (now ? contact.earlier_at : contact.received_at) >
-               step.now - cluster.shortest_timeout();
-    };
-    if (hears_quorum(step, node, recent)) {
+    if (node.before.role == raft::Role::leader &&
+        node.configurations.upper_bound(node.commit) != node.configurations.end() &&
+        std::ranges::count(step.members.voters, self) == 0 &&
+        std::ranges::count(step.members.outgoing, self) == 0 &&
+        resigned_needlessly(step, node, cluster)) {
         invariant_.violate(node.event,
                            fmt::format("n{} stepped down in term {} before its removal was "
                                        "committed, although a quorum was responding",

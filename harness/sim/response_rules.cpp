@@ -82,7 +82,18 @@ void ResponseRules::observe(const ObservedStep& step,
     State& state = states_[step.config.id];
     const auto report = [&](const std::string& problem) { report_step(invariant, node, problem); };
     for (const raft::Envelope& envelope : step.output.messages) {
-        report(judge_sent(step, node, envelope.message));
+        const bool addressed = envelope.from == step.config.id && envelope.to != envelope.from &&
+                               envelope.to != raft::no_node;
+        report(addressed ? judge_sent(step, node, envelope.message)
+                         : "sent a message with an impossible sender or receiver");
+    }
+    // §5.1: a snapshot that describes a prefix of the log must not discard the entries after it.
+    if (!step.writes.empty() && step.writes.front().discard_log && step.writes.front().snapshot &&
+        !node.started) {
+        const raft::LogId last = step.writes.front().snapshot->last;
+        report(last.index <= state.commit || term_at(state, last.index) == last.term
+                   ? "discarded its log for a snapshot that it already had"
+                   : "");
     }
     const auto* only = step.inputs.size() == 1 && !node.started
                            ? std::get_if<raft::replica::PeerInput>(step.inputs.data())
@@ -96,6 +107,14 @@ void ResponseRules::observe(const ObservedStep& step,
     }
     report(judge_debts(state, step, node));
     follow_log(state, step, node);
+}
+
+/// Valid only above the commit index.
+std::optional<raft::Term> ResponseRules::term_at(const State& state, raft::Index index) {
+    const auto after = state.terms.upper_bound(index);
+    return index > state.last || after == state.terms.begin()
+               ? std::nullopt
+               : std::optional(std::prev(after)->second);
 }
 
 void ResponseRules::follow_log(State& state, const ObservedStep& step, const ObservedNode& node) {
@@ -125,10 +144,8 @@ std::string ResponseRules::judge_append(const State& state,
                                         const ObservedStep& step,
                                         const raft::AppendRequest& request) {
     const raft::Index previous = request.previous.index;
-    const auto after = state.terms.upper_bound(previous);
     const bool matches =
-        previous <= state.commit || (previous <= state.last && after != state.terms.begin() &&
-                                     std::prev(after)->second == request.previous.term);
+        previous <= state.commit || term_at(state, previous) == request.previous.term;
     std::string problem;
     for_each_sent<raft::AppendReply>(step, [&](raft::NodeId, const raft::AppendReply& reply) {
         if (reply.success != matches) {
@@ -155,18 +172,23 @@ std::string ResponseRules::judge_debts(State& state,
     }
     for (const raft::replica::Input& input : step.inputs) {
         const auto* peer = std::get_if<raft::replica::PeerInput>(&input);
-        if (peer == nullptr ||
-            (new_term && raft::term_of(peer->envelope.message) != node.standing.term)) {
+        if (peer == nullptr || !is_from_leader(step, peer->envelope)) {
             continue;
         }
-        const raft::Envelope& envelope = peer->envelope;
-        if (is_from_leader(step, envelope)) {
-            // In raft::Message, each of these requests precedes its response.
-            state.owed.emplace(envelope.from, envelope.message.index() + 1);
+        // In raft::Message, each of these requests precedes its response.
+        const std::pair response{peer->envelope.from, peer->envelope.message.index() + 1};
+        ++state.unanswered[response];
+        if (!new_term || raft::term_of(peer->envelope.message) == node.standing.term) {
+            state.owed.insert(response);
         }
     }
     for (const raft::Envelope& envelope : step.output.messages) {
-        state.owed.erase({envelope.to, envelope.message.index()});
+        const std::pair response{envelope.to, envelope.message.index()};
+        state.owed.erase(response);
+        if (response_term(envelope.message) != 0 && --state.unanswered[response] < 0) {
+            return fmt::format("sent n{} more responses than it had received requests",
+                               node_of(envelope.to));
+        }
     }
     if (state.owed.empty() || !node.unconfirmed.empty()) {
         return {};

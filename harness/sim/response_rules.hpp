@@ -1,7 +1,9 @@
 // Part of the check "step-rules": the receiver's rules of the dissertation's Figures 3.1 and 5.3.
 #pragma once
 
+#include <cstdint>
 #include <map>
+#include <optional>
 #include <set>
 #include <string>
 #include <utility>
@@ -24,8 +26,11 @@ class ResponseRules {
         raft::Index last = 0;
         /// Responses that are due once the disk is idle, by receiver and index in raft::Message.
         std::set<std::pair<raft::NodeId, std::size_t>> owed;
+        /// Requests less responses, by the same key.
+        std::map<std::pair<raft::NodeId, std::size_t>, std::int64_t> unanswered;
     };
 
+    [[nodiscard]] static std::optional<raft::Term> term_at(const State& state, raft::Index index);
     static void follow_log(State& state, const ObservedStep& step, const ObservedNode& node);
     [[nodiscard]] static std::string judge_append(const State& state,
                                                   const ObservedStep& step,

@@ -21,6 +21,11 @@ namespace {
         status.base > status.snapshot) {
         return "reported log indices in its status that contradict its writes";
     }
+    if (const raft::Persist* write = step.writes.empty() ? nullptr : &step.writes.back();
+        write != nullptr && write->snapshot && !write->discard_log &&
+        write->compact_to.value_or(0) != status.base) {
+        return "compacted its log in memory and on disk to different indices";
+    }
     const bool committed =
         !step.members.joint() &&
         node.configurations.upper_bound(node.commit) == node.configurations.end() &&
@@ -37,8 +42,7 @@ namespace {
 void StepRules::observe(const ObservedStep& step,
                         const ObservedNode& node,
                         const ObservedCluster& cluster,
-                        const raft::Status& status,
-                        raft::Time deadline) {
+                        const SelfReport& report) {
     invariant_.seen();
     raft::Index& term_start = term_starts_[step.config.id];
     for (const raft::Persist& write : step.writes) {
@@ -46,10 +50,11 @@ void StepRules::observe(const ObservedStep& step,
             term_start = entry.kind == raft::EntryKind::noop ? entry.index : term_start;
         }
     }
-    report_step(invariant_, node, judge_status(step, node, status, term_start));
+    report_step(invariant_, node, judge_status(step, node, report.status, term_start));
     responses_.observe(step, node, invariant_);
-    timers_.observe(step, node, cluster, deadline, invariant_);
-    members_.observe(step, node, cluster, invariant_);
+    leaders_.observe(step, node, cluster, report.peers, invariant_);
+    timers_.observe(step, node, cluster, report.deadline, invariant_);
+    members_.observe(step, node, cluster, report.deadline != raft::Time::max(), invariant_);
     sessions_.observe(step, node, invariant_);
 }
 

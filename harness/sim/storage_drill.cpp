@@ -192,6 +192,14 @@ class StorageDrill {
             if (!is_partial_result(first.found, before_, batches_.front())) {
                 throw Breach{"recovered a state that it never had " + when};
             }
+            const auto is_leftover = [](const std::string& name) { return name.ends_with(".tmp"); };
+            const auto is_snapshot = [](const std::string& name) {
+                return name.starts_with("snap-");
+            };
+            if (std::ranges::any_of(disk.list(), is_leftover) ||
+                std::ranges::count_if(disk.list(), is_snapshot) > 1) {
+                throw Breach{"kept an unfinished or superseded file " + when};
+            }
             static_cast<void>(disk.crash({Unsynced::drop}));
             expect_same(mount(disk), first.id, first.found, "at the second start " + when);
         } catch (const raft::storage::Corruption& error) {
@@ -207,10 +215,13 @@ class StorageDrill {
         std::string& bytes = file->second;
         const bool replaceable = std::next(file) != image.end() && name != "disk-id";
         const std::size_t used = bytes.find_last_not_of('\0') + 1;
-        const std::size_t at =
-            draws_.between(0, draws_.percent(30) ? std::min<std::size_t>(used - 1, 90) : used - 1);
+        const std::size_t at = draws_.between(
+            0,
+            std::min<std::size_t>(
+                used - 1,
+                draws_.one_of(std::array{std::size_t{11}, std::size_t{90}, used, used, used})));
         const std::size_t sector = at - at % raft::storage::sector_bytes;
-        const std::uint64_t kind = draws_.between(0, 5);
+        const std::uint64_t kind = draws_.between(0, 7);
         if (kind == 0 && replaceable) {
             image.erase(file);
             return "the loss of " + name;
@@ -218,6 +229,16 @@ class StorageDrill {
         if (kind == 1 && std::next(file) != image.end()) {
             bytes.resize(at);
             return "the truncation of " + name;
+        }
+        // An empty segment looks unfinished if it is the first ever or the last of several.
+        const bool only_segment = file == image.lower_bound("wal-") && !name.ends_with("0001");
+        if (kind == 6 && (replaceable || only_segment)) {
+            std::ranges::fill(bytes, '\0');
+            return "the erasure of " + name;
+        }
+        if (kind == 7) {
+            std::fill_n(bytes.begin(), std::min<std::size_t>(used, 16), '?');
+            return "garbage at the start of " + name;
         }
         if (kind <= 3 && sector + 2 * raft::storage::sector_bytes < used) {
             bytes.replace(sector, raft::storage::sector_bytes, raft::storage::sector_bytes, '\0');
@@ -228,8 +249,8 @@ class StorageDrill {
     }
 
     void damage(DiskImage image, raft::DiskId id, const raft::Recovered& expected) {
-        if (draws_.percent(15)) {
-            open_foreign(std::move(image));
+        if (draws_.percent(25)) {
+            open_foreign(std::move(image), last_of(expected));
             return;
         }
         const std::string harmed = harm(image);
@@ -244,34 +265,80 @@ class StorageDrill {
         }
     }
 
-    /// The directory of another node, of another cluster, or of a later version must be refused.
-    void open_foreign(DiskImage image) {
-        const raft::storage::StorageConfig own = config_;
-        const std::uint64_t kind = draws_.between(0, 2);
-        config_.node += kind == 0 ? 1 : 0;
-        config_.cluster += kind == 1 ? 1 : 0;
-        if (kind == 2) {
-            constexpr std::size_t version_offset = 8;
-            constexpr std::size_t checksum_offset = 80;
-            std::string& segment = image.rbegin()->second;
-            segment[version_offset] = 100;
-            const auto checksum =
-                raft::to_bytes(raft::crc32c(std::string_view(segment).substr(0, checksum_offset)));
-            std::ranges::copy(checksum, segment.begin() + checksum_offset);
+    /// Overwrites the four bytes at `end` with the checksum of those before.
+    static void seal(std::string& bytes, std::size_t end) {
+        std::ranges::copy(raft::to_bytes(raft::crc32c(std::string_view(bytes).substr(0, end))),
+                          bytes.begin() + static_cast<std::ptrdiff_t>(end));
+    }
+
+    /// Returns a write that no correct node makes. The storage need not notice before its recovery.
+    [[nodiscard]] raft::Persist impossible_write(raft::LogId last) {
+        raft::Persist write = filler(last, 1);
+        raft::Entry& entry = write.append.front();
+        const std::uint64_t kind = draws_.between(0, 4);
+        entry.kind = kind == 0   ? static_cast<raft::EntryKind>(200)
+                     : kind == 1 ? raft::EntryKind::configuration
+                                 : entry.kind;
+        entry.index = kind == 2   ? last.index + 2
+                      : kind == 3 ? 0
+                      : kind == 4 ? UINT64_MAX
+                                  : entry.index;
+        write.truncate_from = kind == 3 ? std::optional<raft::Index>(0) : std::nullopt;
+        return write;
+    }
+
+    /// Files with correct checksums and foreign or impossible content must be refused.
+    void open_foreign(DiskImage image, raft::LogId last) {
+        enum Kind : std::uint8_t {
+            node,
+            cluster,
+            later_segment,
+            record,
+            later_snapshot,
+            short_snapshot,
+            other_snapshot
+        };
+
+        constexpr std::array names{"another node",
+                                   "another cluster",
+                                   "a later log format",
+                                   "an impossible entry",
+                                   "a later snapshot format",
+                                   "an incomplete snapshot",
+                                   "a misnamed snapshot"};
+        // A power loss may have brought older snapshots back.
+        const auto snapshot = std::prev(image.lower_bound("wal-"));
+        const std::uint64_t kind =
+            draws_.between(0, snapshot->first.starts_with("snap-") ? other_snapshot : record);
+        // The offsets are those of docs/internals/storage.md.
+        if (std::string& bytes = snapshot->second; kind == later_segment) {
+            image.rbegin()->second[8] = 100;
+            seal(image.rbegin()->second, 80);
+        } else if (kind >= later_snapshot) {
+            bytes.resize(kind == short_snapshot ? 30 : bytes.size());
+            bytes[7] = kind == later_snapshot ? '9' : bytes[7];
+            bytes[8] = static_cast<char>(bytes[8] ^ (kind == other_snapshot ? 1 : 0));
+            seal(bytes, bytes.size() - sizeof(std::uint32_t));
         }
         MemoryDisk disk;
         load_image(disk, image);
+        if (kind == record) {
+            mount(disk, std::array{Batch{impossible_write(last)}});
+        }
+        const raft::storage::StorageConfig own = config_;
+        config_.node += kind == node ? 1 : 0;
+        config_.cluster += kind == cluster ? 1 : 0;
         try {
             mount(disk);
         } catch (const raft::storage::Corruption& error) {
             config_ = own;
-            if ((dynamic_cast<const raft::storage::LaterVersion*>(&error) != nullptr) ==
-                (kind == 2)) {
+            const bool later = dynamic_cast<const raft::storage::LaterVersion*>(&error) != nullptr;
+            if (kind == short_snapshot ||
+                later == (kind == later_segment || kind == later_snapshot)) {
                 return;
             }
         }
-        throw Breach{fmt::format("did not recognise the files of {}",
-                                 kind == 2 ? "a later version" : "another node or cluster")};
+        throw Breach{fmt::format("did not recognise the files of {}", names.at(kind))};
     }
 
     const DiskImage& image_;

@@ -122,7 +122,7 @@ class VirtualCluster final : public VirtualWorld, private HealthyCluster {
     [[nodiscard]] const raft::replica::Reply* response(
         raft::replica::RequestToken token) const override;
     bool run_until(const std::function<bool()>& done, Duration limit) override;
-    void pause_for(NodeId id, Duration duration) override;
+    void set_paused(NodeId id, bool paused) override;
     void reboot(NodeId id) override;
 
     [[nodiscard]] Time time() const override { return now_; }

@@ -67,10 +67,12 @@ bool VirtualCluster::run_until(const std::function<bool()>& done, Duration limit
     return true;
 }
 
-void VirtualCluster::pause_for(NodeId id, Duration duration) {
-    member(id).node.pause();
-    run_until([] { return false; }, duration);
-    resume(member(id));
+void VirtualCluster::set_paused(NodeId id, bool paused) {
+    if (!paused && member(id).node.paused()) {
+        resume(member(id));
+    } else if (paused && member(id).node.up()) {
+        member(id).node.pause();
+    }
 }
 
 void VirtualCluster::reboot(NodeId id) {

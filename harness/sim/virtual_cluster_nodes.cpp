@@ -52,8 +52,10 @@ void VirtualCluster::observe_step(VirtualNode& stepped) {
     }
     const ObservedNode& observed = rules_.observe(step);
     if (step_rules_) {
-        step_rules_->observe(
-            step, observed, rules_.cluster(), stepped.status(), stepped.own_deadline());
+        step_rules_->observe(step,
+                             observed,
+                             rules_.cluster(),
+                             {stepped.status(), stepped.own_deadline(), stepped.progress()});
     }
     if (!input_rules_) {
         return;

@@ -73,6 +73,10 @@ class VirtualNode final : public VirtualMachine {
     /// Only when up, as the next one.
     [[nodiscard]] const raft::Membership& members() const { return server_->members(); }
 
+    [[nodiscard]] const std::vector<raft::Progress>& progress() const {
+        return server_->progress();
+    }
+
     [[nodiscard]] bool members_settled() const { return server_->members_settled(); }
 
     // ---- input and output

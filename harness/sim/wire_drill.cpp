@@ -1,6 +1,7 @@
 #include "harness/sim/wire_drill.hpp"
 
 #include <algorithm>
+#include <numeric>
 #include <optional>
 #include <string_view>
 #include <vector>
@@ -8,6 +9,7 @@
 #include <fmt/format.h>
 
 #include "raft/frame.hpp"
+#include "raft/membership.hpp"
 
 namespace squall::harness::sim {
 
@@ -73,6 +75,14 @@ struct StreamResult {
     return message;
 }
 
+[[nodiscard]] raft::Message with_most_voters(raft::SnapshotChunk chunk) {
+    raft::Membership members(std::vector<raft::NodeId>(raft::max_members));
+    std::iota(members.voters.begin(), members.voters.end(), 1);
+    members.level = chunk.members->level;
+    chunk.members = std::move(members);
+    return chunk;
+}
+
 }  // namespace
 
 std::string drill_wire(const raft::Envelope& sent, Draws& draws) {
@@ -89,6 +99,10 @@ std::string drill_wire(const raft::Envelope& sent, Draws& draws) {
     if (const auto unknown = with_unknown_value(sent.message, draws);
         unknown && decodes(raft::encode(*unknown))) {
         return fmt::format("accepted a {} with an unknown value", name);
+    }
+    if (std::holds_alternative<raft::SnapshotChunk>(sent.message) &&
+        !decodes(raft::encode(with_most_voters(std::get<raft::SnapshotChunk>(sent.message))))) {
+        return "rejected a snapshot with the largest number of voters";
     }
     // Any result will do, as long as it neither crashes nor believes an absurd length.
     std::string changed = bytes;

@@ -1,6 +1,7 @@
 squall_test(squall_harness_sim_test LABEL sim SOURCES
   answers_test.cpp
   event_queue_test.cpp
+  extra_checks_test.cpp
   invariants_test.cpp
   many_seeds_test.cpp
   members_test.cpp
@@ -8,6 +9,7 @@ squall_test(squall_harness_sim_test LABEL sim SOURCES
   promise_audit_test.cpp
   rule_audit_test.cpp
   simulate_test.cpp
+  step_rules_test.cpp
   trace_files_test.cpp
   virtual_disk_test.cpp
   virtual_network_test.cpp

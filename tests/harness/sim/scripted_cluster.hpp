@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "harness/sim/rule_audit.hpp"
+#include "harness/sim/step_rules.hpp"
 
 namespace squall::harness::sim {
 
@@ -123,18 +124,79 @@ class ScriptedCluster {
         return *this;
     }
 
+    ScriptedCluster& sets_timer_ms(int ms) {
+        next_timer_ = std::chrono::milliseconds(ms);
+        return *this;
+    }
+
+    ScriptedCluster& sets_timers(bool sets) {
+        timerless_ = !sets;
+        return *this;
+    }
+
+    ScriptedCluster& believes_match(raft::NodeId peer, raft::Index match) {
+        peers_.push_back({.id = peer, .match = match});
+        return *this;
+    }
+
+    ScriptedCluster& ticks() {
+        inputs_.emplace_back(raft::replica::TickInput{});
+        return *this;
+    }
+
+    ScriptedCluster& overstates_log() {
+        status_error_ = 1;
+        return *this;
+    }
+
+    ScriptedCluster& applies(raft::Index index, raft::SessionEffect effect) {
+        output_.trace.emplace_back(raft::ApplyTrace{index, {1}, {0}, {effect}});
+        return *this;
+    }
+
+    /// The node restarts with an empty disk, to be added.
+    ScriptedCluster& joins() {
+        nodes_[id_].config.voters.clear();
+        audit_.forget(id_);
+        return uses({}).starts({});
+    }
+
+    /// Returns the first violation of "step-rules", which `violated` leaves out.
+    [[nodiscard]] std::string step_problem() const { return steps_.check().reason; }
+
     ScriptedCluster& step() {
         const Node& node = nodes_[id_];
-        audit_.observe({node.config,
-                        node.incarnation,
-                        now_,
-                        inputs_,
-                        writes_,
-                        output_,
-                        node.standing,
-                        node.members,
-                        node.found,
-                        node.damaged});
+        const ObservedStep taken{node.config,
+                                 node.incarnation,
+                                 now_,
+                                 inputs_,
+                                 writes_,
+                                 output_,
+                                 node.standing,
+                                 node.members,
+                                 node.found,
+                                 node.damaged};
+        const ObservedNode& seen = audit_.observe(taken);
+        raft::Status status{id_,
+                            node.standing.role,
+                            node.standing.term,
+                            node.standing.leader,
+                            seen.commit,
+                            0,
+                            seen.last.index,
+                            seen.last.index};
+        status.members_committed =
+            !node.members.joint() &&
+            seen.configurations.upper_bound(seen.commit) == seen.configurations.end() &&
+            (status.role != raft::Role::leader || seen.commit > 0);
+        status.last += std::exchange(status_error_, 0);
+        steps_.observe(taken,
+                       seen,
+                       audit_.cluster(),
+                       {status,
+                        timerless_ ? raft::Time::max() : now_ + next_timer_,
+                        std::exchange(peers_, {})});
+        next_timer_ = {};
         inputs_.clear();
         writes_.clear();
         output_ = {};
@@ -189,6 +251,11 @@ class ScriptedCluster {
     };
 
     RuleAudit audit_;
+    StepRules steps_{{.max_sessions = 1, .session_guard = 3}};
+    raft::Duration next_timer_{};
+    bool timerless_ = false;
+    std::vector<raft::Progress> peers_;
+    raft::Index status_error_ = 0;
     std::map<raft::NodeId, Node> nodes_;
     raft::NodeId id_ = 1;
     raft::Time now_{};

@@ -4,6 +4,7 @@
 
 #include <gtest/gtest.h>
 
+#include "checker/catalogue.hpp"
 #include "harness/judge/judge.hpp"
 #include "harness/plan/swarm.hpp"
 #include "harness/sim/simulate.hpp"
@@ -27,7 +28,7 @@ Failed failing(const std::string& bug, std::uint64_t from) {
         plan.followers_serve = false;
         Failed failed{.results = {}, .simulation = sim::simulate(plan, {.keep_traces = true})};
         std::erase_if(failed.simulation.record.trace_checks, [](const checker::Check& check) {
-            return check.name.ends_with("-rules") || check.name == "participation";
+            return checker::find_check(check.name)->rule;
         });
         failed.results = judge(failed.simulation.record, {.version = "v", .command = "sim"});
         if (failed.results.verdict == RunVerdict::invalid) {
