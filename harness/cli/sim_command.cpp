@@ -268,6 +268,17 @@ double processor_seconds() {
 
 constexpr std::uint64_t seeds_max = 1'000'000'000;
 
+/// Takes the exit code of the stored run of a plan that has failed in a sweep.
+int never_valid(int code) {
+    if (code != exit_code(RunVerdict::valid)) {
+        return code;
+    }
+    print_out(
+        "UNKNOWN: the plan failed in the sweep and passed when it was repeated. The nodes are not "
+        "deterministic, for example because they read uninitialised memory.\n");
+    return exit_code(RunVerdict::unknown);
+}
+
 int run(SimOptions options) {
     constexpr unsigned jobs_max = 256;
     std::optional<std::chrono::nanoseconds> time;
@@ -336,7 +347,7 @@ int run(SimOptions options) {
         return keep_one(sweep.kept_plans.at(ordinal), options);
     };
     if (sweep.bad) {
-        return keep(*sweep.bad, failed ? "failed" : "does not repeat");
+        return never_valid(keep(*sweep.bad, failed ? "failed" : "does not repeat"));
     }
     const double simulated = std::chrono::duration<double>(sweep.simulated).count();
     const bool interrupted = sweep.stop_requests > 0;

@@ -31,6 +31,7 @@ class HealthyCluster {
     /// Lets time pass until `done` returns true, for at most `limit`. Returns its last result.
     virtual bool run_until(const std::function<bool()>& done, Duration limit) = 0;
     virtual void set_paused(NodeId id, bool paused) = 0;
+    virtual void set_disk_stuck(NodeId id, bool stuck) = 0;
     /// Kills the node, which starts again soon.
     virtual void reboot(NodeId id) = 0;
     [[nodiscard]] virtual Time time() const = 0;

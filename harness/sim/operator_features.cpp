@@ -301,6 +301,21 @@ void try_lease(FeatureProbe& probe, std::uint64_t drift_permille) {
                   });
 }
 
+void try_stuck_disk(FeatureProbe& probe) {
+    probe.require("a leader whose disk hangs must step down", [&](const Roles& roles) {
+        const VirtualNode& leader = probe.node(roles.leader);
+        probe.cluster().set_disk_stuck(roles.leader, true);
+        probe.submit(roles.leader, {any_write()});
+        const bool resigned = probe.cluster().run_until(
+            [&leader] {
+                return !leader.running() || leader.claimed_standing()->role != raft::Role::leader;
+            },
+            3 * probe.plan().timing.election_max);
+        probe.cluster().set_disk_stuck(roles.leader, false);
+        return resigned;
+    });
+}
+
 void try_most_members(FeatureProbe& probe) {
     probe.require("a cluster must take the largest number of members", [&](const Roles& roles) {
         return changes_to(probe,
@@ -336,13 +351,14 @@ void try_operator_features(FeatureProbe& probe, Draws& draws) {
         });
     });
     const std::uint64_t drift = draws.percent(50) ? 0 : draws.between(1, 200);
-    const std::array<std::function<void(FeatureProbe&)>, 9> parts{
+    const std::array<std::function<void(FeatureProbe&)>, 10> parts{
         try_refusals,
         try_slow_transfer,
         try_timeouts,
         try_backpressure,
         try_absent_joiner,
         try_most_members,
+        try_stuck_disk,
         [](FeatureProbe& same) { try_leadership(same, false); },
         [](FeatureProbe& same) { try_leadership(same, true); },
         [drift](FeatureProbe& same) { try_lease(same, drift); }};

@@ -123,6 +123,7 @@ class VirtualCluster final : public VirtualWorld, private HealthyCluster {
         raft::replica::RequestToken token) const override;
     bool run_until(const std::function<bool()>& done, Duration limit) override;
     void set_paused(NodeId id, bool paused) override;
+    void set_disk_stuck(NodeId id, bool stuck) override;
     void reboot(NodeId id) override;
 
     [[nodiscard]] Time time() const override { return now_; }

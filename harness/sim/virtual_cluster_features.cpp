@@ -75,6 +75,10 @@ void VirtualCluster::set_paused(NodeId id, bool paused) {
     }
 }
 
+void VirtualCluster::set_disk_stuck(NodeId id, bool stuck) {
+    await_disk(member(id), member(id).node.set_disk_rule(now_, {.stuck = stuck}));
+}
+
 void VirtualCluster::reboot(NodeId id) {
     kill(member(id));
     restart(member(id));

@@ -143,6 +143,7 @@ class VirtualWorld : public Cluster {
     void crashed(Seat& owner, std::string how, std::string last_words, bool by_fault = false);
     void die_of_disk(Seat& owner);
     void restart(Seat& owner);
+    void await_disk(Seat& owner, std::optional<Time> end);
     void resume(Seat& owner);
     /// Tells the run if the node's role or leader has changed.
     void tell_changes(Seat& owner);
@@ -168,7 +169,6 @@ class VirtualWorld : public Cluster {
 
     [[nodiscard]] Seat& seat(NodeId id) const { return *seats_[id - 1]; }
 
-    void await_disk(Seat& owner, std::optional<Time> end);
     void order_start(Seat& owner, Duration delay);
     void cut_power_soon(Seat& owner, std::uint32_t bit_flips);
     void cut_power(Seat& owner, std::uint32_t bit_flips);
