@@ -235,6 +235,10 @@ void add_zoo_command(CLI::App& app, Command* chosen) {
         "--no-alone", options.no_alone, "Do not measure each detector alone (--tier sim)");
     command->add_flag(
         "--search", options.search, "Use the guided search instead of the swarm (--tier sim)");
+    command
+        ->add_flag(
+            "--no-branches", options.no_branches, "With --search: use only short and swarm plans")
+        ->needs("--search");
     command->add_flag("--no-shrink", options.no_shrink, "Do not reduce failing runs (--tier sim)");
     command->add_option(
         "--shrink-budget",

@@ -3,11 +3,40 @@
 #include <filesystem>
 
 #include "harness/experiment/cause.hpp"
+#include "harness/experiment/output_file.hpp"
 #include "harness/experiment/run_directory.hpp"
+#include "harness/failure.hpp"
 #include "harness/sim/trace_files.hpp"
 #include "history/jsonl.hpp"
 
 namespace squall::harness::experiment {
+
+namespace {
+
+/// As write_file, in pieces that stay in the processor's cache.
+template <typename Items, typename ToLine>
+void write_lines(const std::string& path,
+                 std::string piece,
+                 const Items& items,
+                 const ToLine& line_of) {
+    constexpr std::size_t piece_bytes = std::size_t{256} << 10U;
+    try {
+        OutputFile file(path);
+        for (const auto& item : items) {
+            piece += line_of(item);
+            if (piece.size() >= piece_bytes) {
+                file.stream() << piece;
+                piece.clear();
+            }
+        }
+        file.stream() << piece;
+        file.commit();
+    } catch (const UsageError& error) {
+        throw Failure(error.what());
+    }
+}
+
+}  // namespace
 
 void name_cause(SimulatedRun& run) {
     sim::sort_traces(run.simulation.traces);
@@ -20,12 +49,10 @@ void write_simulated_run(const std::string& directory, const SimulatedRun& run) 
     write_file(directory + "/plan.json", to_json(record.plan));
     write_file(directory + "/realised.json", to_json(record.realised));
     const auto write_history = [&](const char* name, const std::vector<history::Event>& events) {
-        std::string lines = history::header_line() + "\n";
-        for (const history::Event& event : events) {
-            lines += history::to_line(event);
-            lines += '\n';
-        }
-        write_file(directory + name, lines);
+        write_lines(directory + name,
+                    history::header_line() + "\n",
+                    events,
+                    [](const history::Event& event) { return history::to_line(event) + '\n'; });
     };
     write_history("/history.jsonl", record.events);
     if (record.plan.audit) {
@@ -38,13 +65,12 @@ void write_simulated_run(const std::string& directory, const SimulatedRun& run) 
         std::filesystem::create_directories(file.parent_path(), ignored);
         write_file(file, content);
     }
-    constexpr std::size_t usual_line_bytes = 160;
-    std::string messages;
-    messages.reserve(run.simulation.messages.size() * usual_line_bytes);
-    for (const NodeMessage& message : run.simulation.messages) {
-        messages += to_line(message, messages.empty());
-    }
-    write_file(directory + "/messages.jsonl", messages);
+    write_lines(directory + "/messages.jsonl",
+                "",
+                run.simulation.messages,
+                [&run](const NodeMessage& message) {
+                    return to_line(message, &message == run.simulation.messages.data());
+                });
     write_reports(directory,
                   run.results,
                   {.events = record.events,

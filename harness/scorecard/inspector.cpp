@@ -91,7 +91,7 @@ std::optional<Conviction> ZooInspector::one_try(BugScore& score, std::uint64_t n
     const std::uint64_t first = options_.seed + number * try_distance;
     double longest = 0;
     const auto swarm = [&](std::uint64_t seed) { return plan_of(score, seed, executor_); };
-    search::Search search({.seed = first, .swarm = swarm});
+    search::Search search({.seed = first, .swarm = swarm, .branches = !options_.no_branches});
     for (std::uint64_t i = 0; i < options_.seeds && !stopped(); ++i) {
         const double before = experiment::seconds_since(begun);
         // What would end too late would not count.

@@ -18,7 +18,8 @@ struct ZooOptions {
     unsigned jobs = 2;
     bool no_alone = false;
     bool no_shrink = false;
-    bool search = false;  ///< Tries use the guided search instead of the swarm.
+    bool search = false;       ///< Tries use the guided search instead of the swarm.
+    bool no_branches = false;  ///< Of the search, to measure their worth.
 
     [[nodiscard]] bool simulated() const { return tier == "sim"; }
 

@@ -1,5 +1,6 @@
 #include "harness/sim/message_log.hpp"
 
+#include <algorithm>
 #include <iterator>
 #include <utility>
 #include <variant>
@@ -69,14 +70,16 @@ const char* word_of(NodeReply::Status status) {
 }  // namespace
 
 MessageLog::Id MessageLog::add(history::Time now, NodeMessage&& message) {
-    if (messages_.size() >= messages_max) {
-        messages_.pop_front();
-        ++first_;
-    }
     message.sent = now;
     message.received = now;
-    messages_.push_back(std::move(message));
-    return first_ + messages_.size() - 1;
+    if (count_ < messages_max) {
+        // Only the pages that are used cost anything, and growing would touch them twice.
+        messages_.reserve(messages_max);
+        messages_.push_back(std::move(message));
+    } else {
+        messages_[count_ % messages_max] = std::move(message);
+    }
+    return ++count_;
 }
 
 MessageLog::Id MessageLog::sent(history::Time now,
@@ -127,16 +130,20 @@ MessageLog::Id MessageLog::answered(history::Time now,
 }
 
 void MessageLog::ended(history::Time now, Id id, Fate fate) {
-    if (id < first_) {
+    if (id == 0 || id + messages_.size() <= count_) {
         return;  // Not kept, or forgotten since.
     }
-    NodeMessage& message = messages_[id - first_];
+    NodeMessage& message = messages_[(id - 1) % messages_max];
     message.received = now;
     message.fate = fate;
 }
 
 std::vector<NodeMessage> MessageLog::take() {
-    return {std::make_move_iterator(messages_.begin()), std::make_move_iterator(messages_.end())};
+    if (count_ > messages_max) {
+        std::ranges::rotate(messages_,
+                            messages_.begin() + static_cast<std::ptrdiff_t>(count_ % messages_max));
+    }
+    return std::exchange(messages_, {});
 }
 
 }  // namespace squall::harness::sim

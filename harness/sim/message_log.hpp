@@ -3,7 +3,6 @@
 #pragma once
 
 #include <cstdint>
-#include <deque>
 #include <vector>
 
 #include "harness/run/attempts.hpp"
@@ -37,8 +36,8 @@ class MessageLog {
 
   private:
     bool keep_;
-    std::deque<NodeMessage> messages_;
-    Id first_ = 1;  ///< The number of messages_.front().
+    std::vector<NodeMessage> messages_;  ///< A ring, once it has `messages_max`.
+    Id count_ = 0;
 };
 
 }  // namespace squall::harness::sim

@@ -144,12 +144,17 @@ void sort_traces(std::vector<checker::TraceRecord>& records) {
         return;
     }
     std::ranges::stable_sort(keys);
-    std::vector<checker::TraceRecord> sorted;
-    sorted.reserve(records.size());
-    for (const Key& key : keys) {
-        sorted.push_back(std::move(records[std::get<3>(key)]));
+    // Follows each cycle of the permutation, which needs no second vector.
+    for (std::size_t start = 0; start < keys.size(); ++start) {
+        checker::TraceRecord first = std::move(records[start]);
+        std::size_t at = start;
+        for (std::size_t from = std::exchange(std::get<3>(keys[at]), at); from != start;
+             from = std::exchange(std::get<3>(keys[at]), at)) {
+            records[at] = std::move(records[from]);
+            at = from;
+        }
+        records[at] = std::move(first);
     }
-    records = std::move(sorted);
 }
 
 void write_trace_files(const std::string& directory,

@@ -93,11 +93,13 @@ void VirtualCluster::carry_out(Member& member, raft::server::Output& output) {
     if (!node.up()) {
         return;
     }
+    // Most steps are heartbeats, which cannot change the members.
+    const bool eventful = !output.trace.empty() || !output.persist.empty();
     traces_.add(node.id(), node.incarnation(), now_, std::move(output.trace));
     if (const std::optional<Time> due = node.take_snapshot_due()) {
         events_.push(*due, SnapshotEncoded{node.id(), node.incarnation()});
     }
-    if (members_change_) {
+    if (members_change_ && eventful) {
         peers_.follow(node.server(), node.members());
     }
     for (raft::Envelope& envelope : output.messages) {

@@ -88,6 +88,9 @@ class Measurement(unittest.TestCase):
         for file in ("a.cpp", "invariants.cpp", "replica/b.cpp", "storage/c.cpp", "net/d.cpp"):
             (self.tree / "raft" / file).parent.mkdir(parents=True, exist_ok=True)
             (self.tree / "raft" / file).write_text("void f() {\n  if (a < b &&\n      c) {\n    g();\n  }\n}\n")
+        self.seen = self.tree / "docs/data/mutants-seen.csv"
+        self.seen.parent.mkdir(parents=True)
+        self.seen.write_text("file,mutated\n")
         script.git("init", "-q")
         self.commit()
 
@@ -109,6 +112,11 @@ class Measurement(unittest.TestCase):
         shutil.rmtree(self.tree / "out", ignore_errors=True)
         self.assertIn(f"seed {seed}, 15 sites in 3 files", self.measure("--only-patches", "--seed", seed))
         return [patch.read_text() for patch in sorted(self.tree.glob("out/*.patch"))]
+
+    def test_seen_mutants_are_not_drawn(self):
+        self.seen.write_text("file,mutated\nraft/a.cpp,if (false) { g(); }\n")
+        self.assertIn("14 sites", self.measure("--only-patches"))
+        self.assertIn("there is no file", self.measure("--exclude", "missing.csv"))
 
     def test_seed_and_head_decide_the_sample(self):
         first = self.patches("1")

@@ -379,6 +379,23 @@ TEST(ServerLimits, ASnapshotThatIsNoneOfThisStateMachineIsNotInstalled) {
     }
 }
 
+TEST(ServerLimits, AnUnusableSnapshotDoesNotDisplaceOneThatIsBeingStored) {
+    ServerConfig config;
+    config.core.id = 1;
+    config.core.voters = {1, 2, 3};
+    Server server(config, {}, Time{});
+    KeyValueState state(1);
+    static_cast<void>(state.apply({4, 1, EntryKind::noop, {}}));
+    const std::string data = state.encode();
+    const SnapshotChunk good{5, {4, 1}, {1, 2, 3}, 0, data.size(), data};
+    const SnapshotChunk bad{5, {4, 1000}, {1, 2, 3}, 0, 7, "garbage"};
+
+    const Output output = server.step(Time{1}, {PeerInput{{2, 1, good}}, PeerInput{{2, 1, bad}}});
+    static_cast<void>(server.step(Time{2}, {PersistedInput{output.persist.back().id}}));
+
+    EXPECT_EQ(server.applied_hash(), state.hash());
+}
+
 /// Random requests, isolations and restarts; at the end everyone agrees, and every request had
 /// exactly one answer or none.
 RC_GTEST_PROP(Server, ReplicasAgreeWhateverHappens, ()) {
