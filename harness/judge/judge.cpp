@@ -124,6 +124,18 @@ std::vector<Check> traces(const Evidence& evidence) {
             check.reason += ", but disks did not write at times";
         }
     }
+    for (const std::string& name : evidence.record.plan.extra_checks) {
+        if (std::ranges::count(checks, name, &Check::name) == 0) {
+            Check& skipped = checks.emplace_back();
+            skipped.name = name;
+            skipped.detector = "trace";
+            skipped.idle = true;
+            skipped.details = {name == "features"
+                                   ? "not judged: it needs a simulated raft-node cluster that ends "
+                                     "with all nodes healthy"
+                                   : "not judged: it needs a simulated raft-node cluster"};
+        }
+    }
     return checks;
 }
 

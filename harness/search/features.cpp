@@ -119,6 +119,9 @@ FeatureSet exercised_features(const Results& results,
         }
     }
     for (const checker::TraceRecord& record : traces) {
+        if (Time(record.raw_time_ns) > results.elapsed) {
+            continue;  // The check "features" runs without faults.
+        }
         if (const auto* members = std::get_if<checker::TraceConfiguration>(&record.body)) {
             seen.set(Feature::learners, seen.has(Feature::learners) || !members->learners.empty());
             seen.set(Feature::joint, seen.has(Feature::joint) || !members->outgoing.empty());

@@ -114,6 +114,36 @@ void try_sessions(FeatureProbe& probe, bool restart, std::size_t value_bytes) {
         });
 }
 
+/// Makes a full table forget sessions after a restart. The rules for sessions and applied states
+/// judge it.
+void fill_sessions(FeatureProbe& probe, const NodeLimits& limits, Draws& draws) {
+    constexpr std::uint64_t first_session = std::uint64_t{1} << 41U;
+    probe.require("a leader must take writes", [&](const Roles& roles) {
+        const auto request = [](std::uint64_t session, std::uint64_t sequence) {
+            return command(raft::server::encode_command(
+                {first_session + session, sequence, Operation::put, "feature", "x", {}}));
+        };
+        const auto idle = [&](std::uint64_t entries) {
+            static_cast<void>(probe.ask_all(
+                roles.leader, std::vector<Submission>(entries, put_command("filler", "x"))));
+        };
+        idle(limits.session_guard);
+        std::vector<Submission> requests;
+        for (std::uint64_t i = 0; i < std::uint64_t{2} * limits.max_sessions; ++i) {
+            requests.push_back(request(
+                i < limits.max_sessions ? i : draws.between(0, limits.max_sessions - 1), 1));
+        }
+        static_cast<void>(probe.ask_all(roles.leader, std::exchange(requests, {})));
+        idle(limits.session_guard);
+        probe.cluster().reboot(roles.follower);
+        for (std::uint64_t i = 0; i <= limits.max_sessions; ++i) {
+            requests.push_back(i == 0 ? request(limits.max_sessions, 1) : request(i - 1, 2));
+        }
+        static_cast<void>(probe.ask_all(roles.leader, std::move(requests)));
+        return is_ok(probe.ask(roles.leader, put_command("filler", "x")));
+    });
+}
+
 void try_malformed(FeatureProbe& probe, bool large) {
     probe.require("malformed requests must be refused with a reason", [&](const Roles& roles) {
         std::string later = raft::server::encode_command({0, 0, Operation::put, "k", "v", {}});
@@ -201,6 +231,9 @@ void try_client_features(FeatureProbe& probe, Draws& draws) {
         const bool restart = draws.percent(50);
         const std::size_t longest = raft::limits::recorded_value_bytes;
         try_sessions(probe, restart, draws.percent(50) ? 1 : draws.between(longest, longest + 1));
+    }
+    if (limits.max_sessions <= 100 && limits.session_guard <= 500) {
+        fill_sessions(probe, limits, draws);
     }
     if (plan.nodes == 3 && plan.snapshot_interval > 100 && draws.percent(1)) {
         try_large_entries(probe);

@@ -62,6 +62,14 @@ std::optional<InvalidMessage> InputRules::derive(const raft::Envelope& genuine,
     return std::nullopt;
 }
 
+void InputRules::crashed_on(const InvalidMessage& message, const ObservedNode& receiver) {
+    report_step(
+        invariant_,
+        receiver,
+        fmt::format(
+            "crashed on a {} with {}", raft::name_of(message.envelope.message), message.defect));
+}
+
 void InputRules::delivered(const InvalidMessage& message,
                            const raft::Status& before,
                            const raft::Status& after,

@@ -32,6 +32,8 @@ class InputRules {
                    const raft::replica::Output& output,
                    const ObservedNode& receiver);
 
+    void crashed_on(const InvalidMessage& message, const ObservedNode& receiver);
+
     [[nodiscard]] checker::Check check() const { return invariant_.check(); }
 
   private:

@@ -4,6 +4,8 @@
 #include <chrono>
 #include <iterator>
 
+#include <fmt/format.h>
+
 #include "harness/run/server_ids.hpp"
 #include "raft/membership.hpp"
 #include "raft/settings.hpp"
@@ -49,7 +51,11 @@ void report_step(checker::TraceInvariant& invariant,
                  const ObservedNode& node,
                  const std::string& problem) {
     if (!problem.empty()) {
-        invariant.violate(node.event, "n" + std::to_string(node.event.node) + " " + problem);
+        invariant.violate(node.event,
+                          fmt::format("n{} {}, at {:.3f} s on its clock",
+                                      node.event.node,
+                                      problem,
+                                      history::to_seconds(node.now)));
     }
 }
 

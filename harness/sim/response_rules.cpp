@@ -74,6 +74,18 @@ namespace {
     return {};
 }
 
+/// The response teaches it the current term. A new server ignores requests without its disk.
+[[nodiscard]] bool is_outdated_candidate(const ObservedStep& step,
+                                         const ObservedNode& node,
+                                         const raft::Envelope& envelope) {
+    const auto* request = std::get_if<raft::VoteRequest>(&envelope.message);
+    const bool addressed = envelope.disk == 0 ? step.members.level == raft::first_level &&
+                                                    !step.config.replaced && node.last.index > 0
+                                              : envelope.disk == step.config.disk;
+    return request != nullptr && request->term < node.before.term &&
+           envelope.to == step.config.id && addressed;
+}
+
 }  // namespace
 
 void ResponseRules::observe(const ObservedStep& step,
@@ -172,7 +184,8 @@ std::string ResponseRules::judge_debts(State& state,
     }
     for (const raft::replica::Input& input : step.inputs) {
         const auto* peer = std::get_if<raft::replica::PeerInput>(&input);
-        if (peer == nullptr || !is_from_leader(step, peer->envelope)) {
+        if (peer == nullptr || !(is_from_leader(step, peer->envelope) ||
+                                 is_outdated_candidate(step, node, peer->envelope))) {
             continue;
         }
         // In raft::Message, each of these requests precedes its response.

@@ -28,6 +28,9 @@ struct Breach {
     std::string problem;
 };
 
+/// Ends a drill without a verdict.
+struct BeyondModel {};
+
 /// One start of a node on a disk.
 struct Mount {
     raft::DiskId id = 0;
@@ -104,7 +107,10 @@ class StorageDrill {
             if (batches.size() > 1) {
                 check_lock(kernel);
             }
-        } catch (const raft::storage::DiskError&) {
+        } catch (const raft::storage::DiskError& error) {
+            if (kernel.is_beyond_model(error.what())) {
+                throw BeyondModel{};
+            }
             if (kernel.failed() == nullptr) {
                 throw;
             }
@@ -353,14 +359,16 @@ class StorageDrill {
 
 }  // namespace
 
-std::string drill_storage(const DiskImage& image,
-                          const raft::storage::StorageConfig& config,
-                          std::vector<raft::Persist> batch,
-                          std::uint64_t seed) {
+std::optional<std::string> drill_storage(const DiskImage& image,
+                                         const raft::storage::StorageConfig& config,
+                                         std::vector<raft::Persist> batch,
+                                         std::uint64_t seed) {
     try {
         const NodeCrashGuard guard;
         StorageDrill(image, config, std::move(batch), seed).run();
-        return {};
+        return "";
+    } catch (const BeyondModel&) {
+        return std::nullopt;
     } catch (const Breach& breach) {
         return breach.problem;
     } catch (const NodeCrash& crash) {

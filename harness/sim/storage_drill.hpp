@@ -4,6 +4,7 @@
 
 #include <cstdint>
 #include <map>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -15,10 +16,11 @@ namespace squall::harness::sim {
 using DiskImage = std::map<std::string, std::string>;
 
 /// Describes the first breach of docs/internals/storage.md, with the storage as the subject of the
-/// sentence, or returns nothing. `batch` must be a valid next write for `image`.
-[[nodiscard]] std::string drill_storage(const DiskImage& image,
-                                        const raft::storage::StorageConfig& config,
-                                        std::vector<raft::Persist> batch,
-                                        std::uint64_t seed);
+/// sentence. The text is empty if there is none, and absent if the storage needs more than
+/// VirtualKernel models. `batch` must be a valid next write for `image`.
+[[nodiscard]] std::optional<std::string> drill_storage(const DiskImage& image,
+                                                       const raft::storage::StorageConfig& config,
+                                                       std::vector<raft::Persist> batch,
+                                                       std::uint64_t seed);
 
 }  // namespace squall::harness::sim

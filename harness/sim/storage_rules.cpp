@@ -56,12 +56,11 @@ void StorageRules::before_write(raft::storage::Disk& disk,
         const auto file = disk.open(name, false);
         image.emplace(name, file->read(0, file->size()));
     }
-    invariant_.seen();
-    const std::string problem =
-        drill_storage(image, config, {batch.begin(), batch.end()}, draws_.bits());
-    if (!problem.empty()) {
-        invariant_.violate(node.event,
-                           fmt::format("on a copy of its disk, n{} {}", node.event.node, problem));
+    const auto problem = drill_storage(image, config, {batch.begin(), batch.end()}, draws_.bits());
+    if (problem) {
+        invariant_.seen();
+        report_step(
+            invariant_, node, problem->empty() ? "" : "(on a copy of its disk) " + *problem);
     }
 }
 

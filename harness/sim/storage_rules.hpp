@@ -45,8 +45,10 @@ class StorageRules {
                                                  const std::vector<std::string>& names,
                                                  raft::Index compact_to);
 
-    checker::TraceInvariant invariant_{
-        "storage-rules", "Storage (docs/internals/storage.md)", "write", {}};
+    checker::TraceInvariant invariant_{"storage-rules",
+                                       "Storage (docs/internals/storage.md)",
+                                       "write that the simulated system calls support",
+                                       {}};
     Draws draws_;
     int drills_ = 0;
     std::map<history::NodeId, Files> files_;

@@ -34,7 +34,7 @@ VirtualCluster::VirtualCluster(const Plan& plan,
     if (wants_check(plan, "step-rules") && application == nullptr) {
         step_rules_.emplace(plan.limits.value_or(NodeLimits{}));
     }
-    if (wants_check(plan, "storage-rules")) {
+    if (wants_check(plan, "storage-rules") && application == nullptr) {
         storage_rules_.emplace(plan.seed);
     }
     if (wants_check(plan, "input-rules") && application == nullptr) {
@@ -62,7 +62,7 @@ void VirtualCluster::conclude(RunRecord& record, std::span<const NodeId> without
         }
         if (tries_features_ && without.empty() &&
             record.trace_checks.back().verdict == checker::Verdict::valid) {
-            record.trace_checks.push_back(try_features(record.plan));
+            try_features(record);
         }
     }
     record.trace_checks.push_back(answers());

@@ -110,7 +110,7 @@ class VirtualCluster final : public VirtualWorld, private HealthyCluster {
     [[nodiscard]] Member& member(NodeId id) { return members_[id - 1]; }
 
     // The check "features".
-    [[nodiscard]] checker::Check try_features(const Plan& plan);
+    void try_features(RunRecord& record);
 
     [[nodiscard]] const VirtualNode& node(NodeId id) const override {
         return members_[id - 1].node;

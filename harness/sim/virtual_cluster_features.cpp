@@ -7,20 +7,17 @@
 
 namespace squall::harness::sim {
 
-checker::Check VirtualCluster::try_features(const Plan& plan) {
+void VirtualCluster::try_features(RunRecord& record) {
     const auto healthy = [](const Member& each) {
         return each.node.running() && !each.node.disk().rotten();
     };
-    if (members_.size() < 2 || !std::ranges::all_of(members_, healthy)) {
-        checker::Check check;
-        check.name = "features";
-        check.detector = "answers";
-        check.idle = true;
-        check.details = {"not judged: it needs two or more nodes, all running and undamaged"};
-        return check;
+    if (members_.size() > 1 && std::ranges::all_of(members_, healthy)) {
+        // The traffic is a measure of the workload.
+        const auto traffic = traffic_;
+        probing_ = true;
+        record.trace_checks.push_back(check_features(*this, record.plan));
+        traffic_ = traffic;
     }
-    probing_ = true;
-    return check_features(*this, plan);
 }
 
 void VirtualCluster::submit(NodeId id,

@@ -79,6 +79,10 @@ void VirtualCluster::deliver_invalid(Member& member, const raft::Envelope& genui
     if (message && target.offer<raft::server::PeerInput>(message->envelope)) {
         invalid_.emplace(std::move(*message), before);
         run_node(member);
+        if (const ObservedNode* observed = rules_.cluster().find(target.server());
+            observed != nullptr && !target.up()) {
+            input_rules_->crashed_on(invalid_->first, *observed);
+        }
         invalid_.reset();
     }
 }

@@ -5,6 +5,7 @@
 #include <fcntl.h>
 #include <string_view>
 #include <sys/file.h>
+#include <system_error>
 #include <utility>
 
 #include "harness/sim/node_crash.hpp"
@@ -32,6 +33,11 @@ std::string VirtualKernel::misuse() const {
                                                                   : misuse_;
 }
 
+bool VirtualKernel::is_beyond_model(std::string_view error) const {
+    return unsupported_ ||
+           (!saw_closed_ && error.ends_with(std::generic_category().message(EBADF)));
+}
+
 bool VirtualKernel::enter(const char* call, bool interruptible) {
     constexpr std::uint64_t calls_max = 100'000;
     if (calls_ > calls_max) {
@@ -52,6 +58,7 @@ bool VirtualKernel::enter(const char* call, bool interruptible) {
 VirtualKernel::Descriptor* VirtualKernel::find(int fd, Descriptor::Kind kind) {
     const auto found = descriptors_.find(fd);
     if (found == descriptors_.end() || found->second.kind != kind) {
+        (found == descriptors_.end() ? saw_closed_ : unsupported_) = true;
         errno = EBADF;
         return nullptr;
     }
@@ -164,7 +171,8 @@ int VirtualKernel::ftruncate(int fd, off_t length) {
         return -1;
     }
     if (static_cast<std::uint64_t>(length) < file->size()) {
-        return kernel_error(EINVAL);  // MemoryDisk cannot shorten a file.
+        unsupported_ = true;  // MemoryDisk cannot shorten a file.
+        return kernel_error(EINVAL);
     }
     file->allocate(static_cast<std::uint64_t>(length));
     return 0;
@@ -175,6 +183,7 @@ int VirtualKernel::fstat(int fd, struct stat* status) {
     if (file == nullptr) {
         return -1;
     }
+    status->st_mode = S_IFREG;
     status->st_size = static_cast<off_t>(file->size());
     return 0;
 }
@@ -208,7 +217,7 @@ int VirtualKernel::fsync(int fd) {
     if (!enter("fsync", false)) {
         return -1;
     }
-    if (find(fd, Descriptor::Kind::parent) != nullptr) {
+    if (found != descriptors_.end() && found->second.kind == Descriptor::Kind::parent) {
         parent_synced_ = true;
     } else if (find(fd, Descriptor::Kind::directory) != nullptr) {
         disk_.sync_directory();

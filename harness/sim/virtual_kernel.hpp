@@ -7,6 +7,7 @@
 #include <memory>
 #include <optional>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "harness/plan/draws.hpp"
@@ -30,6 +31,10 @@ class VirtualKernel final : public raft::storage::SystemCalls {
 
     /// The name of the call that was made to fail, or null.
     [[nodiscard]] const char* failed() const { return failed_; }
+
+    /// Returns whether the error of a call may be due to this kernel's limits: it does not model
+    /// that use, or one of its descriptors went to the C library.
+    [[nodiscard]] bool is_beyond_model(std::string_view error) const;
 
     /// Describes the first misuse, or returns nothing. Call it when all files should be closed.
     [[nodiscard]] std::string misuse() const;
@@ -81,6 +86,8 @@ class VirtualKernel final : public raft::storage::SystemCalls {
     std::uint64_t calls_ = 0;
     std::optional<std::uint64_t> failing_;
     const char* failed_ = nullptr;
+    bool unsupported_ = false;
+    bool saw_closed_ = false;  ///< A call got a descriptor that is not open.
     std::string misuse_;
 };
 

@@ -1,5 +1,6 @@
 // The system calls of PosixDisk. The simulator replaces them to inject errors, interruptions and
-// short transfers, so PosixDisk must not pass its descriptors to any other function.
+// short transfers, so PosixDisk should pass its descriptors to no other function. `squall compare`
+// builds a patch with the simulator of its base, so a new function here needs a default body.
 #pragma once
 
 #include <cstddef>

@@ -5,11 +5,14 @@
 // the digest of the recording; then "record\n" for the recording itself, answered by its length,
 // a newline and its bytes. The end of the input ends it.
 #include <charconv>
+#include <csignal>
 #include <cstdio>
 #include <ctime>
 #include <exception>
 #include <string>
 #include <string_view>
+#include <sys/time.h>
+#include <unistd.h>
 #include <utility>
 
 #include <fmt/format.h>
@@ -17,6 +20,7 @@
 
 #include "harness/compare/recorded_run.hpp"
 #include "harness/failure.hpp"
+#include "harness/sim/node_crash.hpp"
 #include "harness/sim/simulate.hpp"
 
 namespace {
@@ -74,10 +78,38 @@ std::string read_line() {
     return line;
 }
 
+/// Runs in a signal handler, after each half second of CPU time. A step takes microseconds.
+void watch_step(int /*signal*/) {
+    static std::uint64_t call = 0;
+    static int ticks = 0;
+    const std::uint64_t current = sim::NodeCrashGuard::current_call.load(std::memory_order_relaxed);
+    ticks = current != 0 && current == std::exchange(call, current) ? ticks + 1 : 0;
+    if (ticks == 2) {
+        constexpr std::string_view words = "a node spent a second of CPU time in one step\n";
+        [[maybe_unused]] const ssize_t ignored = ::write(STDERR_FILENO, words.data(), words.size());
+        ::_exit(1);
+    }
+}
+
+/// Otherwise an endless loop would cost each plan the minute that `compare` waits.
+void start_watchdog() {
+    struct sigaction action {};
+
+    action.sa_handler = watch_step;
+    action.sa_flags = SA_RESTART;
+    constexpr timeval period{0, 500'000};
+    const itimerval timer{period, period};
+    if (::sigaction(SIGVTALRM, &action, nullptr) != 0 ||
+        ::setitimer(ITIMER_VIRTUAL, &timer, nullptr) != 0) {
+        throw Failure("cannot start the watchdog");
+    }
+}
+
 void serve() {
+    start_watchdog();
     say(
         fmt::format("{{\"squall_runner\":{},\"members\":true,\"transactions\":true,\"queues\":true,"
-                    "\"retries\":true,\"extra_checks\":true}}\n",
+                    "\"retries\":true,\"search\":true,\"extra_checks\":true}}\n",
                     compare::runner_version));
     Recording last;
     for (std::string line = read_line(); !line.empty(); line = read_line()) {

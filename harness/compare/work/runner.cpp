@@ -208,7 +208,8 @@ void CompareRunner::launch() {
     knows_members_ = json.value("members", false);
     knows_transactions_ = json.value("transactions", false);
     knows_retries_ = json.value("retries", false);
-    knows_search_ = json.value("extra_checks", false);
+    knows_search_ = json.value("search", false);
+    knows_extra_checks_ = json.value("extra_checks", false);
     knows_queues_ = json.value("queues", false);
 }
 
@@ -224,7 +225,7 @@ void CompareRunner::start(const Plan& plan) {
     known.faults_wait = false;
     known.power_during_sync = false;
     known.strict_names = false;
-    if (!knows_search_) {
+    if (!knows_extra_checks_) {
         known.extra_checks.clear();
     }
     const std::string text = to_json(known);

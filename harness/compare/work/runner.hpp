@@ -62,6 +62,7 @@ class CompareRunner {
     bool knows_queues_ = false;  ///< And locks.
     bool knows_retries_ = false;
     bool knows_search_ = false;
+    bool knows_extra_checks_ = false;
 };
 
 }  // namespace squall::harness::compare::work

@@ -96,6 +96,16 @@ TEST(VirtualKernel, ReportsLeakedAndTwiceClosedDescriptors) {
     EXPECT_EQ(kernel.misuse(), "closed a file descriptor that was not open");
 }
 
+TEST(VirtualKernel, TellsItsOwnLimitsFromMistakes) {
+    raft::storage::MemoryDisk memory;
+    VirtualKernel kernel(memory, 5);
+    const std::string bad = "fsync: " + std::generic_category().message(EBADF);
+    EXPECT_TRUE(kernel.is_beyond_model(bad));
+    EXPECT_FALSE(kernel.is_beyond_model("fsync: " + std::generic_category().message(EIO)));
+    EXPECT_EQ(kernel.fsync(7), -1);
+    EXPECT_FALSE(kernel.is_beyond_model(bad));
+}
+
 TEST(StorageRules, ObsoleteFilesMustGoByTheNextCompaction) {
     for (const bool removed : {true, false}) {
         raft::storage::MemoryDisk disk;

@@ -38,6 +38,10 @@ TEST(StepRules, ARequestGetsAResponseInTheCurrentTerm) {
     expect_rule("did not respond", [](ScriptedCluster& cluster, bool broken) {
         cluster.receives(3, Heartbeat{0, 0, 0}).sends(broken ? 1 : 3, HeartbeatReply{1, 0});
     });
+    expect_rule("did not respond", [](ScriptedCluster& cluster, bool broken) {
+        cluster.receives(3, raft::VoteRequest{0, {}, true})
+            .sends(broken ? 1 : 3, raft::VoteReply{1, 0, true, false});
+    });
     expect_rule("with term 0 in term 1", [](ScriptedCluster& cluster, bool broken) {
         cluster.receives(1, Heartbeat{1, 0, 0}).sends(1, HeartbeatReply{broken ? 0U : 1U, 0});
     });
