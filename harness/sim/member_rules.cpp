@@ -107,6 +107,16 @@ void MemberRules::observe(const ObservedStep& step,
                         "is a voter, and stored the mark of a server that is still catching up");
         }
     }
+    // Within one write, the hard state becomes durable before the entries.
+    if (const raft::Persist* write = step.writes.empty() ? nullptr : step.writes.data();
+        write != nullptr && was_newcomer && !node.started && step.inputs.size() == 1 &&
+        write->hard_state && write->hard_state->voted_for == raft::no_node &&
+        !write->append.empty()) {
+        report_step(
+            invariant,
+            node,
+            "cleared the mark of a server that is catching up before its entries were durable");
+    }
     const bool named =
         recorded || (!step.config.voters.empty() && !ever_new_.contains(step.config.id));
     if (!timer && named && !step.inputs.empty() &&

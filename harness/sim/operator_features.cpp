@@ -205,9 +205,18 @@ void try_timeouts(FeatureProbe& probe) {
         return static_cast<std::uint64_t>(duration / std::chrono::milliseconds(1));
     };
     set_settings(probe,
-                 {{Setting::heartbeat_ms, ms(timing.heartbeat)},
+                 {{Setting::heartbeat_ms, ms(timing.heartbeat) / 2 + 1},
                   {Setting::election_min_ms, ms(4 * timing.election_max)},
                   {Setting::election_max_ms, ms(5 * timing.election_max)}});
+    probe.require("a leader must send heartbeats at the agreed interval", [&](const Roles& roles) {
+        const VirtualNode& leader = probe.node(roles.leader);
+        const auto sleeps_too_long = [&] {
+            const Time now = probe.cluster().time();
+            return !leader.running() || leader.next_deadline(now) - now >
+                                            timing.heartbeat / 2 + std::chrono::milliseconds(1);
+        };
+        return !probe.cluster().run_until(sleeps_too_long, 2 * timing.heartbeat);
+    });
     probe.require("followers must wait for the agreed election timeout", [&](const Roles& roles) {
         probe.cluster().set_paused(roles.leader, true);
         probe.wait(2 * timing.election_max);
@@ -221,16 +230,25 @@ void try_timeouts(FeatureProbe& probe) {
         {{Setting::heartbeat_ms, 0}, {Setting::election_min_ms, 0}, {Setting::election_max_ms, 0}});
 }
 
-void try_backpressure(FeatureProbe& probe) {
-    set_settings(probe, {{Setting::max_append_bytes, 1}, {Setting::max_uncommitted_bytes, 1}});
-    probe.require("a leader must refuse writes beyond its limit of uncommitted bytes",
+void try_backpressure(FeatureProbe& probe, std::uint64_t limit) {
+    set_settings(probe, {{Setting::max_append_bytes, 1}, {Setting::max_uncommitted_bytes, limit}});
+    const bool room = limit > 1 && probe.plan().limits.value_or(NodeLimits{}).max_waiting > 2;
+    probe.require("a leader must refuse writes exactly beyond its limit of uncommitted bytes",
                   [&](const Roles& roles) {
-                      const raft::replica::Input write = any_write();
-                      const auto first = probe.submit(roles.leader, {write, write});
-                      const ReplyStatus second = probe.ask(roles.leader, write).status;
+                      const auto first = probe.submit(roles.leader, {any_write(), any_write()});
+                      const ReplyStatus second = probe.ask(roles.leader, any_write()).status;
                       return probe.await(first, 1).front().status == ReplyStatus::ok &&
-                             second == ReplyStatus::overloaded;
+                             second == (room ? ReplyStatus::ok : ReplyStatus::overloaded);
                   });
+    probe.require(
+        "a leader must refuse a change while another is in progress", [&](const Roles& roles) {
+            const auto change = [&probe] {
+                return MembersInput{0, {}, {{Setting::max_append_bytes, 1 + probe.fresh()}}};
+            };
+            const auto replies = probe.ask_all(roles.leader, {change(), change()});
+            return replies[0].status == ReplyStatus::ok &&
+                   replies[1].status == ReplyStatus::overloaded;
+        });
 }
 
 void try_learner(FeatureProbe& probe) {
@@ -355,7 +373,7 @@ void try_operator_features(FeatureProbe& probe, Draws& draws) {
         try_refusals,
         try_slow_transfer,
         try_timeouts,
-        try_backpressure,
+        [&draws](FeatureProbe& same) { try_backpressure(same, draws.percent(50) ? 1 : 1000); },
         try_absent_joiner,
         try_most_members,
         try_stuck_disk,

@@ -56,7 +56,7 @@ TEST(ExtraChecks, APlanKeepsThemAndRejectsUnknownNames) {
     plan.extra_checks = {"features"};
     EXPECT_EQ(plan_from_json(to_json(plan), "plan").extra_checks, plan.extra_checks);
     plan.extra_checks = {"feature"};
-    EXPECT_THROW(static_cast<void>(plan_from_json(to_json(plan), "plan")), UsageError);
+    EXPECT_THROW(static_cast<void>(plan_from_json(to_json(plan), "plan")), Failure);
 }
 
 TEST(VirtualKernel, EveryFailedCallStopsTheDiskAndLeaksNothing) {

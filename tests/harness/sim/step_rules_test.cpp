@@ -36,7 +36,10 @@ void expect_rule(const std::string& words, const Script& script) {
 
 TEST(StepRules, ARequestGetsAResponseInTheCurrentTerm) {
     expect_rule("did not respond", [](ScriptedCluster& cluster, bool broken) {
-        cluster.receives(3, Heartbeat{0, 0, 0}).sends(broken ? 1 : 3, HeartbeatReply{1, 0});
+        cluster.receives(3, Heartbeat{0, 0, 0});
+        if (!broken) {
+            cluster.sends(3, HeartbeatReply{1, 0});
+        }
     });
     expect_rule("did not respond", [](ScriptedCluster& cluster, bool broken) {
         cluster.receives(3, raft::VoteRequest{0, {}, true})
@@ -115,6 +118,18 @@ TEST(StepRules, OnlyAVoterThatHasCaughtUpCampaigns) {
         cluster.sends(1, AppendReply{1, true, 1, 1, {}})
             .step()
             .becomes(raft::Role::pre_candidate, 1);
+    });
+    expect_rule("cleared the mark", [](ScriptedCluster& cluster, bool broken) {
+        const raft::HardState cleared{1, raft::no_node};
+        cluster.at(3)
+            .joins()
+            .step()
+            .receives(1, AppendRequest{1, {}, {}, 1})
+            .becomes(raft::Role::follower, 1, 1);
+        cluster
+            .writes(
+                {.hard_state = broken ? std::optional(cleared) : std::nullopt, .append = {{1, 1}}})
+            .votes(1, raft::no_node);
     });
     expect_rule("without the mark", [](ScriptedCluster& cluster, bool broken) {
         cluster.at(3).joins().step().votes(1, broken ? raft::no_node : raft::joining_mark);
