@@ -1,6 +1,5 @@
 #include "harness/sim/feature_check.hpp"
 
-#include <array>
 #include <utility>
 
 namespace squall::harness::sim {
@@ -13,10 +12,12 @@ checker::Check check_features(HealthyCluster& cluster, const Plan& plan) {
     Draws draws(plan.seed, "features");
     try {
         // Clients meet either the configuration of the run, or one that the operator leaves.
-        std::array parts{try_client_features, try_operator_features};
-        std::swap(parts.front(), parts.at(draws.between(0, 1)));
-        for (const auto& part : parts) {
-            part(probe, draws);
+        if (draws.percent(50)) {
+            try_client_features(probe, draws);
+            try_operator_features(probe, draws);
+        } else {
+            try_operator_features(probe, draws);
+            try_client_features(probe, draws);
         }
     } catch (FeatureProbe::Broken& broken) {
         check.verdict = checker::Verdict::invalid;

@@ -20,7 +20,7 @@ std::optional<FeatureProbe::Roles> FeatureProbe::roles() const {
     if (leader == 0 || !node(leader).status().members_committed) {
         return std::nullopt;
     }
-    const NodeId follower = leader % plan_.nodes + 1;
+    const NodeId follower = leader == plan_.nodes ? 1 : leader + 1;
     return Roles{
         leader, follower, node(follower).members().level > raft::first_level ? follower : leader};
 }

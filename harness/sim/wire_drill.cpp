@@ -76,7 +76,8 @@ struct StreamResult {
 }
 
 [[nodiscard]] raft::Message with_most_voters(raft::SnapshotChunk chunk) {
-    raft::Membership members(std::vector<raft::NodeId>(raft::max_members));
+    raft::Membership members;
+    members.voters.resize(raft::max_members);
     std::iota(members.voters.begin(), members.voters.end(), 1);
     members.level = chunk.members->level;
     chunk.members = std::move(members);

@@ -190,8 +190,7 @@ TEST(StepRules, NodesNeitherRepeatResponsesNorDiscardMatchingLogs) {
 
 TEST(StepRules, ARemovedVoterKeepsItsTimerUntilTheRemovalIsCommitted) {
     expect_rule("no election timer", [](ScriptedCluster& cluster, bool broken) {
-        raft::Membership members{1, 3};
-        cluster.configures(2, members).step().commits(broken ? 1 : 2).ticks().sets_timers(false);
+        cluster.configures(2, {1, 3}).step().commits(broken ? 1 : 2).ticks().sets_timers(false);
     });
 }
 
