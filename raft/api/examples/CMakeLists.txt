@@ -1,5 +1,5 @@
 # Programs that docs/ explains, for users to copy.
-set(programs core_three_nodes counter dinner election_threads mailbox_map raft_register text_store)
+set(programs core_three_nodes counter dinner election_threads mailbox_map raft_register text_store typed_accounts)
 # Services that Squall tests (tests/raft/api/CMakeLists.txt).
 set(services broadcaster_register commands_register core_register election_service mailbox_register node_register raft_service)
 foreach(example IN LISTS programs services)

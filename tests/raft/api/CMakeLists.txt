@@ -4,8 +4,10 @@ squall_test(raft_api_test LABEL unit
                     node_threads_test.cpp node_trace_test.cpp raft_test.cpp tcp_transport_test.cpp
             DEPS squall_checker squall_raft_api Boost::headers fmt::fmt nlohmann_json::nlohmann_json)
 
+squall_test(raft_typed_test LABEL unit SOURCES typed_test.cpp DEPS squall_raft_api nlohmann_json::nlohmann_json)
+
 find_package(Python3 REQUIRED COMPONENTS Interpreter)
-foreach(example core_three_nodes raft_register)
+foreach(example core_three_nodes raft_register typed_accounts)
   add_test(NAME raft.api.${example}
            COMMAND ${Python3_EXECUTABLE} ${CMAKE_CURRENT_SOURCE_DIR}/examples_test.py pages ${PROJECT_SOURCE_DIR}
                    $<TARGET_FILE:${example}>)

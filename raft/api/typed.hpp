@@ -1,0 +1,284 @@
+// Typed commands, queries and responses over `Node`, `Mailbox` and `Raft`, which carry bytes. A
+// codec converts between the two. The default needs the headers of nlohmann/json.
+//
+//     Node node({config, log, transport, make_typed<Accounts>});
+//     const TypedClient<Accounts> client(node);
+//     client.submit({"ann", 5}).get().value;                // std::optional<Accounts::Response>
+//
+// Bytes that cannot be decoded fail their own request and never stop the node. Commands and
+// snapshots are stored in encoded form, so a new version of a type must decode the old bytes.
+#pragma once
+
+#include <concepts>
+#include <cstddef>
+#include <exception>
+#include <functional>
+#include <future>
+#include <memory>
+#include <optional>
+#include <stdexcept>
+#include <string>
+#include <string_view>
+#include <utility>
+
+#include <nlohmann/json.hpp>
+
+#include "raft/api/done.hpp"
+#include "raft/api/mailbox.hpp"
+#include "raft/api/node.hpp"
+#include "raft/api/raft.hpp"
+#include "raft/replica/state_machine.hpp"
+
+namespace squall::raft::api {
+
+/// Encodes every type that nlohmann/json converts. Your own codec needs the same two functions:
+/// both are deterministic and thread-safe, and report an error by throwing a std::exception.
+class JsonCodec {
+  public:
+    /// Of arrays and objects. Conversions recurse, so deeper input could overflow the stack.
+    static constexpr std::size_t max_depth = 256;
+
+    /// Throws for a string that is not UTF-8, and for nesting beyond `max_depth`.
+    template <class T>
+    [[nodiscard]] static std::string encode(const T& value) {
+        std::string text = nlohmann::json(value).dump();
+        check_depth(text);
+        return text;
+    }
+
+    /// Throws if the bytes are not the JSON of a `T`.
+    template <class T>
+    [[nodiscard]] static T decode(std::string_view bytes) {
+        check_depth(bytes);
+        return nlohmann::json::parse(bytes).get<T>();
+    }
+
+  private:
+    static void check_depth(std::string_view text) {
+        std::size_t depth = 0;
+        bool quoted = false;
+        for (std::size_t i = 0; i < text.size(); ++i) {
+            const char letter = text[i];
+            if (letter == '"') {
+                quoted = !quoted;
+            } else if (quoted) {
+                i += letter == '\\' ? 1U : 0U;
+            } else if (letter == '[' || letter == '{') {
+                if (++depth > max_depth) {
+                    throw std::invalid_argument("the JSON is nested too deeply; flatten the type");
+                }
+            } else if ((letter == ']' || letter == '}') && depth > 0) {
+                --depth;
+            }
+        }
+    }
+};
+
+/// The replicated state: a deterministic value type, whose copies share nothing mutable. The codec
+/// encodes the object itself as the snapshot, so it must not contain unordered containers.
+template <class State>
+concept TypedState = std::semiregular<State> && requires(State& state,
+                                                         const typename State::Command& command,
+                                                         const typename State::Query& query) {
+    { state.apply(command) } -> std::convertible_to<typename State::Response>;
+    { std::as_const(state).query(query) } -> std::convertible_to<typename State::QueryResponse>;
+};
+
+/// Adapts a `State` to the byte interface. Exceptions from `State::apply`, `State::query` and the
+/// encoding of a snapshot follow the rule for user code in raft/api/node.hpp.
+template <TypedState State, class Codec = JsonCodec>
+class TypedStateMachine final : public replica::StateMachine {
+  public:
+    explicit TypedStateMachine(State state = {}) : state_(std::move(state)) {}
+
+    /// For `NodeParts::on_applied`; valid during that callback.
+    [[nodiscard]] const State& state() const { return state_; }
+
+    std::optional<replica::Outcome> apply(std::string_view command) override {
+        const auto decoded = try_decode<typename State::Command>(command);
+        if (!decoded) {
+            return std::nullopt;
+        }
+        return replica::Outcome{true, try_encode<typename State::Response>(state_.apply(*decoded))};
+    }
+
+    [[nodiscard]] std::optional<std::string> query(std::string_view question) const override {
+        const auto decoded = try_decode<typename State::Query>(question);
+        if (!decoded) {
+            return std::nullopt;
+        }
+        return try_encode<typename State::QueryResponse>(state_.query(*decoded));
+    }
+
+    [[nodiscard]] std::string snapshot() const override { return Codec::encode(state_); }
+
+    [[nodiscard]] bool restore(std::string_view bytes) override {
+        auto decoded = try_decode<State>(bytes);
+        if (decoded) {
+            state_ = std::move(*decoded);
+        }
+        return decoded.has_value();
+    }
+
+    [[nodiscard]] std::unique_ptr<replica::StateMachine> copy() const override {
+        return std::make_unique<TypedStateMachine>(state_);
+    }
+
+  private:
+    // A lack of memory differs between nodes, so it must stop this one instead of making it skip a
+    // command that the others apply.
+    template <class T>
+    [[nodiscard]] static std::optional<T> try_decode(std::string_view bytes) {
+        try {
+            return std::optional<T>(std::in_place, Codec::template decode<T>(bytes));
+        } catch (const std::bad_alloc&) {
+            throw;
+        } catch (const std::exception&) {
+            return std::nullopt;
+        }
+    }
+
+    template <class T>
+    [[nodiscard]] static std::optional<std::string> try_encode(const T& value) {
+        try {
+            return Codec::encode(value);
+        } catch (const std::bad_alloc&) {
+            throw;
+        } catch (const std::exception&) {
+            return std::nullopt;
+        }
+    }
+
+    State state_;
+};
+
+/// A `replica::MakeStateMachine` that starts from a default-constructed `State`.
+template <TypedState State, class Codec = JsonCodec>
+[[nodiscard]] std::unique_ptr<replica::StateMachine> make_typed() {
+    return std::make_unique<TypedStateMachine<State, Codec>>();
+}
+
+/// `replica::Reply` with a decoded value, which is present exactly if `status` is `ok`.
+template <class T>
+struct TypedReply {
+    replica::ReplyStatus status = replica::ReplyStatus::ok;
+    NodeId leader = no_node;
+    std::optional<T> value{};
+    LogId position{};
+    std::string message{};
+};
+
+/// Sends typed requests through an API whose state machine is `make_typed<State, Codec>`, with the
+/// guarantees and errors of that API. It is cheap to copy and may be used on any thread; callbacks
+/// run where `Done` does, even after the client is destroyed.
+///
+/// A request that the node cannot decode is `malformed`. So is a query whose response cannot be
+/// encoded or decoded; such a command has been applied and is `unknown`. If the request itself
+/// cannot be encoded, or the callback is empty, the call throws std::invalid_argument.
+template <TypedState State, class Codec = JsonCodec>
+class TypedClient {
+  public:
+    using Command = typename State::Command;
+    using Query = typename State::Query;
+    using CommandReply = TypedReply<typename State::Response>;
+    using QueryReply = TypedReply<typename State::QueryResponse>;
+
+    /// Uses `submit` and `query`. `node` outlives all calls.
+    explicit TypedClient(Node& node)
+        : submit_([&node](std::string bytes, Done done) {
+              node.submit(std::move(bytes), std::move(done));
+          }),
+          query_([&node](std::string bytes, Done done) {
+              node.query(std::move(bytes), std::move(done));
+          }) {}
+
+    /// Uses `send` and `query` of a copy of `mailbox`.
+    explicit TypedClient(const Mailbox& mailbox)
+        : submit_([mailbox](std::string bytes, Done done) {
+              mailbox.send(std::move(bytes), std::move(done));
+          }),
+          query_([mailbox](std::string bytes, Done done) {
+              mailbox.query(std::move(bytes), std::move(done));
+          }) {}
+
+    /// Uses `client_write` and `client_read`, which only the leader serves. `raft` outlives all
+    /// calls.
+    explicit TypedClient(Raft& raft)
+        : submit_([&raft](std::string bytes, Done done) {
+              raft.client_write(std::move(bytes), std::move(done));
+          }),
+          query_([&raft](std::string bytes, Done done) {
+              raft.client_read(std::move(bytes), std::move(done));
+          }) {}
+
+    void submit(const Command& command, std::function<void(CommandReply)> done) const {
+        call(submit_, command, std::move(done), replica::ReplyStatus::unknown);
+    }
+
+    [[nodiscard]] std::future<CommandReply> submit(const Command& command) const {
+        const auto promise = std::make_shared<std::promise<CommandReply>>();
+        auto future = promise->get_future();
+        submit(command, [promise](CommandReply reply) { promise->set_value(std::move(reply)); });
+        return future;
+    }
+
+    void query(const Query& request, std::function<void(QueryReply)> done) const {
+        call(query_, request, std::move(done), replica::ReplyStatus::malformed);
+    }
+
+    [[nodiscard]] std::future<QueryReply> query(const Query& request) const {
+        const auto promise = std::make_shared<std::promise<QueryReply>>();
+        auto future = promise->get_future();
+        query(request, [promise](QueryReply reply) { promise->set_value(std::move(reply)); });
+        return future;
+    }
+
+  private:
+    using Send = std::function<void(std::string, Done)>;
+
+    /// `unreadable` is the status of a served request without a usable response.
+    template <class Request, class T>
+    static void call(const Send& send,
+                     const Request& request,
+                     std::function<void(TypedReply<T>)> done,
+                     replica::ReplyStatus unreadable) {
+        if (!done) {
+            throw std::invalid_argument("the callback is empty; pass one, or use the future");
+        }
+        std::string bytes;
+        try {
+            bytes = Codec::encode(request);
+        } catch (const std::exception& error) {
+            throw std::invalid_argument(std::string("cannot encode the request: ") + error.what());
+        }
+        send(std::move(bytes), [done = std::move(done), unreadable](const replica::Reply& reply) {
+            done(decoded<T>(reply, unreadable));
+        });
+    }
+
+    template <class T>
+    [[nodiscard]] static TypedReply<T> decoded(const replica::Reply& reply,
+                                               replica::ReplyStatus unreadable) {
+        TypedReply<T> typed{reply.status, reply.leader, {}, reply.position, reply.message};
+        if (reply.status != replica::ReplyStatus::ok) {
+            return typed;
+        }
+        if (!reply.value) {
+            typed.status = unreadable;
+            typed.message = "the node could not decode the query or encode the response";
+            return typed;
+        }
+        try {
+            typed.value.emplace(Codec::template decode<T>(*reply.value));
+        } catch (const std::exception& error) {
+            typed.status = unreadable;
+            typed.message = std::string("cannot decode the response: ") + error.what();
+        }
+        return typed;
+    }
+
+    Send submit_;
+    Send query_;
+};
+
+}  // namespace squall::raft::api
