@@ -34,6 +34,7 @@
 #include "raft/message.hpp"
 #include "raft/persist.hpp"
 #include "raft/progress.hpp"
+#include "raft/snapshot_stream.hpp"
 #include "raft/trace.hpp"
 #include "raft/types.hpp"
 #include "raft/zoo/zoo.hpp"
@@ -79,6 +80,8 @@ struct CoreConfig {
     bool traces = true;
     std::uint64_t seed = 0;
     zoo::Bugs bugs;
+    /// Takes the chunks of a leader's snapshot. Empty: they are collected in memory.
+    OpenSnapshotSink open_snapshot_sink{};
 };
 
 /// Longer commands are refused as overloaded: no message could carry them.

@@ -144,6 +144,13 @@ class Core::Impl {
         LogId last;
         std::uint64_t total = 0;
         std::string data;
+        std::shared_ptr<SnapshotSink> sink{};  ///< If set, it takes the chunks instead of `data`.
+        std::uint64_t streamed = 0;
+
+        [[nodiscard]] std::uint64_t size() const { return sink ? streamed : data.size(); }
+
+        void append(const std::string& chunk);
+        [[nodiscard]] Snapshot finish(const Membership& members);
     };
 
     /// What the invariants compare with after the next input.
@@ -308,6 +315,7 @@ class Core::Impl {
     // snapshot.cpp (§7)
     void handle(NodeId from, const SnapshotChunk& chunk);
     void handle(NodeId from, const SnapshotReply& reply);
+    [[nodiscard]] Index first_entry_to_keep();
     void start_snapshot(Progress& peer);
     void send_chunk(NodeId to, SnapshotTransfer& transfer);
     void acknowledge_snapshot(NodeId to, LogId last);

@@ -84,6 +84,9 @@ inline constexpr std::uint64_t numbers_end = std::uint64_t{1} << 62U;
 /// is room for 2^30 such accidents.
 inline constexpr std::uint64_t term_jump = std::uint64_t{1} << 32U;
 inline constexpr std::size_t snapshot_bytes = mib(1024);
+inline constexpr std::uint64_t streamed_snapshot_bytes = std::uint64_t{1} << 40U;
+/// A follower is silent while it loads a streamed snapshot. The leader keeps its entries this long.
+inline constexpr auto snapshot_load_time = std::chrono::seconds(60);
 
 // Sessions.
 /// Longer values of failed mutations are not remembered: a re-sent one is answered

@@ -32,14 +32,31 @@ void Core::Impl::on_snapshot_taken(Time now, Snapshot snapshot, std::uint64_t ha
     pending_.snapshot = std::move(snapshot);
     pending_.snapshot_stored = stored;
     pending_snapshot_ = SnapshotTrace{false, snapshot_.last, hash};
-    log_.compact(log_.run_start(snapshot_.last.index,
-                                config_.compaction_margin,
-                                limits::compaction_margin_bytes) -
-                 1);
+    log_.compact(first_entry_to_keep() - 1);
     if (log_.base().index > 0) {
         pending_.compact_to = log_.base().index;
     }
     check_invariants();
+}
+
+Index Core::Impl::first_entry_to_keep() {
+    const Index last = snapshot_.last.index;
+    Index first = log_.run_start(last, config_.compaction_margin, limits::compaction_margin_bytes);
+    const Leader* self = leading();
+    if (self == nullptr || !snapshot_.stream) {
+        return first;
+    }
+    // A transfer can outlast the interval between snapshots. Without the entries that follow it,
+    // the follower would need one snapshot after another. They are kept while they are smaller
+    // than a snapshot.
+    const Index affordable = log_.run_start(last, last, snapshot_size(snapshot_));
+    for (const Progress& peer : self->peers) {
+        const Index needed = (peer.transfer ? peer.transfer->snapshot.last.index : peer.match) + 1;
+        if (needed >= affordable && now_ - peer.contact < limits::snapshot_load_time) {
+            first = std::min(first, needed);
+        }
+    }
+    return first;
 }
 
 void Core::Impl::start_snapshot(Progress& peer) {
@@ -58,8 +75,8 @@ void Core::Impl::send_chunk(NodeId to, SnapshotTransfer& transfer) {
     chunk.last = transfer.snapshot.last;
     chunk.members = transfer.snapshot.members;
     chunk.offset = transfer.offset;
-    chunk.total = transfer.snapshot.data->size();
-    chunk.data = transfer.snapshot.data->substr(transfer.offset, config_.snapshot_chunk_bytes);
+    chunk.total = snapshot_size(transfer.snapshot);
+    chunk.data = read_snapshot(transfer.snapshot, transfer.offset, config_.snapshot_chunk_bytes);
     send(to, std::move(chunk));
 }
 
@@ -87,7 +104,7 @@ void Core::Impl::handle(NodeId from, const SnapshotReply& reply) {
         return;
     }
     SnapshotTransfer& transfer = *peer->transfer;
-    if (transfer.snapshot.last != reply.last || reply.offset > transfer.snapshot.data->size()) {
+    if (transfer.snapshot.last != reply.last || reply.offset > snapshot_size(transfer.snapshot)) {
         return;
     }
     // An answer that wants the chunk under way is a duplicate of the one that caused it. One that
@@ -102,6 +119,20 @@ void Core::Impl::handle(NodeId from, const SnapshotReply& reply) {
         transfer.offset = reply.offset;
         send_chunk(peer->id, transfer);
     }
+}
+
+void Core::Impl::Incoming::append(const std::string& chunk) {
+    if (sink) {
+        sink->append(chunk);
+        streamed += chunk.size();
+    } else {
+        data.append(chunk);
+    }
+}
+
+Snapshot Core::Impl::Incoming::finish(const Membership& members) {
+    return sink ? streamed_snapshot(last, members, sink->finish())
+                : Snapshot{last, members, std::make_shared<const std::string>(std::move(data))};
 }
 
 void Core::Impl::handle(NodeId from, const SnapshotChunk& chunk) {
@@ -127,14 +158,15 @@ void Core::Impl::handle(NodeId from, const SnapshotChunk& chunk) {
                       incoming_->total == chunk.total;
     if (!same) {
         incoming_ = Incoming{from, chunk.last, chunk.total, {}};
+        if (config_.open_snapshot_sink) {
+            incoming_->sink = config_.open_snapshot_sink(chunk.last, chunk.members);
+        }
     }
-    if (chunk.offset == incoming_->data.size()) {
-        incoming_->data.append(chunk.data);
+    if (chunk.offset == incoming_->size()) {
+        incoming_->append(chunk.data);
     }
-    if (incoming_->data.size() == incoming_->total) {
-        Snapshot snapshot{chunk.last,
-                          chunk.members,
-                          std::make_shared<const std::string>(std::move(incoming_->data))};
+    if (incoming_->size() == incoming_->total) {
+        Snapshot snapshot = incoming_->finish(chunk.members);
         incoming_.reset();
         if (config_.usable_snapshot && !config_.usable_snapshot(snapshot)) {
             ++refusals_.unusable_snapshots;
@@ -145,7 +177,7 @@ void Core::Impl::handle(NodeId from, const SnapshotChunk& chunk) {
         return;
     }
     reply.term = hard_state_.term;
-    reply.offset = incoming_->data.size();
+    reply.offset = incoming_->size();
     send_after(term_durable(), from, reply);
 }
 

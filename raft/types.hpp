@@ -141,11 +141,15 @@ class SharedMembership {
     std::shared_ptr<const Membership> members_;
 };
 
+class SnapshotSource;
+
 /// A snapshot replaces the log up to and including `last`. `data` is opaque to the core.
 struct Snapshot {
     LogId last;
     Membership members;  ///< In force at `last`.
     std::shared_ptr<const std::string> data;
+    /// If set, it holds the data and `data` is empty (raft/snapshot_stream.hpp).
+    std::shared_ptr<const SnapshotSource> stream{};
 };
 
 enum class Role : std::uint8_t { follower, pre_candidate, candidate, leader };

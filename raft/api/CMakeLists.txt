@@ -10,6 +10,7 @@ squall_library(squall_raft_api SOURCES
   deliveries.cpp
   election.cpp
   elector.cpp
+  exclusive_use.cpp
   kept_messages.cpp
   line_server.cpp
   log_store.cpp
@@ -19,6 +20,7 @@ squall_library(squall_raft_api SOURCES
   member.cpp
   memory_network.cpp
   node.cpp
+  node_checks.cpp
   raft.cpp
   submissions.cpp
   tcp_transport.cpp

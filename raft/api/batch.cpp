@@ -2,6 +2,7 @@
 
 #include "raft/assert.hpp"
 #include "raft/bytes.hpp"
+#include "raft/replica/applied_state.hpp"
 
 namespace squall::raft::api {
 
@@ -81,6 +82,16 @@ std::optional<replica::Outcome> BatchMachine::apply(std::string_view batch) {
         }
     }
     return replica::Outcome{true, std::move(outcomes)};
+}
+
+std::optional<std::string> BatchMachine::query(std::string_view question) const {
+    try {
+        return inner_->query(question);
+    } catch (const std::exception& error) {
+        throw replica::QueryFailure(std::string("the query failed: ") + error.what());
+    } catch (...) {
+        throw replica::QueryFailure("the query failed");
+    }
 }
 
 std::unique_ptr<replica::StateMachine> BatchMachine::copy() const {

@@ -10,7 +10,7 @@
 #include <vector>
 
 #include "raft/replica/reply.hpp"
-#include "raft/replica/state_machine.hpp"
+#include "raft/replica/streaming_state_machine.hpp"
 
 namespace squall::raft::api {
 
@@ -26,7 +26,7 @@ namespace squall::raft::api {
                                                      std::size_t count);
 
 /// Applies the commands of each batch to another state machine, which keeps the state.
-class BatchMachine final : public replica::StateMachine {
+class BatchMachine final : public replica::StreamingStateMachine {
   public:
     explicit BatchMachine(std::unique_ptr<replica::StateMachine> inner)
         : inner_(std::move(inner)) {}
@@ -35,9 +35,14 @@ class BatchMachine final : public replica::StateMachine {
 
     std::optional<replica::Outcome> apply(std::string_view batch) override;
 
-    [[nodiscard]] std::optional<std::string> query(std::string_view question) const override {
-        return inner_->query(question);
-    }
+    /// Turns every exception of the inner state machine into a replica::QueryFailure.
+    [[nodiscard]] std::optional<std::string> query(std::string_view question) const override;
+
+    void save(std::ostream& out) const override { replica::save_state(*inner_, out); }
+
+    [[nodiscard]] bool load(std::istream& in) override { return replica::load_state(*inner_, in); }
+
+    [[nodiscard]] bool streams() const override { return replica::is_streaming(*inner_); }
 
     [[nodiscard]] std::string snapshot() const override { return inner_->snapshot(); }
 

@@ -1,10 +1,16 @@
 #include "raft/api/log_store.hpp"
 
 #include <filesystem>
+#include <mutex>
+#include <optional>
+#include <stdexcept>
+#include <utility>
 
 #include "raft/api/drawn.hpp"
+#include "raft/runtime/worker.hpp"
 #include "raft/storage/disk_id.hpp"
 #include "raft/storage/posix_disk.hpp"
+#include "raft/storage/snapshot_file.hpp"
 #include "raft/storage/storage.hpp"
 
 namespace squall::raft::api {
@@ -12,9 +18,51 @@ namespace squall::raft::api {
 namespace {
 
 [[nodiscard]] const std::string& made(const std::string& directory) {
+    if (directory.empty()) {
+        throw std::invalid_argument("a DiskLogStore needs a directory");
+    }
     std::filesystem::create_directories(directory);
     return directory;
 }
+
+/// Closes snapshot files on a thread of its own. Closing the last descriptor of a large deleted
+/// file frees its blocks, which can take longer than an election timeout.
+class FileCloser : public std::enable_shared_from_this<FileCloser> {
+  public:
+    using Source = std::shared_ptr<const SnapshotSource>;
+
+    /// The same source, which is released here when its last user is gone.
+    [[nodiscard]] Source adopt(Source source) {
+        const SnapshotSource* const pointer = source.get();
+        return {pointer,
+                [weak = weak_from_this(), held = std::move(source)](const SnapshotSource*) mutable {
+                    if (const std::shared_ptr<FileCloser> self = weak.lock()) {
+                        std::vector<Source> job;
+                        job.push_back(std::move(held));
+                        const std::scoped_lock lock(self->mutex_);
+                        self->worker_.submit(std::move(job));
+                    }
+                }};
+    }
+
+  private:
+    std::mutex mutex_;
+    runtime::Worker<Source> worker_{"raft-close", [](const std::vector<Source>&) { return true; }};
+};
+
+class AdoptingSink final : public SnapshotSink {
+  public:
+    AdoptingSink(std::unique_ptr<SnapshotSink> inner, FileCloser& closer)
+        : inner_(std::move(inner)), closer_(closer) {}
+
+    void append(std::string_view bytes) override { inner_->append(bytes); }
+
+    [[nodiscard]] FileCloser::Source finish() override { return closer_.adopt(inner_->finish()); }
+
+  private:
+    std::unique_ptr<SnapshotSink> inner_;
+    FileCloser& closer_;
+};
 
 }  // namespace
 
@@ -49,18 +97,52 @@ void MemoryLogStore::write(std::span<const Persist> writes) {
 class DiskLogStore::Impl {
   public:
     Impl(const std::string& directory, NodeId id)
-        : disk_(made(directory)),
-          storage_(disk_, {.node = id, .salt_seed = drawn()}),
-          disk_id_(storage::identify(disk_, drawn())) {}
+        : id_(id),
+          disk_(std::make_shared<storage::PosixDisk>(made(directory))),
+          storage_(open()),
+          disk_id_(storage::identify(*disk_, drawn())) {}
 
-    [[nodiscard]] storage::Storage& storage() { return storage_; }
+    /// A Storage hands out its contents once, and is unusable after an error. So every later node
+    /// reads the directory again.
+    [[nodiscard]] Recovered recover() {
+        if (std::exchange(used_, true)) {
+            storage_.reset();
+            storage_ = open();
+        }
+        Recovered recovered = storage_->take_recovered();
+        if (recovered.snapshot && recovered.snapshot->stream) {
+            recovered.snapshot->stream = closer_->adopt(std::move(recovered.snapshot->stream));
+        }
+        return recovered;
+    }
+
+    void write(std::span<const Persist> writes) {
+        used_ = true;
+        if (storage_ == nullptr) {
+            throw std::logic_error("the log store failed to recover and cannot be written");
+        }
+        storage_->write(writes);
+    }
+
+    [[nodiscard]] std::unique_ptr<SnapshotSink> open_sink(LogId last, const Membership& members) {
+        return std::make_unique<AdoptingSink>(storage::open_snapshot_sink(disk_, last, members),
+                                              *closer_);
+    }
 
     [[nodiscard]] DiskId disk_id() const { return disk_id_; }
 
   private:
-    storage::PosixDisk disk_;
-    storage::Storage storage_;
+    [[nodiscard]] std::unique_ptr<storage::Storage> open() const {
+        return std::make_unique<storage::Storage>(
+            *disk_, storage::StorageConfig{.node = id_, .salt_seed = drawn()});
+    }
+
+    NodeId id_;
+    std::shared_ptr<storage::Disk> disk_;
+    std::unique_ptr<storage::Storage> storage_;
     DiskId disk_id_;
+    bool used_ = false;
+    std::shared_ptr<FileCloser> closer_ = std::make_shared<FileCloser>();
 };
 
 DiskLogStore::DiskLogStore(const std::string& directory, NodeId id)
@@ -69,11 +151,15 @@ DiskLogStore::DiskLogStore(const std::string& directory, NodeId id)
 DiskLogStore::~DiskLogStore() = default;
 
 Recovered DiskLogStore::recover() {
-    return impl_->storage().take_recovered();
+    return impl_->recover();
 }
 
 void DiskLogStore::write(std::span<const Persist> writes) {
-    impl_->storage().write(writes);
+    impl_->write(writes);
+}
+
+OpenSnapshotSink DiskLogStore::snapshot_sink_opener() {
+    return std::bind_front(&Impl::open_sink, impl_.get());
 }
 
 DiskId DiskLogStore::disk() const {

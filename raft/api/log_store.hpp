@@ -7,6 +7,7 @@
 #include <string>
 
 #include "raft/persist.hpp"
+#include "raft/snapshot_stream.hpp"
 #include "raft/types.hpp"
 
 namespace squall::raft::api {
@@ -18,7 +19,8 @@ class LogStore {
     LogStore(const LogStore&) = delete;
     LogStore& operator=(const LogStore&) = delete;
 
-    /// What is there from before. Once, before the first `write`.
+    /// Returns everything that was written before. Each node calls it once, from its constructor,
+    /// which passes exceptions on. A store serves one running node at a time, and must outlive it.
     [[nodiscard]] virtual Recovered recover() = 0;
 
     /// Returns when all of it is durable, in this order. Throws when that fails: the node then
@@ -30,6 +32,10 @@ class LogStore {
     /// Then a node that reuses an id must set CoreConfig::replaced, or it may vote as its
     /// predecessor.
     [[nodiscard]] virtual DiskId disk() const { return 0; }
+
+    /// Opens sinks for the snapshots of a StreamingStateMachine; `write` then receives them in
+    /// `Snapshot::stream`, and `recover` may return them there. Empty: snapshots are strings.
+    [[nodiscard]] virtual OpenSnapshotSink snapshot_sink_opener() { return {}; }
 };
 
 /// Carries out `write` on what was stored before it.
@@ -56,13 +62,15 @@ class MemoryLogStore final : public LogStore {
 /// The write-ahead log and snapshots of docs/internals/storage.md in a directory of its own.
 class DiskLogStore final : public LogStore {
   public:
-    /// Creates the directory where it is missing. Throws storage::Corruption or storage::DiskError.
+    /// Creates the directory where it is missing. Throws std::invalid_argument for an empty
+    /// name, storage::Corruption, or storage::DiskError, also if another store has it open.
     DiskLogStore(const std::string& directory, NodeId id);
     ~DiskLogStore() override;
 
     [[nodiscard]] Recovered recover() override;
     void write(std::span<const Persist> writes) override;
     [[nodiscard]] DiskId disk() const override;
+    [[nodiscard]] OpenSnapshotSink snapshot_sink_opener() override;
 
   private:
     class Impl;

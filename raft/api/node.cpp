@@ -6,13 +6,20 @@
 #include <map>
 #include <mutex>
 #include <optional>
+#include <stdexcept>
+#include <thread>
 #include <tuple>
 #include <utility>
 
+#include <fmt/format.h>
+
 #include "raft/api/batch.hpp"
 #include "raft/api/drawn.hpp"
+#include "raft/api/exclusive_use.hpp"
 #include "raft/api/monotonic_clock.hpp"
+#include "raft/api/node_checks.hpp"
 #include "raft/api/payload_bytes.hpp"
+#include "raft/membership.hpp"
 #include "raft/replica/applied_state.hpp"
 #include "raft/replica/command.hpp"
 #include "raft/runtime/raft_loop.hpp"
@@ -27,11 +34,31 @@ namespace {
 /// Of the node's own submissions.
 constexpr replica::RequestToken submission = 0;
 
+[[nodiscard]] std::string stop_reason(const std::string& failure) {
+    return failure.empty() ? "the node has stopped" : "the node has stopped: " + failure;
+}
+
+[[nodiscard]] NodeParts checked(NodeParts parts) {
+    check_node_parts(parts);
+    return parts;
+}
+
+[[nodiscard]] replica::MakeStateMachine batched(replica::MakeStateMachine make) {
+    return [make = std::move(make)] {
+        std::unique_ptr<replica::StateMachine> machine = make();
+        if (machine == nullptr) {
+            throw std::invalid_argument("make_state_machine returned a null pointer");
+        }
+        return std::make_unique<BatchMachine>(std::move(machine));
+    };
+}
+
 [[nodiscard]] replica::ReplicaConfig completed(replica::ReplicaConfig config,
-                                               DiskId disk,
+                                               LogStore& log,
                                                bool traces) {
     config.core.seed = config.core.seed == 0 ? drawn() : config.core.seed;
-    config.core.disk = disk;
+    config.core.disk = log.disk();
+    config.core.open_snapshot_sink = log.snapshot_sink_opener();
     // Every member runs this program or a later one, so nothing has to wait for them to say so.
     config.core.begins_at = newest_level;
     config.core.traces = traces;
@@ -61,6 +88,11 @@ class Node::Impl {
     [[nodiscard]] NodeStatus status() const;
     void stop();
 
+    [[nodiscard]] bool on_own_thread() const;
+
+    /// For a destructor on the node's thread: ends all use of the parts but the state machine.
+    void let_go();
+
   private:
     struct Submitted {
         std::string command;
@@ -69,8 +101,10 @@ class Node::Impl {
 
     struct Asked {
         Done done;
+        Time deadline{};
         /// Asked again while no leader is known, as everything that is submitted.
         std::optional<replica::Question> question{};
+        bool read_only = false;
     };
 
     struct Retry {
@@ -90,7 +124,20 @@ class Node::Impl {
     void deliver(const replica::Output& output);
     void answer(const replica::ClientReply& reply);
     void ask_again(Time now, std::vector<replica::Input>& inputs);
-    void tell();
+    void check_snapshot_sizes(const std::vector<replica::Input>& inputs) const;
+    void expire(Time now);
+    void note_membership(Time now, const NodeStatus& status);
+    [[nodiscard]] NodeStatus current_status() const;
+    void tell(Time now);
+    void stop_transport();
+
+    /// Runs user code. An exception stops the node, but lets the caller complete other requests.
+    template <typename Call>
+    void guarded(const Call& call) {
+        runtime::attempt(inbox_, call);
+    }
+
+    [[nodiscard]] Time deadline_from(Time now) const;
     void give_up(const std::string& failure);
     /// Unless the request is refused, calls `add` under the mutex and wakes the node's thread.
     void enqueue(std::size_t bytes, Done done, const std::function<void(Done)>& add);
@@ -98,17 +145,29 @@ class Node::Impl {
     [[nodiscard]] Done released(std::size_t bytes, Done done);
 
     NodeParts parts_;
+    ExclusiveUse log_use_{&parts_.log, "log store"};
+    ExclusiveUse transport_use_{&parts_.transport, "transport"};
     std::unique_ptr<runtime::TraceWriter> trace_;  ///< Null: no trace.
     replica::Replica replica_;
+    DiskId disk_ = parts_.log.disk();
     Submissions submissions_{drawn()};
     std::deque<Retry> retries_;  ///< In the order of their times.
     LogId told_applied_;
+    bool told_status_ = false;
+    bool was_member_ = false;
+    Time removed_at_ = Time::max();  ///< When `removed_` is due.
+    bool removed_ = false;           ///< Requests that need a leader are refused.
+    bool let_go_ = false;
     runtime::Inbox inbox_;
+
+    std::mutex transport_mutex_;
+    bool transport_stopped_ = false;
 
     mutable std::mutex mutex_;
     Requests requests_;
     std::size_t unanswered_bytes_ = 0;  ///< Of requests, wherever they wait.
-    std::map<replica::RequestToken, Asked> asked_;
+    std::size_t expired_bytes_ = 0;     ///< Of commands that timed out and are still retried.
+    std::map<replica::RequestToken, Asked> asked_;  ///< Also in the order of their deadlines.
     replica::RequestToken tokens_ = submission;
     NodeStatus status_;
     bool stopping_ = false;
@@ -116,20 +175,22 @@ class Node::Impl {
 };
 
 Node::Impl::Impl(NodeParts parts)
-    : parts_(std::move(parts)),
+    : parts_(checked(std::move(parts))),
       trace_(parts_.config.core.traces
                  ? runtime::TraceWriter::from_environment(parts_.config.core.id)
                  : nullptr),
-      replica_(
-          completed(parts_.config, parts_.log.disk(), trace_ != nullptr),
-          [make = parts_.make_state_machine] { return std::make_unique<BatchMachine>(make()); },
-          parts_.log.recover(),
-          monotonic_now()) {
+      replica_(completed(parts_.config, parts_.log, trace_ != nullptr),
+               batched(parts_.make_state_machine),
+               parts_.log.recover(),
+               monotonic_now()),
+      status_(current_status()) {
     parts_.transport.start([this](Envelope message) {
         const std::size_t bytes = payload_bytes(message.message);
         // A message that finds no room is lost, as on any network.
         static_cast<void>(inbox_.push_peer(std::move(message), bytes));
     });
+    // The loop's first step takes the mutex, so its callbacks see `loop_` set.
+    const std::scoped_lock lock(mutex_);
     loop_.emplace(
         runtime::RaftLoop::Parts{.inbox = inbox_,
                                  .trace = trace_.get(),
@@ -140,19 +201,40 @@ Node::Impl::Impl(NodeParts parts)
                                  .write = std::bind_front(&LogStore::write, &parts_.log)});
 }
 
+// ---- on any thread
+
+bool Node::Impl::on_own_thread() const {
+    return loop_->on_own_thread();
+}
+
+void Node::Impl::stop_transport() {
+    // Only once: afterwards the transport may serve another node.
+    const std::scoped_lock lock(transport_mutex_);
+    if (!std::exchange(transport_stopped_, true)) {
+        guarded([this] { parts_.transport.stop(); });
+    }
+}
+
 void Node::Impl::stop() {
-    parts_.transport.stop();
+    if (!on_own_thread()) {
+        stop_transport();
+    }
     loop_->stop();
 }
 
-// ---- on any thread
+Time Node::Impl::deadline_from(Time now) const {
+    return now + std::min(parts_.request_timeout, Time::max() - now);
+}
 
 void Node::Impl::enqueue(std::size_t bytes, Done done, const std::function<void(Done)>& add) {
     std::unique_lock lock(mutex_);
-    const bool stopped = stopping_;
-    if (stopped || (unanswered_bytes_ != 0 && unanswered_bytes_ + bytes > limits::inbox_bytes)) {
+    const std::size_t held = unanswered_bytes_ + expired_bytes_;
+    if (stopping_ || (held != 0 && held + bytes > limits::inbox_bytes)) {
+        const std::string reason = stopping_ ? stop_reason(status_.failure) : "too much waits";
         lock.unlock();
-        done(refusal(ReplyStatus::overloaded, stopped ? "the node has stopped" : "too much waits"));
+        if (done) {
+            done(refusal(ReplyStatus::overloaded, reason));
+        }
         return;
     }
     unanswered_bytes_ += bytes;
@@ -165,8 +247,11 @@ Done Node::Impl::released(std::size_t bytes, Done done) {
         {
             const std::scoped_lock lock(mutex_);
             unanswered_bytes_ -= bytes;
+            expired_bytes_ = submissions_.expired_bytes();
         }
-        done(reply);
+        if (done) {
+            guarded([&] { done(reply); });
+        }
     };
 }
 
@@ -181,7 +266,7 @@ void Node::Impl::ask(std::size_t bytes,
                      const std::function<replica::Input(replica::RequestToken)>& make) {
     enqueue(bytes + sizeof(replica::Input), std::move(done), [&](Done accepted) {
         const replica::RequestToken token = ++tokens_;
-        asked_.emplace(token, Asked{std::move(accepted)});
+        asked_.emplace(token, Asked{std::move(accepted), deadline_from(monotonic_now())});
         requests_.inputs.push_back(make(token));
     });
 }
@@ -189,6 +274,7 @@ void Node::Impl::ask(std::size_t bytes,
 void Node::Impl::query(replica::Question question, Done done) {
     const std::size_t bytes = question.text.size();
     ask(bytes, std::move(done), [&](replica::RequestToken token) {
+        asked_.at(token).read_only = true;
         if (question.freshness == replica::Freshness::current_anywhere) {
             asked_.at(token).question = question;
         }
@@ -205,17 +291,43 @@ NodeStatus Node::Impl::status() const {
 
 Time Node::Impl::next_deadline() const {
     const Time retry = retries_.empty() ? Time::max() : retries_.front().at;
-    return std::min({replica_.next_deadline(), submissions_.next_deadline(), retry});
+    const std::scoped_lock lock(mutex_);
+    return std::min({replica_.next_deadline(),
+                     removed_ ? Time::max() : submissions_.next_deadline(),
+                     submissions_.next_expiry(),
+                     asked_.empty() ? Time::max() : asked_.begin()->second.deadline,
+                     unanswered_bytes_ != 0 && !removed_ ? removed_at_ : Time::max(),
+                     retry});
 }
 
 replica::Output Node::Impl::step(Time now, std::vector<replica::Input> inputs) {
+    check_snapshot_sizes(inputs);
     take_requests(inputs);
     ask_again(now, inputs);
-    if (std::optional<std::string> entry = submissions_.next(now)) {
-        inputs.emplace_back(
-            replica::ClientInput{submission, replica::Proposal{std::move(*entry), true}});
+    if (!removed_) {
+        if (std::optional<std::string> entry = submissions_.next(now)) {
+            inputs.emplace_back(replica::ClientInput{
+                submission, replica::Proposal{std::move(*entry), true, first_level, true}});
+        }
     }
     return replica_.step(now, std::move(inputs));
+}
+
+/// The core drops such chunks, so the node would never catch up.
+void Node::Impl::check_snapshot_sizes(const std::vector<replica::Input>& inputs) const {
+    for (const replica::Input& input : inputs) {
+        const auto* peer = std::get_if<replica::PeerInput>(&input);
+        const auto* chunk = peer ? std::get_if<SnapshotChunk>(&peer->envelope.message) : nullptr;
+        if (chunk != nullptr && chunk->total > replica_.max_snapshot_bytes() &&
+            peer->envelope.from == replica_.standing().leader &&
+            chunk->term == replica_.standing().term && chunk->last.index > replica_.status().last) {
+            throw std::runtime_error(fmt::format(
+                "the leader's snapshot has {} bytes, but config.core.max_snapshot_bytes "
+                "is {}; raise it, or use a StreamingStateMachine",
+                chunk->total,
+                replica_.max_snapshot_bytes()));
+        }
+    }
 }
 
 void Node::Impl::take_requests(std::vector<replica::Input>& inputs) {
@@ -225,8 +337,9 @@ void Node::Impl::take_requests(std::vector<replica::Input>& inputs) {
         requests = std::exchange(requests_, {});
     }
     std::ranges::move(requests.inputs, std::back_inserter(inputs));
+    const Time deadline = requests.submitted.empty() ? Time{} : deadline_from(monotonic_now());
     for (Submitted& submitted : requests.submitted) {
-        submissions_.add(std::move(submitted.command), std::move(submitted.done));
+        submissions_.add(std::move(submitted.command), std::move(submitted.done), deadline);
     }
 }
 
@@ -234,10 +347,13 @@ void Node::Impl::deliver(const replica::Output& output) {
     for (const Envelope& message : output.messages) {
         parts_.transport.send(message);
     }
-    tell();
+    // Any callback may destroy the node, so nothing below the first one uses the transport.
+    const Time now = monotonic_now();
+    tell(now);
     for (const replica::ClientReply& reply : output.replies) {
         answer(reply);
     }
+    expire(now);
 }
 
 void Node::Impl::answer(const replica::ClientReply& reply) {
@@ -249,6 +365,9 @@ void Node::Impl::answer(const replica::ClientReply& reply) {
     {
         const std::scoped_lock lock(mutex_);
         const auto asked = asked_.find(reply.token);
+        if (asked == asked_.end()) {
+            return;  // It has timed out.
+        }
         if (asked->second.question && reply.reply.status == ReplyStatus::not_leader) {
             retries_.push_back({monotonic_now() + Submissions::retry_after, reply.token});
             return;
@@ -263,64 +382,162 @@ void Node::Impl::ask_again(Time now, std::vector<replica::Input>& inputs) {
     const std::scoped_lock lock(mutex_);
     for (; !retries_.empty() && retries_.front().at <= now; retries_.pop_front()) {
         const replica::RequestToken token = retries_.front().token;
-        if (const auto& question = asked_.at(token).question) {
+        const auto asked = asked_.find(token);
+        if (asked == asked_.end()) {
+            continue;
+        }
+        if (const auto& question = asked->second.question) {
             inputs.emplace_back(replica::ClientInput{token, *question});
         }
     }
 }
 
-void Node::Impl::tell() {
-    const auto essence = [](const NodeStatus& status) {
-        return std::tuple(status.core.role, status.core.term, status.core.leader, status.settled);
-    };
+void Node::Impl::expire(Time now) {
+    const char* const reason =
+        removed_ ? "this node is not a member of the cluster"
+                 : "no response within request_timeout; is a majority of the cluster reachable?";
+    if (removed_) {
+        submissions_.refuse_all(reason);
+    }
+    submissions_.expire(now);
+    std::vector<Asked> expired;
+    {
+        const std::scoped_lock lock(mutex_);
+        expired_bytes_ = submissions_.expired_bytes();
+        // Requests that no step has seen yet may be served locally, even by a removed node.
+        const replica::RequestToken stepped = tokens_ - requests_.inputs.size();
+        while (!asked_.empty() && (asked_.begin()->second.deadline <= now ||
+                                   (removed_ && asked_.begin()->first <= stepped))) {
+            expired.push_back(std::move(asked_.extract(asked_.begin()).mapped()));
+        }
+    }
+    for (const Asked& asked : expired) {
+        asked.done(
+            refusal(asked.read_only ? ReplyStatus::not_leader : ReplyStatus::unknown, reason));
+    }
+}
+
+/// A node that waits to be added is outside the membership too, but was never in it, and either
+/// knows no members or has a leader. The delay lets requests from before the removal finish.
+void Node::Impl::note_membership(Time now, const NodeStatus& status) {
+    const Membership& members = status.members;
+    const NodeId id = status.core.id;
+    const auto disk = members.disks.find(id);
+    const bool member = status.core.role == Role::leader ||
+                        (std::ranges::binary_search(receivers(members), id) &&
+                         (disk == members.disks.end() || disk->second == disk_));
+    was_member_ = was_member_ || member;
+    const bool outside = status.core.displaced || (!member && !members.voters.empty() &&
+                                                   (was_member_ || status.core.leader == no_node));
+    removed_at_ = outside ? std::min(removed_at_, now + parts_.config.core.election_timeout_max)
+                          : Time::max();
+}
+
+NodeStatus Node::Impl::current_status() const {
     NodeStatus status{replica_.status(), replica_.members(), replica_.members_settled(), {}, {}};
     for (const Progress& peer : replica_.progress()) {
         status.replicated.emplace(peer.id, peer.match);
     }
-    bool changed = false;
+    return status;
+}
+
+void Node::Impl::tell(Time now) {
+    const auto essence = [](const NodeStatus& status) {
+        return std::tuple(status.core.role,
+                          status.core.term,
+                          status.core.leader,
+                          status.core.displaced,
+                          status.settled);
+    };
+    NodeStatus before = current_status();
     {
         const std::scoped_lock lock(mutex_);
-        changed = status_.core.id == no_node || essence(status) != essence(status_) ||
-                  status.members != status_.members;
-        status_ = status;
+        std::swap(before, status_);
     }
+    const NodeStatus& status = status_;  // Only this thread writes it.
+    const bool first = !std::exchange(told_status_, true);
+    if (first) {
+        before = {};
+    }
+    const bool changed =
+        first || essence(status) != essence(before) || status.members != before.members;
+    if (parts_.logger) {
+        log_changes(parts_.logger, before, status);
+    }
+    if (changed) {
+        note_membership(now, status);
+        parts_.transport.know(status.members);
+    }
+    removed_ = now >= removed_at_;
     if (const LogId applied = replica_.applied_entry();
         parts_.on_applied && applied != told_applied_) {
         told_applied_ = applied;
-        parts_.on_applied(dynamic_cast<const BatchMachine&>(replica_.state_machine()).inner(),
-                          applied.index);
+        guarded([&] {
+            parts_.on_applied(dynamic_cast<const BatchMachine&>(replica_.state_machine()).inner(),
+                              applied.index);
+        });
     }
-    if (changed) {
-        parts_.transport.know(status.members);
-        if (parts_.on_status) {
-            parts_.on_status(status);
-        }
+    if (changed && parts_.on_status && !let_go_) {
+        guarded([&] { parts_.on_status(status); });
     }
 }
 
+void Node::Impl::let_go() {
+    let_go_ = true;
+    inbox_.close();
+    stop_transport();
+    loop_->finish_writes();
+    trace_.reset();
+    log_use_.release();
+    transport_use_.release();
+}
+
 void Node::Impl::give_up(const std::string& failure) {
-    trace_.reset();  // The next incarnation may start while this object still exists.
+    // The next incarnation may start while this object still exists.
+    trace_.reset();
+    log_use_.announce_release();
+    transport_use_.announce_release();
     std::map<replica::RequestToken, Asked> asked;
     {
         const std::scoped_lock lock(mutex_);
         stopping_ = true;
         status_.failure = failure;
+        status_.stopped = true;
+        status_.core.role = Role::follower;
+        status_.core.leader = no_node;
+        status_.replicated.clear();
         asked = std::exchange(asked_, {});
+    }
+    if (!failure.empty() && !let_go_) {
+        report(parts_.logger,
+               LogLevel::error,
+               fmt::format("node {}: stopped: {}", status_.core.id, failure));
     }
     std::vector<replica::Input> dropped;  // Their callers are in `asked`.
     take_requests(dropped);
-    submissions_.give_up();
+    submissions_.give_up(stop_reason(failure));
     for (const auto& [token, one] : asked) {
-        one.done(refusal(ReplyStatus::unknown, "the node has stopped"));
+        one.done(refusal(ReplyStatus::unknown, stop_reason(failure)));
     }
-    if (!failure.empty() && parts_.on_status) {
-        parts_.on_status(status());
+    const bool tells = !failure.empty() && parts_.on_status && !let_go_;
+    let_go();
+    if (tells) {
+        guarded([this] { parts_.on_status(status_); });
     }
 }
 
 Node::Node(NodeParts parts) : impl_(std::make_unique<Impl>(std::move(parts))) {}
 
-Node::~Node() = default;
+Node::~Node() {
+    if (impl_->on_own_thread()) {
+        // A thread cannot join itself, so another one waits for it and frees the rest.
+        impl_->let_go();
+        std::thread([impl = std::move(impl_)] {}).detach();
+    } else {
+        // Callbacks may call the node until this returns.
+        impl_->stop();
+    }
+}
 
 void Node::submit(std::string command, Done done) {
     impl_->submit(std::move(command), std::move(done));
@@ -335,7 +552,11 @@ void Node::propose(std::string command, Done done) {
     const std::size_t bytes = entry.size();
     impl_->ask(
         bytes,
-        [done = std::move(done)](const Reply& reply) { done(replies_of(reply, 1).front()); },
+        [done = std::move(done)](const Reply& reply) {
+            if (done) {
+                done(replies_of(reply, 1).front());
+            }
+        },
         [&entry](replica::RequestToken token) {
             return replica::ClientInput{token, replica::Proposal{std::move(entry)}};
         });

@@ -26,7 +26,22 @@ class Submissions {
     /// `session`: drawn at random, never used before by any node.
     explicit Submissions(std::uint64_t session) : session_(session) {}
 
-    void add(std::string command, Done done);
+    /// Deadlines must not decrease from one call to the next.
+    void add(std::string command, Done done, Time deadline = Time::max());
+
+    /// Answers `unknown` for commands whose deadline has passed. They stay in line, so that the
+    /// order has no gaps.
+    void expire(Time now);
+
+    /// When `expire` has something to do.
+    [[nodiscard]] Time next_expiry() const;
+
+    /// The memory held by commands that were answered by `expire`.
+    [[nodiscard]] std::size_t expired_bytes() const { return expired_bytes_; }
+
+    /// Answers everything: `unknown` for the batch, which stays, and `not_leader` for commands
+    /// that were never proposed, which are dropped.
+    void refuse_all(const std::string& reason);
 
     /// The entry to propose now; nothing while one is on its way, or there is nothing to do.
     [[nodiscard]] std::optional<std::string> next(Time now);
@@ -38,21 +53,28 @@ class Submissions {
     [[nodiscard]] Time next_deadline() const;
 
     /// The node has stopped: of everything here it is not known whether it takes effect.
-    void give_up();
+    void give_up(const std::string& reason = "the node has stopped");
 
   private:
     struct Waiting {
         std::string command;
         Done done;
+        Time deadline = Time::max();
+        std::size_t bytes = 0;
     };
 
     void finish(const replica::Reply& reply);
+    void expire_next(const std::string& reason);
+    /// Removes the first command, and answers it unless it has expired.
+    void pop(const replica::Reply& reply);
 
     std::uint64_t session_;
     std::uint64_t sequence_ = 0;
     std::deque<Waiting> waiting_;
-    std::vector<Waiting> batch_;  ///< Until it has taken effect.
-    std::string entry_;           ///< Of the batch.
+    std::size_t batch_ = 0;    ///< The first so many are the batch, until it has taken effect.
+    std::size_t expired_ = 0;  ///< The first so many were answered already.
+    std::size_t expired_bytes_ = 0;
+    std::string entry_;  ///< Of the batch.
     bool under_way_ = false;
     Time retry_at_{};
 };

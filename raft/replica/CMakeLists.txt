@@ -7,6 +7,7 @@ squall_library(squall_raft_replica SOURCES
   reads.cpp
   replica.cpp
   sessions.cpp
+  streaming_state_machine.cpp
   waiting.cpp
   DEPS squall_raft squall_raft_checksum
-  INSTALL raft INTERNAL replica_impl.hpp)
+  INSTALL raft INTERNAL replica_impl.hpp snapshot_buffers.hpp)

@@ -5,6 +5,8 @@
 #include "raft/bytes.hpp"
 #include "raft/crc32c.hpp"
 #include "raft/replica/command.hpp"
+#include "raft/replica/snapshot_buffers.hpp"
+#include "raft/replica/streaming_state_machine.hpp"
 
 namespace squall::raft::replica {
 
@@ -13,6 +15,19 @@ namespace {
 constexpr std::uint32_t snapshot_magic = 0x4E534B53;  // "SKSN"
 constexpr std::uint8_t snapshot_version = 1;
 constexpr std::size_t checksum_bytes = 4;
+constexpr std::uint8_t streamed_version = 2;
+/// Magic, version, term, index, hash, and the size of the sessions.
+constexpr std::size_t streamed_header_bytes = 4 + 1 + 4 * 8;
+
+[[nodiscard]] bool has_checksum_at(const Snapshot& snapshot, std::uint64_t end) {
+    SourceBuffer body(snapshot, 0, end);
+    std::uint32_t checksum = 0;
+    for (std::string_view part = body.next(); !part.empty(); part = body.next()) {
+        checksum = extend_crc32c(checksum, part);
+    }
+    const std::string trailer = read_snapshot(snapshot, end, checksum_bytes);
+    return ByteReader(trailer).get<std::uint32_t>() == checksum;
+}
 
 /// One step of the running hash: the finaliser of splitmix64. For a fixed word it is a bijection,
 /// so two replicas that differed once never agree again by applying equal entries.
@@ -108,7 +123,13 @@ Reply AppliedState::apply(const Entry& entry) {
 
 Reply AppliedState::query(std::string_view question) const {
     Reply reply;
-    reply.value = machine_->query(question);
+    try {
+        reply.value = machine_->query(question);
+    } catch (const QueryFailure& failure) {
+        reply.status = ReplyStatus::malformed;
+        reply.applied = false;
+        reply.message = failure.what();
+    }
     reply.position = last_;
     return reply;
 }
@@ -151,6 +172,60 @@ bool AppliedState::decode(std::string_view bytes, LogId expected) {
     machine_->read_part(reader);
     sessions_.decode(reader);
     return reader.complete() && last_ == expected;
+}
+
+void AppliedState::save(SnapshotSink& sink) const {
+    std::string sessions;
+    sessions_.encode(sessions);
+    std::string header;
+    put(header, snapshot_magic);
+    put(header, streamed_version);
+    put(header, last_.term);
+    put(header, last_.index);
+    put(header, hash_);
+    put(header, std::uint64_t{sessions.size()});
+    SinkBuffer buffer(sink);
+    std::ostream out(&buffer);
+    out.exceptions(std::ios::badbit);
+    out << header << sessions;
+    save_state(*machine_, out);
+    std::string trailer;
+    put(trailer, buffer.drain());
+    sink.append(trailer);
+}
+
+bool AppliedState::load(const Snapshot& snapshot) {
+    const std::uint64_t size = snapshot_size(snapshot);
+    const std::string start = read_snapshot(snapshot, 0, streamed_header_bytes);
+    ByteReader header(start);
+    if (header.get<std::uint32_t>() != snapshot_magic) {
+        return false;
+    }
+    if (header.get<std::uint8_t>() != streamed_version) {
+        return snapshot.stream ? size <= limits::snapshot_bytes &&
+                                     decode(read_snapshot(snapshot, 0, size), snapshot.last)
+                               : decode(*snapshot.data, snapshot.last);
+    }
+    if (size < streamed_header_bytes + checksum_bytes) {
+        return false;
+    }
+    const std::uint64_t end = size - checksum_bytes;
+    last_.term = header.get<std::uint64_t>();
+    last_.index = header.get<std::uint64_t>();
+    hash_ = header.get<std::uint64_t>();
+    const auto session_bytes = header.get<std::uint64_t>();
+    if (last_ != snapshot.last ||
+        session_bytes > std::min(end - streamed_header_bytes, limits::snapshot_bytes) ||
+        !has_checksum_at(snapshot, end)) {
+        return false;
+    }
+    const std::string sessions = read_snapshot(snapshot, streamed_header_bytes, session_bytes);
+    ByteReader reader(sessions);
+    sessions_.decode(reader);
+    SourceBuffer buffer(snapshot, streamed_header_bytes + session_bytes, end);
+    std::istream in(&buffer);
+    in.exceptions(std::ios::badbit);
+    return reader.complete() && load_state(*machine_, in);
 }
 
 std::optional<AppliedState> AppliedState::copy() const {

@@ -7,17 +7,25 @@
 #include <cstdint>
 #include <memory>
 #include <optional>
+#include <stdexcept>
 #include <string>
 #include <string_view>
 
 #include "raft/replica/reply.hpp"
 #include "raft/replica/sessions.hpp"
 #include "raft/replica/state_machine.hpp"
+#include "raft/snapshot_stream.hpp"
 #include "raft/trace.hpp"
 #include "raft/types.hpp"
 #include "raft/zoo/zoo.hpp"
 
 namespace squall::raft::replica {
+
+/// Thrown by a state machine's `query`, it fails that query and not the replica.
+class QueryFailure : public std::runtime_error {
+  public:
+    using std::runtime_error::runtime_error;
+};
 
 class AppliedState {
   public:
@@ -54,6 +62,12 @@ class AppliedState {
     /// state, when the bytes are not that. Never over-reads; allocates no more than a small
     /// multiple of the input.
     [[nodiscard]] bool decode(std::string_view bytes, LogId expected);
+
+    /// As `encode`, in the streamed format: the state machine's part comes last and has no length.
+    void save(SnapshotSink& sink) const;
+
+    /// As `decode`, for either format and either kind of snapshot.
+    [[nodiscard]] bool load(const Snapshot& snapshot);
 
     /// Nothing where the state machine cannot be copied.
     [[nodiscard]] std::optional<AppliedState> copy() const;

@@ -6,6 +6,7 @@
 
 #include "raft/assert.hpp"
 #include "raft/replica/replica_impl.hpp"
+#include "raft/replica/streaming_state_machine.hpp"
 
 namespace squall::raft::replica {
 
@@ -17,6 +18,8 @@ constexpr std::uint64_t canary_odds = 100;
 
 /// Election timeouts that a snapshot may take before the log's growth counts against its bound.
 constexpr int snapshot_timeouts = 10;
+
+constexpr std::size_t streamed_log_fraction = 64;
 
 template <typename Value>
 void move_to_back(std::vector<Value>& to, std::vector<Value>& from) {
@@ -35,7 +38,7 @@ AppliedState Replica::Impl::fresh_state() const {
 
 AppliedState Replica::Impl::recover(const Recovered& recovered) const {
     AppliedState state = fresh_state();
-    if (recovered.snapshot && !state.decode(*recovered.snapshot->data, recovered.snapshot->last)) {
+    if (recovered.snapshot && !state.load(*recovered.snapshot)) {
         throw std::runtime_error("the recovered snapshot at index " +
                                  std::to_string(recovered.snapshot->last.index) +
                                  " is not one of this state machine");
@@ -44,6 +47,12 @@ AppliedState Replica::Impl::recover(const Recovered& recovered) const {
 }
 
 CoreConfig Replica::Impl::with_check(CoreConfig config) {
+    if (!is_streaming(state_.machine())) {
+        config.open_snapshot_sink = nullptr;
+    } else if (config.open_snapshot_sink && config.max_snapshot_bytes == limits::snapshot_bytes) {
+        config.max_snapshot_bytes = limits::streamed_snapshot_bytes;
+    }
+    config_.core = config;
     config.usable_snapshot = [this](const Snapshot& snapshot) { return usable(snapshot); };
     return config;
 }
@@ -51,7 +60,7 @@ CoreConfig Replica::Impl::with_check(CoreConfig config) {
 bool Replica::Impl::usable(const Snapshot& snapshot) {
     // An earlier snapshot may still be on its way to the disk, so a bad one must not replace it.
     AppliedState state = fresh_state();
-    if (!state.decode(*snapshot.data, snapshot.last)) {
+    if (!state.load(snapshot)) {
         return false;
     }
     received_ = std::move(state);
@@ -83,6 +92,18 @@ void Replica::Impl::restore(const Snapshot& snapshot) {
     received_.reset();
     snapshot_index_ = snapshot.last.index;
     out_.trace.emplace_back(SnapshotTrace{true, snapshot.last, state_.hash()});
+    if (snapshot.stream) {
+        snapshot_bytes_ = snapshot.stream->size();
+        bytes_since_snapshot_ = 0;
+    }
+    // The entries inside the snapshot are never applied here, so their results stay unknown.
+    WaitingMutations::Taken covered = mutations_.take_applied(snapshot.last);
+    if (covered.served) {
+        covered.lost.push_back(*covered.served);
+    }
+    for (const RequestToken token : covered.lost) {
+        refuse(token, ReplyStatus::unknown);
+    }
 }
 
 void Replica::Impl::apply(const std::vector<Entry>& committed) {
@@ -110,6 +131,7 @@ void Replica::Impl::apply(const std::vector<Entry>& committed) {
         if (config_.core.bugs.has(zoo::Bug::canary) && entry.index == canary_index) {
             canary_ = state_.hash() % canary_odds == 0;
         }
+        keep_result(entry, reply);
         const WaitingMutations::Taken taken = mutations_.take_applied(entry.id());
         for (const RequestToken token : taken.lost) {
             refuse(token, ReplyStatus::unknown);
@@ -121,12 +143,37 @@ void Replica::Impl::apply(const std::vector<Entry>& committed) {
     out_.trace.emplace_back(std::move(trace));
 }
 
+void Replica::Impl::keep_result(const Entry& entry, Reply& reply) {
+    if (kept_id_.session == 0) {
+        return;
+    }
+    if (state_.effect() == SessionEffect{kept_id_.session, kept_id_.sequence}) {
+        if (reply.value && reply.value->size() > limits::recorded_value_bytes) {
+            kept_result_ = reply;
+        }
+    } else if (kept_result_ && reply.status == ReplyStatus::session_expired &&
+               decode_command(entry.data).value_or(Command{}).id == kept_id_) {
+        reply = *kept_result_;
+    }
+}
+
+bool Replica::Impl::snapshot_due() const {
+    const Index entries = std::max(state_.last().index, snapshot_index_) - snapshot_index_;
+    const bool many = entries >= interval();
+    if (!config_.core.open_snapshot_sink) {
+        return many ||
+               bytes_since_snapshot_ >= std::max(limits::snapshot_after_bytes, snapshot_bytes_);
+    }
+    // A streamed state may exceed the memory, which holds the log. A fixed fraction of its size
+    // bounds both the log and the write amplification.
+    const std::size_t worthwhile = snapshot_bytes_ / streamed_log_fraction;
+    const std::size_t logged = bytes_since_snapshot_ + entries * sizeof(Entry);
+    return logged >= worthwhile && (many || logged >= limits::snapshot_after_bytes);
+}
+
 bool Replica::Impl::take_snapshot(Time now) {
     const LogId last = state_.last();
-    const bool many = last.index >= snapshot_index_ + interval();
-    const bool large =
-        bytes_since_snapshot_ >= std::max(limits::snapshot_after_bytes, snapshot_bytes_);
-    if ((!many && !large) || making_.ongoing) {
+    if (making_.ongoing || !snapshot_due()) {
         return false;
     }
     Membership members = core_.members_at(last.index);
@@ -144,19 +191,22 @@ bool Replica::Impl::take_snapshot(Time now) {
     if (config_.snapshots_aside) {
         if (std::optional<AppliedState> copy = state_.copy()) {
             out_.snapshot = {std::make_shared<const AppliedState>(std::move(*copy)),
-                             std::move(members)};
+                             std::move(members),
+                             config_.core.open_snapshot_sink};
             return false;
         }
     }
-    const auto data = std::make_shared<const std::string>(state_.encode());
-    end_snapshot(now, {{last, std::move(members), data}, false});
+    const std::shared_ptr<const AppliedState> borrowed(std::shared_ptr<void>(), &state_);
+    end_snapshot(
+        now,
+        {make_snapshot({borrowed, std::move(members), config_.core.open_snapshot_sink}), false});
     return true;
 }
 
 void Replica::Impl::end_snapshot(Time now, SnapshotInput&& made) {
     ASSERT(making_.ongoing && made.snapshot.last == making_.last);
     making_.ongoing = false;
-    snapshot_bytes_ = made.snapshot.data->size();
+    snapshot_bytes_ = snapshot_size(made.snapshot);
     core_.on_snapshot_taken(now, std::move(made.snapshot), making_.hash, made.stored);
 }
 

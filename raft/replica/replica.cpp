@@ -23,6 +23,9 @@ Replica::Impl::Impl(const ReplicaConfig& config,
     : config_(config),
       make_state_machine_(std::move(make_state_machine)),
       snapshot_index_(recovered.snapshot ? recovered.snapshot->last.index : 0),
+      snapshot_bytes_(recovered.snapshot && recovered.snapshot->stream
+                          ? recovered.snapshot->stream->size()
+                          : 0),
       state_(recover(recovered)),
       core_(with_check(config.core), std::move(recovered), state_.hash(), now),
       mutations_(config.core.bugs.has(zoo::Bug::reply_by_index)),
@@ -91,7 +94,8 @@ void Replica::Impl::tell_heights(Time now) {
         making_.timely_entries = making_.entries;
     }
     const bool in_time = making_.entries - making_.timely_entries <= patience * interval();
-    if (!making_.ongoing || !in_time) {
+    // With streamed snapshots, the bound of the log depends on the state's size and on followers.
+    if ((!making_.ongoing || !in_time) && !config_.core.open_snapshot_sink) {
         const auto above = [](std::uint64_t value, std::uint64_t floor) {
             return value > floor ? value - floor : 0;
         };
@@ -124,6 +128,12 @@ void Replica::Impl::take(ClientInput&& client,
                 held_reads_.bytes() + reads_.bytes() >= limits::waiting_read_bytes)) {
         refuse(client.token, ReplyStatus::overloaded);
     } else if (proposal != nullptr) {
+        if (proposal->keeps_result) {
+            const CommandId id = decode_command(proposal->command).value_or(Command{}).id;
+            if (std::exchange(kept_id_, id) != id) {
+                kept_result_.reset();
+            }
+        }
         mutations.commands.push_back(std::move(proposal->command));
         mutations.tokens.push_back(client.token);
         mutations.forward.push_back(proposal->forward);
@@ -174,6 +184,12 @@ void Replica::Impl::answer_lost_mutations() {
 }
 
 Snapshot make_snapshot(const SnapshotOrder& order) {
+    if (order.open_sink) {
+        const std::unique_ptr<SnapshotSink> sink =
+            order.open_sink(order.state->last(), order.members);
+        order.state->save(*sink);
+        return streamed_snapshot(order.state->last(), order.members, sink->finish());
+    }
     return {order.state->last(),
             order.members,
             std::make_shared<const std::string>(order.state->encode())};
@@ -235,6 +251,10 @@ Index Replica::applied() const {
 
 LogId Replica::applied_entry() const {
     return impl_->state().last();
+}
+
+std::uint64_t Replica::max_snapshot_bytes() const {
+    return impl_->config().core.max_snapshot_bytes;
 }
 
 const StateMachine& Replica::state_machine() const {

@@ -42,6 +42,7 @@ class AppliedState;
 struct SnapshotOrder {
     std::shared_ptr<const AppliedState> state;
     Membership members;
+    OpenSnapshotSink open_sink{};  ///< Empty: the snapshot is a string.
 };
 
 /// Takes time in proportion to the state; on any thread.
@@ -62,6 +63,9 @@ struct Proposal {
     bool forward = false;
     /// Only a cluster of this level can take it: older members would not understand the command.
     Level level = first_level;
+    /// The replica keeps the result until the next such proposal, so that a retry gets it even if
+    /// it is too long for the session table.
+    bool keeps_result = false;
 };
 
 /// Which state a question is put to.
@@ -169,6 +173,9 @@ class Replica {
     [[nodiscard]] std::uint64_t applied_hash() const;
     [[nodiscard]] Index applied() const;
     [[nodiscard]] LogId applied_entry() const;
+
+    /// The limit for a leader's snapshot. The default is raised if snapshots are streamed.
+    [[nodiscard]] std::uint64_t max_snapshot_bytes() const;
 
     /// As it is now. Valid until the next step.
     [[nodiscard]] const StateMachine& state_machine() const;

@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "raft/replica/applied_state.hpp"
+#include "raft/replica/command.hpp"
 #include "raft/replica/heights.hpp"
 #include "raft/replica/held_reads.hpp"
 #include "raft/replica/kept_bytes.hpp"
@@ -31,6 +32,8 @@ class Replica::Impl {
     [[nodiscard]] const Core& core() const { return core_; }
 
     [[nodiscard]] const AppliedState& state() const { return state_; }
+
+    [[nodiscard]] const ReplicaConfig& config() const { return config_; }
 
     [[nodiscard]] Time next_deadline() const {
         return std::min(core_.next_deadline(), held_reads_.deadline());
@@ -65,6 +68,8 @@ class Replica::Impl {
     void drain(Time now);
     void restore(const Snapshot& snapshot);
     void apply(const std::vector<Entry>& committed);
+    void keep_result(const Entry& entry, Reply& reply);
+    [[nodiscard]] bool snapshot_due() const;
     bool take_snapshot(Time now);
     void end_snapshot(Time now, SnapshotInput&& made);
     void ask_for_held(Time now);
@@ -121,6 +126,8 @@ class Replica::Impl {
     };
 
     std::multimap<ForwardId, Forwarded> forwarded_;  ///< In the order in which they were asked.
+    CommandId kept_id_;  ///< Of the last proposal with `keeps_result`; session 0: none.
+    std::optional<Reply> kept_result_;
     HeldReads held_reads_;
     WaitingReads reads_;
     /// Bug ack_before_commit only: the state as if all that this leader appended were committed.

@@ -1,6 +1,5 @@
 #include "raft/runtime/raft_loop.hpp"
 
-#include <exception>
 #include <sys/resource.h>
 #include <unistd.h>
 #include <utility>
@@ -28,17 +27,8 @@ constexpr int lowest_priority = 19;
     return bytes;
 }
 
-/// False: `work` threw, and the inbox is closed with that failure.
-template <typename Work>
-bool attempt(Inbox& inbox, const Work& work) {
-    try {
-        work();
-        return true;
-    } catch (const std::exception& error) {
-        inbox.close(*error.what() == '\0' ? "an exception without a message" : error.what());
-        return false;
-    }
-}
+/// The loop to which the calling thread belongs.
+thread_local const RaftLoop* current_loop = nullptr;
 
 }  // namespace
 
@@ -57,15 +47,27 @@ RaftLoop::RaftLoop(Parts parts)
 
 void RaftLoop::stop() {
     parts_.inbox.close();
+    if (on_own_thread()) {
+        return;
+    }
     const std::scoped_lock lock(stop_mutex_);
     if (thread_.joinable()) {
         thread_.join();
     }
+    finish_writes();
+}
+
+void RaftLoop::finish_writes() {
     snapshots_.stop();
     log_.stop();
 }
 
+bool RaftLoop::on_own_thread() const {
+    return current_loop == this;
+}
+
 void RaftLoop::run() {
+    current_loop = this;
     ::pthread_setname_np(::pthread_self(), "raft-loop");
     attempt(parts_.inbox, [this] {
         step({replica::TickInput{}});
@@ -95,12 +97,14 @@ void RaftLoop::step(std::vector<replica::Input> inputs) {
 }
 
 void RaftLoop::write(std::span<const Persist> batch) {
+    current_loop = this;
     parts_.write(batch);
     unwritten_bytes_ -= size_of(batch);
     parts_.inbox.push_persisted(batch.back().id);
 }
 
 void RaftLoop::make_snapshot(replica::SnapshotOrder order) {
+    current_loop = this;
     // This affects the calling thread alone. Where processors are few, those that serve go first.
     ::setpriority(PRIO_PROCESS, static_cast<id_t>(::gettid()), lowest_priority);
     Snapshot snapshot = replica::make_snapshot(order);

@@ -7,6 +7,7 @@
 
 #include <atomic>
 #include <cstddef>
+#include <exception>
 #include <functional>
 #include <mutex>
 #include <span>
@@ -20,6 +21,20 @@
 #include "raft/runtime/worker.hpp"
 
 namespace squall::raft::runtime {
+
+/// False: `work` threw, and the inbox is closed with that failure.
+template <typename Work>
+bool attempt(Inbox& inbox, const Work& work) {
+    try {
+        work();
+        return true;
+    } catch (const std::exception& error) {
+        inbox.close(*error.what() == '\0' ? "an exception without a message" : error.what());
+    } catch (...) {
+        inbox.close("an exception that is not a std::exception");
+    }
+    return false;
+}
 
 class RaftLoop {
   public:
@@ -51,9 +66,15 @@ class RaftLoop {
     RaftLoop(const RaftLoop&) = delete;
     RaftLoop& operator=(const RaftLoop&) = delete;
 
-    /// Closes the inbox, finishes queued writes and joins. Any thread but these three may call it,
-    /// repeatedly.
+    /// Closes the inbox, finishes queued writes and joins. Any thread may call it, repeatedly. On
+    /// one of the loop's three threads it only closes the inbox.
     void stop();
+
+    /// Waits for queued writes and snapshots. Only on the loop's thread, after its last step.
+    void finish_writes();
+
+    /// Whether the caller runs on one of the loop's three threads.
+    [[nodiscard]] bool on_own_thread() const;
 
     /// Bytes that are queued for the log or being written.
     [[nodiscard]] std::size_t unwritten_bytes() const { return unwritten_bytes_.load(); }

@@ -10,7 +10,8 @@ squall_library(squall_raft_storage SOURCES
   segment.cpp
   snapshot_file.cpp
   storage.cpp
+  streamed_file.cpp
   system_calls.cpp
   DEPS squall_raft squall_raft_checksum
   THIRD_PARTY fmt::fmt
-  INSTALL raft)
+  INSTALL raft INTERNAL streamed_file.hpp)

@@ -4,10 +4,12 @@
 
 #include <cstddef>
 #include <limits>
+#include <memory>
 #include <optional>
 #include <string>
 #include <string_view>
 
+#include "raft/snapshot_stream.hpp"
 #include "raft/storage/disk.hpp"
 #include "raft/types.hpp"
 
@@ -25,6 +27,11 @@ inline constexpr std::string_view temporary_suffix = ".tmp";
 void store_snapshot(Disk& disk,
                     const Snapshot& snapshot,
                     std::size_t portion = std::numeric_limits<std::size_t>::max());
+
+/// Begins a streamed snapshot in a temporary file, which `store_snapshot` later renames.
+[[nodiscard]] std::unique_ptr<SnapshotSink> open_snapshot_sink(const std::shared_ptr<Disk>& disk,
+                                                               LogId last,
+                                                               const Membership& members);
 
 /// Throws Corruption unless the file is there and whole.
 [[nodiscard]] Snapshot load_snapshot(Disk& disk, LogId last);

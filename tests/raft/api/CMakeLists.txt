@@ -1,3 +1,11 @@
+squall_test(raft_api_node_test LABEL unit SOURCES node_contract_test.cpp streamed_snapshot_test.cpp
+            DEPS squall_raft_api squall_raft_node_test_support)
+# Not a test: prints figures.
+add_executable(large_join_bench ${PROJECT_SOURCE_DIR}/tests/bench/large_join_bench.cpp)
+add_dependencies(benchmarks large_join_bench)
+target_link_libraries(large_join_bench PRIVATE squall_raft_api fmt::fmt)
+set_target_properties(large_join_bench PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/bin)
+
 squall_test(raft_api_test LABEL unit
             SOURCES broadcaster_test.cpp calls_test.cpp commands_test.cpp election_test.cpp elector_test.cpp
                     kept_messages_test.cpp line_server_test.cpp maelstrom_test.cpp mailbox_test.cpp node_test.cpp

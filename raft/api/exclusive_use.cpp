@@ -1,0 +1,63 @@
+#include "raft/api/exclusive_use.hpp"
+
+#include <chrono>
+#include <condition_variable>
+#include <map>
+#include <mutex>
+#include <stdexcept>
+#include <utility>
+
+#include <fmt/format.h>
+
+namespace squall::raft::api {
+
+namespace {
+
+struct Claims {
+    std::mutex mutex;
+    std::condition_variable released;
+    std::map<const void*, bool> ending;  ///< By object: whether its release was announced.
+};
+
+/// Never destroyed, because a node with static storage may stop after it.
+Claims& claims() {
+    static Claims& all = *new Claims;
+    return all;
+}
+
+/// For the writes that the previous user still has to finish.
+constexpr auto release_timeout = std::chrono::seconds(10);
+
+}  // namespace
+
+ExclusiveUse::ExclusiveUse(const void* object, std::string_view kind) : object_(object) {
+    Claims& all = claims();
+    std::unique_lock lock(all.mutex);
+    all.released.wait_for(lock, release_timeout, [&] {
+        const auto claim = all.ending.find(object);
+        return claim == all.ending.end() || !claim->second;
+    });
+    if (!all.ending.emplace(object, false).second) {
+        throw std::logic_error(fmt::format(
+            "the {} is in use by another node; stop that node first, or use a second {}",
+            kind,
+            kind));
+    }
+}
+
+void ExclusiveUse::announce_release() {
+    if (object_ != nullptr) {
+        const std::scoped_lock lock(claims().mutex);
+        claims().ending.at(object_) = true;
+    }
+}
+
+void ExclusiveUse::release() {
+    if (object_ != nullptr) {
+        const std::scoped_lock lock(claims().mutex);
+        claims().ending.erase(std::exchange(object_, nullptr));
+        claims().released.notify_all();
+    }
+}
+
+}  // namespace squall::raft::api

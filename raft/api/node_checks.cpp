@@ -1,0 +1,84 @@
+#include "raft/api/node_checks.hpp"
+
+#include <set>
+#include <stdexcept>
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include "raft/quorum.hpp"
+
+namespace squall::raft::api {
+
+void check_node_parts(const NodeParts& parts) {
+    const auto require = [](bool condition, const std::string& message) {
+        if (!condition) {
+            throw std::invalid_argument(message);
+        }
+    };
+    const CoreConfig& core = parts.config.core;
+    require(core.id != no_node && core.id != joining_mark,
+            fmt::format("config.core.id is {}; give each node its own id from 1 to {}",
+                        core.id,
+                        joining_mark - 1));
+    const std::set<NodeId> voters(core.voters.begin(), core.voters.end());
+    require(!voters.contains(no_node) && !voters.contains(joining_mark),
+            "config.core.voters contains a reserved id; ids begin at 1");
+    require(voters.size() <= Configuration::max_voters,
+            fmt::format("config.core.voters has {} ids; the limit is {}",
+                        voters.size(),
+                        Configuration::max_voters));
+    require(voters.size() == core.voters.size(), "config.core.voters lists an id twice");
+    require(core.heartbeat_interval > Duration::zero() &&
+                core.election_timeout_min > Duration::zero() &&
+                core.election_timeout_min <= core.election_timeout_max,
+            "config.core needs a positive heartbeat_interval, and 0 < election_timeout_min <= "
+            "election_timeout_max");
+    require(parts.config.max_sessions > 0 && parts.config.max_waiting > 0,
+            "config.max_sessions and config.max_waiting must be at least 1");
+    require(parts.request_timeout > Duration::zero(),
+            "request_timeout must be positive; Duration::max() turns it off");
+    require(parts.make_state_machine != nullptr,
+            "make_state_machine is empty; pass a function that returns a new state machine");
+}
+
+void log_changes(const Logger& logger, const NodeStatus& before, const NodeStatus& after) {
+    const Status& now = after.core;
+    const auto log = [&](LogLevel level, const std::string& text) {
+        report(logger, level, fmt::format("node {}: {}", now.id, text));
+    };
+    if (now.role != before.core.role || now.leader != before.core.leader ||
+        now.term != before.core.term) {
+        log(LogLevel::info,
+            fmt::format(
+                "{} in term {}, {}",
+                to_string(now.role),
+                now.term,
+                now.leader == no_node ? "no leader" : fmt::format("leader {}", now.leader)));
+    }
+    const Membership& members = after.members;
+    if (members.voters != before.members.voters || members.learners != before.members.learners ||
+        members.joining != before.members.joining) {
+        log(LogLevel::info,
+            fmt::format("voters {}, learners {}, joining {}",
+                        members.voters,
+                        members.learners,
+                        members.joining));
+    }
+    if (now.snapshot != before.core.snapshot) {
+        log(LogLevel::info, fmt::format("snapshot at index {}", now.snapshot));
+    }
+    if (now.refusals.unusable_snapshots != before.core.refusals.unusable_snapshots) {
+        log(LogLevel::warning,
+            "rejected the leader's snapshot: it is damaged, or the state machine cannot restore "
+            "it");
+    }
+    if (now.displaced && !before.core.displaced) {
+        log(LogLevel::warning,
+            "an existing cluster knows this id with another disk; remove it there, and add it "
+            "again "
+            "with an empty log store and no voters");
+    }
+}
+
+}  // namespace squall::raft::api

@@ -1,0 +1,274 @@
+// The contracts in raft/api/node.hpp: misuse, exceptions from user code, and calls that must
+// complete.
+#include <atomic>
+#include <future>
+#include <stdexcept>
+#include <string>
+#include <thread>
+#include <vector>
+
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include "tests/raft/api/node_cluster.hpp"
+#include "tests/raft/node/node_process.hpp"
+
+namespace squall::raft::api {
+namespace {
+
+using replica::Reply;
+using replica::ReplyStatus;
+using testing::HasSubstr;
+
+/// Adds numbers, and throws on other text. Each result is padded with the command's trailing
+/// spaces.
+class StrictSum final : public replica::StateMachine {
+  public:
+    std::optional<replica::Outcome> apply(std::string_view command) override {
+        if (command == "throw an int") {
+            throw 7;  // NOLINT(hicpp-exception-baseclass)
+        }
+        std::size_t digits = 0;
+        sum_ += std::stol(std::string(command), &digits);
+        return replica::Outcome{true, std::to_string(sum_) + std::string(command.substr(digits))};
+    }
+
+    [[nodiscard]] std::optional<std::string> query(std::string_view plus) const override {
+        return std::to_string(sum_ + std::stol(std::string(plus)));
+    }
+
+    [[nodiscard]] std::string snapshot() const override { return std::to_string(sum_); }
+
+    [[nodiscard]] bool restore(std::string_view bytes) override {
+        sum_ = std::stol(std::string(bytes));
+        return true;
+    }
+
+  private:
+    long sum_ = 0;
+};
+
+class NodeContract : public testing::Test {
+  protected:
+    Node& start_alone() { return cluster_.start(cluster_.parts(1, {1})); }
+
+    void expect_failure(const std::string& text) {
+        await_condition([&] { return cluster_[1].status().stopped; });
+        EXPECT_THAT(cluster_[1].status().failure, HasSubstr(text));
+        EXPECT_THAT(cluster_[1].submit("1").get().message, HasSubstr(text));
+    }
+
+    node::test::TemporaryDirectory directory_;
+    NodeCluster cluster_{[] { return std::make_unique<StrictSum>(); }};
+};
+
+TEST_F(NodeContract, UnusableArgumentsThrowAndLeaveThePartsUsable) {
+    const std::vector<std::function<void(NodeParts&)>> mistakes{
+        [](NodeParts& parts) { parts.config.core.id = 0; },
+        [](NodeParts& parts) {
+            parts.config.core.voters = {0, 1};
+        },
+        [](NodeParts& parts) {
+            parts.config.core.voters = {1, 1};
+        },
+        [](NodeParts& parts) { parts.config.core.voters.resize(500, 1); },
+        [](NodeParts& parts) { parts.config.core.heartbeat_interval = {}; },
+        [](NodeParts& parts) { parts.config.core.election_timeout_max = {}; },
+        [](NodeParts& parts) { parts.config.max_sessions = 0; },
+        [](NodeParts& parts) { parts.request_timeout = {}; },
+        [](NodeParts& parts) { parts.make_state_machine = nullptr; },
+        [](NodeParts& parts) { parts.make_state_machine = [] { return nullptr; }; }};
+    for (const auto& mistake : mistakes) {
+        NodeParts parts = cluster_.parts(1, {1});
+        mistake(parts);
+        EXPECT_THROW(Node{parts}, std::invalid_argument);
+    }
+    EXPECT_EQ(start_alone().submit("1").get().value, "1");
+}
+
+TEST_F(NodeContract, AStoreServesOneNodeAtATimeAndRecoversForTheNext) {
+    cluster_.logs[1] = std::make_unique<DiskLogStore>(directory_.path(), 1);
+    Node& first = start_alone();
+    ASSERT_EQ(first.submit("42").get().value, "42");
+    EXPECT_THROW(Node{cluster_.parts(1, {1})}, std::logic_error);
+    first.stop();
+    {
+        Node second(cluster_.parts(1, {1}));
+        EXPECT_EQ(second.submit("1").get().value, "43");
+    }
+    cluster_.nodes.clear();
+    cluster_.logs[1].reset();
+    cluster_.logs[1] = std::make_unique<DiskLogStore>(directory_.path(), 1);
+    EXPECT_EQ(start_alone().query("0").get().value, "43");
+}
+
+TEST_F(NodeContract, DestroyingAStoppedNodeLeavesItsTransportToTheNext) {
+    cluster_.start_with_learners({2});
+    std::unique_ptr<Node> old = std::move(cluster_.nodes[2]);
+    old->stop();
+    cluster_.start(cluster_.parts(2, {}));
+    old.reset();
+    EXPECT_EQ(cluster_[2].submit("3").get().value, "3");
+}
+
+TEST_F(NodeContract, AFailedQueryDoesNotStopTheNode) {
+    const Reply reply = start_alone().query("five").get();
+    EXPECT_EQ(reply.status, ReplyStatus::malformed);
+    EXPECT_THAT(reply.message, HasSubstr("stol"));
+    EXPECT_EQ(cluster_[1].query("5").get().value, "5");
+}
+
+TEST_F(NodeContract, AFailedApplyStopsTheNodeAgainAfterARestart) {
+    EXPECT_EQ(start_alone().submit("five").get().status, ReplyStatus::unknown);
+    expect_failure("stol");
+    start_alone();
+    expect_failure("stol");
+}
+
+TEST_F(NodeContract, AnExceptionOfAnyTypeStopsOnlyTheNode) {
+    EXPECT_EQ(start_alone().submit("throw an int").get().status, ReplyStatus::unknown);
+    expect_failure("not a std::exception");
+}
+
+TEST_F(NodeContract, ThrowingCallbacksStopTheNodeAndEveryRequestCompletes) {
+    NodeParts parts = cluster_.parts(1, {1});
+    parts.on_status = [](const NodeStatus& status) {
+        if (status.stopped) {
+            throw std::runtime_error("again");
+        }
+    };
+    Node& node = cluster_.start(parts);
+    std::atomic<int> completed = 0;
+    node.query("0", [&](const Reply&) {
+        for (int i = 0; i < 10; ++i) {
+            node.submit("1", [&](const Reply&) {
+                ++completed;
+                throw std::runtime_error("a bad callback");
+            });
+        }
+    });
+    expect_failure("a bad callback");
+    node.stop();
+    EXPECT_EQ(completed, 10);
+}
+
+TEST_F(NodeContract, StopsFromSeveralThreadsAndFromACallback) {
+    Node& node = start_alone();
+    EXPECT_EQ(node.status().core.id, 1U);
+    node.submit("1", nullptr);
+    node.submit("1", [&](const Reply&) { node.stop(); });
+    await_condition([&] { return node.status().stopped; });
+    {
+        const std::jthread one([&] { node.stop(); });
+        const std::jthread two([&] { node.stop(); });
+    }
+    EXPECT_EQ(node.status().core.role, Role::follower);
+    EXPECT_EQ(node.status().core.leader, no_node);
+    EXPECT_EQ(node.status().failure, "");
+}
+
+TEST_F(NodeContract, ACallbackMayDestroyTheNodeAndItsStore) {
+    Node& node = start_alone();
+    std::promise<void> submitted;
+    node.submit("1", [&, ready = submitted.get_future().share()](const Reply&) {
+        ready.wait();
+        cluster_.nodes.clear();
+        cluster_.logs.clear();
+    });
+    std::future<Reply> later = node.submit("1");
+    submitted.set_value();
+    later.wait();
+    EXPECT_TRUE(cluster_.logs.empty());
+    EXPECT_EQ(start_alone().submit("5").get().value, "5");
+}
+
+TEST_F(NodeContract, RequestsTimeOutWithoutAMajorityAndCommandsKeepTheirOrder) {
+    NodeParts parts = cluster_.parts(1, {1, 2});
+    parts.request_timeout = std::chrono::milliseconds(50);
+    Node& node = cluster_.start(parts);
+    EXPECT_EQ(node.submit("1").get().status, ReplyStatus::unknown);
+    EXPECT_EQ(node.submit("10").get().status, ReplyStatus::unknown);
+    EXPECT_EQ(node.query("0").get().status, ReplyStatus::not_leader);
+
+    Node& other = cluster_.start(cluster_.parts(2, {1, 2}));
+    await_condition([&] { return other.query("0").get().value == "11"; });
+}
+
+TEST_F(NodeContract, TimedOutCommandsStillCountAgainstTheMemoryLimit) {
+    NodeParts parts = cluster_.parts(1, {1, 2});
+    parts.request_timeout = std::chrono::milliseconds(1);
+    Node& node = cluster_.start(parts);
+    const std::string large = "1" + std::string(limits::inbox_bytes / 4, ' ');
+    for (int i = 0; i < 3; ++i) {
+        EXPECT_EQ(node.submit(large).get().status, ReplyStatus::unknown);
+    }
+    EXPECT_EQ(node.submit(large).get().status, ReplyStatus::overloaded);
+}
+
+TEST_F(NodeContract, ATooLongFirstCommandDoesNotAffectTheNext) {
+    Node& node = start_alone();
+    EXPECT_EQ(node.submit(std::string(max_command_bytes, '1')).get().status,
+              ReplyStatus::malformed);
+    EXPECT_EQ(node.submit("1").get().value, "1");
+}
+
+TEST_F(NodeContract, ARemovedNodeRefusesRequestsUntilItIsAddedAgain) {
+    cluster_.start_with_learners({2});
+    cluster_.change({2, MemberChange::To::voter});
+    await_condition([&] { return cluster_[2].status().members.voters.size() == 2; });
+    cluster_.change({2, MemberChange::To::nobody});
+    await_condition([&] { return cluster_[2].query("0").get().status == ReplyStatus::not_leader; });
+    const Reply reply = cluster_[2].submit("1").get();
+    EXPECT_EQ(reply.status, ReplyStatus::not_leader);
+    EXPECT_THAT(reply.message, HasSubstr("not a member"));
+    EXPECT_EQ(cluster_[2].query("0", replica::Freshness::stale).get().value, "0");
+
+    cluster_.change({2, MemberChange::To::learner});
+    await_condition([&] { return !cluster_[2].status().members.learners.empty(); });
+    EXPECT_EQ(cluster_[2].submit("1").get().value, "1");
+}
+
+TEST_F(NodeContract, ALongResultSurvivesALostMessage) {
+    cluster_.start_with_learners({2});
+    cluster_.lose([lost = false](const Envelope& envelope) mutable {
+        return std::holds_alternative<ForwardReply>(envelope.message) && !std::exchange(lost, true);
+    });
+    const std::string command = "7" + std::string(2 * limits::recorded_value_bytes, ' ');
+    EXPECT_EQ(cluster_[2].submit(command).get().value, command);
+    EXPECT_EQ(cluster_[1].query("0").get().value, "7");
+}
+
+TEST_F(NodeContract, ACommandThatArrivesInsideASnapshotCompletes) {
+    cluster_.config.snapshot_interval = 1;
+    cluster_.config.core.compaction_margin = 0;
+    cluster_.start_with_learners({2});
+    cluster_.lose([](const Envelope& envelope) {
+        return std::holds_alternative<AppendRequest>(envelope.message);
+    });
+    std::future<Reply> reply = cluster_[2].submit("7");
+    await_condition([&] { return cluster_[1].query("0").get().value == "7"; });
+    cluster_.lose({});
+    EXPECT_EQ(reply.get().value, "7");
+}
+
+TEST_F(NodeContract, ASnapshotAboveTheLimitIsAFailureAndIsLogged) {
+    cluster_.config.snapshot_interval = 1;
+    cluster_.config.core.compaction_margin = 0;
+    cluster_.start_with_learners({});
+    NodeParts parts = cluster_.parts(2, {});
+    parts.config.core.max_snapshot_bytes = 10;
+    const auto lines = std::make_shared<std::string>();
+    parts.logger = [lines](LogLevel level, std::string_view line) {
+        *lines += (level == LogLevel::error ? "error " : "") + std::string(line) + "\n";
+    };
+    Node& node = cluster_.start(parts);
+    cluster_.change({2, MemberChange::To::learner});
+    await_condition([&] { return node.status().stopped; });
+    node.stop();
+    EXPECT_THAT(node.status().failure, HasSubstr("max_snapshot_bytes is 10"));
+    EXPECT_THAT(*lines, HasSubstr("node 2: follower in term 1, leader 1\n"));
+    EXPECT_THAT(*lines, HasSubstr("error node 2: stopped: the leader's snapshot"));
+}
+
+}  // namespace
+}  // namespace squall::raft::api
