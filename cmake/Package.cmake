@@ -11,9 +11,14 @@ set(CPACK_THREADS 0)
 set(CPACK_GENERATOR DEB)
 set(CPACK_DEBIAN_FILE_NAME DEB-DEFAULT)
 set(CPACK_DEBIAN_PACKAGE_SECTION devel)
-# The programs' libraries are looked up; whoever links squall::raft needs the headers of fmt, too.
+# The programs' libraries are looked up; whoever links squall::raft needs the headers of fmt, too,
+# and OpenSSL if it was built with TLS.
 set(CPACK_DEBIAN_PACKAGE_SHLIBDEPS ON)
 set(CPACK_DEBIAN_PACKAGE_DEPENDS libfmt-dev)
+get_target_property(squall_net_needs squall_raft_net squall_needs)
+if(squall_net_needs MATCHES OpenSSL)
+  string(APPEND CPACK_DEBIAN_PACKAGE_DEPENDS ", libssl-dev")
+endif()
 set(CPACK_DEBIAN_PACKAGE_SUGGESTS "python3, git, cmake, ninja-build")
 
 # The sources are a component that is installed only when it is asked for.

@@ -63,7 +63,7 @@ ready_to_build() {
   if [ ! -f "$squall_root/build/release/$npm_status" ] && [ ! -f "$squall_root/harness/report/web/web_bundle.cpp" ]; then
     install_missing nodejs npm || true
   fi
-  # Only disk faults need libfuse3 and only HTTPS needs libssl, so their installation is also tried once.
+  # Only disk faults need libfuse3 and only TLS needs libssl, so their installation is also tried once.
   local library
   for library in libfuse3 libssl; do
     if [ ! -f "$squall_root/build/$library.tried" ]; then

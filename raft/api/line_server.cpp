@@ -1,9 +1,10 @@
 #include "raft/api/line_server.hpp"
 
+#include <algorithm>
+#include <atomic>
 #include <chrono>
 #include <list>
 #include <mutex>
-#include <optional>
 #include <stdexcept>
 #include <sys/socket.h>
 #include <thread>
@@ -16,7 +17,7 @@
 #include <boost/asio/write.hpp>
 #include <fmt/format.h>
 
-#include "raft/net/address.hpp"
+#include "raft/net/bind.hpp"
 
 namespace squall::raft::api {
 
@@ -24,13 +25,16 @@ using boost::asio::ip::tcp;
 
 namespace {
 
-[[nodiscard]] tcp::endpoint endpoint_of(const std::string& text) {
-    const std::optional<net::Address> address = net::parse_address(text);
-    if (!address) {
-        throw std::runtime_error(
-            fmt::format("'{}' is not IP:PORT; write 127.0.0.1:8000 or [::1]:8000", text));
+[[nodiscard]] std::string response_to(const std::string& line, const LineServer::Answer& answer) {
+    try {
+        return answer(line);
+    } catch (const std::exception& error) {
+        std::string message = error.what();
+        std::ranges::replace(message, '\n', ' ');
+        return "Error: " + message;
+    } catch (...) {
+        return "Error: unknown exception";
     }
-    return {boost::asio::ip::make_address(address->host), address->port};
 }
 
 /// The client may be gone, which its next read tells.
@@ -40,11 +44,13 @@ void write_line(tcp::socket& socket, const std::string& text) {
 }
 
 /// Answers lines until the client goes, or `socket` is shut down.
-void serve(tcp::socket& socket, const LineServer::Answer& answer) {
+void serve(tcp::socket& socket,
+           const LineServer::Answer& answer,
+           const std::atomic<bool>& stopping) {
     std::string received;
     auto buffer = boost::asio::dynamic_buffer(received, LineServer::longest_line_bytes + 1);
     bool too_long = false;
-    while (true) {
+    while (!stopping) {
         boost::system::error_code error;
         const std::size_t size = boost::asio::read_until(socket, buffer, '\n', error);
         if (error == boost::asio::error::not_found) {
@@ -66,7 +72,7 @@ void serve(tcp::socket& socket, const LineServer::Answer& answer) {
                    std::exchange(too_long, false)
                        ? fmt::format("Error: the line has more than {} bytes",
                                      LineServer::longest_line_bytes)
-                       : answer(line));
+                       : response_to(line, answer));
     }
 }
 
@@ -80,18 +86,11 @@ void shut_down(int descriptor) {
 class LineServer::Impl {
   public:
     Impl(const std::string& listen, Answer answer) : acceptor_(io_), answer_(std::move(answer)) {
-        const tcp::endpoint endpoint = endpoint_of(listen);
-        try {
-            acceptor_.open(endpoint.protocol());
-            acceptor_.set_option(tcp::acceptor::reuse_address(true));
-            acceptor_.bind(endpoint);
-            acceptor_.listen();
-        } catch (const boost::system::system_error& error) {
-            throw std::runtime_error(fmt::format(
-                "cannot listen on {}: {}; choose another port", listen, error.code().message()));
+        if (!answer_) {
+            throw std::invalid_argument("LineServer: `answer` is empty; pass a function");
         }
-        const tcp::endpoint bound = acceptor_.local_endpoint();
-        address_ = net::to_string({bound.address().to_string(), bound.port()});
+        address_ = to_string(
+            net::listen_on(acceptor_, net::given_address(listen, false), "port for clients"));
         thread_ = std::thread([this] { accept(); });
     }
 
@@ -110,13 +109,18 @@ class LineServer::Impl {
             for (Guest& guest : guests_) {
                 shut_down(guest.socket.native_handle());
             }
+            if (std::ranges::count(guests_, std::this_thread::get_id(), &Guest::id) > 0) {
+                return;  // A thread cannot join itself; the destructor does that.
+            }
         }
+        const std::scoped_lock joining(join_mutex_);
         if (thread_.joinable()) {
             thread_.join();
         }
         for (Guest& guest : guests_) {
             guest.thread.join();
         }
+        const std::scoped_lock lock(mutex_);
         guests_.clear();
     }
 
@@ -125,6 +129,7 @@ class LineServer::Impl {
         tcp::socket socket;
         bool gone = false;  ///< Under the mutex.
         std::thread thread{};
+        std::thread::id id{};  ///< Under the mutex; `join` resets the one in `thread`.
     };
 
     void accept() {
@@ -146,11 +151,12 @@ class LineServer::Impl {
             } else {
                 Guest& guest = guests_.emplace_back(Guest{std::move(socket)});
                 guest.thread = std::thread([this, &guest] {
-                    serve(guest.socket, answer_);
+                    serve(guest.socket, answer_, stopping_);
                     shut_down(guest.socket.native_handle());
                     const std::scoped_lock gone(mutex_);
                     guest.gone = true;
                 });
+                guest.id = guest.thread.get_id();
             }
         }
     }
@@ -170,7 +176,8 @@ class LineServer::Impl {
     std::string address_;
     std::mutex mutex_;
     std::list<Guest> guests_;  ///< Changed by the accepting thread only, under the mutex.
-    bool stopping_ = false;
+    std::atomic<bool> stopping_ = false;
+    std::mutex join_mutex_;  ///< Taken before the other.
     std::thread thread_;
 };
 

@@ -19,21 +19,24 @@ class LineServer {
     /// Another one is told so and closed.
     static constexpr std::size_t most_connections = 64;
 
-    /// Gets a line and returns the answer, both without their end; on any thread. It has to return
-    /// for `stop` to return.
+    /// Gets a line and returns the response, both without their line break; on several threads at
+    /// once. If it throws, the response is "Error: " and the message.
     using Answer = std::function<std::string(const std::string& line)>;
 
-    /// Listens at once on IP:PORT; with port 0 the system chooses one. Throws std::runtime_error
-    /// when the address is none or is taken.
+    /// Listens at once on HOST:PORT; with port 0 the system chooses one. There is no authentication
+    /// or encryption. Throws std::invalid_argument if `answer` is empty, and std::runtime_error if
+    /// the address is invalid or taken.
     LineServer(const std::string& listen, Answer answer);
+    /// Stops the server. Must not be called from `answer`.
     ~LineServer();
     LineServer(const LineServer&) = delete;
     LineServer& operator=(const LineServer&) = delete;
 
-    /// Where clients reach it.
+    /// Where clients reach it. Thread-safe.
     [[nodiscard]] std::string address() const;
 
-    /// Closes all connections.
+    /// Closes all connections and waits for running calls of `answer`, unless it is called from
+    /// one. Thread-safe and idempotent.
     void stop();
 
   private:

@@ -1,13 +1,26 @@
+# Only TLS needs OpenSSL.
+find_package(OpenSSL 1.1.1)
+set(tls_library)
+if(OpenSSL_FOUND)
+  set(tls_library OpenSSL::SSL)
+  set_source_files_properties(tls.cpp PROPERTIES COMPILE_DEFINITIONS SQUALL_HAS_TLS)
+endif()
+
 squall_library(squall_raft_net SOURCES
   address.cpp
   ask.cpp
+  bind.cpp
   connection.cpp
+  dialler.cpp
   guest_list.cpp
   hello.cpp
   listener.cpp
   peer_link.cpp
   peer_network.cpp
-  DEPS squall_raft squall_raft_checksum
-  THIRD_PARTY Boost::headers fmt::fmt
-  INSTALL raft INTERNAL address.hpp ask.hpp connection.hpp guest_list.hpp hello.hpp listener.hpp peer_link.hpp
-                        peer_network.hpp stall_watch.hpp traffic.hpp)
+  resolver.cpp
+  tls.cpp
+  DEPS squall_raft squall_raft_checksum Threads::Threads
+  THIRD_PARTY Boost::headers fmt::fmt ${tls_library}
+  INSTALL raft INTERNAL address.hpp ask.hpp bind.hpp connection.hpp dialler.hpp guest_list.hpp hello.hpp listener.hpp
+                        peer_link.hpp peer_network.hpp resolver.hpp stall_watch.hpp throttled_log.hpp tls.hpp
+                        traffic.hpp)

@@ -1,11 +1,10 @@
 #include "raft/net/ask.hpp"
 
-#include <boost/asio/ip/address.hpp>
-#include <boost/asio/ip/tcp.hpp>
+#include <boost/asio/io_context.hpp>
+#include <boost/asio/steady_timer.hpp>
 #include <fmt/format.h>
 
-#include "raft/frame.hpp"
-#include "raft/limits.hpp"
+#include "raft/net/dialler.hpp"
 #include "raft/net/hello.hpp"
 
 namespace squall::raft::net {
@@ -13,26 +12,41 @@ namespace squall::raft::net {
 Answer ask(const Address& node,
            std::uint64_t cluster,
            std::string_view question,
-           std::chrono::milliseconds patience) {
-    boost::asio::ip::tcp::iostream stream;
-    stream.expires_after(patience);
-    stream.connect(
-        boost::asio::ip::tcp::endpoint(boost::asio::ip::make_address(node.host), node.port));
-    std::string frames;
-    append_frame(frames, encode(Hello{DiallerRole::client, cluster, no_node, no_node}));
-    append_frame(frames, question);
-    stream << frames << std::flush;
-    FrameReader reader(limits::peer_frame_bytes);
-    for (int byte = stream.get(); stream; byte = stream.get()) {
-        reader.feed(std::string(1, static_cast<char>(byte)));
-        if (const auto payload = reader.next()) {
-            return {std::string(*payload), ""};
+           std::chrono::milliseconds patience,
+           const std::optional<TlsFiles>& tls) {
+    Traffic traffic;
+    boost::asio::io_context io(1);
+    Dialler dialler(io, {load_tls(tls), Resolver::system(), patience}, traffic);
+    Answer answer;
+    const auto fail = [&](std::string_view problem) {
+        answer.problem = fmt::format("{}: {}", to_string(node), problem);
+        io.stop();
+    };
+    boost::asio::steady_timer deadline(io, patience);
+    deadline.async_wait([&](const boost::system::error_code&) { fail("Connection timed out"); });
+    dialler.dial(node, [&](const Dialler::Result& dialled) {
+        Connection* connection = dialled.connection.get();
+        answer.reached = connection != nullptr || dialled.failed == Dialler::Step::handshake;
+        if (connection == nullptr) {
+            fail(dialled.problem);
+            return;
         }
-    }
-    return {std::nullopt,
-            fmt::format("{}: {}",
-                        to_string(node),
-                        stream.error() ? stream.error().message() : "no answer that is known")};
+        connection->on_frame([&](std::string_view payload) {
+            answer.payload = payload;
+            io.stop();
+            return false;
+        });
+        connection->on_close([&fail, connection] {
+            fail(connection->problem().empty()
+                     ? "closed without a response; check the port, the cluster number and TLS"
+                     : connection->problem());
+        });
+        connection->queue(encode(Hello{DiallerRole::client, cluster, no_node, no_node}));
+        connection->queue(question);
+        connection->flush();
+    });
+    io.run();
+    return answer;
 }
 
 }  // namespace squall::raft::net

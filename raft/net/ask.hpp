@@ -9,19 +9,23 @@
 #include <string_view>
 
 #include "raft/net/address.hpp"
+#include "raft/net/tls_files.hpp"
 
 namespace squall::raft::net {
 
 struct Answer {
     std::optional<std::string> payload;
     std::string problem;  ///< Why there is none, in words.
+    bool reached{};  ///< A program accepted the connection, even if it then refused the request.
 };
 
-/// Blocks until there is an answer, or `patience` is over. Who did not answer may have done what it
-/// was asked to do. `cluster` 0: any.
+/// Blocks until there is a response or `patience` is over, which includes resolving the host. A
+/// node that did not respond may still have executed the request. `cluster` 0: any. Throws
+/// std::runtime_error if the files in `tls` are unusable. Thread-safe.
 [[nodiscard]] Answer ask(const Address& node,
                          std::uint64_t cluster,
                          std::string_view question,
-                         std::chrono::milliseconds patience);
+                         std::chrono::milliseconds patience,
+                         const std::optional<TlsFiles>& tls = {});
 
 }  // namespace squall::raft::net

@@ -29,8 +29,12 @@ void clear(std::string& buffer) {
 
 Connection::Connection(boost::asio::ip::tcp::socket socket,
                        std::size_t max_frame_bytes,
-                       Traffic& traffic)
-    : socket_(std::move(socket)), reader_(max_frame_bytes), traffic_(traffic) {
+                       Traffic& traffic,
+                       std::unique_ptr<TlsSession> tls)
+    : socket_(std::move(socket)),
+      tls_(std::move(tls)),
+      reader_(max_frame_bytes),
+      traffic_(traffic) {
     error_code ignored;
     // Frames are collected here; waiting in the kernel for more would only add latency.
     socket_.set_option(boost::asio::ip::tcp::no_delay(true), ignored);
@@ -40,6 +44,7 @@ Connection::Connection(boost::asio::ip::tcp::socket socket,
 
 void Connection::start() {
     read();
+    flush();  // The dialling side begins the TLS handshake.
 }
 
 void Connection::read() {
@@ -76,7 +81,46 @@ void Connection::receive() {
         close();
         return;
     }
-    hand_out({chunk.data(), size});
+    if (tls_) {
+        decrypt({chunk.data(), size});
+    } else {
+        hand_out({chunk.data(), size});
+    }
+}
+
+void Connection::decrypt(std::string_view chunk) {
+    std::string plain;
+    const std::optional<std::string> ended = tls_->decrypt(chunk, plain);
+    if (ended) {
+        problem_ = *ended;
+    }
+    if (tls_->established()) {
+        if (on_secured_) {
+            std::exchange(on_secured_, nullptr)();
+        }
+        hand_out(plain);
+    }
+    if (!ended) {
+        flush();
+        return;
+    }
+    // The alert gives the other end the reason. It is not worth waiting for.
+    std::string alert;
+    if (sending_.empty() && tls_->encrypt({}, alert)) {
+        error_code ignored;
+        socket_.write_some(boost::asio::buffer(alert), ignored);
+    }
+    close();
+}
+
+void Connection::encrypt() {
+    const bool established = tls_->established();
+    if (!tls_->encrypt(established ? waiting_ : std::string_view(), sending_)) {
+        close();
+    }
+    if (established) {
+        clear(waiting_);
+    }
 }
 
 void Connection::hand_out(std::string_view chunk) {
@@ -118,10 +162,17 @@ void Connection::queue(std::string_view payload) {
 }
 
 void Connection::flush() {
-    if (closed_ || !sending_.empty() || waiting_.empty()) {
+    if (closed_ || !sending_.empty()) {
         return;
     }
-    sending_.swap(waiting_);
+    if (tls_) {
+        encrypt();
+    } else if (!waiting_.empty()) {
+        sending_.swap(waiting_);
+    }
+    if (closed_ || sending_.empty()) {
+        return;
+    }
     taken_ = 0;
     // The condition decides nothing: it is where partial progress can be seen.
     const auto progress = [self = shared_from_this()](const error_code& error, std::size_t taken) {

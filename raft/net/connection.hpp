@@ -1,6 +1,6 @@
-// Frames over one TCP connection, on the network thread: reads and hands out payloads, collects
-// payloads and sends what has collected in one write. Says nothing about what the payloads mean.
-// An idle connection holds no buffers, so that many of them cost little.
+// Frames over one TCP or TLS connection, on the network thread: reads and hands out payloads,
+// collects payloads and sends what has collected in one write. Says nothing about what the payloads
+// mean. An idle connection holds no buffers, so that many of them cost little.
 //
 // Shared ownership, since every pending socket operation must keep the connection alive; callbacks
 // therefore must not own it.
@@ -16,6 +16,7 @@
 
 #include "raft/frame.hpp"
 #include "raft/net/stall_watch.hpp"
+#include "raft/net/tls.hpp"
 #include "raft/net/traffic.hpp"
 
 namespace squall::raft::net {
@@ -27,7 +28,11 @@ class Connection : public std::enable_shared_from_this<Connection> {
     /// Once, however the connection ended; never from inside another call of this class.
     using OnClose = std::function<void()>;
 
-    Connection(boost::asio::ip::tcp::socket socket, std::size_t max_frame_bytes, Traffic& traffic);
+    /// With `tls`, no frame is sent or handed out before the handshake is complete.
+    Connection(boost::asio::ip::tcp::socket socket,
+               std::size_t max_frame_bytes,
+               Traffic& traffic,
+               std::unique_ptr<TlsSession> tls);
 
     /// From the next frame on; also from inside the present handler.
     void on_frame(OnFrame handler) { next_on_frame_ = std::move(handler); }
@@ -36,6 +41,9 @@ class Connection : public std::enable_shared_from_this<Connection> {
     void limit_frames(std::size_t max_frame_bytes) { reader_.set_max_payload(max_frame_bytes); }
 
     void on_close(OnClose handler) { on_close_ = std::move(handler); }
+
+    /// Called when the TLS handshake is complete, before the first frame.
+    void on_secured(std::function<void()> handler) { on_secured_ = std::move(handler); }
 
     /// Called whenever the kernel has taken what was flushed.
     void on_sent(std::function<void()> handler) { on_sent_ = std::move(handler); }
@@ -73,19 +81,31 @@ class Connection : public std::enable_shared_from_this<Connection> {
 
     [[nodiscard]] bool closed() const { return closed_; }
 
+    [[nodiscard]] bool in_handshake() const { return tls_ && !tls_->established(); }
+
+    /// The TLS error that closed the connection, or empty.
+    [[nodiscard]] const std::string& problem() const { return problem_; }
+
+    [[nodiscard]] int descriptor() { return socket_.native_handle(); }
+
   private:
     void read();
     void receive();
+    void decrypt(std::string_view chunk);
+    void encrypt();
     void hand_out(std::string_view chunk);
     void count_error();
 
     boost::asio::ip::tcp::socket socket_;
+    std::unique_ptr<TlsSession> tls_;  ///< Null: plain TCP.
+    std::string problem_;
     FrameReader reader_;
     StallWatch watch_;
     Traffic& traffic_;
     OnFrame on_frame_;
     OnFrame next_on_frame_;
     OnClose on_close_;
+    std::function<void()> on_secured_;
     std::function<void()> on_sent_;
     std::function<void()> on_read_;
     std::shared_ptr<const void> ticket_;

@@ -1,12 +1,12 @@
 #include "raft/net/listener.hpp"
 
 #include <map>
-#include <stdexcept>
 #include <utility>
 #include <vector>
 
-#include <boost/asio/ip/address.hpp>
 #include <fmt/format.h>
+
+#include "raft/net/bind.hpp"
 
 namespace squall::raft::net {
 
@@ -24,6 +24,7 @@ struct Listener::Guests {
     struct Guest {
         std::weak_ptr<Connection> connection;
         bool greeted = false;
+        std::string host{};
     };
 
     explicit Guests(std::size_t places) : list(places) {}
@@ -43,24 +44,10 @@ Listener::Listener(boost::asio::io_context& io, Config config, Traffic& traffic)
       acceptor_(io),
       retry_(io),
       watch_timer_(io),
-      guests_(std::make_shared<Guests>(config_.max_connections)) {
-    const tcp::endpoint endpoint(boost::asio::ip::make_address(config_.address.host),
-                                 config_.address.port);
-    try {
-        acceptor_.open(endpoint.protocol());
-        // A restarted node must get its address back although old connections linger in TIME_WAIT.
-        acceptor_.set_option(tcp::acceptor::reuse_address(true));
-        acceptor_.bind(endpoint);
-        acceptor_.listen();
-    } catch (const boost::system::system_error& error) {
-        throw std::runtime_error(
-            fmt::format("cannot listen on {} ({}): {}; choose another address or port",
-                        to_string(config_.address),
-                        config_.name,
-                        error.code().message()));
-    }
-    bound_ = {config_.address.host, acceptor_.local_endpoint().port()};
-}
+      bound_(listen_on(acceptor_, config_.address, config_.name)),
+      beyond_loopback_(!acceptor_.local_endpoint().address().is_loopback()),
+      log_(config_.logger),
+      guests_(std::make_shared<Guests>(config_.max_connections)) {}
 
 void Listener::start(OnGreeted on_greeted) {
     on_greeted_ = std::move(on_greeted);
@@ -111,10 +98,21 @@ void Listener::greet(tcp::socket socket) {
         return;
     }
     traffic_.connections.add();
-    auto connection =
-        std::make_shared<Connection>(std::move(socket), limits::hello_frame_bytes, traffic_);
+    error_code ignored;
+    const std::string host =
+        config_.tls ? socket.remote_endpoint(ignored).address().to_string() : "";
+    auto connection = std::make_shared<Connection>(
+        std::move(socket),
+        limits::hello_frame_bytes,
+        traffic_,
+        config_.tls ? config_.tls->open(TlsContext::Side::accepting) : nullptr);
     const GuestId guest = guests_->list.enter();
-    guests_->connections[guest] = {connection, false};
+    guests_->connections[guest] = {connection, false, host};
+    connection->on_close([this, host, raw = connection.get()] {
+        if (raw->in_handshake() && !raw->problem().empty()) {
+            refused(host, raw->problem());
+        }
+    });
     connection->hold(std::shared_ptr<const void>(
         nullptr, [guests = guests_, guest](const void*) { guests->leave(guest); }));
     connection->on_frame([this, guest, raw = connection.get()](std::string_view payload) {
@@ -161,6 +159,11 @@ bool Listener::welcome(Connection& connection, GuestId guest, std::string_view p
     return true;
 }
 
+void Listener::refused(const std::string& host, const std::string& problem) {
+    traffic_.handshakes_failed.add();
+    log_.warn(fmt::format("refused a connection from {} ({}): {}", host, config_.name, problem));
+}
+
 void Listener::watch_later() {
     watch_timer_.expires_after(config_.stall_timeout / StallWatch::rounds);
     watch_timer_.async_wait([this](const error_code& cancelled) {
@@ -187,6 +190,9 @@ void Listener::watch() {
             case StallWatch::Verdict::slow_reader:
                 traffic_.stalled_readers.add();
                 break;
+        }
+        if (connection->in_handshake()) {
+            refused(guest.host, "the TLS handshake timed out");
         }
         stalled.push_back(connection);
     }

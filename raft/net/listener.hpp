@@ -1,6 +1,7 @@
 // Accepts connections on one port and hands out those whose hello fits. Others are closed: whoever
 // says no hello in time or one that is not meant for this node, whoever keeps a frame incomplete or
 // does not read, and, when all places are taken, who has been idle longest.
+// A TLS handshake counts as part of the hello: it takes a place and has the same timeout.
 #pragma once
 
 #include <chrono>
@@ -17,6 +18,8 @@
 #include "raft/net/connection.hpp"
 #include "raft/net/guest_list.hpp"
 #include "raft/net/hello.hpp"
+#include "raft/net/throttled_log.hpp"
+#include "raft/net/tls.hpp"
 #include "raft/net/traffic.hpp"
 
 namespace squall::raft::net {
@@ -33,6 +36,8 @@ class Listener {
         std::size_t max_connections = 0;
         std::size_t max_frame_bytes = 0;  ///< After the hello.
         std::chrono::milliseconds stall_timeout{0};
+        std::shared_ptr<const TlsContext> tls{};  ///< Null: plain TCP.
+        Logger logger{};
     };
 
     /// Sets the connection's callbacks; called from inside the first frame's on_frame. False: this
@@ -54,6 +59,9 @@ class Listener {
     /// Where it listens, with the port that the system chose.
     [[nodiscard]] Address address() const { return bound_; }
 
+    /// Returns whether other machines may reach the port.
+    [[nodiscard]] bool beyond_loopback() const { return beyond_loopback_; }
+
   private:
     struct Guests;
 
@@ -62,6 +70,7 @@ class Listener {
     void greet(boost::asio::ip::tcp::socket socket);
     [[nodiscard]] bool make_room();
     [[nodiscard]] bool welcome(Connection& connection, GuestId guest, std::string_view payload);
+    void refused(const std::string& host, const std::string& problem);
     void watch_later();
     void watch();
 
@@ -71,6 +80,8 @@ class Listener {
     boost::asio::steady_timer retry_;
     boost::asio::steady_timer watch_timer_;
     Address bound_;
+    bool beyond_loopback_;
+    ThrottledLog log_;
     OnGreeted on_greeted_;
     /// Shared with every connection, which leaves it when it is destroyed.
     std::shared_ptr<Guests> guests_;

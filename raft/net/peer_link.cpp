@@ -5,8 +5,6 @@
 #include <sys/socket.h>
 #include <utility>
 
-#include <boost/asio/ip/address.hpp>
-
 #include "raft/limits.hpp"
 
 namespace squall::raft::net {
@@ -16,13 +14,14 @@ using boost::system::error_code;
 PeerLink::PeerLink(boost::asio::io_context& io,
                    std::vector<Address> routes,
                    std::string hello,
+                   Dialler::Config dialling,
                    Callbacks callbacks,
                    Traffic& traffic)
     : routes_(std::move(routes)),
       hello_(std::move(hello)),
       callbacks_(std::move(callbacks)),
       traffic_(traffic),
-      socket_(io),
+      dialler_(io, std::move(dialling), traffic),
       timer_(io) {}
 
 void PeerLink::start() {
@@ -37,8 +36,9 @@ void PeerLink::move_to(std::vector<Address> routes) {
     }
     route_ = 0;
     connected_at_ = {};  // Closing the connection is no failure of the new route.
-    error_code ignored;
-    socket_.close(ignored);
+    if (dialler_.cancel()) {
+        pause();
+    }
     if (connection_ != nullptr) {
         connection_->close();
     }
@@ -50,28 +50,20 @@ void PeerLink::dial() {
         return;
     }
     const Address& peer = routes_[route_ % routes_.size()];
-    socket_.async_connect({boost::asio::ip::make_address(peer.host), peer.port},
-                          [this](const error_code& error) {
-                              timer_.cancel();
-                              if (error) {
-                                  ++route_;
-                                  pause();
-                              } else {
-                                  connected();
-                              }
-                          });
-    timer_.expires_after(dial_timeout);
-    timer_.async_wait([this](const error_code& cancelled) {
-        if (!cancelled && connection_ == nullptr) {
-            error_code ignored;
-            socket_.close(ignored);
+    dialler_.dial(peer, [this, peer](const Dialler::Result& dialled) {
+        if (dialled.connection) {
+            connected(dialled.connection, peer);
+            return;
         }
+        if (dialled.failed != Dialler::Step::connect) {
+            callbacks_.on_problem(peer, dialled.problem);
+        }
+        ++route_;
+        pause();
     });
 }
 
 void PeerLink::pause() {
-    error_code ignored;
-    socket_.close(ignored);
     timer_.expires_after(pause_);
     pause_ = std::min<std::chrono::milliseconds>(2 * pause_, max_pause);
     timer_.async_wait([this](const error_code& cancelled) {
@@ -81,17 +73,19 @@ void PeerLink::pause() {
     });
 }
 
-void PeerLink::connected() {
+void PeerLink::connected(std::shared_ptr<Connection> connection, const Address& peer) {
     traffic_.dials.add();
     connected_at_ = std::chrono::steady_clock::now();
     // Where the kernel lacks it, only recovery after a cut of packets is slower.
     const int timeout_ms = static_cast<int>(unacknowledged_timeout.count());
     ::setsockopt(
-        socket_.native_handle(), IPPROTO_TCP, TCP_USER_TIMEOUT, &timeout_ms, sizeof(timeout_ms));
-    connection_ =
-        std::make_shared<Connection>(std::move(socket_), limits::peer_frame_bytes, traffic_);
+        connection->descriptor(), IPPROTO_TCP, TCP_USER_TIMEOUT, &timeout_ms, sizeof(timeout_ms));
+    connection_ = std::move(connection);
     connection_->on_frame(callbacks_.on_frame);
-    connection_->on_close([this] {
+    connection_->on_close([this, peer] {
+        if (!connection_->problem().empty()) {
+            callbacks_.on_problem(peer, connection_->problem());
+        }
         connection_ = nullptr;
         callbacks_.on_change(false);
         // What lets a connection come about only to cut it must not be dialled without pause.
@@ -102,8 +96,6 @@ void PeerLink::connected() {
         }
         pause();
     });
-    // Reading is how the end of the connection is noticed without having to send.
-    connection_->start();
     connection_->queue(hello_);
     connection_->flush();
     callbacks_.on_change(true);

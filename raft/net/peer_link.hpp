@@ -13,11 +13,11 @@
 #include <vector>
 
 #include <boost/asio/io_context.hpp>
-#include <boost/asio/ip/tcp.hpp>
 #include <boost/asio/steady_timer.hpp>
 
 #include "raft/net/address.hpp"
 #include "raft/net/connection.hpp"
+#include "raft/net/dialler.hpp"
 #include "raft/net/traffic.hpp"
 
 namespace squall::raft::net {
@@ -28,9 +28,8 @@ class PeerLink {
     /// last. Short, since a healed cut is noticed no sooner.
     static constexpr auto min_pause = std::chrono::milliseconds(20);
     static constexpr auto max_pause = std::chrono::milliseconds(200);
-    /// A dial or a connection that is not acknowledged for so long is given up. The kernel's own
-    /// retries back off to minutes, during which a healed network would look dead.
-    static constexpr auto dial_timeout = std::chrono::milliseconds(500);
+    /// A connection whose data is not acknowledged for so long is closed, for the same reason as in
+    /// Dialler::connect_timeout.
     static constexpr auto unacknowledged_timeout = std::chrono::milliseconds(1500);
 
     struct Callbacks {
@@ -38,12 +37,15 @@ class PeerLink {
         Connection::OnFrame on_frame;
         /// Asked before each dial. An open connection stays, for the last messages may be on it.
         std::function<bool()> wanted;
+        /// A name did not resolve, or TLS failed. A peer that is merely down is not reported.
+        std::function<void(const Address&, const std::string& problem)> on_problem;
     };
 
     /// `hello` goes first on every connection.
     PeerLink(boost::asio::io_context& io,
              std::vector<Address> routes,
              std::string hello,
+             Dialler::Config dialling,
              Callbacks callbacks,
              Traffic& traffic);
 
@@ -63,14 +65,14 @@ class PeerLink {
   private:
     void dial();
     void pause();
-    void connected();
+    void connected(std::shared_ptr<Connection> connection, const Address& peer);
 
     std::vector<Address> routes_;  ///< Tried in turn while connections do not last.
     std::size_t route_ = 0;
     std::string hello_;
     Callbacks callbacks_;
     Traffic& traffic_;
-    boost::asio::ip::tcp::socket socket_;  ///< While dialling.
+    Dialler dialler_;
     boost::asio::steady_timer timer_;
     std::shared_ptr<Connection> connection_;  ///< Null: not connected.
     std::chrono::steady_clock::time_point connected_at_;

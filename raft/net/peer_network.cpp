@@ -4,6 +4,7 @@
 #include <utility>
 
 #include <boost/asio/post.hpp>
+#include <fmt/format.h>
 
 #include "raft/net/hello.hpp"
 
@@ -26,6 +27,8 @@ PeerNetwork::PeerNetwork(boost::asio::io_context& io,
       cluster_(config.listener.cluster),
       callbacks_(std::move(callbacks)),
       traffic_(traffic),
+      dialling_{config.listener.tls, config.resolver},
+      log_(config.listener.logger),
       listener_(io, std::move(config.listener), traffic),
       directory_(self_, config.bugs) {
     for (const auto& [id, address] : config.peers) {
@@ -71,12 +74,20 @@ void PeerNetwork::add_link(NodeId node, std::vector<Address> routes) {
             }
         },
         [this, node](std::string_view payload) { return receive(node, payload); },
-        [this, node] { return directory_.dials(node, connection_from(node) != nullptr); }};
-    const auto link =
-        links_
-            .try_emplace(
-                node, io_, std::move(routes), encode(hello), std::move(callbacks), traffic_)
-            .first;
+        [this, node] { return directory_.dials(node, connection_from(node) != nullptr); },
+        [this, node](const Address& address, const std::string& problem) {
+            log_.warn(fmt::format(
+                "cannot connect to node {} at {}: {}", node, to_string(address), problem));
+        }};
+    const auto link = links_
+                          .try_emplace(node,
+                                       io_,
+                                       std::move(routes),
+                                       encode(hello),
+                                       dialling_,
+                                       std::move(callbacks),
+                                       traffic_)
+                          .first;
     if (started_) {
         link->second.start();
     }

@@ -26,9 +26,10 @@ namespace squall::raft::net {
 class PeerNetwork {
   public:
     struct Config {
-        Listener::Config listener;
+        Listener::Config listener;  ///< Its TLS context and logger also serve the links.
         std::map<NodeId, Address> peers;
         zoo::Bugs bugs{};
+        std::shared_ptr<Resolver> resolver = Resolver::system();
     };
 
     /// Takes the answer to a question; on any thread, while the io_context exists.
@@ -56,6 +57,8 @@ class PeerNetwork {
     void stop_accepting() { listener_.stop(); }
 
     [[nodiscard]] Address address() const { return listener_.address(); }
+
+    [[nodiscard]] bool beyond_loopback() const { return listener_.beyond_loopback(); }
 
     /// The node is dialled there from now on, unless its address is known already.
     void learn(NodeId node, const Address& address);
@@ -88,6 +91,8 @@ class PeerNetwork {
     Callbacks callbacks_;
     Traffic& traffic_;
     bool started_ = false;
+    Dialler::Config dialling_;
+    ThrottledLog log_;
     Listener listener_;
     std::map<NodeId, PeerLink> links_;
     PeerDirectory directory_;

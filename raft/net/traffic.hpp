@@ -30,6 +30,7 @@ struct Traffic {
     Counter connections;          ///< Accepted, on every port.
     Counter connections_refused;  ///< All places were taken and nobody was idle.
     Counter connections_evicted;  ///< Idle longest when all places were taken.
+    Counter handshakes_failed;    ///< Of accepted TLS connections.
     Counter stalled_senders;      ///< No hello, or no end of a frame, in time.
     Counter stalled_readers;      ///< Did not take what was sent.
     Counter peers_replaced;       ///< Earlier connections of peers that dialled again.

@@ -3,6 +3,7 @@
 #include <chrono>
 #include <iostream>
 #include <optional>
+#include <stdexcept>
 #include <string>
 #include <thread>
 #include <variant>
@@ -31,10 +32,11 @@ constexpr auto pause = std::chrono::milliseconds(100);
 
 /// Asks a member once. Nothing, and why, when no answer came.
 [[nodiscard]] std::optional<ClientResponse> ask(const net::Address& member,
-                                                std::uint64_t cluster,
+                                                const AdminOptions& options,
                                                 const ClientRequest& request,
                                                 std::string& problem) {
-    const net::Answer answer = net::ask(member, cluster, encode(request), answer_time);
+    const net::Answer answer =
+        net::ask(member, options.cluster, encode(request), answer_time, options.tls);
     std::optional<ClientResponse> response;
     if (answer.payload) {
         response = server::decode_response(*answer.payload);
@@ -139,7 +141,7 @@ class Admin {
         request.settings = options_.settings;
         for (std::size_t turn = 0; Clock::now() < deadline_; ++turn) {
             const net::Address& member = options_.members[turn % options_.members.size()];
-            const auto response = ask(member, options_.cluster, request, problem_);
+            const auto response = ask(member, options_, request, problem_);
             if (response && response->reply.status == ReplyStatus::ok) {
                 return std::nullopt;
             }
@@ -162,7 +164,7 @@ class Admin {
         request.kind = MessageKind::status;
         for (std::size_t turn = 0; Clock::now() < deadline_; ++turn) {
             const net::Address& member = options_.members[turn % options_.members.size()];
-            if (const auto response = ask(member, options_.cluster, request, problem_)) {
+            if (const auto response = ask(member, options_, request, problem_)) {
                 auto status = nlohmann::json::parse(response->json, nullptr, false);
                 if (status.is_object() && status.contains("members") && wanted(status)) {
                     return status;
@@ -212,7 +214,12 @@ int run_admin(int argc, const char* const* argv) {
         std::cerr << usage->error;
         return usage->exit_code;
     }
-    return Admin(std::get<AdminOptions>(std::move(parsed))).run();
+    try {
+        return Admin(std::get<AdminOptions>(std::move(parsed))).run();
+    } catch (const std::runtime_error& error) {  // The TLS files are unusable.
+        std::cerr << error.what() << "\n";
+        return 1;
+    }
 }
 
 }  // namespace squall::raft::node

@@ -11,6 +11,7 @@
 #include <CLI/CLI.hpp>
 #include <fmt/format.h>
 
+#include "raft/node/tls_options.hpp"
 #include "raft/settings.hpp"
 
 namespace squall::raft::node {
@@ -27,6 +28,7 @@ struct RawAdmin {
     std::vector<std::string> settings;
     std::uint64_t cluster = 0;
     std::uint64_t patience_s = 30;
+    std::optional<net::TlsFiles> tls;
 };
 
 template <typename Integer>
@@ -106,7 +108,7 @@ struct Pair {
         const auto address = net::parse_address(text);
         if (!address || address->port == 0) {
             return fmt::format(
-                "'{}' is not IP:PORT; name ports for clients, such as "
+                "'{}' is not HOST:PORT; name the ports of members, such as "
                 "127.0.0.1:8000",
                 text);
         }
@@ -140,6 +142,7 @@ struct Pair {
     if (kinds > 1) {
         return "members, --leader and --set change one after the other: ask for each by itself";
     }
+    options.tls = raw.tls;
     options.cluster = raw.cluster;
     options.patience = std::chrono::seconds(raw.patience_s);
     return std::nullopt;
@@ -156,8 +159,10 @@ std::variant<AdminOptions, Usage> parse_admin_options(int argc, const char* cons
         "Example: raft-node admin 10.0.0.1:8000,10.0.0.2:8000 --remove 3\n\n"
         "Exit codes: 0 done, 1 refused or not done in time, 64 usage.");
     RawAdmin raw;
-    app.add_option(
-           "members", raw.members, "HOST:PORT,...: the addresses for clients of some members")
+    app.add_option("members",
+                   raw.members,
+                   "HOST:PORT,...: the client addresses of some members; their peer addresses if "
+                   "they use TLS or --no-client-admin")
         ->required()
         ->delimiter(',');
     app.add_option("--voter", raw.voters, "ID or ID=HOST:PORT (for peers): becomes a voter")
@@ -180,6 +185,7 @@ std::variant<AdminOptions, Usage> parse_admin_options(int argc, const char* cons
     app.add_option("--timeout-s", raw.patience_s, "How long to wait")
         ->capture_default_str()
         ->check(CLI::Range(1, 86400));
+    add_tls_options(app, raw.tls, "Use mutual TLS, and trust nodes that this CA (PEM) has signed");
     try {
         app.parse(argc, argv);
     } catch (const CLI::ParseError& error) {

@@ -12,12 +12,13 @@
 namespace squall::raft::node {
 
 struct AdminOptions {
-    std::vector<net::Address> members;  ///< Their ports for clients.
+    std::vector<net::Address> members;  ///< Their ports for administration.
     std::uint64_t cluster = 0;          ///< 0: whichever answers.
     std::vector<MemberChange> changes;
     std::map<NodeId, std::uint32_t> priorities;  ///< Of members that keep their role.
     Settings settings;
     std::chrono::seconds patience{0};
+    std::optional<net::TlsFiles> tls;
 };
 
 [[nodiscard]] std::variant<AdminOptions, Usage> parse_admin_options(int argc,

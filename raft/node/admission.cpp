@@ -2,7 +2,6 @@
 
 #include <utility>
 
-#include <boost/asio/ip/address.hpp>
 #include <fmt/format.h>
 #include <nlohmann/json.hpp>
 
@@ -20,17 +19,15 @@ using server::MessageKind;
 
 Admission::Admission(boost::asio::io_context& io,
                      const Options& options,
-                     net::Address own,
                      const StatusBoard& board,
                      Metrics& metrics,
+                     std::shared_ptr<const net::TlsContext> tls,
                      net::PeerNetwork& peers)
-    : io_(io),
-      options_(options),
-      own_(std::move(own)),
+    : options_(options),
+      own_(net::effective_address(options.advertised, peers.address())),
       board_(board),
-      metrics_(metrics),
       peers_(peers),
-      socket_(io),
+      dialler_(io, {std::move(tls), net::Resolver::system(), patience}, metrics),
       timer_(io) {}
 
 void Admission::start() {
@@ -47,27 +44,21 @@ void Admission::ask_next() {
             later("no answer in time");
         }
     });
-    error_code ignored;
-    socket_.close(ignored);
-    socket_.async_connect({boost::asio::ip::make_address(member.host), member.port},
-                          [this](const error_code& error) {
-                              if (error == boost::asio::error::operation_aborted) {
-                                  return;
-                              }
-                              if (error) {
-                                  later(error.message());
-                              } else {
-                                  connected();
-                              }
-                          });
+    dialler_.dial(member, [this](const net::Dialler::Result& dialled) { connected(dialled); });
 }
 
-void Admission::connected() {
-    connection_ =
-        std::make_shared<net::Connection>(std::move(socket_), limits::peer_frame_bytes, metrics_);
-    socket_ = boost::asio::ip::tcp::socket(io_);
+void Admission::connected(const net::Dialler::Result& dialled) {
+    if (!dialled.connection) {
+        later(dialled.problem);
+        return;
+    }
+    connection_ = dialled.connection;
     connection_->on_frame([this](std::string_view payload) { return take(payload); });
-    connection_->start();
+    connection_->on_close([this, closed = connection_.get()] {
+        if (closed == connection_.get() && !closed->problem().empty()) {
+            later(closed->problem());
+        }
+    });
     connection_->queue(
         encode(net::Hello{net::DiallerRole::client, options_.cluster, no_node, no_node}));
     ClientRequest question;
@@ -139,6 +130,7 @@ void Admission::later(const std::string& why) {
 }
 
 void Admission::wait() {
+    dialler_.cancel();
     timer_.expires_after(pause);
     timer_.async_wait([this](const error_code& cancelled) {
         if (cancelled) {

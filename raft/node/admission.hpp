@@ -8,10 +8,10 @@
 #include <string_view>
 
 #include <boost/asio/io_context.hpp>
-#include <boost/asio/ip/tcp.hpp>
 #include <boost/asio/steady_timer.hpp>
 
 #include "raft/net/connection.hpp"
+#include "raft/net/dialler.hpp"
 #include "raft/net/peer_network.hpp"
 #include "raft/node/metrics.hpp"
 #include "raft/node/options.hpp"
@@ -26,32 +26,30 @@ class Admission {
     /// For one of them to answer; a change that waits for another takes its time.
     static constexpr auto patience = std::chrono::seconds(3);
 
-    /// `own`: where peers dial this node. `peers` is told where each of them is.
+    /// `peers` learns the address of each member.
     Admission(boost::asio::io_context& io,
               const Options& options,
-              net::Address own,
               const StatusBoard& board,
               Metrics& metrics,
+              std::shared_ptr<const net::TlsContext> tls,
               net::PeerNetwork& peers);
 
     void start();
 
   private:
     void ask_next();
-    void connected();
+    void connected(const net::Dialler::Result& dialled);
     [[nodiscard]] bool take(std::string_view payload);
     void learn(const std::string& status);
     void request_place(const MemberChange& change);
     void later(const std::string& why);
     void wait();
 
-    boost::asio::io_context& io_;
     const Options& options_;
     net::Address own_;
     const StatusBoard& board_;
-    Metrics& metrics_;
     net::PeerNetwork& peers_;
-    boost::asio::ip::tcp::socket socket_;
+    net::Dialler dialler_;
     boost::asio::steady_timer timer_;
     std::shared_ptr<net::Connection> connection_;
     std::size_t next_ = 0;     ///< Of options_.join.

@@ -4,6 +4,8 @@
 #include <set>
 #include <utility>
 
+#include "raft/node/event_log.hpp"
+
 namespace squall::raft::node {
 
 using server::ClientRequest;
@@ -30,13 +32,22 @@ namespace {
     return encode(response);
 }
 
+[[nodiscard]] server::Reply refusal(server::ReplyStatus status, std::string message = {}) {
+    server::Reply reply;
+    reply.status = status;
+    reply.applied = false;
+    reply.message = std::move(message);
+    return reply;
+}
+
 }  // namespace
 
 ClientNetwork::ClientNetwork(boost::asio::io_context& io,
                              const Options& options,
                              runtime::Inbox& inbox,
                              std::function<std::string()> status,
-                             Metrics& metrics)
+                             Metrics& metrics,
+                             std::shared_ptr<const net::TlsContext> tls)
     : inbox_(inbox),
       status_(std::move(status)),
       metrics_(metrics),
@@ -49,8 +60,12 @@ ClientNetwork::ClientNetwork(boost::asio::io_context& io,
                  options.id,
                  options.max_clients,
                  limits::client_frame_bytes,
-                 options.stall_timeout},
+                 options.stall_timeout,
+                 std::move(tls),
+                 event_logger(options.id)},
                 metrics),
+      takes_admin_(options.client_admin),
+      log_(event_logger(options.id)),
       fair_partial_bytes_(limits::partial_request_bytes / options.max_clients) {}
 
 void ClientNetwork::start() {
@@ -113,6 +128,10 @@ bool ClientNetwork::receive(ClientId id, std::string_view payload) {
         return true;
     }
     const bool members = message->kind != MessageKind::key_value;
+    if (members && !takes_admin_) {
+        refuse_administration(id, client, *message);
+        return true;
+    }
     const bool read = !members && is_read(message->request.operation);
     const server::RequestToken token = ++last_token_;
     // Known before the Raft loop can answer it.
@@ -136,11 +155,48 @@ bool ClientNetwork::receive(ClientId id, std::string_view payload) {
     return true;
 }
 
+void ClientNetwork::administer(std::string_view payload, std::function<void(std::string)> respond) {
+    std::optional<ClientRequest> request = server::decode_request(payload);
+    if (!request) {
+        metrics_.frames_malformed.add();
+        respond("");
+        return;
+    }
+    if (request->kind == MessageKind::status) {
+        respond(encode_status(request->request_id, status_()));
+        return;
+    }
+    const auto finish =
+        [respond = std::move(respond), kind = request->kind, id = request->request_id](
+            server::Reply reply) { respond(encode_reply(kind, id, std::move(reply))); };
+    const server::RequestToken token = ++last_token_;
+    if (request->kind == MessageKind::key_value) {
+        finish(refusal(server::ReplyStatus::malformed,
+                       "this is the peer port; send key-value requests to the client port"));
+    } else if (!stopping_ && inbox_.push_client(server::MembersInput{token,
+                                                                     std::move(request->changes),
+                                                                     std::move(request->settings)},
+                                                payload.size())) {
+        administered_[token] = finish;
+    } else {
+        finish(refusal(server::ReplyStatus::overloaded));
+    }
+}
+
+void ClientNetwork::refuse_administration(ClientId id,
+                                          Client& client,
+                                          const ClientRequest& request) {
+    metrics_.admin_refused.add();
+    log_.warn("refused an administration request on the client port");
+    reply(client,
+          {id, request.request_id, request.kind},
+          refusal(server::ReplyStatus::malformed,
+                  "this node refuses administration on its client port; use its peer port"));
+    settle(id, client);
+}
+
 void ClientNetwork::refuse(ClientId id, Client& client, const Waiting& waiting) {
-    server::Reply refusal;
-    refusal.status = server::ReplyStatus::overloaded;
-    refusal.applied = false;
-    reply(client, waiting, std::move(refusal));
+    reply(client, waiting, refusal(server::ReplyStatus::overloaded));
     settle(id, client);
 }
 
@@ -177,6 +233,9 @@ void ClientNetwork::deliver(std::vector<server::ClientReply> replies) {
     for (server::ClientReply& reply : replies) {
         const auto waiting = open_.find(reply.token);
         if (waiting == open_.end()) {
+            if (const auto administered = administered_.extract(reply.token)) {
+                administered.mapped()(std::move(reply.reply));
+            }
             continue;
         }
         const auto client = clients_.find(waiting->second.client);

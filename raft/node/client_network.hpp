@@ -2,6 +2,9 @@
 // token. A client that has too many requests open, or does not read its replies, is not read from
 // until it catches up; a full inbox answers `overloaded`. What all clients together make the node
 // hold is bounded, too: see limits.hpp.
+//
+// With TLS or --no-client-admin, this port refuses administration, and the peer port passes such
+// requests to `administer`.
 #pragma once
 
 #include <atomic>
@@ -32,9 +35,13 @@ class ClientNetwork {
                   const Options& options,
                   runtime::Inbox& inbox,
                   std::function<std::string()> status,
-                  Metrics& metrics);
+                  Metrics& metrics,
+                  std::shared_ptr<const net::TlsContext> tls);
 
     void start();
+
+    /// Handles a status or administration request from the peer port; `respond` takes the response.
+    void administer(std::string_view payload, std::function<void(std::string)> respond);
 
     /// Sends replies to whoever asked, as far as they are still there.
     void deliver(std::vector<server::ClientReply> replies);
@@ -43,9 +50,13 @@ class ClientNetwork {
     void stop_reading();
 
     /// Nothing is open and nothing unsent.
-    [[nodiscard]] bool idle() const { return open_.empty() && unsent_bytes_ == 0; }
+    [[nodiscard]] bool idle() const {
+        return open_.empty() && administered_.empty() && unsent_bytes_ == 0;
+    }
 
     [[nodiscard]] net::Address address() const { return listener_.address(); }
+
+    [[nodiscard]] bool beyond_loopback() const { return listener_.beyond_loopback(); }
 
     [[nodiscard]] std::size_t open_requests() const { return open_.size(); }
 
@@ -78,6 +89,7 @@ class ClientNetwork {
     void accepted(const std::shared_ptr<net::Connection>& connection, ClientId id);
     void closed(ClientId id);
     [[nodiscard]] bool receive(ClientId id, std::string_view payload);
+    void refuse_administration(ClientId id, Client& client, const server::ClientRequest& request);
     void refuse(ClientId id, Client& client, const Waiting& waiting);
     void reply(Client& client, const Waiting& waiting, server::Reply reply);
     void settle(ClientId id, Client& client);
@@ -90,6 +102,9 @@ class ClientNetwork {
     net::Listener listener_;
     std::map<ClientId, Client> clients_;
     std::unordered_map<server::RequestToken, Waiting> open_;
+    std::map<server::RequestToken, std::function<void(server::Reply)>> administered_;
+    bool takes_admin_;
+    net::ThrottledLog log_;
     server::RequestToken last_token_ = 0;
     std::size_t partial_bytes_ = 0;
     std::size_t fair_partial_bytes_;

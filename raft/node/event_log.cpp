@@ -15,6 +15,12 @@ void log_event(NodeId node, std::string_view event) {
     log_raw(fmt::format("t={:.6f} n{} {}\n", seconds, node, event));
 }
 
+Logger event_logger(NodeId node) {
+    return [node](LogLevel level, std::string_view line) {
+        log_event(node, fmt::format("{}{}", level == LogLevel::info ? "" : "warning: ", line));
+    };
+}
+
 void log_raw(std::string_view line) {
     // Nobody to tell when stderr itself fails.
     [[maybe_unused]] const ssize_t written = ::write(STDERR_FILENO, line.data(), line.size());

@@ -4,12 +4,16 @@
 
 #include <string_view>
 
+#include "raft/logger.hpp"
 #include "raft/types.hpp"
 
 namespace squall::raft::node {
 
 /// Blocks for as long as stderr does.
 void log_event(NodeId node, std::string_view event);
+
+/// Returns a logger that writes events, with "warning: " before all but the informational ones.
+[[nodiscard]] Logger event_logger(NodeId node);
 
 /// Writes to stderr as it is.
 void log_raw(std::string_view line);

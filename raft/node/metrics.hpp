@@ -25,6 +25,7 @@ struct Metrics : net::Traffic {
     Counter reads;
     Counter requests_overloaded;  ///< Answered `overloaded`, for whatever reason.
     Counter requests_malformed;   ///< Answered `malformed`.
+    Counter admin_refused;        ///< Administration requests on a client port that takes none.
     Counter values_withheld;      ///< Replies without their value, for lack of room.
 
     Counter persists;

@@ -14,6 +14,8 @@
 #include <boost/beast/http/write.hpp>
 #include <fmt/format.h>
 
+#include "raft/net/bind.hpp"
+
 namespace squall::raft::node {
 
 namespace {
@@ -129,29 +131,9 @@ std::string metrics_page(const NodeStatus& status,
 MetricsServer::MetricsServer(boost::asio::io_context& io,
                              const net::Address& address,
                              std::function<std::string()> page)
-    : acceptor_(io), page_(std::move(page)) {
-    const tcp::endpoint endpoint(boost::asio::ip::make_address(address.host), address.port);
-    error_code error;
-    acceptor_.open(endpoint.protocol(), error);
-    if (!error) {
-        acceptor_.set_option(tcp::acceptor::reuse_address(true), error);
-    }
-    if (!error) {
-        acceptor_.bind(endpoint, error);
-    }
-    if (!error) {
-        acceptor_.listen(connections_max, error);
-    }
-    if (error) {
-        throw std::runtime_error(
-            fmt::format("--listen-metrics {}: {}", to_string(address), error.message()));
-    }
-}
-
-net::Address MetricsServer::address() const {
-    const tcp::endpoint endpoint = acceptor_.local_endpoint();
-    return {endpoint.address().to_string(), endpoint.port()};
-}
+    : acceptor_(io),
+      address_(net::listen_on(acceptor_, address, "--listen-metrics")),
+      page_(std::move(page)) {}
 
 void MetricsServer::accept() {
     acceptor_.async_accept([this](error_code error, tcp::socket socket) {

@@ -31,12 +31,13 @@ class MetricsServer {
     void start() { accept(); }
 
     /// With the port that the system chose.
-    [[nodiscard]] net::Address address() const;
+    [[nodiscard]] net::Address address() const { return address_; }
 
   private:
     void accept();
 
     boost::asio::ip::tcp::acceptor acceptor_;
+    net::Address address_;
     std::function<std::string()> page_;
     std::shared_ptr<int> open_ = std::make_shared<int>(0);  ///< Connections; shared with each.
 };

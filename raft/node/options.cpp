@@ -4,12 +4,14 @@
 #include <charconv>
 #include <limits>
 #include <sstream>
+#include <stdexcept>
 #include <vector>
 
 #include <CLI/CLI.hpp>
-#include <boost/asio/ip/address.hpp>
 #include <fmt/format.h>
 #include <fmt/ranges.h>
+
+#include "raft/node/tls_options.hpp"
 
 namespace squall::raft::node {
 
@@ -34,6 +36,10 @@ struct Raw {
     std::string listen_peer = "127.0.0.1:0";
     std::string listen_client = "127.0.0.1:0";
     std::string listen_metrics;
+    std::string advertise;
+    std::optional<net::TlsFiles> tls;
+    std::optional<std::string> tls_client_ca;
+    bool no_client_admin = false;
     bool leave_on_stop = false;
     std::string data;
     std::string trace;
@@ -92,6 +98,9 @@ void add_stdio(CLI::App& app, Raw& raw) {
                               "--listen-peer",
                               "--listen-client",
                               "--listen-metrics",
+                              "--advertise",
+                              "--tls-ca",
+                              "--no-client-admin",
                               "--leave-on-stop",
                               "--cluster"}) {
         stdio->excludes(app.get_option(other));
@@ -104,15 +113,16 @@ void add_identity(CLI::App& app, Raw& raw) {
     app.add_option(
            "--peers",
            raw.peers,
-           "Where to dial every node: 1=HOST:PORT,2=HOST:PORT,... HOST is an IP address. "
+           "Where to dial every node: 1=HOST:PORT,2=HOST:PORT,... HOST is a name, an IPv4 address "
+           "or [an IPv6 address]. "
            "Without --join, these ids and --id are the voters of a new cluster. An entry for "
            "--id itself is the address that this node advertises instead of --listen-peer")
         ->delimiter(',');
-    app.add_option(
-           "--join",
-           raw.join,
-           "Join a cluster that exists: HOST:PORT,... are the addresses for clients of some "
-           "members. This node then becomes a voter once it has caught up")
+    app.add_option("--join",
+                   raw.join,
+                   "Join a cluster that exists: HOST:PORT,... are the client addresses of some "
+                   "members (with TLS or --no-client-admin: their peer addresses). This node then "
+                   "becomes a voter once it has caught up")
         ->delimiter(',');
     app.add_flag(
         "--keep-level-1",
@@ -157,6 +167,29 @@ void add_identity(CLI::App& app, Raw& raw) {
     app.add_option("--bug", raw.bugs, "Switch a bug of the zoo on (repeatable); see `squall list`")
         ->expected(1)
         ->take_all();
+}
+
+void add_access(CLI::App& app, Raw& raw) {
+    app.add_option("--advertise",
+                   raw.advertise,
+                   "HOST:PORT at which other nodes dial this one, if not at --listen-peer; port 0 "
+                   "stands for the listening port");
+    add_tls_options(
+        app,
+        raw.tls,
+        "Require mutual TLS on the peer port. Every certificate that this CA (PEM) has signed may "
+        "act as a member and administer the cluster. Implies --no-client-admin");
+    app.add_option("--tls-client-ca",
+                   raw.tls_client_ca,
+                   "Require mutual TLS on the client port too. Certificates of this independent CA "
+                   "(PEM) may only read, write and get the status")
+        ->check(CLI::ExistingFile)
+        ->needs("--tls-ca");
+    app.add_flag(
+        "--no-client-admin",
+        raw.no_client_admin,
+        "Refuse changes of members, settings and the leader on the client port. `raft-node admin` "
+        "and --join then use the peer port, which needs TLS or a firewall");
 }
 
 void add_timing(CLI::App& app, Raw& raw) {
@@ -246,8 +279,8 @@ void add_limits(CLI::App& app, Raw& raw) {
         const auto address = net::parse_address(text.substr(equals + 1));
         if (!address || address->port == 0) {
             return fmt::format(
-                "--peers: the address in '{}' is not IP:PORT with a port from 1; "
-                "write 127.0.0.1:7000 or [::1]:7000",
+                "--peers: the address in '{}' is not HOST:PORT with a port from 1; "
+                "write node1:7000, 127.0.0.1:7000 or [::1]:7000",
                 text);
         }
         if (!peers.emplace(id, *address).second) {
@@ -266,11 +299,27 @@ void add_limits(CLI::App& app, Raw& raw) {
         const auto address = net::parse_address(text);
         if (!address || address->port == 0) {
             return fmt::format(
-                "--join: '{}' is not IP:PORT with a port from 1; write 127.0.0.1:7000 or "
+                "--join: '{}' is not HOST:PORT with a port from 1; write node1:7000, "
+                "127.0.0.1:7000 or "
                 "[::1]:7000",
                 text);
         }
         options.join.push_back(*address);
+    }
+    return std::nullopt;
+}
+
+/// Runs after `parse_peers`, because --advertise overrides this node's entry there.
+[[nodiscard]] std::optional<std::string> parse_access(const Raw& raw, Options& options) {
+    options.tls = raw.tls;
+    options.tls_client_ca = raw.tls_client_ca.value_or("");
+    options.client_admin = !raw.no_client_admin && !raw.tls;
+    if (!raw.advertise.empty()) {
+        try {
+            options.advertised = net::advertised_address(raw.advertise);
+        } catch (const std::runtime_error& error) {
+            return fmt::format("--advertise: {}", error.what());
+        }
     }
     return std::nullopt;
 }
@@ -360,19 +409,21 @@ void add_limits(CLI::App& app, Raw& raw) {
     const auto listen_peer = net::parse_address(raw.listen_peer);
     const auto listen_client = net::parse_address(raw.listen_client);
     if (!listen_peer || !listen_client) {
-        return fmt::format("{}: '{}' is not IP:PORT; write 127.0.0.1:7000 or [::1]:7000",
+        return fmt::format("{}: '{}' is not HOST:PORT; write 127.0.0.1:7000 or [::1]:7000",
                            listen_peer ? "--listen-client" : "--listen-peer",
                            listen_peer ? raw.listen_client : raw.listen_peer);
     }
     if (!raw.listen_metrics.empty()) {
         options.listen_metrics = net::parse_address(raw.listen_metrics);
         if (!options.listen_metrics) {
-            return fmt::format("--listen-metrics: '{}' is not IP:PORT; write 127.0.0.1:9090",
+            return fmt::format("--listen-metrics: '{}' is not HOST:PORT; write 127.0.0.1:9090",
                                raw.listen_metrics);
         }
     }
-    for (auto problem :
-         {parse_peers(raw, options), parse_join(raw, options), find_contradiction(raw)}) {
+    for (auto problem : {parse_peers(raw, options),
+                         parse_join(raw, options),
+                         parse_access(raw, options),
+                         find_contradiction(raw)}) {
         if (problem) {
             return problem;
         }
@@ -420,6 +471,7 @@ std::variant<Options, Usage> parse_options(int argc, const char* const* argv) {
         "process, 64 usage.");
     Raw raw;
     add_identity(app, raw);
+    add_access(app, raw);
     add_stdio(app, raw);
     add_timing(app, raw);
     add_limits(app, raw);

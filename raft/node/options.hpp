@@ -12,6 +12,7 @@
 #include <vector>
 
 #include "raft/net/address.hpp"
+#include "raft/net/tls_files.hpp"
 #include "raft/server/server.hpp"
 #include "raft/storage/storage.hpp"
 
@@ -24,8 +25,8 @@ struct Options {
     NodeId id = no_node;
     std::uint64_t cluster = 1;
     std::map<NodeId, net::Address> peers;    ///< Everybody else.
-    std::optional<net::Address> advertised;  ///< This node's own entry in --peers.
-    std::vector<net::Address> join;  ///< Members' ports for clients; none: it began the cluster.
+    std::optional<net::Address> advertised;  ///< --advertise, or its own entry in --peers.
+    std::vector<net::Address> join;  ///< Ports for administration; none: it began the cluster.
     net::Address listen_peer;
     net::Address listen_client;
     std::optional<net::Address> listen_metrics;
@@ -37,6 +38,9 @@ struct Options {
     std::chrono::milliseconds stall_timeout{0};
     server::ServerConfig server;
     storage::StorageConfig storage;
+    std::optional<net::TlsFiles> tls;  ///< Of the peer port and of --join.
+    std::string tls_client_ca;         ///< Empty: the client port has no TLS.
+    bool client_admin = true;  ///< Administration uses the client port, or else the peer port.
 };
 
 /// Nothing to run: what to print where (--help, or what is wrong) and how to exit.

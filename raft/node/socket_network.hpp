@@ -40,6 +40,8 @@ class SocketNetwork final : public Network {
     NodeId id_;
     const StatusBoard& board_;
     std::shared_ptr<const MembersStatus> followed_;
+    bool client_admin_;
+    std::shared_ptr<const net::TlsContext> tls_;  ///< Of the peer port; null: plain TCP.
     net::PeerNetwork peers_;
     net::Address advertised_;
     ClientNetwork clients_;

@@ -71,7 +71,8 @@ class Installed(Case):
         prefix = prefix.rename(self.scratch / "moved")
 
         with self.subTest("find_package"):
-            self.build_consumer("-DSQUALL_COMES=installed", f"-DCMAKE_PREFIX_PATH={prefix}", *HIDDEN)
+            self.build_consumer("-DSQUALL_COMES=installed", f"-DCMAKE_PREFIX_PATH={prefix}",
+                                *(flag for flag in HIDDEN if "OpenSSL" not in flag))
         with self.subTest("pkg-config"):
             self.check_pkg_config(prefix)
         with self.subTest("headers"):

@@ -2,6 +2,7 @@
 #include "raft/api/line_server.hpp"
 
 #include <deque>
+#include <future>
 #include <stdexcept>
 #include <string>
 
@@ -54,6 +55,31 @@ TEST(LineServer, AnswersEachLineInOrder) {
     client.send("ee\n");
 
     EXPECT_EQ(client.rest(), "[one]\n[two]\n[]\n[three]\n");
+}
+
+TEST(LineServer, AnExceptionFailsOnlyItsLine) {
+    const LineServer server("localhost:0", [](const std::string& line) {
+        return line == "bad" ? throw std::runtime_error("two\nlines") : line;
+    });
+    TextClient client(server);
+
+    client.send("bad\ngood\n");
+
+    EXPECT_EQ(client.rest(), "Error: two lines\ngood\n");
+}
+
+TEST(LineServerLifeCycle, StopsFromAnAnswerAndFromSeveralThreads) {
+    LineServer server("127.0.0.1:0", [&server](const std::string& line) {
+        server.stop();
+        return line;
+    });
+    TextClient client(server);
+
+    client.send("stop\n");
+
+    EXPECT_EQ(client.rest(), "");
+    const auto other = std::async(std::launch::async, [&server] { server.stop(); });
+    server.stop();
 }
 
 TEST(LineServer, DoesNotAnswerALineThatWasCutOff) {
@@ -113,9 +139,10 @@ TEST(LineServer, SaysWhatIsWrongWithAnAddress) {
         const LineServer second(server.address(), in_brackets);
         FAIL() << "two servers listen on one port";
     } catch (const std::runtime_error& error) {
-        EXPECT_EQ(error.what(),
-                  "cannot listen on " + server.address() +
-                      ": Address already in use; choose another port");
+        EXPECT_EQ(
+            error.what(),
+            "cannot listen on " + server.address() +
+                " (port for clients): Address already in use; choose another address or port");
     }
     EXPECT_THROW(LineServer("localhost", in_brackets), std::runtime_error);
 }

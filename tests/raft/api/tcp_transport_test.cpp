@@ -163,7 +163,7 @@ TEST(TcpTransport, AnAddressThatIsNoneOrTakenIsSaidToBeSo) {
     const TcpTransport first(1, "127.0.0.1:0");
 
     EXPECT_THROW(TcpTransport(2, first.address()), std::runtime_error);
-    EXPECT_THROW(TcpTransport(2, "localhost:7000"), std::runtime_error);
+    EXPECT_THROW(TcpTransport(2, "local host:7000"), std::runtime_error);
     EXPECT_THROW(TcpTransport(2, "127.0.0.1:0", {{1, "127.0.0.1:0"}}), std::runtime_error);
 }
 

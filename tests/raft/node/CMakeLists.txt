@@ -13,6 +13,10 @@ squall_test(raft_node_process_test LABEL process
             SOURCES admin_test.cpp cluster_test.cpp corruption_test.cpp hostile.cpp hostile_client_test.cpp hostile_peer_test.cpp
                     members_test.cpp process_test.cpp stdio_test.cpp
             DEPS squall_raft_node_test_support)
+if(TARGET squall_test_certificates)
+  squall_test(raft_node_access_test LABEL process SOURCES access_test.cpp
+              DEPS squall_raft_node_test_support squall_test_certificates)
+endif()
 
 # It compiles an earlier release, so it runs with the package tests.
 squall_test(raft_node_versions_test LABEL package SOURCES versions_test.cpp DEPS squall_raft_node_test_support)

@@ -92,7 +92,7 @@ TEST(Options, TinyValuesAreAccepted) {
 TEST(Options, RefusalsNameTheFlagAndTheRemedy) {
     EXPECT_THAT(refused({"--peers", "1:127.0.0.1:7000"}),
                 AllOf(HasSubstr("--peers"), HasSubstr("ID=HOST:PORT")));
-    EXPECT_THAT(refused({"--peers", "1=localhost:7000"}),
+    EXPECT_THAT(refused({"--peers", "1=localhost"}),
                 AllOf(HasSubstr("--peers"), HasSubstr("127.0.0.1:7000")));
     EXPECT_THAT(refused({"--peers", "1=127.0.0.1:1,1=127.0.0.2:1"}), HasSubstr("once"));
     EXPECT_THAT(refused({"--listen-client", "7000"}),
