@@ -91,8 +91,8 @@ void draw_from_seed(const PlanOptions& options, Plan& plan) {
     });
     plan.retry_faults = !plan.fault_classes.empty();
     plan.faults_wait = plan.retry_faults && options.tier == Tier::processes;
-    plan.followers_serve = plan.service.empty() && !plan.hosted() && changes_members(plan) &&
-                           draw_followers_serve(plan.seed);
+    plan.followers_serve = systems::find_system(plan.system)->over_sockets() != nullptr &&
+                           changes_members(plan) && draw_followers_serve(plan.seed);
     plan.snapshot_time =
         plan.program.empty() && plan.service.empty() ? usual_snapshot_time(plan) : Duration{};
     plan.repeated_values = draw_repeated_values(plan);

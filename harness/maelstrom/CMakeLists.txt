@@ -8,6 +8,7 @@ squall_library(
           exchange.cpp
           leader_pattern.cpp
           line_splitter.cpp
+          members.cpp
           messages.cpp
           remarks.cpp
           service_stores.cpp

@@ -145,7 +145,7 @@ std::optional<ClientId> client_of(std::string_view name) {
     return whole ? std::optional(number) : std::nullopt;
 }
 
-std::string init_line(NodeId node, const NodeNames& names, std::uint64_t msg_id) {
+std::string init_line(NodeId node, const NodeNames& names, std::uint64_t msg_id, bool joins) {
     std::vector<std::string> all;
     for (NodeId other = 1; other <= names.nodes(); ++other) {
         all.push_back(names.name(other));
@@ -153,12 +153,14 @@ std::string init_line(NodeId node, const NodeNames& names, std::uint64_t msg_id)
     // In the order of the names: some programs let the first one lead.
     std::ranges::sort(
         all, {}, [](const std::string& name) { return std::pair(name.size(), name); });
-    return line_of(std::string(init_sender),
-                   names.name(node),
-                   {{"type", "init"},
-                    {"msg_id", msg_id},
-                    {"node_id", names.name(node)},
-                    {"node_ids", std::move(all)}});
+    Json body{{"type", "init"},
+              {"msg_id", msg_id},
+              {"node_id", names.name(node)},
+              {"node_ids", std::move(all)}};
+    if (joins) {
+        body["join"] = true;
+    }
+    return line_of(std::string(init_sender), names.name(node), std::move(body));
 }
 
 std::string request_line(ClientId client,

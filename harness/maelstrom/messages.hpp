@@ -29,7 +29,10 @@ inline constexpr std::string_view init_sender = "c0";
 [[nodiscard]] std::optional<ClientId> client_of(std::string_view name);
 
 /// Lines with their newline.
-[[nodiscard]] std::string init_line(NodeId node, const NodeNames& names, std::uint64_t msg_id);
+[[nodiscard]] std::string init_line(NodeId node,
+                                    const NodeNames& names,
+                                    std::uint64_t msg_id,
+                                    bool joins = false);
 
 /// Throws Failure for a function that the protocol does not have.
 [[nodiscard]] std::string request_line(ClientId client,

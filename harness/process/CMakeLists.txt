@@ -54,6 +54,7 @@ squall_library(
           socket/status_poller.cpp
           stdio/carried_messages.cpp
           stdio/service_link.cpp
+          stdio/stdio_members.cpp
           stdio/stdio_node.cpp
           stdio/stdio_pipes.cpp
           stdio/stdio_wiring.cpp

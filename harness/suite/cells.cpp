@@ -167,8 +167,12 @@ class Expander {
             return fmt::format("{} has no workload {}", system_name, plan.workload);
         }
         const std::vector<std::string> possible = vocabulary_.faults_of(plan, cell.tier).possible;
+        const Program* own = program(system_name);
+        const bool fixed_members =
+            own != nullptr && own->system.empty() && !own->host && !own->members;
         for (const std::string& fault : plan.fault_classes) {
-            if (std::ranges::find(possible, fault) == possible.end()) {
+            if (std::ranges::find(possible, fault) == possible.end() ||
+                (fixed_members && (fault == "member" || fault == "transfer"))) {
                 return fmt::format("{} is not possible with {} {} of {}{}",
                                    fault,
                                    plan.nodes,

@@ -212,9 +212,13 @@ void read_programs(TomlFields& root, SuiteFile& file, const Vocabulary& vocabula
                         "is missing; name the program of a node, or with system the description of "
                         "a service");
         }
+        bool optional = false;
+        fields.read("optional", optional);
         if (vocabulary.find_program) {
             const std::string found = vocabulary.find_program(bin);
-            if (found.empty()) {
+            if (found.empty() && optional) {
+                program.missing = fmt::format("there is no program {}", printable(bin));
+            } else if (found.empty()) {
                 fields.fail("bin",
                             fmt::format("there is no executable program \"{}\"; paths are relative "
                                         "to the directory of the suite file",
@@ -233,12 +237,15 @@ void read_programs(TomlFields& root, SuiteFile& file, const Vocabulary& vocabula
             read_settings(fields, program);
             program.election_timeout_s = 0;  // The host declares it.
         }
+        fields.read("members", program.members);
         fields.read("leader_pattern", program.leader_pattern);
         fields.read("version_command", program.version_command);
         fields.read_number("latency_ms", program.latency_ms, 0, 10'000);
         fields.read_number("election_timeout_s", program.election_timeout_s, 0.05, 60);
         fields.finish();
-        program.plan = vocabulary.describe(program);
+        if (program.missing.empty()) {
+            program.plan = vocabulary.describe(program);
+        }
         file.programs.push_back(std::move(program));
     }
 }

@@ -101,6 +101,7 @@ struct Program {
     Plan plan = {};  ///< From Vocabulary::describe.
     /// For sh: prints what tells versions apart beyond the content of the command's files.
     std::string version_command;
+    bool members = false;  ///< A Maelstrom program that serves the membership requests.
 };
 
 struct Matrix {

@@ -15,7 +15,7 @@ class Maelstrom final : public System {
     }
 
     [[nodiscard]] Capabilities capabilities() const override {
-        return {.links = true, .processes = true, .clocks = true};
+        return {.links = true, .processes = true, .clocks = true, .members = true};
     }
 
     [[nodiscard]] std::span<const std::string_view> workloads() const override {

@@ -15,6 +15,7 @@ squall_library(squall_raft_api SOURCES
   line_server.cpp
   log_store.cpp
   maelstrom.cpp
+  maelstrom_members.cpp
   maelstrom_output.cpp
   mailbox.cpp
   member.cpp

@@ -5,6 +5,7 @@
 #include <cstdlib>
 #include <cstring>
 #include <ctime>
+#include <map>
 #include <optional>
 #include <poll.h>
 #include <stdexcept>
@@ -80,6 +81,10 @@ class MaelstromNode::Impl {
                output_.queue(maelstrom::frame_line(names_.self, members_.name_of(to), bytes));
     }
 
+    void serve(std::string type, std::function<std::string(std::string_view)> respond) {
+        handlers_[std::move(type)] = std::move(respond);
+    }
+
     [[nodiscard]] const Names& names() const { return names_; }
 
     [[nodiscard]] const maelstrom::MemberNames& members() const { return members_; }
@@ -89,6 +94,7 @@ class MaelstromNode::Impl {
     [[nodiscard]] std::string_view first_line();
     void become_named();
     void read_more();
+    [[nodiscard]] bool handled(const maelstrom::Asker& asker, std::string_view line);
     [[nodiscard]] std::optional<Event> next_of_the_lines();
     [[nodiscard]] std::optional<Event> event_of_line(std::string_view line);
     [[nodiscard]] std::optional<Event> event_of(maelstrom::Incoming message);
@@ -99,6 +105,7 @@ class MaelstromNode::Impl {
     maelstrom::LineReader lines_{limits::stdio_line_bytes};
     maelstrom::MemberNames members_;
     Names names_;
+    std::map<std::string, std::function<std::string(std::string_view)>> handlers_;
     MaelstromOutput output_;
 };
 
@@ -134,6 +141,7 @@ void MaelstromNode::Impl::become_named() {
     members_ = std::get<maelstrom::MemberNames>(std::move(made));
     names_.self = init->node_id;
     names_.id = members_.self();
+    names_.joins = init->join;
     for (NodeId id = 1; id <= members_.size(); ++id) {
         names_.everybody.push_back(id);
     }
@@ -195,7 +203,30 @@ std::optional<MaelstromNode::Event> MaelstromNode::Impl::next_of_the_lines() {
 
 std::optional<MaelstromNode::Event> MaelstromNode::Impl::event_of_line(std::string_view line) {
     auto message = maelstrom::read_message(line);
-    return message ? event_of(std::move(*message)) : std::nullopt;
+    if (!message ||
+        (std::holds_alternative<maelstrom::Wrong>(message->body) && handled(message->from, line))) {
+        return std::nullopt;
+    }
+    return event_of(std::move(*message));
+}
+
+/// `line` is a message with a type.
+bool MaelstromNode::Impl::handled(const maelstrom::Asker& asker, std::string_view line) {
+    const nlohmann::json body = nlohmann::json::parse(line).at("body");
+    const auto handler = handlers_.find(body.at("type").get<std::string>());
+    if (handler == handlers_.end() || !handler->second) {
+        return false;
+    }
+    const auto response = nlohmann::json::parse(handler->second(body.dump()), nullptr, false);
+    if (!response.contains("type")) {
+        throw std::invalid_argument(fmt::format(
+            "the response to `{}` has to be a JSON object with a type", handler->first));
+    }
+    if (!asker.msg_id.empty()) {
+        const std::string text = response.dump();
+        answer(asker, {text.substr(1, text.size() - 2)});
+    }
+    return true;
 }
 
 std::optional<MaelstromNode::Event> MaelstromNode::Impl::event_of(maelstrom::Incoming message) {
@@ -252,6 +283,10 @@ bool MaelstromNode::send(NodeId to, std::string_view bytes) {
 
 MaelstromNode::Event MaelstromNode::next(std::chrono::nanoseconds patience) {
     return impl_->next(patience);
+}
+
+void MaelstromNode::serve(std::string type, std::function<std::string(std::string_view)> respond) {
+    impl_->serve(std::move(type), std::move(respond));
 }
 
 void MaelstromNode::answer_value(const Request& request, std::string_view value) {

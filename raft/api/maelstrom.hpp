@@ -14,6 +14,7 @@
 
 #include <chrono>
 #include <cstdint>
+#include <functional>
 #include <memory>
 #include <string>
 #include <string_view>
@@ -31,6 +32,8 @@ class MaelstromNode {
         NodeId id = no_node;
         /// From 1, this node included. A name has the same id in every node and every life.
         std::vector<NodeId> everybody;
+        /// This node replaces a removed member: it must wait to be added, not found a cluster.
+        bool joins{};
     };
 
     /// Waits for the first message, `init`, and answers it. Throws std::runtime_error, in words,
@@ -76,6 +79,11 @@ class MaelstromNode {
     /// The next event; waits for it as long as `patience` at most, so that a program with a single
     /// thread can serve its timers. Lines that make no sense are answered or skipped here.
     [[nodiscard]] Event next(std::chrono::nanoseconds patience);
+
+    /// Makes `next` serve messages of a `type` that this class does not know: `respond` maps the
+    /// JSON object of the body to that of the response. Call it on the thread of `next`, which
+    /// passes on the exceptions of `respond`, and throws std::invalid_argument for other text.
+    void serve(std::string type, std::function<std::string(std::string_view body)> respond);
 
     /// To a read. `value` is JSON text, such as a request brought; throws std::invalid_argument
     /// when it is not.

@@ -63,6 +63,7 @@ using server::ReplyStatus;
         return malformed("init: node_id or node_ids is missing");
     }
     init.node_id = *name;
+    init.join = body.value("join", Json()) == true;
     for (const Json& each : *names) {
         if (!each.is_string() || each.get_ref<const std::string&>().size() > max_name_bytes) {
             return malformed("init: node_ids holds what is no name");

@@ -28,6 +28,7 @@ enum class ErrorCode : std::uint8_t {
 struct Init {
     std::string node_id;
     std::vector<std::string> node_ids;
+    bool join{};
 };
 
 /// An encoded Raft message.

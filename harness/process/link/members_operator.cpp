@@ -4,15 +4,12 @@
 
 namespace squall::harness::process {
 
-MembersOperator::MembersOperator(boost::asio::io_context& io,
-                                 const Plan& plan,
-                                 const systems::SocketSystem& system,
-                                 std::map<NodeId, Endpoint> nodes,
+MembersOperator::MembersOperator(const Plan& plan,
                                  MembersBook::AddressOf address_of,
+                                 Send send,
                                  Events events)
-    : io_(io),
-      system_(system),
-      nodes_(std::move(nodes)),
+    : nodes_(plan.nodes),
+      send_(std::move(send)),
       events_(std::move(events)),
       book_(plan, nemesis::ReplacementId::same, std::move(address_of)) {
     for (NodeId node = 1; node <= plan.nodes; ++node) {
@@ -20,12 +17,6 @@ MembersOperator::MembersOperator(boost::asio::io_context& io,
             informed_.insert(node);  // It will never campaign in a configuration without disks.
             gone_.insert(node);
         }
-    }
-}
-
-MembersOperator::~MembersOperator() {
-    for (const auto& [node, connection] : connections_) {
-        connection->close();
     }
 }
 
@@ -59,7 +50,7 @@ void MembersOperator::see(const Observed& observed) {
                                 observed.members->settled,
                                 observed.members->places,
                                 observed.members->details,
-                                informed_.size() == nodes_.size()};
+                                informed_.size() == nodes_};
         settle(leader);
         ask(leader);
     }
@@ -88,22 +79,8 @@ void MembersOperator::settle(const LeaderView& leader) {
 void MembersOperator::ask(const LeaderView& leader) {
     const MembersRequest wanted = book_.next_request(leader);
     if (!wanted.empty()) {
-        send(leader.node, system_.members_request(next_request_++, wanted));
+        send_(leader.node, wanted);
     }
-}
-
-void MembersOperator::send(NodeId node, const std::string& bytes) {
-    auto& connection = connections_[node];
-    if (!connection) {
-        // Nobody waits for the answers: what the leader says next shows what became of it.
-        connection = open_connection(io_,
-                                     system_,
-                                     node,
-                                     nodes_.at(node),
-                                     {.received = [](const systems::FromNode&) {},
-                                      .closed = [this, node](bool) { connections_.erase(node); }});
-    }
-    connection->send(bytes);
 }
 
 }  // namespace squall::harness::process

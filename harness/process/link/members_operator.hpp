@@ -3,17 +3,10 @@
 // decision; this one sends the requests.
 #pragma once
 
-#include <cstdint>
 #include <functional>
-#include <map>
-#include <memory>
 #include <set>
 
-#include <boost/asio/io_context.hpp>
-
-#include "harness/process/link/client_connection.hpp"
 #include "harness/run/members.hpp"
-#include "harness/systems/system.hpp"
 
 namespace squall::harness::process {
 
@@ -29,16 +22,10 @@ class MembersOperator {
         std::function<void(NodeId, bool wipe)> restart{};
     };
 
-    /// All references outlive it.
-    MembersOperator(boost::asio::io_context& io,
-                    const Plan& plan,
-                    const systems::SocketSystem& system,
-                    std::map<NodeId, Endpoint> nodes,
-                    MembersBook::AddressOf address_of,
-                    Events events);
-    ~MembersOperator();
-    MembersOperator(const MembersOperator&) = delete;
-    MembersOperator& operator=(const MembersOperator&) = delete;
+    /// Nobody waits for a response: the leader's next status shows the result.
+    using Send = std::function<void(NodeId leader, const MembersRequest&)>;
+
+    MembersOperator(const Plan& plan, MembersBook::AddressOf address_of, Send send, Events events);
 
     void begin(FaultId id, const nemesis::Fault& fault) { book_.begin(id, fault); }
 
@@ -53,17 +40,13 @@ class MembersOperator {
     void bring_back();
     void settle(const LeaderView& leader);
     void ask(const LeaderView& leader);
-    void send(NodeId node, const std::string& bytes);
 
-    boost::asio::io_context& io_;
-    const systems::SocketSystem& system_;
-    std::map<NodeId, Endpoint> nodes_;
+    std::size_t nodes_;
+    Send send_;
     Events events_;
     MembersBook book_;
     std::set<NodeId> informed_;  ///< Those that know by which disk each member goes.
     std::set<NodeId> gone_;
-    std::map<NodeId, std::shared_ptr<ClientConnection>> connections_;
-    std::uint64_t next_request_ = 1;
 };
 
 }  // namespace squall::harness::process

@@ -12,6 +12,8 @@
 #include <sys/types.h>
 #include <vector>
 
+#include <boost/asio/io_context.hpp>
+
 #include "checker/check.hpp"
 #include "harness/os/child.hpp"
 #include "harness/process/link/links.hpp"
@@ -20,6 +22,7 @@
 #include "harness/run/cluster.hpp"
 #include "harness/run/node_message.hpp"
 #include "harness/run/run.hpp"
+#include "harness/systems/system.hpp"
 
 namespace squall::harness::process {
 

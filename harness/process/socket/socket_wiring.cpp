@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "harness/process/link/addresses.hpp"
+#include "harness/process/link/client_connection.hpp"
 #include "harness/process/link/link_thread.hpp"
 #include "harness/process/socket/courier.hpp"
 #include "harness/process/socket/link_proxy.hpp"
@@ -37,7 +38,8 @@ class SocketWiring final : public Wiring {
                  const systems::SocketSystem& system,
                  std::string node_binary,
                  News news)
-        : plan_(plan),
+        : io_(io),
+          plan_(plan),
           system_(system),
           node_binary_(std::move(node_binary)),
           subnet_(plan.nodes),
@@ -49,13 +51,11 @@ class SocketWiring final : public Wiring {
           courier_(
               io, system, client_endpoints(subnet_, plan.nodes), strays_, std::move(news.answered)),
           operator_(
-              io,
               plan,
-              system,
-              client_endpoints(subnet_, plan.nodes),
               [this](NodeId node, std::uint32_t address) {
                   return to_string(subnet_.proxy(node, address));
               },
+              [this](NodeId node, const MembersRequest& request) { send(node, request); },
               std::move(news.members)),
           observed_(std::move(news.observed)),
           poller_(io,
@@ -66,6 +66,12 @@ class SocketWiring final : public Wiring {
                       observed_(observed);
                       operator_.see(observed);
                   }) {}
+
+    ~SocketWiring() override {
+        for (const auto& [node, connection] : operator_connections_) {
+            connection->close();
+        }
+    }
 
     [[nodiscard]] os::Command command(NodeId node, const std::string& directory) override {
         directories_[node] = directory;
@@ -129,6 +135,21 @@ class SocketWiring final : public Wiring {
     [[nodiscard]] std::vector<checker::Check> checks() const override { return {strays_.check()}; }
 
   private:
+    void send(NodeId node, const MembersRequest& request) {
+        auto& connection = operator_connections_[node];
+        if (!connection) {
+            connection = open_connection(
+                io_,
+                system_,
+                node,
+                subnet_.client(node),
+                {.received = [](const systems::FromNode&) {},
+                 .closed = [this, node](bool) { operator_connections_.erase(node); }});
+        }
+        connection->send(system_.members_request(next_request_++, request));
+    }
+
+    boost::asio::io_context& io_;
     const Plan& plan_;
     const systems::SocketSystem& system_;
     std::string node_binary_;
@@ -138,6 +159,8 @@ class SocketWiring final : public Wiring {
     AnswerLog strays_;
     Courier courier_;
     MembersOperator operator_;
+    std::map<NodeId, std::shared_ptr<ClientConnection>> operator_connections_;
+    std::uint64_t next_request_ = 1;
     std::function<void(const Observed&)> observed_;
     StatusPoller poller_;
 };

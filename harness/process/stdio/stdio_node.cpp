@@ -50,7 +50,7 @@ void StdioNode::spawning(boost::asio::io_context& io,
     command.output = pipes_->node_output();
 }
 
-void StdioNode::started() {
+void StdioNode::started(bool joins) {
     initialised_ = false;
     paused_ = false;
     interrupted_ = false;
@@ -62,7 +62,7 @@ void StdioNode::started() {
         claims_.begin_life();
     }
     pipes_->start();
-    static_cast<void>(pipes_->write(maelstrom::init_line(node_, names_, ++init_id_)));
+    static_cast<void>(pipes_->write(maelstrom::init_line(node_, names_, ++init_id_, joins)));
 }
 
 void StdioNode::ended() {

@@ -31,8 +31,8 @@ class StdioNode {
     /// A new life is about to begin.
     void spawning(boost::asio::io_context& io, StdioPipes::Events events, os::Command& command);
 
-    /// It has begun: sends `init`.
-    void started();
+    /// It has begun: sends `init`. `joins`: it replaces a removed member.
+    void started(bool joins = false);
 
     /// It is over. What it had written was handed over before.
     void ended();

@@ -11,11 +11,13 @@
 #include <fmt/format.h>
 
 #include "harness/maelstrom/exchange.hpp"
+#include "harness/maelstrom/members.hpp"
 #include "harness/maelstrom/messages.hpp"
 #include "harness/maelstrom/remarks.hpp"
 #include "harness/process/link/link_queue.hpp"
 #include "harness/process/stdio/carried_messages.hpp"
 #include "harness/process/stdio/service_link.hpp"
+#include "harness/process/stdio/stdio_members.hpp"
 #include "harness/process/stdio/stdio_node.hpp"
 
 namespace squall::harness::process {
@@ -53,6 +55,16 @@ class StdioWiring final : public Wiring {
           lane_timer_(io),
           look_timer_(io) {
         habits_.replicated = plan.workload != "unique-ids";
+        if (changes_members(plan)) {
+            members_.emplace(
+                plan,
+                [this](NodeId to, const std::string& line) {
+                    if (nodes_.at(to).serving() && !nodes_.at(to).paused()) {
+                        deliver(to, line);
+                    }
+                },
+                news_.members);
+        }
         if (!plan.leader_pattern.empty()) {
             pattern_.emplace(plan.leader_pattern);
         }
@@ -84,6 +96,20 @@ class StdioWiring final : public Wiring {
 
     [[nodiscard]] bool leaders_are_seen() const override { return false; }
 
+    [[nodiscard]] std::string awaits() override { return members_ ? members_->awaits() : ""; }
+
+    void begin_fault(FaultId id, const nemesis::Fault& fault) override {
+        if (members_ && std::holds_alternative<nemesis::MemberFault>(fault.action)) {
+            members_->members_operator().begin(id, fault);
+        }
+    }
+
+    void heal_fault(FaultId id) override {
+        if (members_) {
+            members_->members_operator().heal(id);
+        }
+    }
+
     void spawning(NodeId node, os::Command& command) override {
         nodes_.at(node).spawning(
             io_,
@@ -107,7 +133,7 @@ class StdioWiring final : public Wiring {
         StdioNode& changed = nodes_.at(node);
         switch (change) {
             case NodeChange::started:
-                changed.started();
+                changed.started(members_ && members_->joins(node));
                 break;
             case NodeChange::paused:
             case NodeChange::resumed:
@@ -117,6 +143,9 @@ class StdioWiring final : public Wiring {
             case NodeChange::died:
                 changed.ended();
                 services_.node_ended(node);
+                if (members_) {
+                    members_->node_ended(node);
+                }
                 for (const auto& step : exchange_.node_ended(node)) {
                     take(step);
                 }
@@ -213,7 +242,9 @@ class StdioWiring final : public Wiring {
         } else if (const NodeId to = maelstrom::node_of(envelope.dest, names_); to != 0) {
             pass_on(from, to, envelope.type, fmt::format("{}\n", line));
         } else if (envelope.dest == maelstrom::init_sender) {
-            if (nodes_.at(from).initialised_by(envelope.type, envelope.in_reply_to)) {
+            if (members_ && envelope.in_reply_to == maelstrom::members_msg_id) {
+                members_->heard(from, line);
+            } else if (nodes_.at(from).initialised_by(envelope.type, envelope.in_reply_to)) {
                 report_state(from);
             }
         } else {
@@ -351,6 +382,9 @@ class StdioWiring final : public Wiring {
             }
         }
         for (const auto& [id, node] : nodes_) {
+            if (members_) {
+                members_->look(id);
+            }
             report_state(id);
         }
         notice_silence();
@@ -385,7 +419,10 @@ class StdioWiring final : public Wiring {
         observed.node = id;
         observed.up = node.serving() && !node.paused();
         observed.role = "unknown";
-        if (node.reign()) {
+        if (const Observed* reported = members_ ? members_->latest(id) : nullptr) {
+            observed.term = reported->term;
+            observed.role = reported->role;
+        } else if (node.reign()) {
             observed.term = node.reign()->term;
             observed.role = leads(id) ? "leader" : "unknown";
         }
@@ -414,6 +451,7 @@ class StdioWiring final : public Wiring {
     std::optional<Clock::time_point> lane_due_;
     asio::steady_timer look_timer_;
     std::map<NodeId, StdioNode> nodes_;
+    std::optional<StdioMembers> members_;
     maelstrom::ProgramHabits habits_;                ///< But for what is looked up at the end.
     std::optional<Clock::time_point> served_since_;  ///< All nodes at once, for the first time.
     bool silence_told_ = false;

@@ -8,5 +8,7 @@ foreach(example IN LISTS programs services)
   squall_optimize(${example} COLD)
   set_target_properties(${example} PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/examples)
 endforeach()
+add_custom_target(raft_services)
+add_dependencies(raft_services ${services})
 
 target_link_libraries(text_store PRIVATE CLI11::CLI11)

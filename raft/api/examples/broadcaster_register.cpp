@@ -10,12 +10,11 @@
 #include <utility>
 #include <variant>
 
-#include <nlohmann/json.hpp>
-
 #include "raft/api/broadcaster.hpp"
 #include "raft/api/drawn.hpp"
 #include "raft/api/examples/registers.hpp"
 #include "raft/api/log_store.hpp"
+#include "raft/api/maelstrom_members.hpp"
 #include "raft/api/maelstrom_transport.hpp"
 
 namespace {
@@ -23,7 +22,7 @@ namespace {
 using namespace squall::raft;
 using api::MaelstromNode;
 using api::examples::Registers;
-using nlohmann::json;
+using api::examples::Replicated;
 using Kind = MaelstromNode::Kind;
 using Outcome = api::Broadcast::Outcome;
 
@@ -48,6 +47,7 @@ class Service {
     Service& operator=(const Service&) = delete;
 
     void serve() {
+        api::serve_members(clients_, broadcaster_.node());
         while (true) {
             MaelstromNode::Event event = clients_.next(std::chrono::hours(1));
             if (const auto* message = std::get_if<MaelstromNode::Message>(&event)) {
@@ -63,8 +63,7 @@ class Service {
   private:
     static replica::ReplicaConfig config_of(const MaelstromNode::Names& names) {
         replica::ReplicaConfig config;
-        config.core.id = names.id;
-        config.core.voters = names.everybody;
+        config.core = api::core_config(names);
         return config;
     }
 
@@ -74,13 +73,8 @@ class Service {
             clients_.answer_leader(request, status.leader, status.term);
             return;
         }
-        const json message{{"life", life_},
-                           {"kind", request.kind},
-                           {"key", request.key},
-                           {"command", Registers::command_of(request)},
-                           {"client", request.client},
-                           {"id", request.message_id}};
-        broadcaster_.broadcast(message.dump(), [this, request](const api::Broadcast& told) {
+        std::string message = Replicated{life_, request}.encode();
+        broadcaster_.broadcast(std::move(message), [this, request](const api::Broadcast& told) {
             if (told.outcome == Outcome::refused) {
                 clients_.answer_error(request, MaelstromNode::Error::unavailable, told.reason);
             }
@@ -91,22 +85,11 @@ class Service {
     /// begins with the first message. A service that lives longer than its messages are kept stores
     /// its state, together with the position behind which it resumes.
     void receive(const std::string& bytes) {
-        const json message = json::parse(bytes);
-        MaelstromNode::Request request;
-        request.kind = message["kind"];
-        request.client = message["client"];
-        request.message_id = message["id"];
-        replica::Reply reply;
-        if (request.kind == Kind::read) {
-            reply.value = registers_.query(message["key"].get<std::string>());
-        } else {
-            if (const auto outcome = registers_.apply(message["command"].get<std::string>())) {
-                reply.applied = outcome->applied;
-                reply.value = outcome->value;
+        if (const auto message = Replicated::decode(bytes)) {
+            const replica::Reply reply = message->apply_to(registers_);
+            if (message->incarnation == life_) {
+                api::examples::answer(clients_, message->request, reply);
             }
-        }
-        if (message["life"] == life_) {
-            api::examples::answer(clients_, request, reply);
         }
     }
 

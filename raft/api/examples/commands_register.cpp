@@ -6,13 +6,12 @@
 #include <cstdio>
 #include <exception>
 #include <mutex>
+#include <optional>
 #include <string>
 #include <thread>
 #include <utility>
 #include <variant>
 #include <vector>
-
-#include <nlohmann/json.hpp>
 
 #include "raft/api/commands.hpp"
 #include "raft/api/drawn.hpp"
@@ -25,7 +24,7 @@ namespace {
 using namespace squall::raft;
 using api::MaelstromNode;
 using api::examples::Registers;
-using nlohmann::json;
+using api::examples::Replicated;
 using Kind = MaelstromNode::Kind;
 using Request = MaelstromNode::Request;
 
@@ -56,14 +55,9 @@ class Service {
             reads_.push_back(request);
             changed_.notify_all();
         } else {
-            const json command{{"life", life_},
-                               {"kind", request.kind},
-                               {"command", Registers::command_of(request)},
-                               {"client", request.client},
-                               {"id", request.message_id}};
             // An appended command may still be dropped. Its client is answered when it is not.
             if (!std::holds_alternative<api::commands::Appended>(
-                    client_.append_cmd(command.dump()))) {
+                    client_.append_cmd(Replicated{life_, request}.encode()))) {
                 clients_.answer_error(request, MaelstromNode::Error::unavailable, "not the leader");
             }
         }
@@ -75,7 +69,7 @@ class Service {
     void apply_commands() {
         while (!committed_.ended()) {
             if (const auto delivery = committed_.next(std::chrono::hours(1))) {
-                apply(json::parse(delivery->bytes), delivery->position);
+                apply(Replicated::decode(delivery->bytes), delivery->position);
             }
         }
         const std::scoped_lock lock(mutex_);
@@ -83,23 +77,18 @@ class Service {
         changed_.notify_all();
     }
 
-    void apply(const json& command, Index position) {
+    void apply(const std::optional<Replicated>& command, Index position) {
         replica::Reply reply;
         {
             const std::scoped_lock lock(mutex_);
-            if (const auto outcome = registers_.apply(command["command"].get<std::string>())) {
-                reply.applied = outcome->applied;
-                reply.value = outcome->value;
+            if (command) {
+                reply = command->apply_to(registers_);
             }
             applied_ = position;
         }
         changed_.notify_all();
-        if (command["life"] == life_) {
-            Request request;
-            request.kind = command["kind"];
-            request.client = command["client"];
-            request.message_id = command["id"];
-            api::examples::answer(clients_, request, reply);
+        if (command && command->incarnation == life_) {
+            api::examples::answer(clients_, command->request, reply);
         }
     }
 

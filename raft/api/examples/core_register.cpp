@@ -48,7 +48,13 @@ NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Command, compares, key, expected, value, crea
 class Store {
   public:
     /// Why it was not done.
-    std::optional<Error> apply(const Command& command) {
+    std::optional<Error> apply(const std::string& bytes) {
+        Command command;
+        try {
+            json::parse(bytes).get_to(command);
+        } catch (const json::exception&) {
+            return Error::unavailable;  // Every node skips it.
+        }
         const auto found = values_.find(command.key);
         if (command.compares && found == values_.end() && !command.creates) {
             return Error::no_such_key;
@@ -177,7 +183,7 @@ class Service {
         applied_ = entry.id();
         std::optional<Error> error;
         if (entry.kind == EntryKind::command) {
-            error = store_.apply(json::parse(entry.data).get<Command>());
+            error = store_.apply(entry.data);
         }
         const auto write = writes_.extract(entry.index);
         if (write && write.mapped().term != entry.term) {

@@ -9,6 +9,7 @@
 
 #include "raft/api/examples/registers.hpp"
 #include "raft/api/log_store.hpp"
+#include "raft/api/maelstrom_members.hpp"
 #include "raft/api/maelstrom_transport.hpp"
 #include "raft/api/mailbox.hpp"
 #include "raft/api/node.hpp"
@@ -20,13 +21,13 @@ using api::MaelstromNode;
 
 void serve(MaelstromNode& clients) {
     replica::ReplicaConfig config;
-    config.core.id = clients.names().id;
-    config.core.voters = clients.names().everybody;
+    config.core = api::core_config(clients.names());
     api::DiskLogStore log(api::data_directory(), config.core.id);
     api::MaelstromTransport transport(clients);
     const auto node = std::make_shared<api::Node>(
         api::NodeParts{config, log, transport, api::examples::make_registers});
     const api::Mailbox mailbox(node);
+    api::serve_members(clients, *node);
 
     while (true) {
         MaelstromNode::Event event = clients.next(std::chrono::hours(1));

@@ -9,6 +9,7 @@
 
 #include "raft/api/examples/registers.hpp"
 #include "raft/api/log_store.hpp"
+#include "raft/api/maelstrom_members.hpp"
 #include "raft/api/maelstrom_transport.hpp"
 #include "raft/api/node.hpp"
 
@@ -19,11 +20,11 @@ using api::MaelstromNode;
 
 void serve(MaelstromNode& clients) {
     replica::ReplicaConfig config;
-    config.core.id = clients.names().id;
-    config.core.voters = clients.names().everybody;
+    config.core = api::core_config(clients.names());
     api::DiskLogStore log(api::data_directory(), config.core.id);
     api::MaelstromTransport transport(clients);
     api::Node node({config, log, transport, api::examples::make_registers});
+    api::serve_members(clients, node);
 
     while (true) {
         MaelstromNode::Event event = clients.next(std::chrono::hours(1));

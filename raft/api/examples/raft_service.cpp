@@ -4,16 +4,20 @@
 //
 // Squall carries messages between the nodes. `Calls` is the RPC library here: it gives each call a
 // number, by which the reply finds it.
+#include <algorithm>
+#include <atomic>
 #include <cstdio>
 #include <exception>
 #include <future>
 #include <map>
 #include <mutex>
+#include <set>
 #include <utility>
 #include <variant>
 #include <vector>
 
 #include "raft/api/examples/registers.hpp"
+#include "raft/api/maelstrom_members.hpp"
 #include "raft/api/raft.hpp"
 #include "raft/bytes.hpp"
 
@@ -115,6 +119,29 @@ void serve_client(MaelstromNode& node, Raft& raft, const MaelstromNode::Request&
     }
 }
 
+/// Takes one step towards `changes`, which Squall repeats until they are done. `Raft` changes the
+/// set of voters and adds learners, so a voter is demoted by leaving first, and a learner leaves as
+/// a voter.
+void change_members(Raft& raft, const std::vector<MemberChange>& changes) {
+    constexpr auto timeout = std::chrono::milliseconds(200);
+    const Membership now = raft.metrics().membership;
+    std::set<NodeId> voters(now.voters.begin(), now.voters.end());
+    voters.insert(now.joining.begin(), now.joining.end());
+    std::erase_if(voters, [&now](NodeId id) { return std::ranges::count(now.leaving, id) != 0; });
+    for (const MemberChange& change : changes) {
+        if (change.to == MemberChange::To::leader) {
+            return;
+        }
+        if (change.to == MemberChange::To::voter ||
+            std::ranges::count(now.learners, change.node) != 0) {
+            voters.insert(change.node);
+        } else if (voters.erase(change.node) == 0 && change.to == MemberChange::To::learner) {
+            static_cast<void>(raft.add_learner(change.node, "", timeout));
+        }
+    }
+    static_cast<void>(raft.change_membership(voters, timeout));
+}
+
 /// What runs beside the thread that reads the input. The handlers of calls wait for the disk.
 class Tasks {
   public:
@@ -133,9 +160,29 @@ class Tasks {
 void serve(MaelstromNode& node) {
     Calls calls(node);
     api::DiskLogStore log(api::data_directory(), node.names().id);
-    Raft raft(node.names().id, {}, calls, log, api::examples::make_registers);
+    replica::ReplicaConfig config;
+    config.core = api::core_config(node.names());
+    Raft raft(node.names().id, config, calls, log, api::examples::make_registers);
+    std::atomic<bool> changing = false;
     Tasks tasks;
-    tasks.start([&] { raft.initialize(node.names().everybody); });
+    if (!node.names().joins) {
+        tasks.start([&] { raft.initialize(node.names().everybody); });
+    }
+    api::serve_members(
+        node,
+        [&raft] {
+            const api::Metrics now = raft.metrics();
+            return api::MembersView{
+                now.state == Role::leader, now.term, now.membership, now.settled};
+        },
+        [&](const std::vector<MemberChange>& changes) {
+            if (!changing.exchange(true)) {
+                tasks.start([&raft, &changing, changes] {
+                    change_members(raft, changes);
+                    changing = false;
+                });
+            }
+        });
 
     while (true) {
         const MaelstromNode::Event event = node.next(std::chrono::hours(1));

@@ -2,6 +2,8 @@
 // compare-and-set. Each face replicates it in its own way, so that each can be put under test.
 #pragma once
 
+#include <algorithm>
+#include <cstdint>
 #include <map>
 #include <memory>
 #include <optional>
@@ -29,7 +31,12 @@ class Registers final : public replica::StateMachine {
     }
 
     std::optional<replica::Outcome> apply(std::string_view command) override {
-        const auto fields = nlohmann::json::parse(command);
+        const auto fields = nlohmann::json::parse(command, nullptr, false);
+        if (!fields.is_array() || fields.size() != 5 || !fields[0].is_boolean() ||
+            !fields[1].is_string() || !fields[2].is_string() || !fields[3].is_string() ||
+            !fields[4].is_boolean()) {
+            return std::nullopt;
+        }
         const auto found = values_.find(fields[1].get<std::string>());
         const bool compares = fields[0].get<bool>();
         if (compares && found == values_.end() && !fields[4].get<bool>()) {
@@ -51,10 +58,12 @@ class Registers final : public replica::StateMachine {
 
     [[nodiscard]] bool restore(std::string_view bytes) override {
         const auto values = nlohmann::json::parse(bytes, nullptr, false);
-        if (values.is_object()) {
-            values.get_to(values_);
+        const auto is_text = [](const nlohmann::json& value) { return value.is_string(); };
+        if (!values.is_object() || !std::all_of(values.begin(), values.end(), is_text)) {
+            return false;
         }
-        return values.is_object();
+        values.get_to(values_);
+        return true;
     }
 
   private:
@@ -64,6 +73,52 @@ class Registers final : public replica::StateMachine {
 [[nodiscard]] inline std::unique_ptr<replica::StateMachine> make_registers() {
     return std::make_unique<Registers>();
 }
+
+/// A client's request, for the APIs that deliver bytes instead of applying them.
+struct Replicated {
+    std::uint64_t incarnation = 0;  ///< Of the node that responds to the client.
+    MaelstromNode::Request request;
+
+    [[nodiscard]] std::string encode() const {
+        return nlohmann::json{incarnation,
+                              request.kind,
+                              request.key,
+                              request.value,
+                              request.expected,
+                              request.create,
+                              request.client,
+                              request.message_id}
+            .dump();
+    }
+
+    /// Returns nothing for other bytes, which every node then skips.
+    [[nodiscard]] static std::optional<Replicated> decode(std::string_view bytes) {
+        try {
+            const auto fields = nlohmann::json::parse(bytes);
+            return Replicated{fields.at(0),
+                              {fields.at(1),
+                               fields.at(2),
+                               fields.at(3),
+                               fields.at(4),
+                               fields.at(5),
+                               fields.at(6),
+                               fields.at(7)}};
+        } catch (const nlohmann::json::exception&) {
+            return std::nullopt;
+        }
+    }
+
+    [[nodiscard]] replica::Reply apply_to(Registers& registers) const {
+        replica::Reply reply;
+        if (request.kind == MaelstromNode::Kind::read) {
+            reply.value = registers.query(request.key);
+        } else if (const auto outcome = registers.apply(Registers::command_of(request))) {
+            reply.applied = outcome->applied;
+            reply.value = outcome->value;
+        }
+        return reply;
+    }
+};
 
 /// Answers the client by what became of its request.
 inline void answer(MaelstromNode& node,

@@ -1,9 +1,10 @@
 #!/usr/bin/env python3
 """Runs the examples of docs/reference/api: examples_test.py pages ROOT PROGRAM, or
-examples_test.py squall SQUALL PROGRAM [WORKLOAD].
+examples_test.py squall|members|no-members SQUALL PROGRAM [WORKLOAD].
 
 `pages` compares what an example prints with its page, and the code that the page quotes with the page's examples: those
-of docs/reference/api/core.md are called core_*. `squall` lets Squall test a service while nodes are killed and cut off.
+of docs/reference/api/core.md are called core_*. `squall` lets Squall test a service while nodes are killed and cut off,
+and `members` while they are replaced, demoted and lose power. `no-members` is for a service that cannot do that.
 """
 import json
 import subprocess
@@ -49,22 +50,66 @@ def plan_for(program: str, workload: str) -> dict:
                        for number, (name, action) in enumerate(faults, 1)]}
 
 
-def test_with_squall(squall: str, program: str, workload: str = "lin-kv") -> None:
+def members_plan_for(program: str) -> dict:
+    faults = [("member", {"members": {"nodes": [1], "way": "replaced"}}),
+              ("member", {"members": {"nodes": [2], "way": "learner"}}),
+              ("power", {"power_loss": {"nodes": [1, 2, 3]}})]
+    return {**plan_for(program, "lin-kv"), "rate": 100, "fault_classes": ["member", "power"], "retry_faults": True,
+            "faults_wait": True,
+            "faults": [{"id": number, "name": name, "at_ms": 2500 * number - 1500, "duration_ms": 1800,
+                        "action": action} for number, (name, action) in enumerate(faults, 1)]}
+
+
+def run_plan(squall: str, plan: dict, exit_code: int = 0) -> dict:
+    """Returns the results."""
     with tempfile.TemporaryDirectory() as folder:
-        (Path(folder) / "plan.json").write_text(json.dumps(plan_for(program, workload)))
-        command = [squall, "run", "--plan", "plan.json"]
+        (Path(folder) / "plan.json").write_text(json.dumps(plan))
+        command = [squall, "run", "--plan", "plan.json", "--out", "run"]
         run = subprocess.run(command, cwd=folder, check=False, capture_output=True, text=True)
         print(run.stderr, run.stdout)
-        assert run.returncode == 0, f"exit code {run.returncode}"
-        assert "VALID:" in run.stdout
+        assert run.returncode == exit_code, f"exit code {run.returncode}"
+        return json.loads((Path(folder) / "run/results.json").read_text())
+
+
+def test_members(squall: str, program: str) -> None:
+    results = run_plan(squall, members_plan_for(program))
+    assert results["faults"]["member"]["effect"]["members_changed"] > 0
+    assert results["faults"]["power"]["effect"]["nodes_without_power"] > 0
+    assert {"membership", "applied-hash"} <= {check["name"] for check in results["checks"]}, "there are no traces"
+
+
+def test_without_members(squall: str, program: str) -> None:
+    """A run is void, and a suite omits the cell unless the program declares members."""
+    assert "responds to `members`" in str(run_plan(squall, members_plan_for(program), exit_code=3)["reasons"])
+    with tempfile.TemporaryDirectory() as folder:
+        (Path(folder) / "suite.toml").write_text(f"""
+            suite = {{ name = "members", budget = "1h" }}
+            program.fixed = {{ bin = "{program}", optional = true }}
+            program.declared = {{ bin = "{program}", members = true }}
+            program.absent = {{ bin = "./absent", optional = true }}
+            [[matrix]]
+            tiers = ["process"]
+            systems = ["fixed", "declared", "absent"]
+            profiles = ["member", "kill"]
+            """)
+        listed = subprocess.run([squall, "suite", "suite.toml", "--dry-run"], cwd=folder, check=True,
+                                capture_output=True, text=True).stdout
+    print(listed)
+    assert "member is not possible with 5 processes of fixed" in listed
+    assert "there is no program ./absent" in listed
+    assert "process/declared/lin-kv/member" in listed and "processes of declared" not in listed
 
 
 def main() -> None:
     mode, first, program, *workload = sys.argv[1:]
     if mode == "pages":
         compare_with_pages(Path(first), program)
+    elif mode == "members":
+        test_members(first, program)
+    elif mode == "no-members":
+        test_without_members(first, program)
     else:
-        test_with_squall(first, program, *workload)
+        assert run_plan(first, plan_for(program, *workload or ["lin-kv"]))["verdict"] == "valid"
 
 
 if __name__ == "__main__":

@@ -18,6 +18,8 @@
 #include <gtest/gtest.h>
 #include <nlohmann/json.hpp>
 
+#include "raft/api/maelstrom_members.hpp"
+
 namespace squall::raft::api {
 namespace {
 
@@ -141,6 +143,32 @@ std::string why_not(const std::string& text) {
 
 using Request = MaelstromNode::Request;
 using Kind = MaelstromNode::Kind;
+
+TEST(MaelstromMembers, OnlyWellFormedChangesReachTheProgram) {
+    Started started;
+    std::vector<std::vector<MemberChange>> requested;
+    serve_members(
+        *started.node,
+        [] {
+            return MembersView{true, 7, {1, 2, 99}, true};
+        },
+        [&](std::vector<MemberChange> changes) { requested.push_back(std::move(changes)); });
+
+    for (const std::string changes :
+         {"7", "[1]", R"({"n1":1})", R"({"n1":"voter","n9":"voter"})", R"({"n3":"learner"})"}) {
+        started.input.write(
+            line_from("c0", R"({"type":"change_members","changes":)" + changes + "}"));
+    }
+    started.input.write(line_from("c0", R"({"type":"members","msg_id":5})"));
+    started.input.close_writer();
+    ASSERT_TRUE(std::holds_alternative<MaelstromNode::Ended>(started.node->next(long_enough)));
+
+    EXPECT_THAT(requested, ElementsAre(ElementsAre(MemberChange{3, MemberChange::To::learner})));
+    const json body = started.output.read()["body"];
+    EXPECT_EQ(body["in_reply_to"], 5);
+    EXPECT_EQ(body["voters"], json({"n1", "n2"}));
+    EXPECT_EQ(body["replaceable"], false);
+}
 
 TEST(MaelstromNode, LearnsWhoItIsAndAnswersInit) {
     const Started started;
