@@ -102,8 +102,8 @@ function(squall_install_package)
   get_target_property(squall_net_needs squall_raft_net squall_needs)
   configure_package_config_file(${PROJECT_SOURCE_DIR}/cmake/squallConfig.cmake.in
                                 ${PROJECT_BINARY_DIR}/squallConfig.cmake INSTALL_DESTINATION ${directory})
-  # Before version 1.0 a new minor version may change the C++ interfaces.
-  write_basic_package_version_file(${PROJECT_BINARY_DIR}/squallConfigVersion.cmake COMPATIBILITY SameMinorVersion)
+  # A program written for an earlier minor version still compiles.
+  write_basic_package_version_file(${PROJECT_BINARY_DIR}/squallConfigVersion.cmake COMPATIBILITY SameMajorVersion)
   install(FILES ${PROJECT_BINARY_DIR}/squallConfig.cmake ${PROJECT_BINARY_DIR}/squallConfigVersion.cmake
           DESTINATION ${directory})
   foreach(part IN LISTS squall_parts)
@@ -119,6 +119,8 @@ function(squall_install_package)
             PATTERN __pycache__ EXCLUDE)
     install(DIRECTORY harness/systems DESTINATION share/squall FILES_MATCHING PATTERN *.toml PATTERN *.py
             PATTERN packages.txt)
-    install(DIRECTORY raft/api/examples/ DESTINATION share/squall/examples FILES_MATCHING PATTERN *.cpp)
   endif()
+  install(DIRECTORY raft/api/examples/ DESTINATION share/squall/examples FILES_MATCHING PATTERN *.cpp)
+  # The examples' own headers are no part of the API. A compiler finds them here, relative to the including file.
+  install(DIRECTORY raft/api/examples DESTINATION share/squall/examples/raft/api FILES_MATCHING PATTERN *.hpp)
 endfunction()

@@ -11,10 +11,10 @@ set(CPACK_THREADS 0)
 set(CPACK_GENERATOR DEB)
 set(CPACK_DEBIAN_FILE_NAME DEB-DEFAULT)
 set(CPACK_DEBIAN_PACKAGE_SECTION devel)
-# The programs' libraries are looked up; whoever links squall::raft needs the headers of fmt, too,
+# The programs' libraries are looked up; whoever links squall::raft needs the headers of fmt and nlohmann/json, too,
 # and OpenSSL if it was built with TLS.
 set(CPACK_DEBIAN_PACKAGE_SHLIBDEPS ON)
-set(CPACK_DEBIAN_PACKAGE_DEPENDS libfmt-dev)
+set(CPACK_DEBIAN_PACKAGE_DEPENDS "libfmt-dev, nlohmann-json3-dev")
 get_target_property(squall_net_needs squall_raft_net squall_needs)
 if(squall_net_needs MATCHES OpenSSL)
   string(APPEND CPACK_DEBIAN_PACKAGE_DEPENDS ", libssl-dev")

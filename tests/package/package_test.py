@@ -36,6 +36,12 @@ def block(language, beginning="", page=PAGE):
     return next(text for text in re.findall(rf"```{language}\n(.*?)```", page, re.DOTALL) if text.startswith(beginning))
 
 
+def supported_headers():
+    page = (PROJECT / "docs/reference/api/headers.md").read_text()
+    rows = re.findall(r"^\| `([\w/]+/)` \| (.*) \|$", page, re.MULTILINE)
+    return [Path(directory, name) for directory, names in rows for name in re.findall(r"`(\w+\.hpp)`", names)]
+
+
 class Case(unittest.TestCase):
     def setUp(self):
         # The folder is always the same one, so that ccache knows the files that are compiled in it.
@@ -77,6 +83,10 @@ class Installed(Case):
             self.check_pkg_config(prefix)
         with self.subTest("headers"):
             self.check_headers(prefix / "include/squall")
+        with self.subTest("examples"):
+            self.check_examples(prefix)
+        with self.subTest("versions"):
+            self.check_versions(prefix)
         with self.subTest("programs"):
             self.check_programs_of_users(prefix / "bin")
 
@@ -88,15 +98,17 @@ class Installed(Case):
         self.check_programs(self.scratch)
 
     def check_headers(self, include):
-        """Each finds what it includes. Those without a source file, which would show it, are compiled alone."""
-        alone = []
+        """Each finds what it includes. The supported ones are compiled alone, and so are those without a source file,
+        which would show it."""
+        alone = supported_headers()
+        self.assertGreater(len(alone), 15)
+        self.assertEqual([name for name in alone if not (include / name).exists()], [])
         for header in sorted(include.rglob("*.hpp")):
             for name in re.findall(r'^#include "([^"]+)"', header.read_text(), re.MULTILINE):
                 self.assertTrue((include / name).exists(), f"{header} includes {name}, which is not installed")
             name = header.relative_to(include)
-            if not (PROJECT / name).with_suffix(".cpp").exists():
+            if name not in alone and not (PROJECT / name).with_suffix(".cpp").exists():
                 alone.append(name)
-        self.assertGreater(len(alone), 10)
         lines = [f"add_library(h{number} OBJECT {number}.cpp)" for number in range(len(alone))]
         source = self.scratch / "headers"
         source.mkdir()
@@ -107,6 +119,36 @@ class Installed(Case):
             f"include_directories({include})", *lines, ""]))
         shutil.rmtree(self.scratch / "build")
         run("cmake", "--build", self.configure(source), "--parallel", 2)
+
+    def configure_project(self, name, prefix, *lines):
+        source = self.scratch / name
+        source.mkdir(exist_ok=True)
+        (source / "CMakeLists.txt").write_text("\n".join([
+            "cmake_minimum_required(VERSION 3.25)", f"project({name} LANGUAGES CXX)", *lines, ""]))
+        shutil.rmtree(self.scratch / "build", ignore_errors=True)
+        return self.configure(source, f"-DCMAKE_PREFIX_PATH={prefix}", "-DCMAKE_UNITY_BUILD=OFF")
+
+    def check_examples(self, prefix):
+        """Without optimization, and with no include directory but that of squall::raft."""
+        examples = sorted((prefix / "share/squall/examples").glob("*.cpp"))
+        self.assertEqual([path.name for path in examples],
+                         sorted(path.name for path in (PROJECT / "raft/api/examples").glob("*.cpp")))
+        lines = ["find_package(squall REQUIRED)", "find_library(LEVELDB leveldb)", "link_libraries(squall::raft)"]
+        for example in examples:
+            target = f'add_executable({example.stem} "{example}")'
+            if "leveldb" in example.stem:
+                target = f"if(LEVELDB)\n{target}\ntarget_link_libraries({example.stem} ${{LEVELDB}})\nendif()"
+            lines.append(target)
+        build = self.configure_project("examples", prefix, *lines)
+        run("cmake", "--build", build, "--parallel", 2)
+        self.assertEqual(run(build / "typed_accounts"), "42\n")
+
+    def check_versions(self, prefix):
+        for version in ("0.1", "0.1.0", "0.2"):
+            self.configure_project("version", prefix, f"find_package(squall {version} REQUIRED)")
+        for version in ("0.3", "1.0"):
+            with self.assertRaisesRegex(AssertionError, r"squallConfig.cmake, version: 0\.2\.0"):
+                self.configure_project("version", prefix, f"find_package(squall {version} REQUIRED)")
 
     def check_programs_of_users(self, programs):
         user = self.scratch / "user"
