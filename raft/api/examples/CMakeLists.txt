@@ -1,7 +1,15 @@
 # Programs that docs/ explains, for users to copy.
 set(programs core_three_nodes counter dinner election_threads mailbox_map raft_register text_store typed_accounts)
-# Services that Squall tests (tests/raft/api/CMakeLists.txt).
+# Services that Squall tests (tests/raft/api/CMakeLists.txt, scripts/suites/nightly.toml).
 set(services broadcaster_register commands_register core_register election_service mailbox_register node_register raft_service)
+# The CMake package of LevelDB would also need the development files of Snappy.
+find_path(LEVELDB_INCLUDE_DIR leveldb/db.h)
+find_library(LEVELDB_LIBRARY leveldb)
+if(LEVELDB_INCLUDE_DIR AND LEVELDB_LIBRARY)
+  list(APPEND programs text_store_leveldb)
+else()
+  message(STATUS "Skipping the example text_store_leveldb: it needs libleveldb-dev")
+endif()
 foreach(example IN LISTS programs services)
   add_executable(${example} ${example}.cpp)
   target_link_libraries(${example} PRIVATE squall_raft_api nlohmann_json::nlohmann_json)
@@ -12,3 +20,7 @@ add_custom_target(raft_services)
 add_dependencies(raft_services ${services})
 
 target_link_libraries(text_store PRIVATE CLI11::CLI11)
+if(TARGET text_store_leveldb)
+  target_include_directories(text_store_leveldb SYSTEM PRIVATE ${LEVELDB_INCLUDE_DIR})
+  target_link_libraries(text_store_leveldb PRIVATE CLI11::CLI11 ${LEVELDB_LIBRARY})
+endif()

@@ -5,151 +5,97 @@
 //     nodes=127.0.0.1:8001/7001,127.0.0.1:8002/7002,127.0.0.1:8003/7003
 //     text_store --id 1 --peers $nodes            # then 2 and 3, in other shells
 //     echo 'put fruit apple' | nc -N 127.0.0.1 8001
-#include <chrono>
-#include <condition_variable>
-#include <cstdio>
-#include <exception>
+#include <algorithm>
 #include <map>
-#include <mutex>
+#include <memory>
 #include <optional>
 #include <stdexcept>
 #include <string>
-#include <utility>
-#include <variant>
 #include <vector>
 
-#include <CLI/CLI.hpp>
-#include <fmt/format.h>
-
-#include "raft/api/commands.hpp"
-#include "raft/api/examples/text_values.hpp"
-#include "raft/api/line_server.hpp"
-#include "raft/api/log_store.hpp"
-#include "raft/api/tcp_transport.hpp"
+#include "raft/api/examples/text_service.hpp"
+#include "raft/bytes.hpp"
+#include "raft/storage/posix_disk.hpp"
 
 namespace {
 
 using namespace squall::raft;
-using namespace squall::raft::api::commands;
-using api::examples::Line;
-using api::examples::TextValues;
+using api::Position;
 
-struct Options {
-    NodeId id = no_node;
-    std::string listen;
-    std::vector<std::string> peers;
-    std::string data;
-    bool committed = false;
+/// In memory, and saved from time to time, because the log keeps only its last commands.
+class FileValues final : public api::examples::TextValues {
+  public:
+    /// Begins with what was saved in this directory.
+    explicit FileValues(const std::string& directory) : disk_(directory) {
+        if (std::ranges::count(disk_.list(), "values") == 0) {
+            return;
+        }
+        const auto file = disk_.open("values", false);
+        const std::string saved = file->read(0, file->size());
+        ByteReader reader(saved);
+        applied_ = reader.get<Position>();
+        while (!reader.failed() && !reader.rest().empty()) {
+            const std::string key(reader.get_bytes());
+            values_[key] = reader.get_bytes();
+        }
+        if (!reader.complete()) {
+            throw std::runtime_error(directory + "/values is damaged: copy it from another node");
+        }
+    }
+
+    [[nodiscard]] Position applied() const override { return applied_; }
+
+    void apply(const std::vector<api::Delivery>& batch) override {
+        for (const api::Delivery& command : batch) {
+            const auto line = api::examples::parse(command.bytes);
+            if (line && line->verb == "put") {
+                values_[line->key] = line->value;
+            } else if (line && line->verb == "del") {
+                values_.erase(line->key);
+            }
+            applied_ = command.position;
+            unsaved_bytes_ += command.bytes.size();
+        }
+        unsaved_ += batch.size();
+        constexpr api::KeepLimits kept;
+        if (unsaved_ >= kept.messages / 10 || unsaved_bytes_ >= kept.bytes / 4) {
+            save();
+        }
+    }
+
+    [[nodiscard]] std::optional<std::string> get(const std::string& key) const override {
+        const auto found = values_.find(key);
+        return found == values_.end() ? std::nullopt : std::optional(found->second);
+    }
+
+  private:
+    void save() {
+        std::string bytes;
+        put(bytes, applied_);
+        for (const auto& [key, value] : values_) {
+            put_bytes(bytes, key);
+            put_bytes(bytes, value);
+        }
+        const auto file = disk_.open("values.new", true);
+        file->write(0, bytes);
+        file->sync_data();
+        disk_.rename("values.new", "values");
+        disk_.sync_directory();
+        unsaved_ = 0;
+        unsaved_bytes_ = 0;
+    }
+
+    storage::PosixDisk disk_;
+    std::size_t unsaved_ = 0;
+    std::size_t unsaved_bytes_ = 0;
+    Position applied_ = 0;
+    std::map<std::string, std::string> values_;
 };
-
-/// Where clients and where nodes reach each node.
-struct Addresses {
-    std::map<NodeId, std::string> clients;
-    std::map<NodeId, std::string> nodes;
-};
-
-Addresses addresses_of(const std::vector<std::string>& peers) {
-    Addresses addresses;
-    for (const std::string& peer : peers) {
-        const std::size_t colon = peer.rfind(':');
-        const std::size_t slash = peer.rfind('/');
-        if (colon == std::string::npos || slash == std::string::npos || slash < colon) {
-            throw std::runtime_error(fmt::format(
-                "--peers: '{}' is not IP:CLIENTS/NODES; write 127.0.0.1:8001/7001", peer));
-        }
-        const auto id = static_cast<NodeId>(addresses.clients.size() + 1);
-        addresses.clients[id] = peer.substr(0, slash);
-        addresses.nodes[id] = peer.substr(0, colon + 1) + peer.substr(slash + 1);
-    }
-    return addresses;
-}
-
-std::string answer_to(const Appended& appended, bool committed) {
-    return fmt::format("Ok: {} at {}", committed ? "Committed" : "Appended", appended.index);
-}
-
-std::string answer_to(const NotLeader& refusal) {
-    return refusal.address ? "Error: Leader is " + *refusal.address
-                           : "Error: no leader is known, try again later";
-}
-
-std::string answer_to(const Error& error) {
-    return "Error: " + error.text;
-}
-
-std::string answer(const std::string& text, Client client, TextValues& values, bool committed) {
-    constexpr auto patience = std::chrono::seconds(5);
-    const std::optional<Line> line = api::examples::parse(text);
-    if (!line) {
-        return "Error: this is no command; write put KEY VALUE, get KEY or del KEY";
-    }
-    if (line->verb == "get") {
-        const CurrentResponse current = client.current(patience);
-        if (const auto* index = std::get_if<Index>(&current)) {
-            const std::optional<std::string> value = values.get(line->key, *index);
-            return value ? "Ok: " + *value : "Error: value does not exist";
-        }
-        const auto* refusal = std::get_if<NotLeader>(&current);
-        return refusal != nullptr ? answer_to(*refusal) : answer_to(std::get<Error>(current));
-    }
-    const AppendResponse response =
-        committed ? client.commit_cmd(text, patience) : client.append_cmd(text);
-    if (const auto* appended = std::get_if<Appended>(&response)) {
-        return answer_to(*appended, committed);
-    }
-    const auto* refusal = std::get_if<NotLeader>(&response);
-    return refusal != nullptr ? answer_to(*refusal) : answer_to(std::get<Error>(response));
-}
-
-void serve(const Options& options) {
-    const Addresses addresses = addresses_of(options.peers);
-    if (!addresses.nodes.contains(options.id)) {
-        throw std::runtime_error(fmt::format(
-            "--id: there is no node {} among the {} of --peers", options.id, options.peers.size()));
-    }
-    CoreConfig core;
-    core.id = options.id;
-    for (const auto& [id, address] : addresses.nodes) {
-        core.voters.push_back(id);
-    }
-    const std::string directory =
-        options.data.empty() ? fmt::format("text_store-{}", options.id) : options.data;
-    api::DiskLogStore log(directory + "/log", options.id);
-    TextValues values(directory + "/values");
-    api::TcpTransport transport(options.id, addresses.nodes.at(options.id), addresses.nodes);
-    auto [client, committed] =
-        run({core, log, transport, values.applied() + 1, {}, addresses.clients});
-    const api::LineServer server(
-        options.listen.empty() ? addresses.clients.at(options.id) : options.listen,
-        [&, log_client = client](const std::string& line) {
-            return answer(line, log_client, values, options.committed);
-        });
-    fmt::print("serving on {}\n", server.address());
-    std::fflush(stdout);
-    while (true) {
-        if (const auto command = committed.next(std::chrono::hours(1))) {
-            values.apply(*command);
-        }
-    }
-}
 
 }  // namespace
 
 int main(int count, char** arguments) {
-    Options options;
-    CLI::App app("A replicated key-value store that is used with nc.");
-    app.add_option("--id", options.id, "This node's place in --peers, from 1")->required();
-    app.add_option("--peers", options.peers, "All nodes: IP:PORT/PORT, for clients and for nodes")
-        ->delimiter(',')
-        ->required();
-    app.add_option("--listen", options.listen, "IP:PORT for clients, unless it is as in --peers");
-    app.add_option("--data", options.data, "Directory of this node (text_store-ID)");
-    app.add_flag("--committed", options.committed, "Answer a change when it is committed");
-    CLI11_PARSE(app, count, arguments);
-    try {
-        serve(options);
-    } catch (const std::exception& error) {
-        fmt::print(stderr, "text_store: {}\n", error.what());
-        return 1;
-    }
+    return api::examples::text_store_main(count, arguments, [](const std::string& directory) {
+        return std::make_unique<FileValues>(directory + "/values");
+    });
 }

@@ -59,3 +59,16 @@ add_test(NAME raft.api.text_store
          COMMAND ${Python3_EXECUTABLE} ${CMAKE_CURRENT_SOURCE_DIR}/text_store_test.py $<TARGET_FILE:text_store>)
 set_tests_properties(raft.api.text_store PROPERTIES LABELS process TIMEOUT 120)
 add_dependencies(system_tests text_store)
+if(TARGET text_store_leveldb)
+  add_test(NAME raft.api.text_store_leveldb
+           COMMAND ${Python3_EXECUTABLE} ${CMAKE_CURRENT_SOURCE_DIR}/text_store_test.py $<TARGET_FILE:text_store_leveldb>)
+  add_test(NAME raft.api.compose
+           COMMAND ${Python3_EXECUTABLE} ${CMAKE_CURRENT_SOURCE_DIR}/compose_test.py
+                   ${PROJECT_SOURCE_DIR}/raft/api/examples/compose.yaml $<TARGET_FILE:text_store_leveldb>)
+  add_dependencies(system_tests text_store_leveldb)
+else()
+  foreach(test text_store_leveldb compose)
+    add_test(NAME raft.api.${test} COMMAND sh -c "echo 'skipped: install libleveldb-dev and configure again'; exit 77")
+  endforeach()
+endif()
+set_tests_properties(raft.api.text_store_leveldb raft.api.compose PROPERTIES LABELS process TIMEOUT 120 SKIP_RETURN_CODE 77)

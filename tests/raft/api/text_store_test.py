@@ -3,7 +3,9 @@
 
 Nothing here waits for a certain time: requests are repeated until the answer is there that has to come in the end.
 """
+import os
 import re
+import shutil
 import socket
 import subprocess
 import sys
@@ -34,10 +36,11 @@ class Cluster:
         reserved.bind((HOST, 0))
         return reserved
 
+    def command(self, node: int) -> list[str]:
+        return [self.program, "--id", str(node), "--peers", self.peers, "--data", str(self.folder / str(node))]
+
     def start(self, node: int, *flags: str) -> None:
-        data = str(self.folder / str(node))
-        command = [self.program, "--id", str(node), "--peers", self.peers, "--data", data, *flags]
-        self.processes[node] = subprocess.Popen(command, stdout=subprocess.PIPE, text=True)
+        self.processes[node] = subprocess.Popen([*self.command(node), *flags], stdout=subprocess.PIPE, text=True)
         output = self.processes[node].stdout
         assert output is not None
         assert output.readline() == f"serving on {HOST}:{self.ports[node]}\n"
@@ -97,6 +100,32 @@ def check_committing(cluster: Cluster) -> None:
     assert cluster.ask_until(leader, "get drink", tells_of_a_value) == "Ok: milk"
 
 
+def check_recovery(cluster: Cluster) -> None:
+    """All nodes crash, and their databases hold everything, a torn last record, and nothing."""
+    for line in ("put position kept", "put gone soon", "del gone", "put last word"):
+        cluster.change(line)
+    for node in (1, 2, 3):
+        cluster.ask_until(node, "get last", lambda got: got == "Ok: word")
+    for node in (1, 2, 3):
+        cluster.kill(node)
+    torn = max((cluster.folder / "2/leveldb").glob("*.log"))
+    os.truncate(torn, torn.stat().st_size - 3)
+    shutil.rmtree(cluster.folder / "3/leveldb")
+    for node in (1, 2, 3):
+        cluster.start(node, "--committed")
+    for node in (1, 2, 3):
+        assert [cluster.ask_until(node, f"get {key}", tells_of_a_value) for key in ("position", "gone", "last")] == [
+            "Ok: kept", "Error: value does not exist", "Ok: word"]
+
+    # Node 2 has applied the last command again. Damage inside that record must not be skipped.
+    cluster.kill(2)
+    damaged = max((cluster.folder / "2/leveldb").glob("*.log"))
+    assert b"word" in damaged.read_bytes() and b"milk" not in damaged.read_bytes(), "it did not resume at its position"
+    damaged.write_bytes(damaged.read_bytes().replace(b"word", b"ward"))
+    refused = subprocess.run(cluster.command(2), capture_output=True, text=True, check=False, timeout=30)
+    assert refused.returncode == 1 and "Corruption" in refused.stderr, refused.stderr
+
+
 def main() -> None:
     with tempfile.TemporaryDirectory() as folder:
         cluster = Cluster(sys.argv[1], Path(folder))
@@ -108,6 +137,8 @@ def main() -> None:
                 cluster.kill(node)
                 cluster.start(node, "--committed")
             check_committing(cluster)
+            if "leveldb" in Path(sys.argv[1]).name:
+                check_recovery(cluster)
         finally:
             for node in list(cluster.processes):
                 cluster.kill(node)
