@@ -41,6 +41,29 @@ squall_library(
           transaction_words.cpp
           words.cpp
           worth.cpp
-          zoo_record.cpp
   DEPS squall_harness squall_report_web
   THIRD_PARTY fmt::fmt nlohmann_json::nlohmann_json)
+
+# Reports quote the published detection rates. Each macro lists, for every measured bug, the runs until it was detected;
+# 0 is a miss. `column` counts from 0.
+function(squall_define_detection_runs macro table column)
+  set(file ${PROJECT_SOURCE_DIR}/docs/data/${table}.csv)
+  set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${file})
+  file(STRINGS ${file} rows ENCODING UTF-8)
+  list(FILTER rows EXCLUDE REGEX "^(bug|canary),")
+  set(runs)
+  foreach(row IN LISTS rows)
+    string(REPLACE "," ";" fields "${row}")
+    list(GET fields ${column} field)
+    if(NOT field MATCHES "^[0-9]+$")
+      set(field 0)
+    endif()
+    string(APPEND runs "${field},")
+  endforeach()
+  target_compile_definitions(squall_harness_report PRIVATE "${macro}=${runs}")
+endfunction()
+
+squall_define_detection_runs(SQUALL_RUNS_SIM zoo-default 1)
+squall_define_detection_runs(SQUALL_RUNS_SIM_SWARM zoo-simulated 2)
+squall_define_detection_runs(SQUALL_RUNS_REAL zoo-run 2)
+squall_define_detection_runs(SQUALL_RUNS_REAL_SWARM zoo-process 2)

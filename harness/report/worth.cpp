@@ -1,32 +1,39 @@
 #include "harness/report/worth.hpp"
 
 #include <algorithm>
-#include <cstdint>
+#include <optional>
 #include <vector>
 
 #include <fmt/format.h>
 
 #include "harness/report/words.hpp"
-#include "harness/report/zoo_record.hpp"
 #include "harness/shell_word.hpp"
 #include "nemesis/fault_class.hpp"
 
 namespace squall::harness::report {
 namespace {
 
-/// `squall sim` with nothing but a seed, which is what most people run.
-bool is_usual_simulation(const Results& results) {
-    const std::string usual = fmt::format(
-        "{} sim --seed {} --rate 150", as_shell_word(results.squall), results.plan.seed);
-    return results.command == "sim" && reproduce_command(results) == usual;
-}
+struct Detection {
+    std::vector<int> runs;  ///< Until each measured bug was detected; 0: it was missed.
+    int budget = 0;         ///< The largest number of runs that the report quotes.
+};
 
-/// The seeds that it took in runs of the same profile; nothing where nobody has measured that.
-std::uint32_t RecordedBug::*profile_of(const Results& results) {
+/// Nothing for a configuration that was not measured.
+std::optional<Detection> detection_of(const Results& results) {
+    const bool simulated = results.command == "sim";
     if (results.plan.swarm && !results.plan_given) {
-        return results.command == "sim" ? &RecordedBug::swarm : &RecordedBug::swarm_on_processes;
+        return simulated ? Detection{{SQUALL_RUNS_SIM_SWARM}, 50}
+                         : Detection{{SQUALL_RUNS_REAL_SWARM}, 25};
     }
-    return is_usual_simulation(results) ? &RecordedBug::usual : nullptr;
+    const std::string without_flags = fmt::format("{} {} --seed {}{}",
+                                                  as_shell_word(results.squall),
+                                                  results.command,
+                                                  results.plan.seed,
+                                                  simulated ? " --rate 150" : "");
+    if (reproduce_command(results) != without_flags) {
+        return std::nullopt;
+    }
+    return simulated ? Detection{{SQUALL_RUNS_SIM}, 50} : Detection{{SQUALL_RUNS_REAL}, 4};
 }
 
 }  // namespace
@@ -35,27 +42,20 @@ std::string worth_words(const Results& results) {
     if (results.verdict != RunVerdict::valid || results.command == "check") {
         return "";
     }
-    const auto profile = profile_of(results);
-    if (profile == nullptr) {
-        return "Nobody has measured how many bugs a run of this profile shows. That is known for "
-               "squall sim without flags, and with --swarm.";
+    const std::optional<Detection> detection = detection_of(results);
+    if (!detection) {
+        return "The detection rate of this configuration was not measured. It is known for squall "
+               "run and squall sim without flags, and with --swarm.";
     }
-    const auto shown = [&](std::uint32_t runs) {
-        return std::ranges::count_if(recorded_bugs(), [&](const RecordedBug& bug) {
-            return bug.*profile > 0 && bug.*profile <= runs;
-        });
+    const auto within = [&runs = detection->runs](int most) {
+        return std::ranges::count_if(runs, [most](int one) { return one > 0 && one <= most; });
     };
-    const std::uint32_t most = profile == &RecordedBug::swarm_on_processes ? 25 : 50;
-    const auto measured = std::ranges::count_if(
-        recorded_bugs(), [&](const RecordedBug& bug) { return bug.*profile != not_measured; });
     return fmt::format(
-        "{} of {} documented bugs show within 1 run of this profile, {} within 10 and {} within "
-        "{}.",
-        shown(1),
-        measured,
-        shown(10),
-        shown(most),
-        most);
+        "One run of this configuration detected {} of {} injected bugs; {} runs detected {}.",
+        within(1),
+        detection->runs.size(),
+        detection->budget,
+        within(detection->budget));
 }
 
 std::vector<std::string> classes_never_hit(const Results& results) {

@@ -8,7 +8,7 @@
 
 namespace squall::harness::report {
 
-/// "14 of 52 documented bugs show within 1 run of this profile, 25 within 10 and 31 within 50".
+/// "One run of this configuration detected 14 of 52 injected bugs; 50 runs detected 31."
 /// Empty: the run is not valid.
 [[nodiscard]] std::string worth_words(const Results& results);
 

@@ -15,6 +15,3 @@ add_test(NAME report.browser
                  ${CMAKE_CURRENT_BINARY_DIR}/pictures)
 set_tests_properties(report.browser PROPERTIES LABELS browser SKIP_RETURN_CODE 77 TIMEOUT 480)
 
-add_test(NAME report.zoo_record
-         COMMAND ${Python3_EXECUTABLE} ${CMAKE_CURRENT_SOURCE_DIR}/zoo_record_test.py ${PROJECT_SOURCE_DIR})
-set_tests_properties(report.zoo_record PROPERTIES LABELS unit)

@@ -14,14 +14,15 @@ namespace {
 TEST(Worth, IsThatOfTheProfile) {
     Results results = judge(testing::storm(12, false).record_, {.command = "sim"});
     ASSERT_EQ(results.verdict, RunVerdict::valid);
-    EXPECT_EQ(worth_words(results).find("Nobody has measured"), 0U) << worth_words(results);
+    EXPECT_EQ(worth_words(results).find("The detection rate of this configuration was not"), 0U)
+        << worth_words(results);
 
     results.plan.swarm = true;
-    EXPECT_NE(worth_words(results).find(" of 58 documented bugs show within 1 run"),
+    EXPECT_NE(worth_words(results).find(" of 58 injected bugs; 50 runs detected 47."),
               std::string::npos)
         << worth_words(results);
     results.command = "run";
-    EXPECT_NE(worth_words(results).find(" of 30 documented bugs show within 1 run"),
+    EXPECT_NE(worth_words(results).find("detected 11 of 30 injected bugs; 25 runs detected 23."),
               std::string::npos)
         << worth_words(results);
 
