@@ -12,6 +12,7 @@ squall_library(
           format_options.cpp
           help_command.cpp
           help_format.cpp
+          help_tables.cpp
           list_command.cpp
           maelstrom_flags.cpp
           man_page.cpp

@@ -44,24 +44,21 @@ int run_bisect(const BisectFlags& flags) {
 }  // namespace
 
 void add_bisect_command(CLI::App& app, Command* chosen) {
-    CLI::App* command = app.add_subcommand(
-        "bisect", "Find the commit that brought a failure, by running its plan on many of them");
+    CLI::App* command = app.add_subcommand("bisect", "Find the commit that introduced a failure");
     auto flags = std::make_shared<BisectFlags>();
     command->add_option("good", flags->options.good, "A commit without the failure")->required();
     command->add_option("bad", flags->options.bad, "A later commit that has it")->required();
     add_plan_options(*command, flags->plan, Tier::processes);
-    command->add_option(
-        "--build",
-        flags->options.build,
-        "Shell command that builds your program in the root of a checkout; default: "
-        "what builds raft-node");
+    command->add_option("--build",
+                        flags->options.build,
+                        "Shell command that builds your program in the root of a checkout; "
+                        "default: the build of raft-node");
     command->add_option("--check",
                         flags->options.check,
                         "The check that must fail; default: the first one that fails in BAD");
     command
-        ->add_option("--runs",
-                     flags->options.runs,
-                     "How many runs of BAD the failure may take to show itself")
+        ->add_option(
+            "--runs", flags->options.runs, "Maximum number of runs to reproduce the failure in BAD")
         ->check(CLI::Range(1, 1000))
         ->capture_default_str();
     command->add_option("--out", flags->options.out, "New directory; default: one under runs/");

@@ -194,7 +194,7 @@ int run(const CheckCommand& command) {
 
 void add_check_command(CLI::App& app, Command* chosen) {
     CLI::App* command =
-        app.add_subcommand("check", "Judge recorded histories of any supported format");
+        app.add_subcommand("check", "Check recorded histories in any supported format");
     auto options = std::make_shared<CheckCommand>();
     command
         ->add_option("files",
@@ -225,7 +225,7 @@ void add_check_command(CLI::App& app, Command* chosen) {
                      options->engine,
                      "Search engine for every key; auto chooses the fastest one for each key")
         ->capture_default_str();
-    command->add_option("--jobs", options->jobs, "Number of files judged in parallel")
+    command->add_option("--jobs", options->jobs, "Number of files checked in parallel")
         ->check(whole_number_problem)
         ->capture_default_str();
     takes_time(

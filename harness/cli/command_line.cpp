@@ -42,11 +42,9 @@ void add_all_commands(CLI::App& app, Command& chosen) {
 int run_command_line(int argc, char** argv) {
     CLI::App app(
         "Squall tests whether a Raft implementation is correct. It runs a cluster, injects faults, "
-        "and judges what clients and nodes observed.",
+        "and checks the recorded histories and traces.",
         "squall");
     app.set_version_flag("--version", experiment::version());
-    app.footer(
-        "Exit codes: 0 valid, 1 invalid, 2 unknown, 3 void (the harness failed), 64 wrong usage.");
     use_this_help(app);
     // What follows a command is its own, also when it is another's name: `squall help run`.
     app.require_subcommand(0, 1);

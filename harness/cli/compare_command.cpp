@@ -244,9 +244,6 @@ void add_compare_command(CLI::App& app, Command* chosen) {
         "compare", "Compare a patch with its base: does it introduce or fix failures?");
     auto options = std::make_shared<compare::work::CompareOptions>();
     add_compare_options(*command, *options);
-    command->footer(
-        "Exit codes: 0 no difference found, or failures fixed, 1 the patch introduces failures, 2 "
-        "could not tell, 3 void (a side does not build, or the harness failed), 64 wrong usage.");
     command->callback([chosen, options] { *chosen = [options] { return run(*options); }; });
 }
 

@@ -22,9 +22,8 @@ void add_compare_options(CLI::App& command, compare::work::CompareOptions& optio
                        "Instead of a revision: the command that starts a node, with its arguments");
     command.add_option("--patch-cmd", options.patch_command, "The same, with the patch");
     command
-        .add_option("--base-set",
-                    options.base_settings,
-                    "A setting of the service without the patch: NAME=VALUE")
+        .add_option(
+            "--base-set", options.base_settings, "A setting of the service without the patch")
         ->allow_extra_args(false);
     command.add_option("--patch-set", options.patch_settings, "The same, with the patch")
         ->allow_extra_args(false);
@@ -37,8 +36,7 @@ void add_compare_options(CLI::App& command, compare::work::CompareOptions& optio
     command
         .add_option("--system",
                     options.system,
-                    "What both sides run: raft-node, maelstrom, host, or the file that describes "
-                    "a service")
+                    "System on both sides: raft-node, maelstrom, host, or a service definition")
         ->capture_default_str();
     command
         .add_option("--budget", options.budget, "Time for the comparison, such as 90s, 10m or 1h")
@@ -51,8 +49,8 @@ void add_compare_options(CLI::App& command, compare::work::CompareOptions& optio
         ->capture_default_str();
     command.add_option("--faults",
                        options.faults,
-                       "Fault classes: a list such as partition,kill, or none; default: chosen by "
-                       "what the patch changes");
+                       "Fault classes: a list such as partition,kill, or none; default: chosen "
+                       "from the changed code");
     command
         .add_option(
             "--seed", options.seed, "Seed of the first pair of runs; default: a new random seed")
@@ -73,7 +71,7 @@ void add_compare_options(CLI::App& command, compare::work::CompareOptions& optio
         .add_option("--jobs",
                     options.jobs,
                     "Number of compilers, and of simulated pairs, in parallel; for your own "
-                    "system, the most clusters (default: by the CPU load)")
+                    "system, the maximum number of clusters (default: by the CPU load)")
         ->each([&options](const std::string&) { options.jobs_given = true; })
         ->capture_default_str();
     command.add_option("--plan",

@@ -126,7 +126,7 @@ constexpr std::array budget_helps{
     "Reads that clients request from leaders",
     "Messages that are delivered twice",
     "Messages that are lost; even with 0, a message may stay undelivered forever",
-    "Nodes that a leader is asked to remove, or to add again"};
+    "Requests to remove a node, or to add it again"};
 static_assert(budget_helps.size() == explore::budget_count);
 
 }  // namespace
@@ -134,9 +134,6 @@ static_assert(budget_helps.size() == explore::budget_count);
 void add_explore_command(CLI::App& app, Command* chosen) {
     CLI::App* command = app.add_subcommand(
         "explore", "Search every order of events in a small cluster, within bounds");
-    command->footer(
-        "Exit codes: 0 the whole space was searched without a violation, 1 a property is "
-        "violated, 2 --depth, --max-states, --memory or --time ended the search, 64 wrong usage.");
     auto options = std::make_shared<ExploreOptions>();
     const auto number = [command](const char* flag, std::uint64_t& value, const char* help) {
         command->add_option(flag, value, help)->check(whole_number_problem)->capture_default_str();
@@ -165,7 +162,7 @@ void add_explore_command(CLI::App& app, Command* chosen) {
     number("--memory", options->memory_mib, "Maximum memory in MiB");
     command->add_option("--time", options->time, "Maximum time, such as 90s or 5m")
         ->capture_default_str();
-    command->add_option("--bug", options->bug, "Switch on a documented bug (see squall list)");
+    command->add_option("--bug", options->bug, "Inject a bug (see squall list)");
     command->add_flag(
         "--no-assertions", options->no_assertions, "Switch off the assertions in the Raft code");
     command->add_flag("--no-symmetry",

@@ -49,16 +49,14 @@ void add_help_commands(CLI::App& app, Command* chosen) {
             };
         });
     };
-    about_a_command(
-        "help", "Show what a command does, and its flags", [&app](const CLI::App& command) {
-            const std::string& name = command.get_name();
-            return help_of(command, &command == &app ? name : app.get_name() + " " + name);
-        });
-    about_a_command("man",
-                    "Print the help as a manual page: squall man run | man -l -",
-                    [&app](const CLI::App& command) { return man_page(app, command); });
-    CLI::App* completion = app.add_subcommand(
-        "completion", "Print shell completion: source <(squall completion bash)");
+    about_a_command("help", "Show the help of a command", [&app](const CLI::App& command) {
+        const std::string& name = command.get_name();
+        return help_of(command, &command == &app ? name : app.get_name() + " " + name);
+    });
+    about_a_command("man", "Print the help as a manual page", [&app](const CLI::App& command) {
+        return man_page(app, command);
+    });
+    CLI::App* completion = app.add_subcommand("completion", "Print a shell completion script");
     auto shell = std::make_shared<std::string>();
     completion->add_option("shell", *shell, "bash or zsh")->required();
     completion->callback([&app, chosen, shell] {

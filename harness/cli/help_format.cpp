@@ -1,5 +1,6 @@
 #include "harness/cli/help_format.hpp"
 
+#include <algorithm>
 #include <memory>
 #include <sstream>
 #include <utility>
@@ -7,16 +8,34 @@
 #include <CLI/CLI.hpp>
 #include <fmt/format.h>
 
+#include "harness/cli/help_tables.hpp"
+
 namespace squall::harness::cli {
 namespace {
 
 constexpr std::size_t text_column = 26;
 
+std::string path_of(const CLI::App& command) {
+    std::string path = command.get_name();
+    for (const CLI::App* up = command.get_parent(); up != nullptr; up = up->get_parent()) {
+        path.insert(0, up->get_name() + " ");
+    }
+    return path;
+}
+
+std::string long_name(const CLI::Option& option) {
+    return option.get_lnames().empty() ? "" : option.get_lnames().front();
+}
+
 /// CLI11 tells the types of values; people read what they are.
-std::string value_word(const CLI::Option& option) {
+std::string value_word(const CLI::App& command, const CLI::Option& option) {
     const std::string type = option.get_type_name();
     if (!takes_value(option)) {
         return "";
+    }
+    const std::string_view placeholder = value_placeholder(path_of(command), long_name(option));
+    if (!placeholder.empty()) {
+        return std::string(placeholder);
     }
     return type.starts_with("UINT") || type.starts_with("INT") ? "N"
            : type.starts_with("FLOAT")                         ? "NUMBER"
@@ -64,11 +83,15 @@ std::vector<std::string> wrapped(std::string_view text, std::size_t width) {
     return lines;
 }
 
+std::string help_entry(const std::string& name, const std::string& text) {
+    return entry(name, text);
+}
+
 bool takes_value(const CLI::Option& option) {
     return option.get_expected_max() > 0;
 }
 
-std::string option_title(const CLI::Option& option) {
+std::string option_title(const CLI::App& command, const CLI::Option& option) {
     if (option.get_positional()) {
         return option.get_name(true) + (option.get_expected_max() > 1 ? "..." : "");
     }
@@ -76,7 +99,7 @@ std::string option_title(const CLI::Option& option) {
     for (std::size_t at = 0; (at = names.find(',', at)) != std::string::npos; at += 2) {
         names.replace(at, 1, ", ");
     }
-    const std::string value = value_word(option);
+    const std::string value = value_word(command, option);
     return value.empty() ? names : names + " " + value;
 }
 
@@ -87,19 +110,39 @@ std::string option_text(const CLI::Option& option) {
 }
 
 std::vector<OptionGroup> shown_options(const CLI::App& command) {
-    std::vector<OptionGroup> groups;
-    for (const std::string& name : command.get_groups()) {
-        OptionGroup group{name, {}};
-        for (const CLI::Option* option : command.get_options()) {
-            if (!name.empty() && option->get_group() == name && option->nonpositional()) {
-                group.options.push_back(option);
-            }
-        }
-        if (!group.options.empty()) {
-            groups.push_back(std::move(group));
-        }
+    const std::span<const FlagGroup> known = flag_groups(path_of(command));
+    std::vector<OptionGroup> groups{{"Options", {}}};
+    for (const FlagGroup& group : known) {
+        groups.push_back({std::string(group.title), {}});
     }
+    for (const CLI::Option* option : command.get_options()) {
+        std::string title = option->get_group();
+        if (title.empty() || !option->nonpositional()) {
+            continue;
+        }
+        const auto listed = std::ranges::find_if(
+            known, [&](const FlagGroup& group) { return group.contains(long_name(*option)); });
+        if (title == groups.front().name && listed != known.end()) {
+            title = listed->title;
+        }
+        auto group = std::ranges::find(groups, title, &OptionGroup::name);
+        if (group == groups.end()) {
+            group = groups.insert(group, {title, {}});
+        }
+        group->options.push_back(option);
+    }
+    std::erase_if(groups, [](const OptionGroup& group) { return group.options.empty(); });
     return groups;
+}
+
+std::string examples_of(const CLI::App& command) {
+    const CommandHelp* help = find_command_help(path_of(command));
+    return help == nullptr ? "" : fmt::format("  {}\n  {}\n", help->examples[0], help->examples[1]);
+}
+
+std::string exit_codes_of(const CLI::App& command) {
+    const CommandHelp* help = find_command_help(path_of(command));
+    return help == nullptr ? "" : fmt::format("Exit codes: {}, 64 wrong usage.", help->exit_codes);
 }
 
 std::vector<const CLI::App*> shown_commands(const CLI::App& app) {
@@ -120,20 +163,20 @@ std::string usage_of(const CLI::App& app) {
 }
 
 std::string help_of(const CLI::App& command, const std::string& name) {
-    std::string out = paragraph(command.get_description()) +
-                      "\nUsage: " + (name.empty() ? command.get_name() : name) + usage_of(command) +
-                      "\n";
+    std::string out =
+        paragraph(command.get_description()) + "\nExamples:\n" + examples_of(command) +
+        "\nUsage: " + (name.empty() ? command.get_name() : name) + usage_of(command) + "\n";
     std::string positionals;
     for (const CLI::Option* option : command.get_options()) {
         if (option->get_positional() && !option->get_group().empty()) {
-            positionals += entry(option_title(*option), option_text(*option));
+            positionals += entry(option_title(command, *option), option_text(*option));
         }
     }
     out += positionals.empty() ? "" : "\nArguments:\n" + positionals;
     for (const OptionGroup& group : shown_options(command)) {
         out += fmt::format("\n{}:\n", group.name);
         for (const CLI::Option* option : group.options) {
-            out += entry(option_title(*option), option_text(*option));
+            out += entry(option_title(command, *option), option_text(*option));
         }
     }
     const std::vector<const CLI::App*> commands = shown_commands(command);
@@ -141,8 +184,7 @@ std::string help_of(const CLI::App& command, const std::string& name) {
     for (const CLI::App* each : commands) {
         out += entry(each->get_name(), each->get_description());
     }
-    const std::string footer = command.get_footer();
-    return footer.empty() ? out : out + "\n" + paragraph(footer);
+    return out + "\n" + paragraph(exit_codes_of(command));
 }
 
 namespace {

@@ -19,11 +19,14 @@ inline constexpr std::size_t help_width = 80;
 /// The words in lines of at most `width` letters, but for a longer word; lines of the text stay.
 [[nodiscard]] std::vector<std::string> wrapped(std::string_view text, std::size_t width);
 
+/// Two columns: a name, and its wrapped description.
+[[nodiscard]] std::string help_entry(const std::string& name, const std::string& text);
+
 /// A flag such as --json takes none.
 [[nodiscard]] bool takes_value(const CLI::Option& option);
 
 /// "--nodes N", "--json", "file...": with a word for the value.
-[[nodiscard]] std::string option_title(const CLI::Option& option);
+[[nodiscard]] std::string option_title(const CLI::App& command, const CLI::Option& option);
 
 /// What it does, with its default.
 [[nodiscard]] std::string option_text(const CLI::Option& option);
@@ -41,6 +44,12 @@ struct OptionGroup {
 
 /// " [OPTIONS] files...": what may follow the command's name.
 [[nodiscard]] std::string usage_of(const CLI::App& command);
+
+/// Two command lines, each followed by a line break.
+[[nodiscard]] std::string examples_of(const CLI::App& command);
+
+/// A sentence that lists the command's exit codes.
+[[nodiscard]] std::string exit_codes_of(const CLI::App& command);
 
 /// What --help prints. `name`: what the command is called there; empty: its own name.
 [[nodiscard]] std::string help_of(const CLI::App& command, const std::string& name = "");

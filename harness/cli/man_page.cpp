@@ -46,7 +46,7 @@ std::string man_page(const CLI::App& app, const CLI::App& command) {
     std::string arguments;
     for (const CLI::Option* option : command.get_options()) {
         if (option->get_positional() && !option->get_group().empty()) {
-            arguments += tagged(option_title(*option), option_text(*option));
+            arguments += tagged(option_title(command, *option), option_text(*option));
         }
     }
     out += arguments.empty() ? "" : ".SH ARGUMENTS\n" + arguments;
@@ -54,7 +54,7 @@ std::string man_page(const CLI::App& app, const CLI::App& command) {
         out +=
             group.name == "Options" ? ".SH OPTIONS\n" : fmt::format(".SS {}\n", roff(group.name));
         for (const CLI::Option* option : group.options) {
-            out += tagged(option_title(*option), option_text(*option));
+            out += tagged(option_title(command, *option), option_text(*option));
         }
     }
     const auto commands = shown_commands(command);
@@ -62,9 +62,10 @@ std::string man_page(const CLI::App& app, const CLI::App& command) {
     for (const CLI::App* each : commands) {
         out += tagged(each->get_name(), each->get_description());
     }
-    const std::string footer =
-        command.get_footer().empty() ? app.get_footer() : command.get_footer();
-    return out + ".SH EXIT STATUS\n" + roff(footer) + "\n";
+    return fmt::format("{}.SH EXAMPLES\n.nf\n{}.fi\n.SH EXIT STATUS\n{}\n",
+                       out,
+                       roff(examples_of(command)),
+                       roff(exit_codes_of(command)));
 }
 
 }  // namespace squall::harness::cli

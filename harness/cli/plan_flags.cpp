@@ -52,19 +52,17 @@ class AddedFlags {
 void add_workload_options(CLI::App& command, experiment::PlanOptions& options) {
     const AddedFlags added(command);
     command.add_option("--nodes", options.nodes, "Number of nodes")->capture_default_str();
-    command
-        .add_option("--node-count",
-                    options.node_count,
-                    "Like --nodes, but nodes are called n0, n1, ..., as in Maelstrom")
-        ->group("");
+    command.add_option("--node-count",
+                       options.node_count,
+                       "Like --nodes, but nodes are called n0, n1, ..., as in Maelstrom");
     command.add_option(
         "-w,--workload",
         options.workload,
         "Operations that clients issue (see squall list); default: depends on the system");
     command.add_option("--consistency-model,--consistency-models",
                        options.consistency_model,
-                       "What the system promises its clients, if that is less than linearizability "
-                       "or strict serializability (docs/reference/transactions.md)");
+                       "Consistency model of the system, if it is weaker than linearizability or "
+                       "strict serializability (docs/reference/transactions.md)");
     takes_time(command.add_option("--time-limit",
                                   options.time_limit_s,
                                   "Duration of operations and faults; with faults, the default is "
@@ -106,8 +104,8 @@ void add_fault_timing(CLI::App& command, experiment::PlanOptions& options) {
     command
         .add_option("--heal",
                     options.heal,
-                    "What is healed at the end: all, quorum (the other nodes stay broken "
-                    "permanently), or drawn (the seed decides)")
+                    "Nodes to heal at the end: all, quorum (the others stay faulty), or drawn "
+                    "(chosen by the seed)")
         ->check(CLI::IsMember({"all", "quorum", "drawn"}))
         ->capture_default_str();
     added.record_in(options);
@@ -130,8 +128,8 @@ void add_upgrade_options(CLI::App& command, experiment::PlanOptions& options) {
 CLI::Option* add_like(CLI::App& command, experiment::PlanOptions& options) {
     return command.add_option("--like",
                               options.like_file,
-                              "Take the configuration from this plan.json, and draw new operations "
-                              "and faults from --seed");
+                              "Take the configuration from this plan.json, and generate new "
+                              "operations and faults from --seed");
 }
 
 }  // namespace
@@ -139,15 +137,14 @@ CLI::Option* add_like(CLI::App& command, experiment::PlanOptions& options) {
 void add_system_options(CLI::App& command, experiment::PlanOptions& options) {
     const AddedFlags added(command);
     command
-        .add_option("--set",
-                    options.service_settings,
-                    "Another value for a setting of the described service: NAME=VALUE")
+        .add_option(
+            "--set", options.service_settings, "Override a setting of the service definition")
         ->allow_extra_args(false);
     command
         .add_option("--network",
                     options.network,
-                    "Where the nodes of a described service live: netns (a network of their "
-                    "own), or loopback (no faults of links); default: netns where possible")
+                    "Network of a service's nodes: netns (network namespaces), or loopback (no "
+                    "network faults); default: netns where possible")
         ->check(CLI::IsMember({"netns", "loopback"}));
     command.add_flag(
         "--strict-names",
@@ -163,9 +160,7 @@ void add_suite_overrides(CLI::App& command, experiment::PlanOptions& options) {
     add_workload_options(command, options);
     for (CLI::Option* flag : added.all()) {
         flag->default_str("");
-        if (!flag->get_group().empty()) {
-            flag->group("Instead of the values in the suite file");
-        }
+        flag->group("Overrides of the suite file");
     }
     add_system_options(command, options);
 }
@@ -187,7 +182,7 @@ void add_plan_options(CLI::App& command, experiment::PlanOptions& options, Tier 
         .add_option(
             "--system",
             options.system,
-            "System under test (see squall list), or the file that describes a service "
+            "System under test (see squall list), or a service definition "
             "(docs/guides/service.md); default with --bin: maelstrom, or host in the simulator")
         ->default_str(std::string(experiment::usual_system));
     add_workload_options(command, options);
@@ -204,8 +199,7 @@ void add_plan_options(CLI::App& command, experiment::PlanOptions& options, Tier 
         .add_option(
             "--seed", options.seed, "Determines operations and faults; default: a new random seed")
         ->check(whole_number_problem);
-    command.add_option(
-        "--bug", options.bug, "Switch on a documented bug in the nodes (see squall list)");
+    command.add_option("--bug", options.bug, "Inject a bug into raft-node (see squall list)");
     options.tier = tier;
     std::vector<std::string> with_swarm{"seed", "bug"};
     std::vector<std::string> with_plan{"network"};
@@ -226,18 +220,16 @@ void add_plan_options(CLI::App& command, experiment::PlanOptions& options, Tier 
                                      "version-command"},
                           std::back_inserter(with_swarm));
     }
-    added.exclude(
-        command.add_flag(
-            "--swarm",
-            options.swarm,
-            "Draw the whole configuration, except --bug, from the seed (docs/internals/swarm.md)"),
-        with_swarm);
+    added.exclude(command.add_flag("--swarm",
+                                   options.swarm,
+                                   "Choose the whole configuration, except --bug, at random from "
+                                   "the seed (docs/internals/swarm.md)"),
+                  with_swarm);
     added.exclude(add_like(command, options), {"seed", "heal", "network"});
     added.exclude(command.add_option("--plan",
                                      options.plan_file,
                                      "Run this plan.json or realised.json, or the plan of this "
-                                     "report.html, which contains all "
-                                     "settings above"),
+                                     "report.html, instead of generating one"),
                   with_plan);
 }
 

@@ -33,9 +33,7 @@ void add_host_options(CLI::App& command, experiment::PlanOptions& plan) {
                              "Host that holds all nodes; with --plan, instead of the stored one"),
           command.add_option("arguments", options.arguments, "After --: arguments for the host"),
           command
-              .add_option("--set",
-                          plan.service_settings,
-                          "Fix a setting that the host declares: NAME=VALUE")
+              .add_option("--set", plan.service_settings, "Fix a setting that the host declares")
               ->allow_extra_args(false),
           command.add_flag("--strict-names",
                            plan.strict_names,
@@ -63,22 +61,19 @@ void add_program_hints(CLI::App& command, experiment::ProgramOptions& options) {
         PlainUnit::milliseconds)
         ->group(program_group);
     takes_time(
-        command.add_option(
-            "--election-timeout",
-            options.election_timeout_s,
-            "The program's longest election timeout, which faults are timed by; default: measured "
-            "before runs of more than 10s, else 1s"))
+        command.add_option("--election-timeout",
+                           options.election_timeout_s,
+                           "The program's longest election timeout, which sets the timing of "
+                           "faults; default: measured before runs of more than 10s, else 1s"))
         ->group(program_group);
-    takes_time(
-        command.add_option(
-            "--operation-timeout",
-            options.operation_timeout_s,
-            "How long a client waits for an answer; default: ten times --latency, but at least 1s"))
+    takes_time(command.add_option("--operation-timeout",
+                                  options.operation_timeout_s,
+                                  "How long a client waits for a response; default: ten times "
+                                  "--latency, but at least 1s"))
         ->group(program_group);
-    takes_time(
-        command.add_option("--init-timeout",
-                           options.init_timeout_s,
-                           "How long a node may take to answer init at the start; default: 10s"))
+    takes_time(command.add_option("--init-timeout",
+                                  options.init_timeout_s,
+                                  "How long a node may take to respond to init; default: 10s"))
         ->group(program_group);
     command
         .add_option("--leader-pattern",

@@ -285,10 +285,10 @@ void add_run_command(CLI::App& app, Command* chosen) {
     command->add_option("--node-binary",
                         options->node_binary,
                         "The raft-node program to test; default: the one built with Squall");
-    command->add_flag(
-        "--log-stderr",
-        options->log_stderr,
-        "Show what the nodes log (--system maelstrom); it is always written to nodes/ID/log");
+    command->add_flag("--log-stderr",
+                      options->log_stderr,
+                      "Print the nodes' standard error (--system maelstrom); it is always written "
+                      "to nodes/ID/log");
     command->add_flag(
         "--keep-data",
         options->keep_data,
@@ -303,7 +303,7 @@ void add_run_command(CLI::App& app, Command* chosen) {
         ->check(CLI::IsMember(std::vector<std::string>(judged_early.begin(), judged_early.end())))
         ->excludes("--until-violation");
     command->add_flag(
-        "--shrink", options->shrink, "If the run fails, reduce it by running smaller plans");
+        "--shrink", options->shrink, "If the run fails, shrink it by running smaller plans");
     command->add_option("--shrink-budget", options->budget, "Time for shrinking, such as 90s or 5m")
         ->capture_default_str()
         ->needs("--shrink");

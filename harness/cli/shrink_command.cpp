@@ -59,7 +59,7 @@ int run(const Options& options) {
 
 void add_shrink_command(CLI::App& app, Command* chosen) {
     CLI::App* command = app.add_subcommand(
-        "shrink", "Reduce a failing run to the few faults and operations that cause the failure");
+        "shrink", "Shrink a failing run to the few faults and operations that cause the failure");
     auto options = std::make_shared<Options>();
     command->add_option("directory", options->directory, "Directory of a run, such as runs/latest")
         ->required();

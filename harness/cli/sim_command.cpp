@@ -418,7 +418,7 @@ void add_sim_command(CLI::App& app, Command* chosen) {
     command->add_option("--out",
                         options->out,
                         "New directory for the run that is stored; default: one under runs/");
-    command->add_flag("--no-shrink", options->no_shrink, "Do not reduce a failing run");
+    command->add_flag("--no-shrink", options->no_shrink, "Do not shrink a failing run");
     command
         ->add_option("--shrink-budget",
                      options->budget,

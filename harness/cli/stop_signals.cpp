@@ -34,7 +34,7 @@ void on_signal(int number) {
     if (!same && requested_at.compare_exchange_strong(last, now) &&
         requests.fetch_add(1) + 1 >= enough) {
         constexpr std::string_view said =
-            "\nsquall: void: interrupted; `squall report DIR` judges what was recorded\n";
+            "\nsquall: void: interrupted; `squall report DIR` checks the recorded part\n";
         static_cast<void>(!write(STDERR_FILENO, said.data(), said.size()));
         _exit(3);
     }

@@ -361,8 +361,8 @@ void add_suite_command(CLI::App& app, Command* chosen) {
                       "End at the first failure that is not quarantined");
     command->add_flag("--whole-runs",
                       options->whole_runs,
-                      "Let runs on real processes go on after a client has seen a violation");
-    command->add_flag("--dry-run", options->dry_run, "Only print what would run, and for how long");
+                      "Let runs on real processes continue after a client has seen a violation");
+    command->add_flag("--dry-run", options->dry_run, "Only print the cells and their durations");
     command->add_flag(
         "--fresh", options->fresh, "Start a new suite even if an unfinished one can be resumed");
     add_suite_overrides(*command, options->plan);

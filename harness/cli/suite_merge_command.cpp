@@ -39,13 +39,15 @@ int merge(const MergeOptions& options) {
 }  // namespace
 
 void add_suite_merge_command(CLI::App& suite, Command* chosen) {
-    CLI::App* command = suite.add_subcommand(
-        "merge", "Join the parts of a suite that several machines ran with --shard");
+    CLI::App* command =
+        suite.add_subcommand("merge", "Merge the shards of a suite that several machines ran");
     auto options = std::make_shared<MergeOptions>();
     command->add_option("file", options->file, "The suite file")->required();
-    command->add_option("folders", options->folders, "Folders with the parts: each has a suites.db")
+    command
+        ->add_option(
+            "folders", options->folders, "Directories of the shards, each with a suites.db")
         ->required();
-    command->add_option("--store", options->store, "SQLite file that gets the whole suite")
+    command->add_option("--store", options->store, "SQLite file for the merged results")
         ->default_val("runs/suites.db");
     command->add_option(
         "--out", options->out, "New directory for runs and reports; default: one under runs/");

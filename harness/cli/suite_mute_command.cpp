@@ -80,23 +80,21 @@ int mute(MuteOptions options) {
 
 void add_suite_mute_command(CLI::App& suite, Command* chosen) {
     CLI::App* command = suite.add_subcommand(
-        "mute", "Put a group of failures in quarantine: it stays visible and fails no suite");
+        "mute", "Quarantine a failure group: it stays visible but does not fail the suite");
     auto options = std::make_shared<MuteOptions>();
     command->add_option("group", options->mute.group, "Name of the group, or a part of it")
         ->required();
     command
-        ->add_option("--reason",
-                     options->mute.reason,
-                     "Why, and where it is being worked on; reports show it")
+        ->add_option("--reason", options->mute.reason, "Reason, such as a ticket; reports show it")
         ->required();
     command->add_option(
         "--until", options->mute.until, "Last day, such as 2026-12-31; default: no end");
     command->add_option("--store", options->store, "SQLite file with the results of all suites")
         ->default_val("runs/suites.db");
-    command->add_option("--file",
-                        options->file,
-                        "Suite file that gets the entry; default: that of the last suite with "
-                        "such a failure");
+    command->add_option(
+        "--file",
+        options->file,
+        "Suite file to add the entry to; default: that of the last suite with such a failure");
     command->callback([chosen, options] { *chosen = [options] { return mute(*options); }; });
 }
 

@@ -156,8 +156,8 @@ int merge_parts(const PartedSuite& suite, const std::vector<std::string>& folder
 int run_on_slurm(const PartedSuite& suite) {
     if (suite.file.budget.until_minute) {
         throw UsageError(
-            "--executor slurm: a queue keeps no time of day; give the suite a length, such as "
-            "--budget 8h");
+            "--executor slurm: queued jobs cannot end at a time of day; give the suite a length, "
+            "such as --budget 8h");
     }
     const std::atomic<int>& stop_requests = watch_stop_signals();
     const std::string directory = new_directory(suite);

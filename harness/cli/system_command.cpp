@@ -53,7 +53,7 @@ Plan trial_plan(const CheckOptions& options, const std::string& faults, double s
     plan.write_once_rate = 0;
     if (plan.service.empty()) {
         throw UsageError(fmt::format(
-            "system check: {} is no description of a service; name a file that ends in .toml",
+            "system check: {} is not a service definition; name a file that ends in .toml",
             options.system));
     }
     return plan;
@@ -198,8 +198,8 @@ int check(const CheckOptions& options) {
         }
     });
     if (!trial.record().void_reason.empty()) {
-        throw Failure(fmt::format(
-            "{}; what the nodes said: {}/nodes", trial.record().void_reason, directory));
+        throw Failure(
+            fmt::format("{}; node logs: {}/nodes", trial.record().void_reason, directory));
     }
     const auto operations = history::pair(trial.record().events).operations;
     std::vector<services::TrialLine> lines =
@@ -228,14 +228,15 @@ int check(const CheckOptions& options) {
 }  // namespace
 
 void add_system_command(CLI::App& app, Command* chosen) {
-    CLI::App* command = app.add_subcommand("system", "Services that a file describes");
+    CLI::App* command = app.add_subcommand("system", "Work with service definitions");
     command->require_subcommand(1);
-    CLI::App* check_command =
-        command->add_subcommand("check",
-                                "Start a service, ask it once for everything, and say what "
-                                "is wrong with its description");
+    CLI::App* check_command = command->add_subcommand(
+        "check",
+        "Validate a service definition: start the service and try each request and fault once");
     auto options = std::make_shared<CheckOptions>();
-    check_command->add_option("system", options->system, "The file, or the name of a description")
+    check_command
+        ->add_option(
+            "system", options->system, "A service definition, or the name of a shipped one")
         ->required();
     check_command->add_option("--nodes", options->nodes, "Number of nodes")->capture_default_str();
     check_command->add_option(

@@ -91,8 +91,8 @@ class Tellers {
             tellers_.try_emplace({record.node, record.incarnation}, directory);
         if (!first && teller->second != directory) {
             throw UsageError(
-                fmt::format("life {} of n{} is in both {} and {}; these are two clusters, or one "
-                            "is a copy; name the directory of one run",
+                fmt::format("incarnation {} of n{} is in both {} and {}; these are two clusters, "
+                            "or one is a copy; name the directory of one run",
                             record.incarnation,
                             record.node,
                             history::printable(teller->second),

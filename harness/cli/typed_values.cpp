@@ -77,7 +77,7 @@ CLI::Option* takes_time(CLI::Option* option, PlainUnit plain) {
         text = fmt::format("{}", plain == PlainUnit::seconds ? *seconds : *seconds * 1000);
         return "";
     };
-    return option->transform(CLI::Validator(read, ""))->type_name("TIME");
+    return option->transform(CLI::Validator(read, ""))->type_name("DURATION");
 }
 
 void read_whole_numbers(CLI::App& app) {

@@ -126,9 +126,9 @@ std::vector<BugScore> scores_of(const std::vector<systems::Bug>& bugs,
     scorecard::ZooProgress progress(bugs.size());
     const auto show = [&progress](const BugScore& score, bool fresh) {
         progress.done(score.slug,
-                      score.convicted() ? fmt::format("convicted, median {} seeds",
+                      score.convicted() ? fmt::format("detected, median {} seeds",
                                                       *seeds_quantile(score, half_of_tries))
-                                        : std::string("NOT CONVICTED in at least one try"),
+                                        : std::string("NOT DETECTED in at least one try"),
                       fresh);
     };
     std::vector<std::optional<BugScore>> scores;
@@ -201,7 +201,7 @@ int run(const Typed& typed) {
 
 void add_zoo_command(CLI::App& app, Command* chosen) {
     CLI::App* command = app.add_subcommand(
-        "zoo", "Measure how fast Squall finds documented bugs, and print a scorecard");
+        "zoo", "Measure how fast Squall detects injected bugs, and print a scorecard");
     auto typed = std::make_shared<Typed>();
     scorecard::ZooOptions& options = typed->zoo;
     command->add_option("--tier", options.tier, "sim: simulated runs; process: real processes")
@@ -228,18 +228,18 @@ void add_zoo_command(CLI::App& app, Command* chosen) {
     command
         ->add_option("--alone-seeds",
                      options.alone_seeds,
-                     "Maximum number of seeds when each detector is measured alone")
+                     "Maximum number of seeds when each checker is measured alone")
         ->check(whole_number_problem)
         ->capture_default_str();
     command->add_flag(
-        "--no-alone", options.no_alone, "Do not measure each detector alone (--tier sim)");
+        "--no-alone", options.no_alone, "Do not measure each checker alone (--tier sim)");
     command->add_flag(
         "--search", options.search, "Use the guided search instead of the swarm (--tier sim)");
     command
         ->add_flag(
             "--no-branches", options.no_branches, "With --search: use only short and swarm plans")
         ->needs("--search");
-    command->add_flag("--no-shrink", options.no_shrink, "Do not reduce failing runs (--tier sim)");
+    command->add_flag("--no-shrink", options.no_shrink, "Do not shrink failing runs (--tier sim)");
     command->add_option(
         "--shrink-budget",
         typed->shrink_budget,

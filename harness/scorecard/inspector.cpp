@@ -220,7 +220,7 @@ void ZooInspector::each_alone(BugScore& score) const {
             break;
         }
         callbacks_.on_step(
-            fmt::format("{}, detectors alone, seed {}", score.slug, options_.seed + i));
+            fmt::format("{}, checkers alone, seed {}", score.slug, options_.seed + i));
         score.alone_seeds = i + 1;
         for (const Finding& finding :
              findings_of(run(unchecked, score, plan_of(score, options_.seed + i, unchecked)))) {

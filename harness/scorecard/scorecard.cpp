@@ -147,14 +147,14 @@ std::vector<Bar> bars(const Scorecard& card) {
     constexpr std::uint64_t operations = 10;
     const Totals sum = totals(card);
     if (card.tier != "sim") {
-        return {at_least("convicted in each try", sum.convicted, bugs_on_processes, sum.bugs)};
+        return {at_least("detected in each try", sum.convicted, bugs_on_processes, sum.bugs)};
     }
     std::vector<Bar> all{
-        at_least("convicted in each try", sum.convicted, bugs, sum.bugs),
-        at_most("seeds to a conviction, median of the bugs", sum.median_seeds, seeds_median),
-        at_most("seeds to a conviction, worst try", sum.most_seeds, seeds_most)};
+        at_least("detected in each try", sum.convicted, bugs, sum.bugs),
+        at_most("seeds to detection, median of the bugs", sum.median_seeds, seeds_median),
+        at_most("seeds to detection, worst try", sum.most_seeds, seeds_most)};
     if (sum.tried_alone) {
-        all.push_back(at_least("convicted by client histories alone, assertions off",
+        all.push_back(at_least("detected by client histories alone, assertions off",
                                sum.by_histories_alone,
                                bugs_by_histories,
                                sum.bugs));

@@ -30,7 +30,7 @@ std::string convicted_by(const BugScore& bug) {
         }
     }
     if (checks.empty()) {
-        return "not convicted";
+        return "not detected";
     }
     return checks.size() == 1 ? checks.front()
                               : fmt::format("{} +{}", checks.front(), checks.size() - 1);
@@ -48,7 +48,7 @@ std::string bugs_table(const Scorecard& card) {
         fmt::format(row, "", "", "tries", "seeds", "", "seconds", "", "faults", "operations");
     text += fmt::format(row,
                         "bug",
-                        "convicted by",
+                        "detected by",
                         "of " + std::to_string(card.bugs.empty() ? 0 : card.bugs[0].tries.size()),
                         "median",
                         "p90",
@@ -88,7 +88,8 @@ std::string detectors_table(const Scorecard& card) {
     }
     constexpr int width = 17;
     std::string text =
-        "\nseeds until each detector alone convicted, without the assertions of the Raft code\n" +
+        "\nseeds until each checker alone detected the bug, without the assertions of the Raft "
+        "code\n" +
         fmt::format("{:<31}", "bug");
     for (const std::string& detector : detectors) {
         text += fmt::format("{:>{}}", detector, width);
@@ -123,7 +124,7 @@ std::string bars_table(const Scorecard& card) {
 
 std::string in_total(const Scorecard& card, const Totals& sum) {
     return fmt::format(
-        "{} of {} bugs convicted, in {} of {} tries ({} tier, from seed {}, at most {} for each)\n",
+        "{} of {} bugs detected, in {} of {} tries ({} tier, from seed {}, at most {} for each)\n",
         sum.convicted,
         sum.bugs,
         sum.tries_convicted,

@@ -3,6 +3,8 @@
 #include <sstream>
 #include <vector>
 
+#include <gmock/gmock.h>
+
 #include "tests/harness/cli/command.hpp"
 
 namespace squall::harness::cli {
@@ -58,6 +60,35 @@ TEST_F(Help, FitsEightyColumnsAndTellsNoExclusions) {
         }
         EXPECT_EQ(squall(command + " --help").output, help.output) << command;
     }
+}
+
+TEST_F(Help, HasExamplesTypesGroupsAndExitCodes) {
+    std::vector<std::string> all = commands();
+    all.insert(all.end(), {"suite merge", "suite mute", "system check"});
+    for (const std::string& command : all) {
+        const std::string help = squall(command + " --help").output;
+        const std::size_t usage = help.find("\nUsage:");
+        EXPECT_THAT(
+            help.substr(0, usage),
+            ::testing::ContainsRegex("Examples:\n  squall " + command + "[^\n]*\n  squall "));
+        std::istringstream examples(help.substr(0, usage));
+        for (std::string word; examples >> word;) {
+            if (word.starts_with("--") && command != "version" && command != "system") {
+                expect_word(help.substr(usage), " " + word);
+            }
+        }
+        expect_word(help, "\nExit codes: ");
+        std::istringstream lines(help);
+        int flags = 0;
+        for (std::string line; std::getline(lines, line);) {
+            flags = line.empty() ? 0 : flags + (line.starts_with("  -") ? 1 : 0);
+            EXPECT_LE(flags, 10) << command << ": the group of " << line << " is too long";
+            EXPECT_TRUE(line.find(" TEXT") == std::string::npos || line.starts_with("  --reason"))
+                << command << ": " << line;
+        }
+    }
+    expect_word(squall("run --help").output, "--node-count N");
+    expect_word(squall("bisect --help").output, "0 the first bad commit");
 }
 
 TEST_F(Help, VersionIsACommandToo) {

@@ -22,8 +22,8 @@ TEST_F(Zoo, KeepsAScorecardAndPlansThatFailAgain) {
     const Outcome outcome = squall("zoo --bug stale-read --tries 2 --alone-seeds 5 --out card");
 
     ASSERT_EQ(outcome.code, 0) << outcome.output;
-    EXPECT_NE(outcome.output.find("1 of 1: stale-read convicted"), std::string::npos);
-    EXPECT_NE(outcome.output.find("1 of 1 bugs convicted, in 2 of 2 tries"), std::string::npos)
+    EXPECT_NE(outcome.output.find("1 of 1: stale-read detected"), std::string::npos);
+    EXPECT_NE(outcome.output.find("1 of 1 bugs detected, in 2 of 2 tries"), std::string::npos)
         << outcome.output;
     const auto json = nlohmann::json::parse(read("card/scorecard.json"));
     const auto& bug = json.at("bugs").at(0);
@@ -71,7 +71,7 @@ TEST_F(Zoo, SaysWhenNobodyNoticed) {
     const Outcome outcome = squall("zoo --bug canary --tries 1 --seeds 2 --no-alone");
 
     EXPECT_EQ(outcome.code, 1);
-    EXPECT_NE(outcome.output.find("not convicted"), std::string::npos) << outcome.output;
+    EXPECT_NE(outcome.output.find("not detected"), std::string::npos) << outcome.output;
     EXPECT_NE(outcome.output.find("canary: found in 0 of 1 tries"), std::string::npos)
         << outcome.output;
 }

@@ -107,7 +107,7 @@ TEST(Scorecard, ABarIsMetOrNot) {
     for (const Bar& each : bars(bad)) {
         EXPECT_FALSE(each.met) << each.what << ": " << each.reached;
     }
-    EXPECT_EQ(bar(bars(bad), "convicted in each try").reached, "29 of 30");
+    EXPECT_EQ(bar(bars(bad), "detected in each try").reached, "29 of 30");
 }
 
 TEST(Scorecard, OnRealProcessesTwentyAreAskedFor) {
@@ -192,8 +192,8 @@ TEST(Scorecard, TextHasALinePerBugAndTheBars) {
     EXPECT_NE(text.find("clumsy"), std::string::npos);
     EXPECT_NE(text.find("30 > 2"), std::string::npos);
     EXPECT_NE(text.find("900 > 5"), std::string::npos);
-    EXPECT_NE(text.find("not convicted"), std::string::npos);
-    EXPECT_NE(text.find("1 of 2 bugs convicted, in 1 of 2 tries"), std::string::npos) << text;
+    EXPECT_NE(text.find("not detected"), std::string::npos);
+    EXPECT_NE(text.find("1 of 2 bugs detected, in 1 of 2 tries"), std::string::npos) << text;
     EXPECT_NE(text.find("NOT MET"), std::string::npos);
     EXPECT_EQ(text.find("progress"), std::string::npos) << "a detector that found nothing";
 }
