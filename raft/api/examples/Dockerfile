@@ -1,7 +1,7 @@
 # The image of compose.yaml. Its build context is the root of the repository.
 FROM docker.io/library/debian:12 AS build
 RUN apt-get update && apt-get install -y --no-install-recommends g++ cmake ninja-build pkgconf \
-    libboost-dev libfmt-dev nlohmann-json3-dev libcli11-dev libssl-dev zlib1g-dev libleveldb-dev
+    libboost-dev libfmt-dev nlohmann-json3-dev libcli11-dev libssl-dev libleveldb-dev
 WORKDIR /squall
 COPY . .
 RUN cmake -B /build -G Ninja -D CMAKE_BUILD_TYPE=Release -D SQUALL_HARNESS=OFF -D SQUALL_ZOO=OFF \
