@@ -7,10 +7,12 @@ squall_library(squall_raft_api SOURCES
   broadcaster.cpp
   command_log.cpp
   commands.cpp
+  contacts.cpp
   deliveries.cpp
   election.cpp
   elector.cpp
   exclusive_use.cpp
+  incarnation.cpp
   kept_messages.cpp
   line_server.cpp
   log_store.cpp
@@ -18,7 +20,9 @@ squall_library(squall_raft_api SOURCES
   maelstrom_members.cpp
   maelstrom_output.cpp
   mailbox.cpp
+  mailbox_link.cpp
   member.cpp
+  member_directory.cpp
   memory_network.cpp
   node.cpp
   node_checks.cpp
@@ -28,7 +32,8 @@ squall_library(squall_raft_api SOURCES
   DEPS squall_raft_replica squall_raft_maelstrom squall_raft_net squall_raft_runtime squall_raft_storage
        Threads::Threads
   THIRD_PARTY Boost::headers fmt::fmt nlohmann_json::nlohmann_json
-  INSTALL raft)
+  INSTALL raft
+  INTERNAL contacts.hpp incarnation.hpp mailbox_link.hpp member_directory.hpp)
 
 if(SQUALL_HARNESS)
   add_subdirectory(examples)

@@ -2,9 +2,11 @@
 
 #include <algorithm>
 #include <mutex>
+#include <stdexcept>
 #include <thread>
 #include <utility>
 
+#include "raft/api/mailbox_link.hpp"
 #include "raft/membership.hpp"
 
 namespace squall::raft::api {
@@ -14,8 +16,52 @@ using replica::ReplyStatus;
 
 namespace {
 
-/// Between two requests to be removed.
-constexpr auto leave_pause = std::chrono::milliseconds(20);
+/// Between two requests for a removal.
+constexpr auto removal_pause = std::chrono::milliseconds(20);
+
+/// The local membership may be outdated, so it proves a removal only after the leader has confirmed
+/// a request. The exception is the node itself: the leader stops sending to a removed node.
+[[nodiscard]] Reply remove_through(Node& node,
+                                   NodeId id,
+                                   std::chrono::steady_clock::time_point deadline) {
+    std::future<Reply> pending;
+    bool requested = false;
+    bool believed = false;
+    do {
+        if (!pending.valid()) {
+            pending = node.change_members({{id, MemberChange::To::nobody}});
+        }
+        const bool responded = pending.wait_for(removal_pause) == std::future_status::ready;
+        Reply reply = responded ? pending.get() : refusal(ReplyStatus::unknown, "");
+        const NodeStatus status = node.status();
+        const bool own = id == status.core.id;
+        const bool removed = shows_removal(status, id);
+        believed = believed || reply.status == ReplyStatus::ok || (own && responded) ||
+                   std::ranges::binary_search(receivers(status.members), id);
+        requested =
+            requested || reply.status == ReplyStatus::ok || reply.status == ReplyStatus::unknown;
+        if (removed && believed) {
+            return {};
+        }
+        if (status.stopped) {
+            return refusal(requested ? ReplyStatus::unknown : ReplyStatus::overloaded,
+                           "the member has stopped");
+        }
+        if (reply.status == ReplyStatus::malformed) {
+            if (status.members.voters == std::vector{id}) {
+                reply.message = "this member is the only voter and has to stay";
+            }
+            return reply;
+        }
+        if (!requested && !own && shows_removal(status, status.core.id)) {
+            return refusal(ReplyStatus::not_leader, "this member was removed; use another one");
+        }
+        if (responded) {
+            std::this_thread::sleep_for(removal_pause);
+        }
+    } while (std::chrono::steady_clock::now() < deadline);
+    return refusal(ReplyStatus::unknown, "the removal timed out; it may still happen");
+}
 
 }  // namespace
 
@@ -54,29 +100,37 @@ class Mailbox::Room {
     std::size_t requests_ = 0;
 };
 
+Mailbox::Mailbox(std::size_t room, std::shared_ptr<MailboxLink> link)
+    : link_(std::move(link)), room_(std::make_shared<Room>(room)) {}
+
 Mailbox::Mailbox(std::shared_ptr<Node> node,
                  std::size_t room,
                  std::function<std::set<NodeId>()> reachable)
-    : node_(std::move(node)),
-      room_(std::make_shared<Room>(room)),
-      reachable_(std::move(reachable)) {}
-
-Done Mailbox::admitted(std::size_t bytes, Done done) const {
-    const std::size_t whole = bytes + sizeof(Done);
-    if (!room_->enter(whole)) {
-        done(refusal(ReplyStatus::overloaded, "busy: too much waits for an answer"));
-        return nullptr;
+    : Mailbox(room, std::make_shared<MailboxLink>()) {
+    if (node == nullptr) {
+        throw std::invalid_argument("a Mailbox needs a node; pass one, or use Member::mailbox");
     }
-    return [room = room_, whole, done = std::move(done)](const Reply& reply) {
-        room->leave(whole);
+    link_->attach({std::move(node), std::move(reachable)});
+}
+
+void Mailbox::request(bool query, std::string bytes, Done done) const {
+    if (!done) {
+        done = [](const Reply&) {};
+    }
+    const std::size_t size = bytes.size() + sizeof(Done);
+    if (!room_->enter(size)) {
+        done(refusal(ReplyStatus::overloaded, "busy: too much waits for an answer"));
+        return;
+    }
+    Done released = [room = room_, size, done = std::move(done)](const Reply& reply) {
+        room->leave(size);
         done(reply);
     };
+    link_->pass({query, std::move(bytes), std::move(released)});
 }
 
 void Mailbox::send(std::string command, Done done) const {
-    if (Done last = admitted(command.size(), std::move(done))) {
-        node_->submit(std::move(command), std::move(last));
-    }
+    request(false, std::move(command), std::move(done));
 }
 
 std::future<Reply> Mailbox::send(std::string command) const {
@@ -84,9 +138,7 @@ std::future<Reply> Mailbox::send(std::string command) const {
 }
 
 void Mailbox::query(std::string question, Done done) const {
-    if (Done last = admitted(question.size(), std::move(done))) {
-        node_->query(std::move(question), std::move(last));
-    }
+    request(true, std::move(question), std::move(done));
 }
 
 std::future<Reply> Mailbox::query(std::string question) const {
@@ -94,33 +146,30 @@ std::future<Reply> Mailbox::query(std::string question) const {
 }
 
 Reply Mailbox::leave(std::chrono::milliseconds patience) const {
-    const auto deadline = std::chrono::steady_clock::now() + patience;
-    while (std::chrono::steady_clock::now() < deadline) {
-        const NodeStatus status = node_->status();
-        const NodeId id = status.core.id;
-        // A leader stays until the others know that it has left.
-        if (status.core.role != Role::leader &&
-            !std::ranges::binary_search(receivers(status.members), id)) {
-            return {};
-        }
-        if (status.members.voters == std::vector{id} && status.members.joining.empty()) {
-            return refusal(ReplyStatus::malformed, "this member is the only voter and has to stay");
-        }
-        std::future<Reply> asked = node_->change_members({{id, MemberChange::To::nobody}});
-        if (asked.wait_until(deadline) == std::future_status::ready) {
-            Reply reply = asked.get();
-            if (reply.status == ReplyStatus::malformed) {
-                return reply;
-            }
-        }
-        std::this_thread::sleep_for(leave_pause);
+    const NodeId id = status().id;
+    return id == no_node ? refusal(ReplyStatus::overloaded, "the member has not started")
+                         : remove(id, patience);
+}
+
+Reply Mailbox::remove(NodeId id, std::chrono::milliseconds timeout) const {
+    if (id == no_node) {
+        throw std::invalid_argument("0 is not a node id; take one from Mailbox::status");
     }
-    return refusal(ReplyStatus::unknown, "not out of the cluster in time; it may still come about");
+    const std::shared_ptr<Node> node = link_->target().node;
+    if (node == nullptr) {
+        return refusal(ReplyStatus::overloaded, "the member has not started");
+    }
+    Reply reply = remove_through(*node, id, deadline_after(timeout));
+    if (reply.status == ReplyStatus::ok && id == node->status().core.id) {
+        link_->note_departure();
+    }
+    return reply;
 }
 
 MailboxStatus Mailbox::status() const {
-    const NodeStatus now = node_->status();
-    const std::set<NodeId> reachable = reachable_ ? reachable_() : std::set<NodeId>{};
+    const MailboxLink::Target target = link_->target();
+    const NodeStatus now = target.node ? target.node->status() : NodeStatus{};
+    const std::set<NodeId> reachable = target.reachable ? target.reachable() : std::set<NodeId>{};
     MailboxStatus status{
         now.core.id, now.core.leader, now.core.role, {}, room_->requests(), now.failure};
     for (const NodeId id : receivers(now.members)) {

@@ -2,8 +2,9 @@
 
 #include <algorithm>
 #include <atomic>
-#include <condition_variable>
-#include <filesystem>
+#include <exception>
+#include <functional>
+#include <future>
 #include <map>
 #include <mutex>
 #include <stdexcept>
@@ -12,12 +13,11 @@
 
 #include <fmt/format.h>
 
-#include "raft/api/admission.hpp"
-#include "raft/api/log_store.hpp"
-#include "raft/api/tcp_transport.hpp"
-#include "raft/assert.hpp"
+#include "raft/api/contacts.hpp"
+#include "raft/api/incarnation.hpp"
+#include "raft/api/mailbox_link.hpp"
+#include "raft/api/member_directory.hpp"
 #include "raft/membership.hpp"
-#include "raft/net/ask.hpp"
 
 namespace squall::raft::api {
 
@@ -25,277 +25,429 @@ using Clock = std::chrono::steady_clock;
 
 namespace {
 
-/// Between two requests to be let in.
-constexpr auto pause = std::chrono::milliseconds(20);
-/// For one member to answer.
-constexpr auto answer_time = std::chrono::seconds(1);
-
-[[nodiscard]] std::chrono::milliseconds left_until(Clock::time_point deadline) {
-    const auto left = std::chrono::ceil<std::chrono::milliseconds>(deadline - Clock::now());
-    return std::clamp<std::chrono::milliseconds>(left, std::chrono::milliseconds(1), answer_time);
-}
-
-[[nodiscard]] AdmissionReply put_question(const std::string& member,
-                                          std::uint64_t cluster,
-                                          const AdmissionRequest& request,
-                                          Clock::time_point deadline) {
-    net::Answer answer =
-        net::ask(net::given_address(member, true), cluster, encode(request), left_until(deadline));
-    std::optional<AdmissionReply> reply;
-    if (answer.payload) {
-        reply = decode_admission_reply(*answer.payload);
-        answer.problem = fmt::format("{}: no answer that is known", member);
-    }
-    return reply.value_or(AdmissionReply{AdmissionVerdict::later, answer.problem});
-}
-
-[[nodiscard]] std::unique_ptr<LogStore> log_in(const std::string& directory, NodeId id) {
-    if (directory.empty()) {
-        return std::make_unique<MemoryLogStore>();
-    }
-    return std::make_unique<DiskLogStore>(directory, id);
-}
+/// Under load, a node that is slower than the cluster receives data for ever.
+constexpr int max_join_timeouts = 100;
+/// Election timeouts for the withdrawal after a failed join.
+constexpr int withdrawal_timeouts = 10;
 
 }  // namespace
 
-std::optional<LeaderInfo> find_leader_info(const std::vector<std::string>& peers,
-                                           std::chrono::milliseconds patience,
-                                           std::uint64_t cluster) {
-    const auto deadline = Clock::now() + patience;
-    for (const std::string& peer : peers) {
-        const AdmissionReply reply = put_question(peer, cluster, {AdmissionKind::leader}, deadline);
-        if (reply.verdict == AdmissionVerdict::done && reply.addresses.contains(reply.leader)) {
-            return LeaderInfo{reply.leader, reply.addresses.at(reply.leader)};
-        }
-    }
-    return std::nullopt;
-}
-
-/// A node with what it stands on, which lives as long as any mailbox. It listens at once, and takes
-/// part only from `begin` on.
-class Member::Running {
+class Member::Impl {
   public:
-    Running(const MemberParts& parts, NodeId id, const std::map<NodeId, std::string>& peers)
-        : log_(log_in(parts.directory, id)), transport_(id, parts.listen, peers, parts.cluster) {
-        transport_.answer_questions(
-            [this](const std::string& question, const TcpTransport::Reply& reply) {
-                answer(question,
-                       [reply](const AdmissionReply& admission) { reply(encode(admission)); });
-            });
+    using Started = std::shared_ptr<Incarnation>;
+
+    explicit Impl(MemberParts parts) : parts_(std::move(parts)), mailbox_(new_mailbox()) {}
+
+    void lead(NodeId id);
+    void join(NodeId id, const LeaderInfo& leader);
+    void resume(NodeId id);
+    /// Returns the latest incarnation, if there is one.
+    Started stop();
+
+    [[nodiscard]] DirectoryHolds holds() const;
+
+    [[nodiscard]] Mailbox mailbox() const {
+        const std::scoped_lock lock(mutex_);
+        return mailbox_;
     }
 
-    void begin(const MemberParts& parts, NodeId id, std::vector<NodeId> voters) {
-        replica::ReplicaConfig config = parts.config;
-        config.core.id = id;
-        config.core.replaced = voters.empty();
-        config.core.voters = std::move(voters);
-        node_ = std::make_unique<Node>(NodeParts{
-            config, *log_, transport_, parts.make_state_machine, [this](const NodeStatus&) {
-                changed();
-            }});
-        asked_ = node_.get();
-    }
-
-    void stop() {
-        if (node_ != nullptr) {
-            node_->stop();
-        }
-        transport_.stop();
-    }
-
-    [[nodiscard]] Node& node() { return *node_; }
-
-    [[nodiscard]] const TcpTransport& transport() const { return transport_; }
-
-    /// Whether the node came to be like this before the deadline.
-    template <typename Condition>
-    [[nodiscard]] bool await(Clock::time_point deadline, const Condition& condition) {
-        std::unique_lock lock(mutex_);
-        return changed_.wait_until(lock, deadline, [&] { return condition(node_->status()); });
+    [[nodiscard]] Started running() const {
+        const std::scoped_lock lock(mutex_);
+        return running_ ? latest_ : nullptr;
     }
 
   private:
-    using Answer = std::function<void(const AdmissionReply&)>;
-
-    void changed() {
-        // Whoever has just found the condition false waits already when it is told.
-        { const std::scoped_lock lock(mutex_); }
-        changed_.notify_all();
+    [[nodiscard]] Mailbox new_mailbox() const {
+        return {parts_.room, std::make_shared<MailboxLink>(parts_.request_timeout, parts_.logger)};
     }
 
-    void answer(const std::string& question, const Answer& reply);
-    [[nodiscard]] AdmissionReply who_leads() const;
-    [[nodiscard]] AdmissionReply forgotten(NodeId id) const;
+    /// Calls `check`, stops the previous incarnation, and serves with the result of `make`.
+    void start(NodeId id, const std::function<void()>& check, const std::function<Started()>& make);
+    void claim_start();
+    void stop_previous();
+    void fail_start(const std::string& reason);
 
-    std::unique_ptr<LogStore> log_;
-    TcpTransport transport_;
-    std::mutex mutex_;
-    std::condition_variable changed_;
-    std::unique_ptr<Node> node_;
-    std::atomic<Node*> asked_ = nullptr;  ///< Questions may come before there is a node.
+    [[nodiscard]] Started found(NodeId id) const;
+    [[nodiscard]] Started enter(NodeId id, Contacts& contacts) const;
+    [[nodiscard]] Started recover(NodeId id) const;
+    AdmissionReply insist(Contacts& contacts,
+                          const AdmissionRequest& request,
+                          Clock::time_point deadline) const;
+    void catch_up(Incarnation& incarnation, NodeId id) const;
+    [[nodiscard]] bool withdraw(Contacts& contacts, const AdmissionRequest& request) const;
+
+    void throw_if_cancelled() const;
+    /// Returns the status of a starting node. Throws if the start cannot succeed any more.
+    [[nodiscard]] NodeStatus checked_status(const Incarnation& incarnation) const;
+    /// Returns the membership, if this member is running and belongs to it.
+    [[nodiscard]] std::optional<Membership> own_cluster() const;
+
+    const MemberParts parts_;
+    mutable std::mutex mutex_;  ///< Never held while waiting or during a callback.
+    Mailbox mailbox_;           ///< Of `latest_` while that runs, or else of the next incarnation.
+    Started latest_;
+    bool running_ = false;
+    bool starting_ = false;
+    std::atomic<bool> cancelled_ = false;
 };
 
-AdmissionReply Member::Running::who_leads() const {
-    const NodeStatus status = node_->status();
-    if (!status.members.addresses.contains(status.core.leader)) {
-        return {AdmissionVerdict::later, "it knows no leader yet"};
+// ---- common to all starts
+
+void Member::Impl::claim_start() {
+    const std::scoped_lock lock(mutex_);
+    if (latest_ != nullptr && latest_->on_node_thread()) {
+        throw std::logic_error("a callback cannot start its own member; use another thread");
     }
-    return {AdmissionVerdict::done, "", status.core.leader, status.members.addresses};
+    if (std::exchange(starting_, true)) {
+        throw std::logic_error("the member is starting already; wait for that call to return");
+    }
+    cancelled_ = false;
 }
 
-AdmissionReply Member::Running::forgotten(NodeId id) const {
-    const NodeStatus status = node_->status();
-    const bool gone = !std::ranges::binary_search(receivers(status.members), id);
-    return {gone ? AdmissionVerdict::done : AdmissionVerdict::later,
-            "its earlier life has not ended"};
-}
-
-/// On the transport's thread; what takes long is answered on the node's.
-void Member::Running::answer(const std::string& question, const Answer& reply) {
-    Node* node = asked_;
-    const std::optional<AdmissionRequest> request = decode_admission_request(question);
-    if (!request) {
-        reply({AdmissionVerdict::refused, "the question is none that is known"});
-        return;
-    }
-    if (node == nullptr) {
-        reply({AdmissionVerdict::later, "it has only just started"});
-        return;
-    }
-    if (request->kind == AdmissionKind::leader) {
-        reply(who_leads());
-        return;
-    }
-    const NodeId id = request->id;
-    const bool forgets = request->kind == AdmissionKind::forget;
-    const Membership members = node->status().members;
-    const auto known = members.addresses.find(id);
-    if (forgets && known != members.addresses.end() && known->second != request->address &&
-        (id == node->status().core.id || transport_.reachable().contains(id))) {
-        reply({AdmissionVerdict::refused,
-               fmt::format("node {} is up at {}; choose another id", id, known->second)});
-        return;
-    }
-    const MemberChange change{
-        id, forgets ? MemberChange::To::nobody : MemberChange::To::voter, request->address};
-    node->change_members({change}, [this, id, forgets, reply](const replica::Reply& made) {
-        if (made.status == replica::ReplyStatus::ok) {
-            reply(forgets ? forgotten(id) : AdmissionReply{AdmissionVerdict::done});
-        } else {
-            const bool never = made.status == replica::ReplyStatus::malformed;
-            reply({never ? AdmissionVerdict::refused : AdmissionVerdict::later, made.message});
+void Member::Impl::stop_previous() {
+    Started previous;
+    {
+        const std::scoped_lock lock(mutex_);
+        if (std::exchange(running_, false)) {
+            mailbox_ = new_mailbox();
         }
-    });
+        if (!cancelled_) {
+            mailbox_.link_->reopen();
+        }
+        previous = latest_;
+    }
+    if (previous != nullptr) {
+        previous->end();
+    }
 }
 
-Member::Member(MemberParts parts) : parts_(std::move(parts)) {}
+void Member::Impl::fail_start(const std::string& reason) {
+    const std::string message = "the member did not start: " + reason;
+    report(parts_.logger, LogLevel::warning, message);
+    std::unique_lock lock(mutex_);
+    starting_ = false;
+    if (!running_) {
+        const std::function<void()> fail_requests = mailbox_.link_->close(message);
+        lock.unlock();
+        fail_requests();
+    }
+}
+
+void Member::Impl::start(NodeId id,
+                         const std::function<void()>& check,
+                         const std::function<Started()>& make) {
+    claim_start();
+    Started started;
+    Started previous;
+    std::shared_ptr<MailboxLink> link;
+    try {
+        if (id == no_node || id == joining_mark) {
+            throw std::invalid_argument(
+                fmt::format("the id {} is reserved; use 1 to {}", id, joining_mark - 1));
+        }
+        if (!parts_.make_state_machine) {
+            throw std::invalid_argument("set MemberParts::make_state_machine");
+        }
+        check();
+        stop_previous();
+        started = make();
+        started->serve();
+        const std::scoped_lock lock(mutex_);
+        throw_if_cancelled();
+        previous = std::exchange(latest_, started);
+        running_ = true;
+        starting_ = false;
+        link = mailbox_.link_;
+    } catch (const std::exception& error) {
+        started = nullptr;
+        fail_start(error.what());
+        throw;
+    } catch (...) {
+        fail_start("an unknown exception");
+        throw;
+    }
+    report(parts_.logger,
+           LogLevel::info,
+           fmt::format("node {} serves as a member at {}", id, started->tcp().address()));
+    link->attach({std::shared_ptr<Node>(started, &started->node()),
+                  [started] { return started->tcp().reachable(); }});
+}
+
+Member::Impl::Started Member::Impl::stop() {
+    std::unique_lock lock(mutex_);
+    cancelled_ = true;
+    if (std::exchange(running_, false)) {
+        mailbox_ = new_mailbox();
+    }
+    const std::function<void()> fail_requests = mailbox_.link_->close("the member has stopped");
+    Started latest = latest_;
+    lock.unlock();
+    fail_requests();
+    if (latest != nullptr) {
+        latest->end();
+    }
+    return latest;
+}
+
+void Member::Impl::throw_if_cancelled() const {
+    if (cancelled_) {
+        throw std::runtime_error("the member was stopped while it was starting");
+    }
+}
+
+NodeStatus Member::Impl::checked_status(const Incarnation& incarnation) const {
+    throw_if_cancelled();
+    NodeStatus status = incarnation.node().status();
+    if (!status.failure.empty()) {
+        throw std::runtime_error("the node failed while it was starting: " + status.failure);
+    }
+    return status;
+}
+
+std::optional<Membership> Member::Impl::own_cluster() const {
+    const Started now = running();
+    if (now == nullptr) {
+        return std::nullopt;
+    }
+    const NodeStatus status = now->node().status();
+    const bool belongs = !status.stopped && !shows_removal(status, status.core.id);
+    return belongs ? std::optional(status.members) : std::nullopt;
+}
+
+DirectoryHolds Member::Impl::holds() const {
+    const DirectoryHolds marked = inspect_directory(parts_.directory);
+    // `leave` may return before the node's thread has marked the directory.
+    if (const Started now = running(); now != nullptr && marked == DirectoryHolds::member) {
+        const NodeStatus status = now->node().status();
+        return shows_removal(status, status.core.id) ? DirectoryHolds::former_member : marked;
+    }
+    return marked;
+}
+
+// ---- lead
+
+void Member::Impl::lead(NodeId id) {
+    const auto check = [this] {
+        const DirectoryHolds held = holds();
+        if (held == DirectoryHolds::member) {
+            throw_holds_member(parts_.directory);
+        }
+        if (held == DirectoryHolds::former_member) {
+            throw std::runtime_error(fmt::format(
+                "'{}' holds a former member of a cluster; join it, or name an empty directory",
+                parts_.directory));
+        }
+        if (own_cluster()) {
+            throw std::logic_error(
+                "the member belongs to a cluster; call stop first to discard its data");
+        }
+    };
+    start(id, check, [&] { return found(id); });
+}
+
+Member::Impl::Started Member::Impl::found(NodeId id) const {
+    const auto deadline = deadline_after(parts_.patience);
+    auto founder = std::make_shared<Incarnation>(parts_, id, std::map<NodeId, std::string>{});
+    founder->begin(Incarnation::Start::lead);
+    // Joiners learn the founder's address from the membership, and a restart learns its voters.
+    const MemberChange change{id, MemberChange::To::voter, founder->tcp().address()};
+    std::future<replica::Reply> pending;
+    while (Clock::now() < deadline) {
+        if (checked_status(*founder).core.role == Role::leader && !pending.valid()) {
+            pending = founder->node().change_members({change});
+        }
+        if (pending.valid() && pending.wait_for(admission_pause) == std::future_status::ready &&
+            pending.get().status == replica::ReplyStatus::ok) {
+            return founder;
+        }
+        founder->await_change(admission_pause);
+    }
+    throw std::runtime_error("the node did not become the leader of its cluster in time");
+}
+
+// ---- join
+
+void Member::Impl::join(NodeId id, const LeaderInfo& leader) {
+    std::optional<Contacts> contacts;
+    const auto check = [&] {
+        contacts.emplace(leader.address, parts_.cluster, parts_.network.tls);
+        if (holds() == DirectoryHolds::member) {
+            throw_holds_member(parts_.directory);
+        }
+        const std::optional<Membership> own = own_cluster();
+        if (own && own->voters.size() <= 2 &&
+            std::ranges::any_of(own->addresses, [&](const auto& entry) {
+                return entry.second == leader.address;
+            })) {
+            throw std::logic_error(
+                "the cluster has no majority without this member; leave before joining again");
+        }
+    };
+    start(id, check, [&] { return enter(id, *contacts); });
+}
+
+AdmissionReply Member::Impl::insist(Contacts& contacts,
+                                    const AdmissionRequest& request,
+                                    Clock::time_point deadline) const {
+    while (true) {
+        throw_if_cancelled();
+        AdmissionReply reply = contacts.send(request, deadline);
+        if (reply.verdict == AdmissionVerdict::done) {
+            return reply;
+        }
+        // The next request would have no time, and its error would hide this one.
+        if (reply.verdict == AdmissionVerdict::refused ||
+            Clock::now() + 2 * admission_pause >= deadline) {
+            throw std::runtime_error(
+                fmt::format("node {} was not let in: {}", request.id, reply.message));
+        }
+        std::this_thread::sleep_for(admission_pause);
+    }
+}
+
+Member::Impl::Started Member::Impl::enter(NodeId id, Contacts& contacts) const {
+    const auto deadline = deadline_after(parts_.patience);
+    // The node has to respond to any leader before it knows the membership.
+    std::map<NodeId, std::string> peers =
+        insist(contacts, {AdmissionKind::leader, id}, deadline).addresses;
+    peers.erase(id);
+    auto joiner = std::make_shared<Incarnation>(parts_, id, peers);
+    // Until this is done, another process may have the id and must not be disturbed.
+    const AdmissionRequest forget{AdmissionKind::forget, id, joiner->tcp().address()};
+    insist(contacts, forget, deadline);
+    joiner->begin(Incarnation::Start::join);
+    try {
+        insist(contacts, {AdmissionKind::admit, id, forget.address}, deadline);
+        catch_up(*joiner, id);
+    } catch (const std::runtime_error& error) {
+        // The node may be a voter by now, so it keeps running until the cluster has removed it.
+        const bool withdrawn = withdraw(contacts, forget);
+        joiner->end(withdrawn);
+        throw std::runtime_error(
+            fmt::format("{}; {}",
+                        error.what(),
+                        withdrawn ? "it has withdrawn and may join again"
+                                  : "it may still be a member: start it again, or remove it"));
+    }
+    return joiner;
+}
+
+void Member::Impl::catch_up(Incarnation& incarnation, NodeId id) const {
+    const auto begun = Clock::now();
+    auto deadline = deadline_after(parts_.patience);
+    Incarnation::Position reached;
+    while (true) {
+        const NodeStatus status = checked_status(incarnation);
+        if (incarnation.votes(status)) {
+            return;
+        }
+        if (status.core.refusals.unusable_snapshots != 0) {
+            throw std::runtime_error(
+                fmt::format("the state machine of node {} cannot restore the snapshot", id));
+        }
+        const Incarnation::Position position = incarnation.position(status);
+        if (std::exchange(reached, position) != position || incarnation.installs_snapshot(status)) {
+            deadline = deadline_after(parts_.patience);
+        }
+        const auto now = Clock::now();
+        if (now >= deadline || std::chrono::floor<std::chrono::milliseconds>(
+                                   (now - begun) / max_join_timeouts) >= parts_.patience) {
+            throw std::runtime_error(
+                fmt::format("node {} was let in, but did not catch up in time", id));
+        }
+        incarnation.await_change(admission_pause);
+    }
+}
+
+bool Member::Impl::withdraw(Contacts& contacts, const AdmissionRequest& request) const {
+    const auto deadline =
+        Clock::now() + withdrawal_timeouts * parts_.config.core.election_timeout_max;
+    while (Clock::now() < deadline) {
+        const AdmissionVerdict verdict = contacts.send(request, deadline).verdict;
+        if (verdict != AdmissionVerdict::later) {
+            return verdict == AdmissionVerdict::done;
+        }
+        std::this_thread::sleep_for(admission_pause);
+    }
+    return false;
+}
+
+// ---- resume
+
+void Member::Impl::resume(NodeId id) {
+    // A former member may resume: the others can need its vote until its removal is committed.
+    const auto check = [&] {
+        if (holds() == DirectoryHolds::nothing) {
+            throw std::runtime_error(fmt::format(
+                "'{}' holds no member to resume; lead or join instead", parts_.directory));
+        }
+        if (const Started now = running(); now != nullptr && now->node().status().core.id != id) {
+            throw std::runtime_error(fmt::format(
+                "'{}' does not hold node {}; resume with its own id", parts_.directory, id));
+        }
+    };
+    start(id, check, [&] { return recover(id); });
+}
+
+Member::Impl::Started Member::Impl::recover(NodeId id) const {
+    auto resumed = std::make_shared<Incarnation>(parts_, id, std::map<NodeId, std::string>{});
+    resumed->begin(Incarnation::Start::resume);
+    // Version 0.1.0 left no marker after a failed start. The first entry is never a command.
+    if (const NodeStatus status = resumed->node().status();
+        status.members.voters.empty() && status.core.last <= 1) {
+        resumed->end(true);
+        throw std::runtime_error(
+            fmt::format("'{}' holds only a failed start; lead or join instead", parts_.directory));
+    }
+    return resumed;
+}
+
+Member::Member(MemberParts parts) : impl_(std::make_shared<Impl>(std::move(parts))) {}
 
 Member::~Member() {
-    stop();
-}
-
-void Member::stop() {
-    if (running_ != nullptr) {
-        running_->stop();
-        running_ = nullptr;
-    }
-}
-
-void Member::start(NodeId id, std::vector<NodeId> voters) {
-    stop();
-    running_ = std::make_shared<Running>(parts_, id, std::map<NodeId, std::string>{});
-    running_->begin(parts_, id, std::move(voters));
-}
-
-bool Member::can_resume() const {
-    return !parts_.directory.empty() && std::filesystem::exists(parts_.directory) &&
-           !std::filesystem::is_empty(parts_.directory);
-}
-
-void Member::resume(NodeId id) {
-    if (!can_resume()) {
-        throw std::runtime_error(
-            fmt::format("'{}' holds no member to resume; lead or join instead", parts_.directory));
-    }
-    start(id, {});
-}
-
-void Member::require_nothing_to_resume() const {
-    if (can_resume()) {
-        throw std::runtime_error(
-            fmt::format("'{}' holds a member already; resume it, or name an empty directory",
-                        parts_.directory));
+    Impl::Started latest = impl_->stop();
+    if (latest != nullptr && latest->on_node_thread()) {
+        // A callback is destroying its member, and a thread cannot wait for its own end.
+        std::thread([latest = std::move(latest), impl = std::move(impl_)] {
+            latest->end();
+        }).detach();
     }
 }
 
 void Member::lead(NodeId id) {
-    require_nothing_to_resume();
-    const auto deadline = Clock::now() + parts_.patience;
-    start(id, {id});
-    // Those who join learn from the membership where the first one is.
-    const MemberChange change{id, MemberChange::To::voter, address()};
-    const auto told = [&](const NodeStatus& status) {
-        return status.members.addresses.contains(id) && status.core.role == Role::leader;
-    };
-    do {
-        if (Clock::now() >= deadline) {
-            stop();
-            throw std::runtime_error("the node did not become the leader of its cluster in time");
-        }
-        running_->node().change_members({change}).wait_until(deadline);
-    } while (!running_->await(std::min(deadline, Clock::now() + pause), told));
-}
-
-AdmissionReply Member::ask_until_done(const std::string& member,
-                                      const AdmissionRequest& request,
-                                      Clock::time_point deadline) {
-    while (true) {
-        AdmissionReply reply = put_question(member, parts_.cluster, request, deadline);
-        if (reply.verdict == AdmissionVerdict::done) {
-            return reply;
-        }
-        if (reply.verdict == AdmissionVerdict::refused || Clock::now() >= deadline) {
-            stop();
-            throw std::runtime_error(
-                fmt::format("node {} was not let in: {}", request.id, reply.message));
-        }
-        std::this_thread::sleep_for(pause);
-    }
+    const std::shared_ptr<Impl> impl = impl_;
+    impl->lead(id);
 }
 
 void Member::join(NodeId id, const LeaderInfo& leader) {
-    require_nothing_to_resume();
-    stop();
-    const auto deadline = Clock::now() + parts_.patience;
-    // While it catches up it answers whoever leads, and does not know the membership yet.
-    std::map<NodeId, std::string> peers =
-        ask_until_done(leader.address, {AdmissionKind::leader, id}, deadline).addresses;
-    peers.erase(id);
-    running_ = std::make_shared<Running>(parts_, id, peers);
-    // Until then another process may have this id, and must not be disturbed.
-    ask_until_done(leader.address, {AdmissionKind::forget, id, address()}, deadline);
-    running_->begin(parts_, id, {});
-    ask_until_done(leader.address, {AdmissionKind::admit, id, address()}, deadline);
-    const auto votes = [&](const NodeStatus& status) {
-        return !status.members.joint() && std::ranges::binary_search(status.members.voters, id);
-    };
-    if (!running_->await(deadline, votes)) {
-        stop();
-        throw std::runtime_error(fmt::format(
-            "node {} was let in, but did not catch up in time; remove it or join again", id));
-    }
+    const std::shared_ptr<Impl> impl = impl_;
+    impl->join(id, leader);
+}
+
+void Member::resume(NodeId id) {
+    const std::shared_ptr<Impl> impl = impl_;
+    impl->resume(id);
+}
+
+void Member::stop() {
+    const std::shared_ptr<Impl> impl = impl_;
+    impl->stop();
+}
+
+bool Member::can_resume() const {
+    return impl_->holds() == DirectoryHolds::member;
 }
 
 Mailbox Member::mailbox() const {
-    ASSERT(running_ != nullptr);
-    return Mailbox(std::shared_ptr<Node>(running_, &running_->node()),
-                   parts_.room,
-                   [running = running_] { return running->transport().reachable(); });
+    return impl_->mailbox();
 }
 
 std::string Member::address() const {
-    ASSERT(running_ != nullptr);
-    return running_->transport().address();
+    const Impl::Started running = impl_->running();
+    if (running == nullptr) {
+        throw std::logic_error("the member has no address; call lead, join or resume first");
+    }
+    return running->tcp().address();
 }
 
 }  // namespace squall::raft::api

@@ -95,7 +95,7 @@ int main(int argc, char** argv) {
     const std::vector<std::string> arguments(argv + 1, argv + argc);
     if (arguments.size() < 2 || arguments[0] != "--listen" ||
         (arguments.size() > 2 && (arguments[2] != "--join" || arguments.size() == 3))) {
-        std::cerr << "usage: mailbox_map --listen IP:PORT [--join IP:PORT...]\n";
+        std::cerr << "usage: mailbox_map --listen HOST:PORT [--join HOST:PORT...]\n";
         return 64;
     }
     try {
@@ -105,7 +105,7 @@ int main(int argc, char** argv) {
         } else {
             const auto leader = api::find_leader_info({arguments.begin() + 3, arguments.end()});
             if (!leader) {
-                std::cerr << "none of the members after --join knows who leads; is one up?\n";
+                std::cerr << "none of the members after --join is reachable; is one up?\n";
                 return 1;
             }
             // Nobody else draws the same number.

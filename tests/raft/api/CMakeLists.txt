@@ -8,13 +8,22 @@ set_target_properties(large_join_bench PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${CMA
 
 squall_test(raft_api_test LABEL unit
             SOURCES broadcaster_test.cpp calls_test.cpp commands_test.cpp election_test.cpp elector_test.cpp
-                    kept_messages_test.cpp maelstrom_test.cpp mailbox_test.cpp node_test.cpp
+                    kept_messages_test.cpp maelstrom_test.cpp node_test.cpp
                     node_threads_test.cpp node_trace_test.cpp raft_test.cpp
             DEPS squall_checker squall_raft_api Boost::headers fmt::fmt nlohmann_json::nlohmann_json)
 
 squall_test(raft_typed_test LABEL unit SOURCES typed_test.cpp DEPS squall_raft_api nlohmann_json::nlohmann_json)
 squall_test(raft_api_tcp_test LABEL unit SOURCES line_server_test.cpp tcp_life_cycle_test.cpp tcp_transport_test.cpp
             DEPS squall_raft_api Boost::headers fmt::fmt)
+
+squall_test(raft_member_test LABEL unit
+            SOURCES life_cycle.cpp mailbox_test.cpp member_life_cycle_test.cpp member_test.cpp node_life_cycle_test.cpp
+            DEPS squall_raft_api fmt::fmt)
+squall_test_properties(raft_member_test LifeCycle COST 15)
+if(TARGET squall_test_certificates)
+  target_sources(raft_member_test PRIVATE member_tls_test.cpp)
+  target_link_libraries(raft_member_test PRIVATE squall_test_certificates)
+endif()
 
 find_package(Python3 REQUIRED COMPONENTS Interpreter)
 foreach(example core_three_nodes raft_register typed_accounts)

@@ -12,42 +12,15 @@
 #include "raft/api/member.hpp"
 #include "raft/api/memory_network.hpp"
 #include "raft/net/ask.hpp"
+#include "tests/raft/api/member_setup.hpp"
 
 namespace squall::raft::api {
 namespace {
 
 using replica::ReplyStatus;
 
-/// Answers a command with all commands so far, itself included.
-class Text final : public replica::StateMachine {
-  public:
-    std::optional<replica::Outcome> apply(std::string_view command) override {
-        text_ += command;
-        return replica::Outcome{true, text_};
-    }
-
-    [[nodiscard]] std::optional<std::string> query(std::string_view) const override {
-        return text_;
-    }
-
-    [[nodiscard]] std::string snapshot() const override { return text_; }
-
-    [[nodiscard]] bool restore(std::string_view bytes) override {
-        text_ = bytes;
-        return true;
-    }
-
-  private:
-    std::string text_;
-};
-
-MemberParts parts() {
-    MemberParts parts{"127.0.0.1:0", [] { return std::make_unique<Text>(); }};
-    parts.config.core.heartbeat_interval = std::chrono::milliseconds(20);
-    parts.config.core.election_timeout_min = std::chrono::milliseconds(150);
-    parts.config.core.election_timeout_max = std::chrono::milliseconds(300);
-    return parts;
-}
+using member_test::parts;
+using member_test::Text;
 
 /// Knows who leads, or soon does.
 LeaderInfo leader_of(const Member& member) {
