@@ -14,11 +14,11 @@ constexpr bool several_ways = false;
 constexpr bool a_rule = true;
 
 constexpr std::array check_entries{
-    CheckEntry{
-        "no-crash",
-        safety,
-        several_ways,
-        "No node ends by itself, whether through an assertion, a signal or a refusal to start."},
+    CheckEntry{"no-crash",
+               safety,
+               several_ways,
+               "No node exits unexpectedly, whether through an assertion, a signal or a failure to "
+               "start."},
     CheckEntry{"state-machine",
                safety,
                several_ways,
@@ -32,7 +32,7 @@ constexpr std::array check_entries{
     CheckEntry{"durable-acknowledgement",
                safety,
                one_way,
-               "A node that has given a vote or acknowledged entries still has them on its disk "
+               "A node that has granted a vote or acknowledged entries still has them on its disk "
                "after a restart."},
     CheckEntry{"vote-once", safety, one_way, "A node votes at most once in a term."},
     CheckEntry{"election-safety", safety, one_way, "A term has at most one leader."},
@@ -40,11 +40,11 @@ constexpr std::array check_entries{
                safety,
                one_way,
                "A leader never overwrites or deletes entries of its log."},
-    CheckEntry{"truncate-on-conflict",
-               safety,
-               one_way,
-               "A follower deletes entries of its log only where a leader's entries contradict "
-               "them."},
+    CheckEntry{
+        "truncate-on-conflict",
+        safety,
+        one_way,
+        "A follower deletes entries of its log only where a leader's entries conflict with them."},
     CheckEntry{"log-matching",
                safety,
                one_way,
@@ -53,8 +53,8 @@ constexpr std::array check_entries{
     CheckEntry{"membership",
                safety,
                several_ways,
-               "Nodes go by the last configuration in their logs, and old and new members never "
-               "decide without each other."},
+               "Nodes use the latest configuration in their logs, and a quorum of the old members "
+               "always overlaps a quorum of the new ones."},
     CheckEntry{"leader-completeness",
                safety,
                one_way,
@@ -69,40 +69,39 @@ constexpr std::array check_entries{
                one_way,
                "All nodes apply the same entry at each index, and have the same state afterwards."},
     CheckEntry{
-        "exactly-once", safety, one_way, "A request that a client repeats takes effect only once."},
+        "exactly-once", safety, one_way, "A request that a client retries takes effect only once."},
     CheckEntry{"monotone-commit-and-applied",
                safety,
                one_way,
-               "The commit index and the applied index never go back."},
+               "The commit index and the applied index never decrease."},
     CheckEntry{"one-leader-per-term", safety, one_way, "A term has at most one leader."},
     CheckEntry{"linearizable",
                safety,
                several_ways,
-               "Every operation must appear to take effect at one moment between its call and its "
-               "answer. For example, a read must see every write that had been answered before the "
-               "read began, or a later one."},
+               "Every operation must appear to take effect at one moment between its invocation "
+               "and its response. For example, a read must see every write that was acknowledged "
+               "before the read began, or a later one."},
     CheckEntry{"transactions",
                safety,
                several_ways,
-               "Every transaction must appear to take effect at one moment between its call and "
-               "its answer, with all of its reads and writes."},
+               "Every transaction must appear to take effect at one moment between its invocation "
+               "and its response, with all of its reads and writes."},
     CheckEntry{"consistency",
                safety,
                several_ways,
-               "Reads and writes of registers keep what the chosen consistency model promises."},
+               "Reads and writes of registers satisfy the chosen consistency model."},
     CheckEntry{"bank",
                safety,
                several_ways,
-               "Transfers between accounts never change their total, whoever looks at them."},
+               "Transfers between accounts never change the total balance that a read returns."},
     CheckEntry{"unique-ids", safety, one_way, "No id is given to two clients."},
     CheckEntry{
         "mutual-exclusion", safety, one_way, "No two clients hold one lock at the same time."},
     CheckEntry{"fencing",
                safety,
                one_way,
-               "Whoever acquires a lock gets a greater token than everybody who had it before. So "
-               "what the lock guards can refuse a client that does not know that it lost the "
-               "lock."},
+               "Each acquisition of a lock gets a greater fencing token than all earlier ones, so "
+               "the guarded resource can reject a client that has lost the lock without noticing."},
     CheckEntry{"watch",
                safety,
                several_ways,
@@ -110,8 +109,8 @@ constexpr std::array check_entries{
     CheckEntry{"claimed-order",
                safety,
                several_ways,
-               "Answers name the log position of their operation. These positions must fit one "
-               "log, and the order in which clients were answered."},
+               "Responses report the log position of their operation. These positions must be "
+               "consistent with a single log and with the real-time order of operations."},
     CheckEntry{"durability",
                safety,
                several_ways,
@@ -125,8 +124,7 @@ constexpr std::array check_entries{
     CheckEntry{"term-growth",
                service,
                one_way,
-               "A node that no other node hears must not start one term after another. Pre-vote "
-               "prevents this."},
+               "An isolated node must not keep increasing its term. Pre-vote prevents this."},
     CheckEntry{"convergence",
                service,
                one_way,
@@ -144,16 +142,19 @@ constexpr std::array check_entries{
                service,
                one_way,
                "The share of successful operations is at least what --availability requires."},
-    CheckEntry{"protocol",
-               safety,
-               several_ways,
-               "The messages of the program are well-formed, and its answers fit the requests."},
+    CheckEntry{
+        "protocol",
+        safety,
+        several_ways,
+        "The messages of the program are well-formed, and its responses match the requests."},
     CheckEntry{"answers",
                safety,
                one_way,
-               "A node answers each request once, on the connection on which it was asked."},
-    CheckEntry{
-        "unanswered", service, one_way, "When all faults are healed, every request is answered."},
+               "A node responds to each request once, on the connection that carried the request."},
+    CheckEntry{"unanswered",
+               service,
+               one_way,
+               "When all faults are healed, every request gets a response."},
     CheckEntry{"bounded-resources",
                safety,
                several_ways,
@@ -181,8 +182,8 @@ constexpr std::array check_entries{
     CheckEntry{"participation",
                service,
                several_ways,
-               "A node answers candidates, campaigns only after a pre-vote, and steps down neither "
-               "too early nor too late.",
+               "A node responds to candidates, campaigns only after a pre-vote, and steps down "
+               "neither too early nor too late.",
                a_rule},
     CheckEntry{"step-rules",
                safety,

@@ -56,7 +56,7 @@ class CounterEngine {
             return not_applicable("the model is not a counter");
         }
         if (!take_initial()) {
-            return not_applicable("what the counter begins with is no number to count from");
+            return not_applicable("the counter's initial value is not a number");
         }
         if (!take_operations()) {
             return not_applicable("increments differ");

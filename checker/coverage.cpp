@@ -137,10 +137,10 @@ Check coverage_check(std::span<const Event> events, const CoverageRequirements& 
         }
     }
     if (!unobserved.empty()) {
-        missing.push_back(fmt::format(
-            "the preloaded library did not see every write and sync of {}, so power loss spared "
-            "that data; run Squall where FUSE is available",
-            fmt::join(unobserved, ", ")));
+        missing.push_back(
+            fmt::format("the preloaded library did not see every write and sync of {}, so power "
+                        "loss did not affect that data; run Squall where FUSE is available",
+                        fmt::join(unobserved, ", ")));
     }
     const std::uint64_t answered = answered_operations(events);
     if (answered < required.answered_min) {

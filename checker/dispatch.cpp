@@ -166,7 +166,7 @@ class Dispatcher {
         key.bytes_needed = std::max(key.bytes_needed, key.result.bytes_needed);
         if (key.bytes_needed > 0) {
             key.judgement.reason += fmt::format(
-                "; a quicker engine may judge it with {0} bytes (squall check --bytes {0})",
+                "; a faster engine may decide it with {0} bytes (squall check --bytes {0})",
                 key.bytes_needed);
         }
         if (!key.result.verdict) {

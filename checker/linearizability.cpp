@@ -22,7 +22,7 @@ std::vector<std::string> words_of(const PartialLinearization& linearization) {
     for (const LinearizedStep& step : linearization.steps) {
         order += fmt::format("{}#{} => {}", order.empty() ? "" : ", ", step.operation, step.state);
     }
-    lines.push_back(fmt::format("the longest order that explains some of them, from {}: {}",
+    lines.push_back(fmt::format("the longest partial linearization, starting from {}: {}",
                                 linearization.initial,
                                 order.empty() ? "none" : order));
     for (const Blocked& blocked : linearization.blocked) {

@@ -270,10 +270,10 @@ Check fencing_check(std::span<const Operation> operations) {
     }
     if (check.verdict == Verdict::valid && tokens > 0) {
         const std::size_t outdated = overlaps_of(holds).size();
-        check.details.push_back(fmt::format(
-            "{} times somebody went on as the holder of a lock that another client had by then; a "
-            "resource that refuses older tokens turns such holders away",
-            outdated));
+        check.details.push_back(
+            fmt::format("{} times a client still acted as the holder of a lock that another client "
+                        "had acquired; a resource that checks fencing tokens rejects such clients",
+                        outdated));
     }
     return check;
 }

@@ -90,13 +90,13 @@ std::string excuse(const Recovery& recovery, const ProgressLimits& limits, const
         return "nodes were stopped together with the run";
     }
     if (recovery.not_undone) {
-        return "some fault could not be undone in time";
+        return "a fault could not be healed in time";
     }
     if (recovery.over_budget) {
-        return "faults had taken more nodes for ever than a cluster bears";
+        return "faults had permanently disabled more nodes than the cluster tolerates";
     }
     if (2 * lag.recovery_loop_lag_max > limits.election_timeout) {
-        return fmt::format("the machine kept the harness or a node waiting for {:.3f} s",
+        return fmt::format("the machine stalled the harness or a node for {:.3f} s",
                            history::to_seconds(lag.recovery_loop_lag_max));
     }
     return {};
@@ -179,10 +179,10 @@ Check progress_check(std::span<const Event> events,
     check.verdict = Verdict::unknown;
     const Recovery recovery = recovery_of(events);
     if (recovery.healed == nullptr) {
-        check.reason = recovery.stopped
-                           ? "the nodes were stopped together with the run, so that nobody saw "
-                             "whether they serve again"
-                           : "the run ended before its faults were healed";
+        check.reason =
+            recovery.stopped
+                ? "the nodes were stopped together with the run, so their recovery was not observed"
+                : "the run ended before its faults were healed";
         return check;
     }
     const history::Time healed_at = recovery.healed->time;
@@ -201,7 +201,7 @@ Check progress_check(std::span<const Event> events,
                         history::to_seconds(recovery.success->time - healed_at)));
         check_final_reads(recovery, events.back().time, limits, excused, check);
     } else if (recovery.asked == 0) {
-        check.reason = "nothing was asked of the cluster after healing";
+        check.reason = "no request was sent to the cluster after healing";
     } else if (!recovery.done && watched < limits.recovery_bound) {
         check.reason =
             fmt::format("the run ended {:.3f} s after healing, before the bound of {:.3f} s",
@@ -245,7 +245,7 @@ Check progress_check(std::span<const Event> events,
     const bool stalled = lag.recovery_loop_lag_max * stall_share > limits.recovery_bound;
     std::string excused = excuse(recovery, limits, stalled ? lag : LagFacts{});
     if (!writes.ever) {
-        excused = "none succeeded before either; check how the system is asked to write";
+        excused = "none succeeded before either; check how write requests are sent";
     } else if (events.back().time - healed_at < limits.recovery_bound) {
         excused = "the run ended before the bound";
     }

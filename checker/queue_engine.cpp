@@ -40,7 +40,7 @@ class QueueEngine {
         }
         const auto* initial = problem_.initial.as_list();
         if (initial == nullptr || !initial->empty()) {
-            return not_applicable("the queue does not begin empty");
+            return not_applicable("the queue is not initially empty");
         }
         if (take_puts() && take_takes()) {
             leave_out_what_nobody_saw();
@@ -85,7 +85,7 @@ class QueueEngine {
         return each(true, [this](const CompactOperation& operation, const Standing& standing) {
             const bool fresh = by_value_.emplace(operation.argument, elements_.size()).second;
             if (!fresh) {
-                result_ = not_applicable("an element is put twice");
+                result_ = not_applicable("an element is enqueued twice");
                 return false;
             }
             elements_.push_back({.put = standing});
@@ -100,7 +100,7 @@ class QueueEngine {
                 return true;
             }
             if (operation.any_result) {
-                result_ = not_applicable("something was taken, but not recorded");
+                result_ = not_applicable("the result of a dequeue was not recorded");
                 return false;
             }
             if (operation.result == history::null_value) {
@@ -196,7 +196,7 @@ class QueueEngine {
             } else if (const Standing* in_any_order = empty_while(filled_in_any_order())) {
                 invalid(with_content(*in_any_order));
             } else {
-                result_ = not_applicable("what took an element is not known");
+                result_ = not_applicable("the operation that dequeued an element is unknown");
             }
             return;
         }

@@ -46,7 +46,7 @@ class SetEngine {
             return not_applicable("the model is not a set");
         }
         if (!take_initial()) {
-            return not_applicable("what the set begins with is not a list");
+            return not_applicable("the set's initial value is not a list");
         }
         if (take_operations() && order_results()) {
             judge_blocks();

@@ -265,8 +265,9 @@ Check watch_check(std::span<const Operation> operations) {
     for (const Operation& operation : operations) {
         if (!keys[operation.key].add(operation)) {
             check.verdict = Verdict::unknown;
-            check.reason = fmt::format("the answer to a watch is no list of [position, value]: {}",
-                                       history::to_text(operation.result));
+            check.reason =
+                fmt::format("the response to a watch is not a list of [position, value]: {}",
+                            history::to_text(operation.result));
             check.evidence = {operation.completed};
             return check;
         }

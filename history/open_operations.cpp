@@ -80,7 +80,7 @@ std::optional<std::string> OpenOperations::end(ClientId client,
 }
 
 std::string OpenOperations::not_begun(ClientId client) {
-    return fmt::format("client {} completes what it did not begin", client);
+    return fmt::format("client {} completes an operation that it did not invoke", client);
 }
 
 }  // namespace squall::history

@@ -56,10 +56,9 @@ class Member final : public FaultClass {
     [[nodiscard]] std::string_view name() const override { return "member"; }
 
     [[nodiscard]] std::string_view description() const override {
-        return "changes who belongs to the cluster: removes nodes, replaces them with empty disks "
-               "or makes them learners (one, a minority or the leader), takes them back, and asks "
-               "a "
-               "leader for that which nobody hears";
+        return "changes the cluster membership: removes nodes, replaces them with empty disks or "
+               "demotes them to learners (one, a minority or the leader), adds them back, and "
+               "requests a membership change from an isolated leader";
     }
 
     [[nodiscard]] Needs needs() const override { return Needs::members; }

@@ -159,7 +159,7 @@ class Partition final : public FaultClass {
     [[nodiscard]] std::string_view description() const override {
         return "cuts links between nodes: isolates one node or the leader, splits the cluster in "
                "halves, in a ring of majorities or with a bridge node, cuts one direction only, or "
-               "leaves connections that only one side considers open";
+               "leaves half-open connections";
     }
 
     [[nodiscard]] Needs needs() const override { return Needs::links; }

@@ -17,8 +17,8 @@ class Power final : public FaultClass {
     [[nodiscard]] std::string_view name() const override { return "power"; }
 
     [[nodiscard]] std::string_view description() const override {
-        return "cuts the power of nodes, which lose what they have not synced; for programs that "
-               "promise to survive that";
+        return "cuts the power of nodes, which lose their unsynced data; for programs that promise "
+               "to survive that";
     }
 
     [[nodiscard]] Needs needs() const override { return Needs::processes; }

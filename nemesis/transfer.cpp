@@ -23,7 +23,7 @@ class Transfer final : public FaultClass {
     [[nodiscard]] std::string_view name() const override { return "transfer"; }
 
     [[nodiscard]] std::string_view description() const override {
-        return "asks the leader to hand over to another node: to one that is up, or to any";
+        return "requests a leadership transfer to another node: one that is up, or any";
     }
 
     [[nodiscard]] Needs needs() const override { return Needs::members; }

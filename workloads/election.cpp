@@ -25,7 +25,7 @@ class ElectionWorkload final : public Workload {
     [[nodiscard]] std::string_view name() const override { return "election"; }
 
     [[nodiscard]] std::string_view description() const override {
-        return "asks every node which node leads, and in which term; no term may have two leaders";
+        return "queries every node for the leader and its term; no term may have two leaders";
     }
 
     [[nodiscard]] std::string_view model() const override { return ""; }

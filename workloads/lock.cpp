@@ -120,7 +120,7 @@ const Workload& lock_workload() {
 const Workload& fenced_lock_workload() {
     static const LockWorkload instance(
         "fenced-lock",
-        "like lock, but what the lock guards refuses older fencing tokens; tokens must grow");
+        "like lock, but the guarded resource rejects older fencing tokens; tokens must grow");
     return instance;
 }
 

@@ -106,7 +106,7 @@ class QueueWorkload final : public Workload {
 
 const Workload& queue_workload() {
     static const QueueWorkload instance(
-        "queue", "independent queues: put a new element at the end, take the first one");
+        "queue", "independent queues: enqueue a new element, dequeue the oldest one");
     return instance;
 }
 

@@ -276,7 +276,7 @@ class TransactionWorkload final : public Workload {
 const Workload& list_append_workload() {
     static const TransactionWorkload instance(
         {.name = "list-append",
-         .description = "transactions that read lists and append to them, judged as Elle does",
+         .description = "transactions that read lists and append to them, checked as in Elle",
          .object = Object::list,
          .generator = steps_on<Object::list>});
     return instance;
@@ -285,7 +285,7 @@ const Workload& list_append_workload() {
 const Workload& rw_register_workload() {
     static const TransactionWorkload instance(
         {.name = "rw-register",
-         .description = "transactions that read and write registers, judged as Elle does",
+         .description = "transactions that read and write registers, checked as in Elle",
          .generator = steps_on<Object::value>});
     return instance;
 }
@@ -293,7 +293,8 @@ const Workload& rw_register_workload() {
 const Workload& multi_register_workload() {
     static const TransactionWorkload instance(
         {.name = "multi-register",
-         .description = "transactions that write several registers without looking, or read them",
+         .description = "transactions that write several registers without reading them (blind "
+                        "writes), or only read them",
          .generator = a<MultiRegisterGenerator>});
     return instance;
 }

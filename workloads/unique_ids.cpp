@@ -26,7 +26,7 @@ class UniqueIdsWorkload final : public Workload {
     [[nodiscard]] std::string_view name() const override { return "unique-ids"; }
 
     [[nodiscard]] std::string_view description() const override {
-        return "asks for unique ids; nobody may get one that somebody else has";
+        return "requests unique ids; no id may be returned twice";
     }
 
     [[nodiscard]] std::string_view model() const override { return ""; }

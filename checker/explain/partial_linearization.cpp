@@ -90,8 +90,9 @@ class Explorer {
 
 std::string why_not(const Operation& operation, const Model& model, const Model::State& state) {
     if (const auto after = model.apply(state, operation)) {
-        return fmt::format("may take effect here, making it {}, but that explains nothing more",
-                           abridged(*after));
+        return fmt::format(
+            "may take effect here, making it {}, but that does not extend the linearization",
+            abridged(*after));
     }
     const auto effect = model.effect(operation);
     if (effect && effect->writes && effect->observes) {
@@ -99,7 +100,7 @@ std::string why_not(const Operation& operation, const Model& model, const Model:
             "needs {}, but the state is {}", abridged(*effect->observes), abridged(state));
     }
     if (operation.any_result) {
-        return fmt::format("does not fit the state {}", abridged(state));
+        return fmt::format("is not possible in the state {}", abridged(state));
     }
     return fmt::format("returned {}, but the state is {}",
                        abridged(effect && effect->observes ? *effect->observes : operation.result),

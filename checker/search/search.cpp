@@ -118,7 +118,7 @@ EngineResult search_tirelessly(SearchInput& input, const Budget& budget) {
     EngineResult result;
     if (!input.effects) {
         result.verdict = Verdict::unknown;
-        result.reason = "the object would grow for ever";
+        result.reason = "the object would grow without bound";
         return result;
     }
     input.tireless = true;

@@ -165,11 +165,12 @@ LoadedTrace load_traces(const std::string& directory) {
         }
         const auto [known, first] = lives.try_emplace(life.id(), path);
         if (!first && life.id() != Life::Id{}) {
-            trace.error = fmt::format("{}: life {} of n{} is in {} already: one of them is a copy",
-                                      path,
-                                      life.id().second,
-                                      life.id().first,
-                                      known->second);
+            trace.error =
+                fmt::format("{}: incarnation {} of n{} is already in {}: one of them is a copy",
+                            path,
+                            life.id().second,
+                            life.id().first,
+                            known->second);
             return trace;
         }
     }

@@ -141,7 +141,7 @@ class TransactionsCheck {
                       name_of(options_.model))
                 : fmt::format(
                       "nothing contradicts {}, but no execution that explains all reads was found; "
-                      "reads do not tell in which order keys were written. Histories in which "
+                      "reads do not show in which order keys were written. Histories in which "
                       "transactions read a key before they write it, or append to lists, can "
                       "always be decided",
                       name_of(options_.model));

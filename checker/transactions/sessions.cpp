@@ -132,8 +132,8 @@ TransactionsResult check_sessions(const TransactionHistory& history,
     } else if (search.has_circle) {
         result.verdict = Verdict::unknown;
         result.reason =
-            "some values were read before anything could have written them, so that there is no "
-            "order to judge the reads by";
+            "some values were read before anything could have written them, so there is no order "
+            "to check the reads against";
     }
     return result;
 }

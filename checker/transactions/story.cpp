@@ -75,7 +75,7 @@ class Teller {
         }
         name(all, false);
         finding_.sentences.emplace_back(
-            "no read tells in which order some keys were written; every order was tried, and each "
+            "no read shows in which order some keys were written; every order was tried, and each "
             "of them contradicts what these transactions read");
         return std::move(finding_);
     }
@@ -275,8 +275,9 @@ class Teller {
                 break;
         }
         if (position_of(evidence.later) == 0) {
-            return fmt::format(
-                "in the log of the system, {} stands before whoever read {}", earlier, later);
+            return fmt::format("in the log of the system, {} precedes the transaction that read {}",
+                               earlier,
+                               later);
         }
         return fmt::format("the system reports the log positions {} and {}",
                            position_of(evidence.earlier),

@@ -91,7 +91,7 @@ class TextEras {
     ZoneInput run() {
         collect();
         if (!input_.done() && !tokens_.take(std::move(found_))) {
-            input_.not_applicable = "texts do not tell which operations they come from";
+            input_.not_applicable = "the values read do not identify their writes";
         }
         input_.each_read("get", [this](std::size_t place, ValueId result) { see(place, result); });
         return std::move(input_);
@@ -102,7 +102,7 @@ class TextEras {
         const history::ValueTable& values = input_.problem.history.values;
         const std::string* initial = input_.problem.initial.as_string();
         if (initial == nullptr ? !input_.problem.initial.is_null() : !initial->empty()) {
-            input_.not_applicable = "there is a text at first";
+            input_.not_applicable = "the initial value is not empty";
         }
         for (std::size_t place = 0; place < input_.era_of.size() && !input_.done(); ++place) {
             const CompactOperation& operation = input_.at(place);

@@ -68,7 +68,8 @@ EngineResult judge_by_zones(const KeyProblem& problem, const Budget& budget) {
     }
     std::optional<ZoneInput> input = eras_of(problem);
     if (!input) {
-        return zones_not_applicable("operations of the model do not tell what they saw");
+        return zones_not_applicable(
+            "operations of this model do not identify the writes that they observed");
     }
     if (!input->not_applicable.empty()) {
         return zones_not_applicable(std::move(input->not_applicable));
@@ -85,7 +86,7 @@ EngineResult judge_by_zones(const KeyProblem& problem, const Budget& budget) {
         result.spent.steps += found.spent.steps;
         result.spent.bytes += found.spent.bytes;
         if (!found.verdict || (found.verdict == Verdict::invalid && input->fragile)) {
-            result.reason = "no room was found for the cas that did not apply";
+            result.reason = "no linearization point was found for the cas that did not apply";
             return result;
         }
         order.conflict = std::move(found.conflict);

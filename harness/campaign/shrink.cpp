@@ -87,7 +87,7 @@ const char* doing(Search::Stage stage) {
         case Search::Stage::sketches:
             return "trying small plans that may fail in the same way";
         case Search::Stage::bites:
-            return "leaving things out";
+            return "removing faults and operations";
         case Search::Stage::measure:
             return "measuring how often the result fails";
         case Search::Stage::over:
@@ -153,7 +153,7 @@ class RepeatedShrinking {
         }
         const std::string doubt = shrink::doubt(task_.run.observed, task_.options.budget, cores_);
         if (!doubt.empty()) {
-            remark("squall: {}; if it does not come again, allow more with --budget\n", doubt);
+            remark("squall: {}; if it does not recur, allow more with --budget\n", doubt);
         }
     }
 

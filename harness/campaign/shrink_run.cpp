@@ -83,7 +83,7 @@ void ShrinkWork::nothing_found(const Shrunk& shrunk, bool deterministic) const {
         print_out("  allow more time with --budget\n");
     } else if (!deterministic) {
         print_out(
-            "  it comes in fewer than one of {} runs, which is too rare for a budget of {:.0f} s; "
+            "  it occurs in fewer than one in {} runs, which is too rare for a budget of {:.0f} s; "
             "allow more with --budget\n",
             shrunk.base.runs,
             history::to_seconds(options_.budget));

@@ -297,7 +297,7 @@ class Jobs {
             checked.reason = "a violation was found, but " + reached + ", before it was explained";
         } else if (read) {
             checked.reason =
-                fmt::format("{}; {} operations on {} keys were read, but not all were judged",
+                fmt::format("{}; {} operations on {} keys were read, but not all were checked",
                             reached,
                             checked.operations,
                             checked.keys);

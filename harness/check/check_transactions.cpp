@@ -164,7 +164,7 @@ void report(const history::TransactionHistory& history,
 std::string ignored_flag(const CheckFileOptions& options) {
     return options.check.engine == checker::EngineChoice::automatic
                ? ""
-               : "--engine: engines judge linearizability, not transactions or "
+               : "--engine: engines check linearizability, not transactions or "
                  "--consistency-model; leave --engine out";
 }
 
@@ -220,7 +220,7 @@ void doubt_open_cas(history::CompactHistory registers,
             .verdict = checker::Verdict::unknown,
             .reason =
                 "values repeat, and the order that was found needs a cas of unknown outcome, whose "
-                "condition is not checked; leave --consistency-model out to judge linearizability"};
+                "condition is not checked; omit --consistency-model to check linearizability"};
     }
 }
 
@@ -257,7 +257,7 @@ void check_transactions(history::TransactionHistory& history,
     if (!options.model.empty() && options.model != checked.model) {
         return refuse(
             fmt::format("--model: the file contains {} transactions, which --consistency-model "
-                        "judges; leave --model out",
+                        "checks; leave --model out",
                         checked.model));
     }
     if (options.sessions) {
@@ -292,8 +292,8 @@ void check_registers(formats::Imported& imported,
     };
     if (!options.model.empty() && options.model != "register" && options.model != "cas-register") {
         return refuse(
-            fmt::format("--model: --consistency-model judges read, write and cas on registers, "
-                        "not the model {}; leave one of the two out",
+            fmt::format("--model: --consistency-model checks read, write and cas on registers, not "
+                        "the model {}; leave one of the two out",
                         options.model));
     }
     if (const std::string ignored = ignored_flag(options); !ignored.empty()) {

@@ -40,8 +40,8 @@ std::string code(std::string_view text) {
 
 void table_of_pairs(const Comparison& comparison, std::string& out) {
     out +=
-        "\n| where | plans | pairs | identical | only the patch failed: safety, service | only the "
-        "base failed: safety, service | both failed | undecided "
+        "\n| where | plans | pairs | identical | only the patch failed: safety, liveness | only "
+        "the base failed: safety, liveness | both failed | undecided "
         "|\n|---|---|---|---|---|---|---|---|\n";
     for (const auto& [where, tally] : comparison.decider.tallies()) {
         out += fmt::format(
@@ -202,9 +202,10 @@ std::string how_it_was_compared(const Comparison& comparison) {
     table_of_pairs(comparison, out);
     list("What this comparison could detect:", sight_lines(comparison), out);
     out += fmt::format(
-        "\nThe sequential test wrongly accuses a patch that is no worse with a probability of at "
-        "most {}, no matter when the comparison stops. A single safety failure that can be "
-        "repeated, and that the base does not have, is proof and needs no statistics.\n",
+        "\nFor a patch that is no worse than the base, the sequential test reports a false "
+        "positive with a probability of at most {}, no matter when the comparison stops. A single "
+        "reproducible safety failure that the base does not have is conclusive without "
+        "statistics.\n",
         comparison.decider.options().alpha);
     table_of_metrics(comparison, out);
     list("How plans were chosen:", comparison.targets, out);

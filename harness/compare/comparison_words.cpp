@@ -64,8 +64,8 @@ std::vector<std::string> limits_of(const Comparison& comparison) {
             fmt::format("In none of {} simulated pairs did the patch change anything.", pairs));
     } else if (!quiet.empty()) {
         lines.push_back(
-            fmt::format("The patch changed what happens in {} of {} simulated pairs, but nothing "
-                        "with these plans: {}.",
+            fmt::format("The patch changed what happens in {} of {} simulated pairs, but had no "
+                        "effect with these plans: {}.",
                         pairs - identical,
                         pairs,
                         fmt::join(quiet, ", ")));
@@ -129,10 +129,10 @@ std::string shrinking_words(const KeptFailure& failure) {
         return failure.base_on_shrunk.empty()
                    ? text
                    : fmt::format(
-                         "{}; on the reduced run, the base {}", text, failure.base_on_shrunk);
+                         "{}; on the shrunk run, the base {}", text, failure.base_on_shrunk);
     }
     if (failure.reproduced->base_runs == 0) {
-        return text + "; every run of the base on the reduced plan was inconclusive";
+        return text + "; every run of the base on the shrunk plan was inconclusive";
     }
     // One-sided limits, so that few runs do not look like certainty.
     constexpr double level = 0.95;

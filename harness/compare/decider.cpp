@@ -219,7 +219,9 @@ std::string Decider::unsettled_words(const std::string& check) const {
     std::uint64_t runs = 0;
     for (const Confirmation& each : confirmations_) {
         if (each.check == check && each.patch_again > 0 && each.base_runs == 0) {
-            return check + ": the patch failed this check, but no run of the base could judge it";
+            return check +
+                   ": the patch failed this check, but it was inconclusive in every run of the "
+                   "base";
         }
         failed += each.check == check ? each.around_failed : 0;
         runs += each.check == check ? each.around_runs : 0;
@@ -267,19 +269,18 @@ std::vector<std::string> Decider::too_few_pairs(const Tally& simulated, const Ta
         return {};
     }
     std::vector<std::string> open{fmt::format(
-        "only {} simulated and {} real pairs{} {}could be judged{}; {}",
+        "only {} simulated and {} real pairs{} {}were conclusive{}; {}",
         simulated.reached,
         real.reached,
         real.patch_only == 0 ? ""
                              : fmt::format(", and {} runs of the patch alone,", real.patch_only),
         all.reached < all.pairs ? "reached the change and " : "",
         simulated_ ? "" : ", and the simulator does not run all that the patch changes",
-        unfit ? fmt::format("{} could not", all.undecided) : "give it more time (--budget)")};
+        unfit ? fmt::format("{} were not", all.undecided) : "give it more time (--budget)")};
     for (const auto& [who, problem] :
          {std::pair("base", base_problem_), std::pair("patch", patch_problem_)}) {
         if (unfit && !problem.empty()) {
-            open.push_back(
-                fmt::format("the {}'s first run that could not be judged is {}", who, problem));
+            open.push_back(fmt::format("the {}'s first inconclusive run is {}", who, problem));
         }
     }
     return open;
@@ -316,14 +317,14 @@ std::vector<std::string> Decider::open_questions() const {
         const std::vector<std::string> few = too_few_pairs(simulated, real);
         open.insert(open.end(), few.begin(), few.end());
     } else if (real.pairs == 0 && patch_unfit_ > 0) {
-        open.push_back("on real processes, no run of the patch could be judged: " + patch_problem_);
+        open.push_back("on real processes, every run of the patch was inconclusive: " +
+                       patch_problem_);
     } else if (patch_evades_judgement()) {
-        open.push_back(
-            fmt::format("in {} plans only the patch could not be judged, and in {} only the base; "
-                        "for example {}",
-                        patch_unfit_,
-                        base_unfit_,
-                        patch_alone_problem_));
+        open.push_back(fmt::format(
+            "in {} plans only the patch was inconclusive, and in {} only the base; for example {}",
+            patch_unfit_,
+            base_unfit_,
+            patch_alone_problem_));
     }
     return open;
 }

@@ -59,7 +59,7 @@ Verdict verdict_from(const std::string& text) {
             return verdict;
         }
     }
-    throw Failure("a recorded run has a verdict that nobody knows");
+    throw Failure("a recorded run has an unknown verdict");
 }
 
 void read_head(const Json& head, RecordedRun& run) {
@@ -119,7 +119,7 @@ class Sections {
                                                 : recorded_bytes_max + 1;
         }
         if (end == rest_.npos || end == 0 || size > rest_.size() - end - 1) {
-            throw Failure("a recorded run is cut short");
+            throw Failure("a recorded run is truncated");
         }
         const std::string_view section = rest_.substr(end + 1, size);
         rest_.remove_prefix(end + 1 + size);

@@ -128,7 +128,7 @@ void time_faults_by_elections(PlanOptions& options, Plan& plan, const ProcessRun
     const std::optional<Duration> measured = measure_election_time(plan, run);
     if (!measured) {
         remark(
-            "squall: no other node took over from one that was paused, so faults are timed for "
+            "squall: no failover happened while a node was paused, so faults are timed for "
             "elections of {:g} s; --election-timeout sets another time\n",
             history::to_seconds(plan.timing.election_max));
         return;
@@ -136,7 +136,7 @@ void time_faults_by_elections(PlanOptions& options, Plan& plan, const ProcessRun
     constexpr Duration unit = milliseconds(10);
     constexpr Duration shortest = milliseconds(50);
     const Duration timeout = std::max(shortest, (*measured / unit + 1) * unit);
-    remark("squall: another node took over within {:g} s, and faults are timed by that\n",
+    remark("squall: failover took at most {:g} s, and faults are timed accordingly\n",
            history::to_seconds(timeout));
     options.program.election_timeout_s = history::to_seconds(timeout);
     apply_election_timeout(options, timeout, plan);

@@ -79,7 +79,7 @@ std::string FaultObstacles::to_members(std::string_view name) const {
     if (name == "operator" && system_.over_sockets() == nullptr) {
         return "its procedures are those of raft-node; use the class member";
     }
-    return plan_.nodes < 3 ? "a cluster of fewer than three nodes has nobody to spare" : "";
+    return plan_.nodes < 3 ? "a cluster of fewer than three nodes has no node to spare" : "";
 }
 
 std::string FaultObstacles::to(const nemesis::FaultClass& fault) const {

@@ -133,7 +133,7 @@ void apply_host_options(const PlanOptions& options, Plan& plan) {
 Plan hosted_swarm_plan(const PlanOptions& options, std::uint64_t seed) {
     const Plan usual = plan_of_system(options);
     if (!options.host) {
-        throw Failure("the host was not asked for its offer");
+        throw Failure("the host's capabilities were not queried");
     }
     const bool fixed = options.host->election_timeout || options.program.election_timeout_s != 0;
     Plan plan = swarm_plan(

@@ -144,15 +144,15 @@ Plan make_plan_like(const PlanOptions& options, std::uint64_t fallback_seed) {
     Plan plan = stored_plan(options, options.like_file);
     const PlanSource source(options.like_file);
     if (plan.operations || !plan.deleted_operations.empty()) {
-        source.fail(
-            "like",
-            "operations",
-            "this plan lists its operations, so new ones cannot be drawn from a seed; use --plan");
+        source.fail("like",
+                    "operations",
+                    "this plan lists its operations, so new ones cannot be generated from a seed; "
+                    "use --plan");
     }
     if (plan.swarm) {
         source.fail("like",
                     "swarm",
-                    "the whole plan was drawn from its seed; use --swarm with another --seed");
+                    "the whole plan was generated from its seed; use --swarm with another --seed");
     }
     plan.seed = options.seed.value_or(fallback_seed);
     leave_out_clocks_out_of_reach(plan);
@@ -250,9 +250,10 @@ void apply_system_options(const PlanOptions& options, Plan& plan) {
     const PlanSource flags;
     if (plan.system == "service") {
         if (plan.service.empty() && options.service_file.empty()) {
-            flags.fail("system",
-                       "system",
-                       "service needs a description; name its file, such as ./my-service.toml");
+            flags.fail(
+                "system",
+                "system",
+                "service needs a service definition; name its file, such as ./my-service.toml");
         }
         const std::string file = plan.service.empty() ? options.service_file : plan.service_file;
         if (plan.service.empty()) {
@@ -270,9 +271,8 @@ void apply_system_options(const PlanOptions& options, Plan& plan) {
     } else if (plan.hosted()) {
         apply_host_options(options, plan);
     } else if (!options.service_settings.empty() || !options.network.empty()) {
-        throw UsageError(
-            fmt::format("{} is for services that a file describes (--system FILE.toml)",
-                        options.service_settings.empty() ? "--network" : "--set"));
+        throw UsageError(fmt::format("{} needs a service definition (--system FILE.toml)",
+                                     options.service_settings.empty() ? "--network" : "--set"));
     } else {
         apply_program_options(options.program, require_system(flags, plan.system), plan);
     }

@@ -157,7 +157,7 @@ std::string read_consistency_model(const PlanSource& source,
     }
     const std::string_view usual = usual_consistency_name(name);
     if (std::ranges::find(known, usual) == known.end()) {
-        fail(fmt::format("workload {} is not judged by \"{}\"{}",
+        fail(fmt::format("workload {} cannot be checked against \"{}\"{}",
                          workload,
                          printable(name),
                          suggestion(name, {known.begin(), known.end()})));
@@ -274,8 +274,8 @@ void require_links(const PlanSource& source, const Plan& plan) {
         return;
     }
     constexpr const char* why =
-        "{} is not possible: the nodes share the loopback network, whose links cannot be harmed; "
-        "use --network netns";
+        "{} is not possible: the nodes share the loopback network, which does not support link "
+        "faults; use --network netns";
     for (const std::string& name : plan.fault_classes) {
         if (harms_links(name)) {
             source.fail("faults", "fault_classes", fmt::format(why, name));
@@ -325,9 +325,7 @@ void check_plan(const PlanSource& source, const Plan& plan, Tier tier) {
     require_bounded_objects(source, plan);
     if (read_consistency_model(source, plan.workload, plan.consistency_model).empty() &&
         !plan.consistency_model.empty()) {
-        source.fail("consistency-model",
-                    "consistency_model",
-                    "is what is judged without this field; leave it out");
+        source.fail("consistency-model", "consistency_model", "is the default; leave it out");
     }
     if (system.over_sockets() == nullptr && plan.program.empty()) {
         source.fail("bin", "program", "must name the program of a node");

@@ -45,8 +45,8 @@ void warn_of_too_little_memory(const Plan& plan) {
     const double available = available_bytes();
     if (available > 0 && needed > available) {
         remark(
-            "squall: judging {:.0f} operations needs about {:.1f} GB of memory, but only {:.1f} GB "
-            "are available; lower --rate or --time-limit, or split the run into several\n",
+            "squall: checking {:.0f} operations needs about {:.1f} GB of memory, but only {:.1f} "
+            "GB are available; lower --rate or --time-limit, or split the run into several\n",
             operations,
             needed / gigabyte,
             available / gigabyte);

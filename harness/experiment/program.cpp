@@ -138,14 +138,14 @@ void apply_program_options(const ProgramOptions& options,
 void apply_service_options(const ProgramOptions& options, const std::string& file, Plan& plan) {
     ignore_availability(options);
     require(options.program.empty() && options.arguments.empty(),
-            fmt::format("--bin and arguments after -- do not work with a described service; write "
+            fmt::format("--bin and arguments after -- do not work with a service definition; write "
                         "them into node.command of {}",
                         file));
-    require(
-        options.latency_ms == 0,
-        "--latency works only with --system maelstrom; a described service has --faults packet");
+    require(options.latency_ms == 0,
+            "--latency works only with --system maelstrom; with a service definition, use --faults "
+            "packet");
     require(options.leader_pattern.empty(),
-            fmt::format("--leader-pattern does not work with a described service; write it as "
+            fmt::format("--leader-pattern does not work with a service definition; write it as "
                         "log.leader into {}",
                         file));
     if (options.operation_timeout_s) {

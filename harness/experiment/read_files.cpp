@@ -18,7 +18,7 @@ namespace {
 
 /// A plan of a day with a fault a second, and results with every finding, are far below.
 constexpr std::size_t document_bytes_max = std::size_t{256} << 20U;
-constexpr const char* remedy_of_pages = "; take the plan.json that lies beside the report";
+constexpr const char* remedy_of_pages = "; use the plan.json next to the report";
 /// Squall writes no larger reports than 10 MB.
 constexpr std::size_t page_bytes_max = 16'000'000;
 
@@ -65,7 +65,7 @@ namespace {
 /// The plan that a report carries.
 std::string plan_of(const std::string& text, const std::string& path) {
     if (text.size() > page_bytes_max) {
-        throw UsageError(fmt::format("{}: is larger than {} bytes, which no report is{}",
+        throw UsageError(fmt::format("{}: is larger than {} bytes, too large for a report{}",
                                      path,
                                      page_bytes_max,
                                      remedy_of_pages));

@@ -109,8 +109,8 @@ void apply_description(const std::string& file,
             os::find_program_or_own(services::fill(program, {{"folder", folder}}), folder);
         if (path.empty()) {
             throw UsageError(
-                fmt::format("{}: {}: there is no program \"{}\" in PATH or beside "
-                            "this file; install it, or write where it is",
+                fmt::format("{}: {}: there is no program \"{}\" in PATH or beside this file; "
+                            "install it, or give its path",
                             file,
                             field,
                             program));

@@ -161,8 +161,8 @@ TestedSystem find_tested_system(const Plan& plan, const std::string& directory) 
             problem = !tested.version.empty()
                           ? ""
                           : fmt::format(
-                                "the version is not known by {}: it ended with exit code {}"
-                                " and said {}",
+                                "cannot get the version with {}: it ended with exit code {} and "
+                                "printed {}",
                                 fmt::join(command, " "),
                                 said.code,
                                 history::printable(said.output.substr(0, line_bytes_max)));

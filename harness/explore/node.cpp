@@ -121,7 +121,7 @@ Outcome Node::step(const Input& input, bool instant_disk) {
             fail(outcome,
                  "truncate-on-conflict",
                  log_after.size() + 1,
-                 "threw away entries that nobody had contradicted");
+                 "deleted entries without a conflict");
         }
     }
     if (after.role == raft::Role::leader) {
@@ -253,7 +253,10 @@ void Node::take(Outcome& outcome) {
         outcome.facts.push_back(
             {FactKind::applied, entry.term, entry.index, raft::no_node, content_of(entry)});
         if (!disk_.holds(entry.id())) {
-            fail(outcome, "durable-acknowledgement", entry.index, "applied what is not durable");
+            fail(outcome,
+                 "durable-acknowledgement",
+                 entry.index,
+                 "applied an entry that is not durable");
         }
     }
     for (const raft::ReadState& read : ready.reads) {
@@ -276,7 +279,7 @@ void Node::audit(const raft::Envelope& said, Outcome& outcome) const {
         fail(outcome,
              "durable-acknowledgement",
              0,
-             fmt::format("speaks of term {} to n{}, but its disk knows only term {}",
+             fmt::format("sends term {} to n{}, but its disk has only term {}",
                          raft::term_of(said.message),
                          said.to,
                          durable.term));
@@ -306,7 +309,7 @@ void Node::audit(const raft::Envelope& said, Outcome& outcome) const {
             fail(outcome,
                  "durable-acknowledgement",
                  0,
-                 fmt::format("gave n{} its vote in term {}, but its disk does not know of it",
+                 fmt::format("gave n{} its vote in term {}, but the vote is not on its disk",
                              vote->other,
                              vote->term));
         }

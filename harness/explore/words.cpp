@@ -45,7 +45,7 @@ std::string message_words(const raft::Message& message) {
                                               : fmt::format(" for term {}", m.request_term));
                    },
                    [](const raft::AppendRequest& m) {
-                       return fmt::format("Append of term {} behind {}:{}, {}, commit {}",
+                       return fmt::format("Append of term {} after {}:{}, {}, commit {}",
                                           m.term,
                                           m.previous.index,
                                           m.previous.term,
@@ -55,7 +55,7 @@ std::string message_words(const raft::Message& message) {
                    [](const raft::AppendReply& m) {
                        return m.success ? fmt::format(
                                               "Append reply of term {}, match {}", m.term, m.match)
-                                        : fmt::format("Append reply of term {}, refused behind {}",
+                                        : fmt::format("Append reply of term {}, rejected after {}",
                                                       m.term,
                                                       m.previous);
                    },
@@ -121,8 +121,7 @@ std::string action_words(Model& model, const PathStep& step) {
         case ActionKind::deliver:
             return fmt::format("{} arrives", words_of(message_of(model, action)));
         case ActionKind::duplicate:
-            return fmt::format("{} arrives, and will once more",
-                               words_of(message_of(model, action)));
+            return fmt::format("{} arrives and is duplicated", words_of(message_of(model, action)));
         case ActionKind::drop:
             return fmt::format("{} is lost", words_of(message_of(model, action)));
         case ActionKind::persist:
@@ -130,16 +129,16 @@ std::string action_words(Model& model, const PathStep& step) {
         case ActionKind::election_timeout:
             return fmt::format("n{}'s election timer fires", node);
         case ActionKind::step_down:
-            return fmt::format("n{} has led for long without hearing from a majority", node);
+            return fmt::format("n{} has not heard from a majority for an election timeout", node);
         case ActionKind::heartbeat:
             return fmt::format("n{}'s heartbeat timer fires", node);
         case ActionKind::propose:
             return fmt::format("a client proposes x{} to n{}", action.argument, node);
         case ActionKind::read:
-            return fmt::format("a client asks n{} for a read", node);
+            return fmt::format("a client sends a read to n{}", node);
         case ActionKind::change:
             return fmt::format(
-                "n{} is asked to remove n{}, or to add it again", node, action.argument);
+                "n{} gets a request to remove n{}, or to add it again", node, action.argument);
         case ActionKind::crash: {
             const std::uint32_t parts =
                 model.locals().summary(step.before.nodes[node - 1]).write_parts;
@@ -188,7 +187,7 @@ std::vector<std::string> change_words(Model& model, const PathStep& step) {
     for (const MessageId message : local.messages) {
         const raft::Envelope& envelope = locals.message(message).envelope;
         changes.push_back(
-            fmt::format("says to n{}: {}", envelope.to, message_words(envelope.message)));
+            fmt::format("sends to n{}: {}", envelope.to, message_words(envelope.message)));
     }
     return changes;
 }

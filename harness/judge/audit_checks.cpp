@@ -171,7 +171,7 @@ Check durability_check(const RunRecord& record, ElementFates& fates) {
                                    example);
     } else if (fates.acknowledged == 0) {
         check.idle = true;
-        check.details = {"not judged: no write to a write-once key, set or list was acknowledged"};
+        check.details = {"not checked: no write to a write-once key, set or list was acknowledged"};
     } else if (fates.undecided > 0) {
         check.verdict = Verdict::unknown;
         check.reason = fmt::format("{} of {} could not be read back",
@@ -254,7 +254,7 @@ Check replicas_check(const RunRecord& record,
     } else {
         check.verdict = Verdict::valid;
         check.idle = record.replicas.method == ReplicaMethod::none;
-        check.details = {check.idle ? "not judged: the replicas were not compared"
+        check.details = {check.idle ? "not checked: the replicas were not compared"
                                     : "compared " + nemesis::to_text(record.replicas.compared)};
     }
     if (check.verdict == Verdict::invalid && fates.missing.empty() &&

@@ -256,36 +256,36 @@ checker::Check availability_check(const RunRecord& record) {
     if (!record.unplanned_exits.empty() ||
         2 * record.lag.loop_lag_max > record.plan.timing.election_max) {
         check.idle = true;
-        check.details = {"not judged: nodes ended by themselves, or the machine was busy"};
+        check.details = {"not checked: nodes exited unexpectedly, or the machine was busy"};
         return check;
     }
     if (!record.plan.program.empty()) {
         // The bound rests on pre-vote and on how timeouts are drawn, which only raft-node tells.
         check.idle = true;
-        check.details = {"not judged: nobody knows how long elections of this program may take"};
+        check.details = {"not checked: the election timeout of this program is unknown"};
         return check;
     }
     const std::optional<AvailabilityBound> bound =
         availability_bound(record.plan, record.delays, mutations_per_second(record));
     if (!bound) {
         check.idle = true;
-        check.details = {"not judged: with these timeouts and limits no bound can be given"};
+        check.details = {"not checked: with these timeouts and limits no bound can be given"};
         return check;
     }
     if (bound->bound > record.plan.time_limit) {
         check.idle = true;
         check.details = {
-            fmt::format("not judged: the bound, {:.3f} s, is longer than the main phase",
+            fmt::format("not checked: the bound, {:.3f} s, is longer than the main phase",
                         history::to_seconds(bound->bound))};
         return check;
     }
     check = Watch(record, bound->bound).run();
-    check.details.push_back(fmt::format(
-        "an election elects nobody with a probability of {:.3f} at most; one that takes "
-        "longer than {:.3f} s has less than {:g}",
-        bound->split,
-        history::to_seconds(bound->election),
-        availability_alarm_probability));
+    check.details.push_back(
+        fmt::format("an election fails with a probability of at most {:.3f}; the probability that "
+                    "electing a leader takes longer than {:.3f} s is below {:g}",
+                    bound->split,
+                    history::to_seconds(bound->election),
+                    availability_alarm_probability));
     return check;
 }
 

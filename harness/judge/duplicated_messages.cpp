@@ -64,12 +64,12 @@ std::string duplicated_meanwhile(std::span<const Event> events,
                                 copies.messages);
         }
     }
-    return when.empty() ? ""
-                        : fmt::format(
-                              "meanwhile messages between nodes were delivered twice: {}; "
-                              "TCP never does that, and a request that is handed on twice "
-                              "may have been executed twice",
-                              when);
+    return when.empty()
+               ? ""
+               : fmt::format(
+                     "meanwhile messages between nodes were delivered twice: {}; TCP never does "
+                     "that, and a request that is forwarded twice may have been executed twice",
+                     when);
 }
 
 }  // namespace squall::harness

@@ -63,11 +63,11 @@ Check coverage_of_ended_run(std::span<const Check> checks) {
     Check check{.name = "coverage", .detector = "coverage"};
     if (checker::worst(checks) == Verdict::invalid) {
         check.idle = true;
-        check.details = {"not judged: the run was ended at a violation"};
+        check.details = {"not checked: the run was stopped at a violation"};
     } else {
         check.verdict = Verdict::unknown;
         check.reason =
-            "the run was ended at a violation that the judgement of all its events does not "
+            "the run was stopped at a violation that the final check of all its events does not "
             "confirm";
     }
     return check;
@@ -82,8 +82,8 @@ std::vector<std::string> unconfirmed(std::span<const LiveFinding> findings,
         });
         if (!confirmed) {
             sentences.push_back(
-                fmt::format("during the run this was taken for a violation, which the judgement of "
-                            "the whole run does not confirm: {}, at {:.1f} s: {}",
+                fmt::format("a violation was reported during the run, but the final check does not "
+                            "confirm it: {}, at {:.1f} s: {}",
                             finding.check.name,
                             history::to_seconds(finding.at),
                             finding.check.reason));

@@ -121,7 +121,7 @@ std::vector<Check> traces(const Evidence& evidence) {
         if (check.name == "term-growth" && check.verdict == Verdict::invalid &&
             disks_failed(evidence.record.realised)) {
             check.verdict = Verdict::unknown;
-            check.reason += ", but disks did not write at times";
+            check.reason += ", but disks were stalled at times";
         }
     }
     for (const std::string& name : evidence.record.plan.extra_checks) {
@@ -131,9 +131,9 @@ std::vector<Check> traces(const Evidence& evidence) {
             skipped.detector = "trace";
             skipped.idle = true;
             skipped.details = {name == "features"
-                                   ? "not judged: it needs a simulated raft-node cluster that ends "
-                                     "with all nodes healthy"
-                                   : "not judged: it needs a simulated raft-node cluster"};
+                                   ? "not checked: it needs a simulated raft-node cluster that "
+                                     "ends with all nodes healthy"
+                                   : "not checked: it needs a simulated raft-node cluster"};
         }
     }
     return checks;
@@ -200,18 +200,19 @@ constexpr std::array registry{
     Detector{"claimed-order",
              "checks that the log positions reported by the system form one consistent order",
              claimed_order},
-    Detector{
-        "election", "checks that answers to clients never name two leaders of one term", election},
+    Detector{"election",
+             "checks that responses to clients never name two leaders of one term",
+             election},
     Detector{"locks",
              "checks that no two clients hold a lock at once, and that fencing tokens grow",
              locks},
     Detector{"transactions",
-             "checks that transactions took effect one after the other, as Elle does, or what else "
-             "the plan promises",
+             "checks that transactions are strictly serializable, or satisfy the plan's "
+             "consistency model, as Elle does",
              transactions},
     Detector{"bank", "checks that transfers between accounts never change their total", bank},
     Detector{"unique-ids", "checks that no unique id is given out twice", unique_ids},
-    Detector{"watch", "checks that those who watch a key see every change once, in order", watches},
+    Detector{"watch", "checks that watchers of a key see every change once, in order", watches},
     Detector{"audit",
              "checks that acknowledged writes can be read back at the end, and that replicas agree",
              audited},
@@ -219,9 +220,9 @@ constexpr std::array registry{
         "trace", "checks the traces of all nodes against the invariants of the Raft paper", traces},
     Detector{"protocol", "checks that programs follow Maelstrom's protocol", protocol},
     Detector{"answers",
-             "checks that clients get every answer once, and none that others asked for",
+             "checks that each request gets one response, sent only to the client that made it",
              answers},
-    Detector{"crash", "checks that no node ended by itself", no_crash},
+    Detector{"crash", "checks that no node exited unexpectedly", no_crash},
     Detector{"progress",
              "checks that the cluster serves clients again within a bound after healing",
              progress,

@@ -65,10 +65,9 @@ std::vector<checker::Check> explained_by_run(std::vector<checker::Check> checks,
             2 * record.lag.loop_lag_max > record.plan.timing.election_max) {
             // A client that was kept waiting may have renewed its lock too late.
             check.verdict = checker::Verdict::unknown;
-            check.reason += fmt::format(
-                ", but the machine kept the harness or a node waiting "
-                "for {:.3f} s",
-                history::to_seconds(record.lag.loop_lag_max));
+            check.reason +=
+                fmt::format(", but the machine stalled the harness or a node for {:.3f} s",
+                            history::to_seconds(record.lag.loop_lag_max));
         }
     }
     return checks;

@@ -63,8 +63,9 @@ std::string SweepCoverage::explanation(const Plan& plan) const {
     const std::string reason = gap(plan);
     return fmt::format(
         "\n  {}",
-        reason.empty() ? "coverage: the unknown seeds lack only coverage, and the sweep supplies it"
-                       : reason);
+        reason.empty()
+            ? "coverage: the unknown seeds lack only coverage, which the sweep as a whole has"
+            : reason);
 }
 
 }  // namespace squall::harness

@@ -31,7 +31,7 @@ constexpr double latest_wake = 1e18;
 std::string& text_field(Json& body, const char* field) {
     const auto found = body.find(field);
     if (found == body.end() || !found->is_string()) {
-        throw Malformed{field, "is missing or no string"};
+        throw Malformed{field, "is missing or not a string"};
     }
     return found->get_ref<std::string&>();
 }
@@ -250,7 +250,7 @@ Effect read_checked(std::string_view line,
     }
     const ServerId to = server_named(envelope.dest, nodes);
     if (to == 0) {
-        throw Malformed{"dest", "is no node and no client"};
+        throw Malformed{"dest", "is neither a node nor a client"};
     }
     return PeerMessage{to, std::move(envelope.type), std::string(line)};
 }

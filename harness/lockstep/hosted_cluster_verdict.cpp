@@ -36,7 +36,7 @@ void leave_unjudged(checker::Check& check, const std::string& why) {
     check = {.name = check.name,
              .detector = check.detector,
              .idle = true,
-             .details = {"not judged: " + why}};
+             .details = {"not checked: " + why}};
 }
 
 }  // namespace

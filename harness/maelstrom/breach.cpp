@@ -26,17 +26,17 @@ std::string_view in_words(Breach breach) {
         case Breach::message_too_long:
             return "sent a message of more than 8 MiB, which was lost";
         case Breach::more_on_a_line:
-            return "wrote more behind a message on its line, which was passed over";
+            return "wrote extra text after a message on the same line, which was ignored";
         case Breach::cut_off:
             return "left a line incomplete when it was paused or killed";
         case Breach::false_sender:
             return "sent in another node's name";
         case Breach::reply_to_nobody:
-            return "answered what nobody asked";
+            return "responded to a request that was never sent";
         case Breach::second_reply:
             return "answered a request twice";
         case Breach::output_closed:
-            return "closed its standard output and lived on";
+            return "closed its standard output and kept running";
         case Breach::flood:
             return "wrote more than the router reads, and was slowed down";
         case Breach::input_unread:

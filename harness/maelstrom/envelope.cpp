@@ -21,10 +21,10 @@ class EnvelopeReader final : public nlohmann::json_sax<nlohmann::json> {
             return "not a JSON object";
         }
         if (!src_ || !dest_) {
-            return fmt::format("\"{}\" is missing or no string", src_ ? "dest" : "src");
+            return fmt::format("\"{}\" is missing or not a string", src_ ? "dest" : "src");
         }
         if (scalar_body_) {
-            return "\"body\" is no object";
+            return "\"body\" is not an object";
         }
         return Envelope{.src = *src_,
                         .dest = *dest_,

@@ -66,7 +66,7 @@ std::optional<checker::Check> links_check(const ProgramHabits& habits, const Nod
     return checker::Check{.name = std::string(unused_links_check),
                           .detector = "protocol",
                           .idle = true,
-                          .details = {std::string("not judged: ") + unused_links_words}};
+                          .details = {std::string("not checked: ") + unused_links_words}};
 }
 
 }  // namespace squall::harness::maelstrom

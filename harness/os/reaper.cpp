@@ -160,7 +160,7 @@ int exit_code_of(int status, const char* who) {
     const int number = WTERMSIG(status);
     remark(
         "squall: void: {} was ended by signal {} ({}); all processes that it had started have "
-        "ended, and `squall report DIR` judges what was recorded\n",
+        "ended, and `squall report DIR` checks what was recorded\n",
         who,
         number,
         ::strsignal(number));

@@ -57,10 +57,10 @@ namespace {
 }
 
 [[noreturn]] void fail_without_namespaces() {
-    throw Failure(fmt::format(
-        "cannot make namespaces for the nodes: {}; run Squall as root, or give up link faults "
-        "(--network loopback)",
-        std::strerror(errno)));
+    throw Failure(
+        fmt::format("cannot make namespaces for the nodes: {}; run Squall as root, or run without "
+                    "link faults (--network loopback)",
+                    std::strerror(errno)));
 }
 
 [[nodiscard]] std::string only(unsigned id) {

@@ -196,7 +196,7 @@ class FaultReader {
             fields.read_ms("realtime_jump_ms", rule.realtime_jump, -longest_jump, longest_jump);
             fields.finish();
             if (node == 0 || !fault.rules.emplace(node, rule).second) {
-                fields.fail("node", "must be given, and once only");
+                fields.fail("node", "must be given exactly once");
             }
         }
         return fault;
@@ -217,7 +217,7 @@ class FaultReader {
             fields.read("full", rule.full);
             fields.finish();
             if (node == 0 || !fault.rules.emplace(node, rule).second) {
-                fields.fail("node", "must be given, and once only");
+                fields.fail("node", "must be given exactly once");
             }
         }
         return fault;

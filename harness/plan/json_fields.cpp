@@ -130,7 +130,7 @@ void JsonFields::read_ms(const std::string& field,
 void JsonFields::finish() const {
     for (const auto& [field, value] : json_.items()) {
         if (!known_.contains(field)) {
-            fail(field, "unknown field (misspelt, or the file is of a later squall)");
+            fail(field, "unknown field (misspelt, or a newer squall wrote the file)");
         }
     }
 }

@@ -390,7 +390,7 @@ class ProcessCluster::Impl final : private FaultSurface {
         died_.emplace(node, how);
         if (disks_.excuse(node, how) == NodeDisks::Excuse::corruption) {
             remarks_.push_back(fmt::format(
-                "n{} ended with {} after its files were corrupted, which is no finding: {}",
+                "n{} ended with {} after its files were corrupted, which is not a violation: {}",
                 node,
                 how,
                 history::visible_line(telling_line(words).substr(0, 200))));
@@ -464,13 +464,13 @@ class ProcessCluster::Impl final : private FaultSurface {
         for (const auto& [node, process] : nodes_) {
             if (silent(node)) {
                 return about(node,
-                             fmt::format("did not answer within {} s{}",
+                             fmt::format("did not respond within {} s{}",
                                          history::to_seconds(start_bound_),
                                          wiring_->why_silent(node)));
             }
         }
         return about(nodes_.begin()->first,
-                     fmt::format("and the others answered, but elected no leader within {} s{}",
+                     fmt::format("and the others responded, but elected no leader within {} s{}",
                                  history::to_seconds(start_bound_),
                                  wiring_->doubt()));
     }

@@ -90,7 +90,7 @@ void RunFollower::end(RunRecord& record) {
     }
     record.live_findings = std::exchange(found_, {});
     if (const std::string problem = judging_->problem(); !problem.empty()) {
-        record.remarks.push_back("the run was judged only when it had ended: " + problem);
+        record.remarks.push_back("the run was checked only after it had ended: " + problem);
     }
     judging_.reset();  // Its memory is needed to judge the whole run.
 }

@@ -16,8 +16,8 @@ namespace squall::harness::process {
 
 /// For reports of runs on the loopback network.
 inline constexpr const char* loopback_remark =
-    "the nodes shared the loopback network, so no faults of links were possible (partition, "
-    "packet, ramp); --network netns gives each node a network of its own";
+    "the nodes shared the loopback network, so link faults were not possible (partition, packet, "
+    "ramp); --network netns gives each node a network of its own";
 
 struct ProcessOptions {
     std::string run_directory;  ///< Exists. history.jsonl and nodes/<id>/{log,trace,data} go here.

@@ -35,7 +35,7 @@ ProcessCluster::Teardown end_nodes(const RunningNodes& nodes) {
         if (ending.with_code && nodes.described) {
             // What it means is the service's own affair: some end so whenever they are asked.
             teardown.remarks.push_back(
-                fmt::format("n{} ended with {} when it was asked to end", node, ending.crash));
+                fmt::format("n{} ended with {} during shutdown", node, ending.crash));
         } else if (!ending.crash.empty() &&
                    nodes.disks.excuse(node, ending.crash) == NodeDisks::Excuse::none) {
             teardown.crashes.push_back(

@@ -58,7 +58,7 @@ class Teller {
         Happening& asked = add(operation, operation.invoked_at, "request");
         asked.node = operation.node;
         asked.event = operation.invoked;
-        asked.text = fmt::format("c{} asks: {}", operation.client, call_words(operation));
+        asked.text = fmt::format("c{} invokes {}", operation.client, call_words(operation));
         asked.mark = asked.text;
         if (operation.completed_at > Time{}) {
             answered(operation);
@@ -130,7 +130,7 @@ class Teller {
             result = "not applied, " + result;
         }
         answer.text = fmt::format(
-            "{} answers c{}: {} => {}{}", who, operation.client, call, result, position);
+            "{} responds to c{}: {} => {}{}", who, operation.client, call, result, position);
         answer.mark = fmt::format("=> {}", result);
         if (concerns(operation)) {
             explain(operation, answer);

@@ -29,7 +29,7 @@ JunitCase test_case(const checker::Check& check, const std::string& suite) {
         each.details = check.details;
     } else if (check.idle) {
         each.result = JunitCase::Result::skipped;
-        each.message = check.details.empty() ? "not judged" : check.details.front();
+        each.message = check.details.empty() ? "not checked" : check.details.front();
     }
     return each;
 }

@@ -224,7 +224,7 @@ std::string what_was_checked(const Results& results) {
     return folded(fmt::format("{} of {} checks hold{}",
                               valid,
                               results.checks.size(),
-                              idle == 0 ? "" : fmt::format(", {} had nothing to judge", idle)),
+                              idle == 0 ? "" : fmt::format(", {} had nothing to check", idle)),
                   table);
 }
 
@@ -238,7 +238,7 @@ std::string cut_down(const Results& results) {
     return fmt::format(
         "{} [{}]({}).\n\n",
         plain(words),
-        results.shrunk_to ? "Report of the reduced run" : "Report of the original run",
+        results.shrunk_to ? "Report of the shrunk run" : "Report of the original run",
         page);
 }
 
@@ -246,12 +246,12 @@ std::string how_to_reproduce(const Results& results) {
     std::string out = "## Reproduce\n\n";
     for (const WayAgain& way : ways_again(results)) {
         out += fmt::format(
-            "{}: {}.\n\n", way.what == "this run" ? "This run" : "Reduced run", way.how_often);
+            "{}: {}.\n\n", way.what == "this run" ? "This run" : "Shrunk run", way.how_often);
         out += code_block(way.command);
     }
     if (const std::string command = shrink_command(results); !command.empty()) {
         out +=
-            "To reduce this run to the few faults and operations that cause the failure, and to "
+            "To shrink this run to the few faults and operations that cause the failure, and to "
             "measure how often it fails:\n\n" +
             code_block(command);
     }

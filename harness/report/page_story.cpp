@@ -115,7 +115,7 @@ Json page_coverage(const Plan& plan, const Material& material, Time origin) {
     return {{"columns", coverage.columns},
             {"rows", std::move(rows)},
             {"impossible",
-             plan.loopback ? "The nodes shared the loopback network, so no fault of links was "
+             plan.loopback ? "The nodes shared the loopback network, so link faults were not "
                              "possible: this run says nothing about them."
                            : ""}};
 }

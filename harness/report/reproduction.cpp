@@ -66,7 +66,7 @@ std::vector<WayAgain> ways_again(const Results& results) {
     std::vector<WayAgain> ways;
     if (results.shrunk_to) {
         ways.push_back(
-            {.what = "reduced run",
+            {.what = "shrunk run",
              .command = shrunk_plan(results),
              .how_often = results.command == "sim"
                               ? exact
@@ -94,12 +94,12 @@ std::string shrinkage_words(const Results& results) {
     const char* cut_short =
         shrinkage->complete ? "" : " The search ended early, so a smaller run may exist.";
     return results.shrunk_to
-               ? fmt::format("Reduced to {}; {} still fails. The original run has {}.{}",
+               ? fmt::format("Shrunk to {}; {} still fails. The original run has {}.{}",
                              to_text(shrinkage->after),
                              shrunk_check(results),
                              to_text(shrinkage->before),
                              cut_short)
-               : fmt::format("This run ({}) was reduced from one with {}, and {} still fails.{}",
+               : fmt::format("This run ({}) was shrunk from one with {}, and {} still fails.{}",
                              to_text(shrinkage->after),
                              to_text(shrinkage->before),
                              shrunk_check(results),
@@ -142,7 +142,7 @@ std::string reproduction_words(const Results& results) {
                                  measured.failed_before,
                                  measured.runs_before);
         } else if (results.shrunk_to && results.shrunk_to->runs > 0) {
-            words += fmt::format(", and in {} of {} runs of the reduced plan",
+            words += fmt::format(", and in {} of {} runs of the shrunk plan",
                                  results.shrunk_to->failed,
                                  results.shrunk_to->runs);
         }

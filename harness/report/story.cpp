@@ -111,7 +111,7 @@ Happening violation(const Check& check, std::optional<Time> moment, Time end) {
     const std::string reason = sentence_of(check);
     line.text = fmt::format("{}: {}", check.name, reason.substr(0, reason.find('\n')));
     if (check.name == "no-crash" && !why_ended(check).empty()) {
-        line.text += ". Its last words: " + shortened(why_ended(check), 200);
+        line.text += ". Its last log line: " + shortened(why_ended(check), 200);
     }
     line.mark = violation_words(check.name);
     if (const checker::TraceEventId* place = place_of(check)) {

@@ -211,7 +211,7 @@ void TraceTeller::on(const checker::TraceConfiguration& configuration) {
         if_concerned(configuration.index, configuration.index, Weight::decisive, Weight::telling),
         "configuration",
         fmt::format(
-            "n{} goes by the configuration of entry {}: voters {}{}{}",
+            "n{} uses the configuration of entry {}: voters {}{}{}",
             record_->node,
             configuration.index,
             words(configuration.voters),

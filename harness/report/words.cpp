@@ -148,7 +148,8 @@ std::string verdict_sentence(const Results& results) {
 std::string verdict_meaning(RunVerdict verdict) {
     switch (verdict) {
         case RunVerdict::unknown:
-            return "No violation was found, but this run does not show enough to count as a pass.";
+            return "No violation was found, but this run has too little evidence to count as a "
+                   "pass.";
         case RunVerdict::void_run:
             return "The harness failed, so this run says nothing about the system under test.";
         case RunVerdict::valid:
@@ -277,7 +278,7 @@ std::string reproduce_command(const Results& results) {
 }
 
 const char* verdict_word(const checker::Check& check) {
-    return check.idle ? "not judged" : checker::to_string(check.verdict);
+    return check.idle ? "not checked" : checker::to_string(check.verdict);
 }
 
 std::string title_of(const checker::Check& check) {

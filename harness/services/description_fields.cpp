@@ -41,7 +41,7 @@ void read_pattern(TomlFields& fields,
     try {
         target = Pattern(text);
     } catch (const std::regex_error& error) {
-        fields.fail(field, fmt::format("is no regular expression: {}", error.what()));
+        fields.fail(field, fmt::format("is not a regular expression: {}", error.what()));
     }
 }
 
@@ -50,7 +50,7 @@ void read_pointer(TomlFields& fields, const std::string& field, std::string& tar
     try {
         static_cast<void>(nlohmann::json::json_pointer(target));
     } catch (const nlohmann::json::exception&) {
-        fields.fail(field, "is no JSON pointer; write for example \"/kvs/0/value\"");
+        fields.fail(field, "is not a JSON pointer; write for example \"/kvs/0/value\"");
     }
 }
 

@@ -45,33 +45,31 @@ std::string missing_for(const Description& service, std::string_view workload) {
     }
     if (uses(workload, Interface::locks)) {
         if (program) {
-            return "client programs cannot ask for locks; describe them for protocol \"http\" or "
+            return "client programs cannot acquire locks; define them for protocol \"http\" or "
                    "\"redis\"";
         }
         if (!service.locks) {
-            return "no locks are described; add [client.acquire] and [client.release]";
+            return "no locks are defined; add [client.acquire] and [client.release]";
         }
         if (workload == "fenced-lock" && service.locks->token.empty()) {
-            return "locks have no fencing tokens; say with token in [client.acquire] where an "
-                   "answer has it";
+            return "locks have no fencing tokens; set token in [client.acquire] to the token's "
+                   "location in the response";
         }
     }
     if (uses(workload, Interface::queues) && !program && !service.queue) {
-        return "no queues are described; add [client.enqueue] and [client.dequeue]";
+        return "no queues are defined; add [client.enqueue] and [client.dequeue]";
     }
     if (workload == "register" && !program && !service.has_reads()) {
         return service.queue
-                   ? "no reads are described; add [client.read], or choose workload \"queue\""
-                   : "no reads are described; add [client.read]";
+                   ? "no reads are defined; add [client.read], or choose workload \"queue\""
+                   : "no reads are defined; add [client.read]";
     }
     if (uses(workload, Interface::watches) && !program && !service.watch) {
-        return "no watches are described; add [client.watch]";
+        return "no watches are defined; add [client.watch]";
     }
     if (uses(workload, Interface::transactions) && !program && !service.transactions) {
-        return service.redis
-                   ? "transactions are asked for over HTTP or by a client program, not by "
-                     "protocol \"redis\""
-                   : "no transactions are described; add [client.txn]";
+        return service.redis ? "transactions need HTTP or a client program, not protocol \"redis\""
+                             : "no transactions are defined; add [client.txn]";
     }
     return {};
 }

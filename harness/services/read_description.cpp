@@ -44,7 +44,8 @@ class Reader {
     Description read() {
         read_format_version(root_, "squall_service", service_format);
         read_system(required(root_, "system", "begin with [system] and its name"));
-        TomlFields node = required(root_, "node", "say under [node] how a node is started");
+        TomlFields node =
+            required(root_, "node", "add a [node] table that defines how to start a node");
         read_ports(node);
         if (root_.has("lists")) {
             read_lists();
@@ -54,7 +55,8 @@ class Reader {
         if (root_.has("setup")) {
             read_setup();
         }
-        read_client(required(root_, "client", "say under [client] how clients ask"));
+        read_client(
+            required(root_, "client", "add a [client] table that defines the client requests"));
         if (root_.has("status")) {
             read_status(root_.table("status"));
         }
@@ -73,7 +75,7 @@ class Reader {
     void read_system(TomlFields system) {
         system.read("name", described_.name);
         if (described_.name.empty()) {
-            system.fail("name", "is missing; reports call the service so");
+            system.fail("name", "is missing; reports use it as the name of the service");
         }
         constexpr double shortest = 0.05;
         constexpr double longest = 60;
@@ -112,7 +114,7 @@ class Reader {
                     log.fail(failure, "matches an empty line; name some text of the message");
                 }
             } catch (const std::regex_error& error) {
-                log.fail(failure, fmt::format("is no regular expression: {}", error.what()));
+                log.fail(failure, fmt::format("is not a regular expression: {}", error.what()));
             }
         }
         log.finish();
@@ -158,7 +160,8 @@ class Reader {
 
     /// Whatever asks the nodes for something depends on it.
     void read_protocol() {
-        TomlFields client = required(root_, "client", "say under [client] how clients ask");
+        TomlFields client =
+            required(root_, "client", "add a [client] table that defines the client requests");
         client.read("protocol", protocol_);
         if (protocol_ != "http" && protocol_ != "https" && protocol_ != "redis" &&
             protocol_ != "program") {
@@ -245,8 +248,7 @@ class Reader {
         read_headers(client, described_.redis, described_);
         read_queue(client, described_.redis, described_);
         if (!described_.queue || client.has("read")) {
-            TomlFields read =
-                required(client, "read", "say how clients ask for the value of a key");
+            TomlFields read = required(client, "read", "define the request that reads a key");
             described_.read.request = read_asked(read, {"key"});
             read_pointer(read, "version", described_.read.version);
             read_value(read, described_.read);
@@ -270,11 +272,13 @@ class Reader {
                 unknown_name(target.request.path + target.request.body, by_value).has_value();
             if (target.by_version && described_.read.version.empty()) {
                 cas.fail("request",
-                         "needs the {version} of a key; say with version in [client.read] where "
-                         "it stands");
+                         "needs the {version} of a key; set version in [client.read] to its "
+                         "location in the response");
             }
             if (!cas.has("ok")) {
-                cas.fail("ok", "is missing; give the pattern of an answer that says it was set");
+                cas.fail(
+                    "ok",
+                    "is missing; give a pattern that matches the response to a successful cas");
             }
             read_pattern(cas, "ok", target.ok);
             read_pattern(cas, "mismatch", target.mismatch);
@@ -305,11 +309,12 @@ class Reader {
         }
         read_pointer(status, "role", target.role);
         if (!target.role.empty() && !target.leads) {
-            status.fail("leads", "is missing; give the pattern of what stands at role in a leader");
+            status.fail("leads",
+                        "is missing; give a pattern that matches the role field of a leader");
         }
         if (!target.leads && target.self.empty() != target.leader.empty()) {
             status.fail(target.self.empty() ? "self" : "leader",
-                        "is missing; a node leads when the texts at self and leader are equal");
+                        "is missing; a node leads when the values at self and leader are equal");
         }
         status.finish();
     }

@@ -13,7 +13,7 @@ void read_session(TomlFields session, bool redis, Locks& locks, KnownNames& know
     target.request = read_request(session, known, redis);
     read_pointer(session, "id", target.id);
     if (!redis && target.id.empty()) {
-        session.fail("id", "is missing; say where the answer has it, such as \"/ID\"");
+        session.fail("id", "is missing; give its location in the response, such as \"/ID\"");
     }
     session.finish();
     known.insert("session");
@@ -47,14 +47,14 @@ void read_acquire(TomlFields acquire, bool redis, Locks& locks, KnownNames& know
 void read_locks(TomlFields& client, bool redis, Description& target) {
     for (const char* part : {"session", "renew", "release"}) {
         if (client.has(part) && !client.has("acquire")) {
-            client.fail("acquire", "is missing; say how a lock is acquired");
+            client.fail("acquire", "is missing; define the request that acquires a lock");
         }
     }
     if (!client.has("acquire")) {
         return;
     }
     if (!client.has("release")) {
-        client.fail("release", "is missing; say how a lock is released");
+        client.fail("release", "is missing; define the request that releases a lock");
     }
     Locks& locks = target.locks.emplace();
     KnownNames known{"key", "holder"};
@@ -96,8 +96,7 @@ void read_watch(TomlFields& client, bool redis, Description& target) {
     fields.finish();
     if (target.position.empty()) {
         client.fail("position",
-                    "is missing; a watch is judged by the positions with which writes are "
-                    "confirmed");
+                    "is missing; a watch is checked against the log positions in write responses");
     }
 }
 

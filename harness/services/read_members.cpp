@@ -28,7 +28,8 @@ void read_members(TomlFields member, const KnownNames& of_a_node, Description& t
     require_names(list, "is", members.is, names_of_one_node(target));
     list.read("id", members.id);
     if (members.id.empty()) {
-        list.fail("id", "is missing; say where an entry has the member's id, such as \"/ID\"");
+        list.fail("id",
+                  "is missing; give the location of the member's id in an entry, such as \"/ID\"");
     }
     if (members.id.find('(') != std::string::npos && !members.id.starts_with('/')) {
         read_pattern(list, "id", members.id_pattern.emplace());

@@ -10,8 +10,7 @@ void read_creation(TomlFields create, bool redis, Description& target) {
     creation.request = read_request(create, {"key"}, redis);
     if (!create.has("missing")) {
         create.fail("missing",
-                    "is missing; give the pattern of an answer that says that there is no such "
-                    "key yet");
+                    "is missing; give a pattern that matches the response for a missing key");
     }
     read_pattern(create, "missing", creation.missing);
     create.finish();

@@ -61,7 +61,9 @@ void read_definite_rules(TomlFields& client, Description& target) {
         read_status_codes(rule, "status", definite.status);
         read_pattern(rule, "text", definite.text);
         if (!rule.has("status") && !rule.has("text")) {
-            rule.fail("status", "or text must say which answers prove that nothing happened");
+            rule.fail(
+                "status",
+                "or text must identify the responses that prove that the request had no effect");
         }
         std::vector<std::string> parts;
         if (!definite.status.empty()) {

@@ -58,7 +58,7 @@ void read_transactions(TomlFields& client, bool redis, Description& target) {
     if (transactions.failed.empty()) {
         read_needed(fields, "succeeded", transactions.succeeded);
     } else if (fields.has("succeeded")) {
-        fields.fail("failed", "and succeeded say the same; keep one of them");
+        fields.fail("failed", "and succeeded are equivalent; keep one of them");
     }
     for (const auto& [field, pointer] : {std::pair{"results", &transactions.results},
                                          std::pair{"value", &transactions.value},

@@ -57,20 +57,20 @@ constexpr milliseconds step{700};
 
 [[nodiscard]] std::string outcome_of(const Operation& operation) {
     return operation.outcome == Outcome::ok
-               ? "answered"
+               ? "responded"
                : fmt::format("ended in \"{}\"",
-                             operation.error.empty() ? "no answer" : operation.error);
+                             operation.error.empty() ? "no response" : operation.error);
 }
 
 [[nodiscard]] TrialLine write_line(const TrialFacts& facts) {
     const auto writes = find(facts, "write", written);
     if (!writes.empty() && writes.front()->outcome == Outcome::ok) {
-        return {"write", true, fmt::format("node n{} took it", writes.front()->node), ""};
+        return {"write", true, fmt::format("node n{} accepted it", writes.front()->node), ""};
     }
     return {"write",
             false,
             writes.empty() ? "was not tried" : outcome_of(*writes.front()),
-            "see [client.write]: its request, and ok, which an answer must fit"};
+            "see [client.write]: its request, and ok, which must match the response"};
 }
 
 [[nodiscard]] TrialLine read_line(const TrialFacts& facts) {
@@ -95,8 +95,9 @@ constexpr milliseconds step{700};
     return {"read",
             refused < facts.nodes,
             fmt::format("at {} of {} nodes it {}", refused, facts.nodes, how),
-            refused < facts.nodes ? "right if only some nodes serve reads; else see [client.read]"
-                                  : "see [client.read]: its request, and what its answers are"};
+            refused < facts.nodes
+                ? "expected if only some nodes serve reads; otherwise see [client.read]"
+                : "see [client.read]: its request, and its response patterns"};
 }
 
 [[nodiscard]] TrialLine none_line(const TrialFacts& facts) {
@@ -111,7 +112,7 @@ constexpr milliseconds step{700};
             : reads.front()->outcome == Outcome::ok
                 ? fmt::format("reads as {}", text_of(reads.front()->result))
                 : outcome_of(*reads.front()),
-            "say with none or none_status in [client.read] how a key without a value reads"};
+            "set none or none_status in [client.read] to match the response for a missing key"};
 }
 
 [[nodiscard]] TrialLine cas_line(const TrialFacts& facts) {
@@ -123,13 +124,13 @@ constexpr milliseconds step{700};
         return cas.outcome == Outcome::fail || cas.applied == false;
     };
     if (sets.size() == 2 && has_not(*sets.front()) && has_set(*sets.back())) {
-        return {"cas", true, "sets a value only where the old one is right", ""};
+        return {"cas", true, "sets a value only if the expected value matches", ""};
     }
     if (sets.size() == 2 && has_set(*sets.front())) {
         return {"cas",
                 false,
-                "was confirmed though another value was there",
-                "see ok in [client.cas]: it fits an answer that says no"};
+                "succeeded although the expected value did not match",
+                "see ok in [client.cas]: it matches the response to a failed cas"};
     }
     if (sets.size() == 2 && sets.back()->error == "not-offered") {
         return {"cas", true, "is not offered", "it makes more faults visible"};
@@ -137,7 +138,7 @@ constexpr milliseconds step{700};
     return {"cas",
             false,
             sets.empty() ? "was not tried" : outcome_of(*sets.back()),
-            "see [client.cas]: ok must fit the answer when the value was set"};
+            "see [client.cas]: ok must match the response to a successful cas"};
 }
 
 [[nodiscard]] TrialLine lock_line(const TrialFacts& facts) {
@@ -165,13 +166,13 @@ constexpr milliseconds step{700};
         return TrialLine{"queue", false, std::move(said), remedy};
     };
     if (puts.front()->outcome != Outcome::ok) {
-        return wrong(fmt::format("did not take an element: it {}", outcome_of(*puts.front())),
-                     "see [client.enqueue]: its request, and ok, which an answer must fit");
+        return wrong(fmt::format("did not accept an element: it {}", outcome_of(*puts.front())),
+                     "see [client.enqueue]: its request, and ok, which must match the response");
     }
     for (const Operation* take : takes) {
         if (take->outcome != Outcome::ok) {
-            return wrong(fmt::format("was asked for an element and {}", outcome_of(*take)),
-                         "see [client.dequeue]: its request, and what its answers are");
+            return wrong(fmt::format("received a dequeue request and {}", outcome_of(*take)),
+                         "see [client.dequeue]: its request, and its response patterns");
         }
     }
     if (takes.front()->result != Value(value)) {
@@ -279,17 +280,17 @@ constexpr milliseconds step{700};
         return {"log",
                 true,
                 "is not read",
-                "with leader in [log], two leaders in one term are noticed"};
+                "with leader in [log], two leaders in one term are detected"};
     }
     for (const auto& [role, pattern] : service.role_lines) {
         if (!facts.logged_roles.contains(role)) {
             return {"log",
                     false,
-                    fmt::format("has no line that {} fits", role),
-                    "see [log], and compare it with what the nodes said"};
+                    fmt::format("has no line that {} matches", role),
+                    "see [log], and compare it with the logs of the nodes"};
         }
     }
-    return {"log", true, fmt::format("tells who is {}", fmt::join(facts.logged_roles, ", ")), ""};
+    return {"log", true, fmt::format("identifies the {}", fmt::join(facts.logged_roles, ", ")), ""};
 }
 
 /// Nothing: the service offers no local reads.
@@ -351,15 +352,14 @@ void add_register_lines(const Description& service,
     } else {
         lines.push_back({"write",
                          false,
-                         "is not described",
-                         "add [client.write]: without writes there is nothing to judge"});
+                         "is not defined",
+                         "add [client.write]: without writes there is nothing to check"});
     }
     lines.push_back(none_line(facts));
     if (offers(service, service.cas.has_value())) {
         lines.push_back(cas_line(facts));
     } else {
-        lines.push_back(
-            {"cas", true, "is not described", "[client.cas] makes more faults visible"});
+        lines.push_back({"cas", true, "is not defined", "[client.cas] makes more faults visible"});
     }
     for (const auto& line : {local_read_line(facts), digest_line(facts)}) {
         if (line) {
@@ -447,12 +447,13 @@ std::vector<TrialLine> read_trial(const Description& service, const TrialFacts& 
         lines.push_back(std::move(*line));
     }
     const bool asked = service.status && service.status->tells_leader();
-    lines.push_back(facts.leader_was_told
-                        ? TrialLine{"leader", true, "the nodes say who leads", ""}
-                        : TrialLine{"leader",
-                                    !asked,
-                                    asked ? "no node said that it leads" : "is not known",
-                                    "with [status], faults aim at the leader"});
+    lines.push_back(
+        facts.leader_was_told
+            ? TrialLine{"leader", true, "the nodes report their leader", ""}
+            : TrialLine{"leader",
+                        !asked,
+                        asked ? "no node reported that it is the leader" : "is not known",
+                        "with [status], faults can target the leader"});
     lines.push_back(log_line(service, facts));
     return lines;
 }

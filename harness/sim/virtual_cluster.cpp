@@ -119,7 +119,7 @@ checker::Check VirtualCluster::await_answers(const Plan& plan, std::span<const N
     check.detector = "answers";
     if (!majority_runs(without)) {
         check.idle = true;
-        check.details = {"not judged: no majority was up in the end"};
+        check.details = {"not checked: no majority was up in the end"};
         return check;
     }
     const Duration patience =

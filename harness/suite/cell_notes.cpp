@@ -21,7 +21,7 @@ std::vector<CellNote> cell_notes(const SuiteSummary& summary) {
             if (count > 0) {
                 notes.push_back(
                     {"not run",
-                     count == 1 ? cell.name : fmt::format("{} cells had no turn", count),
+                     count == 1 ? cell.name : fmt::format("{} cells did not run", count),
                      cell.reason});
             }
             count = 0;

@@ -82,7 +82,7 @@ class Page {
                         link_to(run + "/report.html"));
         return group.command.find(run + "/shrunk/plan.json") == std::string::npos
                    ? whole
-                   : fmt::format("<a href=\"{}\">report of the reduced run</a> · {}",
+                   : fmt::format("<a href=\"{}\">report of the shrunk run</a> · {}",
                                  link_to(run + "/shrunk/report.html"),
                                  whole);
     }

@@ -21,8 +21,9 @@ constexpr std::array states{
     StateMeaning{"flaky", "seen in this suite, but not in every one since it first appeared"},
     StateMeaning{"quarantined", "seen, but the suite file quarantines it, so it does not count"},
     StateMeaning{"fixed", "not seen, although it would have appeared with a probability of 95 %"},
-    StateMeaning{"absent",
-                 "not seen, but the program is the same or there were too few runs to tell"}};
+    StateMeaning{
+        "absent",
+        "not seen, but the program is the same or there were too few runs to call it fixed"}};
 
 /// "1 new, 2 known".
 std::string counts_of_states(const std::map<std::string_view, std::size_t>& count) {

@@ -250,7 +250,7 @@ void MatrixReader::read_consistency_model(TomlFields& fields,
         const std::vector<std::string_view> known = vocabulary_.consistency_models(workload);
         if (std::ranges::find(known, chosen) == known.end()) {
             fields.fail(field,
-                        fmt::format("workload {} is not judged by \"{}\"{}",
+                        fmt::format("workload {} cannot be checked against \"{}\"{}",
                                     workload,
                                     printable(chosen),
                                     suggestion(chosen, {known.begin(), known.end()})));

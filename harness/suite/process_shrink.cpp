@@ -14,7 +14,7 @@ std::string why_not_shrunk(const FailureToShrink& failure, double shrink_s, doub
         return "the suite ended with this failure";
     }
     if (failure.group_was_had) {
-        return "another failure of the same group was reduced instead";
+        return "another failure of the same group was shrunk instead";
     }
     if (left_s < shrinking_needs_s(failure, shrink_s)) {
         return "too little time was left";

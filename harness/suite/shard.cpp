@@ -24,7 +24,7 @@ Shard shard_of(const std::string& text) {
         }
     }
     throw UsageError(fmt::format(
-        "--shard: \"{}\" is no part of a suite; write for example 2/5, the second of five parts",
+        "--shard: \"{}\" is not a valid shard; write for example 2/5, the second of five shards",
         history::printable(text)));
 }
 

@@ -165,7 +165,7 @@ void read_service(TomlFields& fields, const Vocabulary& vocabulary, Program& pro
     fields.read("system", program.system);
     for (const char* other : {"bin", "arguments", "leader_pattern", "election_timeout_s"}) {
         if (fields.has(other)) {
-            fields.fail(other, "is said by the description that system names");
+            fields.fail(other, "is already set by the service definition that system names");
         }
     }
     read_settings(fields, program);
@@ -208,9 +208,9 @@ void read_programs(TomlFields& root, SuiteFile& file, const Vocabulary& vocabula
         std::string bin;
         fields.read("bin", bin);
         if (bin.empty()) {
-            fields.fail("bin",
-                        "is missing; name the program of a node, or with system the description of "
-                        "a service");
+            fields.fail(
+                "bin",
+                "is missing; name the program of a node, or set system to a service definition");
         }
         bool optional = false;
         fields.read("optional", optional);

@@ -147,10 +147,10 @@ std::string terminal_text(const SuiteSummary& summary, const std::string& direct
         return entry.group.state == triage::GroupState::absent;
     });
     if (absent > 0) {
-        fmt::format_to(
-            std::back_inserter(out),
-            "  absent          {}: too few runs, or no other program, to call that fixed\n",
-            report::counted(static_cast<std::uint64_t>(absent), "earlier group"));
+        fmt::format_to(std::back_inserter(out),
+                       "  absent          {}: not counted as fixed: too few runs, or the program "
+                       "is unchanged\n",
+                       report::counted(static_cast<std::uint64_t>(absent), "earlier group"));
     }
     shown = 0;
     std::size_t hidden = 0;

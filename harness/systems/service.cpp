@@ -11,7 +11,8 @@ class Service final : public System {
     [[nodiscard]] std::string_view name() const override { return "service"; }
 
     [[nodiscard]] std::string_view description() const override {
-        return "a service with ports and HTTP clients, described in a file (--system FILE.toml)";
+        return "a service with ports and HTTP clients, given by a service definition (--system "
+               "FILE.toml)";
     }
 
     [[nodiscard]] Capabilities capabilities() const override {

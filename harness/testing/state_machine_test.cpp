@@ -65,7 +65,7 @@ std::string why_inconclusive(const StateMachineTest& test, const campaign::Trial
             answered = answered || operation.result != unanswered;
         }
     }
-    return !accepted ? "no command was accepted" : answered ? "" : "no query was answered";
+    return !accepted ? "no command was accepted" : answered ? "" : "no query got a response";
 }
 
 std::string describe(const harness::Results& results) {

@@ -44,7 +44,7 @@ std::string exception_text() {
     } catch (const std::exception& error) {
         return text_of(error.what());
     } catch (...) {
-        return "an exception that is no std::exception";
+        return "an exception that is not a std::exception";
     }
 }
 

@@ -126,7 +126,7 @@ std::string words_of_roles(const Operation& answer,
         return "";
     }
     if (const auto two = service.two_writers(answer.completed_at, around, timing.election_min)) {
-        return fmt::format("{} and {} took writes at the same time",
+        return fmt::format("{} and {} accepted writes at the same time",
                            names.name(two->first),
                            names.name(two->second));
     }
@@ -136,14 +136,18 @@ std::string words_of_roles(const Operation& answer,
         if (contradicted && contradicted->node == writer && !service.any_node_reads() &&
             service.next_writer(answer.completed_at) == answer.node) {
             return fmt::format(
-                "{} answered before it knew what {} had acknowledged", node, names.name(writer));
+                "{} responded before it had learned of a write that {} had acknowledged",
+                node,
+                names.name(writer));
         }
         const bool deposed =
             !service.any_node_reads() && service.wrote_earlier(answer.node, answer.completed_at);
-        return deposed
-                   ? fmt::format(
-                         "{} went on answering after {} had taken over", node, names.name(writer))
-                   : fmt::format("{} answered while {} took the writes", node, names.name(writer));
+        return deposed ? fmt::format("{} kept serving requests after {} had taken over",
+                                     node,
+                                     names.name(writer))
+                       : fmt::format("{} responded while {} was accepting the writes",
+                                     node,
+                                     names.name(writer));
     }
     if (!contradicted || contradicted->node == 0) {
         return "";
@@ -156,7 +160,8 @@ std::string words_of_roles(const Operation& answer,
     }
     const std::string before = names.name(contradicted->node);
     if (later == Later::seen) {
-        return fmt::format("{} answered before it knew what {} had acknowledged", node, before);
+        return fmt::format(
+            "{} responded before it had learned of a write that {} had acknowledged", node, before);
     }
     return later == Later::gone
                ? fmt::format("{} acknowledged a write that {} did not have", before, node)
@@ -213,7 +218,7 @@ Circumstance circumstance_of(const checker::Check& violation,
     const auto end = near->end;
     const bool in_force = !end || *end >= answer.invoked_at;
     return {fmt::format(
-                "{} answered {} \"{}\"", node, in_force ? "during" : "soon after", near->detail),
+                "{} responded {} \"{}\"", node, in_force ? "during" : "soon after", near->detail),
             lost};
 }
 

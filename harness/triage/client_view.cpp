@@ -81,19 +81,19 @@ std::optional<std::string> ClientView::account_of(const Operation& read,
     }
     const auto how = confirmation_of(read, messages_);
     if (!how && !traces_.tells_roles(read.node)) {
-        return "{} returned an old state";
+        return "{} returned stale data";
     }
     const bool led =
         traces_.role(read.node, how ? how->answered_at : read.completed_at).role == "leader";
     if (how && !how->by_leader && !led) {
-        return "{} answered from its own state, although it did not lead";
+        return "{} served a read from its local state, although it was not the leader";
     }
     if (server != no_leader_words) {
         return std::nullopt;
     }
     // Without messages, the node may have forwarded the read.
-    return led ? "leader {} returned an old state"
-               : "{} returned an old state, and did not lead when the read completed";
+    return led ? "leader {} returned stale data"
+               : "{} returned stale data, and was not the leader when the read completed";
 }
 
 bool ClientView::place_taken(const checker::Check& check) const {

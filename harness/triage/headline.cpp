@@ -1,9 +1,11 @@
 #include "harness/triage/headline.hpp"
 
 #include <algorithm>
+#include <array>
 #include <map>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include <fmt/format.h>
@@ -55,6 +57,28 @@ bool ends_with_read(const Check& check, std::span<const history::Event> events) 
     return read;
 }
 
+/// Returns the anomaly as a headline names it. Its usual words name failure groups and cannot
+/// change.
+std::string label_of(checker::Anomaly anomaly) {
+    using checker::Anomaly;
+    constexpr std::array<std::pair<Anomaly, std::string_view>, 8> labels{{
+        {Anomaly::unwritten_value, "Read of an unwritten value"},
+        {Anomaly::failed_took_effect, "A failed operation took effect"},
+        {Anomaly::wrongly_refused, "Valid request rejected"},
+        {Anomaly::unexplained, "No order explains the history"},
+        {Anomaly::place_taken_twice, "Two requests at one log position"},
+        {Anomaly::places_of_no_log, "Inconsistent log positions"},
+        {Anomaly::place_against_time, "Log positions contradict real time"},
+        {Anomaly::result_against_place, "Result contradicts its log position"},
+    }};
+    for (const auto& [labelled, label] : labels) {
+        if (labelled == anomaly) {
+            return std::string(label);
+        }
+    }
+    return capitalised(std::string(in_words(anomaly)));
+}
+
 /// What whoever uses the service had of it; empty where only the nodes' traces show the violation.
 std::string harm_of(const Results& results,
                     std::span<const history::Event> events,
@@ -66,8 +90,7 @@ std::string harm_of(const Results& results,
         return "Stale read";
     }
     if (seen != nullptr) {
-        return seen->anomaly ? capitalised(std::string(in_words(*seen->anomaly)))
-                             : "Impossible answers";
+        return seen->anomaly ? label_of(*seen->anomaly) : "Impossible responses";
     }
     // A breach of the protocol has the severity of a crash without being one.
     const std::optional<Severity> severity = severity_of(results.checks);
@@ -100,7 +123,7 @@ std::string excerpt(std::string_view line) {
 }
 
 std::string crash_sentence(const Check& crash, const Evidence& evidence, const NodeNames& names) {
-    std::string ended = done_by("{} ended by itself", evidence, names);
+    std::string ended = done_by("{} exited unexpectedly", evidence, names);
     // The details list each exit, followed by the end of that node's log. A node that was killed
     // from outside may come before the one that the check blames.
     Check own = crash;

@@ -133,7 +133,7 @@ Cause stuck_cluster(const Check& violation, const Plan& plan, const TraceView& t
     Cause cause{violation.name, "no write is taken"};
     if (changes_members(plan)) {
         cause.account =
-            "after healing, the cluster takes no writes or does not restore its members";
+            "after healing, the cluster accepts no writes or does not restore its members";
     }
     return cause;
 }

@@ -251,7 +251,7 @@ class EdnTransactions {
         text_.take();
         for (char next = text_.first(); next != ']' && next != ')'; next = text_.first()) {
             if (next != '[' && next != '(') {
-                fail("value", "a step that is no vector such as [:append :x 1] or [:r :x nil]");
+                fail("value", "a step that is not a vector such as [:append :x 1] or [:r :x nil]");
             }
             text_.take();
             (void)text_.first();

@@ -353,9 +353,9 @@ Imported read_history_file(const std::string& path, const ReadOptions& options) 
         imported.name,
         0,
         "",
-        has_none ? "there is no history.jsonl, history.edn, history.txt or jepsen.log in "
-                   "this folder"
-                 : input.problem()};
+        has_none
+            ? "there is no history.jsonl, history.edn, history.txt or jepsen.log in this directory"
+            : input.problem()};
     return imported;
 }
 

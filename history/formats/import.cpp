@@ -235,7 +235,7 @@ Value value_of(const Edn& edn, const char* field) {
         case Edn::Kind::other_number:
             throw BadInput{edn.line,
                            field,
-                           fmt::format("{} is no 64-bit integer; write such values as strings",
+                           fmt::format("{} is not a 64-bit integer; write such values as strings",
                                        printable(edn.text))};
         case Edn::Kind::map:
             return pairs_of(edn, field);

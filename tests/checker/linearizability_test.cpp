@@ -217,7 +217,7 @@ TEST(Linearizability, TheCoreIsSmallAndThePrefixEndsWhereItWentWrong) {
     EXPECT_EQ(check.details[0], "#188..#189 c1 on n1: write 48");
     EXPECT_EQ(check.details[2], "#200..#201 c3 on n1: read -> 48");
     EXPECT_EQ(check.details[3],
-              "the longest order that explains some of them, from nil: #188 => 48, #196 => 50");
+              "the longest partial linearization, starting from nil: #188 => 48, #196 => 50");
     EXPECT_EQ(check.details[4], "then #200 returned 48, but the state is 50");
     EXPECT_EQ(check.details[5], "the shortest bad prefix of the key has 101 operations");
     EXPECT_EQ(check.evidence, (std::vector<std::uint64_t>{188, 189, 196, 197, 200, 201}));

@@ -116,7 +116,7 @@ TEST(MutualExclusion, ARetiredClientHoldsNothing) {
 TEST(Fencing, TokensThatGrowAreValidWhoeverElseBelievesToHoldTheLock) {
     const Check check = Clients().acquires(1, 4).acquires(2, 9).releases(1).fencing();
     EXPECT_EQ(check.verdict, Verdict::valid);
-    EXPECT_THAT(check.details.back(), HasSubstr("1 times somebody went on as the holder"));
+    EXPECT_THAT(check.details.back(), HasSubstr("1 times a client still acted as the holder"));
 }
 
 TEST(Fencing, ALaterHolderWithAnOlderTokenIsInvalid) {

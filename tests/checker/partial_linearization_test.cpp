@@ -40,9 +40,10 @@ TEST(PartialLinearization, UsesOperationsOfUnknownOutcomeOnlyWhereTheyExplain) {
     const PartialLinearization found =
         longest(RegisterHistory{}.write(1, 5).info(1).write(2, 6).info(2).read(3).ok(3, 6));
     EXPECT_EQ(found.steps, (std::vector<LinearizedStep>{{2, "6"}, {4, "6"}}));
-    EXPECT_EQ(found.blocked,
-              (std::vector<Blocked>{
-                  {0, "may take effect here, making it 5, but that explains nothing more"}}));
+    EXPECT_EQ(
+        found.blocked,
+        (std::vector<Blocked>{
+            {0, "may take effect here, making it 5, but that does not extend the linearization"}}));
 }
 
 TEST(PartialLinearization, SaysWhatACasNeeds) {

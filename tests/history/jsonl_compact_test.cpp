@@ -216,7 +216,7 @@ TEST(JsonlCompact, NamesTheLineOfWhatDoesNotPair) {
 
     ASSERT_TRUE(loaded.error);
     EXPECT_EQ(loaded.error->message(),
-              "h.jsonl:2: client: client 3 completes what it did not begin");
+              "h.jsonl:2: client: client 3 completes an operation that it did not invoke");
 }
 
 }  // namespace

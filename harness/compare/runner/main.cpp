@@ -123,11 +123,11 @@ void serve() {
             std::string_view(line).substr(std::min<std::size_t>(line.size(), 4));
         const auto parsed = std::from_chars(digits.data(), digits.data() + digits.size(), size);
         if (!line.starts_with("run ") || parsed.ec != std::errc{} || size > plan_bytes_max) {
-            throw Failure("asked for something else than a run");
+            throw Failure("received a request other than run");
         }
         std::string plan(size, '\0');
         if (std::fread(plan.data(), 1, size, stdin) != size) {
-            throw Failure("a plan is cut short");
+            throw Failure("a plan is truncated");
         }
         last = run(plan);
         say(last.line);

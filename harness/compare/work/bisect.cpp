@@ -200,7 +200,7 @@ class Search {
         }
         const Results& results = trial.results();
         const TrialVerdict verdict = trial.verdict(check_, needed_);
-        doubt_ = results.reasons.empty() ? check_ + " was not judged"
+        doubt_ = results.reasons.empty() ? check_ + " was not checked"
                                          : report::without_commands(results.reasons.front());
         if (verdict == TrialVerdict::failed) {
             check_ = check_.empty() ? shrink::failing_check(results) : check_;
@@ -239,8 +239,8 @@ int bisect(const BisectOptions& options, const Plan& plan, const std::atomic<int
     const Plan moved = repository.moved(plan);
     if (!plan.program.empty() && moved.program == plan.program &&
         moved.service_file == plan.service_file) {
-        throw UsageError(fmt::format("--plan: its program {} does not lie in this repository",
-                                     plan.program.front()));
+        throw UsageError(
+            fmt::format("--plan: its program {} is not in this repository", plan.program.front()));
     }
     if (!plan.program.empty() && options.build.empty()) {
         throw UsageError(

@@ -48,9 +48,10 @@ void RealPairs::go(CompareSession::Clock::time_point until,
         }
         const bool unfit = ++taken == unfit_max && judged_ == 0 && session_.stop_requests == 0;
         if (unfit) {
-            session_.found.remarks.push_back(fmt::format(
-                "real processes were given up after {} pairs, because none of them could be judged",
-                taken));
+            session_.found.remarks.push_back(
+                fmt::format("the comparison on real processes stopped after {} pairs, because all "
+                            "of them were inconclusive",
+                            taken));
         }
         abandoned = unfit || session_.found.decider.settled() ? 2 : 0;
         look();

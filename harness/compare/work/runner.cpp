@@ -125,7 +125,7 @@ class CompareRunner::Pipes {
         if (child_->wait(std::chrono::seconds(5)) && child_->status()) {
             return os::describe_exit(*child_->status());
         }
-        return "no answer";
+        return "no response";
     }
 
   private:
@@ -196,11 +196,11 @@ void CompareRunner::launch() {
     } catch (const Gone&) {
         throw Failure(fmt::format("{} ended at once: {}", program_, pipes_->describe_end()));
     } catch (const Late&) {
-        throw Failure(program_ + " does not answer");
+        throw Failure(program_ + " does not respond");
     }
     const auto json = nlohmann::json::parse(greeting, nullptr, false);
     if (!json.is_object() || json.value("squall_runner", 0) != compare::runner_version) {
-        throw Failure(fmt::format("{} answers with {}, not with version {}",
+        throw Failure(fmt::format("{} responds with {}, not with version {}",
                                   program_,
                                   history::printable(greeting),
                                   compare::runner_version));
@@ -256,7 +256,7 @@ SimulatedHead CompareRunner::await() {
     }
     const auto json = nlohmann::json::parse(line, nullptr, false);
     if (!json.is_object()) {
-        throw Failure(program_ + " gave an answer that is not JSON");
+        throw Failure(program_ + " sent a response that is not JSON");
     }
     if (json.contains("error")) {
         throw Failure(fmt::format("the simulator of that build does not accept the plan: {}",

@@ -93,11 +93,10 @@ std::string CompareSession::keep_undecided(bool patch) {
         return "";
     }
     const std::string name = patch ? "undecided/patch" : "undecided/base";
-    found.remarks.push_back(
-        fmt::format("a run of the {} could not be judged; the first one, with the output of its "
-                    "nodes, is in {}",
-                    patch ? "patch" : "base",
-                    name));
+    found.remarks.push_back(fmt::format(
+        "a run of the {} was inconclusive; the first one, with the output of its nodes, is in {}",
+        patch ? "patch" : "base",
+        name));
     return directory + "/" + name;
 }
 

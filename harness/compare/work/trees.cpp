@@ -36,7 +36,7 @@ std::string obstacles(const std::string& text) {
         const std::size_t colon = line.rfind(':');
         if (line.starts_with(failed) && colon > failed.size()) {
             found.push_back(
-                fmt::format("its hunk at line {} of {} does not fit",
+                fmt::format("its hunk at line {} of {} does not apply",
                             printable(line.substr(colon + 1)),
                             printable(line.substr(failed.size(), colon - failed.size()))));
         }

@@ -60,12 +60,12 @@ std::vector<UserCheckout::Commit> UserCheckout::commits(const std::string& good,
     if (!parents.starts_with(commits.front().id)) {
         const std::string common =
             git({"merge-base", commits.front().id, last}, "the two have no common commit");
-        throw UsageError(fmt::format(
-            "GOOD: {} does not come after {} along first parents; name a commit before they "
-            "part, such as {}",
-            bad,
-            good,
-            common.substr(0, 10)));
+        throw UsageError(
+            fmt::format("GOOD: {} does not come after {} along first parents; name a commit before "
+                        "they diverge, such as {}",
+                        bad,
+                        good,
+                        common.substr(0, 10)));
     }
     return commits;
 }
@@ -126,12 +126,12 @@ bool UserCheckout::runs_own_files(const std::string& flag, const Plan& plan) con
 }
 
 void UserCheckout::refuse(const std::string& flag, const Plan& plan) {
-    throw UsageError(fmt::format(
-        "{}: its program {} does not lie in this repository, so every revision would run the same; "
-        "name the built files by their path{}",
-        flag,
-        plan.program.front(),
-        plan.service.empty() ? "" : ", such as {folder}/build/server"));
+    throw UsageError(
+        fmt::format("{}: its program {} is not in this repository, so every revision would run the "
+                    "same; name the built files by their path{}",
+                    flag,
+                    plan.program.front(),
+                    plan.service.empty() ? "" : ", such as {folder}/build/server"));
 }
 
 std::string UserCheckout::git(std::vector<std::string> words, const std::string& problem) {

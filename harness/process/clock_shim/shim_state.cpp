@@ -80,8 +80,8 @@ __attribute__((constructor)) void start() {
         patch_vdso({hooked_clock_gettime, hooked_gettimeofday, hooked_time}, vdso_clock_gettime);
     if (problem != nullptr) {
         ::dprintf(STDERR_FILENO,
-                  "squall_clock: the vDSO is left alone: %s. Only what reads it without the C "
-                  "library, as Go does, is not under clock faults.\n",
+                  "squall_clock: the vDSO is not patched: %s. Clock faults do not affect code that "
+                  "reads it without the C library, as Go does.\n",
                   problem);
     }
 }

@@ -220,10 +220,10 @@ char* map(std::size_t size, int protection) {
 
 const char* patch_vdso(const VdsoHooks& hooks, ClockGettime*& moved) {
 #if !defined(__x86_64__)
-    return "not written for this kind of processor";
+    return "this processor is not supported";
 #endif
     if (!one_thread()) {
-        return "other threads run already";
+        return "other threads are already running";
     }
     const Parts parts = find_parts();
     if (!as_expected(parts)) {
@@ -237,10 +237,10 @@ const char* patch_vdso(const VdsoHooks& hooks, ClockGettime*& moved) {
     std::memcpy(copy, parts.code().begin, parts.code().size);
     ClockGettime* original = redirect(copy, area + (parts.code().begin - parts.begin()), hooks);
     if (original == nullptr) {
-        return "it has no functions that are understood";
+        return "it has no known functions";
     }
     if (::mprotect(copy, parts.code().size, PROT_READ | PROT_EXEC) != 0) {
-        return "a copy must not be executed here";
+        return "executing a copy is not permitted here";
     }
     sigset_t all;
     sigset_t before;
@@ -252,7 +252,7 @@ const char* patch_vdso(const VdsoHooks& hooks, ClockGettime*& moved) {
         moved = nullptr;
     }
     ::sigprocmask(SIG_SETMASK, &before, nullptr);
-    return swapped ? nullptr : "the kernel lets nobody move it";
+    return swapped ? nullptr : "the kernel does not allow moving it";
 }
 
 }  // namespace squall::clock_shim

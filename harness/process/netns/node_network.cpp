@@ -52,9 +52,8 @@ constexpr const char* no_ipv6 = "/proc/sys/net/ipv6/conf/default/disable_ipv6";
 [[noreturn]] void fail(const char* what) {
     const int error = errno;
     const char* remedy =
-        error == EPERM || error == EACCES
-            ? "; run Squall as root, allow user namespaces, or give up link faults "
-              "(--network loopback)"
+        error == EPERM || error == EACCES ? "; run Squall as root, allow user namespaces, or run "
+                                            "without link faults (--network loopback)"
         : error == EOPNOTSUPP ? "; load the kernel module veth, or use --network loopback"
                               : "";
     throw Failure(fmt::format("cannot {}: {}{}", what, std::strerror(error), remedy));

@@ -150,8 +150,8 @@ std::vector<std::string> NodeDisks::remarks() const {
     std::vector<std::string> remarks;
     if (needed_ && !mounted_) {
         remarks.push_back(
-            fmt::format("power loss used the preloaded library, which loses no names and holds no "
-                        "fsync, because FUSE is unavailable: {}",
+            fmt::format("power loss used the preloaded library, which cannot lose directory "
+                        "entries or delay fsync, because FUSE is unavailable: {}",
                         obstacle_to_fuse()));
     }
     if (any([](const Disk& disk) { return disk.device->may_miss_syncs(); })) {

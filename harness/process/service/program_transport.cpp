@@ -124,7 +124,7 @@ class ProgramTransport::Program : public std::enable_shared_from_this<Program> {
     }
 
     [[noreturn]] void refuse(std::string_view line) {
-        throw Failure(fmt::format("{} wrote what is no answer to request {}: {}",
+        throw Failure(fmt::format("{} wrote an invalid response to request {}: {}",
                                   name(),
                                   last_id_,
                                   line.substr(0, shown_bytes)));
@@ -134,7 +134,7 @@ class ProgramTransport::Program : public std::enable_shared_from_this<Program> {
         const auto& needed = transport_.setup_.needed;
         if (!std::ranges::includes(functions_, needed)) {
             throw Failure(fmt::format(
-                R"({} does not offer what this workload needs: the "ops" in its answer to "hello" are {}, and must include {})",
+                R"({} does not offer what this workload needs: the "ops" in its response to "hello" are {}, and must include {})",
                 name(),
                 fmt::join(functions_, ", "),
                 fmt::join(needed, ", ")));
@@ -152,7 +152,7 @@ class ProgramTransport::Program : public std::enable_shared_from_this<Program> {
             functions_ = answer->functions;
             if (functions_.empty()) {
                 throw Failure(fmt::format(
-                    R"({} offers nothing: its answer to "hello" has no "ops")", name()));
+                    R"({} offers nothing: its response to "hello" has no "ops")", name()));
             }
             require_needed();
             transport_.offered_ = functions_;
@@ -207,7 +207,7 @@ std::string ProgramTransport::awaits() {
     }
     const auto late = std::ranges::find_if_not(
         programs_, [](const std::shared_ptr<Program>& program) { return program->greeted(); });
-    return late == programs_.end() ? "" : (*late)->name() + R"( did not answer "hello")";
+    return late == programs_.end() ? "" : (*late)->name() + R"( did not respond to "hello")";
 }
 
 std::shared_ptr<ProgramTransport::Program> ProgramTransport::free_program() {
@@ -265,7 +265,7 @@ void ProgramTransport::ended(int wait_status) {
     }
     if (ends_.back() - ends_.front() < ends_within) {
         throw Failure(fmt::format(
-            "the client program ended {} times within 10 s, at last by {}; what it said: {}",
+            "the client program ended {} times within 10 s, the last time with {}; its output: {}",
             ends_max,
             os::describe_exit(wait_status),
             setup_.command.log_file));

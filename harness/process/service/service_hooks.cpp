@@ -41,7 +41,7 @@ ServiceHooks::Result result_of(const HttpConnection::Outcome& outcome) {
                                              history::visible_line(answer.body.substr(0, shown)))};
                    },
                    [](const auto& none) {
-                       return ServiceHooks::Result{{}, "no answer (" + none.why + ")"};
+                       return ServiceHooks::Result{{}, "no response (" + none.why + ")"};
                    }},
         outcome);
 }
@@ -177,7 +177,7 @@ std::shared_ptr<ServiceHooks::Call> ServiceHooks::call(NodeId node,
                             limit = hook.timeout](const boost::system::error_code& error) {
         if (const auto alive = weak.lock(); alive && !error) {
             alive->cancel();
-            alive->end({{}, fmt::format("no answer within {:g} s", history::to_seconds(limit))});
+            alive->end({{}, fmt::format("no response within {:g} s", history::to_seconds(limit))});
         }
     });
     return call;

@@ -53,7 +53,7 @@ class FreeLinks final : public Links {
   public:
     void set_rule(nemesis::Link /*link*/, const nemesis::LinkRule& rule) override {
         if (rule != nemesis::LinkRule()) {
-            throw Failure("links of the loopback network cannot be harmed; use --network netns");
+            throw Failure("the loopback network does not support link faults; use --network netns");
         }
     }
 

@@ -108,7 +108,7 @@ void ServiceStart::ask() {
         const auto& answer = result.answer;
         if (answer && result.problem.empty() && steps_.back().answer.fits(answer->body)) {
             steps_.pop_back();
-            said_ = "no answer";
+            said_ = "no response";
         } else if (answer && result.problem.empty()) {
             said_ =
                 fmt::format("{} {}", answer->status, answer->body.substr(0, answer_bytes_shown));

@@ -47,7 +47,7 @@ class ServiceStart {
     bool joined_ = false;
     std::vector<Step> steps_;  ///< Those that are left, the next one last.
     bool begun_ = false;
-    std::string said_ = "no answer";  ///< To the step that is next.
+    std::string said_ = "no response";  ///< To the step that is next.
     std::shared_ptr<ServiceHooks::Call> call_;
 };
 

@@ -257,7 +257,7 @@ class ServiceWiring final : public Wiring {
 
     [[nodiscard]] std::string doubt() const override {
         constexpr std::size_t shown = 300;
-        return fmt::format(", or [status] does not recognise it; the latest answer to it began: {}",
+        return fmt::format(", or [status] does not recognise it; the latest response began: {}",
                            status_.leaderless_response().substr(0, shown));
     }
 

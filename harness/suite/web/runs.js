@@ -70,7 +70,7 @@
 
   const main = document.querySelector("main");
   main.append(
-    make("h1", {}, `${runs.length} runs and ${nights.length} nights`),
+    make("h1", {}, `${runs.length} runs and ${nights.length} suite runs`),
     make("p", { class: "dim" }, `written ${moment(written)} UTC; times are UTC`),
   );
 
@@ -179,17 +179,17 @@
     const shown = nights.filter((night) => night.name === choice.value).slice(-NIGHTS_SHOWN);
     const last = shown.at(-1);
     const state = stateOf(last);
-    const said = `last night: ${moment(last.started)}, ${last.version}`;
+    const said = `latest suite run: ${moment(last.started)}, ${last.version}`;
     about.replaceChildren(
       make("p", {}, make("span", { class: `tag ${state}` }, state), " ", last.page ? make("a", { href: address(last.page) }, said) : said),
       grid(shown),
       make("div", { class: "charts" }, verdicts(shown),
-        line("Successful operations a second, on processes", shown, (night) => night.ops, rounded),
-        line("Recovery after healing, on processes", shown, (night) => night.recovery, milliseconds)),
+        line("Successful operations per second, on real processes", shown, (night) => night.ops, rounded),
+        line("Recovery after healing, on real processes", shown, (night) => night.recovery, milliseconds)),
     );
   }
   if (names.length > 0) {
-    main.append(make("h2", {}, "Failures by night"), make("div", { class: "bar" }, choice), about);
+    main.append(make("h2", {}, "Failures by suite run"), make("div", { class: "bar" }, choice), about);
     choice.value = nights.at(-1).name;
     choice.addEventListener("change", showSuite);
     showSuite();
@@ -280,7 +280,7 @@
   more.addEventListener("click", () => add(ROWS_MORE));
   const heads = ["", "time", "verdict", "run", "finding", "version", "operations/s", "recovery"];
   main.append(pair, make("h2", {}, "Runs"), make("div", { class: "bar" }, search, verdict, suite, count),
-    make("p", { class: "dim" }, "Tick two runs to see them side by side."),
+    make("p", { class: "dim" }, "Select two runs to compare them."),
     make("div", { class: "scroll" }, make("table", { class: "runs" }, make("thead", {}, make("tr", {}, ...heads.map((name) => make("th", {}, name)))), body)),
     more);
   filter();

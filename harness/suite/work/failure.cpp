@@ -73,7 +73,7 @@ bool is_shrunk(const std::string& directory) {
 
 void say_not_shrunk(store::NewFailure& failure, const std::string& why) {
     const std::string faults = failure.faults.substr(0, failure.faults.find(" ("));
-    failure.faults = fmt::format("{} (the run is not reduced: {})", faults, why);
+    failure.faults = fmt::format("{} (the run is not shrunk: {})", faults, why);
 }
 
 }  // namespace squall::harness::suite::work

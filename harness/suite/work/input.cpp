@@ -121,9 +121,9 @@ Plan plan_of_program(const suite::Program& program,
     }
     const auto file = experiment::find_description(program.system);
     if (!file) {
-        throw UsageError(fmt::format(
-            "{}: there is no such description of a service; name a file that ends in .toml",
-            history::printable(program.system)));
+        throw UsageError(
+            fmt::format("{}: there is no such service definition; name a file that ends in .toml",
+                        history::printable(program.system)));
     }
     options.system = (folder / *file).string();
     options.network = flags.network;

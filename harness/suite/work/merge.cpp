@@ -77,8 +77,7 @@ std::string store_in(const std::string& folder) {
             return folder + name;
         }
     }
-    throw UsageError(folder +
-                     ": has no suites.db; name the folders that the parts of the suite wrote");
+    throw UsageError(folder + ": has no suites.db; name the output directories of the shards");
 }
 
 Part read_part(store::ResultsStore& from, const store::SuiteRow& suite, const std::string& folder) {
@@ -130,15 +129,16 @@ void leave_out_earlier_nights(store::ResultsStore& store,
     };
     if (std::ranges::all_of(parts, is_old)) {
         throw Failure(
-            "every part was merged into this store before, so none has run since; check the jobs "
-            "of "
-            "the parts, or name another --store to merge them again");
+            "every shard was already merged into this store, and none has run since; check the "
+            "jobs of the shards, or name another --store to merge them again");
     }
     std::erase_if(parts, [&](const auto& part) {
         const bool old = is_old(part);
         if (old) {
-            remark("squall: {} is of an earlier night, which was merged before; it is left out\n",
-                   part.first);
+            remark(
+                "squall: {} is from an earlier nightly run that was already merged; it is "
+                "skipped\n",
+                part.first);
         }
         return old;
     });
@@ -163,10 +163,9 @@ std::map<std::string, Part> read_parts(store::ResultsStore& store, const MergeOr
         }
     }
     if (parts.empty()) {
-        throw UsageError(
-            fmt::format("{}: no part of the suite {} is in there; run them with --shard",
-                        fmt::join(order.folders, ", "),
-                        order.suite));
+        throw UsageError(fmt::format("{}: contains no shard of the suite {}; run them with --shard",
+                                     fmt::join(order.folders, ", "),
+                                     order.suite));
     }
     // An older night may have had another number of parts.
     const auto newest = std::ranges::max_element(
@@ -240,7 +239,7 @@ class Merge {
             past_[from.name].covered);
         store::CellEnd end{from.state, from.verdict, from.reason};
         if (from.state == store::CellState::pending) {
-            end = {store::CellState::not_run, "", "its part was ended"};
+            end = {store::CellState::not_run, "", "its shard was interrupted"};
         }
         for (const store::AttemptRow& attempt : part.attempts) {
             if (attempt.cell != from.id || attempt.state != store::AttemptState::ended) {
@@ -336,8 +335,7 @@ store::RowId merge_shards(store::ResultsStore& store, const MergeOrder& order) {
         if (const auto found = ran.find(cell.name); found != ran.end()) {
             merge.take(*found->second.first, *found->second.second, cell);
         } else {
-            store.end_cell(cell.id,
-                           {store::CellState::not_run, "", "the part that has it is missing"});
+            store.end_cell(cell.id, {store::CellState::not_run, "", "its shard is missing"});
         }
     }
     static_cast<void>(store.heartbeat(id, me, elapsed_ms, unix_ms()));

@@ -181,7 +181,7 @@ void write_page(const std::string& folder, const std::string& nights) {
     const std::string before = text_of(path);
     const std::optional<RunsPage> old = read_runs_page(before);
     if (!before.empty() && !old) {
-        throw Failure(path + ": is no page of Squall's, so the runs are not listed in it");
+        throw Failure(path + ": was not written by Squall, so the runs are not listed in it");
     }
     const RunsPage known = old.value_or(RunsPage{});
     // A run that was not over is read again.

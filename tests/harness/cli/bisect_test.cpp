@@ -63,7 +63,7 @@ TEST_F(Bisect, SaysWhatIsWrongWithACommitOrAPlan) {
         EXPECT_EQ(outcome.code, 64) << outcome.output;
         EXPECT_NE(outcome.output.find(words), std::string::npos) << outcome.output;
     };
-    expect_refused("HEAD~3 main --plan plan.json --build true", "does not lie in this repository");
+    expect_refused("HEAD~3 main --plan plan.json --build true", "is not in this repository");
     write("plan.json",
           R"({"squall_plan": 1, "system": "maelstrom", "workload": "lin-kv", )"
           R"("nodes": 1, "program": [")" +

@@ -155,14 +155,13 @@ TEST_F(OwnProgram, FaultsAreTimedByItsElections) {
         "--election-min-ms 200 --election-max-ms 250");
 
     expect_not_convicted(outcome);
-    EXPECT_NE(outcome.output.find("another node took over within "), std::string::npos)
-        << outcome.output;
+    EXPECT_NE(outcome.output.find("failover took at most "), std::string::npos) << outcome.output;
     const std::string plan = read("run/plan.json");
     const std::string field = "\"election_max_ms\": ";
     const double timeout = std::stod(plan.substr(plan.find(field) + field.size()));
     // The election timer starts at the last heartbeat, up to 50 ms before the pause.
     EXPECT_GE(timeout, 150);
-    EXPECT_NE(outcome.output.find(fmt::format("took over within {:g} s", timeout / 1000)),
+    EXPECT_NE(outcome.output.find(fmt::format("failover took at most {:g} s", timeout / 1000)),
               std::string::npos)
         << outcome.output;
     EXPECT_NE(plan.find("\"pinned_clients\": 3"), std::string::npos);

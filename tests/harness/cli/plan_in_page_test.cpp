@@ -28,7 +28,7 @@ TEST_F(PlanInPage, TheSameHappensAgain) {
 
 TEST_F(PlanInPage, APageWithoutAPlanAndABrokenOneSayWhatToDo) {
     const auto begin = page_.find("id=\"plan\"");
-    const char* remedy = "take the plan.json that lies beside the report";
+    const char* remedy = "use the plan.json next to the report";
 
     write("broken.html", page_.substr(0, begin + 60));
     write("none.html", page_.replace(begin, 9, "id=\"none\""));

@@ -291,7 +291,8 @@ TEST_F(Service, AClientProgramThatIsBrokenAccusesNobody) {
         GTEST_SKIP() << outcome.output;
     }
     EXPECT_EQ(outcome.code, 3) << outcome.output;
-    EXPECT_NE(outcome.output.find("wrote what is no answer"), std::string::npos) << outcome.output;
+    EXPECT_NE(outcome.output.find("wrote an invalid response"), std::string::npos)
+        << outcome.output;
     EXPECT_NE(outcome.output.find("connected!"), std::string::npos) << outcome.output;
 
     write_with_client("single");
@@ -369,7 +370,7 @@ TEST_F(Service, TheLoopbackNetworkNeedsNoRightsAndHasNoLinksToHarm) {
     const std::string run = "run --system ./store.toml --network loopback --time-limit 3 --seed 1 ";
     const Outcome one = squall(run + "--nodes 1 --faults pause --out one");
     EXPECT_EQ(one.code, 0) << one.output;
-    EXPECT_NE(one.output.find("no faults of links were possible"), std::string::npos) << one.output;
+    EXPECT_NE(one.output.find("link faults were not possible"), std::string::npos) << one.output;
 
     const Outcome apart = squall(run + "--nodes 3 --faults all");
     EXPECT_EQ(apart.code, 1) << apart.output;
@@ -464,7 +465,7 @@ TEST_F(Service, ItsVersionStandsInTheResults) {
 
     with(R"(["yes", "1"])");
     const Outcome endless = squall(run + "endless");
-    EXPECT_NE(endless.output.find("the version is not known"), std::string::npos) << endless.output;
+    EXPECT_NE(endless.output.find("cannot get the version"), std::string::npos) << endless.output;
 }
 
 TEST_F(Service, ADescriptionIsCheckedBeforeItIsUsed) {

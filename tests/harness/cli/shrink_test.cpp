@@ -103,7 +103,7 @@ TEST_F(ShrinkCommand, TheRunItselfLeadsToWhatIsLeftOfIt) {
         EXPECT_EQ(after[name].find("scripts/squall shrink run\n"), std::string::npos) << name;
         EXPECT_FALSE(fs::exists(directory_ + "/run/" + name + ".new")) << name;
     }
-    EXPECT_NE(after["report.md"].find("Reduced run: every time"), std::string::npos);
+    EXPECT_NE(after["report.md"].find("Shrunk run: every time"), std::string::npos);
     EXPECT_NE(read("run/shrunk/report.md").find("](../report.html)"), std::string::npos);
     // As somebody leaves it who is killed after the first write: made one again by a report.
     for (const std::string& name : {names[1], names[2], names[3]}) {

@@ -69,7 +69,7 @@ TEST_F(Traces, ALifeThatComesTwiceIsRefused) {
     for (const char* command : {"traces runs", "traces runs/a runs/b"}) {
         const Outcome outcome = squall(command);
         EXPECT_EQ(outcome.code, 64) << outcome.output;
-        EXPECT_NE(outcome.output.find("life 1 of n1 is in both runs/a/n1 and runs/b/n1"),
+        EXPECT_NE(outcome.output.find("incarnation 1 of n1 is in both runs/a/n1 and runs/b/n1"),
                   std::string::npos)
             << outcome.output;
     }
@@ -78,8 +78,8 @@ TEST_F(Traces, ALifeThatComesTwiceIsRefused) {
                   directory_ + "/runs/a/n3/trace-2b.jsonl");
     const Outcome outcome = squall("traces runs/a");
     EXPECT_EQ(outcome.code, 64) << outcome.output;
-    EXPECT_NE(outcome.output.find("runs/a/n3/trace-2b.jsonl: life 2 of n3 is in "
-                                  "runs/a/n3/trace-2.jsonl already"),
+    EXPECT_NE(outcome.output.find("runs/a/n3/trace-2b.jsonl: incarnation 2 of n3 is already in "
+                                  "runs/a/n3/trace-2.jsonl:"),
               std::string::npos)
         << outcome.output;
 }

@@ -232,7 +232,7 @@ TEST_F(CheckedTransactions, OfARunAreJudgedByWhatItPromises) {
                    squall(in_parts + "--consistency-models PL-1,read-uncommitted"),
                    "(G0), which read-uncommitted excludes");
     expect_usage_error(squall(with_bug + "register --consistency-model serial"),
-                       "workload register is not judged by \"serial\"");
+                       "workload register cannot be checked against \"serial\"");
     expect_usage_error(squall(with_bug + "queue --consistency-model causal"),
                        "has none to choose; leave it out");
 }

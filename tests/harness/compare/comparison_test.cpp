@@ -62,8 +62,7 @@ TEST(Comparison, MarkdownSaysItAll) {
     EXPECT_THAT(text, HasSubstr("op #1 ``` c1"));
     EXPECT_THAT(text, HasSubstr("`evil|'<b>.patch`"));
     EXPECT_THAT(
-        text,
-        HasSubstr("Shrunk to 1 faults, 3 operations; on the reduced run, the base is valid."));
+        text, HasSubstr("Shrunk to 1 faults, 3 operations; on the shrunk run, the base is valid."));
     EXPECT_THAT(text, HasSubstr("+10."));
 }
 
@@ -101,8 +100,9 @@ TEST(Comparison, SaysWhatWasOutOfReach) {
     pair.profile = "general";
     pair.identical = false;
     comparison.decider.add(pair);
-    EXPECT_THAT(to_markdown(comparison),
-                HasSubstr("in 1 of 362 simulated pairs, but nothing with these plans: snapshots"));
+    EXPECT_THAT(
+        to_markdown(comparison),
+        HasSubstr("in 1 of 362 simulated pairs, but had no effect with these plans: snapshots"));
 }
 
 TEST(Comparison, ShowsTheCompilersLinesAsLines) {

@@ -135,8 +135,8 @@ TEST(Decider, SaysWhyPairsCouldNotBeJudged) {
 
     EXPECT_EQ(decision.verdict, Verdict::could_not_tell);
     ASSERT_EQ(decision.reasons.size(), 2U);
-    EXPECT_NE(decision.reasons[0].find("5 could not"), std::string::npos) << decision.reasons[0];
-    EXPECT_NE(decision.reasons[1].find("patch's first run"), std::string::npos);
+    EXPECT_NE(decision.reasons[0].find("5 were not"), std::string::npos) << decision.reasons[0];
+    EXPECT_NE(decision.reasons[1].find("patch's first inconclusive run"), std::string::npos);
     EXPECT_NE(decision.reasons[1].find("void: it did not start"), std::string::npos);
 }
 

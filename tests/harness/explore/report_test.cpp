@@ -77,14 +77,14 @@ TEST(Report, NamesBothEventsOfAContradictionAndEveryStep) {
               std::string::npos)
         << written.text;
     EXPECT_NE(written.text.find("\n    1  n1's election timer fires\n"), std::string::npos);
-    EXPECT_NE(written.text.find("\n   29  a client asks n1 for a read\n"), std::string::npos);
+    EXPECT_NE(written.text.find("\n   29  a client sends a read to n1\n"), std::string::npos);
     const nlohmann::json& violation = written.json["violation"];
     EXPECT_EQ(violation["property"], "read-index");
     EXPECT_EQ(violation["node"], "n1");
     EXPECT_EQ(violation["index"], 2);
     EXPECT_EQ(violation["contradicts"]["step"], 28);
     EXPECT_EQ(violation["steps"].size(), 29U);
-    EXPECT_EQ(violation["steps"][28]["what"], "a client asks n1 for a read");
+    EXPECT_EQ(violation["steps"][28]["what"], "a client sends a read to n1");
 }
 
 TEST(Report, ExitCodes) {

@@ -40,7 +40,7 @@ TEST(HookDefinition, BadInputNamesTheLineAndTheRemedy) {
         {"[fault.f]\ninject.command = ['x']\non = 'some'", "must be one of one, leader"},
         {"[[node.file]]\nname = '../x'", "without a directory"},
         {"[node.stop]\nsignal = 'KILL'", "must be \"TERM\""},
-        {"[log]\nfailure = ['(']", "is no regular expression"},
+        {"[log]\nfailure = ['(']", "is not a regular expression"},
         {"[log]\nfailure = ['a|']", "matches an empty line"},
         {"[client.tls]\nca = 'x'", "needs protocol = \"https\""},
         {"[upgrade]\nfrom = ['x']\nrollback = 'yes'", "must be \"none\""}};

@@ -93,7 +93,7 @@ class Steps(Service):
     def check_all(self):
         self.squall(0, "system", "check", "./s.toml")
         for step in ("leader", "transfer", "member"):
-            self.assertRegex(self.output, rf"(?m)^ok +{step} +(the nodes say|takes effect)")
+            self.assertRegex(self.output, rf"(?m)^ok +{step} +(the nodes report|takes effect)")
 
     def test_commands(self):
         self.define(cluster_hooks(ctl("/leader/n1"), ctl("/status"), ctl("/leader/{to_node}"), ctl("/members"),

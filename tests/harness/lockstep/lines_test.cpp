@@ -58,7 +58,7 @@ TEST(HostLines, ABadLineIsQuotedWithItsField) {
     const std::vector<std::pair<std::string, std::string>> cases{
         {"started", "logs belong on standard error"},
         {R"({"src":"n2","dest":"n1","body":{"type":"a"}})", "src: must be n1"},
-        {R"({"src":"n1","dest":"n4","body":{"type":"a"}})", "dest: is no node"},
+        {R"({"src":"n1","dest":"n4","body":{"type":"a"}})", "dest: is neither a node"},
         {R"({"src":"n1","dest":"n2","body":{"type":"a"}} more)", "text follows"},
         {R"({"src":"n1","dest":"squall","body":7})", "type: is missing"},
         {to_squall(R"("type":"step_ok","wake":"soon")"), "wake: must be nanoseconds"},

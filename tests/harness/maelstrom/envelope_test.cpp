@@ -43,12 +43,12 @@ TEST(Envelope, LinesThatAreNoMessageSayWhy) {
     EXPECT_EQ(problem_of("[1, 2]"), "not a JSON object");
     EXPECT_EQ(problem_of("7"), "not a JSON object");
     EXPECT_EQ(problem_of(R"({"dest": "n1", "body": {"type": "x"}})"),
-              "\"src\" is missing or no string");
+              "\"src\" is missing or not a string");
     EXPECT_EQ(problem_of(R"({"src": "n1", "dest": 3, "body": {"type": "x"}})"),
-              "\"dest\" is missing or no string");
+              "\"dest\" is missing or not a string");
     for (const char* body : {"7", "-1.5", "true", "\"text\""}) {
         EXPECT_EQ(problem_of(R"({"src": "n1", "dest": "n2", "body": )" + std::string(body) + "}"),
-                  "\"body\" is no object");
+                  "\"body\" is not an object");
     }
     EXPECT_EQ(problem_of(std::string_view("\0\x01\xff", 3)), "not JSON at byte 1");
 }

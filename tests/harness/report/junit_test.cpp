@@ -44,7 +44,7 @@ TEST(Junit, JenkinsTakesIt) {
     results.shrunk_to = Shrinkage{};
 
     EXPECT_EQ(refused_by_jenkins(junit(results)), "");
-    EXPECT_TRUE(contains(junit(results), "<skipped message=\"not judged\"/>")) << junit(results);
+    EXPECT_TRUE(contains(junit(results), "<skipped message=\"not checked\"/>")) << junit(results);
     const std::string refused = refused_by_jenkins(
         "<testsuites skipped=\"0\"><testsuite name=\"a\" tests=\"1\" "
         "failures=\"0\"/></testsuites>");

@@ -80,7 +80,7 @@ def read_timeline(browser: Browser) -> list[str]:
     said = browser.run(SAID_BY_TIMELINE)
     for what in (r"events #", r"measured: ", r"commit [1-9]", r"restarts so far", r"clock: n\d.*measured: .*clock offset",
                  r"snapshot up to \d+ (taken|installed)", r"exited: its disk failed",
-                 r"disk: n\d", r"down or not heard of"):
+                 r"disk: n\d", r"down or unknown"):
         reader.expect("pointing at the timeline: " + what, re.search(what, said))
     for details in browser.all("summary"):
         browser.click(details)
@@ -114,7 +114,7 @@ def read_story(browser: Browser) -> list[str]:
     browser.click(sentences[2])
     reader.expect("a click shows it", browser.run(current) == 2 and browser.all(".sequence .current"))
     said = browser.run(SAID_BY_DIAGRAM)
-    for what in (r"sent at .* arrived after", r"leader in term", r"asks: "):
+    for what in (r"sent at .* arrived after", r"leader in term", r"invokes "):
         reader.expect("pointing at the diagram: " + what, re.search(what, said))
     reader.expect("leaving hides the tip", "the tip stays" not in said)
     browser.mouse(browser.one(".sequence .mark circle"), (0, 0))

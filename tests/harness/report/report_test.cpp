@@ -172,7 +172,8 @@ TEST(Report, WhatCouldNotBeJudgedIsOneSentenceWhereSomethingIsViolated) {
 
 TEST(Report, NeitherYesNorNoIsExplainedAndTheTerminalNamesOnlyFindings) {
     EXPECT_TRUE(verdict_meaning(RunVerdict::invalid).empty());
-    EXPECT_NE(verdict_meaning(RunVerdict::unknown).find("does not show enough"), std::string::npos);
+    EXPECT_NE(verdict_meaning(RunVerdict::unknown).find("has too little evidence"),
+              std::string::npos);
     RunRecord record = storm(0, false).record_;
     record.void_reason = "no space left on device";
 

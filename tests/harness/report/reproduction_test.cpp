@@ -68,10 +68,10 @@ TEST(WaysAgain, AfterShrinkingWhatIsLeftComesFirstWithItsRate) {
     EXPECT_EQ(ways[1].command, reproduce_command(results));
     EXPECT_EQ(ways[1].how_often, "2 of 3 runs failed again (67 %)");
     EXPECT_EQ(shrinkage_words(results),
-              "Reduced to 1 fault, 2 operations, 2 nodes, 0.415 s; linearizable still fails. The "
+              "Shrunk to 1 fault, 2 operations, 2 nodes, 0.415 s; linearizable still fails. The "
               "original run has 43 faults, 3444 operations, 5 nodes, 30.000 s.");
     EXPECT_EQ(shrink_command(results), "");
-    EXPECT_TRUE(has(reproduction_words(results), "and in 7 of 10 runs of the reduced plan."));
+    EXPECT_TRUE(has(reproduction_words(results), "and in 7 of 10 runs of the shrunk plan."));
     EXPECT_EQ(ways_again(cut_down("sim"))[0].how_often,
               "every time, because the simulation is deterministic");
 }

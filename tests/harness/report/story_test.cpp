@@ -143,7 +143,7 @@ TEST(Story, StaleReadIsJoinedWithTheLeaderThatDidNotKnow) {
 
     const Story story = told.story();
 
-    const Happening* read = line_that(story, "n1 answers c7: read k1");
+    const Happening* read = line_that(story, "n1 responds to c7: read k1");
     ASSERT_NE(read, nullptr) << all_of(story);
     EXPECT_NE(read->text.find("n1 is still leader of term 1, but n2 has led term 2 since 0.020 s"),
               std::string::npos)
@@ -158,7 +158,7 @@ TEST(Story, ReadFromTheLatestLeaderIsNotExplainedAway) {
     told.violates("linearizable", "a stale read");
 
     const Story story = told.story();
-    const Happening* read = line_that(story, "n2 answers c7: read k1");
+    const Happening* read = line_that(story, "n2 responds to c7: read k1");
 
     ASSERT_NE(read, nullptr);
     EXPECT_EQ(read->text.find(';'), std::string::npos) << read->text;
@@ -175,8 +175,8 @@ TEST(Story, WriteThatWasAnsweredBeforeItsCommitSaysSoWhereTimesAreExact) {
     told.says(1, 2, 10, 11, "append_request");
     const Story simulated = told.story();
 
-    const Happening* vague = line_that(seen_by_nobody, "n1 answers c7: write k1");
-    const Happening* exact = line_that(simulated, "n1 answers c7: write k1");
+    const Happening* vague = line_that(seen_by_nobody, "n1 responds to c7: write k1");
+    const Happening* exact = line_that(simulated, "n1 responds to c7: write k1");
 
     ASSERT_TRUE(vague != nullptr && exact != nullptr);
     EXPECT_EQ(vague->text.find("no node knew"), std::string::npos);
@@ -232,12 +232,12 @@ TEST(Story, WithoutTracesOnlyTheObjectOfTheViolationIsTold) {
     }
     told.operation("read", 1, 10, 11, {1, 1});
     told.violates("linearizable", "read what nobody wrote");
-    ASSERT_NE(line_that(told.story(), "c3 asks: write k9"), nullptr) << all_of(told.story());
+    ASSERT_NE(line_that(told.story(), "c3 invokes write k9"), nullptr) << all_of(told.story());
 
     told.traces_.clear();
 
     EXPECT_EQ(line_that(told.story(), "c3 asks"), nullptr) << all_of(told.story());
-    EXPECT_NE(line_that(told.story(), "c7 asks: read k1"), nullptr) << all_of(told.story());
+    EXPECT_NE(line_that(told.story(), "c7 invokes read k1"), nullptr) << all_of(told.story());
 }
 
 /// Cuts n1 off, again and again.
@@ -285,7 +285,7 @@ TEST(Story, WithoutTracesRefusedRequestsAreLeftOut) {
     }
     told.operation("read", 1, 10, 11, {1, 1});
     told.violates("linearizable", "read what nobody wrote");
-    ASSERT_NE(line_that(told.story(), "c3 asks: write k1"), nullptr) << all_of(told.story());
+    ASSERT_NE(line_that(told.story(), "c3 invokes write k1"), nullptr) << all_of(told.story());
 
     told.traces_.clear();
 

@@ -228,7 +228,7 @@ TEST(Availability, WithoutABoundNothingIsOwed) {
 
     EXPECT_EQ(story.verdict(), Verdict::valid);
     EXPECT_EQ(availability_check(story.record()).details.front(),
-              "not judged: with these timeouts and limits no bound can be given");
+              "not checked: with these timeouts and limits no bound can be given");
 }
 
 TEST(Availability, ABoundBeyondTheMainPhaseIsSaidToJudgeNothing) {
@@ -239,7 +239,7 @@ TEST(Availability, ABoundBeyondTheMainPhaseIsSaidToJudgeNothing) {
     EXPECT_EQ(story.verdict(), Verdict::valid);
     EXPECT_TRUE(availability_check(story.record())
                     .details.front()
-                    .starts_with("not judged: the bound, 4.6"));
+                    .starts_with("not checked: the bound, 4.6"));
 }
 
 TEST(Availability, SlowLinksOweNothing) {

@@ -331,7 +331,8 @@ TEST(EarlyEnd, AFindingThatTheWholeHistoryDoesNotConfirmIsNoViolation) {
 
     EXPECT_EQ(results.verdict, RunVerdict::unknown);
     ASSERT_EQ(results.reasons.size(), 1U);
-    EXPECT_TRUE(results.reasons.front().starts_with("coverage: the run was ended at a violation"));
+    EXPECT_TRUE(
+        results.reasons.front().starts_with("coverage: the run was stopped at a violation"));
     ASSERT_EQ(results.remarks.size(), 1U);
     EXPECT_NE(results.remarks.front().find("key k1: n1 lied"), std::string::npos);
 }

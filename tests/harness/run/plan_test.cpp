@@ -142,7 +142,7 @@ TEST(PlanJson, NamesTheFileTheFieldAndTheProblem) {
     EXPECT_EQ(problem_of(R"({"seed": 1})"), "plan.json: squall_plan: must be 1");
     EXPECT_EQ(problem_of(R"([])"), "plan.json: document: must be an object");
     EXPECT_EQ(problem_of(R"({"squall_plan": 1, "sed": 1})"),
-              "plan.json: sed: unknown field (misspelt, or the file is of a later squall)");
+              "plan.json: sed: unknown field (misspelt, or a newer squall wrote the file)");
     EXPECT_EQ(problem_of(R"({"squall_plan": 1, "nodes": 0})"),
               "plan.json: nodes: must be an integer from 1 to 9");
     EXPECT_EQ(problem_of(R"({"squall_plan": 1, "nodes": "five"})"),
@@ -154,7 +154,7 @@ TEST(PlanJson, NamesTheFileTheFieldAndTheProblem) {
               "plan.json: timing.heartbeat_ms: must be");
     EXPECT_EQ(
         problem_of(R"({"squall_plan": 1, "timing": {"election": 5}})"),
-        "plan.json: timing.election: unknown field (misspelt, or the file is of a later squall)");
+        "plan.json: timing.election: unknown field (misspelt, or a newer squall wrote the file)");
     EXPECT_EQ(problem_of("{"),
               "plan.json: document: not JSON at line 1, column 2: unexpected end of input; "
               "expected string literal");
@@ -178,7 +178,7 @@ TEST(PlanJson, ChecksEveryFault) {
     EXPECT_EQ(with(R"({"at_ms": 5})"), "plan.json: faults[0].id: is missing");
     EXPECT_EQ(
         with(R"({"id": 1, "when": 5})"),
-        "plan.json: faults[0].when: unknown field (misspelt, or the file is of a later squall)");
+        "plan.json: faults[0].when: unknown field (misspelt, or a newer squall wrote the file)");
     EXPECT_EQ(with(R"({"id": 1, "nodes": [6]})"),
               "plan.json: faults[0].nodes[0]: must be a node from 1 to 5");
     EXPECT_EQ(with(R"({"id": 1, "action": {}})"),
@@ -275,7 +275,7 @@ TEST(PlanJson, ChecksEveryListedOperation) {
         EXPECT_TRUE(problem.starts_with(first + "value: must be 1 to 64 steps")) << problem;
     }
     EXPECT_EQ(with(R"({"function": "read", "keys": "a"})"),
-              first + "keys: unknown field (misspelt, or the file is of a later squall)");
+              first + "keys: unknown field (misspelt, or a newer squall wrote the file)");
     EXPECT_EQ(with(R"({"function": "read", "at_ms": 5}, {"function": "read", "at_ms": 4})"),
               "plan.json: operations[1].at_ms: must not come before the entry above");
     EXPECT_EQ(problem_of(R"({"squall_plan": 1, "operations": 3})"),

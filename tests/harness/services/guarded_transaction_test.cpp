@@ -216,7 +216,7 @@ TEST(GuardedTransaction, ADescriptionThatLacksSomethingIsRefused) {
     const std::string txn = reads + "[client.txn]\nrequest = \"POST /\"\n";
     const std::string body = txn + "body = '{compares}{reads}{writes}'\n";
 
-    EXPECT_EQ(problem_with(reads), "no transactions are described; add [client.txn]");
+    EXPECT_EQ(problem_with(reads), "no transactions are defined; add [client.txn]");
     EXPECT_NE(problem_with(txn).find("client.txn.body: must contain {compares}"),
               std::string::npos);
     EXPECT_NE(problem_with(body + "compare = \"{key}\"\n").find("compare: must contain {version}"),
@@ -229,11 +229,11 @@ TEST(GuardedTransaction, ADescriptionThatLacksSomethingIsRefused) {
         std::string::npos);
     EXPECT_NE(problem_with(body + "compare = \"{version}\"\nread = \"{key}\"\nwrite = "
                                   "\"{value}\"\nfailed = \"/a\"\nsucceeded = \"/b\"\n")
-                  .find("failed: and succeeded say the same"),
+                  .find("failed: and succeeded are equivalent"),
               std::string::npos);
     const std::string redis =
         "[client]\nprotocol = \"redis\"\n[client.read]\nrequest = [\"GET\", \"{key}\"]\n";
-    EXPECT_NE(problem_with(redis).find("by a client program"), std::string::npos);
+    EXPECT_NE(problem_with(redis).find("need HTTP or a client program"), std::string::npos);
     EXPECT_NE(problem_with(redis + "[client.txn]\n").find("needs protocol \"http\""),
               std::string::npos);
     EXPECT_EQ(problem_with("[client]\nprotocol = \"program\"\ncommand = [\"ask\"]\n"), "");

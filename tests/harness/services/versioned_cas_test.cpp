@@ -89,8 +89,8 @@ ok = "yes"
         FAIL();
     } catch (const UsageError& error) {
         EXPECT_EQ(std::string(error.what()),
-                  "mine.toml:8:11: client.cas.request: needs the {version} of a key; say with "
-                  "version in [client.read] where it stands");
+                  "mine.toml:8:11: client.cas.request: needs the {version} of a key; set version "
+                  "in [client.read] to its location in the response");
     }
 }
 

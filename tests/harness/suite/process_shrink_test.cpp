@@ -14,7 +14,7 @@ TEST(ProcessShrink, IsForTheFirstOfAKindWhileThereIsTime) {
     EXPECT_EQ(why_not_shrunk(failure, 60, 79), "too little time was left");
     EXPECT_EQ(why_not_shrunk(failure, 0, 1000), "the suite file does not set process_shrink");
     EXPECT_EQ(why_not_shrunk({.run_s = 20, .group_was_had = true}, 60, 1000),
-              "another failure of the same group was reduced instead");
+              "another failure of the same group was shrunk instead");
     EXPECT_EQ(why_not_shrunk({.run_s = 20, .suite_ends = true}, 60, 1000),
               "the suite ended with this failure");
 }

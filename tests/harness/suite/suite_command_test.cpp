@@ -386,8 +386,7 @@ TEST_F(SuiteCommand, PartsComeToWhatTheWholeComesTo) {
         EXPECT_TRUE(fs::exists(directory + "/run/report.html")) << directory;
         EXPECT_NE(group.at("reproduce").get<std::string>().find(directory), std::string::npos);
     }
-    EXPECT_NE(half.output.find("2 cells had no turn: the part that has it is missing"),
-              std::string::npos)
+    EXPECT_NE(half.output.find("2 cells did not run: its shard is missing"), std::string::npos)
         << half.output;
     expect_usage_error(squall("suite merge ./night.toml merged"), "merged", "suites.db");
 
@@ -398,9 +397,9 @@ TEST_F(SuiteCommand, PartsComeToWhatTheWholeComesTo) {
     // The next night, one of the machines fails.
     static_cast<void>(squall("suite ./night.toml --shard 1/2 --store m1/suites.db --out m1/again"));
     const Outcome next = squall("suite merge ./night.toml m1 brought --out next");
-    EXPECT_NE(next.output.find("night-2-of-2 is of an earlier night"), std::string::npos)
+    EXPECT_NE(next.output.find("night-2-of-2 is from an earlier nightly run"), std::string::npos)
         << next.output;
-    EXPECT_NE(next.output.find("the part that has it is missing"), std::string::npos);
+    EXPECT_NE(next.output.find("its shard is missing"), std::string::npos);
 }
 
 TEST_F(SuiteCommand, BecomesAJobArray) {
@@ -466,7 +465,7 @@ TEST_F(SuiteCommand, ListsAllRunsAndNightsInOnePage) {
 
     write("runs/index.html", "<p>mine</p>");
     EXPECT_NE(squall("sim --time-limit 5 --faults none --seed 3 --seeds 1")
-                  .output.find("no page of Squall's"),
+                  .output.find("was not written by Squall"),
               std::string::npos);
     EXPECT_EQ(squall("suite ./night.toml").code, 1);
     EXPECT_EQ(read("runs/index.html"), "<p>mine</p>");

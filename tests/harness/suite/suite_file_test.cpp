@@ -66,7 +66,7 @@ INSTANTIATE_TEST_SUITE_P(
             "did you mean \"register\"?"},
         Bad{"consistency_model",
             head + "[[matrix]]\nconsistency_model = \"casual\"\n",
-            "s.toml:5:21: matrix[0].consistency_model: workload register is not judged by "
+            "s.toml:5:21: matrix[0].consistency_model: workload register cannot be checked against "
             "\"casual\"; did you mean \"causal\"?"},
         Bad{"profile",
             head + "[[matrix]]\nprofiles = [\"all\", \"kill+partitoin\"]\n",
@@ -273,8 +273,9 @@ TEST(Program, MayBeAServiceThatAFileDescribes) {
     EXPECT_EQ(cells.front().like.service, "etcd with a=b");
     EXPECT_EQ(cells.front().like.workload, "queue") << "what its description says";
     EXPECT_EQ(cells.front().like.fault_classes, std::vector<std::string>{"partition"});
-    EXPECT_EQ(refusal(head + "[program.mine]\nsystem = \"x\"\nbin = \"y\"\n"),
-              "s.toml:6:7: program.mine.bin: is said by the description that system names");
+    EXPECT_EQ(
+        refusal(head + "[program.mine]\nsystem = \"x\"\nbin = \"y\"\n"),
+        "s.toml:6:7: program.mine.bin: is already set by the service definition that system names");
 }
 
 TEST(Program, IsLookedForWhereTheSuiteFileIs) {

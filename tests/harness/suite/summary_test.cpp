@@ -211,7 +211,7 @@ TEST(CellNotes, CellsWithoutATurnAreOneLine) {
     const std::vector<CellNote> notes = cell_notes(summary);
 
     ASSERT_EQ(notes.size(), 2U);
-    EXPECT_EQ(notes[0].cells, "2 cells had no turn");
+    EXPECT_EQ(notes[0].cells, "2 cells did not run");
     EXPECT_EQ(notes[1].cells, "b");
 }
 

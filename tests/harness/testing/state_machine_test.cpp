@@ -219,7 +219,7 @@ INSTANTIATE_TEST_SUITE_P(
         Broken{"EmptyCopy", Defect::empty_copy, "copy() is not an independent, equal copy"},
         Broken{"LiveCopy", Defect::live_copy, "copy() is not an independent, equal copy"},
         Broken{"ApplyThrows", Defect::apply_throws, "throws: full\\xff"},
-        Broken{"QueryThrows", Defect::query_throws, "throws: an exception that is no"},
+        Broken{"QueryThrows", Defect::query_throws, "throws: an exception that is not a"},
         Broken{"SnapshotThrows", Defect::snapshot_throws, "throws: no snapshot"}));
 
 TEST_F(StateMachineTesting, ACorrectMachinePassesWithItsModelAndLeavesNoFiles) {

@@ -92,13 +92,13 @@ TEST(Evidence, EveryStateHasItsHeadline) {
     };
 
     says("ack-before-commit", "acknowledged a write before any node had recorded its commit");
-    says("stale-read", "although it did not lead");
-    says("local-leader-read", "without asking the others");
+    says("stale-read", "although it was not the leader");
+    says("local-leader-read", "without contacting a quorum");
     says("no-quorum-ack", "before a majority had confirmed");
     says("even-quorum", "an entry that no majority had");
     says("term-not-persisted", "forgot its term or its vote");
     says("uptodate-len-only", "its last entry was older");
-    says("no-sessions", "went on from a snapshot");
+    says("no-sessions", "restored a snapshot");
     says("queue-delivers-first", "a queue delivered one element twice");
 }
 

@@ -42,7 +42,7 @@ TEST(Headline, SaysWhatUsersSufferAndWhichNodeDidWhat) {
     evidence.node = 2;
 
     EXPECT_EQ(sentence(results, evidence),
-              "Stale read: n2 answered from its own state, although it did not lead");
+              "Stale read: n2 served a read from its local state, although it was not the leader");
 }
 
 TEST(Headline, BeginsWithTheCauseWhereOnlyTracesShowIt) {
@@ -116,7 +116,7 @@ TEST(Headline, OfAWriteAtAnEarlierPositionIsNoStaleRead) {
     Results results = failed({violated("claimed-order", Anomaly::place_against_time)});
     results.checks[0].evidence = {0, 2};
 
-    EXPECT_TRUE(derived(results, events, {}).starts_with("Places against the order of time: "));
+    EXPECT_TRUE(derived(results, events, {}).starts_with("Log positions contradict real time: "));
 }
 
 /// n1, whose log ends at index 5 of term 1, wins term 3 with the vote of n2. n3 had committed.
@@ -160,16 +160,16 @@ TEST(Headline, OfACrashHasItsCauseAndKeepsItsGroup) {
     results.checks[0].node = 2;
     results.checks[0].details = {"n2: exit code 1",
                                  "E: stop\n\tat a\nCaused by: F: hole 7\n\tat b\nbye"};
-    EXPECT_EQ(derived(results, {}, {}), "Crash: n2 ended by itself: F: hole 7");
+    EXPECT_EQ(derived(results, {}, {}), "Crash: n2 exited unexpectedly: F: hole 7");
     EXPECT_EQ(signature(evidence_of(results, {}, {})), "no-crash: bye");
 
     results.checks[0].details = {"n1: signal 9 (Killed)", "panic: old", "n2: exit code 1", "ready"};
-    EXPECT_EQ(derived(results, {}, {}), "Crash: n2 ended by itself; its last log line: ready");
+    EXPECT_EQ(derived(results, {}, {}), "Crash: n2 exited unexpectedly; its last log line: ready");
 }
 
 TEST(Headline, OfAProtocolViolationIsNoCrash) {
     EXPECT_EQ(derived(failed({violated("protocol")}), {}, {}),
-              "A node sent what the protocol does not allow");
+              "A node sent a message that the protocol does not allow");
 }
 
 TEST(Headline, HintsAtAZeroForAMissingKeyOnlyIfNoClientWroteIt) {
@@ -278,7 +278,7 @@ TEST_F(Outside, WhoAnsweredRightAfterAPauseIsNamed) {
     fault("pause", {2}, seconds(1), seconds(4));
     operation("read", 2, seconds(4));
 
-    EXPECT_EQ(told(), "Lost write: n2 answered during \"pause\"");
+    EXPECT_EQ(told(), "Lost write: n2 responded during \"pause\"");
 }
 
 /// A link between two others hits neither of them more than the rest.
@@ -313,7 +313,7 @@ TEST_F(Outside, WhoAnswersAfterAnotherTookOverIsNamed) {
     }
     operation("read", 1, seconds(30));
 
-    EXPECT_EQ(told(), "Lost write: n1 went on answering after n3 had taken over");
+    EXPECT_EQ(told(), "Lost write: n1 kept serving requests after n3 had taken over");
 }
 
 TEST_F(Outside, ANewLeaderThatAnswersTooEarlyIsTheNextToTakeWrites) {
@@ -323,7 +323,8 @@ TEST_F(Outside, ANewLeaderThatAnswersTooEarlyIsTheNextToTakeWrites) {
     operation("read", 1, seconds(30));
     operation("write", 1, seconds(31), false);
 
-    EXPECT_EQ(told(), "Lost write: n1 answered before it knew what n3 had acknowledged");
+    EXPECT_EQ(told(),
+              "Lost write: n1 responded before it had learned of a write that n3 had acknowledged");
 }
 
 TEST_F(Outside, ANewLeaderAfterSeveralKillsMayHaveLostTheWrite) {
@@ -344,7 +345,7 @@ TEST_F(Outside, AFollowerThatAnswersIsNamed) {
     }
     operation("read", 1, seconds(30));
 
-    EXPECT_EQ(told(), "Lost write: n1 answered while n3 took the writes");
+    EXPECT_EQ(told(), "Lost write: n1 responded while n3 was accepting the writes");
 }
 
 }  // namespace

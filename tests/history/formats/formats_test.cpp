@@ -46,7 +46,7 @@ TEST(JepsenLog, NamesLineAndField) {
               "h:1: value: missing; nil is written as nil");
     EXPECT_EQ(read(begin + "read nil\n").error->message(), "h:1: f: not a keyword such as :read");
     EXPECT_EQ(read(begin + ":write\t1.5\n").error->message(),
-              "h:1: value: 1.5 is no 64-bit integer; write such values as strings");
+              "h:1: value: 1.5 is not a 64-bit integer; write such values as strings");
     EXPECT_EQ(read(begin + ":read\tnil\n" + begin + ":read\tnil\n").error->message(),
               "h:2: process: client 0 has two operations open");
     EXPECT_NE(read("INFO jepsen.core - nothing\n").error->message().find("h:1: no line is"),
@@ -169,7 +169,7 @@ TEST(JepsenEdn, NamesLineAndField) {
               "h:1: value: a tagged form; values are nil, integers, strings, keywords, and vectors "
               "and maps of those");
     EXPECT_EQ(problem("{:process 0, :type :ok, :f :read, :value 1}"),
-              "h:1: process: client 0 completes what it did not begin");
+              "h:1: process: client 0 completes an operation that it did not invoke");
 }
 
 TEST(JepsenEdn, MapsAreListsOfPairs) {

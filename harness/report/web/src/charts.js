@@ -123,7 +123,7 @@ export function chartLegend(run) {
     h("p", {}, h("b", {}, "Latency"),
       OUTCOMES.map((name) => h("span", {}, h("i", { class: "swatch " + name }), name === "info" ? "info: timed out, or outcome unknown" : name)),
       named.map((name, i) => h("span", {}, `${SHAPES[i]} ${name}`)),
-      h("span", { class: "dim" }, "upper edge: never answered" +
+      h("span", { class: "dim" }, "upper edge: no response" +
         (run.operations.count < run.operations.total ? `; ${run.operations.count.toLocaleString("en")} of ${run.operations.total.toLocaleString("en")} operations` : ""))));
 }
 

@@ -99,8 +99,8 @@ export function drawCounterexample(operations, check, chosen) {
     "figure", {}, scroll,
     h("figcaption", {},
       "In the order of the history, not to scale. " +
-        (check.linearization ? "The numbers are the longest order that explains the operations. " : "") +
-        (culprit >= 0 ? "Red is what cannot be explained. " : "") +
+        (check.linearization ? "The numbers are the longest partial linearization. " : "") +
+        (culprit >= 0 ? "Red operations cannot be linearized. " : "") +
         (found.length > SHOWN_MAX ? `Only the last ${SHOWN_MAX} of ${found.length} operations are shown. ` : "") +
         "Click an operation to see all of its key."),
   );

@@ -170,7 +170,7 @@ function checkSection(run) {
   return h("section", {}, h("h2", {}, "Checks"),
     table(["check", "detector", "verdict", ""], run.checks.map((check) => [
       check.name, check.detector, h("span", { class: "tag " + check.verdict.replace(" ", "-") }, check.verdict),
-      check.verdict === "valid" || check.verdict === "not judged" ? check.details.map((line) => h("div", {}, line))
+      check.verdict === "valid" || check.verdict === "not checked" ? check.details.map((line) => h("div", {}, line))
         : isShown(run, check) ? h("a", { href: "#" + placeOf(check) }, "above") : check.reason,
     ])));
 }

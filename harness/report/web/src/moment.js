@@ -55,7 +55,7 @@ export function around(run, operations, moment) {
       .sort((a, b) => a.at - b.at);
     const open = run.faults.filter((f) => f.begin < from && f.end > from).map(faultTitle);
     return [
-      open.length ? h("p", { class: "dim" }, `In force when it begins: ${open.join("; ")}.`) : null,
+      open.length ? h("p", { class: "dim" }, `Active at its start: ${open.join("; ")}.`) : null,
       h("pre", { class: "moment", tabindex: 0 },
         lines.slice(0, LINES_MAX).map(({ at, kind, text }) => h("div", { class: kind }, `${seconds(at).padStart(10)}  ${text}`))),
       lines.length > LINES_MAX

@@ -221,7 +221,7 @@ export function drawNodes(g, timeline, top) {
  *  @returns {string[]} */
 export function describeNode(node, time, around = 0) {
   const band = node.bands.find((b) => b.from <= time && time < b.to);
-  const lines = [`${nodeName(node.node)} at ${seconds(time)}: ` + (band ? band.role.replace("_", "-") : "down or not heard of")];
+  const lines = [`${nodeName(node.node)} at ${seconds(time)}: ` + (band ? band.role.replace("_", "-") : "down or unknown")];
   if (band) lines.push(`term ${band.term}` + (band.leader ? `, leader ${nodeName(band.leader)}` : ", no leader known"));
   lines.push(`commit ${valueAt(node.commit, time)}, applied ${valueAt(node.applied, time)}, ` +
     `durable ${valueAt(node.durable, time)}`);

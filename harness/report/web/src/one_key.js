@@ -24,8 +24,8 @@ function ordersByKey(run) {
 function inWords(run, order) {
   if (!order) {
     return run.orders.length
-      ? "The page has no order for this key: it has too many operations, or its kind of object needs a longer search."
-      : "The page has no orders of operations: the run is too large, or its operations are not judged one by one.";
+      ? "This page has no linearization for this key: it has too many operations, or its model needs a longer search."
+      : "This page has no linearizations: the run is too large, or its operations are not checked one by one.";
   }
   const [initial, steps, blocked] = order;
   const begins = `The numbers are an order that explains ${blocked.length ? "as many of them as possible" : "all of them"}, from ${initial}.`;

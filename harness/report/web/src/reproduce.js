@@ -21,7 +21,7 @@ export function shorter(run) {
   const page = run.again.find(([, , , link]) => link)?.[3] ?? run.whole_run;
   return run.cut_down
     ? h("p", { class: "cut-down" }, run.cut_down + " ",
-        h("a", { href: page }, run.whole_run ? "Report of the original run" : "Report of the reduced run"))
+        h("a", { href: page }, run.whole_run ? "Report of the original run" : "Report of the shrunk run"))
     : null;
 }
 
@@ -40,7 +40,7 @@ export function reproduceSection(run, facts) {
           h("span", { class: "often" }, "it carries the plan"))
       : null,
     run.shrink_command
-      ? h("p", { class: "command" }, "Reduce this run: ", ...copyable(run.shrink_command, "reduce this run"))
+      ? h("p", { class: "command" }, "Shrink this run: ", ...copyable(run.shrink_command, "shrink this run"))
       : null,
     run.reproduction ? h("p", { class: "dim" }, run.reproduction) : null,
     facts,

@@ -53,7 +53,7 @@ export function storySection(story) {
     h("h2", {}, "How it happened"),
     h("p", { class: "dim" },
       (story.left_out
-        ? `These are the ${items.length} most relevant events, out of ${items.length + story.left_out}; a reduced run has fewer. `
+        ? `These are the ${items.length} most relevant events, out of ${items.length + story.left_out}; a shrunk run has fewer. `
         : "") +
       "Bold is the violation itself. Click an event, or use the arrow keys, to see it in the diagram."),
     list, diagram?.element);

@@ -73,7 +73,7 @@ class Stdio : public ::testing::Test {
     /// The violation is always reported. Squall excuses it if it measured a stall of the machine.
     static void expect_no_progress(const Results& results) {
         const Check progress = check(results, "progress");
-        const bool excused = progress.reason.find(", but the machine kept") != std::string::npos;
+        const bool excused = progress.reason.find(", but the machine stalled") != std::string::npos;
         EXPECT_EQ(progress.verdict, excused ? Verdict::unknown : Verdict::invalid)
             << progress.reason;
     }
@@ -192,9 +192,9 @@ TEST_F(Stdio, WhatMaelstromDeliversOrIgnoresConvictsNobody) {
     const Results results = run(plan_of("ignored"));
     EXPECT_EQ(results.verdict, RunVerdict::valid) << ::testing::PrintToString(results.reasons);
     const std::string all = ::testing::PrintToString(check(results, "protocol").details);
-    EXPECT_THAT(all, HasSubstr("answered what nobody asked"));
+    EXPECT_THAT(all, HasSubstr("responded to a request that was never sent"));
     EXPECT_THAT(all, HasSubstr("sent in another node's name"));
-    EXPECT_THAT(all, HasSubstr("passed over"));
+    EXPECT_THAT(all, HasSubstr("which was ignored"));
 }
 
 TEST_F(Stdio, NodesMeetBeforeTheyAnswerInit) {
@@ -242,7 +242,7 @@ TEST_F(Stdio, ANodeThatReadsNoMoreIsNamed) {
 TEST_F(Stdio, AClosedOutputIsToldAndANodeWithoutOneMakesNoProgress) {
     const Results results = run(plan_of("closes_stdout", 2s));
     EXPECT_THAT(::testing::PrintToString(check(results, "protocol").details),
-                HasSubstr("n2 closed its standard output and lived on"));
+                HasSubstr("n2 closed its standard output and kept running"));
     expect_no_progress(results);
 }
 
@@ -300,7 +300,7 @@ TEST_F(Stdio, AProgramThatDoesNotAnswerInitMakesTheRunVoid) {
     Plan plan = plan_of("no_init");
     plan.start_bound = 1s;
     run(plan);
-    EXPECT_THAT(record.void_reason, HasSubstr("did not answer within 1 s"));
+    EXPECT_THAT(record.void_reason, HasSubstr("did not respond within 1 s"));
 }
 
 }  // namespace squall::harness::process::test
