@@ -6,12 +6,20 @@
 etcd=$squall_root/build/peers/etcd-server/usr/bin/etcd
 etcd_nodes=()
 
+# build_go_bench NAME: builds tests/bench/NAME.go into $work/NAME. Prints the reason and returns 1 if that is impossible.
+build_go_bench() {
+  local cache=$work/go
+  ! may_build || cache=$squall_root/build/go-cache
+  install_missing golang-go golang-etcd-server-dev || { echo "there are no Go libraries of etcd here"; return 1; }
+  (cd "$squall_root/tests/bench" && GO111MODULE=off GOPATH=/usr/share/gocode GOCACHE=$cache go build -o "$work/$1" "$1.go") ||
+    { echo "$1.go does not build"; return 1; }
+}
+
 # Builds $work/etcd_bench. Prints the reason and returns 1 if etcd or its Go client is unavailable.
 prepare_etcd() {
   fetch_peer debian etcd-server || { echo "there is no etcd here"; return 1; }
-  install_missing golang-go golang-etcd-server-dev curl || { echo "there is no Go client for etcd here"; return 1; }
-  (cd "$squall_root/tests/bench" &&
-    GO111MODULE=off GOPATH=/usr/share/gocode GOCACHE=$work/go go build -o "$work/etcd_bench" etcd_bench.go)
+  install_missing curl || { echo "there is no curl here"; return 1; }
+  build_go_bench etcd_bench
 }
 
 # An address of the loopback network for each node, so that the usual ports are free.

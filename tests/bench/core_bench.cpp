@@ -1,13 +1,13 @@
-// How many proposals a second the core alone brings from `propose` to the leader's application:
-// three nodes in one thread, logs in memory, commands of 8 bytes, a snapshot now and then. So many
-// proposals are under way at any time, each given to the core by itself. Measured without traces
-// and with them, in CPU time, so that other work does not disturb it. Usage: core_bench
-// [UNDER_WAY...]     (default: 1 64 4096)
+// Throughput of the core alone, from `propose` to the leader's application: three nodes on one
+// thread, logs in memory, 8-byte commands and periodic snapshots. Each client has one command in
+// flight, and all waiting commands share one call. Prints commands per second of wall time.
+//
+//   core_bench [clients=64] [seconds=2] [1: with traces]
 #include <array>
+#include <chrono>
 #include <cstdint>
 #include <cstdio>
 #include <cstdlib>
-#include <ctime>
 #include <deque>
 #include <memory>
 #include <string>
@@ -20,7 +20,7 @@ namespace {
 
 using namespace squall::raft;
 
-constexpr Index entries_per_snapshot = 100'000;
+constexpr Index entries_per_snapshot = 10'000;
 
 /// A node with its log and its application, which adds up the first byte of each command.
 class Node {
@@ -129,49 +129,41 @@ class Cluster {
     Time now_{};
 };
 
-/// The index of its entry.
-Index propose(Core& leader, Time now) {
-    LogId entry;
-    if (leader.propose(now, {"12345678"}, &entry)) {
+void propose(Core& leader, Time now, Index commands) {
+    LogId first;
+    if (leader.propose(now, std::vector<std::string>(commands, "12345678"), &first)) {
         std::fputs("the leader refused a proposal\n", stderr);
         std::exit(1);
     }
-    return entry.index;
 }
 
-/// Proposals a second.
-double measure(Index under_way, bool traces) {
-    constexpr std::clock_t seconds = 2;
+/// Returns commands per second.
+double measure(Index clients, std::chrono::seconds duration, bool traces) {
+    using Clock = std::chrono::steady_clock;
     Cluster cluster(traces);
     Node& leader = cluster.leader();
     const Index first = leader.applied();
     Index proposed = first;
-    const std::clock_t begin = std::clock();
-    std::clock_t end = begin;
-    while (end - begin < seconds * CLOCKS_PER_SEC) {
+    const auto begin = Clock::now();
+    while (Clock::now() - begin < duration) {
         for (int rounds = 0; rounds < 100; ++rounds) {
-            while (proposed < leader.applied() + under_way) {
-                proposed = propose(leader.core(), cluster.now());
+            if (const Index idle = leader.applied() + clients - proposed; idle > 0) {
+                propose(leader.core(), cluster.now(), idle);
+                proposed += idle;
             }
             cluster.round();
         }
-        end = std::clock();
     }
-    const double took = static_cast<double>(end - begin) / CLOCKS_PER_SEC;
-    return static_cast<double>(leader.applied() - first) / took;
+    const std::chrono::duration<double> took = Clock::now() - begin;
+    return static_cast<double>(leader.applied() - first) / took.count();
 }
 
 }  // namespace
 
 int main(int argc, char** argv) {
-    std::vector<Index> all;
-    for (int i = 1; i < argc; ++i) {
-        all.push_back(std::strtoull(argv[i], nullptr, 10));
-    }
-    for (const Index under_way : all.empty() ? std::vector<Index>{1, 64, 4096} : all) {
-        std::printf("%5llu under way: %9.0f proposals a second, %9.0f with traces\n",
-                    static_cast<unsigned long long>(under_way),
-                    measure(under_way, false),
-                    measure(under_way, true));
-    }
+    const auto argument = [&](int position, std::uint64_t fallback) {
+        return argc > position ? std::strtoull(argv[position], nullptr, 10) : fallback;
+    };
+    const std::chrono::seconds duration(argument(2, 2));
+    std::printf("%.0f\n", measure(argument(1, 64), duration, argument(3, 0) != 0));
 }

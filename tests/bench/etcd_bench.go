@@ -26,14 +26,22 @@ func argument(position int) int {
 	return number
 }
 
-// Works until the time is over, and says how many operations were done.
-func work(endpoint string, number int, reads int, value string, end time.Time) (int, error) {
+// Connects and writes the key once, so that the measurement excludes the handshake and reads return a value.
+func connect(endpoint string, key string, value string) *clientv3.Client {
 	client, err := clientv3.New(clientv3.Config{Endpoints: []string{endpoint}, DialTimeout: 5 * time.Second})
-	if err != nil {
-		return 0, err
+	if err == nil {
+		_, err = client.Put(context.Background(), key, value)
 	}
-	defer client.Close()
-	key := fmt.Sprintf("k%d", number)
+	if err != nil {
+		fmt.Fprintln(os.Stderr, err)
+		os.Exit(1)
+	}
+	return client
+}
+
+// Works until the time is over, and says how many operations were done.
+func work(client *clientv3.Client, key string, reads int, value string, end time.Time) (int, error) {
+	var err error
 	done := 0
 	for time.Now().Before(end) {
 		if done%100 < reads {
@@ -56,6 +64,12 @@ func main() {
 	}
 	clients, seconds, reads := argument(2), argument(3), argument(4)
 	value := strings.Repeat("v", argument(5))
+	keys := make([]string, clients)
+	connections := make([]*clientv3.Client, clients)
+	for number := range connections {
+		keys[number] = fmt.Sprintf("k%d", number)
+		connections[number] = connect(os.Args[1], keys[number], value)
+	}
 	begin := time.Now()
 	end := begin.Add(time.Duration(seconds) * time.Second)
 	var all sync.WaitGroup
@@ -65,7 +79,7 @@ func main() {
 		all.Add(1)
 		go func(number int) {
 			defer all.Done()
-			done, err := work(os.Args[1], number, reads, value, end)
+			done, err := work(connections[number], keys[number], reads, value, end)
 			lock.Lock()
 			defer lock.Unlock()
 			total += done

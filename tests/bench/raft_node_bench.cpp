@@ -51,7 +51,7 @@ struct Load {
     return (user + system) / static_cast<double>(::sysconf(_SC_CLK_TCK));
 }
 
-/// One closed-loop client.
+/// One closed-loop client. Its first request is a write, so that reads return a value.
 class Caller {
   public:
     Caller(const std::string& host, std::uint64_t number, const Load& load)
@@ -66,7 +66,7 @@ class Caller {
         server::ClientRequest request;
         request.request_id = request_id_;
         const std::string key = fmt::format("k{}", number_);
-        if (request_id_ % 100 < load_.read_percent) {
+        if (request_id_ > 1 && request_id_ % 100 < load_.read_percent) {
             request.request = get(key);
             if (load_.at_follower) {
                 request.request.operation = server::Operation::get_anywhere;

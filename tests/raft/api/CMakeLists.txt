@@ -81,3 +81,8 @@ else()
   endforeach()
 endif()
 set_tests_properties(raft.api.text_store_leveldb raft.api.compose PROPERTIES LABELS process TIMEOUT 120 SKIP_RETURN_CODE 77)
+
+add_executable(api_node_bench ${PROJECT_SOURCE_DIR}/tests/bench/api_node_bench.cpp)
+add_dependencies(benchmarks api_node_bench)
+target_link_libraries(api_node_bench PRIVATE squall_raft_api)
+set_target_properties(api_node_bench PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/bin)

@@ -45,7 +45,7 @@ bool Socket::send(std::string_view bytes) const {
 }
 
 std::optional<std::string> Socket::receive() const {
-    std::array<char, 65536> chunk{};
+    std::array<char, 65536> chunk;  // Not initialised: that would dominate raft_node_bench.
     const ssize_t size = connected() ? ::recv(descriptor_, chunk.data(), chunk.size(), 0) : -1;
     if (size <= 0) {
         return std::nullopt;
