@@ -198,7 +198,8 @@ Node::Impl::Impl(NodeParts parts)
                                  .next_deadline = std::bind_front(&Impl::next_deadline, this),
                                  .deliver = std::bind_front(&Impl::deliver, this),
                                  .stopped = std::bind_front(&Impl::give_up, this),
-                                 .write = std::bind_front(&LogStore::write, &parts_.log)});
+                                 .write = std::bind_front(&LogStore::write, &parts_.log),
+                                 .writes_inline = typeid(parts_.log) == typeid(MemoryLogStore)});
 }
 
 // ---- on any thread

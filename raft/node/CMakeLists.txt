@@ -11,7 +11,6 @@ squall_library(squall_raft_node SOURCES
   metrics.cpp
   metrics_page.cpp
   node.cpp
-  outbox.cpp
   server_host.cpp
   socket_network.cpp
   status.cpp

@@ -8,16 +8,28 @@
 #include <functional>
 #include <map>
 #include <string>
+#include <vector>
 
 #include <boost/asio/io_context.hpp>
 
 #include "raft/node/metrics.hpp"
 #include "raft/node/options.hpp"
-#include "raft/node/outbox.hpp"
 #include "raft/node/status.hpp"
 #include "raft/runtime/inbox.hpp"
+#include "raft/server/server.hpp"
 
 namespace squall::raft::node {
+
+/// The output of one step: encoded messages for peers and replies for clients.
+struct Outgoing {
+    struct Message {
+        NodeId to = no_node;
+        std::string bytes;
+    };
+
+    std::vector<Message> messages;
+    std::vector<server::ClientReply> replies;
+};
 
 class Network {
   public:

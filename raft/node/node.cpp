@@ -24,7 +24,6 @@
 #include "raft/node/event_log.hpp"
 #include "raft/node/metrics_page.hpp"
 #include "raft/node/network.hpp"
-#include "raft/node/outbox.hpp"
 #include "raft/node/server_host.hpp"
 #include "raft/node/socket_network.hpp"
 #include "raft/node/status.hpp"
@@ -82,6 +81,8 @@ class Node {
 
   private:
     [[nodiscard]] runtime::RaftLoop::Parts loop_parts();
+    void serve();
+    void step();
     void stop(const std::string& why);
     void stop_taking();
     void leave(std::chrono::steady_clock::time_point deadline);
@@ -92,24 +93,23 @@ class Node {
     Options options_;
     Metrics metrics_;
     StatusBoard board_;
-    runtime::Inbox inbox_;
     boost::asio::io_context io_{1};
+    /// The step runs after the handlers that are ready, so their requests share it.
+    runtime::Inbox inbox_{[this] { boost::asio::post(io_, [this] { step(); }); }};
     boost::asio::signal_set signals_{io_, SIGTERM, SIGINT};
     boost::asio::steady_timer stop_timer_{io_};
-    Outbox outbox_;
     std::unique_ptr<Network> network_;
     storage::PosixDisk disk_;
     storage::Storage storage_;
     std::optional<runtime::TraceWriter> trace_;
     std::optional<ServerHost> host_;
     std::optional<runtime::RaftLoop> loop_;
+    Time step_at_ = Time::max();  ///< The server's next deadline; none while a step is posted.
     bool stopping_ = false;
 };
 
 Node::Node(Options options, const MakeNetwork& make_network)
     : options_(std::move(options)),
-      outbox_([this] { boost::asio::post(io_, [this] { network_->carry(outbox_.take()); }); },
-              metrics_),
       network_(make_network({io_,
                              options_,
                              inbox_,
@@ -128,7 +128,7 @@ Node::Node(Options options, const MakeNetwork& make_network)
     host_.emplace(
         options_.id,
         server::Server(options_.server, storage_.take_recovered(), runtime::monotonic_now()),
-        ServerHost::Parts{outbox_, board_, metrics_, network_->unsent_bytes()});
+        ServerHost::Parts{*network_, board_, metrics_});
 }
 
 /// Any exception but those of disk and trace is a bug, which `noexcept` turns into an abort.
@@ -156,13 +156,15 @@ runtime::RaftLoop::Parts Node::loop_parts() {
                     on_disk([&] {
                         storage::store_snapshot(disk_, snapshot, limits::snapshot_portion_bytes);
                     });
-                }};
+                },
+            .polled = true};
 }
 
 void Node::run() {
     // Nothing comes in before io_ runs.
     network_->start();
     loop_.emplace(loop_parts());
+    step();
     network_->carry({});  // Dials the members in the log before the first message is due.
     signals_.async_wait([this](const boost::system::error_code& error, int signal) {
         if (!error) {
@@ -173,9 +175,24 @@ void Node::run() {
         }
     });
     ::pthread_setname_np(::pthread_self(), "raft-net");
-    io_.run();
+    serve();
     loop_.reset();
     log_event(options_.id, "stopped");
+}
+
+/// The deadline is the timeout of the wait, because clock faults do not reach Asio's timers.
+void Node::serve() {
+    while (!io_.stopped()) {
+        if (io_.run_one_until(std::chrono::steady_clock::time_point(step_at_)) == 0) {
+            step_at_ = Time::max();
+            inbox_.wake();
+        }
+    }
+}
+
+void Node::step() {
+    loop_->poll();
+    step_at_ = std::max(host_->next_deadline(), Time{});
 }
 
 void Node::stop(const std::string& why) {
@@ -234,8 +251,9 @@ std::map<std::string, std::uint64_t> Node::gauges() const {
     std::map<std::string, std::uint64_t> gauges = network_->gauges();
     gauges.insert({{"log_tails_repaired", storage_.repaired_tails()},
                    {"inbox_bytes", inbox_.waiting_bytes()},
-                   {"outbox_bytes", outbox_.waiting_bytes()},
-                   {"outbox_reply_bytes", outbox_.reply_bytes()},
+                   // There is no outbox; monitoring may still expect these two.
+                   {"outbox_bytes", 0},
+                   {"outbox_reply_bytes", 0},
                    {"log_queue_bytes", loop_->unwritten_bytes()}});
     return gauges;
 }

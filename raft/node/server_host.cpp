@@ -8,6 +8,7 @@
 #include <fmt/ranges.h>
 
 #include "raft/limits.hpp"
+#include "raft/message.hpp"
 #include "raft/node/event_log.hpp"
 
 namespace squall::raft::node {
@@ -24,8 +25,16 @@ server::Output ServerHost::step(Time now, std::vector<server::Input> inputs) {
 void ServerHost::deliver(server::Output& output) {
     parts_.metrics.values_withheld.add(output.values_withheld);
     publish();
-    parts_.outbox.push(output.messages, std::move(output.replies));
     note(output.trace);
+    if (output.messages.empty() && output.replies.empty()) {
+        return;
+    }
+    Outgoing outgoing{{}, std::move(output.replies)};
+    outgoing.messages.reserve(output.messages.size());
+    for (const Envelope& envelope : output.messages) {
+        outgoing.messages.push_back({envelope.to, encode(envelope)});
+    }
+    parts_.network.carry(std::move(outgoing));
 }
 
 void ServerHost::publish() {
@@ -55,8 +64,7 @@ void ServerHost::publish() {
 }
 
 std::size_t ServerHost::reply_room() const {
-    // Replies that are just being moved from the one to the other are missing in both, once.
-    const std::size_t taken = parts_.outbox.reply_bytes() + parts_.client_unsent_bytes.load();
+    const std::size_t taken = parts_.network.unsent_bytes();
     return limits::reply_bytes - std::min(taken, limits::reply_bytes);
 }
 

@@ -1,14 +1,13 @@
-// The key-value server as runtime::RaftLoop drives it. Its output goes to the outbox, the status
-// board, the metrics and the event log. Once the loop runs, only the loop's thread calls it.
+// The key-value server as runtime::RaftLoop drives it. Its output goes to the network, the status
+// board, the metrics and the event log. Only the network thread calls it.
 #pragma once
 
-#include <atomic>
 #include <cstddef>
 #include <memory>
 #include <vector>
 
 #include "raft/node/metrics.hpp"
-#include "raft/node/outbox.hpp"
+#include "raft/node/network.hpp"
 #include "raft/node/status.hpp"
 #include "raft/server/server.hpp"
 
@@ -18,11 +17,9 @@ class ServerHost {
   public:
     /// All of it outlives the host.
     struct Parts {
-        Outbox& outbox;
+        Network& network;
         StatusBoard& status;
         Metrics& metrics;
-        /// What clients have not taken yet; written by the network thread.
-        const std::atomic<std::size_t>& client_unsent_bytes;
     };
 
     ServerHost(NodeId id, server::Server server, const Parts& parts);

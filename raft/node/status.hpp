@@ -1,5 +1,5 @@
-// What a node tells about itself on request (docs/reference/protocol.md, "Status"). The Raft loop
-// publishes, the network thread reads.
+// What a node tells about itself on request (docs/reference/protocol.md, "Status"). Each step
+// publishes it.
 #pragma once
 
 #include <cstdint>

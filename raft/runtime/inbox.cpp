@@ -1,22 +1,34 @@
 #include "raft/runtime/inbox.hpp"
 
 #include <algorithm>
+#include <thread>
 #include <utility>
 
+#include "raft/runtime/clock.hpp"
+
 namespace squall::raft::runtime {
+
+namespace {
+
+/// `take` spins for this long before it sleeps, but only after a short wait.
+constexpr auto spin_time = std::chrono::microseconds(50);
+constexpr auto short_wait = std::chrono::microseconds(200);
+/// If yielding takes this long, other work needs the processor, and spinning pauses.
+constexpr auto lost_time_slice = std::chrono::milliseconds(1);
+constexpr auto spin_pause = std::chrono::milliseconds(20);
+
+}  // namespace
 
 template <typename Item>
 bool Inbox::push(Item item, std::size_t bytes, std::size_t& total) {
     bytes += sizeof(replica::Input);
-    {
-        const std::scoped_lock lock(mutex_);
-        if (total != 0 && total + bytes > max_bytes) {
-            return false;
-        }
-        total += bytes;
-        inputs_.emplace_back(std::move(item));
+    std::unique_lock lock(mutex_);
+    if (total != 0 && total + bytes > max_bytes) {
+        return false;
     }
-    changed_.notify_one();
+    total += bytes;
+    inputs_.emplace_back(std::move(item));
+    announce(lock);
     return true;
 }
 
@@ -34,11 +46,31 @@ bool Inbox::push_client(replica::MembersInput request, std::size_t bytes) {
 
 template <typename Change>
 void Inbox::notify(const Change& change) {
-    {
-        const std::scoped_lock lock(mutex_);
-        change();
+    std::unique_lock lock(mutex_);
+    change();
+    announce(lock);
+}
+
+void Inbox::announce(std::unique_lock<std::mutex>& lock) {
+    const bool first = !announced_.exchange(true);
+    lock.unlock();
+    if (!signal_) {
+        changed_.notify_one();
+    } else if (first) {
+        signal_();
     }
-    changed_.notify_one();
+}
+
+/// Between threads of one process, sleeping and waking up take longer than a round of messages.
+void Inbox::spin(Time begin) {
+    Time now = begin;
+    while (!announced_ && now - begin < spin_time) {
+        std::this_thread::yield();
+        now = monotonic_now();
+    }
+    if (now - begin > lost_time_slice) {
+        spin_from_ = now + spin_pause;
+    }
 }
 
 void Inbox::push_persisted(PersistId id) {
@@ -66,11 +98,17 @@ std::string Inbox::failure() const {
 }
 
 std::optional<std::vector<replica::Input>> Inbox::take(Time deadline, bool persisted_only) {
-    std::unique_lock lock(mutex_);
+    const Time begin = monotonic_now();
     const auto until = std::chrono::steady_clock::time_point(std::max(deadline, Time{}));
+    if (busy_ && begin < deadline && begin >= spin_from_) {
+        spin(begin);
+    }
+    std::unique_lock lock(mutex_);
     changed_.wait_until(lock, until, [&] {
         return closed_ || woken_ || persisted_ || made_ || (!persisted_only && !inputs_.empty());
     });
+    announced_ = false;
+    busy_ = monotonic_now() - begin < short_wait;
     if (closed_) {
         return std::nullopt;
     }

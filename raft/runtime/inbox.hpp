@@ -5,11 +5,14 @@
 // refused and whoever pushed decides what that means.
 #pragma once
 
+#include <atomic>
 #include <condition_variable>
 #include <cstddef>
+#include <functional>
 #include <mutex>
 #include <optional>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "raft/replica/replica.hpp"
@@ -20,6 +23,12 @@ class Inbox {
   public:
     /// Per kind. Bounds what a step can be handed and so how long it takes.
     static constexpr std::size_t max_bytes = limits::inbox_bytes;
+
+    Inbox() = default;
+
+    /// For a taker that waits elsewhere. The first change after each `take` calls `signal`, on the
+    /// thread that made the change.
+    explicit Inbox(std::function<void()> signal) : signal_(std::move(signal)) {}
 
     /// Never blocks. `bytes` is how large the item was on the wire; it counts for that and for its
     /// place here, which for small ones is more. False: full, nothing was taken.
@@ -59,6 +68,14 @@ class Inbox {
     template <typename Change>
     void notify(const Change& change);
 
+    /// Releases the lock.
+    void announce(std::unique_lock<std::mutex>& lock);
+    void spin(Time begin);
+
+    std::function<void()> signal_;
+    std::atomic<bool> announced_ = false;  ///< Since the last `take`; written under the mutex.
+    bool busy_ = false;                    ///< The last wait was short. Only the taker uses it.
+    Time spin_from_{};                     ///< Likewise.
     mutable std::mutex mutex_;
     std::condition_variable changed_;
     std::vector<replica::Input> inputs_;

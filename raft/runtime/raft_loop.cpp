@@ -43,7 +43,7 @@ RaftLoop::RaftLoop(Parts parts)
                      // A replica orders one snapshot at a time.
                      return attempt(parts_.inbox, [&] { make_snapshot(std::move(orders.back())); });
                  }),
-      thread_([this] { run(); }) {}
+      thread_(parts_.polled ? std::thread() : std::thread([this] { run(); })) {}
 
 void RaftLoop::stop() {
     parts_.inbox.close();
@@ -71,21 +71,38 @@ void RaftLoop::run() {
     ::pthread_setname_np(::pthread_self(), "raft-loop");
     attempt(parts_.inbox, [this] {
         step({replica::TickInput{}});
-        // While the disk lags, peers and clients wait in the inbox: it fills up and refuses,
-        // instead of the log's queue growing without bound. Timers and confirmations go on.
-        while (auto inputs = parts_.inbox.take(parts_.next_deadline(),
-                                               unwritten_bytes() > limits::log_queue_bytes)) {
+        while (auto inputs = parts_.inbox.take(parts_.next_deadline(), log_lags())) {
             step(std::move(*inputs));
         }
     });
     parts_.stopped(parts_.inbox.failure());
 }
 
+void RaftLoop::poll() {
+    const bool lagged = log_lags();
+    auto inputs = parts_.inbox.take(Time{}, lagged);
+    if (!inputs || !attempt(parts_.inbox, [&] { step(std::move(*inputs)); })) {
+        parts_.stopped(parts_.inbox.failure());
+    } else if (lagged && !log_lags()) {
+        parts_.inbox.wake();  // Peers and clients may have been left waiting.
+    }
+}
+
+/// While the disk lags, peers and clients wait in the inbox: it fills up and refuses, instead of
+/// the log's queue growing without bound. Timers and confirmations go on.
+bool RaftLoop::log_lags() const {
+    return unwritten_bytes() > limits::log_queue_bytes;
+}
+
 void RaftLoop::step(std::vector<replica::Input> inputs) {
     replica::Output output = parts_.step(monotonic_now(), std::move(inputs));
     if (!output.persist.empty()) {
         unwritten_bytes_ += size_of(output.persist);
-        log_.submit(std::move(output.persist));
+        if (parts_.writes_inline) {
+            write(output.persist);
+        } else {
+            log_.submit(std::move(output.persist));
+        }
     }
     if (output.snapshot) {
         snapshots_.submit({*std::exchange(output.snapshot, std::nullopt)});

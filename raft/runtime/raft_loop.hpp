@@ -56,9 +56,14 @@ class RaftLoop {
         std::function<void(std::span<const Persist>)> write{};
         /// Runs on the snapshot thread, concurrently with `write`. Empty: `write` stores snapshots.
         std::function<void(const Snapshot&)> store_snapshot{};
+
+        /// The loop has no thread of its own: its owner calls `poll`, always on the same thread.
+        bool polled = false;
+        /// `write` never blocks, so it runs on the loop's thread and saves two thread switches.
+        bool writes_inline = false;
     };
 
-    /// Starts the loop's thread. The others start with their first job.
+    /// Starts the loop's thread, unless it is polled. The others start with their first job.
     explicit RaftLoop(Parts parts);
 
     ~RaftLoop() { stop(); }
@@ -76,11 +81,16 @@ class RaftLoop {
     /// Whether the caller runs on one of the loop's three threads.
     [[nodiscard]] bool on_own_thread() const;
 
+    /// Steps with what waits in the inbox, or with a tick; never waits. The owner of a polled loop
+    /// calls it first of all, after each signal of the inbox, and at `next_deadline`.
+    void poll();
+
     /// Bytes that are queued for the log or being written.
     [[nodiscard]] std::size_t unwritten_bytes() const { return unwritten_bytes_.load(); }
 
   private:
     void run();
+    [[nodiscard]] bool log_lags() const;
     void step(std::vector<replica::Input> inputs);
     void write(std::span<const Persist> batch);
     void make_snapshot(replica::SnapshotOrder order);

@@ -1,8 +1,11 @@
+#include <future>
+#include <stdexcept>
+
 #include <gtest/gtest.h>
 
-#include "raft/node/outbox.hpp"
 #include "raft/runtime/clock.hpp"
 #include "raft/runtime/inbox.hpp"
+#include "raft/runtime/raft_loop.hpp"
 
 namespace squall::raft::node {
 namespace {
@@ -26,9 +29,9 @@ TEST(Inbox, HandsOutEverythingAtOnceInOrder) {
 
     ASSERT_TRUE(taken);
     ASSERT_EQ(taken->size(), 3U);
-    EXPECT_TRUE(std::holds_alternative<server::PeerInput>(taken->at(0)));
+    EXPECT_TRUE(std::holds_alternative<replica::PeerInput>(taken->at(0)));
     EXPECT_EQ(std::get<replica::ClientInput>(taken->at(1)).token, 7U);
-    EXPECT_EQ(std::get<server::PersistedInput>(taken->at(2)).id, 4U);
+    EXPECT_EQ(std::get<replica::PersistedInput>(taken->at(2)).id, 4U);
 }
 
 TEST(Inbox, YieldsATickWhenTheDeadlinePassed) {
@@ -38,7 +41,7 @@ TEST(Inbox, YieldsATickWhenTheDeadlinePassed) {
 
     ASSERT_TRUE(taken);
     ASSERT_EQ(taken->size(), 1U);
-    EXPECT_TRUE(std::holds_alternative<server::TickInput>(taken->front()));
+    EXPECT_TRUE(std::holds_alternative<replica::TickInput>(taken->front()));
 }
 
 TEST(Inbox, RefusesBeyondItsLimitAndTakesAgainOnceEmptied) {
@@ -62,8 +65,8 @@ TEST(Inbox, ALaggingDiskLeavesPeersAndClientsWaiting) {
 
     ASSERT_TRUE(first && second);
     ASSERT_EQ(first->size(), 1U);
-    EXPECT_TRUE(std::holds_alternative<server::PersistedInput>(first->front()));
-    EXPECT_TRUE(std::holds_alternative<server::PeerInput>(second->front()));
+    EXPECT_TRUE(std::holds_alternative<replica::PersistedInput>(first->front()));
+    EXPECT_TRUE(std::holds_alternative<replica::PeerInput>(second->front()));
 }
 
 TEST(Inbox, YieldsNothingOnceClosed) {
@@ -80,7 +83,7 @@ TEST(Inbox, AWakeUpYieldsATickBeforeTheDeadline) {
     const auto taken = inbox.take(Time::max(), true);
 
     ASSERT_TRUE(taken);
-    EXPECT_TRUE(std::holds_alternative<server::TickInput>(taken->front()));
+    EXPECT_TRUE(std::holds_alternative<replica::TickInput>(taken->front()));
 }
 
 TEST(Inbox, KeepsTheFirstFailure) {
@@ -93,34 +96,89 @@ TEST(Inbox, KeepsTheFirstFailure) {
     EXPECT_EQ(inbox.failure(), "first");
 }
 
-TEST(Outbox, WakesOncePerTake) {
-    Metrics metrics;
-    int wakes = 0;
-    Outbox outbox([&wakes] { ++wakes; }, metrics);
+TEST(Inbox, SignalsOncePerTake) {
+    int signals = 0;
+    Inbox inbox([&signals] { ++signals; });
 
-    outbox.push({heartbeat()}, {});
-    outbox.push({heartbeat()}, {});
-    outbox.push({}, {});
+    ASSERT_TRUE(inbox.push_peer(heartbeat(), 10));
+    inbox.push_persisted(1);
+    EXPECT_EQ(signals, 1);
 
-    EXPECT_EQ(wakes, 1);
-    EXPECT_EQ(outbox.take().messages.size(), 2U);
-    outbox.push({}, {server::ClientReply{1, {}}});
-    EXPECT_EQ(wakes, 2);
+    static_cast<void>(inbox.take(long_ago, false));
+    EXPECT_EQ(signals, 1);
+    inbox.wake();
+    EXPECT_EQ(signals, 2);
 }
 
-TEST(Outbox, DropsMessagesBeyondItsLimitButNeverReplies) {
-    Metrics metrics;
-    Outbox outbox([] {}, metrics);
-    SnapshotChunk chunk;
-    chunk.data.resize(Outbox::max_bytes / 2);
-    const Envelope large{1, 2, chunk};
+/// A loop without a thread. Each step persists what `next` holds.
+struct PolledLoop : testing::Test {
+    void start(bool writes_inline) {
+        loop.emplace(
+            runtime::RaftLoop::Parts{.inbox = inbox,
+                                     .step =
+                                         [this](Time, std::vector<replica::Input> inputs) {
+                                             stepped = std::move(inputs);
+                                             return std::exchange(next, {});
+                                         },
+                                     .next_deadline = [] { return Time::max(); },
+                                     .deliver = [](replica::Output&) {},
+                                     .stopped = [this](const std::string& why) { failure = why; },
+                                     .write = [this](std::span<const Persist>) { write(); },
+                                     .polled = true,
+                                     .writes_inline = writes_inline});
+    }
 
-    outbox.push({large, large}, {server::ClientReply{1, {}}});
+    void persist(std::size_t bytes) {
+        Persist& persist = next.persist.emplace_back();
+        persist.id = 1;
+        persist.append.push_back({1, 1, EntryKind::command, std::string(bytes, 'x')});
+        loop->poll();
+    }
 
-    const Outgoing taken = outbox.take();
-    EXPECT_EQ(taken.messages.size(), 1U);
-    EXPECT_EQ(taken.replies.size(), 1U);
-    EXPECT_EQ(metrics.messages_dropped.value(), 1U);
+    Inbox inbox;
+    replica::Output next;
+    std::vector<replica::Input> stepped;
+    std::function<void()> write = [] {};
+    std::string failure;
+    std::optional<runtime::RaftLoop> loop;
+};
+
+TEST_F(PolledLoop, ConfirmsAnInlineWriteInTheNextStep) {
+    start(true);
+
+    persist(1);
+    loop->poll();
+
+    ASSERT_EQ(stepped.size(), 1U);
+    EXPECT_TRUE(std::holds_alternative<replica::PersistedInput>(stepped.front()));
+    EXPECT_EQ(failure, "");
+}
+
+TEST_F(PolledLoop, StopsWhenAWriteFails) {
+    write = [] { throw std::runtime_error("full"); };
+    start(true);
+
+    persist(1);
+
+    EXPECT_EQ(failure, "full");
+}
+
+TEST_F(PolledLoop, LeavesPeersWaitingUntilTheLogHasCaughtUp) {
+    std::promise<void> disk;
+    write = [done = disk.get_future().share()] { done.wait(); };
+    start(false);
+    persist(limits::log_queue_bytes);
+    EXPECT_TRUE(inbox.push_peer(heartbeat(), 10));
+
+    loop->poll();
+    EXPECT_TRUE(std::holds_alternative<replica::TickInput>(stepped.front()));
+
+    disk.set_value();
+    while (loop->unwritten_bytes() > 0) {
+        std::this_thread::yield();
+    }
+    loop->poll();
+    EXPECT_TRUE(std::holds_alternative<replica::PeerInput>(stepped.front()));
 }
 
 }  // namespace
