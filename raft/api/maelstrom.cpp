@@ -6,6 +6,7 @@
 #include <cstring>
 #include <ctime>
 #include <map>
+#include <mutex>
 #include <optional>
 #include <poll.h>
 #include <stdexcept>
@@ -15,6 +16,7 @@
 #include <fmt/format.h>
 #include <nlohmann/json.hpp>
 
+#include "raft/api/deadline.hpp"
 #include "raft/api/maelstrom_output.hpp"
 #include "raft/limits.hpp"
 #include "raft/maelstrom/line_reader.hpp"
@@ -37,6 +39,13 @@ constexpr const char* how_to_start =
                                          how_to_start));
 }
 
+/// Whether `MaelstromNode::Kind` can express the operation.
+[[nodiscard]] bool is_register_operation(server::Operation operation) {
+    using server::Operation;
+    return operation == Operation::get || operation == Operation::put ||
+           operation == Operation::cas || operation == Operation::cas_or_create;
+}
+
 [[nodiscard]] MaelstromNode::Request request_of(maelstrom::Asker asker, server::Request asked) {
     MaelstromNode::Request request;
     request.client = std::move(asker.name);
@@ -57,7 +66,16 @@ constexpr const char* how_to_start =
 
 /// What is replicated has to fit into messages.
 [[nodiscard]] bool too_large(const server::Request& request) {
-    return request.key.size() > limits::key_bytes || request.value.size() > limits::value_bytes;
+    return request.key.size() > limits::key_bytes || request.value.size() > limits::value_bytes ||
+           (request.expected && request.expected->size() > limits::value_bytes);
+}
+
+[[nodiscard]] int checked_descriptor(int descriptor) {
+    if (descriptor < 0) {
+        throw std::invalid_argument(
+            fmt::format("{} is not a file descriptor: pass an open one", descriptor));
+    }
+    return descriptor;
 }
 
 }  // namespace
@@ -65,7 +83,8 @@ constexpr const char* how_to_start =
 class MaelstromNode::Impl {
   public:
     Impl(int input_descriptor, int output_descriptor)
-        : input_(input_descriptor), output_(output_descriptor) {
+        : input_(checked_descriptor(input_descriptor)),
+          output_(checked_descriptor(output_descriptor)) {
         become_named();
     }
 
@@ -73,17 +92,22 @@ class MaelstromNode::Impl {
     void answer(const maelstrom::Asker& asker, const maelstrom::Answer& answer);
 
     void answer(const Request& request, const maelstrom::Answer& with) {
+        if (request.message_id.empty()) {
+            throw std::invalid_argument("the request has no message id: pass one from `next`");
+        }
         answer(maelstrom::Asker{request.client, request.message_id}, with);
     }
 
     bool send(NodeId to, std::string_view bytes) {
-        return bytes.size() <= limits::stdio_payload_bytes &&
+        return knows(to) && bytes.size() <= limits::stdio_payload_bytes &&
                output_.queue(maelstrom::frame_line(names_.self, members_.name_of(to), bytes));
     }
 
     void serve(std::string type, std::function<std::string(std::string_view)> respond) {
         handlers_[std::move(type)] = std::move(respond);
     }
+
+    [[nodiscard]] bool knows(NodeId id) const { return id != no_node && id <= members_.size(); }
 
     [[nodiscard]] const Names& names() const { return names_; }
 
@@ -99,6 +123,7 @@ class MaelstromNode::Impl {
     [[nodiscard]] std::optional<Event> event_of_line(std::string_view line);
     [[nodiscard]] std::optional<Event> event_of(maelstrom::Incoming message);
 
+    std::mutex reading_;  ///< Held by the thread that is in `next`.
     int input_;
     bool ended_ = false;
     std::vector<char> read_buffer_ = std::vector<char>(65536);
@@ -163,9 +188,11 @@ void MaelstromNode::Impl::read_more() {
 }
 
 MaelstromNode::Event MaelstromNode::Impl::next(std::chrono::nanoseconds patience) {
-    // Longer ones would overflow the clock.
-    constexpr std::chrono::nanoseconds longest = std::chrono::hours(24 * 365);
-    const auto deadline = steady_clock::now() + std::min(patience, longest);
+    const std::unique_lock lock(reading_, std::try_to_lock);
+    if (!lock.owns_lock()) {
+        throw std::logic_error("two threads call MaelstromNode::next: let one read all events");
+    }
+    const auto deadline = deadline_after(patience);
     bool patient = true;
     while (true) {
         if (auto event = next_of_the_lines()) {
@@ -239,7 +266,8 @@ std::optional<MaelstromNode::Event> MaelstromNode::Impl::event_of(maelstrom::Inc
         return std::nullopt;  // Nobody waits for an answer.
     }
     using maelstrom::ErrorCode;
-    if (auto* asked = std::get_if<server::Request>(&message.body)) {
+    if (auto* asked = std::get_if<server::Request>(&message.body);
+        asked != nullptr && is_register_operation(asked->operation)) {
         if (!too_large(*asked)) {
             return request_of(std::move(message.from), std::move(*asked));
         }
@@ -255,7 +283,9 @@ std::optional<MaelstromNode::Event> MaelstromNode::Impl::event_of(maelstrom::Inc
     } else if (const auto* wrong = std::get_if<maelstrom::Wrong>(&message.body)) {
         answer(message.from, maelstrom::error(wrong->code, wrong->text));
     } else {
-        answer(message.from, maelstrom::error(ErrorCode::not_supported, "not known here"));
+        answer(message.from,
+               maelstrom::error(ErrorCode::not_supported,
+                                "this node supports only read, write, cas, leader and echo"));
     }
     return std::nullopt;
 }
@@ -274,6 +304,10 @@ const MaelstromNode::Names& MaelstromNode::names() const {
 }
 
 const std::string& MaelstromNode::name_of(NodeId id) const {
+    if (!impl_->knows(id)) {
+        throw std::out_of_range(fmt::format(
+            "there is no node {}: pass an id from 1 to {}", id, impl_->members().size()));
+    }
     return impl_->members().name_of(id);
 }
 
@@ -290,7 +324,15 @@ void MaelstromNode::serve(std::string type, std::function<std::string(std::strin
 }
 
 void MaelstromNode::answer_value(const Request& request, std::string_view value) {
-    const auto json = nlohmann::json::parse(value, nullptr, false);
+    // Writing JSON recurses, so the depth must be bounded.
+    const auto bound_depth = [](int depth, nlohmann::json::parse_event_t, const nlohmann::json&) {
+        constexpr int max_depth = 1000;
+        if (depth > max_depth) {
+            throw std::invalid_argument("the value is nested too deeply: flatten it");
+        }
+        return true;
+    };
+    const auto json = nlohmann::json::parse(value, bound_depth, false);
     if (json.is_discarded()) {
         throw std::invalid_argument(
             fmt::format("a value has to be JSON text, such as \"a\" with its quotes, not: {}",

@@ -37,7 +37,8 @@ class MaelstromNode {
     };
 
     /// Waits for the first message, `init`, and answers it. Throws std::runtime_error, in words,
-    /// when the input ends or begins with anything else. The descriptors stay the caller's.
+    /// when the input ends or begins with anything else, and std::invalid_argument for a negative
+    /// descriptor. The descriptors stay the caller's, and open until the node is destroyed.
     explicit MaelstromNode(int input_descriptor = 0, int output_descriptor = 1);
     /// Gives whoever reads the output a second to take what still waits.
     ~MaelstromNode();
@@ -45,11 +46,12 @@ class MaelstromNode {
     MaelstromNode& operator=(const MaelstromNode&) = delete;
 
     [[nodiscard]] const Names& names() const;
-    /// `id` is one of `names().everybody`.
+    /// Throws std::out_of_range unless `id` is in `names().everybody`. Valid as long as the node.
     [[nodiscard]] const std::string& name_of(NodeId id) const;
 
     /// Any bytes, to another node. Like every network this one may lose them: false says that it
-    /// did at once, since they are more than 4 MiB or too much waits to be written.
+    /// did at once, since `to` is unknown, they are more than 4 MiB or too much waits to be
+    /// written.
     bool send(NodeId to, std::string_view bytes);
 
     struct Message {
@@ -77,7 +79,10 @@ class MaelstromNode {
     using Event = std::variant<Nothing, Message, Request, Ended>;
 
     /// The next event; waits for it as long as `patience` at most, so that a program with a single
-    /// thread can serve its timers. Lines that make no sense are answered or skipped here.
+    /// thread can serve its timers. Lines that make no sense are answered or skipped here; a
+    /// request that `Kind` cannot express, such as `txn` or `generate`, gets error 10 (not
+    /// supported). Throws std::runtime_error if the input cannot be read, and std::logic_error
+    /// while another thread is in `next`.
     [[nodiscard]] Event next(std::chrono::nanoseconds patience);
 
     /// Makes `next` serve messages of a `type` that this class does not know: `respond` maps the
@@ -85,12 +90,14 @@ class MaelstromNode {
     /// passes on the exceptions of `respond`, and throws std::invalid_argument for other text.
     void serve(std::string type, std::function<std::string(std::string_view body)> respond);
 
+    // The responses throw std::invalid_argument for a request that did not come from `next`.
+
     /// To a read. `value` is JSON text, such as a request brought; throws std::invalid_argument
     /// when it is not.
     void answer_value(const Request& request, std::string_view value);
     /// To a write or a cas: it took effect.
     void answer_done(const Request& request);
-    /// To the question who leads; no_node: this node does not know.
+    /// To the question who leads; no_node: this node does not know. Throws as `name_of` does.
     void answer_leader(const Request& request, NodeId leader, Term term);
 
     /// Maelstrom's numbers. All but the last are promises that the request had no effect and never

@@ -191,6 +191,36 @@ TEST(MaelstromNode, SaysInWordsWhyItCannotStart) {
         HasSubstr("node_id is not among node_ids"));
 }
 
+TEST(MaelstromNode, RefusesRequestsThatItCannotExpress) {
+    Started started;
+
+    for (const char* body : {R"({"type":"txn","msg_id":2,"txn":[["append",1,2]]})",
+                             R"({"type":"generate","msg_id":2})",
+                             R"({"type":"status","msg_id":2})",
+                             R"({"type":"broadcast","msg_id":2,"message":1})"}) {
+        started.input.write(line_from("c7", body));
+        ASSERT_EQ(started.expect<Request>("c7", R"({"type":"read","msg_id":3,"key":1})").kind,
+                  Kind::read)
+            << body;
+        EXPECT_EQ(started.answered().at("code"), 10) << body;
+    }
+}
+
+TEST(MaelstromNode, ReportsMisuse) {
+    Started started;
+    const auto read = started.expect<Request>("c7", R"({"type":"read","msg_id":3,"key":1})");
+    const std::string deep = std::string(1'000'000, '[') + std::string(1'000'000, ']');
+
+    EXPECT_FALSE(started.node->send(no_node, "x"));
+    EXPECT_FALSE(started.node->send(4, "x"));
+    EXPECT_THROW(started.node->answer_leader(read, 4, 1), std::out_of_range);
+    EXPECT_THROW(started.node->answer_done({}), std::invalid_argument);
+    EXPECT_THROW(started.node->answer_value(read, deep), std::invalid_argument);
+    EXPECT_THROW(MaelstromNode(started.input.reader(), -1), std::invalid_argument);
+    EXPECT_TRUE(std::holds_alternative<MaelstromNode::Nothing>(
+        started.node->next(std::chrono::nanoseconds::min())));
+}
+
 TEST(MaelstromNode, CarriesAnyBytesToAndFromOtherNodes) {
     Started started;
     std::string bytes;
