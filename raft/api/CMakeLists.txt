@@ -23,11 +23,14 @@ squall_library(squall_raft_api SOURCES
   mailbox_link.cpp
   member.cpp
   member_directory.cpp
+  member_changes.cpp
   memory_network.cpp
+  named_election.cpp
   node.cpp
   node_checks.cpp
   raft.cpp
   submissions.cpp
+  tcp_cluster.cpp
   tcp_transport.cpp
   DEPS squall_raft_replica squall_raft_maelstrom squall_raft_net squall_raft_runtime squall_raft_storage
        Threads::Threads

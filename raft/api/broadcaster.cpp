@@ -1,5 +1,6 @@
 #include "raft/api/broadcaster.hpp"
 
+#include <stdexcept>
 #include <utility>
 
 #include <fmt/format.h>
@@ -33,6 +34,11 @@ class MessageOrder final : public replica::StateMachine {
 
     [[nodiscard]] bool restore(std::string_view bytes) override { return kept_.decode(bytes); }
 
+    /// Cheap, because the copies share the bytes of the messages.
+    [[nodiscard]] std::unique_ptr<StateMachine> copy() const override {
+        return std::make_unique<MessageOrder>(*this);
+    }
+
   private:
     KeptMessages kept_;
 };
@@ -50,32 +56,38 @@ class MessageOrder final : public replica::StateMachine {
     return {Outcome::refused, 0, reply.message};
 }
 
+[[nodiscard]] NodeParts node_parts_of(BroadcasterParts parts,
+                                      const std::shared_ptr<Deliveries>& deliveries) {
+    return {
+        .config = std::move(parts.config),
+        .log = parts.log,
+        .transport = parts.transport,
+        .make_state_machine = [keep = parts.keep] { return std::make_unique<MessageOrder>(keep); },
+        .on_applied =
+            [deliveries](const replica::StateMachine& state, Index) {
+                deliveries->offer(dynamic_cast<const MessageOrder&>(state).kept());
+            },
+        .logger = std::move(parts.logger),
+        .request_timeout = parts.request_timeout,
+        .on_stopped = [deliveries](const NodeStatus& status) { deliveries->end(status.failure); }};
+}
+
 }  // namespace
 
 class Broadcaster::Impl {
   public:
     explicit Impl(BroadcasterParts parts)
-        : deliveries_(parts.first),
-          node_({std::move(parts.config),
-                 parts.log,
-                 parts.transport,
-                 [keep = parts.keep] { return std::make_unique<MessageOrder>(keep); },
-                 [this](const NodeStatus& status) {
-                     if (!status.failure.empty()) {
-                         deliveries_.end(status.failure);
-                     }
-                 },
-                 [this](const replica::StateMachine& state, Index) {
-                     deliveries_.offer(dynamic_cast<const MessageOrder&>(state).kept());
-                 }}) {}
+        : deliveries_(std::make_shared<Deliveries>(parts.first)),
+          node_(node_parts_of(std::move(parts), deliveries_)) {}
 
-    [[nodiscard]] Deliveries& deliveries() { return deliveries_; }
+    [[nodiscard]] std::shared_ptr<Deliveries> deliveries() const { return deliveries_; }
 
     [[nodiscard]] Node& node() { return node_; }
 
   private:
-    Deliveries deliveries_;
-    Node node_;  ///< Last: its thread uses the deliveries.
+    /// Shared with the consumer and the node's thread: either may destroy the broadcaster.
+    std::shared_ptr<Deliveries> deliveries_;
+    Node node_;
 };
 
 Broadcaster::Broadcaster(BroadcasterParts parts)
@@ -83,6 +95,7 @@ Broadcaster::Broadcaster(BroadcasterParts parts)
 
 Broadcaster::~Broadcaster() {
     stop();
+    impl_->deliveries()->end({});  // A node that is destroyed by its callback reports nothing more.
 }
 
 std::future<Broadcast> Broadcaster::broadcast(std::string bytes) {
@@ -93,6 +106,9 @@ std::future<Broadcast> Broadcaster::broadcast(std::string bytes) {
 }
 
 void Broadcaster::broadcast(std::string bytes, std::function<void(const Broadcast&)> done) {
+    if (!done) {
+        done = [](const Broadcast&) {};
+    }
     if (bytes.size() > longest_message_bytes) {
         done({Broadcast::Outcome::refused,
               0,
@@ -107,21 +123,25 @@ void Broadcaster::broadcast(std::string bytes, std::function<void(const Broadcas
 }
 
 std::optional<Delivery> Broadcaster::next(std::chrono::nanoseconds patience) {
-    return impl_->deliveries().next(patience);
+    return impl_->deliveries()->next(patience);
 }
 
 void Broadcaster::deliver(const std::function<void(const Delivery&)>& receive) {
+    if (!receive) {
+        throw std::invalid_argument("`receive` is empty: pass a function that takes each message");
+    }
+    const std::shared_ptr<Deliveries> deliveries = impl_->deliveries();
     while (true) {
-        if (const std::optional<Delivery> message = next(std::chrono::hours(1))) {
+        if (const std::optional<Delivery> message = deliveries->next(std::chrono::hours(1))) {
             receive(*message);
-        } else if (impl_->deliveries().ended()) {
+        } else if (deliveries->ended()) {
             return;
         }
     }
 }
 
 void Broadcaster::skip_to(Position position) {
-    impl_->deliveries().skip_to(position);
+    impl_->deliveries()->skip_to(position);
 }
 
 Node& Broadcaster::node() {
@@ -130,7 +150,6 @@ Node& Broadcaster::node() {
 
 void Broadcaster::stop() {
     impl_->node().stop();
-    impl_->deliveries().end({});
 }
 
 }  // namespace squall::raft::api

@@ -13,6 +13,9 @@ namespace {
 /// Enough for every member. Nodes that have left the cluster make room for new ones.
 constexpr std::size_t max_lanes = 3 * max_members;
 
+/// The transport for which this thread makes calls.
+thread_local const CallTransport* calling_transport = nullptr;
+
 [[nodiscard]] std::optional<std::string> make(RaftNetwork& network,
                                               NodeId to,
                                               CallKind kind,
@@ -30,8 +33,8 @@ constexpr std::size_t max_lanes = 3 * max_members;
 
 }  // namespace
 
-CallTransport::CallTransport(NodeId self, RaftNetwork& network, Duration patience)
-    : self_(self), network_(network), patience_(patience) {}
+CallTransport::CallTransport(NodeId self, RaftNetwork& network, Duration patience, Logger logger)
+    : self_(self), network_(network), patience_(patience), logger_(std::move(logger)) {}
 
 CallTransport::~CallTransport() {
     stop();
@@ -52,6 +55,10 @@ void CallTransport::stop() {
         answered_.wait(lock, [this] { return open_.none(); });
     }
     lanes.clear();  // Not under the lock, which their calls need in order to end.
+}
+
+bool CallTransport::in_call() const {
+    return calling_transport == this;
 }
 
 void CallTransport::send(const Envelope& message) {
@@ -78,36 +85,59 @@ CallLane* CallTransport::lane_to(Destination destination) {
         return nullptr;
     }
     auto lane = std::make_unique<CallLane>(
-        [this, destination](const CallLane::Messages& messages) { call(destination, messages); });
+        [this, destination, failing = false](const CallLane::Messages& messages) mutable {
+            call(destination, messages, failing);
+        });
     return lanes_.emplace(destination, std::move(lane)).first->second.get();
 }
 
-void CallTransport::call(Destination destination, const CallLane::Messages& messages) {
+void CallTransport::call(Destination destination,
+                         const CallLane::Messages& messages,
+                         bool& failing) {
+    calling_transport = this;
+    const std::string problem = try_call(destination, messages);
+    const bool fails = !problem.empty();
+    if (!fails && !failing) {
+        return;
+    }
+    const std::string text = fmt::format("{} to n{} {}",
+                                         to_string(destination.second),
+                                         destination.first,
+                                         fails ? problem : "works again");
+    if (std::exchange(failing, fails) != fails) {
+        report(logger_,
+               fails ? LogLevel::warning : LogLevel::info,
+               fmt::format("node {}: {}", self_, text));
+    }
+    if (fails) {
+        note(text);
+    }
+}
+
+std::string CallTransport::try_call(Destination destination, const CallLane::Messages& messages) {
     const auto [to, kind] = destination;
     std::optional<std::string> reply;
     try {
         reply = make(network_, to, kind, encode_call(messages));
     } catch (const std::exception& error) {
-        note(fmt::format("{} to n{} failed: {}", to_string(kind), to, error.what()));
-        return;
+        return fmt::format("failed: {}", error.what());
+    } catch (...) {
+        return "failed: an exception that is not a std::exception";
     }
     if (!reply) {
-        note(fmt::format("{} to n{} returned nothing", to_string(kind), to));
-        return;
+        return "returned nothing";
     }
     std::optional<std::vector<Envelope>> answers = decode_call(*reply, to, self_);
     if (!answers) {
-        note(
-            fmt::format("{} to n{} returned {} bytes that are no reply. It has to return exactly "
-                        "the bytes that the handler of that node returned.",
-                        to_string(kind),
-                        to,
-                        reply->size()));
-        return;
+        return fmt::format(
+            "returned {} bytes that are no reply. It has to return exactly the bytes that the "
+            "handler of that node returned.",
+            reply->size());
     }
     for (Envelope& answer : *answers) {
         receive(std::move(answer));
     }
+    return {};
 }
 
 void CallTransport::receive(Envelope message) {

@@ -16,6 +16,7 @@
 #include "raft/api/calls.hpp"
 #include "raft/api/raft_network.hpp"
 #include "raft/api/transport.hpp"
+#include "raft/logger.hpp"
 
 namespace squall::raft::api {
 
@@ -23,14 +24,17 @@ class CallTransport final : public Transport {
   public:
     /// A call of another node waits for answers as long as `patience` at most. Later ones travel in
     /// calls of their own, so a short patience costs calls, but loses nothing. `network` outlives
-    /// this.
-    CallTransport(NodeId self, RaftNetwork& network, Duration patience);
+    /// this. `logger` gets a line when calls to a node begin to fail, and when they work again.
+    CallTransport(NodeId self, RaftNetwork& network, Duration patience, Logger logger = {});
     ~CallTransport() override;
 
     void start(Receive receive) override;
     void send(const Envelope& message) override;
-    /// Also waits for the calls under way, in both directions.
+    /// Also waits for the calls under way, in both directions, so it must not run inside one.
     void stop() override;
+
+    /// Whether the caller is inside a call that this transport makes.
+    [[nodiscard]] bool in_call() const;
 
     void know(const Membership& members) override { network_.know(members); }
 
@@ -48,12 +52,16 @@ class CallTransport final : public Transport {
     using Destination = std::pair<NodeId, CallKind>;
 
     [[nodiscard]] CallLane* lane_to(Destination destination);
-    void call(Destination destination, const CallLane::Messages& messages);
+    /// `failing`: whether the lane's previous call failed. It is updated.
+    void call(Destination destination, const CallLane::Messages& messages, bool& failing);
+    /// Returns why the call failed; empty: it did not.
+    [[nodiscard]] std::string try_call(Destination destination, const CallLane::Messages& messages);
     void note(std::string problem);
 
     NodeId self_;
     RaftNetwork& network_;
     Duration patience_;
+    Logger logger_;
 
     /// Held while a message is handed over, so that none arrives after `stop`.
     mutable std::mutex mutex_;

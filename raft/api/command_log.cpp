@@ -6,25 +6,46 @@
 #include <stdexcept>
 #include <utility>
 
+#include <fmt/format.h>
+
 #include "raft/api/drawn.hpp"
 #include "raft/api/monotonic_clock.hpp"
+#include "raft/api/node_checks.hpp"
 #include "raft/api/payload_bytes.hpp"
 #include "raft/runtime/raft_loop.hpp"
 
 namespace squall::raft::api::commands {
 
-CommandLog::CommandLog(Config config)
-    : config_(std::move(config)),
+namespace {
+
+[[nodiscard]] Config with_checked_core(Config config) {
+    check_core_config(config.core);
+    return config;
+}
+
+[[nodiscard]] std::string stopped_text(const std::string& failure) {
+    return failure.empty() ? "the node has stopped" : "the node has stopped: " + failure;
+}
+
+}  // namespace
+
+CommandLog::CommandLog(Config config, std::shared_ptr<void> owned)
+    : owned_(std::move(owned)),
+      one_address_(owned_ != nullptr),
+      config_(with_checked_core(std::move(config))),
       kept_(config_.keep),
       core_(start(config_.log.recover())),
       deliveries_(config_.first),
       inbox_(std::make_unique<runtime::Inbox>()) {
     deliveries_.offer(kept_);
+    publish_status();
     config_.transport.start([this](Envelope message) {
         const std::size_t bytes = payload_bytes(message.message);
         // A message that finds no room is lost, as on any network.
         static_cast<void>(inbox_->push_peer(std::move(message), bytes));
     });
+    // The first step takes the mutex, so the store and the transport see `loop_` set.
+    const std::scoped_lock lock(mutex_);
     loop_ = std::make_unique<runtime::RaftLoop>(
         runtime::RaftLoop::Parts{.inbox = *inbox_,
                                  .step = std::bind_front(&CommandLog::step, this),
@@ -40,7 +61,7 @@ CommandLog::~CommandLog() {
 
 Core CommandLog::start(Recovered recovered) {
     if (recovered.snapshot) {
-        if (!kept_.decode(*recovered.snapshot->data)) {
+        if (recovered.snapshot->data == nullptr || !kept_.decode(*recovered.snapshot->data)) {
             throw std::runtime_error(
                 "the recovered snapshot holds no commands: another program wrote this log");
         }
@@ -52,6 +73,7 @@ Core CommandLog::start(Recovered recovered) {
     core.disk = config_.log.disk();
     core.begins_at = newest_level;
     core.traces = false;
+    core.open_snapshot_sink = nullptr;
     core.usable_snapshot = [keep = config_.keep](const Snapshot& snapshot) {
         return KeptMessages(keep).decode(*snapshot.data);
     };
@@ -59,41 +81,75 @@ Core CommandLog::start(Recovered recovered) {
 }
 
 void CommandLog::stop() {
-    config_.transport.stop();
     loop_->stop();
+    if (!loop_->on_own_thread()) {
+        // Every caller returns with the port and the directory free.
+        const std::scoped_lock lock(mutex_);
+        owned_.reset();
+    }
 }
 
 // ---- on any thread
 
-std::future<AppendResponse> CommandLog::append(std::string command, Until until) {
-    Append append{std::move(command), until, {}};
-    std::future<AppendResponse> answer = append.answer.get_future();
+template <typename Response, typename Add>
+std::future<Response> CommandLog::enqueue(std::promise<Response>& response,
+                                          std::size_t bytes,
+                                          const Add& add) {
+    std::future<Response> future = response.get_future();
     const std::scoped_lock lock(mutex_);
-    if (stopping_) {
-        append.answer.set_value(Error{"the node has stopped"});
+    if (status_.stopped) {
+        response.set_value(Error{stopped_text(status_.failure)});
+    } else if (new_bytes_ > limits::log_queue_bytes) {
+        response.set_value(Error{"too many requests wait for the disk: try again later"});
     } else {
-        new_appends_.push_back(std::move(append));
+        new_bytes_ += bytes;
+        add();
         inbox_->wake();
     }
-    return answer;
+    return future;
+}
+
+std::future<AppendResponse> CommandLog::append(std::string command, Until until) {
+    Append append{std::move(command), until, {}};
+    return enqueue(append.answer, sizeof(Append) + append.command.size(), [&] {
+        new_appends_.push_back(std::move(append));
+    });
 }
 
 std::future<CurrentResponse> CommandLog::current() {
     Question question;
-    std::future<CurrentResponse> answer = question.get_future();
+    return enqueue(
+        question, sizeof(Question), [&] { new_questions_.push_back(std::move(question)); });
+}
+
+std::future<MembersResponse> CommandLog::change_members(std::vector<MemberChange> changes,
+                                                        Time deadline) {
+    MemberChanges::Request request{std::move(changes), deadline, {}};
+    return enqueue(
+        request.response, sizeof(request), [&] { new_changes_.push_back(std::move(request)); });
+}
+
+Membership CommandLog::members() const {
     const std::scoped_lock lock(mutex_);
-    if (stopping_) {
-        question.set_value(Error{"the node has stopped"});
-    } else {
-        new_questions_.push_back(std::move(question));
-        inbox_->wake();
-    }
-    return answer;
+    return status_.members;
 }
 
 Status CommandLog::status() const {
     const std::scoped_lock lock(mutex_);
-    return status_;
+    return status_.core;
+}
+
+std::string CommandLog::failure() const {
+    const std::scoped_lock lock(mutex_);
+    return status_.failure;
+}
+
+void CommandLog::require_other_thread() const {
+    if (loop_->on_own_thread()) {
+        throw std::logic_error(
+            "the log store or the transport waits for its own node: make the call on another "
+            "thread");
+    }
 }
 
 // ---- on the node's thread
@@ -108,6 +164,8 @@ replica::Output CommandLog::step(Time now, std::vector<replica::Input> inputs) {
         }
     }
     core_.tick(now);
+    // A caller that gets a response finds the status at least as new.
+    publish_status();
     take_requests();
     replica::Output output;
     do {
@@ -123,7 +181,13 @@ void CommandLog::take_requests() {
     std::unique_lock lock(mutex_);
     std::vector<Append> appends = writing ? std::vector<Append>() : std::exchange(new_appends_, {});
     std::vector<Question> questions = std::exchange(new_questions_, {});
+    std::vector<MemberChanges::Request> changes = std::exchange(new_changes_, {});
+    new_bytes_ = new_appends_.empty() ? 0 : new_bytes_;
     lock.unlock();
+    for (MemberChanges::Request& change : changes) {
+        member_changes_.add(std::move(change));
+    }
+    member_changes_.advance(core_, monotonic_now(), [this] { return not_leader(); });
     append(std::move(appends));
     for (Question& question : questions) {
         ask(std::move(question));
@@ -158,7 +222,11 @@ void CommandLog::ask(Question question) {
 }
 
 NotLeader CommandLog::not_leader() const {
-    const auto address = config_.addresses.find(core_.status().leader);
+    const NodeId leader = core_.standing().leader;
+    if (const auto& added = core_.members().addresses; one_address_ && added.contains(leader)) {
+        return {added.at(leader)};
+    }
+    const auto address = config_.addresses.find(leader);
     return {address == config_.addresses.end() ? std::nullopt : std::optional(address->second)};
 }
 
@@ -230,7 +298,8 @@ void CommandLog::settle_questions(const std::vector<ReadState>& reads) {
 }
 
 bool CommandLog::take_snapshot() {
-    const bool many = applied_.index >= snapshot_index_ + config_.snapshot_interval;
+    const bool many =
+        applied_.index - snapshot_index_ >= std::max<Index>(config_.snapshot_interval, 1);
     const bool large =
         bytes_since_snapshot_ >= std::max(limits::snapshot_after_bytes, snapshot_bytes_);
     if (!many && !large) {
@@ -249,38 +318,72 @@ bool CommandLog::take_snapshot() {
 }
 
 void CommandLog::deliver(const replica::Output& output) {
-    for (const Envelope& message : output.messages) {
-        config_.transport.send(message);
-    }
+    // First, so that the transport can reach a new member with the first message.
     if (core_.members() != members_) {
         members_ = core_.members();
         config_.transport.know(members_);
     }
+    for (const Envelope& message : output.messages) {
+        config_.transport.send(message);
+    }
+    publish_status();
+}
+
+void CommandLog::publish_status() {
+    NodeStatus status;
+    status.core = core_.status();
+    status.members = core_.members();
+    if (config_.logger) {
+        log_changes(config_.logger, status_, status);  // Only this thread writes the status.
+    }
     const std::scoped_lock lock(mutex_);
-    status_ = core_.status();
+    status_ = std::move(status);
 }
 
 void CommandLog::give_up(const std::string& failure) {
+    log_use_.announce_release();
+    transport_use_.announce_release();
     {
         const std::scoped_lock lock(mutex_);
-        stopping_ = true;  // From here on, no other thread touches the new requests.
+        status_.stopped = true;  // From here on, no other thread touches the new requests.
+        status_.failure = failure;
+        status_.core.role = Role::follower;
+        status_.core.leader = no_node;
     }
+    if (!failure.empty()) {
+        report(config_.logger,
+               LogLevel::error,
+               fmt::format("node {}: stopped: {}", config_.core.id, failure));
+    }
+    fail_requests(stopped_text(failure));
+    deliveries_.end(failure);
+    // Here and only once, because the store and the transport may serve another node afterwards.
+    runtime::attempt(*inbox_, [this] { config_.transport.stop(); });
+    loop_->finish_writes();
+    log_use_.release();
+    transport_use_.release();
+}
+
+void CommandLog::fail_requests(const std::string& text) {
     for (Append& append : new_appends_) {
-        append.answer.set_value(Error{"the node has stopped"});
+        append.answer.set_value(Error{text});
     }
     for (auto& [entry, answer] : commits_) {
-        answer.set_value(Error{"the node has stopped", true});
+        answer.set_value(Error{text, true});
     }
     for (Question& question : new_questions_) {
-        question.set_value(Error{"the node has stopped"});
+        question.set_value(Error{text});
     }
     for (auto& [read, question] : questions_) {
-        question.set_value(Error{"the node has stopped"});
+        question.set_value(Error{text});
     }
     for (auto& [index, question] : confirmed_) {
-        question.set_value(Error{"the node has stopped"});
+        question.set_value(Error{text});
     }
-    deliveries_.end(failure);
+    for (MemberChanges::Request& change : new_changes_) {
+        member_changes_.add(std::move(change));
+    }
+    member_changes_.fail(text);
 }
 
 }  // namespace squall::raft::api::commands

@@ -11,7 +11,10 @@
 #include <vector>
 
 #include "raft/api/commands.hpp"
+#include "raft/api/exclusive_use.hpp"
 #include "raft/api/kept_messages.hpp"
+#include "raft/api/member_changes.hpp"
+#include "raft/api/node.hpp"
 #include "raft/replica/replica.hpp"
 
 namespace squall::raft::runtime {
@@ -23,16 +26,28 @@ namespace squall::raft::api::commands {
 
 class CommandLog {
   public:
-    explicit CommandLog(Config config);
+    /// Throws as `run` does. `owned` holds the store and the transport of a node that was started
+    /// from addresses, and is released by `stop`.
+    explicit CommandLog(Config config, std::shared_ptr<void> owned = {});
     ~CommandLog();
     CommandLog(const CommandLog&) = delete;
     CommandLog& operator=(const CommandLog&) = delete;
 
     enum class Until : std::uint8_t { appended, committed };
 
+    // Each of these implements the function of `Client` with the same purpose, under its contract.
+    // A future has no timeout, but is ready at the latest when the node has stopped.
+
     [[nodiscard]] std::future<AppendResponse> append(std::string command, Until until);
     [[nodiscard]] std::future<CurrentResponse> current();
+    [[nodiscard]] std::future<MembersResponse> change_members(std::vector<MemberChange> changes,
+                                                              Time deadline);
+    [[nodiscard]] Membership members() const;
     [[nodiscard]] Status status() const;
+    [[nodiscard]] std::string failure() const;
+
+    /// Throws std::logic_error on the node's threads, where a future would never become ready.
+    void require_other_thread() const;
 
     [[nodiscard]] Deliveries& deliveries() { return deliveries_; }
 
@@ -47,6 +62,12 @@ class CommandLog {
 
     using Question = std::promise<CurrentResponse>;
 
+    /// Unless the request is refused through `response`, calls `add` under the mutex.
+    template <typename Response, typename Add>
+    [[nodiscard]] std::future<Response> enqueue(std::promise<Response>& response,
+                                                std::size_t bytes,
+                                                const Add& add);
+
     [[nodiscard]] replica::Output step(Time now, std::vector<replica::Input> inputs);
     void take_requests();
     void append(std::vector<Append> appends);
@@ -58,11 +79,18 @@ class CommandLog {
     void settle_questions(const std::vector<ReadState>& reads);
     [[nodiscard]] bool take_snapshot();
     void deliver(const replica::Output& output);
+    void publish_status();
     void give_up(const std::string& failure);
+    void fail_requests(const std::string& text);
     [[nodiscard]] NotLeader not_leader() const;
     [[nodiscard]] Core start(Recovered recovered);
 
+    std::shared_ptr<void> owned_;  ///< Under the mutex.
+    /// Clients reach a node where its peers do, so the membership has its address, too.
+    const bool one_address_;
     Config config_;
+    ExclusiveUse log_use_{&config_.log, "log store"};
+    ExclusiveUse transport_use_{&config_.transport, "transport"};
     KeptMessages kept_;
     LogId applied_;
     Index snapshot_index_ = 0;
@@ -77,14 +105,16 @@ class CommandLog {
     std::map<ReadId, Question> questions_;
     /// By the index that has to be applied before the answer.
     std::multimap<Index, Question> confirmed_;
+    MemberChanges member_changes_;
     Deliveries deliveries_;
     std::unique_ptr<runtime::Inbox> inbox_;
 
     mutable std::mutex mutex_;
     std::vector<Append> new_appends_;  ///< Under the mutex, as what follows.
     std::vector<Question> new_questions_;
-    Status status_;
-    bool stopping_ = false;
+    std::vector<MemberChanges::Request> new_changes_;
+    std::size_t new_bytes_ = 0;  ///< Of all three.
+    NodeStatus status_;
     std::unique_ptr<runtime::RaftLoop> loop_;  ///< Last: uses all of the above.
 };
 

@@ -8,7 +8,13 @@
 //     }
 //
 // The node runs until `stop`, or until client and channel are both gone. Both are handles: they can
-// be copied, and used on any thread.
+// be copied, and used on any thread. A handle that was moved from throws std::logic_error.
+//
+// Every call completes; a timeout above an hour counts as an hour. The log store, the transport and
+// the logger run on the node's threads. The first two may stop the node, but must not drop its last
+// handle; a call that would wait for the node throws std::logic_error there. An exception from the
+// store or the transport stops the node: pending calls return an `Error`, and `Client::failure` has
+// the message.
 #pragma once
 
 #include <chrono>
@@ -18,18 +24,21 @@
 #include <optional>
 #include <string>
 #include <variant>
+#include <vector>
 
 #include "raft/api/deliveries.hpp"
 #include "raft/api/log_store.hpp"
+#include "raft/api/tcp_cluster.hpp"
 #include "raft/api/transport.hpp"
 #include "raft/core.hpp"
+#include "raft/logger.hpp"
 
 namespace squall::raft::api::commands {
 
 struct Config {
-    /// `id`, and `voters` where the cluster begins.
+    /// `id`, and `voters` where the cluster begins; none: the node waits to be added.
     CoreConfig core;
-    LogStore& log;  ///< Outlives the node, as the transport.
+    LogStore& log;  ///< Outlives the node, as the transport. Both are free once it has stopped.
     Transport& transport;
     /// Where the consumer resumes: behind the last index that it has dealt with for good.
     Index first = 1;
@@ -38,6 +47,7 @@ struct Config {
     std::map<NodeId, std::string> addresses{};
     /// Entries between snapshots.
     Index snapshot_interval = 10000;
+    Logger logger{};
 };
 
 /// The command is in the log at this index. Only `commit_cmd` means that it stays there.
@@ -60,6 +70,9 @@ using AppendResponse = std::variant<Appended, NotLeader, Error>;
 /// An index, or why there is none.
 using CurrentResponse = std::variant<Index, NotLeader, Error>;
 
+/// The committed membership, or why it has not changed.
+using MembersResponse = std::variant<Membership, NotLeader, Error>;
+
 class CommandLog;
 
 class Client {
@@ -67,6 +80,7 @@ class Client {
     explicit Client(std::shared_ptr<CommandLog> log) : log_(std::move(log)) {}
 
     /// Appends a command if this node leads. It is not committed yet: the next leader may drop it.
+    /// Waits for the previous write, but a minute at most.
     [[nodiscard]] AppendResponse append_cmd(std::string command);
 
     /// The same, but answers when the command is committed, or certainly never will be. An error
@@ -77,9 +91,24 @@ class Client {
     /// contains everything up to there is current. The channel has that command already.
     [[nodiscard]] CurrentResponse current(std::chrono::nanoseconds patience);
 
+    /// Adds, removes, promotes or demotes nodes, or transfers the leadership, if this node leads.
+    /// Returns once the result is committed; a new voter must run and catch up first. To replace a
+    /// node that lost its disk, remove it, start it with no `voters` and with `replaced` set, and
+    /// add it in a second call. After an `Error` with `may_take_effect`, repeating is harmless.
+    [[nodiscard]] MembersResponse change_members(std::vector<MemberChange> changes,
+                                                 std::chrono::nanoseconds timeout);
+
+    /// The latest membership in this node's log, which may not be committed yet.
+    [[nodiscard]] Membership members() const;
+
+    /// A node that has stopped is a follower without a leader.
     [[nodiscard]] Status status() const;
 
-    /// The channel still yields what was committed here, and then nothing.
+    /// Why the node has stopped by itself; empty: it has not.
+    [[nodiscard]] std::string failure() const;
+
+    /// Completes pending calls and waits for the node's threads, unless it runs on one of them.
+    /// Idempotent. The channel still yields what was committed here, and then nothing.
     void stop();
 
   private:
@@ -110,7 +139,26 @@ struct Commands {
     Committed committed;
 };
 
-/// Recovers and begins to take part. Throws when what the log store holds cannot be used.
+/// Recovers and begins to take part. Throws std::invalid_argument for an impossible id or set of
+/// voters, std::logic_error if another running node uses the log store or the transport,
+/// std::runtime_error if the contents of the log store cannot be used, and whatever the store or
+/// the transport throws. The stored data is unchanged then.
 [[nodiscard]] Commands run(Config config);
+
+/// The fields of `Config` that addresses and a directory do not determine.
+struct RunOptions {
+    Index first = 1;
+    KeepLimits keep{};
+    CoreConfig core{};  ///< Timeouts and limits; the id and the voters are not used.
+    Index snapshot_interval = 10000;
+    Logger logger{};  ///< Also for the transport, unless that has its own.
+};
+
+/// The same over TCP, with the log in `directory`. `NotLeader` names the leader's address in the
+/// cluster. The node holds the port and the directory until it is stopped. Also throws as
+/// `TcpCluster` and `DiskLogStore` do.
+[[nodiscard]] Commands run(TcpClusterConfig cluster,
+                           const std::string& directory,
+                           RunOptions options = {});
 
 }  // namespace squall::raft::api::commands

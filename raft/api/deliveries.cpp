@@ -45,8 +45,7 @@ std::optional<Delivery> Deliveries::next(std::chrono::nanoseconds patience) {
     changed_.wait_for(
         lock, std::min<std::chrono::nanoseconds>(patience, std::chrono::hours(1)), something);
     if (forgotten_ >= next_) {
-        // The newest message is always kept, so there is one.
-        throw Forgotten(next_, unread_.front().position);
+        throw Forgotten(next_, unread_.empty() ? forgotten_ + 1 : unread_.front().position);
     }
     if (unread_.empty()) {
         if (!failure_.empty()) {

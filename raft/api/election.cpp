@@ -1,17 +1,20 @@
 #include "raft/api/election.hpp"
 
 #include <algorithm>
+#include <atomic>
 #include <functional>
 #include <mutex>
 #include <optional>
 #include <set>
 #include <stdexcept>
+#include <thread>
 #include <utility>
 
 #include <fmt/format.h>
 
 #include "raft/api/drawn.hpp"
 #include "raft/api/elector.hpp"
+#include "raft/api/exclusive_use.hpp"
 #include "raft/api/monotonic_clock.hpp"
 #include "raft/runtime/raft_loop.hpp"
 
@@ -19,17 +22,18 @@ namespace squall::raft::api {
 
 namespace {
 
-void require_id(NodeId id) {
-    if (id == no_node || id >= election_ids_end) {
+void require_id(NodeId id, NodeId ids_end) {
+    if (id == no_node || id >= ids_end) {
         throw std::invalid_argument(
-            fmt::format("node {} cannot take part in an election: give it an id from 1 to {}",
+            fmt::format("node {} cannot take part in an election: give it an id from 1 to {}, or "
+                        "use NamedElection",
                         id,
-                        election_ids_end - 1));
+                        ids_end - 1));
     }
 }
 
-[[nodiscard]] ElectionParts checked(ElectionParts parts) {
-    require_id(parts.id);
+[[nodiscard]] ElectionParts checked(ElectionParts parts, NodeId ids_end) {
+    require_id(parts.id, ids_end);
     if (!parts.send) {
         throw std::invalid_argument("an election needs `send`, which sends bytes to a node");
     }
@@ -38,6 +42,10 @@ void require_id(NodeId id) {
         throw std::invalid_argument(
             "the heartbeat interval of an election has to be above 0 and at most a third of the "
             "election timeout");
+    }
+    if (parts.election_timeout > std::chrono::years(10)) {
+        throw std::invalid_argument(
+            "the election timeout would overflow the clock: use at most ten years");
     }
     if (parts.min_node > parts.max_node) {
         throw std::invalid_argument(
@@ -64,14 +72,19 @@ void require_id(NodeId id) {
 
 class Election::Impl {
   public:
-    explicit Impl(ElectionParts parts);
+    Impl(ElectionParts parts, NodeId ids_end, NameOf name_of);
+
+    void start();
 
     void arrived(NodeId from, std::string_view bytes);
     void add_node(NodeId node);
     void remove_node(NodeId node);
     [[nodiscard]] ElectionStatus status() const;
 
-    void stop() { loop_->stop(); }
+    void stop();
+
+    /// For the destructor: no callback begins after it. True: the caller is the election's thread.
+    [[nodiscard]] bool let_go();
 
   private:
     struct Change {
@@ -79,13 +92,21 @@ class Election::Impl {
         bool joins = false;
     };
 
+    void queue(Change change);  ///< Under the mutex.
     void step(Time now, const std::vector<replica::Input>& inputs);
     void keep(const HardState& hard_state);
     void tell(const ElectionStatus& status, Time leads_until);
+    void end(const std::string& failure);
+    void log_change(const ElectionStatus& status) const;
 
     const ElectionParts parts_;
+    const NodeId ids_end_;
+    const NameOf name_of_;
+    std::optional<ExclusiveUse> log_use_;
     Elector elector_;
     PersistId writes_ = 0;
+    bool destroyed_ = false;  ///< By a callback.
+    std::atomic<bool> stopping_ = false;
     runtime::Inbox inbox_;
 
     mutable std::mutex mutex_;
@@ -96,15 +117,28 @@ class Election::Impl {
     std::optional<runtime::RaftLoop> loop_;  ///< Last: uses all of the above.
 };
 
-Election::Impl::Impl(ElectionParts parts)
-    : parts_(checked(std::move(parts))),
-      elector_(
-          {parts_.id, parts_.min_node, parts_.election_timeout, parts_.heartbeat_interval, drawn()},
-          recovered_from(parts_.log),
-          monotonic_now()) {
+Election::Impl::Impl(ElectionParts parts, NodeId ids_end, NameOf name_of)
+    : parts_(checked(std::move(parts), ids_end)),
+      ids_end_(ids_end),
+      name_of_(std::move(name_of)),
+      log_use_(parts_.log == nullptr ? std::nullopt
+                                     : std::make_optional<ExclusiveUse>(parts_.log, "log store")),
+      elector_({parts_.id,
+                parts_.min_node,
+                parts_.election_timeout,
+                parts_.heartbeat_interval,
+                drawn(),
+                ids_end},
+               recovered_from(parts_.log),
+               monotonic_now()) {
     for (const NodeId node : parts_.nodes) {
         add_node(node);
     }
+}
+
+void Election::Impl::start() {
+    // The first step takes the mutex, so the callbacks see `loop_` set.
+    const std::scoped_lock lock(mutex_);
     // The elector holds back no message, so a step writes and sends by itself, in that order.
     loop_.emplace(runtime::RaftLoop::Parts{
         .inbox = inbox_,
@@ -115,13 +149,28 @@ Election::Impl::Impl(ElectionParts parts)
             },
         .next_deadline = std::bind_front(&Elector::next_deadline, &elector_),
         .deliver = [](const replica::Output&) {},
-        .stopped =
-            [this](const std::string& failure) {
-                tell({no_node, 0, true, failure}, {});
-            }});
+        .stopped = std::bind_front(&Impl::end, this)});
 }
 
 // ---- on any thread
+
+void Election::Impl::stop() {
+    stopping_ = true;
+    loop_->stop();
+}
+
+bool Election::Impl::let_go() {
+    if (!loop_) {
+        return false;  // Its thread could not start.
+    }
+    stop();
+    if (!loop_->on_own_thread()) {
+        return false;
+    }
+    destroyed_ = true;
+    log_use_.reset();
+    return true;
+}
 
 void Election::Impl::arrived(NodeId from, std::string_view bytes) {
     if (std::optional<Message> message = decode(bytes)) {
@@ -131,7 +180,7 @@ void Election::Impl::arrived(NodeId from, std::string_view bytes) {
 }
 
 void Election::Impl::add_node(NodeId node) {
-    require_id(node);
+    require_id(node, ids_end_);
     const std::scoped_lock lock(mutex_);
     if (node == parts_.id || others_.contains(node)) {
         return;
@@ -143,22 +192,27 @@ void Election::Impl::add_node(NodeId node) {
                         parts_.max_node));
     }
     others_.insert(node);
-    changes_.push_back({node, true});
-    inbox_.wake();
+    queue({node, true});
+}
+
+void Election::Impl::queue(Change change) {
+    if (!status_.ended) {
+        changes_.push_back(change);
+        inbox_.wake();
+    }
 }
 
 void Election::Impl::remove_node(NodeId node) {
     const std::scoped_lock lock(mutex_);
     if (others_.erase(node) != 0 || node == parts_.id) {
-        changes_.push_back({node, false});
-        inbox_.wake();
+        queue({node, false});
     }
 }
 
 ElectionStatus Election::Impl::status() const {
     const std::scoped_lock lock(mutex_);
     ElectionStatus status = status_;
-    if (status.leader == parts_.id && monotonic_now() >= leads_until_) {
+    if (stopping_ || (status.leader == parts_.id && monotonic_now() >= leads_until_)) {
         // The election's thread has not noticed yet, because the process was paused, for example.
         status.leader = no_node;
         status.term = 0;
@@ -196,7 +250,9 @@ void Election::Impl::step(Time now, const std::vector<replica::Input>& inputs) {
     const NodeId leader = elector_.leader();
     tell({leader, leader == no_node ? 0 : elector_.term(), false, {}}, elector_.leads_until());
     for (const Envelope& envelope : output.messages) {
-        parts_.send(envelope.to, encode(envelope.message));
+        if (!stopping_) {
+            parts_.send(envelope.to, encode(envelope.message));
+        }
     }
 }
 
@@ -216,14 +272,53 @@ void Election::Impl::tell(const ElectionStatus& status, Time leads_until) {
         status_ = status;
         leads_until_ = leads_until;
     }
-    if (changed && parts_.on_change) {
-        parts_.on_change(status);
+    if (changed && !destroyed_) {
+        log_change(status);
+        if (parts_.on_change) {
+            parts_.on_change(status);
+        }
     }
 }
 
-Election::Election(ElectionParts parts) : impl_(std::make_unique<Impl>(std::move(parts))) {}
+void Election::Impl::end(const std::string& failure) {
+    log_use_.reset();
+    // The election has ended already, so an exception from this last call changes nothing.
+    runtime::attempt(inbox_, [&] { tell({no_node, 0, true, failure}, {}); });
+}
 
-Election::~Election() = default;
+void Election::Impl::log_change(const ElectionStatus& status) const {
+    if (!parts_.logger) {
+        return;
+    }
+    const std::string text =
+        !status.failure.empty() ? "stopped: " + status.failure
+        : status.ended          ? "left the election"
+        : status.leader == no_node
+            ? "no leader"
+            : fmt::format("leader {} in term {}", name_of_(status.leader), status.term);
+    report(parts_.logger,
+           status.failure.empty() ? LogLevel::info : LogLevel::error,
+           fmt::format("node {}: {}", name_of_(parts_.id), text));
+}
+
+Election::Election(ElectionParts parts)
+    : Election(std::move(parts), election_ids_end, [](NodeId id) { return std::to_string(id); }) {
+    start();
+}
+
+Election::Election(ElectionParts parts, NodeId ids_end, NameOf name_of)
+    : impl_(std::make_unique<Impl>(std::move(parts), ids_end, std::move(name_of))) {}
+
+void Election::start() {
+    impl_->start();
+}
+
+Election::~Election() {
+    if (impl_->let_go()) {
+        // A thread cannot join itself, so another one waits for it and frees the rest.
+        std::thread([impl = std::move(impl_)] {}).detach();
+    }
+}
 
 void Election::arrived(NodeId from, std::string_view bytes) {
     impl_->arrived(from, bytes);

@@ -7,7 +7,9 @@
 //     if (election.status().leader == 1) { ... }
 //
 // Everything may be called on any thread. `send` and `on_change` run on the election's own thread:
-// they must return soon, and may call the election, but not stop it.
+// they must return soon, and may call, stop or destroy the election. An exception from them or from
+// the log store ends it, with the message in `ElectionStatus::failure`. For ids that are strings,
+// see raft/api/named_election.hpp.
 #pragma once
 
 #include <chrono>
@@ -19,6 +21,7 @@
 #include <vector>
 
 #include "raft/api/log_store.hpp"
+#include "raft/logger.hpp"
 #include "raft/types.hpp"
 
 namespace squall::raft::api {
@@ -45,35 +48,50 @@ struct ElectionParts {
     std::function<void(NodeId to, std::string_view bytes)> send;
     /// Whenever `status` has changed.
     std::function<void(const ElectionStatus&)> on_change{};
-    /// Of this node alone; keeps its term and vote. None: a restart forgets them.
+    /// Of this node alone; keeps its term and vote. None: a restart forgets them. It must outlive
+    /// the election, and is free once that has ended.
     LogStore* log = nullptr;
+    /// Receives changes of the leader, and failures.
+    Logger logger{};
 };
 
 class Election {
   public:
-    /// Begins to take part. Throws std::invalid_argument, in words, for parts that cannot work.
+    /// Begins to take part. Throws std::invalid_argument, in words, for parts that cannot work,
+    /// std::logic_error if a running node uses the log store, and whatever the store throws.
     explicit Election(ElectionParts parts);
-    /// As `stop`.
+    /// As `stop`. Inside a callback, no further callback follows, not even for the end.
     ~Election();
     Election(const Election&) = delete;
     Election& operator=(const Election&) = delete;
 
-    /// Bytes that this node was sent. Nonsense is dropped, and so is what unknown nodes send.
+    /// Bytes that this node was sent. Nonsense is dropped, and so is what unknown nodes send, and
+    /// everything after the end. Never blocks.
     void arrived(NodeId from, std::string_view bytes);
 
-    /// Throws std::invalid_argument for an impossible id, and when `max_node` others are known.
+    /// Throws std::invalid_argument for an impossible id, and when `max_node` others are known. A
+    /// known id changes nothing.
     void add_node(NodeId node);
-    /// Of the node itself: it ends, and leads no more.
+    /// Of the node itself: it ends, and leads no more. An unknown id changes nothing.
     void remove_node(NodeId node);
 
+    /// Never blocks; also valid after the end.
     [[nodiscard]] ElectionStatus status() const;
 
-    /// Takes no more part: `on_change` has been told so, and nothing is called any more. Not on the
-    /// election's thread.
+    /// Takes no more part: `on_change` has been told so, and nothing is called any more.
+    /// Idempotent. Inside a callback it returns at once; nothing more is sent, and `on_change` gets
+    /// the end afterwards.
     void stop();
 
   private:
+    friend class NamedElection;
     class Impl;
+    using NameOf = std::function<std::string(NodeId)>;
+
+    /// Allows ids below `ids_end`, which the log shows as `name_of` says. Waits for `start`.
+    Election(ElectionParts parts, NodeId ids_end, NameOf name_of);
+    void start();
+
     std::unique_ptr<Impl> impl_;
 };
 

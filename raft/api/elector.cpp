@@ -9,14 +9,6 @@
 
 namespace squall::raft::api {
 
-namespace {
-
-[[nodiscard]] Term next_term_of(NodeId node, Term highest) {
-    return (highest / election_ids_end + 1) * election_ids_end + node;
-}
-
-}  // namespace
-
 Elector::Elector(const Config& config, HardState recovered, Time now)
     : config_(config),
       now_(now),
@@ -122,10 +114,16 @@ void Elector::step(Time now, const Envelope& envelope) {
     }
 }
 
+Term Elector::next_term() const {
+    return (std::max(kept_.term, seen_) / config_.ids_end + 1) * config_.ids_end + config_.id;
+}
+
 /// One forged term must not use up all terms; nodes that really are so far apart come closer with
 /// each message.
 bool Elector::believable(Term term) {
-    const Term furthest = std::max(kept_.term, seen_) + limits::term_jump;
+    constexpr Term least_elections = 1024;
+    const Term jump = std::max(limits::term_jump, least_elections * config_.ids_end);
+    const Term furthest = std::max(kept_.term, seen_) + jump;
     if (term > furthest && term < limits::numbers_end) {
         seen_ = furthest;
     }
@@ -133,7 +131,7 @@ bool Elector::believable(Term term) {
 }
 
 void Elector::handle(NodeId from, const VoteRequest& request) {
-    if (owner_of(request.term) != from) {
+    if (request.term % config_.ids_end != from) {
         return;
     }
     if (request.term < kept_.term) {
@@ -159,7 +157,7 @@ void Elector::handle(NodeId from, const VoteReply& reply) {
 }
 
 void Elector::handle(NodeId from, const Heartbeat& heartbeat) {
-    if (owner_of(heartbeat.term) != from) {
+    if (heartbeat.term % config_.ids_end != from) {
         return;
     }
     if (heartbeat.term >= kept_.term) {
@@ -194,12 +192,12 @@ void Elector::stand() {
     if (nodes_.size() >= config_.min_node) {
         // Dissertation §9.6: first ask whether an election could be won, so that a node that was
         // cut off does not disturb the others when it comes back.
-        ask_for_votes(next_term_of(config_.id, std::max(kept_.term, seen_)), Role::pre_candidate);
+        ask_for_votes(next_term(), Role::pre_candidate);
     }
 }
 
 void Elector::campaign() {
-    agree_to(config_.id, next_term_of(config_.id, std::max(kept_.term, seen_)));
+    agree_to(config_.id, next_term());
     ask_for_votes(kept_.term, Role::candidate);
 }
 

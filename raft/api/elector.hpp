@@ -34,6 +34,7 @@ class Elector {
         Duration election_timeout{};
         Duration heartbeat_interval{};
         std::uint64_t seed = 0;
+        NodeId ids_end = election_ids_end;  ///< A term modulo this is the id that can lead it.
     };
 
     /// To be made durable first; then the messages may be sent, and others may hear who leads.
@@ -69,6 +70,7 @@ class Elector {
   private:
     static constexpr Time never = Time::min();
 
+    [[nodiscard]] Term next_term() const;
     [[nodiscard]] bool believable(Term term);
     [[nodiscard]] bool free_for(NodeId node) const;
     void agree_to(NodeId node, Term term);

@@ -88,6 +88,8 @@ class Node::Impl {
     [[nodiscard]] NodeStatus status() const;
     void stop();
 
+    void request_stop() { inbox_.close(); }
+
     [[nodiscard]] bool on_own_thread() const;
 
     /// For a destructor on the node's thread: ends all use of the parts but the state machine.
@@ -514,6 +516,9 @@ void Node::Impl::give_up(const std::string& failure) {
                LogLevel::error,
                fmt::format("node {}: stopped: {}", status_.core.id, failure));
     }
+    if (parts_.on_stopped && !let_go_) {
+        guarded([this] { parts_.on_stopped(status_); });
+    }
     std::vector<replica::Input> dropped;  // Their callers are in `asked`.
     take_requests(dropped);
     submissions_.give_up(stop_reason(failure));
@@ -597,6 +602,10 @@ NodeStatus Node::status() const {
 
 void Node::stop() {
     impl_->stop();
+}
+
+void Node::request_stop() {
+    impl_->request_stop();
 }
 
 }  // namespace squall::raft::api

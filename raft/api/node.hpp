@@ -66,6 +66,8 @@ struct NodeParts {
     Logger logger{};
     /// How long a request waits, for example without a majority. Duration::max(): without limit.
     Duration request_timeout = std::chrono::seconds(60);
+    /// Once, when the node stops for any reason, unless a callback has destroyed it.
+    std::function<void(const NodeStatus&)> on_stopped{};
 };
 
 class Node {
@@ -114,6 +116,9 @@ class Node {
     /// Completes pending requests as `unknown`, and waits for a write in progress. Idempotent.
     /// On one of the node's own threads it returns at once, and the node stops after that call.
     void stop();
+
+    /// Begins to stop without waiting, for a thread that `stop` would wait for.
+    void request_stop();
 
   private:
     class Impl;

@@ -10,13 +10,17 @@
 
 namespace squall::raft::api {
 
-void check_node_parts(const NodeParts& parts) {
-    const auto require = [](bool condition, const std::string& message) {
-        if (!condition) {
-            throw std::invalid_argument(message);
-        }
-    };
-    const CoreConfig& core = parts.config.core;
+namespace {
+
+void require(bool condition, const std::string& message) {
+    if (!condition) {
+        throw std::invalid_argument(message);
+    }
+}
+
+}  // namespace
+
+void check_core_config(const CoreConfig& core) {
     require(core.id != no_node && core.id != joining_mark,
             fmt::format("config.core.id is {}; give each node its own id from 1 to {}",
                         core.id,
@@ -34,6 +38,10 @@ void check_node_parts(const NodeParts& parts) {
                 core.election_timeout_min <= core.election_timeout_max,
             "config.core needs a positive heartbeat_interval, and 0 < election_timeout_min <= "
             "election_timeout_max");
+}
+
+void check_node_parts(const NodeParts& parts) {
+    check_core_config(parts.config.core);
     require(parts.config.max_sessions > 0 && parts.config.max_waiting > 0,
             "config.max_sessions and config.max_waiting must be at least 1");
     require(parts.request_timeout > Duration::zero(),

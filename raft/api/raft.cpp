@@ -1,13 +1,17 @@
 #include "raft/api/raft.hpp"
 
 #include <algorithm>
+#include <atomic>
 #include <condition_variable>
 #include <mutex>
+#include <stdexcept>
+#include <thread>
 #include <utility>
 
 #include <fmt/format.h>
 
 #include "raft/api/call_transport.hpp"
+#include "raft/api/deadline.hpp"
 #include "raft/api/done.hpp"
 #include "raft/api/node.hpp"
 #include "raft/api/submissions.hpp"
@@ -47,6 +51,9 @@ constexpr NodeId founder = joining_mark;
 }
 
 [[nodiscard]] Done in_words(Done done) {
+    if (!done) {
+        return {};
+    }
     return [done = std::move(done)](const Reply& reply) { done(in_words(reply)); };
 }
 
@@ -68,6 +75,20 @@ constexpr NodeId founder = joining_mark;
     return changes;
 }
 
+/// Makes `id` a learner, unless it is or is about to become a voter.
+[[nodiscard]] MemberChange learner_change(NodeId id, std::string address, const Membership& now) {
+    const auto among = [id](const std::vector<NodeId>& nodes) {
+        return std::ranges::binary_search(nodes, id);
+    };
+    const bool votes = (among(now.voters) && !among(now.leaving)) || among(now.joining);
+    return {id, votes ? MemberChange::To::voter : MemberChange::To::learner, std::move(address)};
+}
+
+[[nodiscard]] Reply reserved_id() {
+    return refusal(ReplyStatus::malformed,
+                   fmt::format("id {} is reserved: choose a lower one", founder));
+}
+
 }  // namespace
 
 class Raft::Impl {
@@ -76,19 +97,19 @@ class Raft::Impl {
          replica::ReplicaConfig config,
          RaftNetwork& network,
          LogStore& storage,
-         replica::MakeStateMachine make_state_machine);
+         replica::MakeStateMachine make_state_machine,
+         Logger logger);
 
-    ~Impl() { shutdown(); }
-
-    Impl(const Impl&) = delete;
-    Impl& operator=(const Impl&) = delete;
+    using Deadline = steady_clock::time_point;
+    /// The changes to request, given the present membership.
+    using Plan = std::function<std::vector<MemberChange>(const Membership&)>;
 
     [[nodiscard]] CallTransport& transport() { return transport_; }
 
     [[nodiscard]] Node& node() { return *node_; }
 
     [[nodiscard]] Reply initialize(Membership members, Patience patience);
-    [[nodiscard]] Reply change_members(const std::vector<MemberChange>& changes, Patience patience);
+    [[nodiscard]] Reply change_members(const Plan& plan, Deadline deadline);
     [[nodiscard]] Metrics metrics() const;
     std::optional<Metrics> wait_for(const std::function<bool(const Metrics&)>& condition,
                                     Patience patience) const;
@@ -97,6 +118,10 @@ class Raft::Impl {
   private:
     void found(const Membership& members, Term term);
     void tell();
+    [[nodiscard]] Reply try_change(const Plan& plan, Deadline deadline);
+    [[nodiscard]] bool stopped() const;
+    /// Throws on the node's thread, which would wait for itself.
+    void require_other_thread() const;
 
     NodeId id_;
     Patience election_timeout_;
@@ -105,7 +130,9 @@ class Raft::Impl {
     mutable std::mutex mutex_;
     mutable std::condition_variable changed_;
     bool stopped_ = false;
-    std::uint64_t changes_ = 0;  ///< Of the node's status.
+    bool changing_members_ = false;  ///< A caller has the turn to change them.
+    std::uint64_t changes_ = 0;      ///< Of the node's status.
+    std::atomic<std::thread::id> node_thread_;
     std::unique_ptr<Node> node_;
 };
 
@@ -113,23 +140,33 @@ Raft::Impl::Impl(NodeId id,
                  replica::ReplicaConfig config,
                  RaftNetwork& network,
                  LogStore& storage,
-                 replica::MakeStateMachine make_state_machine)
+                 replica::MakeStateMachine make_state_machine,
+                 Logger logger)
     : id_(id),
       election_timeout_(std::chrono::ceil<Patience>(config.core.election_timeout_max)),
-      transport_(id, network, config.core.heartbeat_interval) {
+      transport_(id, network, config.core.heartbeat_interval, logger) {
     config.core.id = id;
     config.core.voters.clear();  // Every log has to begin as `found` makes it.
-    node_ = std::make_unique<Node>(NodeParts{std::move(config),
-                                             storage,
-                                             transport_,
-                                             std::move(make_state_machine),
-                                             [this](const NodeStatus&) { tell(); },
-                                             [this](const auto&, Index) { tell(); }});
+    node_ = std::make_unique<Node>(NodeParts{.config = std::move(config),
+                                             .log = storage,
+                                             .transport = transport_,
+                                             .make_state_machine = std::move(make_state_machine),
+                                             .on_status = [this](const NodeStatus&) { tell(); },
+                                             .on_applied = [this](const auto&, Index) { tell(); },
+                                             .logger = std::move(logger),
+                                             .on_stopped =
+                                                 [this](const NodeStatus&) {
+                                                     const std::scoped_lock lock(mutex_);
+                                                     stopped_ = true;
+                                                     changed_.notify_all();
+                                                 }});
+    // The network knows the recovered members from the first step on.
     std::unique_lock lock(mutex_);
-    changed_.wait(lock, [this] { return changes_ > 0; });  // Before that, there are no metrics.
+    changed_.wait(lock, [this] { return changes_ > 0 || stopped_; });
 }
 
 void Raft::Impl::tell() {
+    node_thread_ = std::this_thread::get_id();
     {
         const std::scoped_lock lock(mutex_);
         ++changes_;
@@ -143,7 +180,22 @@ void Raft::Impl::shutdown() {
         stopped_ = true;
     }
     changed_.notify_all();
-    node_->stop();
+    node_->request_stop();
+    if (!transport_.in_call()) {  // Stopping waits for the calls.
+        node_->stop();
+    }
+}
+
+bool Raft::Impl::stopped() const {
+    const std::scoped_lock lock(mutex_);
+    return stopped_;
+}
+
+void Raft::Impl::require_other_thread() const {
+    if (node_thread_ == std::this_thread::get_id()) {
+        throw std::logic_error(
+            "a callback waits for its own node: make the call on another thread");
+    }
 }
 
 Metrics Raft::Impl::metrics() const {
@@ -165,24 +217,25 @@ Metrics Raft::Impl::metrics() const {
 
 std::optional<Metrics> Raft::Impl::wait_for(const std::function<bool(const Metrics&)>& condition,
                                             Patience patience) const {
-    // Longer ones would overflow the clock.
-    constexpr Patience longest = std::chrono::hours(24 * 365);
-    const auto deadline = steady_clock::now() + std::min(patience, longest);
+    if (!condition) {
+        throw std::invalid_argument("the condition is empty: pass a function of the metrics");
+    }
+    const Deadline deadline = deadline_after(patience);
     while (true) {
         std::unique_lock lock(mutex_);
         const std::uint64_t seen = changes_;
+        const bool last = stopped_;
         lock.unlock();
         Metrics now = metrics();
         if (condition(now)) {
             return now;
         }
-        if (!now.failure.empty()) {
+        if (last || steady_clock::now() >= deadline) {
             return std::nullopt;
         }
+        require_other_thread();
         lock.lock();
-        const bool changed =
-            changed_.wait_until(lock, deadline, [&] { return stopped_ || changes_ != seen; });
-        if (!changed || stopped_) {
+        if (!changed_.wait_until(lock, deadline, [&] { return stopped_ || changes_ != seen; })) {
             return std::nullopt;
         }
     }
@@ -205,6 +258,9 @@ void Raft::Impl::found(const Membership& members, Term term) {
 Reply Raft::Impl::initialize(Membership members, Patience patience) {
     std::ranges::sort(members.voters);
     members.level = newest_level;
+    if (std::ranges::binary_search(members.voters, founder)) {
+        return reserved_id();
+    }
     if (!std::ranges::binary_search(members.voters, id_) || !decode_membership(encode(members))) {
         return refusal(ReplyStatus::malformed,
                        fmt::format("a cluster cannot begin with these voters: give up to {} "
@@ -214,14 +270,16 @@ Reply Raft::Impl::initialize(Membership members, Patience patience) {
     }
     const auto belongs = [](const Metrics& now) { return !now.membership.voters.empty(); };
     const auto soon_belongs = [&] { return wait_for(belongs, election_timeout_).has_value(); };
-    const auto deadline = steady_clock::now() + patience;
+    const Deadline deadline = deadline_after(patience);
     Reply reply;
+    reply.applied = false;
     Metrics now = metrics();
     // A node that has voted before hears of the members soon, from whomever it voted for.
     bool begins = now.term == 0;
     do {
-        reply.applied = begins && !belongs(now) && now.leader == no_node;
-        if (reply.applied) {
+        if (begins && !belongs(now) && now.leader == no_node) {
+            require_other_thread();
+            reply.applied = true;
             found(members, now.term + 1);
         }
         if (soon_belongs()) {
@@ -229,42 +287,63 @@ Reply Raft::Impl::initialize(Membership members, Patience patience) {
         }
         begins = true;
         now = metrics();
-    } while (steady_clock::now() < deadline && now.failure.empty());
+    } while (steady_clock::now() < deadline && !stopped());
     return refusal(ReplyStatus::unknown, "the node has stopped, or its disk takes too long");
 }
 
-Reply Raft::Impl::change_members(const std::vector<MemberChange>& changes, Patience patience) {
-    const auto deadline = steady_clock::now() + patience;
-    while (true) {
-        // A follower would hand the change on, but might never hear that it is done.
-        if (const Metrics now = metrics(); now.state != Role::leader) {
-            return forward_to(now.leader);
-        }
-        std::future<Reply> answer = node_->change_members(changes);
-        if (answer.wait_until(deadline) != std::future_status::ready) {
-            return refusal(ReplyStatus::unknown, "the change is not committed yet; it may go on");
-        }
-        Reply reply = in_words(answer.get());
-        if (reply.status != ReplyStatus::overloaded || steady_clock::now() >= deadline) {
-            return reply;
-        }
-        // Another change, or the first entry of this leader, is not committed yet.
-        std::unique_lock lock(mutex_);
-        if (changed_.wait_for(lock, Submissions::retry_after, [this] { return stopped_; })) {
-            return reply;
-        }
+/// Callers take turns, because each plan must see the result of the one before it.
+Reply Raft::Impl::change_members(const Plan& plan, Deadline deadline) {
+    require_other_thread();
+    std::unique_lock lock(mutex_);
+    if (!changed_.wait_until(lock, deadline, [this] { return !changing_members_; })) {
+        return refusal(ReplyStatus::overloaded, "another change is not done yet");
     }
+    changing_members_ = true;
+    Reply reply;
+    do {
+        lock.unlock();
+        reply = try_change(plan, deadline);
+        lock.lock();
+        // Overloaded: another change, or the first entry of this leader, is not committed yet.
+    } while (reply.status == ReplyStatus::overloaded && steady_clock::now() < deadline &&
+             !changed_.wait_for(lock, Submissions::retry_after, [this] { return stopped_; }));
+    changing_members_ = false;
+    changed_.notify_all();
+    return reply;
+}
+
+Reply Raft::Impl::try_change(const Plan& plan, Deadline deadline) {
+    const Metrics now = metrics();
+    if (stopped()) {
+        return refusal(ReplyStatus::overloaded, "the node has stopped");
+    }
+    // A follower would hand the change on, but might never hear that it is done.
+    if (now.state != Role::leader) {
+        return forward_to(now.leader);
+    }
+    std::future<Reply> answer = node_->change_members(plan(now.membership));
+    if (answer.wait_until(deadline) != std::future_status::ready) {
+        return refusal(ReplyStatus::unknown, "the change is not committed yet; it may go on");
+    }
+    return in_words(answer.get());
 }
 
 Raft::Raft(NodeId id,
            replica::ReplicaConfig config,
            RaftNetwork& network,
            LogStore& storage,
-           replica::MakeStateMachine make_state_machine)
-    : impl_(std::make_unique<Impl>(
-          id, std::move(config), network, storage, std::move(make_state_machine))) {}
+           replica::MakeStateMachine make_state_machine,
+           Logger logger)
+    : impl_(std::make_unique<Impl>(id,
+                                   std::move(config),
+                                   network,
+                                   storage,
+                                   std::move(make_state_machine),
+                                   std::move(logger))) {}
 
-Raft::~Raft() = default;
+Raft::~Raft() {
+    impl_->shutdown();  // Callbacks may call this object until it returns.
+}
 
 // The core does not mind by which call a message comes. There are three so that a server can give
 // each its own limits.
@@ -303,16 +382,20 @@ std::future<Reply> Raft::client_read(std::string question) {
 }
 
 Reply Raft::add_learner(NodeId id, std::string address, Patience patience) {
-    const Membership members = metrics().membership;
-    const bool votes = std::ranges::binary_search(members.voters, id) &&
-                       !std::ranges::binary_search(members.leaving, id);
-    const auto role = votes ? MemberChange::To::voter : MemberChange::To::learner;
-    return impl_->change_members({{id, role, std::move(address)}}, patience);
+    if (id == founder) {
+        return reserved_id();
+    }
+    return impl_->change_members(
+        [&](const Membership& now) { return std::vector{learner_change(id, address, now)}; },
+        deadline_after(patience));
 }
 
 Reply Raft::change_membership(const std::set<NodeId>& voters, Patience patience) {
-    const auto deadline = steady_clock::now() + patience;
-    Reply reply = impl_->change_members(changes_to(voters, metrics().membership), patience);
+    if (voters.contains(founder)) {
+        return reserved_id();
+    }
+    const auto deadline = deadline_after(patience);
+    Reply reply = impl_->change_members(std::bind_front(changes_to, voters), deadline);
     if (reply.status != ReplyStatus::ok) {
         return reply;
     }

@@ -8,7 +8,12 @@
 //     raft.client_read("any bytes").get();         // linearizable
 //
 // Everything may be called on any thread. `Done` runs on the node's thread: it must return soon,
-// and may write and read, but not wait.
+// and may write, read, shut down or destroy the node. A call that would wait for the node throws
+// std::logic_error there. A request that is refused at once runs its `Done` on the caller's thread.
+//
+// Every call completes; after a stop, requests are `overloaded`. Exceptions from your code follow
+// the rule in raft/api/node.hpp, with the message in `Metrics::failure`, except that one from the
+// three calls of the network is a failed call.
 #pragma once
 
 #include <chrono>
@@ -24,6 +29,7 @@
 #include "raft/api/done.hpp"
 #include "raft/api/log_store.hpp"
 #include "raft/api/raft_network.hpp"
+#include "raft/logger.hpp"
 #include "raft/replica/replica.hpp"
 
 namespace squall::raft::api {
@@ -51,13 +57,16 @@ class Raft {
 
     /// Recovers what `storage` holds and begins to take part. The id and the voters of `config` are
     /// not used. A node that belongs to no cluster yet calls nobody.
-    /// `network` and `storage` outlive this. Throws when what the storage holds cannot be used.
+    /// `network` and `storage` outlive this. Throws as the constructor of `Node` does. `logger`
+    /// also receives failed calls.
     Raft(NodeId id,
          replica::ReplicaConfig config,
          RaftNetwork& network,
          LogStore& storage,
-         replica::MakeStateMachine make_state_machine);
-    /// As `shutdown`.
+         replica::MakeStateMachine make_state_machine,
+         Logger logger = {});
+    /// As `shutdown`. No handler may be running. In a `Done`, pending requests complete after the
+    /// destructor has returned. Not allowed inside the state machine, the storage or the network.
     ~Raft();
     Raft(const Raft&) = delete;
     Raft& operator=(const Raft&) = delete;
@@ -75,11 +84,14 @@ class Raft {
     /// Begins a cluster with these voters, and the addresses that `members` has for them. One of
     /// them calls it, or several do with the same members. `applied` is false in a node that
     /// belongs to a cluster already, where it changes nothing: so every start may call it,
-    /// except that of a node which lost its data: it would begin a second cluster.
+    /// except that of a node which lost its data: it would begin a second cluster. `malformed`:
+    /// this node is not among the voters, or they are impossible. `unknown`: the node has stopped,
+    /// or the time is over.
     replica::Reply initialize(Membership members, Patience patience = default_patience);
 
     /// Has the state machine apply a command, if this node leads. Otherwise nothing happens, and
-    /// the message is "forward to leader n2". `unknown`: it may take effect, now or later.
+    /// the message is "forward to leader n2". `unknown`: it may take effect, now or later. `done`
+    /// may be empty.
     void client_write(std::string command, Done done);
     [[nodiscard]] std::future<replica::Reply> client_write(std::string command);
 
@@ -89,7 +101,7 @@ class Raft {
     [[nodiscard]] std::future<replica::Reply> client_read(std::string question);
 
     /// On the leader: a node that receives the log and does not vote. Returns once that is
-    /// committed.
+    /// committed. A node that is a voter, or is becoming one, keeps its role and gets the address.
     [[nodiscard]] replica::Reply add_learner(NodeId id,
                                              std::string address,
                                              Patience patience = default_patience);
@@ -104,7 +116,8 @@ class Raft {
 
     /// The metrics as soon as `condition` holds. Nothing: it did not in time, or the node stopped.
     /// The condition is tried again whenever state, term, leader, membership or last_applied has
-    /// changed; a value that is replaced at once may be missed.
+    /// changed; a value that is replaced at once may be missed. It runs on this thread. Throws
+    /// std::invalid_argument if it is empty.
     std::optional<Metrics> wait_for(const std::function<bool(const Metrics&)>& condition,
                                     Patience patience = default_patience) const;
 
@@ -116,6 +129,8 @@ class Raft {
     [[nodiscard]] NodeId current_leader() const { return metrics().leader; }
 
     /// Stops, and waits for the calls under way. Writes that still wait are answered `unknown`.
+    /// Idempotent. Inside a callback, the storage or the network, it returns at once and the node
+    /// stops after that call.
     void shutdown();
 
     static constexpr Patience default_patience = std::chrono::seconds(10);

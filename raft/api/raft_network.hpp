@@ -7,7 +7,7 @@
 //
 // They are called on threads of `Raft`, up to three at a time for each node. They may block, and
 // then delay calls of the same name to the same node only. They have to end at some time, since
-// `Raft::shutdown` waits for them.
+// `Raft::shutdown` waits for them. They may call and shut down their `Raft`, but not destroy it.
 #pragma once
 
 #include <optional>
@@ -32,7 +32,8 @@ class RaftNetwork {
         NodeId to, const std::string& request) = 0;
 
     /// The cluster has these members now, with the addresses that they joined with. Called on the
-    /// node's thread; must not block.
+    /// node's thread, first before the constructor of `Raft` returns; must not block. An exception
+    /// stops the node.
     virtual void know(const Membership& members) { static_cast<void>(members); }
 };
 

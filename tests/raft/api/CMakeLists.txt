@@ -15,6 +15,10 @@ squall_test(raft_api_test LABEL unit
 squall_test(raft_typed_test LABEL unit SOURCES typed_test.cpp DEPS squall_raft_api nlohmann_json::nlohmann_json)
 squall_test(raft_api_tcp_test LABEL unit SOURCES line_server_test.cpp tcp_life_cycle_test.cpp tcp_transport_test.cpp
             DEPS squall_raft_api Boost::headers fmt::fmt)
+squall_test(raft_api_contract_test LABEL unit
+            SOURCES api_contract_test.cpp api_life_cycle.cpp api_life_cycle_test.cpp tcp_cluster_test.cpp
+            DEPS squall_raft_api squall_raft_node_test_support Boost::headers fmt::fmt nlohmann_json::nlohmann_json)
+squall_test_properties(raft_api_contract_test LifeCycle COST 8)
 
 squall_test(raft_member_test LABEL unit
             SOURCES life_cycle.cpp mailbox_test.cpp member_life_cycle_test.cpp member_test.cpp node_life_cycle_test.cpp
