@@ -6,8 +6,7 @@
 //         member.resume(id);
 //     } else if (const auto leader = find_leader_info(peers)) {
 //         member.join(id, *leader);
-//     } else if (bootstrap) {  // Set for one process, once: an unreachable cluster looks like
-//     none.
+//     } else if (bootstrap) {  // One process, once: an unreachable cluster looks like none.
 //         member.lead(id);
 //     } else {
 //         throw std::runtime_error("no member is reachable");
@@ -124,8 +123,8 @@ class Member {
 
   private:
     class Impl;
-    std::shared_ptr<Impl>
-        impl_;  ///< Shared with calls in flight, whose callbacks may destroy this.
+    /// Shared with calls in flight, whose callbacks may destroy this.
+    std::shared_ptr<Impl> impl_;
 };
 
 }  // namespace squall::raft::api
