@@ -12,6 +12,8 @@
 #include "raft/api/monotonic_clock.hpp"
 #include "raft/api/node_checks.hpp"
 #include "raft/api/payload_bytes.hpp"
+#include "raft/crc32c.hpp"
+#include "raft/random.hpp"
 #include "raft/runtime/raft_loop.hpp"
 
 namespace squall::raft::api::commands {
@@ -33,6 +35,8 @@ CommandLog::CommandLog(Config config, std::shared_ptr<void> owned)
     : owned_(std::move(owned)),
       one_address_(owned_ != nullptr),
       config_(with_checked_core(std::move(config))),
+      trace_(config_.core.traces ? runtime::TraceWriter::from_environment(config_.core.id)
+                                 : nullptr),
       kept_(config_.keep),
       core_(start(config_.log.recover())),
       deliveries_(config_.first),
@@ -48,6 +52,7 @@ CommandLog::CommandLog(Config config, std::shared_ptr<void> owned)
     const std::scoped_lock lock(mutex_);
     loop_ = std::make_unique<runtime::RaftLoop>(
         runtime::RaftLoop::Parts{.inbox = *inbox_,
+                                 .trace = trace_.get(),
                                  .step = std::bind_front(&CommandLog::step, this),
                                  .next_deadline = std::bind_front(&Core::next_deadline, &core_),
                                  .deliver = std::bind_front(&CommandLog::deliver, this),
@@ -72,12 +77,12 @@ Core CommandLog::start(Recovered recovered) {
     core.seed = core.seed == 0 ? drawn() : core.seed;
     core.disk = config_.log.disk();
     core.begins_at = newest_level;
-    core.traces = false;
+    core.traces = trace_ != nullptr;
     core.open_snapshot_sink = nullptr;
     core.usable_snapshot = [keep = config_.keep](const Snapshot& snapshot) {
         return KeptMessages(keep).decode(*snapshot.data);
     };
-    return {core, std::move(recovered), 0, monotonic_now()};
+    return {core, std::move(recovered), applied_hash(), monotonic_now()};
 }
 
 void CommandLog::stop() {
@@ -233,11 +238,13 @@ NotLeader CommandLog::not_leader() const {
 void CommandLog::carry_out(Ready ready, replica::Output& output) {
     last_write_ = ready.persist.empty() ? last_write_ : ready.persist.back().id;
     std::ranges::move(ready.persist, std::back_inserter(output.persist));
+    std::ranges::move(ready.trace, std::back_inserter(output.trace));
     std::ranges::move(ready.messages, std::back_inserter(output.messages));
     if (ready.restore) {
         restore(*ready.restore);
+        output.trace.emplace_back(SnapshotTrace{true, applied_, applied_hash()});
     }
-    apply(ready.committed);
+    apply(ready.committed, output);
     // The channel has everything before anybody is told that it is committed.
     deliveries_.offer(kept_);
     settle_commits(ready.committed);
@@ -256,13 +263,31 @@ void CommandLog::restore(const Snapshot& snapshot) {
     }
 }
 
-void CommandLog::apply(const std::vector<Entry>& committed) {
+/// Snapshots store no running hash, so it covers what they always restore: the last entry's id and
+/// the newest command. Nodes compare it after every entry, and so compare every command.
+std::uint64_t CommandLog::applied_hash() const {
+    if (trace_ == nullptr || applied_.index == 0) {
+        return 0;
+    }
+    const std::uint32_t command = kept_.all().empty() ? 0 : crc32c(*kept_.all().back().bytes);
+    return random_bits({applied_.term, applied_.index, kept_.last(), command});
+}
+
+void CommandLog::apply(const std::vector<Entry>& committed, replica::Output& output) {
+    ApplyTrace trace{applied_.index + 1, {}, {}};
     for (const Entry& entry : committed) {
         if (entry.kind == EntryKind::command) {
             kept_.add(entry.index, entry.data);
             bytes_since_snapshot_ += entry.data.size();
         }
         applied_ = entry.id();
+        if (trace_ != nullptr) {
+            trace.terms.push_back(entry.term);
+            trace.hashes.push_back(applied_hash());
+        }
+    }
+    if (!trace.terms.empty()) {
+        output.trace.emplace_back(std::move(trace));
     }
 }
 
@@ -313,7 +338,8 @@ bool CommandLog::take_snapshot() {
     snapshot_index_ = applied_.index;
     snapshot_bytes_ = data->size();
     bytes_since_snapshot_ = 0;
-    core_.on_snapshot_taken(monotonic_now(), {applied_, std::move(members), std::move(data)}, 0);
+    core_.on_snapshot_taken(
+        monotonic_now(), {applied_, std::move(members), std::move(data)}, applied_hash());
     return true;
 }
 
@@ -341,6 +367,7 @@ void CommandLog::publish_status() {
 }
 
 void CommandLog::give_up(const std::string& failure) {
+    trace_.reset();  // The next incarnation may start while a handle still exists.
     log_use_.announce_release();
     transport_use_.announce_release();
     {

@@ -20,6 +20,7 @@
 namespace squall::raft::runtime {
 class Inbox;
 class RaftLoop;
+class TraceWriter;
 }  // namespace squall::raft::runtime
 
 namespace squall::raft::api::commands {
@@ -74,7 +75,8 @@ class CommandLog {
     void ask(Question question);
     void carry_out(Ready ready, replica::Output& output);
     void restore(const Snapshot& snapshot);
-    void apply(const std::vector<Entry>& committed);
+    void apply(const std::vector<Entry>& committed, replica::Output& output);
+    [[nodiscard]] std::uint64_t applied_hash() const;
     void settle_commits(const std::vector<Entry>& committed);
     void settle_questions(const std::vector<ReadState>& reads);
     [[nodiscard]] bool take_snapshot();
@@ -91,6 +93,7 @@ class CommandLog {
     Config config_;
     ExclusiveUse log_use_{&config_.log, "log store"};
     ExclusiveUse transport_use_{&config_.transport, "transport"};
+    std::unique_ptr<runtime::TraceWriter> trace_;  ///< Null: no trace.
     KeptMessages kept_;
     LogId applied_;
     Index snapshot_index_ = 0;

@@ -15,6 +15,8 @@
 // handle; a call that would wait for the node throws std::logic_error there. An exception from the
 // store or the transport stops the node: pending calls return an `Error`, and `Client::failure` has
 // the message.
+//
+// The node writes a trace as `Node` does.
 #pragma once
 
 #include <chrono>

@@ -16,6 +16,7 @@
 #include "raft/api/elector.hpp"
 #include "raft/api/exclusive_use.hpp"
 #include "raft/api/monotonic_clock.hpp"
+#include "raft/runtime/clock.hpp"
 #include "raft/runtime/raft_loop.hpp"
 
 namespace squall::raft::api {
@@ -94,7 +95,9 @@ class Election::Impl {
 
     void queue(Change change);  ///< Under the mutex.
     void step(Time now, const std::vector<replica::Input>& inputs);
+    [[nodiscard]] HardState recover();
     void keep(const HardState& hard_state);
+    void trace(const TraceEvent& event);
     void tell(const ElectionStatus& status, Time leads_until);
     void end(const std::string& failure);
     void log_change(const ElectionStatus& status) const;
@@ -103,7 +106,9 @@ class Election::Impl {
     const NodeId ids_end_;
     const NameOf name_of_;
     std::optional<ExclusiveUse> log_use_;
+    std::unique_ptr<runtime::TraceWriter> trace_;  ///< Null: no trace.
     Elector elector_;
+    RoleTrace traced_;
     PersistId writes_ = 0;
     bool destroyed_ = false;  ///< By a callback.
     std::atomic<bool> stopping_ = false;
@@ -123,16 +128,30 @@ Election::Impl::Impl(ElectionParts parts, NodeId ids_end, NameOf name_of)
       name_of_(std::move(name_of)),
       log_use_(parts_.log == nullptr ? std::nullopt
                                      : std::make_optional<ExclusiveUse>(parts_.log, "log store")),
+      trace_(parts_.traces ? runtime::TraceWriter::from_environment(parts_.id) : nullptr),
       elector_({parts_.id,
                 parts_.min_node,
                 parts_.election_timeout,
                 parts_.heartbeat_interval,
                 drawn(),
                 ids_end},
-               recovered_from(parts_.log),
+               recover(),
                monotonic_now()) {
     for (const NodeId node : parts_.nodes) {
         add_node(node);
+    }
+}
+
+HardState Election::Impl::recover() {
+    const HardState recovered = recovered_from(parts_.log);
+    // Without a store, no promise of an earlier incarnation binds this one.
+    trace(InitTrace{recovered, {}, {}, 0, parts_.log == nullptr});
+    return recovered;
+}
+
+void Election::Impl::trace(const TraceEvent& event) {
+    if (trace_ != nullptr) {
+        trace_->write(runtime::true_now(), {&event, 1});
     }
 }
 
@@ -248,6 +267,12 @@ void Election::Impl::step(Time now, const std::vector<replica::Input>& inputs) {
         keep(*output.persist);
     }
     const NodeId leader = elector_.leader();
+    const RoleTrace role{
+        leader == parts_.id ? Role::leader : Role::follower, elector_.term(), leader};
+    if (role.term != traced_.term || role.leader != traced_.leader) {
+        traced_ = role;
+        trace(role);
+    }
     tell({leader, leader == no_node ? 0 : elector_.term(), false, {}}, elector_.leads_until());
     for (const Envelope& envelope : output.messages) {
         if (!stopping_) {
@@ -262,6 +287,7 @@ void Election::Impl::keep(const HardState& hard_state) {
     write.id = ++writes_;
     write.hard_state = hard_state;
     parts_.log->write({&write, 1});
+    trace(HardStateTrace{hard_state});
 }
 
 void Election::Impl::tell(const ElectionStatus& status, Time leads_until) {
@@ -281,6 +307,7 @@ void Election::Impl::tell(const ElectionStatus& status, Time leads_until) {
 }
 
 void Election::Impl::end(const std::string& failure) {
+    trace_.reset();
     log_use_.reset();
     // The election has ended already, so an exception from this last call changes nothing.
     runtime::attempt(inbox_, [&] { tell({no_node, 0, true, failure}, {}); });

@@ -53,6 +53,9 @@ struct ElectionParts {
     LogStore* log = nullptr;
     /// Receives changes of the leader, and failures.
     Logger logger{};
+    /// Writes terms, votes and leaders to SQUALL_TRACE_DIR, if that is set, for Squall to check.
+    /// The ids must be Squall's (docs/reference/trace-format.md).
+    bool traces{};
 };
 
 class Election {

@@ -5,6 +5,7 @@
 #include <condition_variable>
 #include <cstdio>
 #include <exception>
+#include <future>
 #include <mutex>
 #include <optional>
 #include <string>
@@ -17,6 +18,7 @@
 #include "raft/api/drawn.hpp"
 #include "raft/api/examples/registers.hpp"
 #include "raft/api/log_store.hpp"
+#include "raft/api/maelstrom_members.hpp"
 #include "raft/api/maelstrom_transport.hpp"
 
 namespace {
@@ -130,13 +132,33 @@ class Service {
     std::thread reader_;
 };
 
+api::MembersView members_of(const api::commands::Client& client) {
+    const Membership members = client.members();
+    const Status status = client.status();
+    // The status describes these members only if they did not change in between.
+    const bool settled = status.members_committed && client.members() == members &&
+                         !members.joint() && members.joining.empty() && members.leaving.empty();
+    return {status.role == Role::leader, status.term, members, settled};
+}
+
 void serve(MaelstromNode& clients) {
-    CoreConfig core;
-    core.id = clients.names().id;
-    core.voters = clients.names().everybody;
+    const CoreConfig core = api::core_config(clients.names());
     api::DiskLogStore log(api::data_directory(), core.id);
     api::MaelstromTransport transport(clients);
-    Service service(clients, api::commands::run({core, log, transport}));
+    api::commands::Commands commands = api::commands::run({core, log, transport});
+    api::commands::Client client = commands.client;
+    Service service(clients, std::move(commands));
+    std::future<api::commands::MembersResponse> change;  // One at a time, off this thread.
+    api::serve_members(
+        clients,
+        [&client] { return members_of(client); },
+        [&](const std::vector<MemberChange>& changes) {
+            if (!change.valid() || change.wait_for(Duration(0)) == std::future_status::ready) {
+                change = std::async(std::launch::async, [&client, changes] {
+                    return client.change_members(changes, std::chrono::milliseconds(200));
+                });
+            }
+        });
 
     while (true) {
         MaelstromNode::Event event = clients.next(std::chrono::hours(1));

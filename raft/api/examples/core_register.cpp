@@ -13,11 +13,17 @@
 #include <string>
 #include <utility>
 #include <variant>
+#include <vector>
 
 #include <nlohmann/json.hpp>
 
+#include "raft/api/drawn.hpp"
 #include "raft/api/maelstrom.hpp"
+#include "raft/api/maelstrom_members.hpp"
 #include "raft/core.hpp"
+#include "raft/crc32c.hpp"
+#include "raft/runtime/trace_writer.hpp"
+#include "raft/storage/disk_id.hpp"
 #include "raft/storage/posix_disk.hpp"
 #include "raft/storage/storage.hpp"
 
@@ -62,6 +68,8 @@ class Store {
         if (command.compares && found != values_.end() && found->second != command.expected) {
             return Error::other_value;
         }
+        hash_ -= found == values_.end() ? 0 : crc32c(found->first + found->second);
+        hash_ += crc32c(command.key + command.value);
         values_[command.key] = command.value;
         return std::nullopt;
     }
@@ -73,10 +81,20 @@ class Store {
 
     [[nodiscard]] std::string save() const { return json(values_).dump(); }
 
-    void restore(const std::string& saved) { json::parse(saved).get_to(values_); }
+    void restore(const std::string& saved) {
+        json::parse(saved).get_to(values_);
+        hash_ = 0;
+        for (const auto& [key, value] : values_) {
+            hash_ += crc32c(key + value);
+        }
+    }
+
+    /// For the trace, by which Squall compares the nodes.
+    [[nodiscard]] std::uint64_t hash() const { return hash_; }
 
   private:
     std::map<std::string, std::string> values_;
+    std::uint64_t hash_ = 0;
 };
 
 class Service {
@@ -85,9 +103,26 @@ class Service {
         : node_(node),
           disk_(api::data_directory()),
           storage_(disk_, {.node = node.names().id}),
+          trace_(runtime::TraceWriter::from_environment(node.names().id)),
           core_(start(storage_.take_recovered())) {}
 
     void run() {
+        api::serve_members(
+            node_,
+            [this] {
+                const Status status = core_.status();
+                return api::MembersView{status.role == Role::leader,
+                                        status.term,
+                                        core_.members(),
+                                        core_.members_settled()};
+            },
+            [this](const std::vector<MemberChange>& changes) {
+                // A refusal needs no handling, because the request is repeated.
+                LogId entry;
+                static_cast<void>(is_transfer(changes)
+                                      ? core_.transfer_leadership(now(), changes.front().node)
+                                      : core_.change_members(now(), changes, &entry));
+            });
         while (take_events()) {
             core_.tick(now());
             while (carry_out(core_.take_ready())) {
@@ -105,12 +140,18 @@ class Service {
         if (recovered.snapshot) {
             restore(*recovered.snapshot);
         }
-        CoreConfig config;
-        config.id = node_.names().id;
-        config.voters = node_.names().everybody;
+        CoreConfig config = api::core_config(node_.names());
         config.seed = config.id;
-        config.traces = false;
-        return {config, std::move(recovered), 0, now()};
+        config.disk = storage::identify(disk_, api::drawn());
+        config.begins_at = newest_level;  // Members can change from the start.
+        config.traces = trace_ != nullptr;
+        return {config, std::move(recovered), store_.hash(), now()};
+    }
+
+    void trace(const std::vector<TraceEvent>& events) {
+        if (trace_ != nullptr) {
+            trace_->write(now(), events);
+        }
     }
 
     /// Waits until the core wants to act. What has come by then shares one write to the disk.
@@ -159,11 +200,13 @@ class Service {
 
     /// Does what the core wants. True: something new may follow from it.
     bool carry_out(const Ready& ready) {
+        trace(ready.trace);
         for (const Envelope& message : ready.messages) {
             node_.send(message.to, encode(message));
         }
         if (ready.restore) {
             restore(*ready.restore);
+            trace({SnapshotTrace{true, applied_, store_.hash()}});
         }
         for (const Entry& entry : ready.committed) {
             apply(entry);
@@ -185,6 +228,7 @@ class Service {
         if (entry.kind == EntryKind::command) {
             error = store_.apply(entry.data);
         }
+        trace({ApplyTrace{entry.index, {entry.term}, {store_.hash()}}});
         const auto write = writes_.extract(entry.index);
         if (write && write.mapped().term != entry.term) {
             // Another leader has put this entry in the place of ours, which is gone for good.
@@ -195,9 +239,12 @@ class Service {
             node_.answer_done(write.mapped().request);
         }
         constexpr Index entries_per_snapshot = 1000;
-        if (applied_.index % entries_per_snapshot == 0) {
+        if (applied_.index % entries_per_snapshot == 0 &&
+            !core_.members_at(applied_.index).voters.empty()) {
             auto data = std::make_shared<const std::string>(store_.save());
-            core_.on_snapshot_taken(now(), {applied_, {}, std::move(data)}, 0);
+            core_.on_snapshot_taken(now(),
+                                    {applied_, core_.members_at(applied_.index), std::move(data)},
+                                    store_.hash());
         }
     }
 
@@ -233,6 +280,7 @@ class Service {
     MaelstromNode& node_;
     storage::PosixDisk disk_;
     storage::Storage storage_;
+    std::unique_ptr<runtime::TraceWriter> trace_;  ///< Null unless SQUALL_TRACE_DIR is set.
     Store store_;
     LogId applied_;
     std::map<Index, Write> writes_;  ///< Proposed here, by the index of their entries.

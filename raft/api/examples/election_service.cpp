@@ -21,7 +21,8 @@ void serve(MaelstromNode& clients) {
         {.id = self,
          .nodes = clients.names().everybody,
          .send = [&clients](NodeId to, std::string_view bytes) { clients.send(to, bytes); },
-         .log = &log});
+         .log = &log,
+         .traces = true});
 
     while (true) {
         const MaelstromNode::Event event = clients.next(std::chrono::hours(1));

@@ -58,10 +58,10 @@ foreach(service broadcaster_register commands_register core_register election_se
   set_tests_properties(raft.api.${service} PROPERTIES LABELS process TIMEOUT 120 COST 11)
   add_dependencies(system_tests ${service})
 endforeach()
-foreach(service broadcaster_register core_register mailbox_register node_register raft_service)
+foreach(service broadcaster_register commands_register core_register election_service mailbox_register node_register raft_service)
   add_test(NAME raft.api.${service}.members
            COMMAND ${Python3_EXECUTABLE} ${CMAKE_CURRENT_SOURCE_DIR}/examples_test.py
-                   $<IF:$<STREQUAL:${service},core_register>,no-members,members> $<TARGET_FILE:squall> $<TARGET_FILE:${service}>)
+                   $<IF:$<STREQUAL:${service},election_service>,no-members,members> $<TARGET_FILE:squall> $<TARGET_FILE:${service}>)
   set_tests_properties(raft.api.${service}.members PROPERTIES LABELS process TIMEOUT 120 COST 11)
 endforeach()
 add_test(NAME raft.api.counter

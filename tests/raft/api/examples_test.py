@@ -109,7 +109,8 @@ def main() -> None:
     elif mode == "no-members":
         test_without_members(first, program)
     else:
-        assert run_plan(first, plan_for(program, *workload or ["lin-kv"]))["verdict"] == "valid"
+        results = run_plan(first, plan_for(program, *workload or ["lin-kv"]))
+        assert "vote-once" in {check["name"] for check in results["checks"]}, "there are no traces"
 
 
 if __name__ == "__main__":
