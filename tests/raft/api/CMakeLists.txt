@@ -12,7 +12,8 @@ squall_test(raft_api_test LABEL unit
                     node_threads_test.cpp node_trace_test.cpp raft_test.cpp
             DEPS squall_checker squall_raft_api Boost::headers fmt::fmt nlohmann_json::nlohmann_json)
 
-squall_test(raft_typed_test LABEL unit SOURCES typed_test.cpp DEPS squall_raft_api nlohmann_json::nlohmann_json)
+squall_test(raft_typed_test LABEL unit SOURCES registers_test.cpp typed_test.cpp
+            DEPS squall_raft_api nlohmann_json::nlohmann_json)
 squall_test(raft_api_tcp_test LABEL unit SOURCES line_server_test.cpp tcp_life_cycle_test.cpp tcp_transport_test.cpp
             DEPS squall_raft_api Boost::headers fmt::fmt)
 squall_test(raft_api_contract_test LABEL unit
