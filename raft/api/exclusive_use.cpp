@@ -5,6 +5,7 @@
 #include <map>
 #include <mutex>
 #include <stdexcept>
+#include <thread>
 #include <utility>
 
 #include <fmt/format.h>
@@ -16,7 +17,8 @@ namespace {
 struct Claims {
     std::mutex mutex;
     std::condition_variable released;
-    std::map<const void*, bool> ending;  ///< By object: whether its release was announced.
+    /// By object: the thread that has announced its release, if any.
+    std::map<const void*, std::thread::id> ending;
 };
 
 /// Never destroyed, because a node with static storage may stop after it.
@@ -35,9 +37,10 @@ ExclusiveUse::ExclusiveUse(const void* object, std::string_view kind) : object_(
     std::unique_lock lock(all.mutex);
     all.released.wait_for(lock, release_timeout, [&] {
         const auto claim = all.ending.find(object);
-        return claim == all.ending.end() || !claim->second;
+        return claim == all.ending.end() || claim->second == std::thread::id() ||
+               claim->second == std::this_thread::get_id();
     });
-    if (!all.ending.emplace(object, false).second) {
+    if (!all.ending.emplace(object, std::thread::id()).second) {
         throw std::logic_error(fmt::format(
             "the {} is in use by another node; stop that node first, or use a second {}",
             kind,
@@ -48,7 +51,7 @@ ExclusiveUse::ExclusiveUse(const void* object, std::string_view kind) : object_(
 void ExclusiveUse::announce_release() {
     if (object_ != nullptr) {
         const std::scoped_lock lock(claims().mutex);
-        claims().ending.at(object_) = true;
+        claims().ending.at(object_) = std::this_thread::get_id();
     }
 }
 

@@ -56,7 +56,8 @@ void Incarnation::begin(Start how) {
     node.config.core.voters = founding_ ? std::vector{id_} : std::vector<NodeId>{};
     node.on_status = [this](const NodeStatus& status) { on_status(status); };
     node.logger = parts_.logger;
-    node.request_timeout = parts_.request_timeout;
+    node.request_timeout = std::min(parts_.request_timeout,
+                                    std::chrono::floor<std::chrono::milliseconds>(Duration::max()));
     node_ = std::make_unique<Node>(std::move(node));
 }
 

@@ -106,6 +106,8 @@ class DiskLogStore::Impl {
     /// reads the directory again.
     [[nodiscard]] Recovered recover() {
         if (std::exchange(used_, true)) {
+            // Waits for the removal of temporary files, which recovery would attempt as well.
+            closer_ = std::make_shared<FileCloser>();
             storage_.reset();
             storage_ = open();
         }

@@ -36,7 +36,7 @@ void await_timer(std::thread& timer) {
 bool shows_removal(const NodeStatus& status, NodeId id) {
     return !status.members.voters.empty() &&
            !std::ranges::binary_search(receivers(status.members), id) &&
-           (id != status.core.id || status.core.role != Role::leader);
+           (id != status.core.id || (status.core.role != Role::leader && !status.removal_pending));
 }
 
 MailboxLink::MailboxLink(std::chrono::milliseconds timeout, Logger logger)

@@ -7,6 +7,7 @@
 #include <future>
 #include <map>
 #include <mutex>
+#include <ranges>
 #include <stdexcept>
 #include <thread>
 #include <utility>
@@ -70,6 +71,9 @@ class Member::Impl {
     [[nodiscard]] Started found(NodeId id) const;
     [[nodiscard]] Started enter(NodeId id, Contacts& contacts) const;
     [[nodiscard]] Started recover(NodeId id) const;
+    [[nodiscard]] bool is_own_cluster(const Membership& own,
+                                      const LeaderInfo& leader,
+                                      Contacts& contacts) const;
     AdmissionReply insist(Contacts& contacts,
                           const AdmissionRequest& request,
                           Clock::time_point deadline) const;
@@ -275,15 +279,27 @@ void Member::Impl::join(NodeId id, const LeaderInfo& leader) {
             throw_holds_member(parts_.directory);
         }
         const std::optional<Membership> own = own_cluster();
-        if (own && own->voters.size() <= 2 &&
-            std::ranges::any_of(own->addresses, [&](const auto& entry) {
-                return entry.second == leader.address;
-            })) {
+        if (own && own->voters.size() <= 2 && is_own_cluster(*own, leader, *contacts)) {
             throw std::logic_error(
                 "the cluster has no majority without this member; leave before joining again");
         }
     };
     start(id, check, [&] { return enter(id, *contacts); });
+}
+
+/// One address has several spellings, so only a response proves that the cluster is another one.
+bool Member::Impl::is_own_cluster(const Membership& own,
+                                  const LeaderInfo& leader,
+                                  Contacts& contacts) const {
+    const auto has = [&own](const std::string& address) {
+        return std::ranges::count(own.addresses | std::views::values, address) > 0;
+    };
+    if (has(leader.address)) {
+        return true;
+    }
+    const AdmissionReply reply =
+        insist(contacts, {AdmissionKind::leader}, deadline_after(parts_.patience));
+    return std::ranges::any_of(reply.addresses | std::views::values, has);
 }
 
 AdmissionReply Member::Impl::insist(Contacts& contacts,

@@ -96,15 +96,16 @@ class Member {
     /// old log, and after a node lost its data. Refused while another process has the id.
     ///
     /// A failed join withdraws from the cluster, which may take ten more election timeouts. If that
-    /// fails as well, the exception says so and the directory is kept.
+    /// fails as well, the exception says so, and a log that contains the admission is kept.
     void join(NodeId id, const LeaderInfo& leader);
 
     /// Restarts from the directory, with the same id and address as before. Does not wait for the
     /// other members.
     void resume(NodeId id);
 
-    /// Returns whether the directory holds a member. False after a failed start, and after the
-    /// member has seen its own removal. Throws std::runtime_error if the directory is unreadable.
+    /// Returns whether the directory holds a member. False if the start failed before the node
+    /// was a member, and once it has seen its own removal. Throws std::runtime_error if the
+    /// directory is unreadable.
     [[nodiscard]] bool can_resume() const;
 
     /// Stops without leaving the cluster, completes all requests, and releases the port and the

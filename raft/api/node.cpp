@@ -157,6 +157,7 @@ class Node::Impl {
     LogId told_applied_;
     bool told_status_ = false;
     bool was_member_ = false;
+    bool removal_pending_ = false;
     Time removed_at_ = Time::max();  ///< When `removed_` is due.
     bool removed_ = false;           ///< Requests that need a leader are refused.
     bool let_go_ = false;
@@ -438,6 +439,9 @@ void Node::Impl::note_membership(Time now, const NodeStatus& status) {
 
 NodeStatus Node::Impl::current_status() const {
     NodeStatus status{replica_.status(), replica_.members(), replica_.members_settled(), {}, {}};
+    status.removal_pending = (status.core.role == Role::leader || removal_pending_) &&
+                             !status.core.members_committed &&
+                             !std::ranges::binary_search(receivers(status.members), status.core.id);
     for (const Progress& peer : replica_.progress()) {
         status.replicated.emplace(peer.id, peer.match);
     }
@@ -450,7 +454,8 @@ void Node::Impl::tell(Time now) {
                           status.core.term,
                           status.core.leader,
                           status.core.displaced,
-                          status.settled);
+                          status.settled,
+                          status.removal_pending);
     };
     NodeStatus before = current_status();
     {
@@ -458,6 +463,7 @@ void Node::Impl::tell(Time now) {
         std::swap(before, status_);
     }
     const NodeStatus& status = status_;  // Only this thread writes it.
+    removal_pending_ = status.removal_pending;
     const bool first = !std::exchange(told_status_, true);
     if (first) {
         before = {};

@@ -48,12 +48,16 @@ struct NodeStatus {
     std::map<NodeId, Index> replicated;
     /// By `stop` or by a failure. The role is then follower, and there is no leader.
     bool stopped = false;
+    /// This node appended its own removal as the leader, and has not seen it committed. The others
+    /// may still need its vote.
+    bool removal_pending = false;
 };
 
 struct NodeParts {
     /// `core.id`, and `core.voters` where the cluster begins; none: the node waits to be added.
     replica::ReplicaConfig config;
-    /// Both must outlive the node. Another node may use them once this one has stopped.
+    /// Both must outlive the node. Another node may use them once `stop` has returned, or
+    /// `on_status` has reported a failure.
     LogStore& log;
     Transport& transport;
     replica::MakeStateMachine make_state_machine;

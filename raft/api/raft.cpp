@@ -192,7 +192,8 @@ bool Raft::Impl::stopped() const {
 }
 
 void Raft::Impl::require_other_thread() const {
-    if (node_thread_ == std::this_thread::get_id()) {
+    // After the stop, another thread can get the same id.
+    if (node_thread_ == std::this_thread::get_id() && !node_->status().stopped) {
         throw std::logic_error(
             "a callback waits for its own node: make the call on another thread");
     }

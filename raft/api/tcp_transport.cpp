@@ -119,7 +119,10 @@ TcpTransport::Impl::Impl(net::PeerNetwork::Config config, const TcpOptions& opti
               ? listening_
               : net::effective_address(net::advertised_address(options.advertise), listening_))) {
     if (network_->beyond_loopback() && !options.tls) {
-        report(logger_,
+        const Logger to_stderr = [](LogLevel, std::string_view line) {
+            fmt::print(stderr, "warning: {}\n", line);
+        };
+        report(logger_ ? logger_ : to_stderr,
                LogLevel::warning,
                fmt::format("listening on {} without TLS: any program that reaches this port can "
                            "change the cluster and its data; configure TLS or restrict access",

@@ -32,6 +32,7 @@ struct TcpOptions {
     /// once.
     std::optional<net::TlsFiles> tls{};
     /// Receives warnings about refused certificates, unresolved names and an unprotected port.
+    /// Without a logger, the last one goes to standard error.
     Logger logger{};
 };
 

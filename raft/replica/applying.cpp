@@ -168,7 +168,7 @@ bool Replica::Impl::snapshot_due() const {
     // bounds both the log and the write amplification.
     const std::size_t worthwhile = snapshot_bytes_ / streamed_log_fraction;
     const std::size_t logged = bytes_since_snapshot_ + entries * sizeof(Entry);
-    return logged >= worthwhile && (many || logged >= limits::snapshot_after_bytes);
+    return logged >= worthwhile && (many || logged >= limits::snapshot_after_bytes / 2);
 }
 
 bool Replica::Impl::take_snapshot(Time now) {

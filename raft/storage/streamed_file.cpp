@@ -16,7 +16,7 @@ namespace squall::raft::storage {
 namespace {
 
 constexpr std::size_t trailer_bytes = sizeof(std::uint32_t);
-constexpr std::size_t portion_bytes = limits::snapshot_portion_bytes;
+constexpr std::size_t portion_bytes = 4 * limits::snapshot_portion_bytes;
 
 class StreamedFile final : public SnapshotSource {
   public:

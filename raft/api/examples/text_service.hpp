@@ -203,13 +203,18 @@ inline void serve(const TextOptions& options, const OpenValues& open) {
     const std::unique_ptr<TextValues> stored = open(directory);
     SharedValues values(*stored);
     const std::string& advertised = addresses.nodes.at(options.id);
+    const Logger logger = [](LogLevel level, std::string_view line) {
+        if (level != LogLevel::info) {
+            fmt::print(stderr, "{}\n", line);
+        }
+    };
     TcpTransport transport(options.id,
                            options.listen_peers.empty() ? advertised : options.listen_peers,
                            addresses.nodes,
                            1,
-                           {.advertise = advertised});
+                           {.advertise = advertised, .logger = logger});
     auto [client, committed] =
-        commands::run({core, log, transport, stored->applied() + 1, {}, addresses.clients});
+        commands::run({core, log, transport, stored->applied() + 1, {}, addresses.clients, logger});
     const LineServer server(
         options.listen.empty() ? addresses.clients.at(options.id) : options.listen,
         [&, log_client = client](const std::string& line) {

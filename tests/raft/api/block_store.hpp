@@ -17,7 +17,8 @@ namespace squall::raft::api {
 /// reads all blocks, and any other returns the count. Copies share the blocks.
 class BlockStore : public replica::StreamingStateMachine {
   public:
-    static constexpr std::size_t block_bytes = std::size_t{256} << 10U;
+    /// With the allocator's header, a block fills whole pages.
+    static constexpr std::size_t block_bytes = (std::size_t{256} << 10U) - 64;
 
     std::optional<replica::Outcome> apply(std::string_view command) override {
         if (command == "grow") {

@@ -10,6 +10,8 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include "raft/api/member.hpp"
+#include "raft/membership.hpp"
 #include "tests/raft/api/node_cluster.hpp"
 #include "tests/raft/node/node_process.hpp"
 
@@ -226,6 +228,40 @@ TEST_F(NodeContract, ARemovedNodeRefusesRequestsUntilItIsAddedAgain) {
     cluster_.change({2, MemberChange::To::learner});
     await_condition([&] { return !cluster_[2].status().members.learners.empty(); });
     EXPECT_EQ(cluster_[2].submit("1").get().value, "1");
+}
+
+TEST_F(NodeContract, ALeaderHasNotLeftUntilItsRemovalIsCommitted) {
+    cluster_.start_with_learners({2});
+    cluster_.change({2, MemberChange::To::voter});
+    await_condition([&] {
+        return cluster_[2].status().members.voters.size() == 2 && cluster_[1].status().settled;
+    });
+    cluster_.lose([cut = false](const Envelope& envelope) mutable {
+        if (const auto* append = std::get_if<AppendRequest>(&envelope.message)) {
+            for (const Entry& entry : append->entries) {
+                const auto members = decode_membership(entry.data);
+                cut = cut || (entry.kind == EntryKind::configuration && members &&
+                              receivers(*members) == std::vector<NodeId>{2});
+            }
+        }
+        return cut;
+    });
+    cluster_[1].change_members({{1, MemberChange::To::nobody}}, nullptr);
+    await_condition([&] { return cluster_[1].status().core.role != Role::leader; });
+
+    const Mailbox mailbox(std::shared_ptr<Node>(&cluster_[1], [](Node*) {}));
+    EXPECT_EQ(mailbox.leave(std::chrono::milliseconds(200)).status, ReplyStatus::unknown);
+}
+
+TEST_F(NodeContract, ASoleMemberKeepsItsDataWhenItJoinsItselfUnderAnotherName) {
+    Member member({.listen = "127.0.0.1:0",
+                   .make_state_machine = [] { return std::make_unique<StrictSum>(); },
+                   .request_timeout = std::chrono::milliseconds::max()});
+    member.lead(1);
+    ASSERT_EQ(member.mailbox().send("42").get().value, "42");
+    const std::string port = member.address().substr(member.address().rfind(':'));
+    EXPECT_THROW(member.join(1, {1, "localhost" + port}), std::logic_error);
+    EXPECT_EQ(member.mailbox().query("0").get().value, "42");
 }
 
 TEST_F(NodeContract, ALongResultSurvivesALostMessage) {

@@ -179,6 +179,10 @@ TEST(TcpOptions, APlainPortBeyondLoopbackIsAWarning) {
     TcpTransport(1, "0.0.0.0:0", {}, 1, options).stop();
 
     EXPECT_THAT(lines, testing::ElementsAre(testing::ContainsRegex("0.0.0.0:.* without TLS")));
+
+    testing::internal::CaptureStderr();
+    TcpTransport(1, "0.0.0.0:0").stop();
+    EXPECT_THAT(testing::internal::GetCapturedStderr(), testing::HasSubstr("without TLS"));
 }
 
 TEST(TcpOptions, UnusableTlsNeverFallsBackToPlainTcp) {
