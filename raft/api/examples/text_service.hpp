@@ -213,8 +213,12 @@ inline void serve(const TextOptions& options, const OpenValues& open) {
                            addresses.nodes,
                            1,
                            {.advertise = advertised, .logger = logger});
-    auto [client, committed] =
-        commands::run({core, log, transport, stored->applied() + 1, {}, addresses.clients, logger});
+    auto [client, committed] = commands::run(commands::Config{.core = core,
+                                                              .log = log,
+                                                              .transport = transport,
+                                                              .first = stored->applied() + 1,
+                                                              .addresses = addresses.clients,
+                                                              .logger = logger});
     const LineServer server(
         options.listen.empty() ? addresses.clients.at(options.id) : options.listen,
         [&, log_client = client](const std::string& line) {
