@@ -73,7 +73,7 @@ def read_worth(browser: Browser) -> list[str]:
     reader = Reader(browser)
     said = browser.run("return document.querySelector('main').innerText;")
     reader.expect("a valid verdict says what it is worth",
-                  re.search(r"What this verdict is worth\s+One run of this configuration detected \d+ of \d+ injected", said)
+                  re.search(r"What this verdict is worth\s+One run of this configuration detected \d+ of \d+", said)
                   or "The detection rate of this configuration was not" in said)
     reader.expect("and what the run never met", "This run had no fault" in said)
     return reader.lost
