@@ -57,7 +57,7 @@ std::string StdioMembers::awaits() const {
     if (!latest_.empty()) {
         return {};
     }
-    const std::string problem =
+    std::string problem =
         "the faults member and transfer need a program that responds to `members` "
         "(docs/reference/maelstrom.md#membership)";
     if (!rejection_.empty()) {

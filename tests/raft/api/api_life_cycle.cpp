@@ -133,9 +133,8 @@ class Cluster {
                 throw std::logic_error("stop returned before the node had stopped");
             }
         };
-        for (int i = 0; i < 2; ++i) {
-            threads.push_back(std::async(std::launch::async, writes));
-        }
+        threads.push_back(std::async(std::launch::async, writes));
+        threads.push_back(std::async(std::launch::async, writes));
         std::this_thread::sleep_for(1ms);
         for (int i = 0; i < 3; ++i) {
             threads.push_back(std::async(std::launch::async, stops));

@@ -418,7 +418,7 @@ struct Named {
     using Api = NamedElection;
     using Parts = NamedElectionParts;
 
-    static std::string id(NodeId place) { return std::string(place, 'x'); }
+    static std::string id(NodeId place) { return std::string().append(place, 'x'); }
 
     static NodeId place(const std::string& id) { return static_cast<NodeId>(id.size()); }
 };

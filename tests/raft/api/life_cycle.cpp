@@ -182,6 +182,8 @@ struct Remove : Step {
     }
 };
 
+// NOLINTBEGIN(misc-const-correctness): clang-tidy 16 misses the mutations in these commands.
+
 /// Stops on two threads while two others send.
 struct Stop : Step {
     bool destroys = below(2U) == 0;
@@ -260,6 +262,8 @@ struct Send : Step {
 
     void show(std::ostream& out) const override { out << "send to " << id; }
 };
+
+// NOLINTEND(misc-const-correctness)
 
 void run_sequence(const std::function<std::unique_ptr<Subject>()>& make) {
     Model model;

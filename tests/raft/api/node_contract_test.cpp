@@ -177,7 +177,7 @@ TEST_F(NodeContract, ACallbackMayDestroyTheNodeAndItsStore) {
         cluster_.nodes.clear();
         cluster_.logs.clear();
     });
-    std::future<Reply> later = node.submit("1");
+    const std::future<Reply> later = node.submit("1");
     submitted.set_value();
     later.wait();
     EXPECT_TRUE(cluster_.logs.empty());
