@@ -43,9 +43,9 @@ std::string worth_words(const Results& results) {
         return "";
     }
     const std::optional<Detection> detection = detection_of(results);
-    if (!detection) {
-        return "The detection rate of this configuration was not measured. It is known for squall "
-               "run and squall sim without flags, and with --swarm.";
+    if (!detection || detection->runs.empty()) {
+        return "The detection rate of this configuration was not measured. See docs/results.md for "
+               "the measured ones.";
     }
     const auto within = [&runs = detection->runs](int most) {
         return std::ranges::count_if(runs, [most](int one) { return one > 0 && one <= most; });

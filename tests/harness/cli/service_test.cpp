@@ -423,7 +423,7 @@ TEST_F(Service, MayEndWithAnyCodeWhenItIsAskedTo) {
         "--seed 1");
 
     EXPECT_EQ(outcome.code, 0) << outcome.output;
-    EXPECT_NE(outcome.output.find("n1 ended with exit code 1 when"), std::string::npos)
+    EXPECT_NE(outcome.output.find("n1 ended with exit code 1 during shutdown"), std::string::npos)
         << outcome.output;
 }
 
