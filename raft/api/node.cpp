@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <deque>
+#include <exception>
 #include <iterator>
 #include <map>
 #include <mutex>
@@ -127,6 +128,7 @@ class Node::Impl {
     void answer(const replica::ClientReply& reply);
     void ask_again(Time now, std::vector<replica::Input>& inputs);
     void check_snapshot_sizes(const std::vector<replica::Input>& inputs) const;
+    void announce_commit(std::vector<Envelope>& messages) const;
     void expire(Time now);
     void note_membership(Time now, const NodeStatus& status);
     [[nodiscard]] NodeStatus current_status() const;
@@ -161,6 +163,7 @@ class Node::Impl {
     Time removed_at_ = Time::max();  ///< When `removed_` is due.
     bool removed_ = false;           ///< Requests that need a leader are refused.
     bool let_go_ = false;
+    std::exception_ptr step_failure_;
     runtime::Inbox inbox_;
 
     std::mutex transport_mutex_;
@@ -314,7 +317,29 @@ replica::Output Node::Impl::step(Time now, std::vector<replica::Input> inputs) {
                 submission, replica::Proposal{std::move(*entry), true, first_level, true}});
         }
     }
-    return replica_.step(now, std::move(inputs));
+    replica::Output output;
+    try {
+        replica_.step(now, inputs, output);
+    } catch (...) {
+        step_failure_ = std::current_exception();
+        output.snapshot.reset();
+        announce_commit(output.messages);
+    }
+    return output;
+}
+
+/// A failing leader's last messages. Followers learn that the fatal command is committed and fail
+/// too, which completes their requests; otherwise the last one would wait for a majority. A
+/// follower without that entry of this term rejects the request.
+void Node::Impl::announce_commit(std::vector<Envelope>& messages) const {
+    const Status core = replica_.status();
+    const std::map<NodeId, DiskId>& disks = replica_.members().disks;
+    for (const Progress& peer : replica_.progress()) {
+        messages.push_back({core.id,
+                            peer.id,
+                            AppendRequest{core.term, {core.term, core.commit}, {}, core.commit},
+                            disks.contains(peer.id) ? disks.at(peer.id) : DiskId{0}});
+    }
 }
 
 /// The core drops such chunks, so the node would never catch up.
@@ -350,6 +375,9 @@ void Node::Impl::take_requests(std::vector<replica::Input>& inputs) {
 void Node::Impl::deliver(const replica::Output& output) {
     for (const Envelope& message : output.messages) {
         parts_.transport.send(message);
+    }
+    if (step_failure_) {
+        std::rethrow_exception(step_failure_);
     }
     // Any callback may destroy the node, so nothing below the first one uses the transport.
     const Time now = monotonic_now();

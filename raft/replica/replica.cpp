@@ -65,10 +65,15 @@ void Replica::Impl::step(Time now,
     if (!reads.empty()) {
         start_reads(now, std::move(reads));
     }
-    do {
-        ask_for_held(now);
-        drain(now);
-    } while (held_reads_.due(now));
+    try {
+        do {
+            ask_for_held(now);
+            drain(now);
+        } while (held_reads_.due(now));
+    } catch (...) {
+        take_output(output);  // The core's output precedes the state machine's failure.
+        throw;
+    }
     answer_lost_mutations();
     tell_heights(now);
     take_output(output);

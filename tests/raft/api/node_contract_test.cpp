@@ -127,6 +127,11 @@ TEST_F(NodeContract, AFailedApplyStopsTheNodeAgainAfterARestart) {
     expect_failure("stol");
 }
 
+TEST_F(NodeContract, AFatalCommandCompletesOnTheFollowerThatSubmittedIt) {
+    cluster_.start_with_learners({2});
+    EXPECT_THAT(cluster_[2].submit("five").get().message, HasSubstr("stol"));
+}
+
 TEST_F(NodeContract, AnExceptionOfAnyTypeStopsOnlyTheNode) {
     EXPECT_EQ(start_alone().submit("throw an int").get().status, ReplyStatus::unknown);
     expect_failure("not a std::exception");
