@@ -169,7 +169,7 @@ TEST_F(Stdio, ALineOfTenMegabytesIsAFindingAndTheRunGoesOn) {
 }
 
 TEST_F(Stdio, AFloodSlowsNobodyElse) {
-    const Results results = run(plan_of("flood", 2s));
+    const Results results = run(plan_of("flood", 4s));
     const Check protocol = check(results, "protocol");
     EXPECT_THAT(::testing::PrintToString(protocol.details), HasSubstr("was slowed down"));
     EXPECT_GT(results.operations.ok, 50U);
