@@ -63,7 +63,7 @@ function(squall_define_detection_runs macro table column)
   target_compile_definitions(squall_harness_report PRIVATE "${macro}=${runs}")
 endfunction()
 
-squall_define_detection_runs(SQUALL_RUNS_SIM zoo-default 1)
+squall_define_detection_runs(SQUALL_RUNS_SIM zoo-default 2)
 squall_define_detection_runs(SQUALL_RUNS_SIM_SWARM zoo-simulated 2)
 squall_define_detection_runs(SQUALL_RUNS_REAL zoo-run 2)
 squall_define_detection_runs(SQUALL_RUNS_REAL_SWARM zoo-process 2)

@@ -43,7 +43,7 @@ std::string worth_words(const Results& results) {
         return "";
     }
     const std::optional<Detection> detection = detection_of(results);
-    if (!detection || detection->runs.empty()) {
+    if (!detection) {
         return "The detection rate of this configuration was not measured. See docs/results.md for "
                "the measured ones.";
     }

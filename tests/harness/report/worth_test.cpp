@@ -6,6 +6,8 @@
 #include <gtest/gtest.h>
 
 #include "harness/judge/judge.hpp"
+#include "harness/report/words.hpp"
+#include "nemesis/fault_class.hpp"
 #include "storm.hpp"
 
 namespace squall::harness::report {
@@ -18,7 +20,7 @@ TEST(Worth, IsThatOfTheProfile) {
         << worth_words(results);
 
     results.plan.swarm = true;
-    EXPECT_NE(worth_words(results).find(" of 58 injected bugs; 50 runs detected 47."),
+    EXPECT_NE(worth_words(results).find(" of 64 injected bugs; 50 runs detected 56."),
               std::string::npos)
         << worth_words(results);
     results.command = "run";
@@ -28,6 +30,22 @@ TEST(Worth, IsThatOfTheProfile) {
 
     results.verdict = RunVerdict::invalid;
     EXPECT_EQ(worth_words(results), "");
+}
+
+TEST(Worth, OfTheDefaultRunIsMeasured) {
+    Results results;
+    results.command = "run";
+    results.verdict = RunVerdict::valid;
+    for (const nemesis::FaultClass* each : nemesis::fault_classes()) {
+        if (!each->only_when_asked() || each->name() == "power") {
+            results.plan.fault_classes.emplace_back(each->name());
+        }
+    }
+    results.plan.repeated_values = draw_repeated_values(results.plan);
+
+    EXPECT_NE(worth_words(results).find(" of 59 injected bugs; 4 runs detected "),
+              std::string::npos)
+        << reproduce_command(results);
 }
 
 TEST(Worth, NamesTheClassesThatWereNeverInjected) {
