@@ -179,11 +179,11 @@ CLI::Option* add_description_options(CLI::App& command, experiment::PlanOptions&
 void add_plan_options(CLI::App& command, experiment::PlanOptions& options, Tier tier) {
     const AddedFlags added(command);
     command
-        .add_option(
-            "--system",
-            options.system,
-            "System under test (see squall list), or a service definition "
-            "(docs/guides/service.md); default with --bin: maelstrom, or host in the simulator")
+        .add_option("--system",
+                    options.system,
+                    "System under test (see squall list), or a service definition "
+                    "(docs/guides/service.md), which also replaces that of a --plan; default with "
+                    "--bin: maelstrom, or host in the simulator")
         ->default_str(std::string(experiment::usual_system));
     add_workload_options(command, options);
     command
@@ -202,7 +202,7 @@ void add_plan_options(CLI::App& command, experiment::PlanOptions& options, Tier 
     command.add_option("--bug", options.bug, "Inject a bug into raft-node (see squall list)");
     options.tier = tier;
     std::vector<std::string> with_swarm{"seed", "bug"};
-    std::vector<std::string> with_plan{"network"};
+    std::vector<std::string> with_plan{"network", "system", "bin", "arguments"};
     if (tier == Tier::processes) {
         add_program_options(command, options.program);
         add_system_options(command, options);

@@ -11,7 +11,10 @@ constexpr const char* program_group =
     "Your own program (--system maelstrom; docs/guides/program.md)";
 
 void add_program_options(CLI::App& command, experiment::ProgramOptions& options) {
-    command.add_option("--bin", options.program, "Program that each node runs")
+    command
+        .add_option("--bin",
+                    options.program,
+                    "Program that each node runs; with --plan, instead of the stored one")
         ->group(program_group);
     command
         .add_option(

@@ -66,7 +66,7 @@ int run(const std::string& directory) {
     Results results = fs::exists(results_path, ignored)
                           ? experiment::read_results(results_path, plan)
                           : judge_remains(directory, plan, events, traces);
-    results.directory = directory;
+    results.directory = experiment::without_latest(directory);
     if (!results.cause) {
         experiment::name_cause(results, events, traces.records, traces.messages);
     }

@@ -10,6 +10,8 @@
 #include "harness/cli/plan_flags.hpp"
 #include "harness/cli/stop_signals.hpp"
 #include "harness/experiment/budget.hpp"
+#include "harness/experiment/replace_program.hpp"
+#include "harness/experiment/run_directory.hpp"
 #include "harness/failure.hpp"
 #include "harness/judge/results.hpp"
 #include "harness/os/reaper.hpp"
@@ -30,7 +32,8 @@ struct Options {
 
 int run(const Options& options) {
     const auto budget = experiment::read_budget("--budget", options.budget);
-    auto failed = campaign::read_failed_run(options.directory, options.check);
+    auto failed =
+        campaign::read_failed_run(experiment::without_latest(options.directory), options.check);
     if (!failed) {
         remark("squall: {}: no check failed in this run, so there is nothing to shrink\n",
                options.directory);
@@ -39,7 +42,11 @@ int run(const Options& options) {
     const std::atomic<int>& stop_requests = watch_stop_signals();
     const campaign::ShrinkOptions shrinking{
         .budget = budget, .confirm_runs = options.confirm, .stop_requests = &stop_requests};
-    experiment::apply_system_options(options.system, failed->observed.plan);
+    experiment::replace_program(options.system, failed->observed.plan);
+    experiment::PlanOptions settings = options.system;
+    settings.program.program.clear();
+    settings.program.arguments.clear();
+    experiment::apply_system_options(settings, failed->observed.plan);
     if (failed->observed.plan.loopback) {
         remark("squall: {}\n", process::loopback_remark);
     }
@@ -77,6 +84,14 @@ void add_shrink_command(CLI::App& app, Command* chosen) {
     command->add_option("--node-binary",
                         options->node_binary,
                         "The raft-node program to test; default: the one built with Squall");
+    command->add_option("--bin",
+                        options->system.program.program,
+                        "Maelstrom program or host to run instead of the stored one");
+    command->add_option("arguments",
+                        options->system.program.arguments,
+                        "After --: arguments for the program given with --bin");
+    command->add_option(
+        "--system", options->system.system, "Service definition to use instead of the stored one");
     add_system_options(*command, options->system);
     command->callback([chosen, options] { *chosen = [options] { return run(*options); }; });
 }

@@ -24,6 +24,7 @@ squall_library(
           program.cpp
           program_files.cpp
           read_files.cpp
+          replace_program.cpp
           run_directory.cpp
           service.cpp
           simulated_run.cpp

@@ -19,6 +19,7 @@
 #include "harness/lockstep/effects.hpp"
 #include "harness/lockstep/hello.hpp"
 #include "harness/os/child.hpp"
+#include "harness/os/find_program.hpp"
 #include "harness/systems/host.hpp"
 
 namespace squall::harness::experiment {
@@ -68,6 +69,11 @@ class HostProcess::Process {
 
 HostProcess::HostProcess(std::vector<std::string> command, history::Duration patience)
     : command_(std::move(command)), patience_(patience) {
+    if (os::find_program(command_.front(), ".").empty()) {
+        throw Failure(fmt::format(
+            "{}: there is no such executable program; build it or name another with --bin",
+            command_.front()));
+    }
     {
         os::Descriptor output;
         os::Descriptor errors;

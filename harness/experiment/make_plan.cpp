@@ -13,6 +13,7 @@
 #include "harness/experiment/host_options.hpp"
 #include "harness/experiment/plan_check.hpp"
 #include "harness/experiment/read_files.hpp"
+#include "harness/experiment/replace_program.hpp"
 #include "harness/experiment/service.hpp"
 #include "harness/failure.hpp"
 #include "harness/os/user_namespace.hpp"
@@ -121,20 +122,13 @@ Plan stored_plan(const PlanOptions& options, const std::string& file) {
     PlanOptions environment;
     environment.network = options.network;
     if (options.tier == Tier::simulation) {
-        // A stored plan may run on another host, to try a fix.
         environment.program = options.program;
         environment.service_settings = options.service_settings;
-        const bool renamed = !options.program.program.empty();
-        if (renamed ? !plan.hosted() : !options.program.arguments.empty()) {
-            throw UsageError(
-                "--bin, with its arguments after --, can replace only the host of a plan that has "
-                "one");
-        }
-        if (renamed) {
-            plan.program.clear();
-        }
     }
     const NodeTiming timing = plan.timing;
+    if (options.like_file.empty() || options.tier == Tier::simulation) {
+        replace_program(options, plan);
+    }
     apply_system_options(environment, plan);
     plan.timing = timing;
     return plan;

@@ -38,7 +38,7 @@ namespace fs = std::filesystem;
 
 std::string profile_of(const Plan& plan) {
     if (plan.fault_classes.empty()) {
-        return plan.swarm && plan.hosted() ? "swarm" : "none";
+        return plan.swarm && plan.hosted() ? "swarm" : plan.faults.empty() ? "none" : "replay";
     }
     std::vector<std::string> usual;
     std::vector<std::string> others;
@@ -132,6 +132,17 @@ std::string make_run_directory(const Plan& plan, const std::string& out) {
         point_latest_at(path);
     }
     return path;
+}
+
+std::string without_latest(const std::string& directory) {
+    std::filesystem::path resolved;
+    for (const std::filesystem::path& name : std::filesystem::path(directory)) {
+        std::error_code error;
+        const std::filesystem::path target =
+            name == "latest" ? std::filesystem::read_symlink(resolved / name, error) : name;
+        resolved /= error ? name : target;
+    }
+    return resolved.string();
 }
 
 int exit_after_writing(int code, const std::function<void()>& write) {

@@ -31,6 +31,10 @@ void require_new_directory(const std::string& out);
 /// Points the link `latest` beside this run directory at it.
 void point_latest_at(const std::string& run);
 
+/// Returns the path with each link `latest` replaced by its target. The link moves with every run,
+/// so a command that is printed for later use must not contain it.
+[[nodiscard]] std::string without_latest(const std::string& directory);
+
 /// Writes what belongs to a verdict that has been said, since the disk may be what fails. Returns
 /// the exit code: `code`, or that of *void* when something cannot be written, which is said;
 /// *invalid* stays.

@@ -44,8 +44,11 @@ void require_program(const std::string& path) {
         throw Failure(path + " is not a file; name the node's program");
     }
     if (::access(path.c_str(), X_OK) != 0) {
-        throw Failure(fmt::format(
-            "{}: {}; build it or name another", path, std::generic_category().message(errno)));
+        throw Failure(
+            fmt::format("{}: {}; build it or name another with --bin, --system (a service) or "
+                        "--node-binary (raft-node)",
+                        path,
+                        std::generic_category().message(errno)));
     }
 }
 

@@ -175,6 +175,22 @@ TEST_F(OwnProgram, ItsRealisedPlanRunsAgain) {
     EXPECT_NE(read("again/plan.json").find("raft.py"), std::string::npos);
 }
 
+TEST_F(OwnProgram, AFailureOfAProgramThatIsGoneRunsOnAnother) {
+    fs::create_symlink(EXAMPLES "/stale_store.py", fs::path(directory_) / "gone.py");
+    const std::string flags = "--node-count 3 --nemesis none --time-limit 3 --seed 4";
+    ASSERT_EQ(squall("run --bin ./gone.py --election-timeout 0.3 " + flags).code, 1);
+    fs::remove(fs::path(directory_) / "gone.py");
+
+    EXPECT_EQ(squall("shrink runs/latest").code, 3);
+    const Outcome shrunk =
+        squall("shrink runs/latest --budget 10m --confirm 1 --bin " EXAMPLES "/stale_store.py");
+    EXPECT_EQ(shrunk.code, 1) << shrunk.output;
+    // The link moves with the next run, so the commands must name its target.
+    EXPECT_EQ(shrunk.output.find("runs/latest"), std::string::npos) << shrunk.output;
+    expect_not_convicted(squall("run --plan runs/latest/shrunk/plan.json" + example("raft.py")));
+    expect_usage_error(squall("run --plan runs/latest/plan.json --system ./s.toml"), "use --bin");
+}
+
 TEST_F(OwnProgram, FlagsThatMakeNoSenseAreRefused) {
     expect_usage_error(squall("run --system maelstrom"), "--bin");
     expect_usage_error(squall("run --system raft-node --bin ./x"), "--system maelstrom");
