@@ -11,7 +11,7 @@ inputs:
     description: More arguments of `squall suite`, such as --budget 20m --stop-on-failure
     default: ""
   parts:
-    description: Folders with the parts of the suite that other jobs ran with --shard; they are joined instead of run
+    description: Directories with the shards that other jobs ran with --shard; they are merged, and nothing runs
     default: ""
   name:
     description: Name of the artifact with all reports, and of the cache with earlier results

@@ -126,7 +126,7 @@ std::string wrong_total(const std::vector<Account>& accounts, const ExpectedTota
     }
     const std::optional<std::int64_t> total = total_of(accounts);
     if (!total) {
-        return in_words(accounts) + ", which are no sums";
+        return in_words(accounts) + ", which cannot be summed";
     }
     return *total == expected.total ? ""
                                     : fmt::format("{}, which adds up to {} in place of {}",
@@ -169,16 +169,16 @@ Check bank_check(std::span<const Operation> operations) {
         }
         before = good;
         check.verdict = Verdict::invalid;
-        check.reason =
-            total
-                ? fmt::format(
-                      "client {} read {}, which adds up to {} in place of 0: a transfer "
-                      "took effect in part, or was lost",
-                      operation.client,
-                      in_words(accounts),
-                      *total)
-                : fmt::format(
-                      "client {} read {}, which are no sums", operation.client, in_words(accounts));
+        check.reason = total
+                           ? fmt::format(
+                                 "client {} read {}, which adds up to {} in place of 0: a transfer "
+                                 "took effect in part, or was lost",
+                                 operation.client,
+                                 in_words(accounts),
+                                 *total)
+                           : fmt::format("client {} read {}, which cannot be summed",
+                                         operation.client,
+                                         in_words(accounts));
         if (before != nullptr) {
             check.details.push_back(fmt::format(
                 "before, client {} had read {}", before->client, in_words(accounts_read(*before))));

@@ -38,7 +38,7 @@ Check election_check(std::span<const Operation> operations) {
         const Value::List* answer = operation.result.as_list();
         if (answer == nullptr || answer->size() != 2) {
             check.verdict = Verdict::unknown;
-            check.reason = fmt::format("an answer is not [leader, term] but {}",
+            check.reason = fmt::format("a response is not [leader, term] but {}",
                                        history::to_text(operation.result));
             return check;
         }

@@ -51,6 +51,48 @@ constexpr std::array phrases{
     Phrase{"the adds that had completed before", Anomaly::stale_read},
 };
 
+struct Rewording {
+    std::string_view current;
+    std::string_view released;
+};
+
+/// Phrases in the reasons of checks that differ from those of a release. Longer ones come first.
+constexpr std::array rewordings{
+    Rewording{"(incarnation ", "(life "},
+    Rewording{"no client had dequeued", "nobody had taken"},
+    Rewording{"operations invoked after healing", "operations asked after healing"},
+    Rewording{"but that node had reported", "but that had told of"},
+    Rewording{"in a row, and no other node", "one after the other, and nobody else"},
+    Rewording{"another watcher was notified", "somebody else was told"},
+    Rewording{"was notified", "was told"},
+    Rewording{"which no write had stored", "which nobody had written"},
+    Rewording{"precedes that of", "stands before that of"},
+    Rewording{"sent a message to an unknown name", "sent to a name that nobody has"},
+    Rewording{"sent a message from an unknown name", "sent in a name that nobody has"},
+    Rewording{"sent a response that does not match its request",
+              "gave an answer that does not fit the request"},
+    Rewording{
+        "sent both a success and a definite error for one request",
+        "answered a request with a definite error though it was done, or the other way round"},
+    Rewording{"a line that is not a message", "a line that is no message"},
+    Rewording{"responded to a client that had not sent the request",
+              "sent an answer to a client that had not asked for it"},
+    Rewording{"although the cluster had healed and served other requests",
+              "though everything was whole and others were answered"},
+    Rewording{"although the leader had received that request",
+              "though the leader had been asked for that"},
+    Rewording{"the cluster had healed", "everything was whole"},
+    Rewording{"it belongs to the quorum that had healed",
+              "it is of the quorum that was healed, which was whole"},
+    Rewording{"the replacement of index", "what took the place of index"},
+    Rewording{"its disk has the old entry again", "its disk has that again"},
+    Rewording{"its disk says no node", "its disk says nobody"},
+    Rewording{"older than one that it had seen before", "older than what it had met"},
+    Rewording{"a value that no transaction had written", "what no transaction had written"},
+    Rewording{"a value that it wrote only later", "what it wrote only afterwards"},
+    Rewording{" incarnation ", " life "},
+};
+
 history::NodeId node_at_front(const std::string& sentence) {
     unsigned node = 0;
     return std::sscanf(sentence.c_str(), "n%9u", &node) == 1 ? node : 0;
@@ -85,8 +127,18 @@ std::optional<Anomaly> anomaly_of_words(std::string_view sentence) {
     return std::nullopt;
 }
 
+std::string in_released_words(std::string sentence) {
+    for (const auto& [current, released] : rewordings) {
+        for (std::size_t at = sentence.find(current); at != std::string::npos;
+             at = sentence.find(current, at + released.size())) {
+            sentence.replace(at, current.size(), released);
+        }
+    }
+    return sentence;
+}
+
 std::string former_title(const Check& check) {
-    return check.reason.substr(0, check.reason.find(", against n"));
+    return in_released_words(check.reason.substr(0, check.reason.find(", against n")));
 }
 
 void read_former_words(Check& check) {

@@ -159,11 +159,11 @@ std::string reason_of(const CrashFinding& finding) {
     }
     if (!killed(finding)) {
         return fmt::format(
-            "n{} was asked to end by somebody else than Squall: {}", finding.node, finding.how);
+            "n{} was told to stop by a process other than Squall: {}", finding.node, finding.how);
     }
     return fmt::format(
-        "n{} was ended by {}, which Squall did not send: by the kernel for want of memory (see "
-        "dmesg), or by somebody else",
+        "n{} was ended by {}, which Squall did not send: by the kernel's OOM killer (see dmesg), "
+        "or by another process",
         finding.node,
         finding.how);
 }
@@ -210,10 +210,11 @@ Check progress_check(std::span<const Event> events,
     } else {
         fail(check,
              Anomaly::nobody_served,
-             fmt::format("of {} operations asked after healing none succeeded within {:.3f} s ({})",
-                         recovery.asked,
-                         history::to_seconds(std::min(watched, limits.recovery_bound)),
-                         owed(recovery, limits)),
+             fmt::format(
+                 "of {} operations invoked after healing none succeeded within {:.3f} s ({})",
+                 recovery.asked,
+                 history::to_seconds(std::min(watched, limits.recovery_bound)),
+                 owed(recovery, limits)),
              excused);
         if (recovery.success != nullptr) {
             check.details.push_back(

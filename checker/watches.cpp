@@ -161,7 +161,7 @@ class Key {
         for (const Change& change : watched.changes) {
             if (change.position <= latest) {
                 return Problem{
-                    fmt::format("{} was told of the change at position {} after that at {}{}",
+                    fmt::format("{} was notified of the change at position {} after that at {}{}",
                                 watcher(*watched.operation),
                                 change.position,
                                 latest,
@@ -178,7 +178,7 @@ class Key {
         const auto write = writes_.find(change.value);
         if (write == writes_.end() || write->second->invoked > operation.completed ||
             write->second->outcome == Outcome::fail) {
-            return Problem{fmt::format("{} was told of the value {}, which nobody had written",
+            return Problem{fmt::format("{} was notified of the value {}, which no write had stored",
                                        watcher(operation),
                                        history::to_text(change.value)),
                            {operation.completed}};
@@ -186,18 +186,19 @@ class Key {
         const auto [known, fresh] =
             changes_.emplace(change.position, Known{change.value, operation.completed});
         if (!fresh && known->second.value != change.value) {
-            return Problem{fmt::format("{} was told that position {} is the write of {}, though "
-                                       "somebody else was told that it is the write of {}",
-                                       watcher(operation),
-                                       change.position,
-                                       history::to_text(change.value),
-                                       history::to_text(known->second.value)),
-                           {known->second.event, operation.completed}};
+            return Problem{
+                fmt::format("{} was notified that position {} is the write of {}, though "
+                            "another watcher was notified that it is the write of {}",
+                            watcher(operation),
+                            change.position,
+                            history::to_text(change.value),
+                            history::to_text(known->second.value)),
+                {known->second.event, operation.completed}};
         }
         const auto [place, once] = positions_.emplace(change.value, change.position);
         if (!once && place->second != change.position) {
             return Problem{
-                fmt::format("{} was told of the write of {} at position {}, though it was "
+                fmt::format("{} was notified of the write of {} at position {}, though it was "
                             "reported at position {}, too",
                             watcher(operation),
                             history::to_text(change.value),
@@ -216,12 +217,13 @@ class Key {
         for (const Change& change : watched.changes) {
             if (expected->first != change.position) {
                 return Problem{
-                    fmt::format("{} was told of the change at position {}, but never of the write "
-                                "of {} at position {}",
-                                watcher(*watched.operation),
-                                change.position,
-                                history::to_text(expected->second.value),
-                                expected->first),
+                    fmt::format(
+                        "{} was notified of the change at position {}, but never of the write "
+                        "of {} at position {}",
+                        watcher(*watched.operation),
+                        change.position,
+                        history::to_text(expected->second.value),
+                        expected->first),
                     {expected->second.event, watched.operation->completed}};
             }
             ++expected;
@@ -236,7 +238,7 @@ class Key {
             const Operation& write = *writes_.find(change.value)->second;
             if (first_done != nullptr && first_done->completed < write.invoked) {
                 return Problem{
-                    fmt::format("of key {} the write of {} stands before that of {}, which had "
+                    fmt::format("of key {} the write of {} precedes that of {}, which had "
                                 "completed before it began",
                                 write.key,
                                 history::to_text(write.argument),

@@ -294,7 +294,7 @@ Told queue(Operations core, const Operation& bad, Operations all, ObjectShape sh
         const Operation* waiting = waiting_before(bad);
         return waiting == nullptr
                    ? Told()
-                   : Told{fmt::format("{} found nothing, after {}, and nobody had taken that",
+                   : Told{fmt::format("{} found nothing, after {}, and no client had dequeued that",
                                       name_of(bad),
                                       did(*waiting, "had enqueued " + abridged(waiting->argument))),
                           Anomaly::lost_write};
@@ -320,7 +320,7 @@ Told queue(Operations core, const Operation& bad, Operations all, ObjectShape sh
     const Operation* mine = ByValue(core, "enqueue").first(bad.result);
     const Operation* overtaken = mine == nullptr ? nullptr : waiting_before(*mine);
     return overtaken == nullptr ? Told()
-                                : Told{fmt::format("{}, but {}, and nobody had taken {}",
+                                : Told{fmt::format("{}, but {}, and no client had dequeued {}",
                                                    returned(bad),
                                                    in_order(*overtaken, *mine),
                                                    abridged(overtaken->argument)),

@@ -16,7 +16,7 @@ std::optional<std::string> CasRegisterModel::reject(const history::Operation& op
     if (function == "read" || function == "write" || function == "delete") {
         return std::nullopt;
     }
-    return fmt::format("function \"{}\" is none of read, write, cas, delete", function);
+    return fmt::format("function \"{}\" is not one of read, write, cas, delete", function);
 }
 
 }  // namespace squall::checker

@@ -47,7 +47,8 @@ std::optional<std::string> reject_all_but(std::string_view grows,
                                             : std::nullopt;
     }
     if (operation.function != other) {
-        return fmt::format("function \"{}\" is none of {}, {}", operation.function, grows, other);
+        return fmt::format(
+            "function \"{}\" is not one of {}, {}", operation.function, grows, other);
     }
     const Value& result = operation.result;
     return whole && !result.is_null() && result.as_list() == nullptr

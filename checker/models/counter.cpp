@@ -48,7 +48,7 @@ std::optional<std::string> CounterModel::reject(const Operation& operation) cons
                                                to_text(operation.argument)));
     }
     if (operation.function != "read") {
-        return fmt::format("function \"{}\" is none of add, read", operation.function);
+        return fmt::format("function \"{}\" is not one of add, read", operation.function);
     }
     const Value& result = operation.result;
     return result.is_null() || result.as_int() != nullptr

@@ -56,7 +56,7 @@ std::optional<std::string> KvModel::reject(const Operation& operation) const {
     const CellFunction function = kv_function(operation);
     const bool append = appends(operation);
     if (function == CellFunction::read && operation.function != "get" && !append) {
-        return fmt::format("function \"{}\" is none of get, put, append, delete, cas",
+        return fmt::format("function \"{}\" is not one of get, put, append, delete, cas",
                            operation.function);
     }
     if ((append || function == CellFunction::write) && !is_text(operation.argument)) {

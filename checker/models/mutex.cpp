@@ -30,7 +30,7 @@ bool MutexModel::is_read(const Operation& operation) const {
 std::optional<std::string> MutexModel::reject(const Operation& operation) const {
     return operation.function == "acquire" || operation.function == "release"
                ? std::nullopt
-               : std::optional(fmt::format("function \"{}\" is none of acquire, release",
+               : std::optional(fmt::format("function \"{}\" is not one of acquire, release",
                                            operation.function));
 }
 

@@ -39,7 +39,7 @@ bool RegisterModel::is_read(const Operation& operation) const {
 std::optional<std::string> RegisterModel::reject(const Operation& operation) const {
     const CellFunction function = register_function(operation);
     if (function == CellFunction::read && operation.function != "read") {
-        return fmt::format("function \"{}\" is none of read, write, cas, delete",
+        return fmt::format("function \"{}\" is not one of read, write, cas, delete",
                            operation.function);
     }
     return reject_on_cell(function, operation);

@@ -29,16 +29,17 @@ void AppliedHash::applied(const TraceEventId& event,
         invariant_.violate(
             event,
             other.event,
-            fmt::format("at index {} n{} (life {}) had applied term {} hash {:016x}, but n{} "
-                        "term {} hash {:016x}",
-                        index,
-                        other.event.node,
-                        other.event.incarnation,
-                        other.term,
-                        other.hash,
-                        event.node,
-                        term,
-                        hash));
+            fmt::format(
+                "at index {} n{} (incarnation {}) had applied term {} hash {:016x}, but n{} "
+                "term {} hash {:016x}",
+                index,
+                other.event.node,
+                other.event.incarnation,
+                other.term,
+                other.hash,
+                event.node,
+                term,
+                hash));
     }
 }
 

@@ -155,7 +155,7 @@ void CommitCertificate::compare(TraceInvariant& invariant,
         return;
     }
     const std::string sentence = fmt::format(
-        "n{} counted on n{} for a durable log up to index {}, but that had told of {} "
+        "n{} counted on n{} for a durable log up to index {}, but that node had reported {} "
         "at most",
         claimed.event.node,
         node,

@@ -87,15 +87,14 @@ void Configurations::changed(const TraceRecord& record,
                              const TraceConfiguration& next) {
     const Told& before = std::prev(life.configurations.end())->second;
     if (!overlap(before.configuration, next)) {
-        invariant_.violate(
-            TraceEventId::of(record),
-            before.event,
-            fmt::format("n{} made the voters {} of {} at once: a majority of the ones "
-                        "and one of the others need have nobody in common",
-                        record.node,
-                        in_words(next.voters),
-                        in_words(before.configuration.voters)),
-            Anomaly::disjoint_configurations);
+        invariant_.violate(TraceEventId::of(record),
+                           before.event,
+                           fmt::format("n{} changed the voters to {} from {} in one step, so old "
+                                       "and new majorities need not intersect",
+                                       record.node,
+                                       in_words(next.voters),
+                                       in_words(before.configuration.voters)),
+                           Anomaly::disjoint_configurations);
     }
     const std::uint64_t term = traced.log.term_at(next.index).value_or(0);
     if (life.committed_in < term) {
@@ -195,7 +194,7 @@ void Configurations::committed(const TraceRecord& record,
         invariant_.violate(
             event,
             told->event,
-            fmt::format("n{} committed index {} by what {} hold, but by its log {} have to agree",
+            fmt::format("n{} committed index {} by counting {}, but its log has the voters {}",
                         record.node,
                         commit.index,
                         in_words(counted),

@@ -91,13 +91,12 @@ TraceInvariant TermGrowth::invariant() const {
             row = alone ? (term == before + 1 ? row + 1 : 1) : 0;
             before = term;
             if (row == lonely_terms_max + 1) {
-                invariant.violate(
-                    where,
-                    fmt::format("n{} began the terms {} to {} one after the other, and nobody else "
-                                "took part in any of them",
-                                node,
-                                term - lonely_terms_max,
-                                term));
+                invariant.violate(where,
+                                  fmt::format("n{} began the terms {} to {} in a row, and no other "
+                                              "node took part in any of them",
+                                              node,
+                                              term - lonely_terms_max,
+                                              term));
             }
         }
     }

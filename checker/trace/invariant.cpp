@@ -11,7 +11,8 @@ namespace {
 constexpr std::size_t sentences_max = 10;
 
 std::string words(const TraceEventId& event) {
-    return fmt::format("n{} life {} event {}", event.node, event.incarnation, event.sequence);
+    return fmt::format(
+        "n{} incarnation {} event {}", event.node, event.incarnation, event.sequence);
 }
 
 }  // namespace

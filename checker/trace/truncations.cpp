@@ -57,10 +57,11 @@ void Truncations::appended(const TraceRecord& record,
             append.first,
             append.terms.size() == 1 ? "an entry" : fmt::format("entries up to {}", end - 1),
             append.terms.back(),
-            shorter ? fmt::format(", and threw away what followed up to index {}, which "
-                                  "nobody had contradicted",
-                                  end_before - 1)
-                    : ""));
+            shorter
+                ? fmt::format(
+                      ", and deleted the following entries up to index {}, which did not conflict",
+                      end_before - 1)
+                : ""));
     if (order_ == TraceOrder::per_node) {
         node.open = Open{record.incarnation, record.sequence, {}};
         for (std::uint64_t index = std::max(end, life.log.first()); index < end_before; ++index) {

@@ -42,8 +42,9 @@ Finding tell(const TransactionHistory& history, SessionModel model, const StaleR
     std::ranges::sort(all);
     const auto repeated = std::ranges::unique(all);
     all.erase(repeated.begin(), repeated.end());
-    Finding finding{.name = std::string(name_of(model)),
-                    .meaning = "a client read a value that was older than what it had met"};
+    Finding finding{
+        .name = std::string(name_of(model)),
+        .meaning = "a client read a value that was older than one that it had seen before"};
     const auto called = [&](TransactionId id) {
         return fmt::format("T{}", std::ranges::find(all, id) - all.begin() + 1);
     };

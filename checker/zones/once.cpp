@@ -342,7 +342,7 @@ EngineResult without_verdict(const char* why) {
 
 EngineResult judge_by_once(const KeyProblem& problem) {
     if (!is_register(problem)) {
-        return without_verdict("the object is no register");
+        return without_verdict("the object is not a register");
     }
     auto conflict = Refutation(problem).run();
     if (!conflict) {

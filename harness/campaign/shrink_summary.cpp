@@ -33,7 +33,7 @@ void print_shrunk(const Results& told, const shrink::Shrunk& shrunk, double seco
     const std::vector<report::WayAgain> ways = report::ways_again(told);
     const std::string directory = told.directory + "/shrunk";
     print_out("\nshrunk{}: {} still fails\n",
-              shrunk.complete ? "" : " as far as time allowed",
+              shrunk.complete ? "" : " until the budget ran out",
               told.reproduction->check);
     print_out("  before      {}\n", to_text(told.shrunk_to->before));
     print_out("  after       {}\n", to_text(told.shrunk_to->after));

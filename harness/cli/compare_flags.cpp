@@ -83,6 +83,10 @@ void add_compare_options(CLI::App& command, compare::work::CompareOptions& optio
     command.add_option(
         "--out", options.out, "New directory for the results; default: one under runs/");
     add_description_options(command, options.plan)->excludes("--faults");
+    // Each plan has its own value unless the flag is given.
+    for (const char* flag : {"--nodes", "--time-limit", "--rate", "--concurrency", "--keys"}) {
+        command.get_option(flag)->default_str("");
+    }
 }
 
 }  // namespace squall::harness::cli

@@ -51,8 +51,8 @@ constexpr std::array command_helps{
     CommandHelp{"squall bisect",
                 {"squall bisect v1.0 main --plan runs/latest/plan.json",
                  "squall bisect v1.0 main --bin ./my-raft --build make --seed 7"},
-                "0 the first bad commit was found, 2 not reproduced or interrupted, 3 a build or "
-                "the harness failed"},
+                "0 the first bad commit was found, 2 not reproduced or interrupted, 3 void "
+                "(GOOD or BAD does not build, or the harness failed)"},
     CommandHelp{"squall zoo",
                 {"squall zoo --bug no-dedup", "squall zoo --tier process --out runs/zoo"},
                 "0 every bug was detected in every try, 1 a miss, 3 the harness failed"},

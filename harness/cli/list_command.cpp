@@ -32,7 +32,7 @@ int run() {
     for (const systems::System* system : systems::systems()) {
         print_entry(system->name(), system->description());
     }
-    print_out("described services (--system NAME)\n");
+    print_out("service definitions (--system NAME)\n");
     for (const std::string& name : experiment::described_services()) {
         print_out("  {}\n", name);
     }

@@ -83,11 +83,11 @@ campaign::Trial conduct(const RunOptions& options,
                         const Plan& plan,
                         const std::string& directory,
                         const std::atomic<bool>& abandoned) {
-    remark("squall: starting {} x {}, workload {}, {} faults planned, seed {}\n",
+    remark("squall: starting {} x {}, workload {}, {} planned, seed {}\n",
            plan.nodes,
            plan.service.empty() ? plan.system : fs::path(plan.service_file).stem().string(),
            plan.workload,
-           count_faults(plan.faults),
+           report::counted(count_faults(plan.faults), "fault"),
            plan.seed);
     experiment::TestedSystem system = experiment::find_tested_system(plan, directory);
     const std::atomic<int>& stop_requests = watch_stop_signals();

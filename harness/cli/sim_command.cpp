@@ -205,6 +205,7 @@ int keep_trial(campaign::Simulator& simulator, campaign::Trial& trial, const Sim
         return code;
     }
     return experiment::exit_after_writing(code, [&] {
+        remark("squall: shrinking, for up to {} (--shrink-budget)\n", options.budget);
         const RunRecord& record = trial.record();
         const auto failed =
             campaign::failed_run(directory, results, record.realised, record.events, "");

@@ -25,6 +25,7 @@
 #include "harness/failure.hpp"
 #include "harness/os/own_program.hpp"
 #include "harness/remark.hpp"
+#include "harness/report/words.hpp"
 #include "harness/store/sqlite_store.hpp"
 #include "harness/suite/mute.hpp"
 #include "harness/suite/priority.hpp"
@@ -261,11 +262,11 @@ int run(const SuiteOptions& options) {
     if (!row) {
         row = begin(*store, suite, options, me);
     }
-    remark("squall: {} the suite {}, {} cells, {} jobs, seed {}, in {}\n",
+    remark("squall: {} the suite {}, {}, {}, seed {}, in {}\n",
            resumed ? "resuming" : "running",
            row->name,
-           suite.expansion.cells.size(),
-           suite.file.jobs,
+           report::counted(suite.expansion.cells.size(), "cell"),
+           report::counted(suite.file.jobs, "job"),
            row->seed,
            row->directory);
     const std::vector<suite::work::JudgedProgram> programs = suite::work::judged_programs(

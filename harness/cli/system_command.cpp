@@ -221,7 +221,7 @@ int check(const CheckOptions& options) {
     const bool good = services::can_be_tested(lines);
     print_out("\n{}\n",
               good ? fmt::format("squall run --system {}", options.system)
-                   : fmt::format("What the nodes said is in {}/nodes.", directory));
+                   : fmt::format("The node logs are in {}/nodes.", directory));
     return good ? 0 : exit_invalid;
 }
 

@@ -6,6 +6,7 @@
 
 #include "harness/compare/comparison_words.hpp"
 #include "harness/compare/coverage_words.hpp"
+#include "harness/report/words.hpp"
 
 namespace squall::harness::compare {
 namespace {
@@ -22,9 +23,10 @@ void line(std::string& out, const char* label, const std::string& text) {
 
 void tallies(const Comparison& comparison, std::string& out) {
     for (const auto& [where, tally] : comparison.decider.tallies()) {
-        std::string text = fmt::format("{} pairs", tally.pairs);
+        std::string text = report::counted(tally.pairs, "pair");
         if (tally.patch_only > 0) {
-            text += fmt::format(" and {} clean runs of the patch alone", tally.patch_only);
+            text += fmt::format(" and {} of the patch alone",
+                                report::counted(tally.patch_only, "clean run"));
         }
         if (tally.identical > 0) {
             text += fmt::format(", {} identical byte for byte", tally.identical);
@@ -38,7 +40,7 @@ void tallies(const Comparison& comparison, std::string& out) {
             }
         };
         alone("safety", tally.safety);
-        alone("service", tally.service);
+        alone("liveness", tally.service);
         if (tally.both > 0) {
             text += fmt::format(", both failed {}", tally.both);
         }

@@ -7,6 +7,7 @@
 
 #include "harness/compare/coverage_words.hpp"
 #include "harness/compare/sequential_test.hpp"
+#include "harness/report/words.hpp"
 #include "harness/tier.hpp"
 
 namespace squall::harness::compare {
@@ -25,21 +26,22 @@ std::vector<std::string> sight_lines(const Comparison& comparison) {
         const Sight sight = comparison.decider.sight(tier);
         if (sight.reached > 0) {
             const auto convicted = [](const char* kind, const std::optional<double>& rate) {
-                return rate ? fmt::format("{1} {0}", rate_words(rate), kind)
-                            : fmt::format("too few pairs for {}", kind);
+                return rate ? fmt::format("a {} bug that affects at least {} of the runs",
+                                          kind,
+                                          rate_words(rate))
+                            : fmt::format("no {} bug (too few pairs)", kind);
             };
-            lines.push_back(fmt::format(
-                "{}: {} pairs{}{}; lowest failure rate of the patch that they detect with "
-                "{:.0f} % power: {}, {}",
-                word_of(tier),
-                sight.reached,
-                sight.reached < sight.pairs ? " that reached the change" : "",
-                tier == Tier::processes && comparison.decider.total().patch_only > 0
-                    ? " and the runs of the patch alone"
-                    : "",
-                comparison.decider.options().power * 100,
-                convicted("safety", sight.safety),
-                convicted("service", sight.service)));
+            lines.push_back(
+                fmt::format("{}: {}{}{} would detect, with {:.0f} % probability, {}, and {}",
+                            word_of(tier),
+                            report::counted(sight.reached, "pair"),
+                            sight.reached < sight.pairs ? " that reached the change" : "",
+                            tier == Tier::processes && comparison.decider.total().patch_only > 0
+                                ? " and the runs of the patch alone"
+                                : "",
+                            comparison.decider.options().power * 100,
+                            convicted("safety", sight.safety),
+                            convicted("liveness", sight.service)));
         }
     }
     return lines;

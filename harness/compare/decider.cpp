@@ -6,6 +6,8 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include "harness/report/words.hpp"
+
 namespace squall::harness::compare {
 namespace {
 
@@ -268,15 +270,23 @@ std::vector<std::string> Decider::too_few_pairs(const Tally& simulated, const Ta
     if (!unfit && all.reached == 0 && !gaps_.empty()) {
         return {};
     }
+    std::string pairs = report::counted(real.reached, "real pair");
+    if (simulated.reached > 0) {
+        pairs = report::counted(simulated.reached, "simulated pair") +
+                (real.reached > 0 ? " and " + pairs : "");
+    }
+    if (real.patch_only > 0) {
+        pairs += fmt::format(" and {} of the patch alone", report::counted(real.patch_only, "run"));
+    }
     std::vector<std::string> open{fmt::format(
-        "only {} simulated and {} real pairs{} {}were conclusive{}; {}",
-        simulated.reached,
-        real.reached,
-        real.patch_only == 0 ? ""
-                             : fmt::format(", and {} runs of the patch alone,", real.patch_only),
+        "too few runs {}were conclusive ({}){}; {}",
         all.reached < all.pairs ? "reached the change and " : "",
+        all.reached + all.patch_only == 0 ? "none" : pairs,
         simulated_ ? "" : ", and the simulator does not run all that the patch changes",
-        unfit ? fmt::format("{} were not", all.undecided) : "give it more time (--budget)")};
+        unfit ? fmt::format("{} were not", all.undecided)
+              : fmt::format("a pass needs {} real plans or {} simulated ones: raise --budget",
+                            real_runs_min,
+                            simulated_min))};
     for (const auto& [who, problem] :
          {std::pair("base", base_problem_), std::pair("patch", patch_problem_)}) {
         if (unfit && !problem.empty()) {
@@ -304,7 +314,7 @@ std::vector<std::string> Decider::open_questions() const {
         }
     };
     doubt("safety", all.safety);
-    doubt("service", all.service);
+    doubt("liveness", all.service);
     Tally simulated;
     Tally real;
     for (const auto& [where, tally] : tallies_) {
@@ -355,7 +365,7 @@ Decision Decider::decision(const std::string& cut_short) const {
         }
     };
     test("safety", all.safety);
-    test("service", all.service);
+    test("liveness", all.service);
     if (!bad.reasons.empty()) {
         bad.reasons.insert(bad.reasons.end(), good.reasons.begin(), good.reasons.end());
         return bad;

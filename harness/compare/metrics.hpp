@@ -25,7 +25,7 @@ inline constexpr std::array<Metric, 7> metrics{{
     {"time without a leader", "% of the run", false},
     {"messages between nodes", "per operation", false},
     {"payload between nodes", "bytes per operation", false},
-    {"operations without an answer", "% of all", false},
+    {"operations without a response", "% of all", false},
     {"processor time", "ms per simulated second", false},
 }};
 

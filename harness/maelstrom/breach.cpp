@@ -11,18 +11,17 @@ constexpr std::size_t sample_bytes_max = 200;
 std::string_view in_words(Breach breach) {
     switch (breach) {
         case Breach::not_a_message:
-            return "wrote a line that is no message";
+            return "wrote a line that is not a message";
         case Breach::line_too_long:
             return "wrote a line that is too long";
         case Breach::no_such_receiver:
-            return "sent to a name that nobody has";
+            return "sent a message to an unknown name";
         case Breach::no_such_sender:
-            return "sent in a name that nobody has";
+            return "sent a message from an unknown name";
         case Breach::unexpected_reply:
-            return "gave an answer that does not fit the request";
+            return "sent a response that does not match its request";
         case Breach::contradicting_replies:
-            return "answered a request with a definite error though it was done, or the other way "
-                   "round";
+            return "sent both a success and a definite error for one request";
         case Breach::message_too_long:
             return "sent a message of more than 8 MiB, which was lost";
         case Breach::more_on_a_line:

@@ -12,7 +12,7 @@ namespace {
 
 std::string verified_words(const Results& results, const Basis& basis) {
     if (results.ended_at_violation) {
-        return "nothing was read back, because the run ended early";
+        return "write-once keys were not read back, because the run ended early";
     }
     if (basis.writes_acknowledged == 0) {
         return "no write to a write-once key; final reads show only the last state of each key";

@@ -242,7 +242,10 @@ void tell_retries(std::span<const Operation> operations,
         }
         const Operation& operation = **std::prev(after);
         const bool again = message.from == 0 && message.sent > operation.invoked_at;
-        const bool refused = message.from != 0 && !message.agreed;
+        // These errors are results, which the operation's own line shows.
+        const bool result =
+            message.word == "key-does-not-exist" || message.word == "precondition-failed";
+        const bool refused = message.from != 0 && !message.agreed && !result;
         if (operation.final_read || (!again && !refused)) {
             continue;
         }

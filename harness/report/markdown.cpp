@@ -58,10 +58,8 @@ std::string reason_of(const checker::Check& check) {
 
 /// `titled`: the reason is the title of the report.
 std::string finding(const checker::Check& check, bool titled) {
-    std::string out = fmt::format("### {} ({}): {}\n\n",
-                                  plain(title_of(check)),
-                                  plain(check.detector),
-                                  checker::to_string(check.verdict));
+    std::string out =
+        fmt::format("### {}: {}\n\n", plain(title_of(check)), checker::to_string(check.verdict));
     if (!titled) {
         out += plain(check.reason) + "\n\n";
     }
@@ -176,7 +174,8 @@ std::string what_happened(const Results& results) {
 std::string fault_row(const history::FaultRow& fault, const NodeNames& names) {
     std::vector<std::string> hit;
     for (const history::FaultTarget& target : fault.targets) {
-        hit.push_back(names.name(target.node) + " " + target.role);
+        hit.push_back(names.name(target.node) +
+                      (target.role == "unknown" ? "" : " " + target.role));
     }
     const std::vector<std::string> measured = measured_in_words(fault, names);
     return fmt::format("| {:.3f} | {} | {} | {} | {} | {} |\n",
@@ -196,7 +195,7 @@ std::string every_fault(std::span<const history::Event> events, const NodeNames&
         return "";
     }
     std::string table =
-        "| begin s | end s | class | fault | nodes hit | measured effect "
+        "| begin s | end s | class | fault | nodes hit | measured effect (sum over the nodes) "
         "|\n|--:|--:|---|---|---|---|\n";
     const auto shown = std::min(rows.size(), fault_rows_max);
     for (std::size_t i = 0; i < shown; ++i) {
@@ -221,10 +220,10 @@ std::string what_was_checked(const Results& results) {
         return check.verdict == checker::Verdict::valid && !check.idle;
     });
     const auto idle = std::ranges::count(results.checks, true, &checker::Check::idle);
-    return folded(fmt::format("{} of {} checks hold{}",
+    return folded(fmt::format("{} of {} checks passed{}",
                               valid,
                               results.checks.size(),
-                              idle == 0 ? "" : fmt::format(", {} had nothing to check", idle)),
+                              idle == 0 ? "" : fmt::format("; {} had no input", idle)),
                   table);
 }
 
@@ -260,7 +259,7 @@ std::string how_to_reproduce(const Results& results) {
     }
     const std::string bug = results.plan.bug.empty()
                                 ? ""
-                                : fmt::format(", with the bug `{}` switched on", results.plan.bug);
+                                : fmt::format(", with the injected bug `{}`", results.plan.bug);
     const std::string tested =
         results.tested ? plain("Tested: " + tested_words(*results.tested)) + "\n\n" : "";
     return out + tested +

@@ -11,7 +11,7 @@ namespace {
 std::string_view words_of(AnswerLog::Stray stray) {
     switch (stray) {
         case AnswerLog::Stray::elsewhere:
-            return "sent an answer to a client that had not asked for it";
+            return "responded to a client that had not sent the request";
         case AnswerLog::Stray::again:
             return "answered a request twice";
         case AnswerLog::Stray::unasked:

@@ -90,7 +90,7 @@ constexpr milliseconds step{700};
         }
     }
     if (refused == 0) {
-        return {"read", true, "every node returns what was written", ""};
+        return {"read", true, "every node returns the written value", ""};
     }
     return {"read",
             refused < facts.nodes,
@@ -185,7 +185,7 @@ constexpr milliseconds step{700};
                      "elements must leave the queue when they are taken; see also none and "
                      "none_status in [client.dequeue]");
     }
-    return TrialLine{"queue", true, "returns what was put into it, once", ""};
+    return TrialLine{"queue", true, "returns the enqueued element once", ""};
 }
 
 [[nodiscard]] TrialLine watch_line(const TrialFacts& facts) {
@@ -195,7 +195,7 @@ constexpr milliseconds step{700};
     const Value::List* first =
         changes == nullptr || changes->empty() ? nullptr : changes->front().as_list();
     if (first != nullptr && first->size() == 2 && first->back() == Value(value)) {
-        return {"watch", true, "reports what was written", ""};
+        return {"watch", true, "reports the write", ""};
     }
     return {"watch",
             false,
@@ -256,16 +256,16 @@ constexpr milliseconds step{700};
         const bool done = each->outcome == Outcome::ok;
         const bool found = std::ranges::count(kept, asked.back().as_list()->back()) == 1;
         if (done && !found) {
-            return wrong("lost what it had confirmed",
+            return wrong("lost an acknowledged write",
                          "see compare, version and value in [client.txn]");
         }
         const Value::List* answered = done ? each->result.as_list() : nullptr;
         if (answered != nullptr && !begins_with(kept, first_read(*answered), asked.back())) {
-            return wrong("that writes does not return what it read",
+            return wrong("that writes does not return its reads",
                          "see results in [client.txn]: the reads come first, or key names them");
         }
         if (!done && found) {
-            return wrong("wrote what it had refused", "see succeeded in [client.txn]");
+            return wrong("applied a write that it had refused", "see succeeded in [client.txn]");
         }
     }
     if (const Operation& alone = **std::prev(tried.end(), 2); alone.outcome != Outcome::ok) {
@@ -279,7 +279,7 @@ constexpr milliseconds step{700};
     if (service.leader_line().empty()) {
         return {"log",
                 true,
-                "is not read",
+                "is not checked",
                 "with leader in [log], two leaders in one term are detected"};
     }
     for (const auto& [role, pattern] : service.role_lines) {
@@ -312,7 +312,7 @@ constexpr milliseconds step{700};
                 "see [client.local_read]: every node must serve it from its own state"};
         }
     }
-    return TrialLine{"local read", true, "every replica has what was written", ""};
+    return TrialLine{"local read", true, "every replica has the written value", ""};
 }
 
 /// Nothing: the service offers no digests. The first one was requested before any write.

@@ -61,7 +61,7 @@ namespace {
     };
     if (names_stranger(members.addresses) || names_stranger(members.disks) ||
         names_stranger(members.priorities)) {
-        return "kept the address, disk or priority of a server that is no member";
+        return "kept the address, disk or priority of a server that is not a member";
     }
     if (members.level == raft::first_level) {
         return "appended a configuration that does not raise the cluster version";

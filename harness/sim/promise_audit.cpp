@@ -167,7 +167,7 @@ void PromiseAudit::started(NodeId node, std::uint64_t incarnation, const FoundOn
                fmt::format("had given n{} its vote in term {}, but its disk says {}",
                            word.vote.to,
                            word.vote.term,
-                           state.voted_for == raft::no_node ? std::string("nobody")
+                           state.voted_for == raft::no_node ? std::string("no node")
                                                             : fmt::format("n{}", state.voted_for)));
     }
     const raft::LogId& owed = word.acknowledged;
@@ -201,8 +201,8 @@ void PromiseAudit::find_deleted(NodeId node, std::uint64_t incarnation, const Fo
         if (entry.index > found.snapshot.index && found.term_at(entry.index) == entry.term) {
             broken(node,
                    incarnation,
-                   fmt::format("had acknowledged what took the place of index {} of term {}, but "
-                               "its disk has that again",
+                   fmt::format("had acknowledged the replacement of index {} of term {}, but its "
+                               "disk has the old entry again",
                                entry.index,
                                entry.term));
             break;
@@ -218,7 +218,7 @@ void PromiseAudit::broken(NodeId server, std::uint64_t incarnation, const std::s
         first_broken_ = {node, incarnation, 0};
     }
     if (broken_.size() < sentences_max) {
-        broken_.push_back(fmt::format("n{} {} (start of life {})", node, what, incarnation));
+        broken_.push_back(fmt::format("n{} {} (start of incarnation {})", node, what, incarnation));
     }
 }
 

@@ -133,7 +133,7 @@ checker::Check VirtualCluster::await_answers(const Plan& plan, std::span<const N
         check.node = *silent;
         check.reason = fmt::format(
             "n{} had a client's request and did not answer it within {:.3f} s after the final "
-            "reads, though everything was whole and others were answered",
+            "reads, although the cluster had healed and served other requests",
             *silent,
             history::to_seconds(patience));
     }

@@ -137,7 +137,7 @@ checker::Check VirtualWorld::converge(const Plan& plan, std::span<const NodeId> 
         check.reason = fmt::format(
             "not every node was a voter again within {:.3f} s, the bound, after the final "
             "reads, "
-            "though the leader had been asked for that",
+            "although the leader had received that request",
             history::to_seconds(plan.recovery_bound));
     }
     if (late) {
@@ -149,8 +149,8 @@ checker::Check VirtualWorld::converge(const Plan& plan, std::span<const NodeId> 
             *late,
             committed,
             history::to_seconds(plan.recovery_bound),
-            without.empty() ? "everything was whole"
-                            : "it is of the quorum that was healed, which was whole");
+            without.empty() ? "the cluster had healed"
+                            : "it belongs to the quorum that had healed");
     }
     return check;
 }

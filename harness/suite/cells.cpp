@@ -160,7 +160,7 @@ class Expander {
         const Plan& plan = cell.like;
         const bool simulated = cell.tier == Tier::simulation;
         if (simulated != plan.hosted() && !system.has_simulation) {
-            return simulated ? "your own programs cannot be simulated, unless they are hosts"
+            return simulated ? "your own programs cannot be simulated without host = true"
                              : "a host runs only in the simulator";
         }
         if (std::ranges::find(system.workloads, plan.workload) == system.workloads.end()) {

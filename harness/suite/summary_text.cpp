@@ -41,10 +41,10 @@ std::string headline(const SuiteSummary& summary) {
         operations += cell.ok_operations;
     }
     std::string text =
-        fmt::format("{}: {} cells, {} seeds, {} successful operations in {}",
+        fmt::format("{}: {}, {}, {} successful operations in {}",
                     upper(summary.verdict),
-                    summary.cells_run(),
-                    summary.seeds(),
+                    report::counted(summary.cells_run(), "cell"),
+                    report::counted(summary.seeds(), "seed"),
                     operations,
                     length_text(static_cast<double>(summary.suite.elapsed_ms) / 1000));
     for (const char* verdict : {"invalid", "quarantined", "void", "unknown", "not_run"}) {

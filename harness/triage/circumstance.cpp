@@ -217,6 +217,14 @@ Circumstance circumstance_of(const checker::Check& violation,
     }
     const auto end = near->end;
     const bool in_force = !end || *end >= answer.invoked_at;
+    // A fault that ended before the write says less than a kill since then.
+    if (!killed.empty() && wrong.before && end && *end < wrong.before->invoked_at) {
+        return {fmt::format("{} responded after {} had {}",
+                            node,
+                            words_of_nodes(killed, names),
+                            without_power ? "lost power" : "been killed"),
+                lost};
+    }
     return {fmt::format(
                 "{} responded {} \"{}\"", node, in_force ? "during" : "soon after", near->detail),
             lost};

@@ -76,7 +76,9 @@ std::string way_of(const Check& violation) {
     if (violation.anomaly) {
         return std::string(in_words(*violation.anomaly));
     }
-    return entry != nullptr && entry->one_way ? "" : shape_of(sentence_of(violation));
+    return entry != nullptr && entry->one_way
+               ? ""
+               : shape_of(checker::in_released_words(sentence_of(violation)));
 }
 
 /// Why the program ended, in its own words.

@@ -94,7 +94,7 @@ class EdnHistory {
             throw BadInput{
                 require(map, "type").line,
                 "type",
-                fmt::format("{} is none of :invoke, :ok, :fail, :info", printable(type))};
+                fmt::format("{} is not one of :invoke, :ok, :fail, :info", printable(type))};
         }
         event.type = *known;
         event.function = map.find("f") == nullptr ? "" : keyword(map, "f");

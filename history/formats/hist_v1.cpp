@@ -124,7 +124,7 @@ class HistReader {
                     break;
             }
         }
-        fail("type", fmt::format("\"{}\" is none of I, O, F, X", printable(letter)));
+        fail("type", fmt::format("\"{}\" is not one of I, O, F, X", printable(letter)));
     }
 
     /// In a kv all values are texts; elsewhere nothing is null, and what is no integer, list or

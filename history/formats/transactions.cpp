@@ -130,7 +130,7 @@ class Transactions {
         }
         if (function != "write" && !is_cas(function)) {
             fail(
-                fmt::format("{} is none of read, write and cas, on which --consistency-model is "
+                fmt::format("{} is not one of read, write and cas, on which --consistency-model is "
                             "defined",
                             printable(function)));
         }
@@ -160,7 +160,7 @@ class Transactions {
         const std::string prefix = independent.empty() ? "" : independent + "/";
         steps_.clear();
         if (value != null_value && !is_list(value)) {
-            fail(R"(its value is no list of steps such as [["append", "x", 1]])");
+            fail(R"(its value is not a list of steps such as [["append", "x", 1]])");
         }
         for (const ValueId step :
              value == null_value ? std::vector<ValueId>{} : history_.values.elements(value)) {

@@ -130,7 +130,7 @@ std::string CallTransport::try_call(Destination destination, const CallLane::Mes
     std::optional<std::vector<Envelope>> answers = decode_call(*reply, to, self_);
     if (!answers) {
         return fmt::format(
-            "returned {} bytes that are no reply. It has to return exactly the bytes that the "
+            "returned {} bytes that are not a reply. It has to return exactly the bytes that the "
             "handler of that node returned.",
             reply->size());
     }
@@ -150,11 +150,11 @@ void CallTransport::receive(Envelope message) {
 std::optional<std::string> CallTransport::handle(NodeId from, std::string_view request) {
     std::optional<std::vector<Envelope>> messages = decode_call(request, from, self_);
     if (!messages) {
-        note(
-            fmt::format("a call of n{} brought {} bytes that are no request. The handlers have to "
-                        "get exactly the bytes that the network was given there.",
-                        from,
-                        request.size()));
+        note(fmt::format(
+            "a call of n{} brought {} bytes that are not a request. The handlers have to "
+            "get exactly the bytes that the network was given there.",
+            from,
+            request.size()));
         return std::nullopt;
     }
     std::unique_lock lock(mutex_);

@@ -8,7 +8,7 @@ namespace squall::raft::api {
 
 Forgotten::Forgotten(Position wanted, Position first_left)
     : std::runtime_error(fmt::format(
-          "position {} is not kept any more, the first one left is {}: bring the consumer there by "
+          "position {} is no longer kept; the first one left is {}: bring the consumer there by "
           "other means and skip to it, and allow more to be kept (KeepLimits)",
           wanted,
           first_left)),

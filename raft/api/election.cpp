@@ -50,7 +50,7 @@ void require_id(NodeId id, NodeId ids_end) {
     }
     if (parts.min_node > parts.max_node) {
         throw std::invalid_argument(
-            fmt::format("min_node is {} and max_node {}: nobody could ever be elected",
+            fmt::format("min_node is {} and max_node {}: no node could ever be elected",
                         parts.min_node,
                         parts.max_node));
     }

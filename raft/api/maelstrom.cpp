@@ -34,9 +34,10 @@ constexpr const char* how_to_start =
     "`squall run --bin PROGRAM`.";
 
 [[noreturn]] void refuse_to_start(std::string_view first_line) {
-    throw std::runtime_error(fmt::format("the first line of the input is no `init` message: {}. {}",
-                                         first_line.substr(0, 200),
-                                         how_to_start));
+    throw std::runtime_error(
+        fmt::format("the first line of the input is not an `init` message: {}. {}",
+                    first_line.substr(0, 200),
+                    how_to_start));
 }
 
 /// Whether `MaelstromNode::Kind` can express the operation.

@@ -18,7 +18,7 @@ std::variant<MemberNames, std::string> MemberNames::make(const std::string& self
     }
     std::sort(all.begin(), all.end());
     if (std::adjacent_find(all.begin(), all.end()) != all.end()) {
-        return std::string("node_ids: a name stands there twice");
+        return std::string("node_ids: a name occurs twice");
     }
     std::vector<std::string> numbered;
     for (std::size_t id = 1; id <= all.size(); ++id) {

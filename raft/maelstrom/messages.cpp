@@ -66,7 +66,7 @@ using server::ReplyStatus;
     init.join = body.value("join", Json()) == true;
     for (const Json& each : *names) {
         if (!each.is_string() || each.get_ref<const std::string&>().size() > max_name_bytes) {
-            return malformed("init: node_ids holds what is no name");
+            return malformed("init: node_ids has an element that is not a name");
         }
         init.node_ids.push_back(each.get<std::string>());
     }
@@ -160,7 +160,7 @@ constexpr char element_end = ',';
     for (const Json& each : *field) {
         const std::optional<server::Step> step = read_step(each);
         if (!step) {
-            return malformed(R"(txn: a step is none of ["r", key, null], ["w", key, value] and )"
+            return malformed(R"(txn: a step is not one of ["r", key, null], ["w", key, value] and )"
                              R"(["append", key, element])");
         }
         steps.push_back(*step);

@@ -42,8 +42,9 @@ constexpr auto pause = std::chrono::milliseconds(100);
         response = server::decode_response(*answer.payload);
     }
     if (!response) {
-        problem = answer.payload ? fmt::format("{}: no answer that is known", to_string(member))
-                                 : answer.problem;
+        problem = answer.payload
+                      ? fmt::format("{}: the response cannot be decoded", to_string(member))
+                      : answer.problem;
     }
     return response;
 }
@@ -84,7 +85,7 @@ class Admin {
             if (status) {
                 std::cout << status->dump(2) << "\n";
             }
-            return status ? 0 : give_up("nobody answered");
+            return status ? 0 : give_up("no member responded");
         }
         if (const std::optional<int> refused = request()) {
             return *refused;
@@ -155,7 +156,7 @@ class Admin {
             }
             std::this_thread::sleep_for(pause);
         }
-        return give_up("nobody took the change");
+        return give_up("no leader accepted the change");
     }
 
     template <class Condition>

@@ -140,7 +140,7 @@ struct Pair {
         (options.settings.empty() ? 0 : 1) + (hands_over ? 1 : 0) +
         (options.changes.size() + options.priorities.size() > (hands_over ? 1U : 0U) ? 1 : 0);
     if (kinds > 1) {
-        return "members, --leader and --set change one after the other: ask for each by itself";
+        return "members, --leader and --set are separate changes: run one command for each";
     }
     options.tls = raw.tls;
     options.cluster = raw.cluster;
@@ -152,7 +152,7 @@ struct Pair {
 
 std::variant<AdminOptions, Usage> parse_admin_options(int argc, const char* const* argv) {
     CLI::App app(
-        "Changes who belongs to a cluster, who leads it and what its members agree on, "
+        "Changes the members, the leader or the settings of a cluster, "
         "and waits until that is done. Without a change it prints the status of a member.",
         "raft-node admin");
     app.footer(
@@ -165,22 +165,27 @@ std::variant<AdminOptions, Usage> parse_admin_options(int argc, const char* cons
                    "they use TLS or --no-client-admin")
         ->required()
         ->delimiter(',');
-    app.add_option("--voter", raw.voters, "ID or ID=HOST:PORT (for peers): becomes a voter")
+    app.add_option(
+           "--voter", raw.voters, "ID or ID=HOST:PORT (the peer address): make this node a voter")
         ->delimiter(',');
-    app.add_option("--learner", raw.learners, "Likewise: receives the log and does not vote")
+    app.add_option(
+           "--learner",
+           raw.learners,
+           "ID or ID=HOST:PORT: make this node a learner, which replicates but does not vote")
         ->delimiter(',');
-    app.add_option("--remove", raw.removed, "ID: is no member any more")->delimiter(',');
+    app.add_option("--remove", raw.removed, "ID: remove this node")->delimiter(',');
     app.add_option("--priority",
                    raw.priorities,
-                   "ID=NUMBER: whoever has the highest leads, as long as it is up; 0 at first")
+                   "ID=NUMBER: the available node with the highest priority leads; default: 0")
         ->delimiter(',');
-    app.add_option("--leader", raw.leader, "ID: the leader hands over to it");
-    app.add_option("--set",
-                   raw.settings,
-                   "NAME=NUMBER: all members go by it instead of their flags, until it is 0; "
-                   "docs/reference/protocol.md lists the names")
+    app.add_option("--leader", raw.leader, "ID: transfer leadership to this node");
+    app.add_option(
+           "--set",
+           raw.settings,
+           "NAME=NUMBER: overrides the flag of that name on all members, until it is set to 0; "
+           "docs/reference/protocol.md lists the names")
         ->delimiter(',');
-    app.add_option("--cluster", raw.cluster, "Number of the cluster; 0: whichever answers")
+    app.add_option("--cluster", raw.cluster, "Number of the cluster; 0 accepts any")
         ->capture_default_str();
     app.add_option("--timeout-s", raw.patience_s, "How long to wait")
         ->capture_default_str()

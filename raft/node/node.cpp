@@ -282,10 +282,10 @@ void fit_into_descriptors(Options& options) {
 
 [[nodiscard]] std::string with_remedy(const storage::Corruption& error, const Options& options) {
     return fmt::format(
-        "{}/{}; this node neither votes nor acknowledges anything, since a log that lost something "
-        "could break what it promised. Put back a copy of the directory that was taken after the "
-        "node last stopped, or check the disk; do not just empty it: the other nodes go on without "
-        "this one as long as they are a majority",
+        "{}/{}; this node neither votes nor acknowledges anything, because a log with missing "
+        "entries could violate safety. Restore a copy of the directory that was taken after the "
+        "node last stopped, or check the disk; do not just empty it: the other nodes continue "
+        "without this one as long as they are a majority",
         options.data_directory,
         error.what());
 }

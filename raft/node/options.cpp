@@ -88,9 +88,10 @@ void add_stdio(CLI::App& app, Raw& raw) {
         "--stdio",
         raw.stdio,
         "Speak Maelstrom's protocol on standard input and output instead of listening and "
-        "dialling: who this node is, and who the others are, comes with `init`. The data is in "
+        "dialling: `init` names this node and its peers. The data is in "
         "the directory n<id> in --data (traces: in --trace), or else in $SQUALL_DATA_DIR "
-        "($SQUALL_TRACE_DIR) or $RAFT_DATA_DIR, or else in a temporary one that goes when the node "
+        "($SQUALL_TRACE_DIR) or $RAFT_DATA_DIR, or else in a temporary one that is deleted when "
+        "the node "
         "stops");
     for (const char* other : {"--id",
                               "--peers",
@@ -124,15 +125,13 @@ void add_identity(CLI::App& app, Raw& raw) {
                    "members (with TLS or --no-client-admin: their peer addresses). This node then "
                    "becomes a voter once it has caught up")
         ->delimiter(',');
-    app.add_flag(
-        "--keep-level-1",
-        raw.keep_level,
-        "Write and send nothing that the first released raft-node does not know, so that it "
-        "can take this node's place again; members cannot change meanwhile");
+    app.add_flag("--keep-level-1",
+                 raw.keep_level,
+                 "Stay at cluster version 1, so that a rollback to raft-node 0.1.0 is possible; "
+                 "membership changes are refused");
     app.add_flag("--begin-at-level-2",
                  raw.begins_at_newest,
-                 "All members of this new cluster run this version or a later one, so it need not "
-                 "wait until each has said so")
+                 "Start a new cluster at cluster version 2; all members must support it")
         ->excludes("--keep-level-1");
     app.add_option("--listen-peer",
                    raw.listen_peer,
@@ -144,7 +143,7 @@ void add_identity(CLI::App& app, Raw& raw) {
         ->capture_default_str();
     app.add_option("--listen-metrics",
                    raw.listen_metrics,
-                   "Address on which Prometheus finds GET /metrics; none: nowhere");
+                   "Address that serves GET /metrics for Prometheus; default: none");
     app.add_flag("--leave-on-stop",
                  raw.leave_on_stop,
                  "A SIGTERM removes this node from the cluster before it stops");
@@ -161,10 +160,10 @@ void add_identity(CLI::App& app, Raw& raw) {
                    "Number of the cluster; nodes of different clusters do not talk to each other")
         ->capture_default_str()
         ->check(integer(1, max_u64));
-    app.add_option("--seed", raw.seed, "Seed of the election timeouts; 0 draws one")
+    app.add_option("--seed", raw.seed, "Seed of the election timeouts; 0 chooses one at random")
         ->capture_default_str()
         ->check(integer(0, max_u64));
-    app.add_option("--bug", raw.bugs, "Switch a bug of the zoo on (repeatable); see `squall list`")
+    app.add_option("--bug", raw.bugs, "Inject a bug (repeatable); see `squall list`")
         ->expected(1)
         ->take_all();
 }
@@ -196,14 +195,12 @@ void add_timing(CLI::App& app, Raw& raw) {
     app.add_option("--heartbeat-ms", raw.heartbeat_ms, "Time between a leader's heartbeats")
         ->capture_default_str()
         ->check(integer(1, day_ms));
-    app.add_option("--election-min-ms",
-                   raw.election_min_ms,
-                   "Shortest silence of the leader after which a node campaigns")
+    app.add_option("--election-min-ms", raw.election_min_ms, "Minimum election timeout")
         ->capture_default_str()
         ->check(integer(1, day_ms));
     app.add_option("--election-max-ms",
                    raw.election_max_ms,
-                   "Longest silence; each wait is drawn from [min, max)")
+                   "Maximum election timeout; each timeout is sampled from [min, max)")
         ->capture_default_str()
         ->check(integer(1, day_ms));
     app.add_option("--stop-grace-ms",
@@ -213,8 +210,8 @@ void add_timing(CLI::App& app, Raw& raw) {
         ->check(integer(0, day_ms));
     app.add_option("--stall-timeout-ms",
                    raw.stall_timeout_ms,
-                   "How long a connection may keep a hello or a frame incomplete, or leave what is "
-                   "sent to it unread, before it is closed")
+                   "How long a connection may keep a hello or a frame incomplete, or leave its "
+                   "input unread, before it is closed")
         ->capture_default_str()
         ->check(integer(100, day_ms));
 }
@@ -250,7 +247,7 @@ void add_limits(CLI::App& app, Raw& raw) {
          integer(1, max_payload_bytes));
     size("--max-uncommitted-bytes",
          raw.max_uncommitted_bytes,
-         "Entries that a leader takes before they commit; beyond, clients get `overloaded`",
+         "Size of the uncommitted entries of a leader; above this limit, clients get `overloaded`",
          integer(1, std::uint64_t{1} << 32U));
     size("--max-sessions",
          raw.max_sessions,
@@ -258,7 +255,7 @@ void add_limits(CLI::App& app, Raw& raw) {
          integer(1, max_u32));
     size("--max-waiting",
          raw.max_waiting,
-         "Requests that await an answer; beyond, clients get `overloaded`",
+         "Pending requests; above this limit, clients get `overloaded`",
          integer(1, max_u32));
     size("--max-clients",
          raw.max_clients,
@@ -370,7 +367,7 @@ void add_limits(CLI::App& app, Raw& raw) {
     }
     if (raw.election_max_ms <= raw.election_min_ms) {
         return fmt::format(
-            "--election-max-ms: {} leaves nothing to draw from; "
+            "--election-max-ms: {} leaves an empty range; "
             "raise it above --election-min-ms ({})",
             raw.election_max_ms,
             raw.election_min_ms);
@@ -467,7 +464,7 @@ std::variant<Options, Usage> parse_options(int argc, const char* const* argv) {
         "`raft-node admin` changes the members and settings of a cluster; see its --help.\n\n"
         "Exit codes: 0 stopped by SIGTERM or SIGINT, 1 could not start (such as an address that "
         "is\n"
-        "taken), 3 the disk failed, holds what no crash can have left, or is in use by another\n"
+        "taken), 3 the disk failed, is corrupt, or is in use by another\n"
         "process, 64 usage.");
     Raw raw;
     add_identity(app, raw);

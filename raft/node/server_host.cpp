@@ -55,10 +55,11 @@ void ServerHost::publish() {
         std::exchange(other_disk_, status.refusals.other_disk) < status.refusals.other_disk;
     if (refused && (status.displaced || (status.last == 0 && status.leader == no_node)) &&
         !std::exchange(forgotten_, true)) {
-        log_event(id_,
-                  "the members know this node by another disk, on which was what it had promised: "
-                  "it takes no part. Remove it from the cluster (raft-node admin), and let it join "
-                  "again with an empty data directory and --join");
+        log_event(
+            id_,
+            "the cluster knows this node by another disk, which held its votes and entries, so it "
+            "does not participate. Remove it from the cluster (raft-node admin), and let it join "
+            "again with an empty data directory and --join");
     }
     parts_.status.publish({status, members_, server_.applied(), server_.applied_hash()});
 }

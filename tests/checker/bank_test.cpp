@@ -81,7 +81,7 @@ TEST(Totals, AreThatOfTheFirstRead) {
 TEST(Totals, NeedNumbers) {
     const std::vector reads{whole_read(0, 3, 4), whole_read(2, 7, std::string("x"))};
 
-    EXPECT_THAT(totals_check(history::compact(reads)).reason, HasSubstr("which are no sums"));
+    EXPECT_THAT(totals_check(history::compact(reads)).reason, HasSubstr("which cannot be summed"));
     EXPECT_EQ(totals_check({}).verdict, Verdict::unknown);
 }
 

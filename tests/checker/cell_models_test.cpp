@@ -72,7 +72,7 @@ TEST(CasRegisterModel, ACasThatSaysNothingApplied) {
 
 TEST(CasRegisterModel, NamesWhatItDoesNotKnow) {
     EXPECT_EQ(cas_register.reject(done("append", 1)),
-              "function \"append\" is none of read, write, cas, delete");
+              "function \"append\" is not one of read, write, cas, delete");
     EXPECT_EQ(cas_register.reject(done("cas", 5)),
               "the argument of a cas is 5, not [expected, new]");
 }
@@ -97,7 +97,7 @@ TEST(KvModel, ReplacesAsARegisterDoes) {
 
 TEST(KvModel, NamesWhatItDoesNotKnow) {
     EXPECT_EQ(kv.reject(done("read")),
-              "function \"read\" is none of get, put, append, delete, cas");
+              "function \"read\" is not one of get, put, append, delete, cas");
     EXPECT_EQ(kv.reject(done("append", 5)), "the argument of an append is 5, not a text");
     EXPECT_EQ(kv.reject(done("put")), "the argument of a put is nil, not a text");
     EXPECT_TRUE(kv.reject(told(done("cas", list({text("a"), 5})), true)));

@@ -59,7 +59,7 @@ TEST(AppendListModel, NullIsTheEmptyList) {
 }
 
 TEST(AppendListModel, NamesWhatItDoesNotKnow) {
-    EXPECT_EQ(append_list.reject(done("add", 1)), "function \"add\" is none of append, read");
+    EXPECT_EQ(append_list.reject(done("add", 1)), "function \"add\" is not one of append, read");
     EXPECT_TRUE(append_list.reject(done("append")));
     EXPECT_FALSE(append_list.reject(done("append", text("a"))));
 }

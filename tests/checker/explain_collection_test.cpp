@@ -76,15 +76,15 @@ TEST(ExplainQueue, WhatWasTakenTwice) {
 }
 
 TEST(ExplainQueue, WhatWasNotFound) {
-    EXPECT_EQ(
-        Story("queue").ok("enqueue", 1).ok("dequeue", {}, {}).sentence(),
-        "c1's dequeue (#2) found nothing, after c1 had enqueued 1 (#0), and nobody had taken that");
+    EXPECT_EQ(Story("queue").ok("enqueue", 1).ok("dequeue", {}, {}).sentence(),
+              "c1's dequeue (#2) found nothing, after c1 had enqueued 1 (#0), and no client had "
+              "dequeued that");
 }
 
 TEST(ExplainQueue, WhatWasOvertaken) {
     EXPECT_EQ(Story("queue").ok("enqueue", 1).ok("enqueue", 2).ok("dequeue", {}, 2).sentence(),
               "c1 dequeued 2 (#4), but c1 had enqueued 1 (#0) before c1 began to enqueue 2 (#2), "
-              "and nobody had taken 1");
+              "and no client had dequeued 1");
 }
 
 TEST(ExplainCounter, LessOrMoreThanAnotherReadAllows) {

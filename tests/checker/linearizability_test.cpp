@@ -173,9 +173,10 @@ TEST(Linearizability, AnOperationThatTheModelDoesNotKnowIsUnknown) {
     const auto result = check_linearizable(operations, checked_register, Budget{});
 
     EXPECT_EQ(result.verdict, Verdict::unknown);
-    EXPECT_EQ(result.reason,
-              "c1's append (#0) does not fit model register: function \"append\" is none of read, "
-              "write, cas, delete");
+    EXPECT_EQ(
+        result.reason,
+        "c1's append (#0) does not fit model register: function \"append\" is not one of read, "
+        "write, cas, delete");
 }
 
 TEST(Linearizability, AResultThatNoSuchObjectHasIsUnknown) {

@@ -80,7 +80,7 @@ TEST(Progress, ASuccessWithinTheBoundIsProgress) {
 
 TEST(Progress, AFindingNamesItsBoundAndWhoWasHealed) {
     EXPECT_EQ(stuck().check().reason,
-              "of 1 operations asked after healing none succeeded within 10.000 s (bound 10.000 "
+              "of 1 operations invoked after healing none succeeded within 10.000 s (bound 10.000 "
               "s)");
 
     const Check quorum = TimedStory{}
@@ -93,7 +93,7 @@ TEST(Progress, AFindingNamesItsBoundAndWhoWasHealed) {
 
     EXPECT_EQ(quorum.verdict, Verdict::invalid);
     EXPECT_EQ(quorum.reason,
-              "of 1 operations asked after healing none succeeded within 10.000 s (bound 10.000 "
+              "of 1 operations invoked after healing none succeeded within 10.000 s (bound 10.000 "
               "s; only a quorum was healed, without n2 n5)");
 }
 
@@ -214,7 +214,7 @@ TEST(NoCrash, WhoeverWasAskedToEndDidNotCrash) {
     for (const char* how : {"signal 15 (Terminated)", "signal 2 (Interrupt)", "exit code 143"}) {
         const Check check = crash_check(std::vector<CrashFinding>{{2, how, ""}});
         EXPECT_EQ(check.verdict, Verdict::unknown) << how;
-        EXPECT_NE(check.reason.find("by somebody else than Squall"), std::string::npos);
+        EXPECT_NE(check.reason.find("by a process other than Squall"), std::string::npos);
     }
     // Nobody but the node itself may have wanted that.
     const Check quit = crash_check(std::vector<CrashFinding>{{2, "exit code 0", ""}});

@@ -57,8 +57,8 @@ TEST(ExactlyOnce, ARequestThatTakesEffectTwiceIsFound) {
     EXPECT_EQ(cluster.violated(), "exactly-once");
     EXPECT_EQ(cluster.check("exactly-once").reason,
               "Exactly-once sessions (dissertation §6.3): request 1 of session 7 took effect at "
-              "index 1 on n1 and again at index 3 on n1, against n1 life 1 event 1 (n1 life 1 "
-              "event 1)");
+              "index 1 on n1 and again at index 3 on n1, against n1 incarnation 1 event 1 (n1 "
+              "incarnation 1 event 1)");
 }
 
 TEST(ExactlyOnce, AlsoBehindASnapshotThatForgotTheSession) {
@@ -95,7 +95,7 @@ TEST(BoundedResources, WhatOutgrowsItsLimitIsFound) {
     EXPECT_EQ(cluster.violated(), "bounded-resources");
     EXPECT_EQ(cluster.check("bounded-resources").reason,
               "Bounded log and memory (§7, dissertation §10.2): log_entries of n2 reached 251, far "
-              "beyond its limit of 125 (n2 life 1 event 1)");
+              "beyond its limit of 125 (n2 incarnation 1 event 1)");
 }
 
 TEST(BoundedResources, BytesOutgrowTheirLimitThoughEntriesDoNot) {

@@ -59,8 +59,8 @@ TEST(ElectionSafety, TwoLeadersOfOneTermAreFound) {
 
     EXPECT_EQ(cluster.violated(), "election-safety");
     EXPECT_EQ(cluster.check("election-safety").reason,
-              "Election Safety (§5.2): n1 and n2 both led term 4, against n1 life 1 event 1 "
-              "(n2 life 1 event 1)");
+              "Election Safety (§5.2): n1 and n2 both led term 4, against n1 incarnation 1 event 1 "
+              "(n2 incarnation 1 event 1)");
 }
 
 TEST(ElectionSafety, AFollowerOfAnotherLeaderIsFound) {
@@ -68,10 +68,9 @@ TEST(ElectionSafety, AFollowerOfAnotherLeaderIsFound) {
     cluster.start(1).start(2).start(3).add(1, leads(4, 1)).add(2, TraceRole{"follower", 4, 3});
 
     EXPECT_EQ(cluster.violated(), "election-safety");
-    EXPECT_EQ(
-        cluster.check("election-safety").reason,
-        "Election Safety (§5.2): n1 and n3 (as n2 believed) both led term 4, against n1 life 1 "
-        "event 1 (n2 life 1 event 1)");
+    EXPECT_EQ(cluster.check("election-safety").reason,
+              "Election Safety (§5.2): n1 and n3 (as n2 believed) both led term 4, against n1 "
+              "incarnation 1 event 1 (n2 incarnation 1 event 1)");
 }
 
 TEST(ElectionSafety, FollowersOfTheLeaderOrOfNobodyAreLegal) {

@@ -43,8 +43,8 @@ TEST(CommitCertificate, EntriesOfEarlierTermsThatCommitByCountingAreFound) {
     EXPECT_EQ(leads_with_old_entries(1, 2).check("commit-certificate").reason,
               "Commitment by a durable majority (§5.3, §5.4): n1 committed index 1 in term 3, "
               "though of that term a majority was not known to hold anything, only up to index 2 "
-              "of term 1 (§5.4.2: entries of earlier terms do not commit by counting) (n1 life 1 "
-              "event 2)");
+              "of term 1 (§5.4.2: entries of earlier terms do not commit by counting) (n1 "
+              "incarnation 1 event 2)");
 }
 
 TEST(CommitCertificate, EntriesOfEarlierTermsCommitWithOneOfTheLeaders) {
@@ -97,8 +97,8 @@ TEST(CommitCertificate, ALeaderThatCountsOnMoreThanANodeHoldsIsFound) {
     EXPECT_EQ(leader_commits(TraceOrder::real, 2).violated(), "commit-certificate");
     EXPECT_EQ(leader_commits(TraceOrder::per_node, 2).check("commit-certificate").reason,
               "Commitment by a durable majority (§5.3, §5.4): n1 counted on n2 for a durable log "
-              "up to index 2, but that had told of 1 at most, against n2 life 1 event 2 (n1 life "
-              "1 event 4)");
+              "up to index 2, but that node had reported 1 at most, against n2 incarnation 1 event "
+              "2 (n1 incarnation 1 event 4)");
 }
 
 TEST(CommitCertificate, BetweenNodesFilesHaveNoOrder) {

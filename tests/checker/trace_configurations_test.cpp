@@ -93,8 +93,9 @@ TEST(Configurations, ALeaderThatGoesByAnotherOneIsFound) {
     EXPECT_EQ(cluster.violated(), "commit-certificate membership");
     EXPECT_EQ(
         cluster.check("membership").reason,
-        "Cluster membership changes (§6): n1 committed index 3 by what n1 n2 n3 hold, but by its "
-        "log n1 n2 n3 n4 n5 have to agree, against n1 life 1 event 6 (n1 life 1 event 7)");
+        "Cluster membership changes (§6): n1 committed index 3 by counting n1 n2 n3, but its log "
+        "has the voters n1 n2 n3 n4 n5, against n1 incarnation 1 event 6 (n1 incarnation 1 "
+        "event 7)");
 }
 
 TEST(Configurations, AreGoneWithTheirEntry) {

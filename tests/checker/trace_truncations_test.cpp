@@ -21,8 +21,8 @@ TEST(TruncateOnConflict, AnOldShortAppendThatShortensTheLogIsFound) {
     EXPECT_EQ(cluster.violated(), "truncate-on-conflict");
     EXPECT_EQ(cluster.check("truncate-on-conflict").reason,
               "Truncation on Conflict Only (figure 2, AppendEntries): n2 replaced its log from "
-              "index 3 on by entries up to 4 of term 2, which it held already, and threw away what "
-              "followed up to index 7, which nobody had contradicted (n2 life 1 event 4)");
+              "index 3 on by entries up to 4 of term 2, which it held already, and deleted the "
+              "following entries up to index 7, which did not conflict (n2 incarnation 1 event 4)");
 }
 
 TEST(TruncateOnConflict, WhatIsSentAgainLaterDoesNotUndoTheLoss) {

@@ -127,7 +127,7 @@ TEST(Watches, AWriteWhosePositionWasUsedAgainIsLost) {
 
 TEST(Watches, PositionsFollowTheOrderOfWrites) {
     EXPECT_THAT(Key().write(1, 5).write(2, 0).watch(0, {{3, 2}, {5, 1}}).problem(),
-                HasSubstr("the write of 2 stands before that of 1"));
+                HasSubstr("the write of 2 precedes that of 1"));
 }
 
 // Then the description names the wrong number, and nothing is proved about the service.

@@ -25,6 +25,7 @@
 #include "harness/plan/swarm.hpp"
 #include "harness/process/run_processes.hpp"
 #include "harness/remark.hpp"
+#include "harness/report/words.hpp"
 
 namespace squall::harness::compare::work {
 namespace {
@@ -53,6 +54,9 @@ Plan with_fixed_times(Plan plan) {
     plan.faults_wait = false;
     return plan;
 }
+
+/// Real processes often need several runs to repeat a failure.
+constexpr int replays_max = 5;
 
 class Comparing {
   public:
@@ -155,7 +159,18 @@ class Comparing {
         experiment::apply_system_options(
             {.service_settings = options_.plan.service_settings, .network = options_.plan.network},
             plan);
-        RealPairs(session_, {base_, patch_}, nullptr).go_once(plan);
+        RealPairs pairs(session_, {base_, patch_}, nullptr);
+        int runs = 0;
+        do {
+            pairs.go_once(plan);
+        } while (++runs < replays_max && session_.found.failures.empty() &&
+                 !session_.over(until(1)));
+        if (session_.found.failures.empty()) {
+            session_.found.remarks.push_back(fmt::format(
+                "the plan did not fail in {}; a replay cannot pass a patch, so compare without "
+                "--plan for that",
+                report::counted(static_cast<std::uint64_t>(runs), "pair")));
+        }
     }
 
     [[nodiscard]] Duration real_length() const {
@@ -170,7 +185,8 @@ class Comparing {
         const double plans = static_cast<double>(compare::real_runs_min);
         const double runs = plans + std::floor(plans / static_cast<double>(pacing.base_every));
         const double rounds = std::max(2.0, std::ceil(runs / pacing.clusters_max));
-        const double needed = rounds * history::to_seconds(pacing.run_time);
+        // No run starts in the last run time of the budget, and runs vary in length.
+        const double needed = 1.5 * rounds * history::to_seconds(pacing.run_time);
         if (share * session_.found.budget_seconds < needed) {
             remark(
                 "squall: note: this budget can show a regression, but is too small for a pass, "

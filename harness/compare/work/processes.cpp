@@ -203,6 +203,7 @@ void RealPairs::keep(const compare::PairOutcome& outcome, campaign::Trial& trial
     const std::string directory =
         judged ? session_.keep(outcome, trial.results(), patch) : session_.keep_undecided(patch);
     if (!directory.empty()) {
+        trial.results().directory = directory;
         trial.keep(directory);
     }
     if (!directory.empty() && judged) {

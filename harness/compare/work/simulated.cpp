@@ -192,6 +192,7 @@ void SimulatedPairs::take(JudgedPair& pair) {
         const std::string directory = session_.keep(pair.outcome, trial.results(), patch);
         if (!directory.empty()) {
             trial.results().plan_given = trial.results().plan_given || search_.has_value();
+            trial.results().directory = directory;
             trial.keep(directory);
             tell(trial, session_.found.failures.back());
         }

@@ -71,7 +71,7 @@ __attribute__((constructor)) void start() {
     }
     ClockPage* mapped = map_page(path);
     if (mapped == nullptr) {
-        ::dprintf(STDERR_FILENO, "squall_clock: %s is no clock page of this version\n", path);
+        ::dprintf(STDERR_FILENO, "squall_clock: %s is not a clock page of this version\n", path);
         return;
     }
     boottime_ahead = raw_time(CLOCK_BOOTTIME) - raw_time(CLOCK_MONOTONIC);

@@ -216,7 +216,7 @@
     });
     const reports = chosen.map((run) =>
       run.link ? make("iframe", { src: run.link, title: `report of ${run.name}` }) : make("p", { class: "dim" }, "No report was kept."));
-    pair.append(make("h2", {}, "Side by side"), make("div", { class: "scroll" }, make("table", { class: "facts" }, ...rows)),
+    pair.append(make("h2", {}, "Comparison"), make("div", { class: "scroll" }, make("table", { class: "facts" }, ...rows)),
       make("div", { class: "pair" }, ...reports));
   }
 

@@ -151,7 +151,7 @@ inline std::string answer(const std::string& text,
     constexpr auto patience = std::chrono::seconds(5);
     const std::optional<Line> line = parse(text);
     if (!line) {
-        return "Error: this is no command; write put KEY VALUE, get KEY or del KEY";
+        return "Error: unknown command; write put KEY VALUE, get KEY or del KEY";
     }
     if (line->verb == "get") {
         const commands::CurrentResponse current = client.current(patience);

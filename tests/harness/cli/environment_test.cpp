@@ -85,7 +85,7 @@ TEST_F(Environment, ASuiteFallsBackToLoopbackAndTakesFlags) {
         squall("suite suite.toml --nodes 1 --time-limit 2 --rate 100 --set missing= --out out",
                without_namespaces);
 
-    expect_refused(0, outcome, "1 cells", "services had no link faults");
+    expect_refused(0, outcome, "1 cell,", "services had no link faults");
     EXPECT_EQ(json_of("out/summary.json")["loopback"], true);
     expect_refused(0,
                    squall("suite suite.toml --dry-run --network loopback"),
@@ -112,7 +112,7 @@ TEST_F(Environment, MergeKeepsTheFailureOfAPartThatHadOtherFlags) {
     expect_refused(1, squall("suite merge suite.toml part --store a.db"), "INVALID", "not run");
     const Outcome same =
         squall("suite merge suite.toml part --store b.db --nodes 2 --network loopback");
-    expect_refused(1, same, "INVALID: 1 cells");
+    expect_refused(1, same, "INVALID: 1 cell,");
     EXPECT_EQ(same.output.find("not run"), std::string::npos) << same.output;
 }
 

@@ -47,7 +47,7 @@ INSTANTIATE_TEST_SUITE_P(
              "2 seeds"},
         Long{"sim", "sim --seeds 3 --seed 1 --time-limit 5 --faults none", 0, "3 seeds"},
         Long{"shrinking", "sim --bug stale-read --seed 844601377", 1, "shrunk: linearizable"},
-        Long{"suite", "suite ./one.toml", 0, "VALID: 1 cells"},
+        Long{"suite", "suite ./one.toml", 0, "VALID: 1 cell,"},
         Long{"zoo", "zoo --bug stale-read --tries 1 --no-alone --no-shrink", 0, "stale-read"},
         Long{"explore", "explore --depth 4", 2, "UNKNOWN"}),
     [](const auto& parameters) { return std::string(parameters.param.name); });

@@ -101,7 +101,7 @@ class Steps(Service):
                     # Each local read starts an interpreter, which can take a second on a busy machine.
                     + '[client]\ntimeout = "5s"\n[client.local_read]\n' + ctl("/local/{key}"))
         self.check_all()
-        self.assertIn("every replica has what was written", self.output)
+        self.assertIn("every replica has the written value", self.output)
 
     def test_requests_to_the_client_program(self):
         ops = [f'op = "{op}"\n' for op in ("init", "status", "transfer", "members", "remove", "add")]
@@ -309,7 +309,14 @@ class Patches(Service):
         self.break_the_store()
         self.commit("cache reads")
         flags = ["compare", "--system", "./s.toml", "--base", "HEAD~", "--patch", "HEAD", *self.SHORT]
-        self.squall(1, *flags, "--build", "true", words=["PATCH INTRODUCES FAILURES"])
+        self.squall(1, *flags, "--build", "true", "--out", "c", words=["PATCH INTRODUCES FAILURES"])
+        # The builds of the comparison are gone, so the failure needs the working copy's definition.
+        failure = str(next(self.directory.glob("c/failures/1-*")))
+        self.squall(3, "run", "--plan", f"{failure}/plan.json", words=["--system"])
+        self.squall(1, "run", "--plan", f"{failure}/plan.json", "--system", "./s.toml")
+        self.squall(64, "shrink", failure, "--bin", "python3", words=["for a service, use --system"])
+        shutil.copy(HERE / "hooked_store.py", self.directory)
+        self.squall(0, "run", "--plan", f"{failure}/plan.json", "--system", "./s.toml")
         self.squall(3, *flags, "--build", "echo no compiler; false", words=["does not build", "no compiler"])
 
     def test_a_program_that_no_revision_changes_is_refused(self):
@@ -335,7 +342,7 @@ class Patches(Service):
             matrix = [{tiers = "process", systems = "s", profiles = "none", nodes = 3, time_limit = 1}]""")
         with subprocess.Popen([SQUALL, "suite", "./suite.toml"], cwd=self.directory, text=True,
                               stdout=subprocess.PIPE, stderr=subprocess.STDOUT) as suite:
-            next(line for line in suite.stdout if "1 cells" in line)
+            next(line for line in suite.stdout if "1 cell," in line)
             suite.send_signal(signal.SIGINT)
             suite.communicate(timeout=60)
         self.break_the_store()

@@ -19,7 +19,7 @@ TEST(BreachLog, ABreachConvictsAndItsFirstCaseIsShown) {
     log.add(2, Breach::not_a_message, "and more");
     const checker::Check check = log.check(false);
     EXPECT_EQ(check.verdict, Verdict::invalid);
-    EXPECT_THAT(check.reason, HasSubstr("n2 wrote a line that is no message (2 times)"));
+    EXPECT_THAT(check.reason, HasSubstr("n2 wrote a line that is not a message (2 times)"));
     EXPECT_THAT(check.reason, HasSubstr("Traceback \\x1b[31m"));
 }
 

@@ -43,7 +43,7 @@ def read_failure(browser: Browser) -> list[str]:
     reader = Reader(browser)
     headings = browser.run(HEADINGS)
     reader.expect(f"the order of reading: {headings}",
-                  headings[:2] == ["What was seen", "How it happened"]
+                  headings[:2] == ["Evidence", "How it happened"]
                   and re.fullmatch(r"\d+ consequences?", headings[2]))
     reader.expect("consequences are folded", not browser.all(".consequences[open]"))
     reader.expect("each fact is said once", browser.run(SAID) == 1)
@@ -73,7 +73,7 @@ def read_worth(browser: Browser) -> list[str]:
     reader = Reader(browser)
     said = browser.run("return document.querySelector('main').innerText;")
     reader.expect("a valid verdict says what it is worth",
-                  re.search(r"What this verdict is worth\s+One run of this configuration detected \d+ of \d+", said)
+                  re.search(r"Strength of this verdict\s+One run of this configuration detected \d+ of \d+", said)
                   or "The detection rate of this configuration was not" in said)
     reader.expect("and what the run never met", "This run had no fault" in said)
     return reader.lost

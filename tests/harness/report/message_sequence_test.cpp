@@ -71,7 +71,7 @@ TEST(MessageSequence, HeartbeatsAreCountedAndOnlyLateOnesDrawn) {
     Told slow;
     slow.leads(1, 12, 1).leads(2, 900, 1);
     slow.says(1, 2, 13, 600, "heartbeat");
-    slow.violates("election-safety", "twice (n2 life 1 event 1)", {{2, 1, 1}});
+    slow.violates("election-safety", "twice (n2 incarnation 1 event 1)", {{2, 1, 1}});
     EXPECT_EQ(drawn(slow).arrows.size(), 1U);
 }
 

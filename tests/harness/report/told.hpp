@@ -146,7 +146,8 @@ inline Told two_leaders() {
     told.votes(1, 10, 1, 1).votes(2, 11, 1, 1).leads(1, 12, 1);
     told.trace(2, 20, checker::TraceInit{});
     told.votes(3, 30, 1, 3).votes(2, 31, 1, 3).leads(3, 32, 1);
-    told.violates("election-safety", "n1 and n3 both led term 1 (n3 life 1 event 2)", {{3, 1, 2}});
+    told.violates(
+        "election-safety", "n1 and n3 both led term 1 (n3 incarnation 1 event 2)", {{3, 1, 2}});
     return told;
 }
 

@@ -82,8 +82,9 @@ TEST(PromiseAudit, AForgottenCandidacyIsFound) {
 
     audit.started(1, 2, disk({5, 0}, {1, 3, 3}));
 
-    EXPECT_EQ(audit.check().reason,
-              "n1 had given n1 its vote in term 5, but its disk says nobody (start of life 2)");
+    EXPECT_EQ(
+        audit.check().reason,
+        "n1 had given n1 its vote in term 5, but its disk says no node (start of incarnation 2)");
 }
 
 TEST(PromiseAudit, ALostEntryIsFoundAndSoIsAnotherInItsPlace) {
@@ -143,8 +144,8 @@ TEST(PromiseAudit, WhatWasReplacedMustNotComeBack) {
     EXPECT_EQ(kept.check().verdict, Verdict::valid) << kept.check().reason;
     audit.started(1, 2, disk({4, 0}, {1, 4, 3}));
     EXPECT_EQ(audit.check().reason,
-              "n1 had acknowledged what took the place of index 3 of term 3, but its disk has that "
-              "again (start of life 2)");
+              "n1 had acknowledged the replacement of index 3 of term 3, but its disk has the old "
+              "entry again (start of incarnation 2)");
 }
 
 TEST(PromiseAudit, WhatWasReplacedMayBeWrittenAgain) {

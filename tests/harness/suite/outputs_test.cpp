@@ -171,7 +171,7 @@ TEST(SuiteHeadline, CountsTheCellsThatRanAndExplainsTheVerdict) {
 
     EXPECT_EQ(index_title(partial),
               "night: unknown, because 2 cells did not run: no failures in 1 cell and 10 seeds");
-    EXPECT_TRUE(terminal_text(partial, "out").starts_with("\nUNKNOWN: 1 cells, 10 seeds"));
+    EXPECT_TRUE(terminal_text(partial, "out").starts_with("\nUNKNOWN: 1 cell, 10 seeds"));
     EXPECT_EQ(index_title(broken),
               "night: void, because 1 cell had a harness failure and 1 cell could not be decided "
               "and 1 cell did not run: no failures in 2 cells and 20 seeds");

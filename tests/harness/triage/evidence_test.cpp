@@ -164,6 +164,22 @@ TEST(Evidence, NothingIsConcludedFromWhatATraceNeverTells) {
               "linearizable: lost write");
 }
 
+TEST(GroupNames, StayWhenAReasonIsReworded) {
+    const auto evidence_for = [](const std::string& name, const std::string& reason) {
+        Results results;
+        results.checks = {{.name = name, .verdict = checker::Verdict::invalid, .reason = reason}};
+        return evidence_of(results, {}, {});
+    };
+
+    EXPECT_EQ(
+        evidence_for("watch", "c1 was notified of the value 7, which no write had stored").shape,
+        "_ was told of the value _, which nobody had written");
+    EXPECT_EQ(evidence_for("protocol", "n2 sent a message to an unknown name").sentence,
+              "_ sent to a name that nobody has");
+    EXPECT_EQ(evidence_for("vote-once", "n2 voted twice (n2 incarnation 3 event 9)").sentence,
+              "_ voted twice (_ life _ event _)");
+}
+
 TEST(GroupNames, FailuresOfSquall010AreGroupedWithTodays) {
     const auto names = [](const std::string& check, const std::string& rest, const char* key) {
         store::NewFailure failure;

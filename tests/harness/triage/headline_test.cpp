@@ -273,6 +273,15 @@ TEST_F(Outside, NoWriteIsCalledMissingUnlessTheCheckFoundThat) {
     EXPECT_EQ(told(Anomaly::unwritten_value).find("missing"), std::string::npos);
 }
 
+TEST_F(Outside, AKillSinceTheWriteIsNamedInsteadOfAFaultBeforeIt) {
+    fault("pause", {2}, seconds(1), seconds(2));
+    operation("write", 1, seconds(3));
+    fault("kill", {1}, seconds(3), seconds(3));
+    operation("read", 2, seconds(3));
+
+    EXPECT_EQ(told(), "Lost write: n2 responded after n1 had been killed");
+}
+
 TEST_F(Outside, WhoAnsweredRightAfterAPauseIsNamed) {
     operation("write", 1, seconds(1));
     fault("pause", {2}, seconds(1), seconds(4));

@@ -160,7 +160,7 @@ TEST(JepsenEdn, NamesLineAndField) {
 
     EXPECT_EQ(problem("{:type :invoke\n}"), "h:1: f: missing; only transactions may omit it");
     EXPECT_EQ(problem("{:process 0, :type :began, :f :read}"),
-              "h:1: type: began is none of :invoke, :ok, :fail, :info");
+              "h:1: type: began is not one of :invoke, :ok, :fail, :info");
     EXPECT_EQ(problem("{:process 0, :type 3}"), "h:1: type: not a keyword such as :invoke");
     EXPECT_EQ(problem("{:index 4, :process 0, :type :invoke, :f :read}\n"
                       "{:index 3, :process 1, :type :invoke, :f :read}\n"),
@@ -266,7 +266,7 @@ TEST(HistV1, NamesLineAndField) {
     EXPECT_EQ(read("#hist-v1 reg\n").error->message(),
               "h:1: the first line is \"#hist-v1 model=M init=V\"");
     EXPECT_EQ(read(header + "J\t1\tread\t\t\t\n").error->message(),
-              "h:2: type: \"J\" is none of I, O, F, X");
+              "h:2: type: \"J\" is not one of I, O, F, X");
     EXPECT_EQ(read(header + "I\t-1\tread\t\t\t\n").error->message(),
               "h:2: process: not a whole number from 0");
     EXPECT_EQ(read(header + "I\t1\tread\t\t\t\t\t\n").error->message(), "h:2: more than 6 columns");

@@ -181,7 +181,7 @@ TEST(Election, SaysInWordsWhyItCannotStart) {
     EXPECT_THAT(why_not({.id = 1, .heartbeat_interval = 200ms, .send = send_nowhere}),
                 HasSubstr("at most a third"));
     EXPECT_THAT(why_not({.id = 1, .min_node = 3, .max_node = 2, .send = send_nowhere}),
-                HasSubstr("nobody could ever be elected"));
+                HasSubstr("no node could ever be elected"));
     EXPECT_THAT(why_not(alone(&of_a_node)), HasSubstr("holds the log of a `Node`"));
 }
 

@@ -80,7 +80,7 @@ TEST(Deliveries, SayWhichMessagesAreLeftWhenSomeAreForgotten) {
         FAIL() << "message 2 was neither delivered nor reported";
     } catch (const Forgotten& forgotten) {
         EXPECT_EQ(forgotten.first_left(), 8U);
-        EXPECT_NE(std::string(forgotten.what()).find("position 2 is not kept any more"),
+        EXPECT_NE(std::string(forgotten.what()).find("position 2 is no longer kept"),
                   std::string::npos);
     }
     EXPECT_THROW(static_cast<void>(deliveries.next({})), Forgotten);

@@ -183,9 +183,9 @@ TEST(MaelstromNode, LearnsWhoItIsAndAnswersInit) {
 
 TEST(MaelstromNode, SaysInWordsWhyItCannotStart) {
     EXPECT_THAT(why_not(""), HasSubstr("ended before `init`"));
-    EXPECT_THAT(why_not("hello\n"), HasSubstr("no `init` message: hello. This program speaks"));
+    EXPECT_THAT(why_not("hello\n"), HasSubstr("not an `init` message: hello. This program speaks"));
     EXPECT_THAT(why_not(line_from("c1", R"({"type":"read","msg_id":1,"key":1})")),
-                HasSubstr("no `init` message"));
+                HasSubstr("not an `init` message"));
     EXPECT_THAT(
         why_not(line_from("c0", R"({"type":"init","msg_id":1,"node_id":"n4","node_ids":["n1"]})")),
         HasSubstr("node_id is not among node_ids"));

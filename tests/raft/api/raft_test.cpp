@@ -319,9 +319,10 @@ TEST(Raft, BytesThatAreNoRequestAreRefusedInWords) {
 
     EXPECT_FALSE(cluster[1].handle_append_entries(2, "hello"));
 
-    EXPECT_EQ(cluster[1].metrics().problem,
-              "a call of n2 brought 5 bytes that are no request. The handlers have to get exactly "
-              "the bytes that the network was given there.");
+    EXPECT_EQ(
+        cluster[1].metrics().problem,
+        "a call of n2 brought 5 bytes that are not a request. The handlers have to get exactly "
+        "the bytes that the network was given there.");
 }
 
 TEST(Raft, AStoppedNodeAnswersNoCalls) {

@@ -85,7 +85,7 @@ def check_appending(cluster: Cluster) -> None:
     cluster.change("del fruit")
     assert cluster.ask_until(other, "get fruit", lambda got: got == "Error: value does not exist")
     for nonsense in ("", "put fruit", "get", "get two keys", "drop fruit"):
-        assert cluster.ask(other, nonsense) == "Error: this is no command; write put KEY VALUE, get KEY or del KEY"
+        assert cluster.ask(other, nonsense) == "Error: unknown command; write put KEY VALUE, get KEY or del KEY"
 
 
 def check_committing(cluster: Cluster) -> None:

@@ -44,7 +44,7 @@ server::Operation operation_of(const Command& command, const std::string& name) 
     if (name == "append") {
         return server::Operation::append;
     }
-    command.fail(fmt::format("\"{}\" is none of put, add, append", name));
+    command.fail(fmt::format("\"{}\" is not one of put, add, append", name));
 }
 
 }  // namespace

@@ -53,7 +53,7 @@ function finding(run, check, timeline) {
     "article", { class: "finding " + check.verdict, id: placeOf(check) },
     h("h3", {}, h("span", { class: "tag " + check.verdict }, check.verdict),
       ` ${check.title} `, h("small", {},
-        ...(moment ? ["at ", h("a", { href: addressOf(moment[1]) }, seconds(moment[1])), ", "] : []), `found by ${check.detector}`)),
+        ...(moment ? ["at ", h("a", { href: addressOf(moment[1]) }, seconds(moment[1])), ", "] : []), `checker: ${check.detector}`)),
     run.reason_is_headline && run.reasons[0] === `${check.name}: ${check.reason}` ? null : h("p", {}, check.reason),
     drawing,
     check.meaning ? h("p", { class: "dim" }, "Requirement: ", check.meaning) : null,
@@ -79,7 +79,7 @@ export function whatWasFound(run, timeline) {
   }
   const rest = shown.filter((check) => check !== first);
   return [
-    h("section", {}, h("h2", {}, "What was seen"), others, finding(run, first, timeline)),
+    h("section", {}, h("h2", {}, "Evidence"), others, finding(run, first, timeline)),
     storySection(run.story),
     rest.length || undecided
       ? h("section", {},

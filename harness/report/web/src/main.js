@@ -121,7 +121,7 @@ function faultSection(run) {
     coverageTable(run.coverage),
     run.faults.length
       ? folded(run.faults.length === 1 ? "The fault" : `All ${run.faults.length} faults${steps}`,
-          () => [table(["begin", "duration", "class", "fault", "nodes hit", "measured effect"], rows())])
+          () => [table(["begin", "duration", "class", "fault", "nodes hit", "measured effect (sum over the nodes)"], rows())])
       : null);
 }
 
@@ -144,7 +144,7 @@ function aboutTheRun(run) {
       : h("p", {},
       `${run.counts} (${run.ok_per_second.toFixed(0)} ok/s); final reads ${run.final_counts}. ` +
         `${counted(run.configuration.nodes, "node")}, workload ${run.configuration.workload}, seed ${run.seed}` +
-        (run.bug ? `, bug ${run.bug} switched on` : "") + `. squall ${run.version}.`),
+        (run.bug ? `, injected bug ${run.bug}` : "") + `. squall ${run.version}.`),
   ].flat();
 }
 
@@ -160,7 +160,7 @@ function basis(run) {
 function worth(run) {
   if (!run.worth) return null;
   const never = neverMet(run.never_hit, run.coverage);
-  return h("section", {}, h("h2", {}, "What this verdict is worth"),
+  return h("section", {}, h("h2", {}, "Strength of this verdict"),
     h("p", {}, run.worth),
     never.length ? h("p", {}, "This run had ", never.join("; "), ".") : null);
 }

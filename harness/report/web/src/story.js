@@ -55,6 +55,6 @@ export function storySection(story) {
       (story.left_out
         ? `These are the ${items.length} most relevant events, out of ${items.length + story.left_out}; a shrunk run has fewer. `
         : "") +
-      "Bold is the violation itself. Click an event, or use the arrow keys, to see it in the diagram."),
+      "Bold is the violation itself." + (diagram ? " Click an event, or use the arrow keys, to see it in the diagram." : "")),
     list, diagram?.element);
 }

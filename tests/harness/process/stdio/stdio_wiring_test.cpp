@@ -158,7 +158,7 @@ TEST_F(Stdio, AViolationOfAnotherCheckDoesNotEndTheRun) {
 TEST_F(Stdio, LinesThatAreNoMessagesAreAFinding) {
     const Check protocol = check(run(plan_of("garbage")), "protocol");
     EXPECT_EQ(protocol.verdict, Verdict::invalid);
-    EXPECT_THAT(protocol.reason, HasSubstr("n2 wrote a line that is no message"));
+    EXPECT_THAT(protocol.reason, HasSubstr("n2 wrote a line that is not a message"));
     EXPECT_THAT(protocol.reason, HasSubstr("Traceback"));
 }
 
@@ -206,8 +206,8 @@ TEST_F(Stdio, MessagesToNobodyAndInNobodysNameAreFindings) {
     const Check protocol = check(run(plan_of("nobody")), "protocol");
     EXPECT_EQ(protocol.verdict, Verdict::invalid);
     const std::string all = ::testing::PrintToString(protocol.details);
-    EXPECT_THAT(all, HasSubstr("sent to a name that nobody has"));
-    EXPECT_THAT(all, HasSubstr("sent in a name that nobody has"));
+    EXPECT_THAT(all, HasSubstr("sent a message to an unknown name"));
+    EXPECT_THAT(all, HasSubstr("sent a message from an unknown name"));
 }
 
 TEST_F(Stdio, AProgramThatNeverAnswersMakesNoProgress) {
