@@ -66,6 +66,7 @@ constexpr std::array rewordings{
     Rewording{"another watcher was notified", "somebody else was told"},
     Rewording{"was notified", "was told"},
     Rewording{"which no write had stored", "which nobody had written"},
+    Rewording{"which cannot be summed", "which are no sums"},
     Rewording{"precedes that of", "stands before that of"},
     Rewording{"sent a message to an unknown name", "sent to a name that nobody has"},
     Rewording{"sent a message from an unknown name", "sent in a name that nobody has"},

@@ -26,13 +26,13 @@ std::vector<std::string> sight_lines(const Comparison& comparison) {
         const Sight sight = comparison.decider.sight(tier);
         if (sight.reached > 0) {
             const auto convicted = [](const char* kind, const std::optional<double>& rate) {
-                return rate ? fmt::format("a {} bug that affects at least {} of the runs",
+                return rate ? fmt::format("{} bugs that affect at least {} of the runs",
                                           kind,
                                           rate_words(rate))
-                            : fmt::format("no {} bug (too few pairs)", kind);
+                            : fmt::format("too few pairs for {} bugs", kind);
             };
             lines.push_back(
-                fmt::format("{}: {}{}{} would detect, with {:.0f} % probability, {}, and {}",
+                fmt::format("{}: {}{}{}; detectable with {:.0f} % probability: {}; {}",
                             word_of(tier),
                             report::counted(sight.reached, "pair"),
                             sight.reached < sight.pairs ? " that reached the change" : "",

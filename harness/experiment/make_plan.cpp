@@ -328,7 +328,9 @@ Plan make_plan(const PlanOptions& typed, std::uint64_t fallback_seed) {
         return make_plan_like(options, fallback_seed);
     }
     if (!options.plan_file.empty()) {
-        return stored_plan(options, options.plan_file);
+        PlanOptions replay = options;
+        replay.system = typed.system;  // The plan decides, so the default does not apply.
+        return stored_plan(replay, options.plan_file);
     }
     if (options.swarm) {
         require_bug(PlanSource(), require_system(PlanSource(), options.system), options.bug);

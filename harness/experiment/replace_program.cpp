@@ -2,12 +2,16 @@
 
 #include <filesystem>
 #include <optional>
+#include <vector>
 
 #include <fmt/format.h>
 
+#include "harness/experiment/plan_check.hpp"
 #include "harness/experiment/service.hpp"
 #include "harness/failure.hpp"
 #include "harness/os/find_program.hpp"
+#include "harness/remark.hpp"
+#include "harness/services/settings.hpp"
 
 namespace squall::harness::experiment {
 namespace {
@@ -18,11 +22,14 @@ void replace_definition(const std::string& file, Plan& plan) {
     }
     Plan described = plan;
     described.service.clear();
-    apply_description(file, {}, described);
+    apply_description(file, services::chosen_settings(plan.service, plan.service_file), described);
     plan.service = described.service;
     plan.service_file = described.service_file;
     plan.program = described.program;
     plan.user_faults = described.user_faults;
+    plan.hook_time = described.hook_time;
+    plan.leader_pattern = described.leader_pattern;
+    check_plan(PlanSource(), plan, Tier::processes);
 }
 
 void replace_command(const ProgramOptions& options, Plan& plan) {
@@ -36,15 +43,35 @@ void replace_command(const ProgramOptions& options, Plan& plan) {
     plan.program.insert(plan.program.end(), options.arguments.begin(), options.arguments.end());
 }
 
+/// A node that cannot open its script would only exit, without a remedy.
+void note_missing_files(const Plan& plan) {
+    std::vector<std::string> paths = plan.program;
+    if (!plan.service.empty()) {
+        paths.assign(plan.service.find("{folder}") == std::string::npos ? 0 : 1, plan.service_file);
+    }
+    for (const std::string& word : paths) {
+        const std::filesystem::path path(word);
+        if (std::error_code ignored;
+            path.is_absolute() && !std::filesystem::exists(path.parent_path(), ignored)) {
+            remark(
+                "squall: note: the plan's directory {} does not exist; name another build with "
+                "{}\n",
+                path.parent_path().string(),
+                plan.service.empty() ? "--bin" : "--system");
+            return;
+        }
+    }
+}
+
 }  // namespace
 
 void replace_program(const PlanOptions& options, Plan& plan) {
     const std::optional<std::string> definition =
         options.service_file.empty() ? find_description(options.system) : options.service_file;
-    const bool named = !options.system.empty() && options.system != usual_system;
+    const bool named = options.tier == Tier::processes && !options.system.empty();
     if (definition) {
         replace_definition(*definition, plan);
-    } else if (named && options.system != plan.system && options.program.program.empty()) {
+    } else if (named && options.system != plan.system) {
         throw UsageError(
             fmt::format("--system: the plan is for {}; only a service definition can be replaced",
                         plan.system));
@@ -52,6 +79,7 @@ void replace_program(const PlanOptions& options, Plan& plan) {
     if (!options.program.program.empty() || !options.program.arguments.empty()) {
         replace_command(options.program, plan);
     }
+    note_missing_files(plan);
 }
 
 }  // namespace squall::harness::experiment

@@ -8,7 +8,8 @@
 namespace squall::harness::experiment {
 
 /// Applies --bin to the plan of a Maelstrom program or a host, and --system to that of a service.
-/// Operations, faults and timeouts stay. Throws UsageError if a flag does not match the plan.
+/// Operations, faults, timeouts and chosen settings stay. Throws UsageError if a flag does not
+/// match the plan.
 void replace_program(const PlanOptions& options, Plan& plan);
 
 }  // namespace squall::harness::experiment

@@ -59,6 +59,16 @@ void fill_settings(TomlNode& document, const std::string& name) {
     }
 }
 
+std::vector<std::string> chosen_settings(const std::string& text, const std::string& name) {
+    std::vector<std::string> chosen;
+    for (const auto& [setting, value] : settings_in(parse_toml(text, name), name)) {
+        if (text.find(fmt::format("[{}.{}]", chosen_by_the_user, setting)) != std::string::npos) {
+            chosen.push_back(fmt::format("{}={}", setting, value));
+        }
+    }
+    return chosen;
+}
+
 std::string with_settings(const std::string& text,
                           const std::string& name,
                           std::span<const std::string> chosen) {

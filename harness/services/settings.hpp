@@ -4,6 +4,7 @@
 
 #include <span>
 #include <string>
+#include <vector>
 
 #include "harness/toml/document.hpp"
 
@@ -17,5 +18,9 @@ void fill_settings(TomlNode& document, const std::string& name);
 [[nodiscard]] std::string with_settings(const std::string& text,
                                         const std::string& name,
                                         std::span<const std::string> chosen);
+
+/// The choices that `with_settings` recorded in the text, each as NAME=VALUE.
+[[nodiscard]] std::vector<std::string> chosen_settings(const std::string& text,
+                                                       const std::string& name);
 
 }  // namespace squall::harness::services

@@ -189,6 +189,8 @@ TEST_F(OwnProgram, AFailureOfAProgramThatIsGoneRunsOnAnother) {
     EXPECT_EQ(shrunk.output.find("runs/latest"), std::string::npos) << shrunk.output;
     expect_not_convicted(squall("run --plan runs/latest/shrunk/plan.json" + example("raft.py")));
     expect_usage_error(squall("run --plan runs/latest/plan.json --system ./s.toml"), "use --bin");
+    expect_usage_error(squall("run --plan runs/latest/plan.json --system raft-node"),
+                       "the plan is for maelstrom");
 }
 
 TEST_F(OwnProgram, FlagsThatMakeNoSenseAreRefused) {

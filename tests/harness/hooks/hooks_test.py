@@ -303,6 +303,9 @@ class Patches(Service):
         failure = json.loads((self.directory / "c/compare.json").read_text())["failures"][0]
         self.assertTrue(failure["cause"] and failure["story"], failure)
         self.squall(1, *shlex.split(failure["replay"])[1:])
+        # Another definition gets the settings of the failing run.
+        self.squall(1, "run", "--plan", f"{next(self.directory.glob('c/failures/1-*'))}/plan.json",
+                    "--system", "./s.toml")
 
     def test_revisions_of_the_users_repository(self):
         self.commit("first")
