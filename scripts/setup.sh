@@ -12,6 +12,12 @@ squall_packages=(
   libgtest-dev libgmock-dev librapidcheck-dev
 )
 
+# with_huge_pages COMMAND...: compilers run about a tenth faster on transparent huge pages. Systems under test must not
+# inherit this setting.
+with_huge_pages() {
+  GLIBC_TUNABLES=glibc.malloc.hugetlb=1${GLIBC_TUNABLES:+:$GLIBC_TUNABLES} "$@"
+}
+
 # In a build directory: empty, or the reason why report.html could not be bundled.
 npm_status=harness/report/web/npm.status
 
@@ -118,7 +124,7 @@ build_locked() {
     fi
     echo "squall: building $preset; the first build takes a few minutes (log: build/$preset.log)" >&2
   fi
-  NINJA_STATUS='[%f/%t] ' cmake --build "$directory" "${targets[@]}" 2>&1 | tee "$log" | show_progress "$preset"
+  NINJA_STATUS='[%f/%t] ' with_huge_pages cmake --build "$directory" "${targets[@]}" 2>&1 | tee "$log" | show_progress "$preset"
   if [ "${PIPESTATUS[0]}" -ne 0 ]; then
     tail -n 60 "$log" >&2
     echo "squall: the build failed; all of its output is in build/$preset.log" >&2
