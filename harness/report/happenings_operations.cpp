@@ -30,7 +30,10 @@ std::string call_words(const Operation& operation) {
         return shortened(asked_words(operation.argument), transaction_bytes_max);
     }
     const std::string argument = value_words(operation.argument);
-    const std::string key = shortened(operation.key, value_bytes_max);
+    // Maelstrom's keys are numbers, which would look like values.
+    const bool numeric = !operation.key.empty() &&
+                         operation.key.find_first_not_of("0123456789") == std::string::npos;
+    const std::string key = (numeric ? "key " : "") + shortened(operation.key, value_bytes_max);
     if (operation.function == "cas") {
         return fmt::format("cas {} on {}", argument, key);
     }
