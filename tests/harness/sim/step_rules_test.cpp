@@ -137,7 +137,7 @@ TEST(StepRules, OnlyAVoterThatHasCaughtUpCampaigns) {
 }
 
 TEST(StepRules, AConfigurationNamesOnlyMembersAndPromotesOnlyCurrentOnes) {
-    expect_rule("no member", [](ScriptedCluster& cluster, bool broken) {
+    expect_rule("not a member", [](ScriptedCluster& cluster, bool broken) {
         raft::Membership members{1, 2};
         members.addresses[broken ? 3 : 2] = "a";
         cluster.at(1).configures(2, members);

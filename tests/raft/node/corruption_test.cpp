@@ -84,7 +84,7 @@ class DamagedDisk : public testing::Test {
         EXPECT_THAT(cluster.process(3).stderr_text(),
                     AllOf(HasSubstr("fatal: " + file.string() + " at offset "),
                           HasSubstr("neither votes"),
-                          HasSubstr("Put back a copy")));
+                          HasSubstr("Restore a copy")));
         const auto reply = call_any(cluster, put("after", "1"));
         ASSERT_TRUE(reply);
         EXPECT_EQ(reply->status, server::ReplyStatus::ok);
