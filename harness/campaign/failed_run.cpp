@@ -55,6 +55,7 @@ std::optional<FailedRun> failed_run(const std::string& directory,
     // Retries are among the realised faults, and may lie beyond the planned time limit.
     run.observed.plan.retry_faults = false;
     run.observed.plan.faults_wait = false;
+    run.observed.plan.operations_wait = false;
     run.observed.plan.time_limit = std::max(results.plan.time_limit, realised.time_limit);
     run.observed.operations = shrink::operations_of(events, results.plan);
     run.observed.involved =

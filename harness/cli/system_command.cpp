@@ -173,6 +173,9 @@ int check(const CheckOptions& options) {
     const services::Description service =
         services::read_description(plan.service, plan.service_file);
     plan.operations = services::trial_operations(service, plan.nodes);
+    plan.operations_wait = true;
+    // The run ends with its last round, so the limit only has to cover a timeout of every request.
+    plan.time_limit += static_cast<Duration::rep>(plan.operations->size()) * plan.operation_timeout;
     plan.only_offered = false;
     // Without faults there is no election to wait for at the end.
     plan.timing = experiment::timing_for(

@@ -127,6 +127,7 @@ class PlanReader {
         if (const Json* json = fields_.find("operations")) {
             plan_.operations = operations_from_json(*json, file_, plan_);
         }
+        fields_.read("operations_wait", plan_.operations_wait);
         fields_.finish();
         return std::move(plan_);
     }
@@ -381,6 +382,7 @@ std::string to_json(const Plan& plan) {
     for (const auto& [name, set] : {std::pair{"heal_quorum_only", plan.heal_quorum_only},
                                     std::pair{"retry_faults", plan.retry_faults},
                                     std::pair{"faults_wait", plan.faults_wait},
+                                    std::pair{"operations_wait", plan.operations_wait},
                                     std::pair{"power_during_sync", plan.power_during_sync},
                                     std::pair{"strict_names", plan.strict_names},
                                     std::pair{"audit", plan.audit}}) {

@@ -174,6 +174,9 @@ struct Plan {
     /// Exactly these, ascending by time, instead of those that the workload makes from seed, rate
     /// and keys: what shrinking leaves.
     std::optional<std::vector<PlannedOperation>> operations;
+    /// Those `operations` with the same time form a round. The gap before a round counts from the
+    /// completion of the previous one, and the main phase ends with the last one at the latest.
+    bool operations_wait = false;
 
     /// Whether `program` is a host of the lock-step protocol, which only the simulator runs.
     [[nodiscard]] bool hosted() const { return system == host_system; }

@@ -30,6 +30,10 @@ Clients::Clients(const Plan& plan, workloads::Generator& generator, Operations& 
 }
 
 void Clients::start(Time now) {
+    if (has_rounds()) {
+        schedule_round(now);
+        return;
+    }
     for (std::uint32_t slot = 0; slot < slots_.size(); ++slot) {
         wait(slot, plan_.operations ? next_listed(slots_[slot]) : now + gap(slot));
     }
@@ -58,6 +62,19 @@ void Clients::run_due(Time now) {
     }
 }
 
+void Clients::schedule_round(Time now) {
+    delay_ = now - round_;
+    round_ = never;
+    for (const Slot& slot : slots_) {
+        if (slot.ordinal < slot.listed.size()) {
+            round_ = std::min(round_, slot.listed[slot.ordinal]->at);
+        }
+    }
+    for (std::uint32_t slot = 0; slot < slots_.size(); ++slot) {
+        wait(slot, next_listed(slots_[slot]));
+    }
+}
+
 void Clients::invoke_next(std::uint32_t index, Time now) {
     Slot& slot = slots_[index];
     const std::uint64_t ordinal = slot.ordinal++;
@@ -82,6 +99,7 @@ void Clients::invoke_next(std::uint32_t index, Time now) {
         request.function = "write";
         request.value = history::Value(values->back());
     }
+    ++in_flight_;
     operations_.invoke(Owner{false, index}, slot.session, node, std::move(request), pinned);
 }
 
@@ -105,6 +123,9 @@ void Clients::completed(Time now, const Completed& ended) {
         }
         due_.emplace(std::max(slot.next, now + pause), index);
     }
+    if (--in_flight_ == 0 && due_.empty() && !stopped_ && has_rounds()) {
+        schedule_round(now);
+    }
 }
 
 std::optional<Time> Clients::next_due() const {
@@ -112,7 +133,11 @@ std::optional<Time> Clients::next_due() const {
 }
 
 Time Clients::next_listed(const Slot& slot) const {
-    return slot.ordinal < slot.listed.size() ? slot.listed[slot.ordinal]->at : never;
+    if (slot.ordinal >= slot.listed.size()) {
+        return never;
+    }
+    const Time planned = slot.listed[slot.ordinal]->at;
+    return has_rounds() && planned > round_ ? never : planned + delay_;
 }
 
 /// Uniform around the mean that gives the plan's rate.

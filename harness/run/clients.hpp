@@ -40,6 +40,9 @@ class Clients {
 
     [[nodiscard]] std::optional<Time> next_due() const;
 
+    /// Whether the last round has completed (Plan::operations_wait).
+    [[nodiscard]] bool finished() const { return round_ == never; }
+
   private:
     struct Slot {
         Session session;
@@ -53,6 +56,9 @@ class Clients {
 
     using Due = std::pair<Time, std::uint32_t>;
 
+    [[nodiscard]] bool has_rounds() const { return plan_.operations && plan_.operations_wait; }
+
+    void schedule_round(Time now);
     void invoke_next(std::uint32_t index, Time now);
     void wait(std::uint32_t index, Time until);
     [[nodiscard]] Time next_listed(const Slot& slot) const;
@@ -66,6 +72,9 @@ class Clients {
     std::vector<Slot> slots_;
     /// The slots that are idle, each once.
     std::priority_queue<Due, std::vector<Due>, std::greater<>> due_;
+    std::uint32_t in_flight_ = 0;
+    Time round_{};      ///< The planned time of the current round.
+    Duration delay_{};  ///< How much later than planned the current round starts.
     bool stopped_ = false;
     bool has_cas_ = true;
     Duration gap_max_ = Duration::max();

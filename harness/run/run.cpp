@@ -281,7 +281,7 @@ class Run::Impl {
         }
         switch (phase_) {
             case Phase::main:
-                if (stop_ || violated_ ||
+                if (stop_ || violated_ || clients_.finished() ||
                     (now >= plan_.time_limit && !retries_.continue_main_phase(now))) {
                     begin_heal();
                     return true;

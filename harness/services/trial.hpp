@@ -14,7 +14,8 @@
 
 namespace squall::harness::services {
 
-/// They take less than three seconds.
+/// They must run in rounds (Plan::operations_wait): `read_trial` relies on each round having
+/// completed before the next one.
 [[nodiscard]] std::vector<PlannedOperation> trial_operations(const Description& service,
                                                              NodeId nodes);
 

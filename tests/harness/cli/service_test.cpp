@@ -509,7 +509,7 @@ TEST_F(Service, ConsulIsAskedForAllThatItsDescriptionOffers) {
     if (!found_in(CONSUL_FOLDER)) {
         GTEST_SKIP() << "there is no Consul here";
     }
-    const Outcome checked = squall("system check consul");
+    const Outcome checked = squall("system check consul --operation-timeout 5");
     if (!possible(checked)) {
         GTEST_SKIP() << checked.output;
     }

@@ -78,6 +78,54 @@ TEST(Clients, AListedOperationSaysItselfWhetherItIsPinned) {
     EXPECT_FALSE(ClientSlots(plan).pinned(0));
 }
 
+/// Three rounds, 10 ms apart. The second slot has no operation in the second round.
+Plan plan_with_rounds() {
+    Plan plan = pinned_plan();
+    plan.time_limit = seconds(60);
+    plan.operations.emplace();
+    for (const auto& [round, slot] :
+         {std::pair{0, 0U}, {0, 1U}, {0, 1U}, {0, 1U}, {1, 0U}, {1, 2U}, {2, 1U}}) {
+        plan.operations->push_back({.slot = slot,
+                                    .at = round * milliseconds(10),
+                                    .request = {"read", std::to_string(round), {}}});
+    }
+    return plan;
+}
+
+/// Returns the shortest time from a completion to an invocation of a later round.
+Duration shortest_gap(const FakeRun& run) {
+    std::vector<history::Event> events = run.events;
+    std::erase_if(events, [](const history::Event& event) {
+        return event.type == history::EventType::note || event.final_read;
+    });
+    EXPECT_EQ(events.size(), 2 * plan_with_rounds().operations->size());
+    Duration shortest = Duration::max();
+    for (const history::Event& ended : events) {
+        for (const history::Event& begun : events) {
+            if (ended.key < begun.key) {
+                shortest = std::min(shortest, begun.time - ended.time);
+            }
+        }
+    }
+    return shortest;
+}
+
+TEST(Clients, ARoundWaitsForSlowAndUnansweredOperations) {
+    Plan plan = plan_with_rounds();
+    for (std::uint64_t seed = 0; seed < 20; ++seed) {
+        const FakeBehaviour behaviour{
+            .seed = seed, .never_answers = 20, .fails = 20, .answer_within = milliseconds(500)};
+        plan.operations_wait = false;
+        EXPECT_LT(shortest_gap(fake_run(plan, behaviour)), Duration::zero()) << seed;
+
+        plan.operations_wait = true;
+        const FakeRun run = fake_run(plan, behaviour);
+        EXPECT_EQ(run.problem, "") << seed;
+        EXPECT_EQ(shortest_gap(run), milliseconds(10)) << seed;
+        EXPECT_LT(run.realised.time_limit, seconds(6)) << seed;
+    }
+}
+
 TEST(Clients, OfAProgramCountFromOne) {
     Plan plan = pinned_plan();
     plan.program = {"node"};

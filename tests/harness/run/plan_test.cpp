@@ -238,11 +238,13 @@ TEST(PlanJson, ListedOperationsRoundTrip) {
          .node = 1,
          .at = milliseconds(5),
          .request = {"cas", "k2", history::Value::List{7, history::Value("x")}}}};
+    plan.operations_wait = true;
 
     const std::string text = to_json(plan);
     const Plan back = plan_from_json(text, "plan.json");
 
     EXPECT_EQ(back.operations, plan.operations);
+    EXPECT_TRUE(back.operations_wait);
     EXPECT_EQ(to_json(back), text);
     EXPECT_FALSE(plan_from_json(to_json(Plan()), "plan.json").operations);
 }
