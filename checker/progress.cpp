@@ -20,6 +20,7 @@ using history::EventType;
 /// A key that was asked for through a node in the final phase.
 struct FinalRead {
     const Event* first_asked = nullptr;
+    const Event* last_failed = nullptr;  ///< Null while an attempt is open.
     bool served = false;
 };
 
@@ -71,13 +72,15 @@ Recovery recovery_of(std::span<const Event> events) {
             if (event.final_read) {
                 FinalRead& read = recovery.final_reads[{event.node, event.key}];
                 read.first_asked = read.first_asked == nullptr ? &event : read.first_asked;
+                read.last_failed = nullptr;
             }
-        } else if (const auto found = open.find(event.client);
-                   event.type == EventType::ok && found != open.end()) {
-            recovery.success = recovery.success == nullptr ? &event : recovery.success;
-            const Event& invocation = *found->second;
-            if (invocation.final_read) {
-                recovery.final_reads[{invocation.node, invocation.key}].served = true;
+        } else if (const auto found = open.find(event.client); found != open.end()) {
+            const bool ok = event.type == EventType::ok;
+            recovery.success = ok && recovery.success == nullptr ? &event : recovery.success;
+            if (const Event& invocation = *found->second; invocation.final_read) {
+                FinalRead& read = recovery.final_reads[{invocation.node, invocation.key}];
+                read.served = read.served || ok;
+                read.last_failed = &event;
             }
         }
     }
@@ -127,7 +130,12 @@ void check_final_reads(const Recovery& recovery,
         if (read.served) {
             continue;
         }
-        const history::Duration waited = end - read.first_asked->time;
+        history::Duration waited = end - read.first_asked->time;
+        if (read.last_failed != nullptr) {
+            // Readers give up at the bound, and the audit may run long after that.
+            const history::Duration tried = read.last_failed->time - read.first_asked->time;
+            waited = std::min(waited, std::max(tried, limits.recovery_bound));
+        }
         const std::string what = fmt::format("key {} was not read through n{} in {:.3f} s ({})",
                                              where.second,
                                              where.first,

@@ -66,6 +66,20 @@ TimedStory stuck() {
         .note(20, "phase: done");
 }
 
+TEST(Progress, AFailedFinalReadIsReportedWithoutTheTimeOfTheAudit) {
+    const Check check = TimedStory{}
+                            .note(5, "phase: settle")
+                            .read_finally(6, 1, 1)
+                            .read_finally(6, 2, 2)
+                            .complete(7, 1, EventType::ok)
+                            .complete(17, 2, EventType::fail)
+                            .note(50, "phase: done")
+                            .check();
+
+    EXPECT_EQ(check.verdict, Verdict::invalid);
+    EXPECT_EQ(check.reason, "key k0 was not read through n2 in 11.000 s (bound 10.000 s)");
+}
+
 TEST(Progress, ASuccessWithinTheBoundIsProgress) {
     const Check check = TimedStory{}
                             .note(5, "phase: settle")
