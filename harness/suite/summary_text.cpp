@@ -3,6 +3,7 @@
 #include <cctype>
 #include <ctime>
 #include <iterator>
+#include <map>
 
 #include <fmt/chrono.h>
 #include <fmt/format.h>
@@ -107,6 +108,43 @@ void add_group(const SuiteGroup& entry, std::string& out) {
     append("faults", group.faults);
     append("reproduce", group.command);
     append("quarantine", entry.quarantined);
+}
+
+/// One row for each cell, or for each tier and system if the cells are many.
+std::string cell_table(const SuiteSummary& summary) {
+    struct Row {
+        std::size_t cells = 0;
+        std::size_t valid = 0;
+        std::uint64_t seeds = 0;
+        std::uint64_t operations = 0;
+    };
+
+    std::map<std::string, Row> rows;
+    for (const CellLine& cell : summary.cells) {
+        const std::size_t length = summary.cells.size() > cells_max
+                                       ? cell.name.find('/', cell.name.find('/') + 1)
+                                       : std::string::npos;
+        Row& row = rows[cell.name.substr(0, length)];
+        ++row.cells;
+        row.valid += cell.verdict == "valid" ? 1U : 0U;
+        row.seeds += cell.seeds;
+        row.operations += cell.ok_operations;
+    }
+    std::string out = "\n| tested | valid cells | seeds | successful operations |\n";
+    out += "|---|---|---|---|\n";
+    for (const auto& [name, row] : rows) {
+        out += fmt::format("| {} | {} of {} | {} | {} |\n",
+                           plain(name),
+                           row.valid,
+                           row.cells,
+                           row.seeds,
+                           row.operations);
+    }
+    if (!summary.left_out.empty()) {
+        out += fmt::format("\n{} left out; index.html has the reasons.\n",
+                           report::counted(summary.left_out.size(), "combination"));
+    }
+    return out;
 }
 
 }  // namespace
@@ -226,7 +264,7 @@ std::string markdown(const SuiteSummary& summary) {
                 plain(note.reason));
         }
     }
-    return out;
+    return out + cell_table(summary);
 }
 
 }  // namespace squall::harness::suite

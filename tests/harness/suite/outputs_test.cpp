@@ -78,6 +78,19 @@ TEST(Outputs, MarkdownEscapesWhatOthersSaid) {
     EXPECT_TRUE(has(text, "| new | 1 | lin: \\<s\\> |")) << text;
 }
 
+TEST(Outputs, MarkdownListsTheTestedCells) {
+    std::vector<CellOfNight> cells{{"sim/a/register/kill/n3/default", "valid", 7}};
+    const std::string few = markdown(summary_of_nights({night(1, cells)}, {}));
+    EXPECT_TRUE(has(few, "| sim/a/register/kill/n3/default | 1 of 1 | 7 | 5 |\n")) << few;
+
+    for (int i = 0; i < 40; ++i) {
+        cells.push_back({"process/b/set/kill/n" + std::to_string(i), i < 30 ? "valid" : ""});
+    }
+    const std::string many = markdown(summary_of_nights({night(1, cells)}, {}));
+    EXPECT_TRUE(has(many, "| process/b | 30 of 40 | 300 | 150 |\n| sim/a | 1 of 1 | 7 | 5 |\n"))
+        << many;
+}
+
 TEST(Outputs, PageEscapesAndLinksRelatively) {
     const std::string page = index_page(some());
 
