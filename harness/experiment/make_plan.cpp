@@ -253,12 +253,7 @@ void apply_system_options(const PlanOptions& options, Plan& plan) {
         if (plan.service.empty()) {
             apply_description(file, options.service_settings, plan);
         } else if (!options.service_settings.empty()) {
-            // The stored timeouts stay, because flags may have set them.
-            Plan described = plan;
-            apply_description(file, options.service_settings, described);
-            plan.service = described.service;
-            plan.program = described.program;
-            plan.user_faults = described.user_faults;
+            reapply_description(file, options.service_settings, plan);
         }
         apply_service_options(options.program, file, plan);
         choose_network(options.network, plan);

@@ -20,15 +20,9 @@ void replace_definition(const std::string& file, Plan& plan) {
     if (plan.service.empty()) {
         throw UsageError("--system: the plan is not that of a service; for a program, use --bin");
     }
-    Plan described = plan;
-    described.service.clear();
-    apply_description(file, services::chosen_settings(plan.service, plan.service_file), described);
-    plan.service = described.service;
-    plan.service_file = described.service_file;
-    plan.program = described.program;
-    plan.user_faults = described.user_faults;
-    plan.hook_time = described.hook_time;
-    plan.leader_pattern = described.leader_pattern;
+    const auto settings = services::chosen_settings(plan.service, plan.service_file);
+    plan.service.clear();
+    reapply_description(file, settings, plan);
     check_plan(PlanSource(), plan, Tier::processes);
 }
 

@@ -146,4 +146,17 @@ void apply_description(const std::string& file,
     plan.recovery_bound = std::max(plan.recovery_bound, service.recovers_within);
 }
 
+void reapply_description(const std::string& file,
+                         const std::vector<std::string>& settings,
+                         Plan& plan) {
+    Plan described = plan;
+    apply_description(file, settings, described);
+    plan.service = described.service;
+    plan.service_file = described.service_file;
+    plan.program = described.program;
+    plan.user_faults = described.user_faults;
+    plan.hook_time = described.hook_time;
+    plan.leader_pattern = described.leader_pattern;
+}
+
 }  // namespace squall::harness::experiment

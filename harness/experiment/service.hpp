@@ -23,4 +23,10 @@ void apply_description(const std::string& file,
                        const std::vector<std::string>& settings,
                        Plan& plan);
 
+/// As `apply_description`, for a stored plan. Its timeouts and its previous version stay, because
+/// flags may have set them.
+void reapply_description(const std::string& file,
+                         const std::vector<std::string>& settings,
+                         Plan& plan);
+
 }  // namespace squall::harness::experiment
