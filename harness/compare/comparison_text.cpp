@@ -47,7 +47,7 @@ void tallies(const Comparison& comparison, std::string& out) {
         if (tally.undecided > 0) {
             text += fmt::format(", undecided {}", tally.undecided);
         }
-        line(out, word_of(where.first), fmt::format("{:<12} {}", where.second, text));
+        line(out, word_of(where.first), fmt::format("{:<13} {}", where.second + ":", text));
     }
 }
 

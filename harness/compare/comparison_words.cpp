@@ -57,7 +57,8 @@ std::vector<std::string> limits_of(const Comparison& comparison) {
             pairs += tally.pairs;
             identical += tally.identical;
             if (tally.pairs > 0 && tally.identical == tally.pairs) {
-                quiet.push_back(fmt::format("{} ({} pairs)", where.second, tally.pairs));
+                quiet.push_back(
+                    fmt::format("{} ({})", where.second, report::counted(tally.pairs, "pair")));
             }
         }
     }

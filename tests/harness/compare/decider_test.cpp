@@ -54,7 +54,12 @@ TEST(Decider, FindsNoDifferenceBetweenValidSides) {
 }
 
 TEST(Decider, CannotTellFromAFewPairs) {
-    EXPECT_EQ(after(10).decision().verdict, Verdict::could_not_tell);
+    const Decision decision = after(10).decision();
+
+    EXPECT_EQ(decision.verdict, Verdict::could_not_tell);
+    EXPECT_EQ(decision.reasons.at(0),
+              "too few runs were conclusive (10 simulated pairs); a pass needs 10 real plans or "
+              "100 simulated ones: raise --budget");
 }
 
 TEST(Decider, AcquitsNobodyByAFewRealPairs) {

@@ -320,6 +320,9 @@ class Patches(Service):
         self.squall(64, "shrink", failure, "--bin", "python3", words=["for a service, use --system"])
         shutil.copy(HERE / "hooked_store.py", self.directory)
         self.squall(0, "run", "--plan", f"{failure}/plan.json", "--system", "./s.toml")
+        # A replay that does not fail is repeated, but never passes a patch.
+        self.squall(2, "compare", "--system", "./s.toml", "--base", "HEAD~", "--patch", "HEAD~", "--build", "true",
+                    "--plan", f"{failure}/plan.json", words=["did not fail in 5 pairs"])
         self.squall(3, *flags, "--build", "echo no compiler; false", words=["does not build", "no compiler"])
 
     def test_a_program_that_no_revision_changes_is_refused(self):
