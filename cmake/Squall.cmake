@@ -16,8 +16,7 @@ if(PROJECT_IS_TOP_LEVEL)
   endif()
   include(CompileJobs)
   squall_limit_compile_jobs()
-  # By default g++ collects garbage from 256 MB on, which takes a sixth of its time. The largest units need more memory
-  # than this threshold anyway.
+  # Fewer garbage collections shorten g++'s run. The largest units need more memory than this threshold anyway.
   add_compile_options($<$<AND:$<CXX_COMPILER_ID:GNU>,$<CONFIG:Release>>:--param=ggc-min-heapsize=500000>)
 endif()
 
@@ -82,7 +81,7 @@ if(SQUALL_SANITIZE)
   add_compile_options(-fsanitize=${SQUALL_SANITIZE} -fno-sanitize=null,alignment,object-size,vptr
                       -fno-sanitize-recover=all -fno-omit-frame-pointer)
   add_link_options(-fsanitize=${SQUALL_SANITIZE})
-  # The sanitized programs are large, and lld links them several times faster.
+  # The sanitized programs are large, and lld links in parallel.
   find_program(SQUALL_LLD NAMES ld.lld-16 ld.lld)
   if(SQUALL_LLD AND CMAKE_CXX_COMPILER_ID STREQUAL "Clang")
     add_link_options(--ld-path=${SQUALL_LLD})

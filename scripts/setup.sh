@@ -12,7 +12,7 @@ squall_packages=(
   libgtest-dev libgmock-dev librapidcheck-dev
 )
 
-# with_huge_pages COMMAND...: compilers run about a tenth faster on transparent huge pages. Systems under test must not
+# with_huge_pages COMMAND...: transparent huge pages spare compilers page faults. Systems under test must not
 # inherit this setting.
 with_huge_pages() {
   GLIBC_TUNABLES=glibc.malloc.hugetlb=1${GLIBC_TUNABLES:+:$GLIBC_TUNABLES} "$@"
