@@ -29,6 +29,7 @@ struct FinalRead {
 struct Recovery {
     const Event* healed = nullptr;   ///< The settling began.
     const Event* success = nullptr;  ///< The first.
+    const Event* final_phase = nullptr;
     std::uint64_t asked = 0;
     bool not_undone = false;   ///< Some fault could not be healed in time.
     bool over_budget = false;  ///< Faults took more nodes for ever than a cluster bears.
@@ -45,6 +46,8 @@ void note(const Event& event, Recovery& recovery) {
     }
     if (history::begins(event, history::RunPhase::settle)) {
         recovery.healed = &event;
+    } else if (history::begins(event, history::RunPhase::final_reads)) {
+        recovery.final_phase = &event;
     } else if (history::begins(event, history::RunPhase::done)) {
         recovery.done = true;
     } else if (std::holds_alternative<history::NotUndone>(*note)) {
@@ -132,9 +135,16 @@ void check_final_reads(const Recovery& recovery,
         }
         history::Duration waited = end - read.first_asked->time;
         if (read.last_failed != nullptr) {
-            // Readers give up at the bound, and the audit may run long after that.
+            // Readers give up at the bound or at the end of their phase, and the audit may run
+            // long after that.
+            history::Duration allowed = limits.recovery_bound;
+            if (recovery.final_phase != nullptr) {
+                const history::Time deadline =
+                    recovery.final_phase->time + final_phase_bounds * limits.recovery_bound;
+                allowed = std::min(allowed, deadline - read.first_asked->time);
+            }
             const history::Duration tried = read.last_failed->time - read.first_asked->time;
-            waited = std::min(waited, std::max(tried, limits.recovery_bound));
+            waited = std::min(waited, std::max(tried, allowed));
         }
         const std::string what = fmt::format("key {} was not read through n{} in {:.3f} s ({})",
                                              where.second,

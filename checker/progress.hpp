@@ -15,6 +15,9 @@
 
 namespace squall::checker {
 
+/// The final reads of a run end after this many recovery bounds, even if keys remain.
+inline constexpr int final_phase_bounds = 5;
+
 struct ProgressLimits {
     history::Duration recovery_bound{};    ///< From healing to the first success.
     history::Duration election_timeout{};  ///< The longest one of the cluster.

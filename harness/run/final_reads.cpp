@@ -4,15 +4,14 @@
 
 #include <fmt/format.h>
 
+#include "checker/progress.hpp"
+
 namespace squall::harness {
 
 namespace {
 
 constexpr std::uint32_t readers_per_node = 2;
 constexpr Duration pause_before_retry = std::chrono::milliseconds(20);
-
-// The whole phase, in recovery bounds.
-constexpr int phase_bound = 5;
 
 }  // namespace
 
@@ -21,7 +20,7 @@ FinalReads::FinalReads(const Plan& plan, RunOutput& output, Operations& operatio
 
 void FinalReads::start(std::vector<workloads::Request> requests, const std::vector<NodeId>& gone) {
     requests_ = std::move(requests);
-    end_ = output_.now() + phase_bound * plan_.recovery_bound;
+    end_ = output_.now() + checker::final_phase_bounds * plan_.recovery_bound;
     for (NodeId node = 1; node <= plan_.nodes; ++node) {
         if (std::find(gone.begin(), gone.end(), node) != gone.end()) {
             note_unserved(node, "is gone");

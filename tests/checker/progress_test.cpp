@@ -80,6 +80,27 @@ TEST(Progress, AFailedFinalReadIsReportedWithoutTheTimeOfTheAudit) {
     EXPECT_EQ(check.reason, "key k0 was not read through n2 in 11.000 s (bound 10.000 s)");
 }
 
+TEST(Progress, AFinalReadNeedsAFullBoundBeforeTheEndOfItsPhaseToBeAViolation) {
+    // The phase ends at 56 s, and the audit at 90 s.
+    const auto asked_at = [](int at_seconds, int failed_at) {
+        return TimedStory{}
+            .note(5, "phase: settle")
+            .note(6, "phase: final")
+            .read_finally(6, 1, 1)
+            .complete(7, 1, EventType::ok)
+            .read_finally(at_seconds, 2, 2)
+            .complete(failed_at, 2, EventType::fail)
+            .note(90, "phase: done")
+            .check();
+    };
+
+    EXPECT_EQ(asked_at(46, 56).verdict, Verdict::invalid);
+    EXPECT_EQ(asked_at(54, 56).verdict, Verdict::unknown);
+    EXPECT_EQ(asked_at(54, 56).reason,
+              "key k0 was not read through n2 in 2.000 s (bound 10.000 s)");
+    EXPECT_EQ(asked_at(54, 64).verdict, Verdict::invalid);
+}
+
 TEST(Progress, ASuccessWithinTheBoundIsProgress) {
     const Check check = TimedStory{}
                             .note(5, "phase: settle")
