@@ -140,10 +140,9 @@ class Watch {
         } else if (event.type == EventType::ok || is_refused_session(event)) {
             end(silence_of(event), event.time);
             silence_of(event) = {event.time, event.index, 0};
-        } else if (event.type == EventType::note) {
+        } else if (const std::optional<history::Note> note = history::note_of(event)) {
             end(event.time);
-            const std::optional<history::Note> note = history::note_of(event);
-            const auto* ended = note ? std::get_if<history::NodeEnded>(&*note) : nullptr;
+            const auto* ended = std::get_if<history::NodeEnded>(&*note);
             if (ended != nullptr) {
                 // One whose disk rotted never starts again; any other is about to.
                 const NodeId node = NodeNames(record_.plan).numbered(ended->number);

@@ -120,6 +120,16 @@ TEST(Availability, ARefusedSessionIsAnAnswerWherePlansMakeThemFew) {
     EXPECT_EQ(refused(NodeLimits{}.max_sessions), Verdict::invalid);
 }
 
+TEST(Availability, NotesOutsideTheFormatDoNotExcuseAnOutage) {
+    for (const char* text : {"leader observed: n2, term 3", "a remark"}) {
+        Story story;
+        story.ask(seconds(1), seconds(3), "write").note(seconds(3), text);
+        story.ask(seconds(3), seconds(7), "write").note(seconds(7), "phase: heal");
+
+        EXPECT_EQ(story.verdict(), Verdict::invalid) << text;
+    }
+}
+
 TEST(Availability, AConnectedMajorityThatServesNobodyIsFound) {
     Story story;
     story.begin(seconds(1), 1, cut_off(1)).ask(seconds(1), seconds(7), "write").end(seconds(7), 1);
