@@ -23,6 +23,8 @@ constexpr std::string_view node_prefix = "node n";
 constexpr std::string_view exited = " exited: ";
 constexpr std::string_view final_prefix = "final: node n";
 constexpr std::string_view not_read = ", not every key was read through it";
+constexpr std::string_view leader_prefix = "leader observed: n";
+constexpr std::string_view in_term = ", term ";
 
 constexpr std::array phases{
     std::pair<RunPhase, const char*>{RunPhase::before, "before"},
@@ -75,9 +77,10 @@ std::optional<std::string> after(std::string_view text, std::string_view prefix)
                                     : std::nullopt;
 }
 
-/// Takes the number of a node from the front.
-std::optional<std::uint32_t> number_at_front(std::string_view& text) {
-    std::uint32_t number = 0;
+/// Takes a number from the front.
+template <typename Number = std::uint32_t>
+std::optional<Number> number_at_front(std::string_view& text) {
+    Number number = 0;
     const char* end = text.data() + text.size();
     const auto [rest, error] = std::from_chars(text.data(), end, number);
     if (error != std::errc()) {
@@ -154,6 +157,28 @@ std::optional<Note> note_of(const Event& event) {
 
 bool begins(const Event& event, RunPhase phase) {
     return event.type == EventType::note && note_in(event.text) == Note(PhaseBegan{phase});
+}
+
+std::string to_text(const LeaderObserved& note) {
+    return note.term == 0 ? fmt::format("{}{}", leader_prefix, note.number)
+                          : fmt::format("{}{}{}{}", leader_prefix, note.number, in_term, note.term);
+}
+
+std::optional<LeaderObserved> leader_observed_in(const Event& event) {
+    if (event.type != EventType::note || !event.text.starts_with(leader_prefix)) {
+        return std::nullopt;
+    }
+    std::string_view text = std::string_view(event.text).substr(leader_prefix.size());
+    const auto number = number_at_front(text);
+    std::optional<std::uint64_t> term = 0;
+    if (text.starts_with(in_term)) {
+        text.remove_prefix(in_term.size());
+        term = number_at_front<std::uint64_t>(text);
+    }
+    if (!number || !term || !text.empty()) {
+        return std::nullopt;
+    }
+    return LeaderObserved{*number, *term};
 }
 
 }  // namespace squall::history

@@ -90,4 +90,16 @@ using Note = std::variant<PhaseBegan,
 
 [[nodiscard]] bool begins(const Event& event, RunPhase phase);
 
+/// A node of a service reported that it is the leader. This note is for reports only and affects no
+/// verdict, so it is not a Note.
+struct LeaderObserved {
+    std::uint32_t number = 0;
+    std::uint64_t term = 0;  ///< 0 if the service reports none.
+    friend bool operator==(const LeaderObserved&, const LeaderObserved&) = default;
+};
+
+[[nodiscard]] std::string to_text(const LeaderObserved& note);
+
+[[nodiscard]] std::optional<LeaderObserved> leader_observed_in(const Event& event);
+
 }  // namespace squall::history

@@ -45,6 +45,10 @@ enum class Clocks : std::uint8_t {
 [[nodiscard]] std::vector<Happening> fault_happenings(std::span<const history::Event> events,
                                                       const NodeNames& names);
 
+/// The leaders that status requests showed, for runs whose traces have no elections.
+[[nodiscard]] std::vector<Happening> observed_leaders(std::span<const history::Event> events,
+                                                      const NodeNames& names);
+
 /// "n1", "n1 and n2", "n1, n2 and n3".
 [[nodiscard]] std::string node_list(const std::set<NodeId>& nodes);
 

@@ -85,4 +85,26 @@ std::vector<Happening> fault_happenings(std::span<const history::Event> events,
     return all;
 }
 
+std::vector<Happening> observed_leaders(std::span<const history::Event> events,
+                                        const NodeNames& names) {
+    std::vector<Happening> all;
+    for (const history::Event& event : events) {
+        const auto leader = history::leader_observed_in(event);
+        if (!leader) {
+            continue;
+        }
+        Happening& line = all.emplace_back();
+        line.at = event.time;
+        line.weight = Weight::telling;
+        line.kind = "election";
+        line.node = names.numbered(leader->number);
+        line.term = leader->term;
+        line.text = fmt::format("n{} reports that it is the leader{}",
+                                line.node,
+                                line.term == 0 ? "" : fmt::format(" of term {}", line.term));
+        line.mark = "leader";
+    }
+    return all;
+}
+
 }  // namespace squall::harness::report

@@ -13,6 +13,12 @@
 namespace squall::harness::report {
 namespace {
 
+/// Services report an index without a term.
+std::string words_for(const history::LogPosition& position) {
+    return position.term == 0 ? fmt::format(" (index {})", position.index)
+                              : fmt::format(" (term {}, index {})", position.term, position.index);
+}
+
 using history::Operation;
 using history::Outcome;
 
@@ -118,10 +124,7 @@ class Teller {
             answer.mark = sure ? "fail" : "info";
             return;
         }
-        const std::string position = operation.position ? fmt::format(" (term {}, index {})",
-                                                                      operation.position->term,
-                                                                      operation.position->index)
-                                                        : "";
+        const std::string position = operation.position ? words_for(*operation.position) : "";
         std::string result = "done";
         if (operation.function == "txn") {
             const std::string found = found_words(operation.result);

@@ -272,6 +272,10 @@ Story tell(const Results& results,
             std::back_inserter(all));
     }
     std::ranges::move(trace_happenings(material, past, origin, concern), std::back_inserter(all));
+    if (std::ranges::find(all, "election", &Happening::kind) == all.end()) {
+        std::ranges::move(observed_leaders(material.events, material.names),
+                          std::back_inserter(all));
+    }
     const Time end = material.events.empty() ? Time{} : material.events.back().time;
     const checker::TraceEventId* place = place_of(*check);
     std::optional<Happening> cause;

@@ -38,7 +38,8 @@ class RunOutput {
         recorded.time = now_;
     }
 
-    void note(const history::Note& note) {
+    template <typename Note>
+    void note(const Note& note) {
         history::Event event;
         event.type = history::EventType::note;
         event.text = names_.in(history::to_text(note));

@@ -155,15 +155,20 @@ class Run::Impl {
                 },
                 [this](const FaultBegun& begun) { faults_.begun(begun.id); },
                 [this](const FaultEnded& ended) { faults_.ended(ended); },
-                [this](const Observed& seen) {
-                    watch_.observe(output_.now(), seen);
-                    clients_.see(seen.offers);
-                },
+                [this](const Observed& seen) { observe(seen); },
                 [this](const NodeExited& exited) { exited_by_itself(exited); },
                 [this](const StopRequested& stop) { stop_early(stop); },
                 [this](const ViolationFound&) { end_at_violation(); },
             },
             input);
+    }
+
+    void observe(const Observed& seen) {
+        // A service may leave no other record of its elections.
+        if (watch_.observe(output_.now(), seen) && !plan_.service.empty()) {
+            output_.note(history::LeaderObserved{seen.node, seen.term});
+        }
+        clients_.see(seen.offers);
     }
 
     void exited_by_itself(const NodeExited& exited) {

@@ -7,15 +7,17 @@ namespace squall::harness {
 
 ClusterWatch::ClusterWatch(std::uint32_t nodes) : nodes_(nodes) {}
 
-void ClusterWatch::observe(Time now, const Observed& observed) {
+bool ClusterWatch::observe(Time now, const Observed& observed) {
     if (observed.node < 1 || observed.node > nodes_.size()) {
-        return;
+        return false;
     }
     Seen& seen = nodes_[observed.node - 1];
     // A deposed leader may repeat its claim, with its old term or without any.
     const bool new_claim =
         observed.term > latest_term_ || (latest_term_ == 0 && seen.last.role != "leader");
-    if (new_claim && observed.role == "leader") {
+    const bool elected = new_claim && observed.role == "leader" &&
+                         (latest_leader_ != observed.node || latest_term_ != observed.term);
+    if (elected) {
         leader_changes_ += latest_leader_ != 0 && latest_leader_ != observed.node ? 1U : 0U;
         latest_leader_ = observed.node;
         latest_term_ = observed.term;
@@ -27,6 +29,7 @@ void ClusterWatch::observe(Time now, const Observed& observed) {
     seen.at = now;
     roles_told_ = roles_told_ || (!observed.role.empty() && observed.role != "unknown");
     seen.gone = seen.gone && !observed.up;
+    return elected;
 }
 
 void ClusterWatch::forget(NodeId node) {

@@ -13,7 +13,8 @@ class ClusterWatch {
   public:
     explicit ClusterWatch(std::uint32_t nodes);
 
-    void observe(Time now, const Observed& observed);
+    /// Returns whether the observation shows a new leader, or the same leader in a new term.
+    bool observe(Time now, const Observed& observed);
 
     /// The node was ended: what it said no longer holds.
     void forget(NodeId node);

@@ -49,6 +49,25 @@ TEST(Notes, OtherTextsAreNone) {
     }
 }
 
+TEST(Notes, ObservedLeaderHasAnOptionalTerm) {
+    Event event;
+    for (const auto& [text, leader] :
+         {std::pair{"leader observed: n2", LeaderObserved{2, 0}},
+          std::pair{"leader observed: n3, term 5000000000", LeaderObserved{3, 5'000'000'000}}}) {
+        event.text = text;
+        EXPECT_EQ(to_text(leader), text);
+        EXPECT_EQ(leader_observed_in(event), leader);
+        EXPECT_EQ(note_of(event), std::nullopt);
+    }
+    for (const char* text : {"leader observed: n",
+                             "leader observed: n2, term ",
+                             "leader observed: n2, term 4x",
+                             "phase: main"}) {
+        event.text = text;
+        EXPECT_EQ(leader_observed_in(event), std::nullopt) << text;
+    }
+}
+
 TEST(Notes, AreNotesOnly) {
     Event event;
     event.text = "phase: heal";

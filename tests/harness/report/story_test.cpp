@@ -52,6 +52,29 @@ TEST(Story, TellsOfTheVoteThatWasForgotten) {
     EXPECT_EQ(story.lines.back().text, "election-safety: n1 and n3 both led term 1");
 }
 
+TEST(Story, ListsObservedLeadersUnlessTracesHaveTheElections) {
+    Told told;
+    told.event(history::EventType::note, 10).text = "leader observed: n1";
+    told.event(history::EventType::note, 20).text = "leader observed: n3, term 4";
+    told.operation("read", 1, 30, 40, {}).violates("x", "something");
+
+    EXPECT_TRUE(all_of(told.story())
+                    .starts_with("n1 reports that it is the leader\n"
+                                 "n3 reports that it is the leader of term 4\n"))
+        << all_of(told.story());
+
+    told.leads(3, 19, 4);
+    EXPECT_EQ(all_of(told.story()).find("reports"), std::string::npos);
+}
+
+TEST(Story, OmitsTheTermOfAResponseThatHasNone) {
+    Told told;
+    told.operation("read", 1, 30, 40, {.index = 12}).violates("x", "something");
+
+    EXPECT_NE(all_of(told.story()).find("nil (index 12)"), std::string::npos)
+        << all_of(told.story());
+}
+
 TEST(Story, RestartThatFindsEverythingIsNotAccused) {
     Told told;
     told.votes(2, 11, 1, 1).trace(2, 12, checker::TraceAppend{.first = 1, .terms = {1, 1}});

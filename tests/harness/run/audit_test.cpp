@@ -9,6 +9,7 @@
 #include "harness/judge/judge.hpp"
 #include "harness/judge/trial_verdict.hpp"
 #include "harness/run/run.hpp"
+#include "history/notes.hpp"
 
 namespace squall::harness {
 namespace {
@@ -202,6 +203,26 @@ TEST(Audit, CorrectStoreIsValidAndAllReplicasAreCompared) {
         EXPECT_EQ(results.basis->leader_changes.value_or(0), 0U);
         EXPECT_EQ(results.faults.size(), 1U);
     }
+}
+
+TEST(Audit, HistoryOfAServiceNotesEachLeaderOnce) {
+    const auto leaders = [](const StoreTraits& traits, const Plan& plan) {
+        std::vector<history::LeaderObserved> all;
+        for (const history::Event& event : ModelStore(plan, traits).play().events) {
+            if (const auto leader = history::leader_observed_in(event)) {
+                all.push_back(*leader);
+            }
+        }
+        return all;
+    };
+    const StoreTraits traits{.offers = {.keys = true, .local_reads = true}};
+    Plan plan = audited_plan();
+    plan.faults[0].nodes = {1};
+
+    EXPECT_EQ(leaders(traits, plan), (std::vector<history::LeaderObserved>{{1, 1}, {2, 2}}));
+    EXPECT_TRUE(leaders({.tells_roles = false}, plan).empty());
+    plan.service.clear();
+    EXPECT_TRUE(leaders(traits, plan).empty());
 }
 
 TEST(Audit, FollowerThatSkipsWritesIsDetectedByEveryMethod) {
