@@ -258,7 +258,13 @@ int run(RunOptions options) {
     os::live_under_a_reaper();
     time_faults(stop_requests);
     campaign::Trial trial = conduct(options, plan, directory, false);
-    return report_run(options, trial, stop_requests);
+    const int code = report_run(options, trial, stop_requests);
+    if (code == 0 && trial.results().plan_given) {
+        remark(
+            "squall: real processes are not deterministic; replay the plan several times before "
+            "you trust a fix\n");
+    }
+    return code;
 }
 
 }  // namespace

@@ -9,6 +9,7 @@
 #include "harness/compare/coverage_words.hpp"
 #include "harness/report/escape.hpp"
 #include "harness/report/markdown_text.hpp"
+#include "harness/report/words.hpp"
 #include "harness/tier.hpp"
 #include "history/visible_text.hpp"
 
@@ -44,21 +45,21 @@ void table_of_pairs(const Comparison& comparison, std::string& out) {
         "the base failed: safety, liveness | both failed | undecided "
         "|\n|---|---|---|---|---|---|---|---|\n";
     for (const auto& [where, tally] : comparison.decider.tallies()) {
-        out += fmt::format(
-            "| {} | {} | {} | {} | {}, {} | {}, {} | {} | {} |\n",
-            word_of(where.first),
-            cell(where.second),
-            tally.patch_only == 0
-                ? std::to_string(tally.pairs)
-                : fmt::format(
-                      "{}, and {} clean runs of the patch alone", tally.pairs, tally.patch_only),
-            tally.identical,
-            tally.safety.against,
-            tally.service.against,
-            tally.safety.opposite,
-            tally.service.opposite,
-            tally.both,
-            tally.undecided);
+        out += fmt::format("| {} | {} | {} | {} | {}, {} | {}, {} | {} | {} |\n",
+                           word_of(where.first),
+                           cell(where.second),
+                           tally.patch_only == 0
+                               ? std::to_string(tally.pairs)
+                               : fmt::format("{}, and {} of the patch alone",
+                                             tally.pairs,
+                                             report::counted(tally.patch_only, "clean run")),
+                           tally.identical,
+                           tally.safety.against,
+                           tally.service.against,
+                           tally.safety.opposite,
+                           tally.service.opposite,
+                           tally.both,
+                           tally.undecided);
     }
 }
 

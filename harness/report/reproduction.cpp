@@ -54,6 +54,19 @@ std::string shrunk_check(const Results& results) {
     return failed == results.checks.end() ? "a check" : failed->name;
 }
 
+/// A plan names its program by path, and `compare` deletes the programs that it built.
+std::string other_build_words(const Results& results) {
+    const Plan& plan = results.plan;
+    if (results.verdict != RunVerdict::invalid || plan.system == state_machine_system ||
+        (plan.program.empty() && plan.service.empty())) {
+        return "";
+    }
+    return fmt::format(
+        " To replay the plan on another build, or after squall compare has deleted this one, add "
+        "{}.",
+        plan.service.empty() ? "--bin PROGRAM" : "--system FILE");
+}
+
 }  // namespace
 
 std::vector<WayAgain> ways_again(const Results& results) {
@@ -122,7 +135,8 @@ std::string reproduction_words(const Results& results) {
     }
     if (results.command == "sim") {
         return "The simulation is deterministic: the same plan and build always give the same "
-               "history, byte for byte.";
+               "history, byte for byte." +
+               other_build_words(results);
     }
     std::string words =
         "Real processes are not deterministic: the plan repeats the operations and faults, but not "
@@ -153,7 +167,7 @@ std::string reproduction_words(const Results& results) {
             "repeats "
             "the run and measures that.";
     }
-    return words;
+    return words + other_build_words(results);
 }
 
 }  // namespace squall::harness::report

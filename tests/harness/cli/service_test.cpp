@@ -97,7 +97,8 @@ TEST_F(Service, OneNodeThatKeepsItsWordIsValid) {
 
     // The plan has the description with it.
     write("store.toml", "");
-    EXPECT_EQ(squall("run --plan run/plan.json --out again").code, 0);
+    expect_refused(
+        0, squall("run --plan run/plan.json --out again"), "replay the plan several times");
 }
 
 TEST_F(Service, NodesThatDoNotReplicateAreConvicted) {

@@ -141,5 +141,16 @@ TEST(WaysAgain, SizesOfAForeignFileAreBounded) {
                  std::runtime_error);
 }
 
+TEST(Reproduction, NamesTheFlagForAnotherBuildOfTheUsersSystem) {
+    for (const char* command : {"run", "sim"}) {
+        Results results = failing(command);
+        EXPECT_FALSE(has(reproduction_words(results), "another build"));
+        results.plan.program = {"./kv.py"};
+        EXPECT_TRUE(has(reproduction_words(results), "add --bin PROGRAM."));
+        results.plan.service = "described";
+        EXPECT_TRUE(has(reproduction_words(results), "add --system FILE."));
+    }
+}
+
 }  // namespace
 }  // namespace squall::harness::report
