@@ -22,6 +22,10 @@ std::string rate_words(const std::optional<double>& rate) {
 
 std::vector<std::string> sight_lines(const Comparison& comparison) {
     std::vector<std::string> lines;
+    // A comparison stops at a proven failure, so its power says nothing about the patch.
+    if (comparison.decision.verdict == Verdict::introduces_failures) {
+        return lines;
+    }
     for (const Tier tier : {Tier::simulation, Tier::processes}) {
         const Sight sight = comparison.decider.sight(tier);
         if (sight.reached > 0) {

@@ -84,6 +84,16 @@ TEST(Comparison, MarkdownBeginsWithWhatAReviewerAsks) {
     }
 }
 
+TEST(Comparison, StatesItsPowerUnlessThePatchFailed) {
+    Comparison comparison = convicted();
+    EXPECT_THAT(to_text(comparison, "out"), ::testing::Not(HasSubstr("detectable with")));
+    EXPECT_THAT(to_markdown(comparison), ::testing::Not(HasSubstr("detectable with")));
+
+    comparison.decision.verdict = Verdict::could_not_tell;
+    EXPECT_THAT(to_text(comparison, "out"), HasSubstr("detectable with"));
+    EXPECT_THAT(to_markdown(comparison), HasSubstr("detectable with"));
+}
+
 TEST(Comparison, SaysWhatWasOutOfReach) {
     Comparison comparison;
     PairOutcome pair{.profile = "snapshots", .identical = true};
