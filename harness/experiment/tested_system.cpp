@@ -101,6 +101,26 @@ exit "$({ { "$0" "$@" 2>&1 4>&-; echo $? >&4; } | head -c 1000000 >&3; } 4>&1)")
     }
 }
 
+/// `git describe --dirty` does not notice edits to such a file. An ignored file is taken for a
+/// build of the checkout.
+[[nodiscard]] bool is_untracked(const fs::path& file, const std::string& directory) {
+    try {
+        const os::ToolResult git = run_bounded({"git",
+                                                "-C",
+                                                file.parent_path().string(),
+                                                "--literal-pathspecs",
+                                                "ls-files",
+                                                "--others",
+                                                "--exclude-standard",
+                                                "--",
+                                                file.filename().string()},
+                                               directory);
+        return git.code == 0 && !git.output.empty();
+    } catch (const Failure&) {
+        return true;
+    }
+}
+
 [[nodiscard]] std::string name_of(const Plan& plan, const std::vector<fs::path>& files) {
     if (!plan.service.empty()) {
         return fs::path(plan.service_file).stem().string();
@@ -119,7 +139,7 @@ exit "$({ { "$0" "$@" 2>&1 4>&-; echo $? >&4; } | head -c 1000000 >&3; } 4>&1)")
     std::string commit =
         commit_of(service ? std::vector<fs::path>{plan.service_file} : named, directory);
     const std::vector<fs::path> files = program_files(plan);
-    if (files.empty() || (!commit.empty() && !service)) {
+    if (files.empty() || (!commit.empty() && !service && !is_untracked(named.back(), directory))) {
         return commit;
     }
     std::string hashes = plan.service;

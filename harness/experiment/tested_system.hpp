@@ -16,8 +16,8 @@ struct TestedSystem {
 };
 
 /// The first line with a number that the program's own command says; else the commit of the
-/// checkout in which the program lies; else a hash of it. `directory` takes a temporary file. Under
-/// a reaper only.
+/// checkout in which the program is tracked or ignored; else a hash of it. `directory` takes a
+/// temporary file. Under a reaper only.
 [[nodiscard]] TestedSystem find_tested_system(const Plan& plan, const std::string& directory);
 
 /// The line that tells a version; empty: there is none.

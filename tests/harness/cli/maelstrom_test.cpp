@@ -1,4 +1,5 @@
 // Maelstrom's services, flags and workloads, each with a correct program and a broken twin.
+#include <cstdlib>
 #include <string>
 
 #include "tests/harness/cli/command.hpp"
@@ -52,6 +53,28 @@ TEST_F(MaelstromRun, AvailabilityCountsRefusalsThatAnotherNodeWouldServe) {
     for (const char* wrong : {"most", "1.5", "nan"}) {
         expect_usage_error(run(flags + " --availability " + wrong), "--availability", "total");
     }
+}
+
+TEST_F(MaelstromRun, AnUntrackedProgramIsIdentifiedByItsHash) {
+    const auto git = [&](const std::string& arguments) {
+        const std::string line =
+            "git -C " + directory_ + " -c user.name=test -c user.email=test@localhost " + arguments;
+        return std::system(line.c_str());
+    };
+    write("node", "#!/bin/sh\nexec " LONE_NODE "\n");
+    fs::permissions(directory_ + "/node", fs::perms::owner_all);
+    ASSERT_EQ(git("init -q"), 0);
+    ASSERT_EQ(git("commit -q --allow-empty -m first"), 0);
+    ASSERT_EQ(git("tag -a v1 -m v1"), 0);
+    const std::string flags =
+        "-w txn-rw-register --nodes 1 --faults none --bin ./node "
+        "--consistency-models read-uncommitted --write-once-rate 0";
+
+    expect_exit(0, run(flags), "node (hash ", " at v1)");
+    write(".gitignore", "node\n");
+    expect_exit(0, run(flags), "node (v1)");
+    ASSERT_EQ(git("add -f node"), 0);
+    expect_exit(0, run(flags), "node (v1-dirty)");
 }
 
 TEST_F(MaelstromRun, AWeakModelShowsTheAnomaliesThatItAllowed) {
