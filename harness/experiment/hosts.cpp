@@ -4,6 +4,7 @@
 #include <utility>
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include "harness/experiment/host_process.hpp"
 #include "harness/failure.hpp"

@@ -1,6 +1,7 @@
 // plan.json: writing and strict reading. The fields are those of Plan, durations are milliseconds
 // (exact to the nanosecond), absent fields keep their defaults.
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 #include <nlohmann/json.hpp>
 
 #include "harness/failure.hpp"

@@ -4,6 +4,7 @@
 #include <csignal>
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include "harness/services/description_fields.hpp"
 #include "nemesis/restart.hpp"
