@@ -54,6 +54,7 @@ std::optional<FailedRun> failed_run(const std::string& directory,
     run.observed.plan = results.plan;
     // Retries are among the realised faults, and may lie beyond the planned time limit.
     run.observed.plan.retry_faults = false;
+    run.observed.plan.min_ok = 0;
     run.observed.plan.faults_wait = false;
     run.observed.plan.operations_wait = false;
     run.observed.plan.time_limit = std::max(results.plan.time_limit, realised.time_limit);

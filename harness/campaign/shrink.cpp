@@ -71,7 +71,8 @@ Shrunk shrink_exactly(ShrinkTask& task) {
     };
     session.stop = [&](const Plan& best) {
         task.show(fmt::format("shrinking, {} plans tried", tried++), best);
-        return task.interrupted() || task.elapsed() >= task.options.budget;
+        return task.interrupted() || task.elapsed() >= task.options.budget ||
+               tried > task.options.runs_max;
     };
     Shrunk shrunk = shrink::shrink(task.run.observed, session);
     if (shrunk.reproduced() && !task.directory.empty()) {
@@ -116,6 +117,7 @@ class RepeatedShrinking {
                   {.budget = task.options.budget,
                    .cores = cores_,
                    .confirm_runs = task.options.confirm_runs,
+                   .runs_max = task.options.runs_max,
                    .recall = [this](const Plan& plan) { return log_.recall(plan); }}) {}
 
     [[nodiscard]] Shrunk go() {

@@ -24,6 +24,7 @@ struct ShrinkOptions {
     std::chrono::nanoseconds budget = std::chrono::nanoseconds::max();
     std::uint64_t confirm_runs = 10;      ///< For an executor that is not deterministic.
     std::uint64_t attempts_max = 20'000;  ///< For a deterministic executor.
+    std::uint64_t runs_max = UINT64_MAX;  ///< Confirming runs may exceed it.
     /// After a request, the smallest plan so far is the result.
     const std::atomic<int>* stop_requests = nullptr;
     bool quiet = false;  ///< Print neither progress nor a summary.

@@ -41,6 +41,8 @@ void add_compare_options(CLI::App& command, compare::work::CompareOptions& optio
     command
         .add_option("--budget", options.budget, "Time for the comparison, such as 90s, 10m or 1h")
         ->capture_default_str();
+    command.add_option("--max-pairs", options.max_pairs, "Maximum number of pairs in each tier")
+        ->check(CLI::Range(1, 1'000'000'000));
     command
         .add_option("--tier",
                     options.tier,

@@ -114,7 +114,8 @@ constexpr std::array placeholders{
 constexpr FlagGroup system_flags{
     "System", "system nodes node-count snapshot-interval bug node-binary set network"};
 constexpr FlagGroup workload_flags{
-    "Workload", "workload consistency-model time-limit rate write-once-rate concurrency keys"};
+    "Workload",
+    "workload consistency-model time-limit min-ok rate write-once-rate concurrency keys"};
 constexpr FlagGroup fault_flags{"Faults",
                                 "faults interval heal strict-names upgrade-from rollback"};
 constexpr FlagGroup plan_flags{"Plans and seeds", "seed seeds for swarm search like plan pair"};

@@ -9,6 +9,7 @@
 #include "harness/cli/program_flags.hpp"
 #include "harness/cli/typed_values.hpp"
 #include "harness/cli/whole_number.hpp"
+#include "harness/plan/limits.hpp"
 
 namespace squall::harness::cli {
 
@@ -68,6 +69,13 @@ void add_workload_options(CLI::App& command, experiment::PlanOptions& options) {
                                   "Duration of operations and faults; with faults, the default is "
                                   "at least 40 election timeouts, up to 5m"))
         ->capture_default_str();
+    command
+        .add_option("--min-ok",
+                    options.min_ok,
+                    "Continue after --time-limit, without faults and for up to 30 s, until this "
+                    "many operations have succeeded")
+        ->check(whole_number_problem)
+        ->check(CLI::Range(0U, limits::min_ok_max));
     command
         .add_option("--rate",
                     options.rate,
@@ -202,14 +210,14 @@ void add_plan_options(CLI::App& command, experiment::PlanOptions& options, Tier 
     command.add_option("--bug", options.bug, "Inject a bug into raft-node (see squall list)");
     options.tier = tier;
     std::vector<std::string> with_swarm{"seed", "bug"};
-    std::vector<std::string> with_plan{"network", "system", "bin", "arguments"};
+    std::vector<std::string> with_plan{"network", "system", "bin", "arguments", "min-ok"};
     if (tier == Tier::processes) {
         add_program_options(command, options.program);
         add_system_options(command, options);
         add_upgrade_options(command, options);
     } else {
         add_host_options(command, options);
-        with_plan = {"bin", "arguments", "set", "init-timeout"};
+        with_plan = {"bin", "arguments", "set", "init-timeout", "min-ok"};
         std::ranges::copy(std::array{"system",
                                      "bin",
                                      "arguments",

@@ -26,6 +26,7 @@ struct Options {
     std::string check;
     std::string budget = "5m";
     std::uint64_t confirm = 10;
+    std::uint64_t runs = UINT64_MAX;
     std::string node_binary;
     experiment::PlanOptions system;
 };
@@ -40,8 +41,10 @@ int run(const Options& options) {
         return exit_code(RunVerdict::unknown);
     }
     const std::atomic<int>& stop_requests = watch_stop_signals();
-    const campaign::ShrinkOptions shrinking{
-        .budget = budget, .confirm_runs = options.confirm, .stop_requests = &stop_requests};
+    const campaign::ShrinkOptions shrinking{.budget = budget,
+                                            .confirm_runs = options.confirm,
+                                            .runs_max = options.runs,
+                                            .stop_requests = &stop_requests};
     experiment::replace_program(options.system, failed->observed.plan);
     experiment::PlanOptions settings = options.system;
     settings.program.program.clear();
@@ -75,6 +78,11 @@ void add_shrink_command(CLI::App& app, Command* chosen) {
                         "The check that must still fail; default: the first one that failed");
     command->add_option("--budget", options->budget, "Time for the search, such as 90s, 5m or 1h")
         ->capture_default_str();
+    command
+        ->add_option("--runs",
+                     options->runs,
+                     "Maximum number of runs for the search, without those that confirm its result")
+        ->check(CLI::Range(1, 1'000'000'000));
     command
         ->add_option("--confirm",
                      options->confirm,

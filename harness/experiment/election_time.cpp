@@ -38,6 +38,7 @@ Plan election_time_plan(const Plan& plan, Duration pause) {
     trial.fault_classes.clear();
     trial.heal_quorum_only = false;
     trial.faults_wait = false;
+    trial.min_ok = 0;
     trial.audit = false;
     trial.write_once_rate = 0;
     trial.operations.reset();

@@ -131,6 +131,7 @@ Plan stored_plan(const PlanOptions& options, const std::string& file) {
     }
     apply_system_options(environment, plan);
     plan.timing = timing;
+    plan.min_ok = options.min_ok.value_or(plan.min_ok);
     return plan;
 }
 
@@ -296,6 +297,7 @@ void apply_client_options(const PlanOptions& options, Plan& plan) {
         plan.concurrency = read_concurrency(options.concurrency, plan.nodes);
     }
     plan.rate = options.has("--rate") ? options.rate : plan.rate;
+    plan.min_ok = options.min_ok.value_or(plan.min_ok);
     if (options.write_once_rate) {
         plan.audit = true;
         plan.write_once_rate = *options.write_once_rate;

@@ -37,7 +37,8 @@ struct PlanOptions {
     double time_limit_s = 30;
     double rate = 500;
     std::optional<double> write_once_rate;  ///< Empty: usual on processes, none in the simulator.
-    std::string concurrency = "10";         ///< Or "2n".
+    std::optional<std::uint32_t> min_ok = {};
+    std::string concurrency = "10";  ///< Or "2n".
     std::uint32_t keys = 10;
     std::uint64_t snapshot_interval = 200;
     std::optional<std::uint64_t> seed;

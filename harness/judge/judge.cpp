@@ -425,7 +425,7 @@ Results judge(const RunRecord& record, const JudgeOptions& options) {
     results.basis->writes_acknowledged = audit.acknowledged;
     results.basis->writes_verified = audit.verified;
     results.interrupted_after = interrupted_after(record.events);
-    const Duration main_phase = record.plan.retry_faults
+    const Duration main_phase = record.plan.retry_faults || record.plan.min_ok > 0
                                     ? std::max(record.plan.time_limit, record.realised.time_limit)
                                     : record.plan.time_limit;
     const double seconds = history::to_seconds(results.interrupted_after.value_or(main_phase));

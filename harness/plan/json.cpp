@@ -230,6 +230,7 @@ class PlanReader {
             "operations_per_key", plan_.operations_per_key, 1, operations_per_key_max);
         fields_.read_unsigned("repeated_values", plan_.repeated_values, 0, 100);
         fields_.read("audit", plan_.audit);
+        fields_.read_unsigned("min_ok", plan_.min_ok, 0, limits::min_ok_max);
         fields_.read_number("write_once_rate", plan_.write_once_rate, 0, limits::rate_max);
         if (plan_.write_once_rate > 0 && !plan_.audit) {
             fields_.fail("write_once_rate", R"(requires "audit": true)");
@@ -393,6 +394,9 @@ std::string to_json(const Plan& plan) {
     }
     if (plan.write_once_rate > 0) {
         json["write_once_rate"] = plan.write_once_rate;
+    }
+    if (plan.min_ok > 0) {
+        json["min_ok"] = plan.min_ok;
     }
     if (plan.pinned_clients > 0) {
         json["pinned_clients"] = plan.pinned_clients;

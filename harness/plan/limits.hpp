@@ -12,6 +12,7 @@ namespace squall::harness::limits {
 inline constexpr std::uint32_t nodes_max = 9;
 inline constexpr std::uint32_t concurrency_max = 1000;
 inline constexpr std::uint32_t keys_max = 100'000;
+inline constexpr std::uint32_t min_ok_max = 1'000'000;
 inline constexpr double rate_max = 1e6;
 inline constexpr std::uint64_t snapshot_interval_max = 1'000'000'000;
 /// Of every duration in a plan.

@@ -146,6 +146,9 @@ struct Plan {
     /// The main phase continues past the time limit to inject again the classes that have not taken
     /// effect (FaultRetries).
     bool retry_faults = false;
+    /// The main phase also continues, without faults, until this many generated operations have
+    /// succeeded. Ignored if the plan lists its `operations`.
+    std::uint32_t min_ok = 0;
     /// Most faults wait until the cluster serves writes (FaultPacer), and a class counts for
     /// coverage only if it hit a serving cluster.
     bool faults_wait = false;

@@ -255,6 +255,7 @@ std::string reproduce_command(const Results& results) {
     flag("--time-limit",
          history::to_seconds(plan.time_limit),
          plan.time_limit != usual_time_limit(plan));
+    flag("--min-ok", plan.min_ok, plan.min_ok > 0);
     flag("--write-once-rate",
          plan.write_once_rate,
          plan.audit &&

@@ -1,5 +1,7 @@
 #include "harness/run/fault_retries.hpp"
 
+#include <algorithm>
+#include <chrono>
 #include <string>
 #include <vector>
 
@@ -16,6 +18,16 @@ constexpr std::uint32_t retry_rounds_max = 3;
 // cluster that fails to recover.
 constexpr int retry_length = 4;
 constexpr int recovery_wait = 6;
+
+/// A plan with `min_ok` expects a slow machine, where a restart can outlast many election timeouts.
+Duration service_wait(const Plan& plan) {
+    const Duration usual = recovery_wait * plan.timing.election_max;
+    return plan.min_ok > 0 ? std::max<Duration>(usual, std::chrono::seconds(30)) : usual;
+}
+
+Duration retry_round_time(const Plan& plan) {
+    return retry_length * plan.timing.election_max + service_wait(plan);
+}
 
 /// One injection of each class, at times relative to the start of the round.
 std::vector<nemesis::PlannedFault> retry_schedule(const Plan& plan,
@@ -37,31 +49,34 @@ std::vector<nemesis::PlannedFault> retry_schedule(const Plan& plan,
 }  // namespace
 
 Duration retry_time_max(const Plan& plan) {
-    constexpr int timeouts = recovery_wait + retry_rounds_max * (retry_length + recovery_wait);
-    return plan.retry_faults ? timeouts * plan.timing.election_max : Duration{};
+    if (plan.retry_faults) {
+        return service_wait(plan) + retry_rounds_max * retry_round_time(plan);
+    }
+    return plan.min_ok > 0 ? service_wait(plan) : Duration{};
 }
 
-bool FaultRetries::continue_main_phase(Time now) {
-    if (!plan_.retry_faults) {
-        return false;
+bool FaultRetries::continue_main_phase(Time now, std::uint64_t succeeded) {
+    std::vector<std::string> missing;
+    if (plan_.retry_faults) {
+        missing = faults_.classes_without_effect();
+        std::erase(missing, nemesis::upgrade_fault);  // A cluster can be upgraded only once.
     }
-    std::vector<std::string> missing = faults_.classes_without_effect();
-    std::erase(missing, nemesis::upgrade_fault);  // A cluster can be upgraded only once.
-    if (missing.empty()) {
+    const bool enough = succeeded >= plan_.min_ok || plan_.operations.has_value();
+    if (missing.empty() && enough) {
         return false;
     }
     if (!deadline_) {
         faults_.heal_all();
-        deadline_ = now + recovery_wait * plan_.timing.election_max;
+        deadline_ = now + service_wait(plan_);
     }
     served_ = served_ && idle_;
     idle_ = faults_.all_ended() && !faults_.next_due();
     if (now >= *deadline_ || (idle_ && rounds_ == retry_rounds_max)) {
         return false;
     }
-    if (idle_ && served_) {
+    if (idle_ && served_ && enough) {
         faults_.schedule(retry_schedule(plan_, missing, rounds_++));
-        deadline_ = now + (retry_length + recovery_wait) * plan_.timing.election_max;
+        deadline_ = now + retry_round_time(plan_);
         idle_ = false;
     }
     return true;

@@ -1,7 +1,8 @@
 // Extends the main phase while a requested fault class has not taken effect (Plan::retry_faults).
 // Overlapping faults can leave a cluster without a leader for every scheduled transfer, for
 // example. Each retry therefore waits until all faults have ended and the cluster serves again.
-// A run that needs no retry is unchanged. Part of Run; pure.
+// Before any retry, it waits for Plan::min_ok successful operations.
+// A run that needs neither is unchanged. Part of Run; pure.
 #pragma once
 
 #include <cstdint>
@@ -22,7 +23,7 @@ class FaultRetries {
 
     /// Returns whether the main phase continues, and schedules the next retry when it is due. Call
     /// it after every input from the time limit on, until it returns false.
-    [[nodiscard]] bool continue_main_phase(Time now);
+    [[nodiscard]] bool continue_main_phase(Time now, std::uint64_t succeeded);
 
     /// Records that a client operation succeeded.
     void served() { served_ = true; }

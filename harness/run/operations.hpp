@@ -60,6 +60,8 @@ class Operations {
 
     [[nodiscard]] std::size_t open() const { return open_.size(); }
 
+    [[nodiscard]] std::uint64_t succeeded() const { return ok_; }
+
     void count_into(Progress& progress) const;
 
   private:

@@ -287,7 +287,8 @@ class Run::Impl {
         switch (phase_) {
             case Phase::main:
                 if (stop_ || violated_ || clients_.finished() ||
-                    (now >= plan_.time_limit && !retries_.continue_main_phase(now))) {
+                    (now >= plan_.time_limit &&
+                     !retries_.continue_main_phase(now, operations_.succeeded()))) {
                     begin_heal();
                     return true;
                 }

@@ -260,6 +260,9 @@ const Plan& Search::plan_of(std::size_t entry) const {
 }
 
 bool Search::fits(const Plan& plan) const {
+    if (runs_ >= options_.runs_max && stage_ != Stage::measure) {
+        return false;
+    }
     const Duration end = now_ + expected(plan);
     if (runs_ == 0) {
         return now_ < options_.budget;  // The first run comes in any case.

@@ -29,6 +29,7 @@ struct SearchOptions {
     Duration budget = std::chrono::minutes(5);
     unsigned cores = 1;
     std::uint64_t confirm_runs = 10;
+    std::uint64_t runs_max = UINT64_MAX;  ///< Confirming runs may exceed it.
     /// What earlier runs of a plan came to.
     std::function<Rate(const Plan&)> recall = [](const Plan&) { return Rate{}; };
 };

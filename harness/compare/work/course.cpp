@@ -65,6 +65,7 @@ class Comparing {
 
     void go() {
         session_.begun = Clock::now();
+        session_.pairs_max = options_.max_pairs.value_or(UINT64_MAX);
         const bool simulated = options_.simulates() && sides_.simulated();
         std::optional<SimulatedPairs> simulations;
         if (simulated) {

@@ -151,6 +151,7 @@ std::string compare_command_line(const CompareOptions& options, std::uint64_t se
     add("--bin", options.plan.program.program, "");
     add("--system", options.system, usual.system);
     add("--budget", options.budget, usual.budget);
+    add("--max-pairs", options.max_pairs ? std::to_string(*options.max_pairs) : "", "");
     add("--tier", options.tier, usual.tier);
     add("--faults", options.faults, usual.faults);
     line += options.plan.given_words();

@@ -32,6 +32,7 @@ struct CompareOptions {
     bool jobs_given = false;
     bool shrink_budget_given = false;
     std::optional<std::uint64_t> seed;
+    std::optional<std::uint64_t> max_pairs = {};
     /// Short runs at a low rate, so that a budget has room for many pairs.
     experiment::PlanOptions plan = {.time_limit_s = 10, .rate = 100};
 

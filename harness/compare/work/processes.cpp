@@ -72,7 +72,8 @@ void RealPairs::go(CompareSession::Clock::time_point until,
         return [&step, runs = run(mix, plan, paired, abandoned)] { return step(*runs); };
     };
     campaign::sweep(
-        {.threads = pacing_.clusters_max,
+        {.count = session_.pairs_max,
+         .threads = pacing_.clusters_max,
          .ahead = pacing_.clusters_max == 1 ? 1 : std::uint64_t{3} * pacing_.clusters_max,
          .until = until - pacing_.run_time,
          .stop_requests = &abandoned,

@@ -44,6 +44,7 @@ struct CompareSession {
     unsigned clusters_max = 1;          ///< Of real processes, in parallel.
     /// Of the patch's real nodes, which then run one cluster at a time; null: not measured.
     std::unique_ptr<CounterFile> real_counters = {};
+    std::uint64_t pairs_max = UINT64_MAX;  ///< In each tier.
 
     [[nodiscard]] bool over(Clock::time_point until) const {
         return stop_requests > 0 || found.decider.settled() || Clock::now() >= until;

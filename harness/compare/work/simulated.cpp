@@ -122,7 +122,8 @@ void SimulatedPairs::go(CompareSession::Clock::time_point until) {
         };
     };
     try {
-        campaign::sweep({.threads = lanes_,
+        campaign::sweep({.count = session_.pairs_max - first,
+                         .threads = lanes_,
                          .ahead = std::min(std::uint64_t{8} * lanes_, search::Search::lag),
                          .until = until,
                          .stop_requests = &session_.stop_requests,

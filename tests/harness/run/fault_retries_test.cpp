@@ -62,6 +62,42 @@ TEST(FaultRetries, BecomeOrdinaryFaultsOfTheRealisedPlan) {
     EXPECT_EQ(fake_run(stored).injected.size(), 2U);
 }
 
+TEST(MinOk, ExtendsOnlyARunWithTooFewSuccesses) {
+    Plan plan = plan_with_retries();
+    plan.retry_faults = false;
+    const FakeRun usual = fake_run(plan);
+
+    plan.min_ok = 50;
+    EXPECT_EQ(fake_run(plan).events, usual.events);
+
+    plan.min_ok = 500;
+    const FakeRun extended = fake_run(plan_from_json(to_json(plan), "plan.json"));
+    EXPECT_EQ(extended.problem, "");
+    EXPECT_GE(extended.progress.ok, 500U);
+    EXPECT_LT(extended.realised.time_limit, std::chrono::seconds(6));
+    EXPECT_EQ(extended.injected.size(), 1U);
+}
+
+TEST(MinOk, PrecedesRetries) {
+    Plan plan = plan_with_retries();
+    plan.min_ok = 500;
+
+    const FakeRun run = fake_run(plan, {.ineffective_faults = 1});
+
+    EXPECT_TRUE(pause_took_effect(run));
+    EXPECT_GT(run.injected.at(2), std::chrono::seconds(4));
+}
+
+TEST(MinOk, StopsWaitingForAClusterThatNeverServes) {
+    Plan plan = plan_with_retries();
+    plan.min_ok = 1;
+
+    const FakeRun run = fake_run(plan, {.never_answers = 100});
+
+    EXPECT_TRUE(run.finished);
+    EXPECT_EQ(run.realised.time_limit, plan.time_limit + std::chrono::seconds(30));
+}
+
 TEST(FaultRetries, EndAfterThreeRounds) {
     const Plan plan = plan_with_retries();
 
