@@ -11,6 +11,7 @@
 #include "harness/sim/simulate.hpp"
 #include "raft/zoo/zoo.hpp"
 #include "tests/harness/sim/plans.hpp"
+#include "tests/recorded_seeds.hpp"
 
 namespace squall::harness::sim {
 namespace {
@@ -22,16 +23,15 @@ checker::Check check_of(const RunRecord& record, std::string_view name) {
 
 /// The first sentence by which the invariant convicts the bug within so many seeds of the swarm.
 std::string conviction(std::string_view bug, std::string_view invariant, std::uint64_t seeds) {
-    for (std::uint64_t seed = 1; seed <= seeds; ++seed) {
+    checker::Check check;
+    const auto shows = [&](std::uint64_t seed) {
         Plan plan = swarm_plan(seed);
         plan.bug = bug;
-        const checker::Check check =
-            check_of(simulate(plan, {.assertions_off = true}).record, invariant);
-        if (check.verdict == checker::Verdict::invalid) {
-            return check.reason;
-        }
-    }
-    return {};
+        check = check_of(simulate(plan, {.assertions_off = true}).record, invariant);
+        return check.verdict == checker::Verdict::invalid;
+    };
+    const std::string name = std::string(invariant) + "/" + std::string(bug);
+    return recorded_seeds::find(name, {.last = seeds}, shows) ? check.reason : "";
 }
 
 TEST(InlineInvariants, ARequestThatTakesEffectTwiceIsSeen) {
@@ -75,19 +75,17 @@ TEST(QuorumOnly, ABugThatHurtsOnlyThereIsFoundThereAndNowhereElse) {
     if (!raft::zoo::Bugs::compiled_in) {
         GTEST_SKIP() << "built without the zoo";
     }
-    for (std::uint64_t seed = 1; seed <= 200; ++seed) {
-        Plan plan = swarm_plan(seed);
+    Plan plan;
+    const auto shows = [&](std::uint64_t seed) {
+        plan = swarm_plan(seed);
         plan.bug = "no-checkquorum";
-        if (!plan.heal_quorum_only ||
-            progress_of(simulate(plan).record, plan) != checker::Verdict::invalid) {
-            continue;
-        }
+        return plan.heal_quorum_only &&
+               progress_of(simulate(plan).record, plan) == checker::Verdict::invalid;
+    };
+    ASSERT_TRUE(recorded_seeds::find("quorum-only/no-checkquorum", {.last = 200}, shows));
 
-        plan.heal_quorum_only = false;
-        EXPECT_EQ(progress_of(simulate(plan).record, plan), checker::Verdict::valid) << seed;
-        return;
-    }
-    FAIL() << "no seed of the swarm shows it";
+    plan.heal_quorum_only = false;
+    EXPECT_EQ(progress_of(simulate(plan).record, plan), checker::Verdict::valid) << plan.seed;
 }
 
 }  // namespace

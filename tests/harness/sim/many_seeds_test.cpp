@@ -10,6 +10,7 @@
 #include "harness/sim/simulate.hpp"
 #include "raft/zoo/zoo.hpp"
 #include "tests/harness/sim/plans.hpp"
+#include "tests/recorded_seeds.hpp"
 
 namespace squall::harness::sim {
 namespace {
@@ -56,19 +57,11 @@ TEST_P(Zoo, IsConvictedSoon) {
         GTEST_SKIP() << "built without the zoo";
     }
     // Ten times what the rarest takes in the mean: to miss it by chance is out of the question.
-    for (std::uint64_t seed = 1; seed <= 1000; ++seed) {
-        const std::vector<std::string> found = problems_of_swarm(seed, GetParam());
-
-        if (!found.empty()) {
-            RecordProperty("seed", static_cast<int>(seed));
-            std::printf("%s: seed %d: %s\n",
-                        std::string(GetParam()).c_str(),
-                        static_cast<int>(seed),
-                        found.front().c_str());
-            return;
-        }
-    }
-    FAIL() << GetParam() << " was not convicted";
+    EXPECT_TRUE(recorded_seeds::find(
+        "swarm/" + std::string(GetParam()),
+        {.last = 1000},
+        [](std::uint64_t seed) { return !problems_of_swarm(seed, GetParam()).empty(); }))
+        << GetParam() << " was not detected";
 }
 
 // Those that take few seeds; `squall zoo` tries all of them.

@@ -8,6 +8,7 @@
 #include "harness/sim/simulate.hpp"
 #include "nemesis/member_words.hpp"
 #include "tests/harness/sim/plans.hpp"
+#include "tests/recorded_seeds.hpp"
 
 namespace squall::harness::sim {
 namespace {
@@ -143,15 +144,17 @@ TEST_P(FormerBug, IsDetectedByTheSwarmInAPlanThatTheCorrectBuildPasses) {
         return !problems(record).empty() ||
                availability_check(record).verdict == checker::Verdict::invalid;
     };
-    for (std::uint64_t seed = 1; seed <= 2000; ++seed) {
+    const auto shows = [&](std::uint64_t seed) {
         Plan plan = swarm_plan(seed);
         plan.bug = GetParam();
-        if (fails(plan)) {
-            EXPECT_FALSE(fails(swarm_plan(seed))) << "seed " << seed;
-            return;
-        }
-    }
-    FAIL() << "not detected";
+        return fails(plan);
+    };
+
+    const auto found =
+        recorded_seeds::find(std::string("former/") + GetParam(), {.last = 2000}, shows);
+
+    ASSERT_TRUE(found) << "not detected";
+    EXPECT_FALSE(fails(swarm_plan(*found))) << "seed " << *found;
 }
 
 INSTANTIATE_TEST_SUITE_P(,

@@ -7,6 +7,7 @@
 #include "harness/sim/simulate.hpp"
 #include "raft/zoo/zoo.hpp"
 #include "tests/harness/sim/plans.hpp"
+#include "tests/recorded_seeds.hpp"
 #include "tests/test_settings.hpp"
 
 namespace squall::harness::sim {
@@ -55,17 +56,15 @@ TEST_P(WorkloadZoo, IsConvictedWithinAHundredSeeds) {
     if (!raft::zoo::Bugs::compiled_in) {
         GTEST_SKIP() << "built without the zoo";
     }
-    for (std::uint64_t seed = 1; seed <= 100; ++seed) {
-        Plan plan = storm_of(std::get<0>(GetParam()), seed);
-        plan.bug = std::string(std::get<1>(GetParam()));
+    const std::string bug = std::get<1>(GetParam());
+    const char* workload = std::get<0>(GetParam());
+    const auto shows = [&](std::uint64_t seed) {
+        Plan plan = storm_of(workload, seed);
+        plan.bug = bug;
+        return !problems(simulate(plan).record).empty();
+    };
 
-        const std::vector<std::string> found = problems(simulate(plan).record);
-
-        if (!found.empty()) {
-            return;
-        }
-    }
-    FAIL() << "not convicted";
+    EXPECT_TRUE(recorded_seeds::find("workload/" + bug + "/" + workload, {.last = 100}, shows));
 }
 
 INSTANTIATE_TEST_SUITE_P(

@@ -10,6 +10,7 @@
 #include "harness/sim/simulate.hpp"
 #include "harness/triage/group_names.hpp"
 #include "harness/triage/headline.hpp"
+#include "tests/recorded_seeds.hpp"
 
 namespace squall::harness::triage {
 namespace {
@@ -21,19 +22,22 @@ struct Failed {
 
 /// The first seed from `from` on under which the bug does more than break a rule of RuleAudit.
 Failed failing(const std::string& bug, std::uint64_t from) {
-    for (std::uint64_t seed = from; seed < from + 500; ++seed) {
+    Failed failed;
+    const auto shows = [&](std::uint64_t seed) {
         Plan plan = swarm_plan(seed);
         plan.bug = bug;
         // What a leader does wrong is told by what it answered itself.
         plan.followers_serve = false;
-        Failed failed{.results = {}, .simulation = sim::simulate(plan, {.keep_traces = true})};
+        failed = {.results = {}, .simulation = sim::simulate(plan, {.keep_traces = true})};
         std::erase_if(failed.simulation.record.trace_checks, [](const checker::Check& check) {
             return checker::find_check(check.name)->rule;
         });
         failed.results = judge(failed.simulation.record, {.version = "v", .command = "sim"});
-        if (failed.results.verdict == RunVerdict::invalid) {
-            return failed;
-        }
+        return failed.results.verdict == RunVerdict::invalid;
+    };
+    const std::string name = "evidence/" + bug + "/" + std::to_string(from);
+    if (recorded_seeds::find(name, {.first = from, .last = from + 499}, shows)) {
+        return failed;
     }
     ADD_FAILURE() << bug << " is not convicted";
     return {};

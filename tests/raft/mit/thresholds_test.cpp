@@ -7,6 +7,7 @@
 
 #include "tests/raft/mit/kv_scenario.hpp"
 #include "tests/raft/mit/scenario.hpp"
+#include "tests/recorded_seeds.hpp"
 
 namespace squall::raft::mit {
 namespace {
@@ -123,16 +124,18 @@ TEST_P(Threshold, Fires) {
         ASSERT_TRUE(options.bug.has_value());
     }
     std::string said;
-    for (options.seed = 1; options.seed <= sabotage.seeds; ++options.seed) {
+    const auto shows = [&](std::uint64_t seed) {
+        options.seed = seed;
         const Outcome outcome = run_named(sabotage.scenario, options);
-        if (!outcome.failed.empty() &&
-            outcome.failed.find(sabotage.expected) != std::string::npos) {
-            std::cout << "seed " << options.seed << ": " << outcome.failed << "\n";
-            return;
-        }
         said += outcome.failed.empty() ? "" : outcome.failed + "\n";
-    }
-    FAIL() << "no seed made " << sabotage.scenario << " say so; it said\n" << said;
+        return !outcome.failed.empty() &&
+               outcome.failed.find(sabotage.expected) != std::string::npos;
+    };
+
+    EXPECT_TRUE(
+        recorded_seeds::find("mit/" + std::string(sabotage.name), {.last = sabotage.seeds}, shows))
+        << "no seed made " << sabotage.scenario << " say so; it said\n"
+        << said;
 }
 
 INSTANTIATE_TEST_SUITE_P(Mit, Threshold, testing::ValuesIn(sabotages), [](const auto& each) {

@@ -1,0 +1,1 @@
+// Written by scripts/refresh-digests; see recorded_seeds.hpp.
