@@ -189,11 +189,10 @@ TEST_P(EveryEngine, SeesNoNames) {
     }
 }
 
+class RemovableUnknowns : public EveryEngine {};
+
 /// The claim of ModelTraits::unobserved_unknowns_removable.
-TEST_P(EveryEngine, MayLeaveOutWhatNobodyObserved) {
-    if (!model().traits().unobserved_unknowns_removable) {
-        GTEST_SKIP() << "the model does not claim it";
-    }
+TEST_P(RemovableUnknowns, MayLeaveOutWhatNobodyObserved) {
     std::size_t left_out = 0;
     for (std::uint64_t seed = 0; seed < engine_cases() && !HasFailure(); ++seed) {
         RandomShape shape = draw_shape(model(), seed);
@@ -231,11 +230,25 @@ std::vector<std::string> names() {
     return all;
 }
 
-INSTANTIATE_TEST_SUITE_P(Models, EveryEngine, ::testing::ValuesIn(names()), [](const auto& each) {
+std::vector<std::string> names_with_removable_unknowns() {
+    std::vector<std::string> claiming = names();
+    std::erase_if(claiming, [](const std::string& name) {
+        return !find_model(name)->traits().unobserved_unknowns_removable;
+    });
+    return claiming;
+}
+
+std::string model_test_name(const ::testing::TestParamInfo<std::string>& each) {
     std::string name = each.param;
     std::replace(name.begin(), name.end(), '-', '_');
     return name;
-});
+}
+
+INSTANTIATE_TEST_SUITE_P(Models, EveryEngine, ::testing::ValuesIn(names()), model_test_name);
+INSTANTIATE_TEST_SUITE_P(Models,
+                         RemovableUnknowns,
+                         ::testing::ValuesIn(names_with_removable_unknowns()),
+                         model_test_name);
 
 }  // namespace
 }  // namespace squall::checker

@@ -211,10 +211,10 @@ TEST_P(LongHistories, OfAnAtomicRegisterAreValid) {
     }
 }
 
-TEST_P(LongHistories, WithOneStaleReadAreInvalid) {
-    if (GetParam().values != 0) {
-        GTEST_SKIP() << "a repeated value may be read again";
-    }
+/// A read of an old value is certainly stale only if no value is written twice.
+class LongUniqueHistories : public LongHistories {};
+
+TEST_P(LongUniqueHistories, WithOneStaleReadAreInvalid) {
     for (std::uint64_t seed = 0; seed < 10; ++seed) {
         GeneratedShape shape = GetParam();
         shape.seed = seed;
@@ -228,18 +228,24 @@ TEST_P(LongHistories, WithOneStaleReadAreInvalid) {
     }
 }
 
-INSTANTIATE_TEST_SUITE_P(
-    Shapes,
-    LongHistories,
-    ::testing::Values(GeneratedShape{.operations = 300, .concurrency = 1},
-                      GeneratedShape{.operations = 500, .concurrency = 5},
-                      GeneratedShape{.operations = 500, .concurrency = 20},
-                      GeneratedShape{.operations = 500, .concurrency = 20, .crash = 0.1},
-                      GeneratedShape{.operations = 500, .concurrency = 40, .crash = 0.2},
-                      GeneratedShape{.operations = 3000, .concurrency = 10, .crash = 0.05},
-                      GeneratedShape{.operations = 300, .concurrency = 5, .values = 5},
-                      GeneratedShape{
-                          .operations = 300, .concurrency = 10, .crash = 0.05, .values = 5}));
+std::vector<GeneratedShape> long_unique_shapes() {
+    return {{.operations = 300, .concurrency = 1},
+            {.operations = 500, .concurrency = 5},
+            {.operations = 500, .concurrency = 20},
+            {.operations = 500, .concurrency = 20, .crash = 0.1},
+            {.operations = 500, .concurrency = 40, .crash = 0.2},
+            {.operations = 3000, .concurrency = 10, .crash = 0.05}};
+}
+
+std::vector<GeneratedShape> long_shapes() {
+    std::vector<GeneratedShape> all = long_unique_shapes();
+    all.push_back({.operations = 300, .concurrency = 5, .values = 5});
+    all.push_back({.operations = 300, .concurrency = 10, .crash = 0.05, .values = 5});
+    return all;
+}
+
+INSTANTIATE_TEST_SUITE_P(Shapes, LongHistories, ::testing::ValuesIn(long_shapes()));
+INSTANTIATE_TEST_SUITE_P(Shapes, LongUniqueHistories, ::testing::ValuesIn(long_unique_shapes()));
 
 RC_GTEST_PROP(LinearizabilityProperty,
               AReadOfACertainlyOverwrittenValueIsInvalid,
