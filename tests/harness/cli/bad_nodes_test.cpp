@@ -94,7 +94,8 @@ TEST_F(BadNodes, FloodOfOutputIsBoundedAndSaid) {
         "exec \"$node\" \"$@\"");
     std::uintmax_t largest = 0;
 
-    const std::string plan = WrittenPlan(std::chrono::seconds(3)).save(directory_);
+    const std::string plan =
+        WrittenPlan(std::chrono::seconds(3)).set("min_ok", 100).save(directory_);
     const pid_t squall = start({"run", "--plan", plan, "--node-binary", script, "--out", run_});
     while (waitid(P_PID, static_cast<id_t>(squall), nullptr, WEXITED | WNOHANG | WNOWAIT) == 0 &&
            !running().empty()) {
@@ -108,7 +109,7 @@ TEST_F(BadNodes, FloodOfOutputIsBoundedAndSaid) {
     }
     const int code = exit_code(squall, &usage_);
 
-    EXPECT_TRUE(code == 0 || code == 2) << log();
+    EXPECT_EQ(code, 0) << log();
     expect_said("n2 wrote more than 64 MiB to its log");
     EXPECT_NE(content_of(run_ + "/results.json").find("n2 wrote more than"), std::string::npos);
     EXPECT_LT(largest, std::uintmax_t{2} << 30U);

@@ -57,16 +57,16 @@ seeds = 1
     static constexpr const char* without_root = "unshare --map-user=1000 --map-group=1000";
     static constexpr const char* failing_run =
         "run --system ./store.toml --set missing= --nodes 3 --keys 1 --rate 100 --faults none "
-        "--time-limit 1 --seed 1 --out run";
+        "--time-limit 1 --min-ok 25 --seed 1 --out run";
 };
 
 TEST_F(Environment, ShrinkCreatesNamespacesWithoutRoot) {
     ASSERT_EQ(squall(failing_run, without_root).code, 1);
 
     const Outcome outcome =
-        squall("shrink run --budget 12s --confirm 1 --init-timeout 30", without_root);
+        squall("shrink run --runs 2 --confirm 1 --init-timeout 30", without_root);
 
-    expect_refused(1, outcome, "still fails");
+    expect_refused(1, outcome, "still fails", " in 3 runs ");
     EXPECT_FALSE(json_of("run/shrunk/plan.json").value("loopback", false));
     EXPECT_EQ(json_of("run/shrunk/plan.json")["init_timeout_ms"], 30'000);
 }
@@ -81,9 +81,9 @@ TEST_F(Environment, AStoredPlanWithoutLinkFaultsFallsBackToLoopback) {
 }
 
 TEST_F(Environment, ASuiteFallsBackToLoopbackAndTakesFlags) {
-    const Outcome outcome =
-        squall("suite suite.toml --nodes 1 --time-limit 2 --rate 100 --set missing= --out out",
-               without_namespaces);
+    const Outcome outcome = squall(
+        "suite suite.toml --nodes 1 --time-limit 2 --min-ok 50 --rate 100 --set missing= --out out",
+        without_namespaces);
 
     expect_refused(0, outcome, "1 cell,", "services had no link faults");
     EXPECT_EQ(json_of("out/summary.json")["loopback"], true);

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include "tests/harness/cli/command.hpp"
+#include "tests/harness/cli/twin_stores.hpp"
 
 namespace squall::harness::cli {
 namespace {
@@ -45,9 +46,12 @@ class OwnProgram : public Command {
                           kill(1, 700)));
     }
 
-    /// A busy machine may keep a run from a verdict, never make it wrong.
-    static void expect_not_convicted(const Outcome& outcome) {
-        EXPECT_TRUE(outcome.code == 0 || outcome.code == 2) << outcome.output;
+    /// The run lasts until `needed` operations have succeeded, so load cannot make it unknown.
+    /// Coverage needs a quarter of the planned ones, and at most 100.
+    Outcome run_valid(const std::string& flags, int needed = 100) {
+        Outcome outcome = squall(fmt::format("run --min-ok {} {}", needed, flags));
+        EXPECT_EQ(outcome.code, 0) << outcome.output;
+        return outcome;
     }
 };
 
@@ -80,7 +84,7 @@ TEST_F(OwnProgram, WhatWasNotSyncedIsLostWithThePower) {
     const std::string flags =
         "--nodes 1 --faults power --interval 1 --time-limit 6 "
         "--election-timeout 0.3 --seed 3 ";
-    expect_not_convicted(squall("run" + example("store.py") + flags));
+    run_valid(example("store.py") + flags);
 
     const Outcome outcome = squall("run --bin " LAZY_STORE " " + flags + "-- " EXAMPLES);
     EXPECT_EQ(outcome.code, 1) << outcome.output;
@@ -118,16 +122,15 @@ TEST_F(OwnProgram, AFailingRunIsShrunkByRepetition) {
 }
 
 TEST_F(OwnProgram, ASmallCorrectRaftSurvivesWithoutKills) {
-    expect_not_convicted(
-        squall("run" + example("raft.py") +
-               "-w lin-kv --node-count 3 --concurrency 2n --rate 100 --time-limit 8 --latency 5 "
-               "--nemesis partition,packet,pause --interval 1 --seed 1 "
-               R"(--leader-pattern 'became leader.*term (\d+)')"));
+    run_valid(example("raft.py") +
+              "-w lin-kv --node-count 3 --concurrency 2n --rate 100 --time-limit 8 --latency 5 "
+              "--nemesis partition,packet,pause --interval 1 --seed 1 "
+              R"(--leader-pattern 'became leader.*term (\d+)')");
 }
 
 TEST_F(OwnProgram, NodesThatRememberSurviveAKillAndThoseThatForgetAreConvicted) {
     write_plan_of_a_kill("");
-    expect_not_convicted(squall("run --plan plan.json --out right"));
+    run_valid("--plan plan.json --out right");
     EXPECT_NE(read("right/history.jsonl").find("\"nodes_killed\":1"), std::string::npos);
 
     write_plan_of_a_kill(R"(, "--forget")");
@@ -142,19 +145,18 @@ TEST_F(OwnProgram, NodesThatRememberSurviveAKillAndThoseThatForgetAreConvicted) 
 }
 
 TEST_F(OwnProgram, RaftNodeOnStandardInputAndOutputSurvivesAStorm) {
-    const std::string flags = "run --system maelstrom --bin " RAFT_NODE
+    const std::string flags = "--system maelstrom --bin " RAFT_NODE
                               " --node-count 3 --time-limit 8 --interval 1 --seed 1 ";
-    expect_not_convicted(squall(flags + "-- --stdio"));
+    run_valid(flags + "-- --stdio");
     EXPECT_NE(read("runs/latest/plan.json").find("--stdio"), std::string::npos);
 }
 
 TEST_F(OwnProgram, FaultsAreTimedByItsElections) {
-    const Outcome outcome = squall(
-        "run --system maelstrom --bin " RAFT_NODE
+    const Outcome outcome = run_valid(
+        "--system maelstrom --bin " RAFT_NODE
         " --nodes 3 --rate 100 --faults pause --time-limit 10.1 --seed 3 --out run -- --stdio "
         "--election-min-ms 200 --election-max-ms 250");
 
-    expect_not_convicted(outcome);
     EXPECT_NE(outcome.output.find("failover took at most "), std::string::npos) << outcome.output;
     const std::string plan = read("run/plan.json");
     const std::string field = "\"election_max_ms\": ";
@@ -168,26 +170,26 @@ TEST_F(OwnProgram, FaultsAreTimedByItsElections) {
 }
 
 TEST_F(OwnProgram, ItsRealisedPlanRunsAgain) {
-    expect_not_convicted(
-        squall("run" + example("raft.py") +
-               "--node-count 3 --rate 50 --time-limit 3 --interval 1 --seed 1 --out run"));
-    expect_not_convicted(squall("run --plan run/realised.json --out again"));
+    run_valid(example("raft.py") +
+              "--node-count 3 --rate 50 --time-limit 3 --interval 1 --seed 1 --out run");
+    run_valid("--plan run/realised.json --out again");
     EXPECT_NE(read("again/plan.json").find("raft.py"), std::string::npos);
 }
 
 TEST_F(OwnProgram, AFailureOfAProgramThatIsGoneRunsOnAnother) {
-    fs::create_symlink(EXAMPLES "/stale_store.py", fs::path(directory_) / "gone.py");
-    const std::string flags = "--node-count 3 --nemesis none --time-limit 3 --seed 4";
+    write_twin_stores(directory_);
+    fs::create_symlink("stale.py", fs::path(directory_) / "gone.py");
+    const std::string flags =
+        "--node-count 1 --nemesis none --time-limit 1 --rate 20 --min-ok 5 --keys 1 --seed 4";
     ASSERT_EQ(squall("run --bin ./gone.py --election-timeout 0.3 " + flags).code, 1);
     fs::remove(fs::path(directory_) / "gone.py");
 
     EXPECT_EQ(squall("shrink runs/latest").code, 3);
-    const Outcome shrunk =
-        squall("shrink runs/latest --budget 10m --confirm 1 --bin " EXAMPLES "/stale_store.py");
+    const Outcome shrunk = squall("shrink runs/latest --runs 2 --confirm 1 --bin ./stale.py");
     EXPECT_EQ(shrunk.code, 1) << shrunk.output;
     // The link moves with the next run, so the commands must name its target.
     EXPECT_EQ(shrunk.output.find("runs/latest"), std::string::npos) << shrunk.output;
-    expect_not_convicted(squall("run --plan runs/latest/shrunk/plan.json" + example("raft.py")));
+    run_valid("--plan runs/latest/shrunk/plan.json --bin ./correct.py", 10);
     expect_usage_error(squall("run --plan runs/latest/plan.json --system ./s.toml"), "use --bin");
     expect_usage_error(squall("run --plan runs/latest/plan.json --system raft-node"),
                        "the plan is for maelstrom");
@@ -215,13 +217,13 @@ TEST_F(OwnProgram, FlagsThatMakeNoSenseAreRefused) {
 
 /// As in Maelstrom's tutorial, with flags that mean nothing here.
 TEST_F(OwnProgram, ACommandOfMaelstromsUsersRuns) {
-    const Outcome outcome = squall(
-        "run -w lin-kv --bin python3 --node-count 3 --time-limit 4 --rate 20 "
+    const Outcome outcome = run_valid(
+        "-w lin-kv --bin python3 --node-count 3 --time-limit 4 --rate 20 "
         "--concurrency 2n --nemesis none --nemesis-interval 2 --test-count 1 --seed 1 "
         "--log-net-send --topology line --leader-pattern 'became leader' --out run "
-        "-- " EXAMPLES "/raft.py");
+        "-- " EXAMPLES "/raft.py",
+        20);
 
-    expect_not_convicted(outcome);
     EXPECT_NE(outcome.output.find("--topology: "), std::string::npos) << outcome.output;
     EXPECT_EQ(outcome.output.find("  note "), std::string::npos) << outcome.output;
     const std::string plan = read("run/plan.json");
@@ -233,9 +235,9 @@ TEST_F(OwnProgram, ACommandOfMaelstromsUsersRuns) {
 }
 
 TEST_F(OwnProgram, NodesAreCalledFromOneWithoutNodeCount) {
-    expect_not_convicted(
-        squall("run" + example("raft.py") +
-               "--nodes 3 --faults none --time-limit 2 --rate 20 --seed 1 --out run"));
+    run_valid(
+        example("raft.py") + "--nodes 3 --faults none --time-limit 2 --rate 20 --seed 1 --out run",
+        10);
     expect_own_names({"1", "2", "3"});
     EXPECT_EQ(read("run/plan.json").find("nodes_from_zero"), std::string::npos);
 }

@@ -65,6 +65,13 @@ TEST_F(ShrinkCommand, AnEarlierResultStaysUntilThereIsAnother) {
     EXPECT_FALSE(fs::exists(directory_ + "/run/shrunk.old"));
 }
 
+TEST_F(ShrinkCommand, ANumberOfRunsEndsTheSearch) {
+    ASSERT_EQ(squall("sim --bug stale-read --time-limit 5 --seed 1 --no-shrink --out run").code, 1);
+
+    expect_refused(1, squall("shrink run --runs 3"), "until the budget ran out", " 3 plans in ");
+    expect_usage_error(squall("shrink run --runs 0"), "--runs");
+}
+
 TEST_F(ShrinkCommand, AKeptRunIsShrunkLater) {
     ASSERT_EQ(squall("sim --bug term-not-persisted --seed 1 --no-shrink --out run").code, 1);
     ASSERT_FALSE(fs::exists(directory_ + "/run/shrunk"));

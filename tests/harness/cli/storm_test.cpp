@@ -178,14 +178,23 @@ TEST_F(Storm, BesideCpuHogsIsNeverInvalid) {
         }
     }
 
-    const int code = exit_code(
-        start({"run", "--time-limit", "6", "--interval", "1", "--seed", "1", "--out", run_}));
+    const int code = exit_code(start({"run",
+                                      "--time-limit",
+                                      "6",
+                                      "--min-ok",
+                                      "100",
+                                      "--interval",
+                                      "1",
+                                      "--seed",
+                                      "1",
+                                      "--out",
+                                      run_}));
     for (const pid_t hog : hogs) {
         kill(hog, SIGKILL);
         static_cast<void>(exit_code(hog));
     }
 
-    EXPECT_TRUE(code == 0 || code == 2) << "exit code " << code << log();
+    EXPECT_EQ(code, 0) << log();
 }
 
 }  // namespace

@@ -1,6 +1,7 @@
 // squall compare as a user runs it: what it refuses, what it says of a build that fails, and two
 // real programs of which one is wrong.
 #include "tests/harness/cli/command.hpp"
+#include "tests/harness/cli/twin_stores.hpp"
 
 #include <nlohmann/json.hpp>
 
@@ -177,15 +178,19 @@ TEST_F(Compare, PassesOnlyIfAllChangedCodeRan) {
     make_patch("hot.patch", "sed -i 's/sum += 1/sum += 2/' raft/core.cpp");
     make_patch("cold.patch", "sed -i 's/sum += 1;/if (n < 0) { abort(); }/' raft/core.cpp");
     const std::string common =
-        "compare --base HEAD --seed 1 --nodes 3 --faults none --time-limit 1 ";
+        "compare --base HEAD --seed 1 --nodes 3 --faults none --time-limit 1 --min-ok 25 ";
 
-    const Outcome hot = squall(common + "--patch hot.patch --tier sim --budget 5s --out hot");
+    const Outcome hot = squall(common + "--patch hot.patch --tier sim --max-pairs 100 --out hot");
+    if (hot.output.find("it needs g++ on x86-64") != std::string::npos) {
+        ASSERT_EQ(hot.code, 2) << hot.output;
+        GTEST_SKIP() << "the coverage of a patch needs g++ on x86-64";
+    }
     const Outcome cold =
-        squall(common + "--patch cold.patch --tier process --budget 1s --out cold");
+        squall(common + "--patch cold.patch --tier process --max-pairs 1 --out cold");
 
-    // How many pairs fit into the budget depends on the machine.
     const auto passed = nlohmann::json::parse(read("hot/compare.json"));
-    EXPECT_EQ(hot.code, passed["pairs"][0]["pairs"] >= 100 ? 0 : 2) << hot.output;
+    EXPECT_EQ(hot.code, 0) << hot.output;
+    EXPECT_EQ(passed["pairs"][0]["pairs"], 100);
     EXPECT_EQ(passed["pairs"][0]["reached"], passed["pairs"][0]["pairs"]);
     EXPECT_TRUE(passed["coverage"]["gaps"].empty()) << hot.output;
     EXPECT_EQ(read("hot/compare.json").find("processor time"), std::string::npos);
@@ -199,17 +204,19 @@ TEST_F(Compare, PassesOnlyIfAllChangedCodeRan) {
 // The comparison ends at its verdict and the shrinking when it has no candidates left. The budgets
 // only guard against hanging.
 TEST_F(Compare, ConvictsAProgramThatReadsStaleValuesAndShrinksWhatFailed) {
-    const Outcome outcome = squall("compare --base-cmd " RAFT_NODE " --patch-cmd '" RAFT_NODE
-                                   " --bug stale-read' --faults partition --nodes 3 --time-limit 4 "
-                                   "--interval 1 --keys 2 --rate 300 "
-                                   "--budget 10m --seed 1 --shrink-budget 3m --out out");
+    write_twin_stores(directory_);
+
+    const Outcome outcome = squall(
+        "compare --system maelstrom --base-cmd ./correct.py --patch-cmd ./stale.py --faults none "
+        "--nodes 3 --time-limit 1 --min-ok 25 --keys 1 --rate 100 --write-once-rate 0 "
+        "--election-timeout 0.1 --budget 10m --seed 1 --shrink-budget 3m --out out");
 
     EXPECT_EQ(outcome.code, 1) << outcome.output;
     EXPECT_TRUE(outcome.output.starts_with("squall: comparing")) << outcome.output;
     const auto json = nlohmann::json::parse(read("out/compare.json"));
     EXPECT_EQ(json["verdict"], "patch introduces failures");
     EXPECT_EQ(json["failures"][0]["check"], "linearizable");
-    EXPECT_NE(json["command"].get<std::string>().find("--nodes 3 --time-limit 4"),
+    EXPECT_NE(json["command"].get<std::string>().find("--nodes 3 --time-limit 1"),
               std::string::npos);
     EXPECT_EQ(nlohmann::json::parse(read("out/failures/1-patch-linearizable/plan.json"))["nodes"],
               3);

@@ -11,6 +11,7 @@
 #include "harness/store/sqlite.hpp"
 #include "harness/store/sqlite_store.hpp"
 #include "harness/suite/runs_page.hpp"
+#include "tests/harness/cli/twin_stores.hpp"
 
 namespace squall::harness::cli {
 namespace {
@@ -259,28 +260,29 @@ TEST_F(SuiteCommand, ReducesOneRunOfAGroupInAllNights) {
     }
 }
 
-/// Some twenty seconds, in which it mostly waits for clusters to start.
+/// Shrinking ends when it has no candidates left. The budgets only guard against hanging.
 TEST_F(SuiteCommand, ShrinksAFailureOnProcesses) {
+    write_twin_stores(directory_);
     write("stale.toml", R"(
 [suite]
 name = "stale"
-budget = "50s"
+budget = "10m"
 jobs = 1
 seed = 5
-process_shrink = "15s"
+process_shrink = "3m"
 failures_per_cell = 1
-[configuration.stale]
-bug = "stale-read"
+[program.stale]
+bin = "./stale.py"
+election_timeout_s = 0.1
 [[matrix]]
 tiers = ["process"]
-workloads = ["register"]
+systems = ["stale"]
 profiles = ["none"]
-nodes = [3]
+nodes = [1]
 time_limit = "1s"
-configurations = ["stale"]
 )");
 
-    const Outcome outcome = suite("stale");
+    const Outcome outcome = suite("stale", "--min-ok 25 --write-once-rate 0");
 
     EXPECT_EQ(outcome.code, 1) << outcome.output;
     EXPECT_NE(outcome.output.find("squall: SHRUNK"), std::string::npos) << outcome.output;

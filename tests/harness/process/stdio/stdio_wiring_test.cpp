@@ -37,6 +37,12 @@ Plan plan_of(const std::string& how, Duration time_limit = 2s) {
     return plan;
 }
 
+/// The run lasts until more than `count` operations have succeeded. A valid one needs 100.
+Plan until_more_than(std::uint32_t count, Plan plan) {
+    plan.min_ok = count + 1;
+    return plan;
+}
+
 void add(Plan& plan, Time at, Duration duration, nemesis::Action action) {
     nemesis::PlannedFault fault;
     fault.id = plan.faults.size() + 1;
@@ -85,7 +91,7 @@ class Stdio : public ::testing::Test {
 }  // namespace
 
 TEST_F(Stdio, ACorrectProgramIsValidUnderFaults) {
-    Plan plan = plan_of("correct", 3s);
+    Plan plan = until_more_than(100, plan_of("correct", 3s));
     add(plan, 200ms, 300ms, on_link({2, 3}, {.cut = true}));
     add(plan, 600ms, 300ms, nemesis::KillFault{{2}});
     add(plan, 1100ms, 300ms, nemesis::PauseFault{{1}});
@@ -163,20 +169,20 @@ TEST_F(Stdio, LinesThatAreNoMessagesAreAFinding) {
 }
 
 TEST_F(Stdio, ALineOfTenMegabytesIsAFindingAndTheRunGoesOn) {
-    const Results results = run(plan_of("long_line"));
+    const Results results = run(until_more_than(50, plan_of("long_line")));
     EXPECT_THAT(check(results, "protocol").reason, HasSubstr("n2 wrote a line that is too long"));
     EXPECT_GT(results.operations.ok, 50U);
 }
 
 TEST_F(Stdio, AFloodSlowsNobodyElse) {
-    const Results results = run(plan_of("flood", 4s));
+    const Results results = run(until_more_than(50, plan_of("flood", 4s)));
     const Check protocol = check(results, "protocol");
     EXPECT_THAT(::testing::PrintToString(protocol.details), HasSubstr("was slowed down"));
     EXPECT_GT(results.operations.ok, 50U);
 }
 
 TEST_F(Stdio, TwoAnswersAreTold) {
-    const Results results = run(plan_of("twice"));
+    const Results results = run(until_more_than(100, plan_of("twice")));
     EXPECT_EQ(results.verdict, RunVerdict::valid) << ::testing::PrintToString(results.reasons);
     EXPECT_THAT(::testing::PrintToString(check(results, "protocol").details),
                 HasSubstr("answered a request twice"));
@@ -189,7 +195,7 @@ TEST_F(Stdio, AnswersThatContradictEachOtherAreAFinding) {
 }
 
 TEST_F(Stdio, WhatMaelstromDeliversOrIgnoresConvictsNobody) {
-    const Results results = run(plan_of("ignored"));
+    const Results results = run(until_more_than(100, plan_of("ignored")));
     EXPECT_EQ(results.verdict, RunVerdict::valid) << ::testing::PrintToString(results.reasons);
     const std::string all = ::testing::PrintToString(check(results, "protocol").details);
     EXPECT_THAT(all, HasSubstr("responded to a request that was never sent"));
@@ -198,7 +204,7 @@ TEST_F(Stdio, WhatMaelstromDeliversOrIgnoresConvictsNobody) {
 }
 
 TEST_F(Stdio, NodesMeetBeforeTheyAnswerInit) {
-    const Results results = run(plan_of("meets_first"));
+    const Results results = run(until_more_than(100, plan_of("meets_first")));
     EXPECT_EQ(results.verdict, RunVerdict::valid) << ::testing::PrintToString(results.reasons);
 }
 
@@ -217,7 +223,7 @@ TEST_F(Stdio, AProgramThatNeverAnswersMakesNoProgress) {
 }
 
 TEST_F(Stdio, AServiceRespondsToTheClientThatANodeNames) {
-    Plan plan = plan_of("asks_a_service");
+    Plan plan = until_more_than(100, plan_of("asks_a_service"));
     plan.latency = 2ms;
     const Results results = run(plan);
     EXPECT_EQ(results.verdict, RunVerdict::valid) << ::testing::PrintToString(results.reasons);
@@ -247,7 +253,7 @@ TEST_F(Stdio, AClosedOutputIsToldAndANodeWithoutOneMakesNoProgress) {
 }
 
 TEST_F(Stdio, AProgramThatIgnoresSigtermIsEnded) {
-    EXPECT_EQ(run(plan_of("ignores_sigterm")).verdict, RunVerdict::valid);
+    EXPECT_EQ(run(until_more_than(100, plan_of("ignores_sigterm"))).verdict, RunVerdict::valid);
 }
 
 TEST_F(Stdio, APanicUnderDelayIsACrashWithItsMessage) {
@@ -279,7 +285,7 @@ TEST_F(Stdio, LeaderPatternsShowTwoLeadersOfOneTerm) {
 }
 
 TEST_F(Stdio, ProgramsThatOnlyElectAreJudgedByTheirLeaders) {
-    const Results good = run(plan_of("elects"));
+    const Results good = run(until_more_than(100, plan_of("elects")));
     EXPECT_EQ(good.verdict, RunVerdict::valid) << ::testing::PrintToString(good.reasons);
 }
 
@@ -289,7 +295,7 @@ TEST_F(Stdio, TwoLeadersOfOneTermAreInvalid) {
 }
 
 TEST_F(Stdio, StandingLatencyDelaysMessagesBetweenNodesOnly) {
-    Plan plan = plan_of("panics_when_late", 4s);
+    Plan plan = until_more_than(50, plan_of("panics_when_late", 4s));
     plan.latency = 2100ms;
     const Results results = run(plan);
     EXPECT_EQ(check(results, "no-crash").verdict, Verdict::invalid);
