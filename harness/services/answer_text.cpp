@@ -65,14 +65,25 @@ history::LogPosition position_in(const Description& service, const Json& json) {
     return {0, index == nullptr || *index < 0 ? 0 : static_cast<std::uint64_t>(*index)};
 }
 
+Success success_by(const Pattern& ok, const HttpAnswer& answer, std::string_view body) {
+    if (!is_good(answer) || !ok.fits(body)) {
+        return Success::none;
+    }
+    return ok.empty() ? Success::assumed : Success::stated;
+}
+
 std::optional<NodeReply> definite_failure(const Description& service,
                                           unsigned status,
                                           std::string_view body,
+                                          Success success,
                                           const char* why) {
     const auto found = std::ranges::find_if(service.definite, [&](const Definite& rule) {
         const bool code =
             rule.status.empty() || std::ranges::find(rule.status, status) != rule.status.end();
-        return code && rule.text.fits(body);
+        // A rule that lists a 2xx status is meant for responses that look successful.
+        const bool first =
+            service.rules_first.value_or(success != Success::stated || !rule.status.empty());
+        return code && (first || success == Success::none) && rule.text.fits(body);
     });
     if (found == service.definite.end()) {
         return std::nullopt;

@@ -1,6 +1,7 @@
 // What is read out of answers, whatever they are answers to.
 #pragma once
 
+#include <cstdint>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -34,11 +35,24 @@ namespace squall::harness::services {
 [[nodiscard]] history::LogPosition position_in(const Description& service,
                                                const nlohmann::json& json);
 
+/// What a response would mean if the definition had no rules for definite failures.
+enum class Success : std::uint8_t {
+    none,
+    assumed,  ///< It would be a result, because nothing contradicts that.
+    stated    ///< It matches a sign of success that the user has defined.
+};
+
+/// Classifies a response by its status and the pattern `ok`. `body` is without spaces.
+[[nodiscard]] Success success_by(const Pattern& ok,
+                                 const HttpAnswer& answer,
+                                 std::string_view body);
+
 /// Returns a failure without effect that names the rule, if a rule of the definition matches the
-/// response. `body` is without spaces.
+/// response and takes precedence over `success`. `body` is without spaces.
 [[nodiscard]] std::optional<NodeReply> definite_failure(const Description& service,
                                                         unsigned status,
                                                         std::string_view body,
+                                                        Success success,
                                                         const char* why = "");
 
 }  // namespace squall::harness::services

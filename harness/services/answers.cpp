@@ -68,6 +68,31 @@ using Status = NodeReply::Status;
     return request.function == "write" && service.write ? &*service.write : nullptr;
 }
 
+[[nodiscard]] Success success_of(const Description& service,
+                                 const workloads::Request& request,
+                                 const HttpAnswer& answer,
+                                 std::string_view body) {
+    if (!is_good(answer)) {
+        return Success::none;
+    }
+    if (const Write* write = writes(service, request)) {
+        return success_by(write->ok, answer, body);
+    }
+    if (request.function == "cas" && service.cas) {
+        return std::max(success_by(service.cas->ok, answer, body),
+                        service.cas->mismatch.fits(body) ? Success::assumed : Success::none);
+    }
+    if (returns(service, request) == nullptr) {
+        return Success::none;
+    }
+    // Reads have no `ok`, and an error may contain a value field too. Many services use one
+    // envelope for all responses, so the pattern of the corresponding write serves.
+    const Write* twin =
+        writes(service, {request.function == "dequeue" ? "enqueue" : "write", "", {}});
+    return twin == nullptr ? Success::assumed
+                           : std::max(Success::assumed, success_by(twin->ok, answer, body));
+}
+
 }  // namespace
 
 NodeReply reply_in(const Description& service,
@@ -88,7 +113,9 @@ NodeReply reply_in(const Description& service,
     }
     // Some services report errors with status 200.
     const std::string body = without_spaces(answer.body);
-    if (auto failure = definite_failure(service, answer.status, body)) {
+    const Success success =
+        service.definite.empty() ? Success::none : success_of(service, request, answer, body);
+    if (auto failure = definite_failure(service, answer.status, body, success)) {
         return std::move(*failure);
     }
     if (good && read != nullptr) {

@@ -229,6 +229,9 @@ struct Description {
     std::optional<Watch> watch;
     std::optional<Transactions> transactions;
     std::vector<Definite> definite;
+    /// Whether a matching rule overrides a response that looks successful. Empty: the definition
+    /// does not say, and may have been written for either order.
+    std::optional<bool> rules_first;
     /// JSON pointer to the number that the store had when it answered; empty: it is not told.
     std::string position;
     std::optional<StatusQuestion> status;

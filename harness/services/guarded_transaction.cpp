@@ -135,12 +135,16 @@ NodeReply GuardedTransaction::lost() const {
 
 NodeReply GuardedTransaction::heard_last(const HttpAnswer& answer) const {
     const Json json = json_in(answer.body);
-    if (auto failure =
-            definite_failure(service_, answer.status, without_spaces(answer.body), "refused")) {
+    const bool understood = is_good(answer) && json.is_object() && !json.empty();
+    Success success = Success::none;
+    if (understood && has_succeeded(json)) {
+        success = described_.failed.empty() ? Success::stated : Success::assumed;
+    }
+    if (auto failure = definite_failure(
+            service_, answer.status, without_spaces(answer.body), success, "refused")) {
         return std::move(*failure);
     }
-    const bool understood = is_good(answer) && json.is_object() && !json.empty();
-    if (understood && has_succeeded(json)) {
+    if (success != Success::none) {
         const std::optional<State> state = state_in(json);
         if (!state) {
             return doubtful("unexpected-answer");

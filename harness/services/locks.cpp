@@ -58,10 +58,11 @@ NodeReply lock_reply_in(const Description& service,
         reply.error = "held-by-another";
         return reply;
     }
-    if (auto failure = definite_failure(service, answer.status, body)) {
+    const Success success = success_by(acquires ? locks.held : locks.released, answer, body);
+    if (auto failure = definite_failure(service, answer.status, body, success)) {
         return std::move(*failure);
     }
-    if (is_good(answer) && (acquires ? locks.held : locks.released).fits(body)) {
+    if (success != Success::none) {
         return acquires ? held_reply(locks, body) : NodeReply{};
     }
     return doubtful(is_good(answer) ? "unexpected-answer" : "refused-without-proof");

@@ -16,6 +16,9 @@ class Pattern {
     /// An empty text fits everything. Throws std::regex_error.
     explicit Pattern(const std::string& text);
 
+    /// Returns whether the user gave no expression.
+    [[nodiscard]] bool empty() const { return !expression_; }
+
     /// Looks at the beginning of a long text only.
     [[nodiscard]] bool fits(std::string_view text) const;
 

@@ -43,6 +43,9 @@ class Reader {
 
     Description read() {
         read_format_version(root_, "squall_service", service_format);
+        if (root_.has("squall_service")) {
+            described_.rules_first = true;
+        }
         read_system(required(root_, "system", "begin with [system] and its name"));
         TomlFields node =
             required(root_, "node", "add a [node] table that defines how to start a node");

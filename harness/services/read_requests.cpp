@@ -56,6 +56,9 @@ void read_replica_requests(TomlFields& client, Description& target) {
 }
 
 void read_definite_rules(TomlFields& client, Description& target) {
+    if (client.has("rules_first")) {
+        client.read("rules_first", target.rules_first.emplace());
+    }
     for (TomlFields& rule : client.tables("definite", entries_max)) {
         Definite definite;
         read_status_codes(rule, "status", definite.status);

@@ -127,7 +127,8 @@ TEST_F(AuditedService, FindingNamesTheDefiniteRuleThatItRestsOn) {
         1,
         run("--nodes 1 --faults none --time-limit 2 --until-violation"),
         "counts as failed because rule 1 of [[client.definite]] (text = '^set$') matched "
-        "the response 200 set");
+        "the response 200 set",
+        "set rules_first");
 }
 
 }  // namespace

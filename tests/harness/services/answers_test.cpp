@@ -103,6 +103,47 @@ TEST(ServiceAnswers, ARuleAppliesToStatus200ForEveryKindOfRequest) {
     EXPECT_EQ(reply_in(service, read, {200, "{}"}).status, Status::ok);
 }
 
+/// Returns the operations that succeed with this body and status 200.
+std::string successes_despite_rule(const std::string& head,
+                                   const std::string& body,
+                                   const std::string& rule = "") {
+    const Description service = read_description(head + R"(
+system.name = "store"
+node.command = ["serve"]
+client.read = { request = "GET /{key}", value = "/value" }
+client.write = { request = "PUT /{key}", ok = '"done":true' }
+client.cas = { request = "POST /{key}", ok = '"done":true' }
+client.acquire = { request = "PUT /lock/{key}", ok = '"done":true' }
+client.release = { request = "DELETE /lock/{key}", ok = '"done":true' }
+[[client.definite]]
+text = "leader"
+)" + rule,
+                                                 "store.toml");
+    std::string successes;
+    for (const std::string function : {"read", "write", "cas", "acquire", "release"}) {
+        const NodeReply reply = reply_in(service, {function, "k", cas.value}, {200, body});
+        successes += reply.status == Status::ok ? function + " " : "";
+        EXPECT_EQ(reply_in(service, {function, "k", cas.value}, {503, body}).status,
+                  Status::not_leader);
+    }
+    return successes;
+}
+
+TEST(ServiceAnswers, TheDefinitionDecidesBetweenARuleAndASuccess) {
+    const std::string stated = R"({"done":true,"value":null,"leader":"n1"})";
+    const std::string unclear = R"({"value":null,"leader":"n1"})";
+    const std::string all = "read write cas acquire release ";
+
+    EXPECT_EQ(successes_despite_rule("", stated), all);
+    EXPECT_EQ(successes_despite_rule("", unclear), "");
+    EXPECT_EQ(successes_despite_rule("", stated, "status = [200, 503]"), "");
+    EXPECT_EQ(successes_despite_rule("squall_service = 1", stated), "");
+    EXPECT_EQ(successes_despite_rule("client.rules_first = true", stated), "");
+    EXPECT_EQ(successes_despite_rule("client.rules_first = false", unclear), "read ");
+    EXPECT_EQ(successes_despite_rule("squall_service = 1\nclient.rules_first = false", stated),
+              all);
+}
+
 TEST(ServiceAnswers, TheStatusTellsWhoLeads) {
     const StatusQuestion& question = *etcd().status;
     const Observed leader =

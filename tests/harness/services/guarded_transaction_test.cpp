@@ -87,6 +87,19 @@ TEST(GuardedTransaction, ReadsFirstAndWritesWhereNothingHasChanged) {
                                 step("r", "y", Value::List{Value(4)})}));
 }
 
+TEST(GuardedTransaction, ARuleOverridesSucceededOnlyIfRulesComeFirst) {
+    Description service = described();
+    service.definite = {{.text = Pattern("got")}};
+    const workloads::Request request = transaction({step("w", "x", 3)}, workloads::Object::value);
+    const auto status = [&] {
+        return end_of(GuardedTransaction(service, request), answer("null", "null", 8)).status;
+    };
+
+    EXPECT_EQ(status(), Status::ok);
+    service.rules_first = true;
+    EXPECT_EQ(status(), Status::not_leader);
+}
+
 TEST(GuardedTransaction, WritesAtOnceWhatDependsOnNothing) {
     const workloads::Request request =
         transaction({step("w", "x", 3), step("w", "y", 4)}, workloads::Object::value);
