@@ -1,7 +1,6 @@
 #include "harness/run/audit.hpp"
 
 #include <algorithm>
-#include <numeric>
 #include <set>
 #include <utility>
 
@@ -199,8 +198,7 @@ void Audit::begin_read_back(Time now) {
     NodeId first = watch_.leader(faults_.down());
     first = first == 0 ? keys_.latest_server() : first;
     // Keys whose writes failed are read too, because they must be absent.
-    std::vector<KeyNumber> all(keys_.count());
-    std::iota(all.begin(), all.end(), KeyNumber{0});
+    std::vector<KeyNumber> all = keys_.readable();
     enter(Stage::reading_back, now);
     sweep_.start(now,
                  {{first == 0 ? nodes_.front() : first, std::move(all)}},

@@ -19,6 +19,9 @@ constexpr std::uint32_t writers_min = 3;
 /// A writer leaves a node that fails, and tries its own again after so many writes.
 constexpr std::uint32_t writes_until_return = 64;
 
+constexpr std::uint32_t failures_until_fallback = 6;
+constexpr std::uint32_t keys_until_own_name = 16;
+
 constexpr Duration pause_after_failed_write = std::chrono::milliseconds(50);
 
 workloads::Request single_step(const char* function,
@@ -28,6 +31,13 @@ workloads::Request single_step(const char* function,
     Value::List steps;
     steps.emplace_back(Value::List{std::string(function), key, value});
     return {"txn", "", std::move(steps), object};
+}
+
+/// Returns what precedes the number in the workload's keys, such as "k".
+std::string workload_key_prefix(const Plan& plan) {
+    const std::string key =
+        workloads::find_workload(plan.workload)->generator({})->operation(0, 0).key;
+    return key.substr(0, key.find_first_of("0123456789"));
 }
 
 bool contains_value(const Value& result, const Value& wanted) {
@@ -113,6 +123,7 @@ void WriteOnceKeys::run_due(Time now) {
             writer.node = index % plan_.nodes + 1;
         }
         writer.writing = count();
+        fallback_.push_back(needs_fallback_name());
         operations_.invoke(Owner{false, index}, writer.session, writer.node, write_of(count()));
         acknowledged_.push_back(false);
     }
@@ -122,12 +133,15 @@ void WriteOnceKeys::completed(Time now, const Completed& ended) {
     Writer& writer = writers_[ended.owner.index];
     operations_.advance(writer.session, ended);
     const bool ok = ended.event.type == history::EventType::ok;
-    acknowledged_[writer.writing.value_or(0)] = ok;
+    const KeyNumber key = writer.writing.value_or(0);
+    acknowledged_[key] = ok;
     writer.writing.reset();
     if (ok) {
+        (fallback_[key] ? fallback_names_work_ : own_names_work_) = true;
         latest_server_ = ended.event.node;
         writer.node = ended.event.node == 0 ? writer.node : ended.event.node;
     } else {
+        ++failed_writes_;
         writer.node = writer.node % plan_.nodes + 1;
     }
     if (writer.due) {
@@ -159,7 +173,27 @@ Duration WriteOnceKeys::period() const {
                     Duration(writers_.size()));
 }
 
+/// A service may accept only keys that look like the workload's. It may also just have been
+/// unavailable, so the audit's own names are tried again until one works.
+bool WriteOnceKeys::needs_fallback_name() const {
+    return !plan_.service.empty() && form_ == Form::registers && !own_names_work_ &&
+           failed_writes_ >= failures_until_fallback && count() % keys_until_own_name != 0;
+}
+
+std::vector<KeyNumber> WriteOnceKeys::readable() const {
+    std::vector<KeyNumber> keys;
+    for (KeyNumber key = 0; key < count(); ++key) {
+        if (fallback_[key] ? fallback_names_work_ : own_names_work_ || !fallback_names_work_) {
+            keys.push_back(key);
+        }
+    }
+    return keys;
+}
+
 std::string WriteOnceKeys::name_of(KeyNumber key) const {
+    if (key < fallback_.size() && fallback_[key]) {
+        return workload_key_prefix(plan_) + std::to_string(first_once_value + key);
+    }
     // Maelstrom programs and transactions expect numbers.
     const bool named =
         form_ == Form::registers && (plan_.program.empty() || !plan_.service.empty());

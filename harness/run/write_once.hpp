@@ -39,6 +39,9 @@ class WriteOnceKeys {
 
     [[nodiscard]] bool acknowledged(KeyNumber key) const { return acknowledged_[key]; }
 
+    /// Returns the keys to read back: all, except those whose names the service does not accept.
+    [[nodiscard]] std::vector<KeyNumber> readable() const;
+
     /// The node that acknowledged the latest write, or 0.
     [[nodiscard]] NodeId latest_server() const { return latest_server_; }
 
@@ -63,6 +66,7 @@ class WriteOnceKeys {
     };
 
     [[nodiscard]] Form possible_form() const;
+    [[nodiscard]] bool needs_fallback_name() const;
     [[nodiscard]] std::string name_of(KeyNumber key) const;
     [[nodiscard]] workloads::Request write_of(KeyNumber key) const;
     [[nodiscard]] Duration period() const;
@@ -74,6 +78,10 @@ class WriteOnceKeys {
     Form form_ = Form::none;
     std::vector<Writer> writers_;
     std::vector<bool> acknowledged_;  ///< By key.
+    std::vector<bool> fallback_;      ///< By key: it is named like the workload's keys.
+    bool own_names_work_ = false;
+    bool fallback_names_work_ = false;
+    std::uint32_t failed_writes_ = 0;
     NodeId latest_server_ = 0;
     std::optional<std::uint32_t> remaining_;  ///< Set by `finish`.
     Time deadline_ = Time::max();

@@ -27,6 +27,7 @@ struct StoreTraits {
     Time writes_end = Time::max();     ///< From then on writes are refused...
     Time writes_resume = Time::max();  ///< ...until then.
     NodeId no_local_reads = 0;
+    bool only_workload_keys = false;
 };
 
 /// Applies each operation at once, a millisecond before its response.
@@ -111,7 +112,8 @@ class ModelStore {
             return {};
         }
         const bool forgot = (traits_.all_forget || node == traits_.forgetful) &&
-                            key.starts_with("once") && found->second.ordinal % 50 == 0;
+                            (key.starts_with("once") || key.starts_with("k10000")) &&
+                            found->second.ordinal % 50 == 0;
         const bool behind = node != leader_ && now_ < found->second.since + traits_.lag;
         return forgot || behind ? history::Value() : found->second.value;
     }
@@ -129,6 +131,10 @@ class ModelStore {
         if (request.function == "digest") {
             answer.value = std::ranges::count_if(
                 keys_, [&](const auto& entry) { return !value_at(node, entry.first).is_null(); });
+        } else if (traits_.only_workload_keys && !request.key.starts_with('k')) {
+            answer.outcome =
+                request.function == "write" ? history::Outcome::info : history::Outcome::fail;
+            answer.error = "refused-without-proof";
         } else if (local) {
             answer.value = value_at(node, request.key);
         } else if ((!traits_.forwards && node != leader_) || request.function == "cas" ||
@@ -202,6 +208,27 @@ TEST(Audit, CorrectStoreIsValidAndAllReplicasAreCompared) {
         EXPECT_EQ(results.basis->writes_verified, results.basis->writes_acknowledged);
         EXPECT_EQ(results.basis->leader_changes.value_or(0), 0U);
         EXPECT_EQ(results.faults.size(), 1U);
+    }
+}
+
+TEST(Audit, ServiceThatAcceptsOnlyTheWorkloadsKeysIsAuditedWithSuchKeys) {
+    const Results correct = audited_run({.only_workload_keys = true});
+    const Results broken = audited_run({.all_forget = true, .only_workload_keys = true});
+
+    EXPECT_EQ(correct.reasons, std::vector<std::string>{});
+    EXPECT_GT(correct.basis->writes_verified, 200U);
+    EXPECT_EQ(audit_check(broken, "durability").verdict, checker::Verdict::invalid);
+}
+
+TEST(Audit, KeepsItsOwnKeyNamesAfterAnOutageAtTheStart) {
+    const RunRecord record =
+        ModelStore(audited_plan(), {.writes_end = 0s, .writes_resume = 2s}).play();
+
+    EXPECT_EQ(judge(record, {}).reasons, std::vector<std::string>{});
+    for (const history::Event& event : record.audit_events) {
+        if (event.function == "write" && event.time > 5s) {
+            ASSERT_TRUE(event.key.starts_with("once")) << event.key;
+        }
     }
 }
 
