@@ -22,6 +22,7 @@ namespace {
 
 [[nodiscard]] Config with_checked_core(Config config) {
     check_core_config(config.core);
+    warn_of_unspecified_threading(config.logger, config.core.id, config.log);
     return config;
 }
 
@@ -50,14 +51,15 @@ CommandLog::CommandLog(Config config, std::shared_ptr<void> owned)
     });
     // The first step takes the mutex, so the store and the transport see `loop_` set.
     const std::scoped_lock lock(mutex_);
-    loop_ = std::make_unique<runtime::RaftLoop>(
-        runtime::RaftLoop::Parts{.inbox = *inbox_,
-                                 .trace = trace_.get(),
-                                 .step = std::bind_front(&CommandLog::step, this),
-                                 .next_deadline = std::bind_front(&Core::next_deadline, &core_),
-                                 .deliver = std::bind_front(&CommandLog::deliver, this),
-                                 .stopped = std::bind_front(&CommandLog::give_up, this),
-                                 .write = std::bind_front(&LogStore::write, &config_.log)});
+    loop_ = std::make_unique<runtime::RaftLoop>(runtime::RaftLoop::Parts{
+        .inbox = *inbox_,
+        .trace = trace_.get(),
+        .step = std::bind_front(&CommandLog::step, this),
+        .next_deadline = std::bind_front(&Core::next_deadline, &core_),
+        .deliver = std::bind_front(&CommandLog::deliver, this),
+        .stopped = std::bind_front(&CommandLog::give_up, this),
+        .write = std::bind_front(&LogStore::write, &config_.log),
+        .writes_inline = config_.log.threading() == LogStore::Threading::serial});
 }
 
 CommandLog::~CommandLog() {

@@ -2,6 +2,7 @@
 // own needs `recover` and `write`; `keep` says what a write means.
 #pragma once
 
+#include <cstdint>
 #include <memory>
 #include <span>
 #include <string>
@@ -14,6 +15,16 @@ namespace squall::raft::api {
 
 class LogStore {
   public:
+    /// Where a node calls `write`.
+    enum class Threading : std::uint8_t {
+        unspecified,  ///< As `concurrent`, with a warning when the node starts.
+        /// On its own thread, concurrently with the state machine, the transport and the callbacks.
+        concurrent,
+        /// On the node's thread, which also takes all snapshots. The store may then share unlocked
+        /// state with the state machine, but a slow write delays heartbeats.
+        serial
+    };
+
     LogStore() = default;
     virtual ~LogStore() = default;
     LogStore(const LogStore&) = delete;
@@ -25,7 +36,7 @@ class LogStore {
 
     /// Returns when all of it is durable, in this order. Throws when that fails: the node then
     /// stops for good, because it no longer knows what it has promised. One thread calls it at a
-    /// time, concurrently with the state machine, the transport and the callbacks of the node.
+    /// time; `threading` says which.
     virtual void write(std::span<const Persist> writes) = 0;
 
     /// Tells this disk from every other, so that a node that lost its own is noticed. 0: unknown.
@@ -36,6 +47,9 @@ class LogStore {
     /// Opens sinks for the snapshots of a StreamingStateMachine; `write` then receives them in
     /// `Snapshot::stream`, and `recover` may return them there. Empty: snapshots are strings.
     [[nodiscard]] virtual OpenSnapshotSink snapshot_sink_opener() { return {}; }
+
+    /// Must return the same value on every call.
+    [[nodiscard]] virtual Threading threading() const { return Threading::unspecified; }
 };
 
 /// Carries out `write` on what was stored before it.
@@ -54,6 +68,8 @@ class MemoryLogStore final : public LogStore {
     /// A new one is another disk: who comes back with it has forgotten its votes.
     [[nodiscard]] DiskId disk() const override { return disk_; }
 
+    [[nodiscard]] Threading threading() const override { return Threading::concurrent; }
+
   private:
     DiskId disk_;
     Recovered stored_;
@@ -71,6 +87,8 @@ class DiskLogStore final : public LogStore {
     void write(std::span<const Persist> writes) override;
     [[nodiscard]] DiskId disk() const override;
     [[nodiscard]] OpenSnapshotSink snapshot_sink_opener() override;
+
+    [[nodiscard]] Threading threading() const override { return Threading::concurrent; }
 
   private:
     class Impl;

@@ -41,6 +41,7 @@ constexpr replica::RequestToken submission = 0;
 
 [[nodiscard]] NodeParts checked(NodeParts parts) {
     check_node_parts(parts);
+    warn_of_unspecified_threading(parts.logger, parts.config.core.id, parts.log);
     return parts;
 }
 
@@ -63,7 +64,7 @@ constexpr replica::RequestToken submission = 0;
     // Every member runs this program or a later one, so nothing has to wait for them to say so.
     config.core.begins_at = newest_level;
     config.core.traces = traces;
-    config.snapshots_aside = true;
+    config.snapshots_aside = log.threading() != LogStore::Threading::serial;
     return config;
 }
 
@@ -158,6 +159,7 @@ class Node::Impl {
     std::deque<Retry> retries_;  ///< In the order of their times.
     LogId told_applied_;
     bool told_status_ = false;
+    bool warned_of_timeout_ = false;
     bool was_member_ = false;
     bool removal_pending_ = false;
     Time removed_at_ = Time::max();  ///< When `removed_` is due.
@@ -197,15 +199,16 @@ Node::Impl::Impl(NodeParts parts)
     });
     // The loop's first step takes the mutex, so its callbacks see `loop_` set.
     const std::scoped_lock lock(mutex_);
-    loop_.emplace(
-        runtime::RaftLoop::Parts{.inbox = inbox_,
-                                 .trace = trace_.get(),
-                                 .step = std::bind_front(&Impl::step, this),
-                                 .next_deadline = std::bind_front(&Impl::next_deadline, this),
-                                 .deliver = std::bind_front(&Impl::deliver, this),
-                                 .stopped = std::bind_front(&Impl::give_up, this),
-                                 .write = std::bind_front(&LogStore::write, &parts_.log),
-                                 .writes_inline = typeid(parts_.log) == typeid(MemoryLogStore)});
+    loop_.emplace(runtime::RaftLoop::Parts{
+        .inbox = inbox_,
+        .trace = trace_.get(),
+        .step = std::bind_front(&Impl::step, this),
+        .next_deadline = std::bind_front(&Impl::next_deadline, this),
+        .deliver = std::bind_front(&Impl::deliver, this),
+        .stopped = std::bind_front(&Impl::give_up, this),
+        .write = std::bind_front(&LogStore::write, &parts_.log),
+        .writes_inline = typeid(parts_.log) == typeid(MemoryLogStore) ||
+                         parts_.log.threading() == LogStore::Threading::serial});
 }
 
 // ---- on any thread
@@ -430,6 +433,9 @@ void Node::Impl::expire(Time now) {
                  : "no response within request_timeout; is a majority of the cluster reachable?";
     if (removed_) {
         submissions_.refuse_all(reason);
+    }
+    if (submissions_.next_expiry() <= now && !let_go_ && !std::exchange(warned_of_timeout_, true)) {
+        warn_of_submit_timeout(parts_);
     }
     submissions_.expire(now);
     std::vector<Asked> expired;

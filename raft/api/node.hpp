@@ -11,6 +11,7 @@
 // thread: they must return soon, and may call, stop or destroy the node, but not wait for one of
 // its futures. A request that is refused at once runs its `Done` on the caller's thread. The log is
 // written on a second thread, and a third takes snapshots of state machines that implement `copy`.
+// With a `serial` log store (LogStore::threading), the node's thread does both.
 //
 // Results. Every request completes exactly once, at the latest after `request_timeout`. `unknown`
 // means that it may take effect; after any other error it never does. A node that has stopped, or
@@ -53,6 +54,8 @@ struct NodeStatus {
     bool removal_pending = false;
 };
 
+inline constexpr Duration default_request_timeout = std::chrono::seconds(60);
+
 struct NodeParts {
     /// `core.id`, and `core.voters` where the cluster begins; none: the node waits to be added.
     replica::ReplicaConfig config;
@@ -69,7 +72,7 @@ struct NodeParts {
     /// Receives elections, membership changes, snapshots and failures.
     Logger logger{};
     /// How long a request waits, for example without a majority. Duration::max(): without limit.
-    Duration request_timeout = std::chrono::seconds(60);
+    Duration request_timeout = default_request_timeout;
     /// Once, when the node stops for any reason, unless a callback has destroyed it.
     std::function<void(const NodeStatus&)> on_stopped{};
 };
@@ -89,6 +92,7 @@ class Node {
     /// Has the cluster apply a command exactly once, after all that were submitted here before. It
     /// is retried wherever the leader is, even after a timeout has answered `unknown`. `malformed`:
     /// `apply` returned nothing, or the command is not below 8 MiB. `done` may be empty.
+    /// Submitting it again after a timeout applies it twice; a node's first one logs a warning.
     void submit(std::string command, Done done);
     [[nodiscard]] std::future<replica::Reply> submit(std::string command);
 

@@ -1,5 +1,6 @@
 #include "raft/api/node_checks.hpp"
 
+#include <cstdio>
 #include <set>
 #include <stdexcept>
 
@@ -16,6 +17,15 @@ void require(bool condition, const std::string& message) {
     if (!condition) {
         throw std::invalid_argument(message);
     }
+}
+
+/// Programs written for 0.1.0 have no logger, and need these warnings most.
+void warn_visibly(const Logger& logger, NodeId id, std::string_view text) {
+    const Logger standard_error = [](LogLevel, std::string_view line) {
+        fmt::print(stderr, "squall::raft: warning: {}\n", line);
+    };
+    report(
+        logger ? logger : standard_error, LogLevel::warning, fmt::format("node {}: {}", id, text));
 }
 
 }  // namespace
@@ -48,6 +58,27 @@ void check_node_parts(const NodeParts& parts) {
             "request_timeout must be positive; Duration::max() turns it off");
     require(parts.make_state_machine != nullptr,
             "make_state_machine is empty; pass a function that returns a new state machine");
+}
+
+void warn_of_unspecified_threading(const Logger& logger, NodeId id, const LogStore& log) {
+    if (log.threading() == LogStore::Threading::unspecified) {
+        warn_visibly(
+            logger,
+            id,
+            "LogStore::write runs concurrently with the state machine and the transport; override "
+            "LogStore::threading to return `serial` if they share unlocked state, else "
+            "`concurrent`");
+    }
+}
+
+void warn_of_submit_timeout(const NodeParts& parts) {
+    if (parts.logger || parts.request_timeout == default_request_timeout) {
+        warn_visibly(
+            parts.logger,
+            parts.config.core.id,
+            "a command timed out as `unknown` but is still retried, so submitting it again applies "
+            "it twice; set request_timeout to its maximum to wait without limit");
+    }
 }
 
 void log_changes(const Logger& logger, const NodeStatus& before, const NodeStatus& after) {

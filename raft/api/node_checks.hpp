@@ -1,4 +1,4 @@
-// The arguments that a node refuses, and the log lines for changes of its status. Pure functions.
+// The arguments that a node refuses, its warnings, and the log lines for changes of its status.
 #pragma once
 
 #include "raft/api/node.hpp"
@@ -10,6 +10,13 @@ void check_node_parts(const NodeParts& parts);
 
 /// The part of that which concerns the core.
 void check_core_config(const CoreConfig& core);
+
+/// Warns if the store does not declare its threading; without a logger, on standard error.
+void warn_of_unspecified_threading(const Logger& logger, NodeId id, const LogStore& log);
+
+/// Warns that a command which timed out is still retried. Without a logger, the warning goes to
+/// standard error, unless the program has chosen the timeout and therefore expects it.
+void warn_of_submit_timeout(const NodeParts& parts);
 
 /// Logs the differences that an operator would want to know of.
 void log_changes(const Logger& logger, const NodeStatus& before, const NodeStatus& after);

@@ -59,7 +59,7 @@ class RaftLoop {
 
         /// The loop has no thread of its own: its owner calls `poll`, always on the same thread.
         bool polled = false;
-        /// `write` never blocks, so it runs on the loop's thread and saves two thread switches.
+        /// `write` runs on the loop's thread, because it never blocks or must not overlap a step.
         bool writes_inline = false;
     };
 

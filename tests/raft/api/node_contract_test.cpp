@@ -10,6 +10,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include "raft/api/commands.hpp"
 #include "raft/api/member.hpp"
 #include "raft/membership.hpp"
 #include "tests/raft/api/node_cluster.hpp"
@@ -199,6 +200,80 @@ TEST_F(NodeContract, RequestsTimeOutWithoutAMajorityAndCommandsKeepTheirOrder) {
 
     Node& other = cluster_.start(cluster_.parts(2, {1, 2}));
     await_condition([&] { return other.query("0").get().value == "11"; });
+}
+
+TEST_F(NodeContract, TheFirstTimeoutOfACommandWarnsAndTheMaximumNeverExpires) {
+    std::atomic<int> warnings = 0;
+    const auto start = [&](NodeId id, Duration timeout) -> Node& {
+        NodeParts parts = cluster_.parts(id, {1, 2, 3, 4});
+        parts.request_timeout = timeout;
+        parts.logger = [&](LogLevel, std::string_view line) {
+            warnings += line.find("applies it twice") != std::string_view::npos ? 1 : 0;
+        };
+        return cluster_.start(parts);
+    };
+    std::future<Reply> unlimited = start(1, Duration::max()).submit("1");
+    Node& limited = start(2, std::chrono::milliseconds(1));
+
+    EXPECT_EQ(limited.submit("0").get().status, ReplyStatus::unknown);
+    EXPECT_EQ(limited.submit("0").get().status, ReplyStatus::unknown);
+    start(3, Duration::max());
+    EXPECT_EQ(unlimited.get().value, "1");
+    cluster_.nodes.clear();
+    EXPECT_EQ(warnings, 1);
+}
+
+class ThreadNotingStore final : public LogStore {
+  public:
+    explicit ThreadNotingStore(Threading declared) : declared_(declared) {}
+
+    [[nodiscard]] Recovered recover() override { return {}; }
+
+    void write(std::span<const Persist>) override { writer = std::this_thread::get_id(); }
+
+    [[nodiscard]] Threading threading() const override { return declared_; }
+
+    std::thread::id writer;
+
+  private:
+    Threading declared_;
+};
+
+TEST_F(NodeContract, OnlyASerialStoreIsWrittenOnTheThreadOfTheStateMachine) {
+    using enum LogStore::Threading;
+    for (const LogStore::Threading declared : {unspecified, concurrent, serial}) {
+        ThreadNotingStore store(declared);
+        const NodeParts usual = cluster_.parts(1, {1});
+        NodeParts parts{usual.config, store, usual.transport, usual.make_state_machine};
+        std::thread::id applier;
+        parts.on_applied = [&](const auto&, Index) { applier = std::this_thread::get_id(); };
+        testing::internal::CaptureStderr();
+
+        EXPECT_EQ(Node(parts).submit("1").get().value, "1");
+
+        EXPECT_EQ(testing::internal::GetCapturedStderr().empty(), declared != unspecified);
+        EXPECT_EQ(store.writer == applier, declared == serial);
+    }
+}
+
+TEST_F(NodeContract, CommandsObeyTheThreadingOfTheStoreToo) {
+    using enum LogStore::Threading;
+    for (const LogStore::Threading declared : {concurrent, serial}) {
+        ThreadNotingStore store(declared);
+        const NodeParts usual = cluster_.parts(1, {1});
+        commands::Config config{usual.config.core, store, usual.transport};
+        std::thread::id stepper;
+        config.logger = [&](LogLevel, std::string_view) { stepper = std::this_thread::get_id(); };
+        auto running = commands::run(config);
+
+        await_condition([&] {
+            return std::holds_alternative<commands::Appended>(
+                running.client.commit_cmd("x", std::chrono::seconds(40)));
+        });
+        running.client.stop();
+
+        EXPECT_EQ(store.writer == stepper, declared == serial);
+    }
 }
 
 TEST_F(NodeContract, TimedOutCommandsStillCountAgainstTheMemoryLimit) {
