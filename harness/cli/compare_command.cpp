@@ -177,6 +177,11 @@ int compare_sides(const compare::work::CompareOptions& options,
             compare::work::shrink_failures(session, sides, shrink_time(options, session));
         }
     }
+    if (options.pair.starts_with("general:") && session.found.failures.empty()) {
+        session.found.remarks.emplace_back(
+            "if Squall 0.1.0 printed this --pair, it meant another plan; replay that failure with "
+            "the --plan command in its compare.md");
+    }
     name_replays(options, session);
     print_out("{}", compare::to_text(session.found, session.directory));
     return experiment::exit_after_writing(compare::exit_code(session.found.decision.verdict),

@@ -4,6 +4,9 @@
 #include <array>
 #include <utility>
 
+#include <fmt/format.h>
+
+#include "harness/failure.hpp"
 #include "harness/plan/swarm.hpp"
 #include "harness/search/short_plan.hpp"
 #include "history/random.hpp"
@@ -28,13 +31,26 @@ std::optional<Plan> plan_of_mix(std::string_view mix,
     if (mix == "general") {
         return plan;
     }
-    if (mix == "short" || mix.starts_with("near ")) {
+    if (mix == "short") {
         return search::short_plan(std::move(plan), scope);
     }
+    std::string replacement = mix.starts_with("near ") ? "short" : "";
     for (const auto& [name, feature] : former_mixes) {
-        if (name == mix) {
+        const std::string current = fmt::format("short-{}", name);
+        if (mix == current) {
             return search::short_plan(std::move(plan), scope, {feature});
         }
+        if (mix == name) {
+            replacement = current;
+        }
+    }
+    if (!replacement.empty()) {
+        throw UsageError(
+            fmt::format("--pair: only Squall 0.1.0 can generate the plans of this mix; replay the "
+                        "failure with the "
+                        "--plan command in its compare.md, or run a different, related plan with "
+                        "--pair {}:SEED",
+                        replacement));
     }
     return std::nullopt;
 }

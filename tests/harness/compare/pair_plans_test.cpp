@@ -68,8 +68,15 @@ TEST(Budget, GoesToProcessesIfTheSimulatorRunsNoChangedFile) {
     EXPECT_FALSE(needs_only_processes({}));
 }
 
-TEST(Mixes, IncludeTheNamesOfEarlierVersions) {
-    for (const char* mix : {"general", "short", "elections", "leases", "near no-uptodate"}) {
+TEST(Mixes, ThoseOfTheFirstReleaseAreRefusedWithARemedy) {
+    for (const char* mix : {"elections", "transactions", "near no-uptodate"}) {
+        EXPECT_THAT([&] { return plan_of_mix(mix, 1, {}).has_value(); },
+                    ::testing::ThrowsMessage<UsageError>(::testing::HasSubstr("--plan")));
+    }
+}
+
+TEST(Mixes, GiveReadablePlans) {
+    for (const char* mix : {"general", "short", "short-elections", "short-leases"}) {
         for (std::uint64_t seed = 1; seed <= 20; ++seed) {
             const std::string text = to_json(plan_of_mix(mix, seed, {}).value());
             EXPECT_EQ(to_json(plan_from_json(text, "plan")), text) << mix << seed;
