@@ -4,6 +4,7 @@
 
 #include <fmt/format.h>
 
+#include "harness/experiment/plan_check.hpp"
 #include "harness/process/node/mounted_disk.hpp"
 #include "harness/services/description.hpp"
 #include "nemesis/message.hpp"
@@ -75,6 +76,10 @@ std::string FaultObstacles::to_members(std::string_view name) const {
                            : plan_.service.empty() ? ""
                            : name == "transfer"    ? "; add [transfer] to its definition"
                                                    : "; add [member] tables to its definition");
+    }
+    if (plan_.system == "maelstrom" && wants_first_exit_codes()) {
+        return "SQUALL_EXIT_CODES=0.1 refuses it for Maelstrom programs; unset the variable if the "
+               "program responds to `members`";
     }
     if (name == "operator" && system_.over_sockets() == nullptr) {
         return "its procedures are those of raft-node; use the class member";

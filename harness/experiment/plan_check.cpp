@@ -1,6 +1,7 @@
 #include "harness/experiment/plan_check.hpp"
 
 #include <algorithm>
+#include <cstdlib>
 #include <iterator>
 #include <sstream>
 
@@ -316,6 +317,17 @@ void require_disks(const PlanSource& source, const Plan& plan, Tier tier) {
             source.fail("strict-names", "strict_names", why);
         }
     }
+}
+
+bool wants_first_exit_codes() {
+    // NOLINTNEXTLINE(concurrency-mt-unsafe): no thread changes the environment.
+    const char* const variable = std::getenv("SQUALL_EXIT_CODES");
+    const std::string version = variable == nullptr ? "" : variable;
+    if (!version.empty() && version != "0.1" && version != "0.2") {
+        throw UsageError(
+            fmt::format("SQUALL_EXIT_CODES: \"{}\" is neither 0.1 nor 0.2", printable(version)));
+    }
+    return version == "0.1";
 }
 
 void check_plan(const PlanSource& source, const Plan& plan, Tier tier) {

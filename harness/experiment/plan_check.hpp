@@ -70,6 +70,10 @@ void require_links(const PlanSource& source, const Plan& plan);
 /// Throws UsageError if the tier or this machine cannot inject the plan's disk faults.
 void require_disks(const PlanSource& source, const Plan& plan, Tier tier);
 
+/// Returns whether SQUALL_EXIT_CODES asks to refuse the plans that 0.1.0 refused, and only those.
+/// Throws UsageError for an unknown value.
+[[nodiscard]] bool wants_first_exit_codes();
+
 /// All of it, for a plan that was read.
 void check_plan(const PlanSource& source, const Plan& plan, Tier tier);
 

@@ -59,7 +59,7 @@ std::string StdioMembers::awaits() const {
     }
     std::string problem =
         "the faults member and transfer need a program that responds to `members` "
-        "(docs/reference/maelstrom.md#membership)";
+        "(docs/reference/maelstrom.md#membership; SQUALL_EXIT_CODES=0.1 makes this a usage error)";
     if (!rejection_.empty()) {
         throw Failure(fmt::format("{}; it responded: {}", problem, rejection_));
     }

@@ -136,13 +136,17 @@ Plan plan_of_program(const suite::Program& program,
 
 /// Applies the checks of the command that runs the cell, which reads the plan from a file.
 void check_cell_plan(const std::string& name, const Plan& plan, Tier tier) {
-    Plan read;
-    try {
-        read = plan_from_json(to_json(plan), name);
-    } catch (const Failure& failure) {
-        throw UsageError(failure.what());
+    if (experiment::wants_first_exit_codes()) {
+        return;
     }
-    experiment::check_plan(experiment::PlanSource(name), read, tier);
+    try {
+        experiment::check_plan(
+            experiment::PlanSource(name), plan_from_json(to_json(plan), name), tier);
+    } catch (const std::runtime_error& error) {
+        throw UsageError(fmt::format(
+            "{} (SQUALL_EXIT_CODES=0.1 runs the other cells, and counts this one as void)",
+            error.what()));
+    }
 }
 
 }  // namespace

@@ -505,5 +505,16 @@ TEST_F(SuiteCommand, RefusesACellThatCannotRunBeforeItStartsAny) {
     EXPECT_FALSE(fs::exists(directory_ + "/out-large"));
 }
 
+TEST_F(SuiteCommand, ACellThatCannotRunIsVoidWithTheExitCodesOfTheFirstRelease) {
+    write("large.toml",
+          "[suite]\nname = 'large'\nbudget = '9h'\n"
+          "[[matrix]]\nprofiles = ['none']\nrate = 10000\ntime_limit = '1h'\nseeds = 1\n");
+    const std::string command = "suite large.toml --seed 1";
+
+    expect_usage_error(squall(command), "SQUALL_EXIT_CODES=0.1");
+    expect_usage_error(squall(command, "env SQUALL_EXIT_CODES=old"), "neither 0.1 nor 0.2");
+    expect_refused(3, squall(command, "env SQUALL_EXIT_CODES=0.1"));
+}
+
 }  // namespace
 }  // namespace squall::harness::cli

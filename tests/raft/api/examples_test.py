@@ -82,6 +82,9 @@ def test_without_members(squall: str, program: str) -> None:
     """A run is void, and a suite omits the cell unless the program declares members."""
     assert "responds to `members`" in str(run_plan(squall, members_plan_for(program), exit_code=3)["reasons"])
     with tempfile.TemporaryDirectory() as folder:
+        refused = subprocess.run(["env", "SQUALL_EXIT_CODES=0.1", squall, "run", "--bin", program, "--faults", "member",
+                                  "--seed", "1"], cwd=folder, check=False, capture_output=True, text=True)
+        assert refused.returncode == 64 and "member is not possible" in refused.stderr, refused
         (Path(folder) / "suite.toml").write_text(f"""
             suite = {{ name = "members", budget = "1h" }}
             program.fixed = {{ bin = "{program}", optional = true }}
