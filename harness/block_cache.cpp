@@ -3,6 +3,11 @@
 // which holds seven blocks of a size.
 //
 // Every block comes from `malloc`, so any thread may cache it or pass it to `free`.
+//
+// A cached block must have the full capacity of its class. Every form that can be paired with one
+// of these is therefore replaced, because a preloaded allocator would supply the missing ones
+// without rounding up. The forms with `std::align_val_t` pair only with each other and never reach
+// the cache.
 #include <array>
 #include <cstddef>
 #include <cstdlib>
@@ -80,7 +85,7 @@ struct CacheOwner {
     }
 }
 
-void* allocate_block(std::size_t size) {
+[[gnu::always_inline]] inline void* allocate_block(std::size_t size) {
     if (size > cached_size_max) {
         return allocate_uncached(size);
     }
@@ -94,7 +99,15 @@ void* allocate_block(std::size_t size) {
     return block;
 }
 
-void release_block(void* block, std::size_t size) {
+void* allocate_block_or_null(std::size_t size) noexcept {
+    try {
+        return allocate_block(size);
+    } catch (const std::bad_alloc&) {
+        return nullptr;
+    }
+}
+
+[[gnu::always_inline]] inline void release_block(void* block, std::size_t size) {
     if (block == nullptr || size > cached_size_max || free_lists[class_of(size)].room == 0) {
         std::free(block);
         return;
@@ -111,10 +124,38 @@ void* operator new(std::size_t size) {
     return squall::harness::allocate_block(size);
 }
 
+void* operator new(std::size_t size, const std::nothrow_t& /*tag*/) noexcept {
+    return squall::harness::allocate_block_or_null(size);
+}
+
 void operator delete(void* block) noexcept {
     std::free(block);
 }
 
+void operator delete(void* block, const std::nothrow_t& /*tag*/) noexcept {
+    std::free(block);
+}
+
 void operator delete(void* block, std::size_t size) noexcept {
+    squall::harness::release_block(block, size);
+}
+
+void* operator new[](std::size_t size) {
+    return squall::harness::allocate_block(size);
+}
+
+void* operator new[](std::size_t size, const std::nothrow_t& /*tag*/) noexcept {
+    return squall::harness::allocate_block_or_null(size);
+}
+
+void operator delete[](void* block) noexcept {
+    std::free(block);
+}
+
+void operator delete[](void* block, const std::nothrow_t& /*tag*/) noexcept {
+    std::free(block);
+}
+
+void operator delete[](void* block, std::size_t size) noexcept {
     squall::harness::release_block(block, size);
 }

@@ -7,6 +7,7 @@
 #include <thread>
 #include <vector>
 
+#include <dlfcn.h>
 #include <gtest/gtest.h>
 #include <malloc.h>
 
@@ -52,6 +53,33 @@ TEST(BlockCache, BlocksOutliveTheirThread) {
 TEST(BlockCache, ThrowsWhenMemoryIsRefused) {
     constexpr std::size_t too_much = std::numeric_limits<std::ptrdiff_t>::max();
     EXPECT_THROW(::operator delete(::operator new(too_much)), std::bad_alloc);
+    void* const refused = ::operator new(too_much, std::nothrow);
+    EXPECT_EQ(refused, nullptr);
+    ::operator delete(refused);
+}
+
+/// Returns the load address of the program or library that defines the function.
+template <typename Function>
+void* module_defining(Function* function) {
+    Dl_info info{};
+    EXPECT_NE(::dladdr(reinterpret_cast<void*>(function), &info), 0);
+    return info.dli_fbase;
+}
+
+TEST(BlockCache, LeavesNoFormToAPreloadedAllocator) {
+    using Tag = const std::nothrow_t&;
+    const std::vector<void*> modules{
+        module_defining<void*(std::size_t)>(::operator new),
+        module_defining<void*(std::size_t, Tag)>(::operator new),
+        module_defining<void(void*)>(::operator delete),
+        module_defining<void(void*, Tag)>(::operator delete),
+        module_defining<void*(std::size_t)>(::operator new[]),
+        module_defining<void*(std::size_t, Tag)>(::operator new[]),
+        module_defining<void(void*)>(::operator delete[]),
+        module_defining<void(void*, Tag)>(::operator delete[]),
+    };
+
+    EXPECT_EQ(modules, std::vector<void*>(modules.size(), module_defining(filled_blocks)));
 }
 
 }  // namespace
