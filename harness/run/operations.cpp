@@ -12,7 +12,8 @@ namespace {
 
 // A plan has fewer operations than this, and therefore fewer clients.
 constexpr ClientId first_audit_client = 20'000'000;
-constexpr OpId first_audit_op = OpId{1} << 48U;
+// The simulator's request tokens have 48 bits for the operation.
+constexpr OpId first_audit_op = OpId{1} << 47U;
 
 }  // namespace
 

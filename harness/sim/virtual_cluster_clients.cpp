@@ -5,6 +5,7 @@
 
 #include "harness/sim/client_requests.hpp"
 #include "harness/sim/virtual_cluster.hpp"
+#include "raft/assert.hpp"
 
 namespace squall::harness::sim {
 
@@ -33,6 +34,7 @@ VirtualCluster::OpenOperation::OpenOperation(const Invocation& invocation,
                                                        : application->carrier(invocation))) {}
 
 void VirtualCluster::invoke(const Invocation& invocation) {
+    ASSERT(op_of(token_of(invocation.op, 0)) == invocation.op);
     const auto [place, fresh] = open_.try_emplace(
         invocation.op, invocation, static_cast<std::uint32_t>(members_.size()), application_);
     carry_out(invocation.op, place->second, place->second.attempts.start());

@@ -2,6 +2,8 @@
 // bad input is told by bad_*_test.cpp.
 #include "tests/harness/cli/command.hpp"
 
+#include <nlohmann/json.hpp>
+
 namespace squall::harness::cli {
 namespace {
 
@@ -78,6 +80,16 @@ TEST_F(Command, SimulatedHistoryIsTheSameEveryTime) {
         }
     }
     EXPECT_GE(lives, 5);
+}
+
+TEST_F(Command, TheSimulatedAuditVerifiesEveryAcknowledgedWrite) {
+    const Outcome outcome =
+        squall("sim --seed 1 --nodes 3 --faults kill --time-limit 8 --write-once-rate 5 --out run");
+
+    ASSERT_EQ(outcome.code, 0) << outcome.output;
+    const nlohmann::json basis = nlohmann::json::parse(read("run/results.json")).at("basis");
+    EXPECT_GT(basis.at("writes_verified"), 10);
+    EXPECT_EQ(basis.at("writes_verified"), basis.at("writes_acknowledged"));
 }
 
 TEST_F(Command, WithoutFuseDisksOfRealNodesLoseOnlyTheirPower) {
