@@ -151,7 +151,17 @@ def check_suite(test: Test, squall: str, scratch: Path) -> None:
     test.quiet("suite")
 
 
+def check_that_a_snap_stub_is_no_browser() -> None:
+    with tempfile.TemporaryDirectory() as directory:
+        for name, script in (("stub", "echo snap install chromium; exit 1"), ("real", "echo Chromium 131.0.6778.85")):
+            program = Path(directory, name)
+            program.write_text(f"#!/bin/sh\n{script}\n")
+            program.chmod(0o755)
+            assert bool(webdriver.working(str(program))) == (name == "real"), name
+
+
 def main() -> int:
+    check_that_a_snap_stub_is_no_browser()
     npm_status = Path(sys.argv[1]).parent.parent / "harness/report/web/npm.status"
     missing = webdriver.missing() or (npm_status.exists() and npm_status.read_text())
     if missing:

@@ -4,6 +4,7 @@ The protocol is W3C WebDriver over loopback (https://www.w3.org/TR/webdriver2/),
 give: hit-tested, focused, scrolled. Only the standard library is needed.
 """
 import base64
+import functools
 import http.client
 import json
 import re
@@ -22,14 +23,28 @@ PICTURE_HEIGHT_MAX = 16000
 def missing() -> str | None:
     """What a reader would have to install; None when there is all that it takes."""
     if not find():
-        return "Chromium is not installed (apt-get install chromium)"
-    if not shutil.which("chromedriver"):
-        return "ChromeDriver is not installed (apt-get install chromium-driver)"
+        return "Chromium is not installed, or is only a snap stub (apt-get install chromium)"
+    if not working("chromedriver"):
+        return "ChromeDriver is not installed, or is only a snap stub (apt-get install chromium-driver)"
     return None
 
 
 def find() -> str | None:
-    return shutil.which("chromium") or shutil.which("chromium-browser") or shutil.which("google-chrome")
+    return working("chromium") or working("chromium-browser") or working("google-chrome")
+
+
+@functools.cache
+def working(name: str) -> str | None:
+    """Returns the program's path if it reports a version. Ubuntu's packages are stubs that only ask for a snap."""
+    path = shutil.which(name)
+    if not path:
+        return None
+    try:
+        done = subprocess.run([path, "--version"], stdin=subprocess.DEVNULL, capture_output=True, timeout=ANSWER_MAX_S,
+                              check=True)
+    except (OSError, subprocess.SubprocessError):
+        return None
+    return path if re.search(rb"\d+\.\d+\.\d+", done.stdout) else None
 
 
 class Refused(Exception):
@@ -41,7 +56,7 @@ class Browser:
 
     def __init__(self) -> None:
         self.scratch = tempfile.TemporaryDirectory(prefix="squall-browser-", ignore_cleanup_errors=True)
-        self.driver = subprocess.Popen([shutil.which("chromedriver"), "--port=0"], stdout=subprocess.PIPE,
+        self.driver = subprocess.Popen([working("chromedriver"), "--port=0"], stdout=subprocess.PIPE,
                                        stderr=subprocess.DEVNULL, text=True)
         self.session = ""
         try:
