@@ -92,9 +92,7 @@ class Builder {
           examples_(options.examples) {}
 
     BuiltSide go() {
-        const char* chosen = std::getenv("CXX");
-        const std::string compiler = chosen == nullptr ? "c++" : chosen;
-        const std::string version = call({"sh", "-c", compiler + " --version"}).output;
+        const std::string version = call({"sh", "-c", compiler() + " --version"}).output;
         if (options_.sites != nullptr) {
             const bool can_graft =
                 options_.finished != nullptr ||
@@ -124,6 +122,20 @@ class Builder {
     }
 
   private:
+    /// A graft uses the compiler of the finished build, whatever CXX says now.
+    [[nodiscard]] std::string compiler() const {
+        if (options_.finished != nullptr) {
+            std::ifstream cache(options_.finished->build + "/CMakeCache.txt");
+            for (std::string line; std::getline(cache, line);) {
+                if (line.starts_with("CMAKE_CXX_COMPILER:")) {
+                    return line.substr(line.find('=') + 1);
+                }
+            }
+        }
+        const char* chosen = std::getenv("CXX");
+        return chosen == nullptr ? "c++" : chosen;
+    }
+
     [[nodiscard]] bool counts() const {
         return options_.sites != nullptr && not_instrumented_.empty();
     }

@@ -12,8 +12,11 @@ std::string obstacle_to_counters(const std::string& compiler_version, bool can_g
 #else
     constexpr bool supported = false;
 #endif
-    if (!supported || compiler_version.find("clang") != std::string::npos) {
-        return "it needs g++ on x86-64";
+    if (!supported) {
+        return "it needs g++ on x86-64, and this machine has another processor; compare on x86-64";
+    }
+    if (compiler_version.find("clang") != std::string::npos) {
+        return "it needs g++ on x86-64, and the compiler is clang; build and compare with CXX=g++";
     }
     return can_graft ? ""
                      : "the path of SQUALL_COMPARE_CACHE contains blanks or special characters";

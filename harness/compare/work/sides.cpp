@@ -27,6 +27,12 @@ void note_missing_simulator(const ComparedSides& sides, compare::Comparison& fou
 }
 
 void start_coverage(compare::PatchSites sites, ComparedSides& sides, CompareSession& session) {
+    if (!sides.patch.not_instrumented.empty()) {
+        remark(
+            "squall: note: this comparison can detect failures but cannot pass the patch, because "
+            "coverage cannot be measured: {}\n",
+            sides.patch.not_instrumented);
+    }
     sides.probes = std::make_shared<const compare::ProbeMap>(
         std::move(sites), sides.patch.probes, sides.patch.not_instrumented);
     session.found.coverage = compare::Coverage(sides.probes);
