@@ -1,8 +1,10 @@
 #include "harness/process/disk_server/fuse_mount.hpp"
 
 #include <array>
+#include <cstdint>
 #include <cstdlib>
 #include <fcntl.h>
+#include <linux/fuse.h>
 #include <sched.h>
 #include <stdexcept>
 #include <sys/mount.h>
@@ -22,6 +24,15 @@ void write_setting(const char* path, const std::string& text) {
 
 std::string identity_map(unsigned id) {
     return std::to_string(id) + " " + std::to_string(id) + " 1";
+}
+
+/// libfuse before 3.17 rejects the request for O_TMPFILE. Its arguments and its response are those
+/// of FUSE_CREATE, with the name "/", which no other request has.
+void pass_tmpfile_as_create(fuse_in_header& header) {
+    constexpr std::uint32_t tmpfile_opcode = 51;  // Headers before Linux 6.1 lack it.
+    if (header.opcode == tmpfile_opcode) {
+        header.opcode = FUSE_CREATE;
+    }
 }
 
 }  // namespace
@@ -71,6 +82,8 @@ FuseMount::~FuseMount() {
 void FuseMount::serve() {
     const int size = fuse_session_receive_buf(session_, &buffer_);
     if (size > 0) {
+        // Splicing is off, so every request is in memory.
+        pass_tmpfile_as_create(*static_cast<fuse_in_header*>(buffer_.mem));
         fuse_session_process_buf(session_, &buffer_);
     } else if (size != -EAGAIN && size != -EINTR) {
         throw std::runtime_error("the volume was unmounted from outside");

@@ -1,13 +1,19 @@
 #include "harness/process/disk_server/fuse_operations.hpp"
 
+#include <algorithm>
 #include <array>
 #include <climits>
 #include <cstdio>
+#include <cstring>
 #include <dirent.h>
 #include <fcntl.h>
 #include <functional>
+#include <linux/fs.h>
 #include <string>
+#include <string_view>
+#include <sys/ioctl.h>
 #include <sys/statvfs.h>
+#include <sys/xattr.h>
 #include <system_error>
 #include <unistd.h>
 
@@ -122,17 +128,20 @@ void on_readlink(fuse_req_t request, fuse_ino_t inode) {
     fuse_reply_readlink(request, target.data());
 }
 
-/// Creates an inode. It belongs to the caller, who may have dropped privileges.
-fuse_entry_param make(fuse_req_t request,
-                      const volume::Entry& entry,
-                      const std::function<int(int, const char*)>& call) {
-    server_of(request).admit_change(true);
-    const fuse_ino_t inode = files_of(request).create(entry, call);
+/// A new inode belongs to the caller, who may have dropped privileges.
+fuse_entry_param entry_of_new(fuse_req_t request, fuse_ino_t inode) {
     if (const fuse_ctx* caller = fuse_req_ctx(request); caller->uid != ::geteuid()) {
         checked(::fchownat(fd_of(request, inode), "", caller->uid, caller->gid, AT_EMPTY_PATH),
                 "chown");
     }
     return entry_of(request, inode);
+}
+
+fuse_entry_param make(fuse_req_t request,
+                      const volume::Entry& entry,
+                      const std::function<int(int, const char*)>& call) {
+    server_of(request).admit_change(true);
+    return entry_of_new(request, files_of(request).create(entry, call));
 }
 
 void on_mknod(fuse_req_t request, fuse_ino_t parent, const char* name, mode_t mode, dev_t device) {
@@ -155,11 +164,15 @@ void on_symlink(fuse_req_t request, const char* target, fuse_ino_t parent, const
     fuse_reply_entry(request, &entry);
 }
 
+/// The name "/" stands for O_TMPFILE; see FuseMount::serve.
 void on_create(
     fuse_req_t request, fuse_ino_t parent, const char* name, mode_t mode, fuse_file_info* info) {
-    const auto entry = make(request, {parent, name}, [=](int in, const char* as) {
-        return ::mknodat(in, as, mode, 0);
-    });
+    server_of(request).admit_change(true);
+    const auto named = [=](int in, const char* as) { return ::mknodat(in, as, mode, 0); };
+    const fuse_ino_t inode = std::string_view(name) == "/"
+                                 ? files_of(request).create_unnamed(parent, mode)
+                                 : files_of(request).create({parent, name}, named);
+    const fuse_entry_param entry = entry_of_new(request, inode);
     info->keep_cache = 1;
     info->fh = server_of(request).next_handle();
     fuse_reply_create(request, &entry, info);
@@ -253,6 +266,93 @@ void on_statfs(fuse_req_t request, fuse_ino_t inode) {
     fuse_reply_statfs(request, &status);
 }
 
+/// For calls that refuse an O_PATH descriptor.
+std::string proc_path_of(fuse_req_t request, fuse_ino_t inode) {
+    return volume::path_through_proc(fd_of(request, inode));
+}
+
+/// A request without a buffer asks for the length.
+void reply_with_xattr(fuse_req_t request, const std::string& buffer, ssize_t length) {
+    if (length < 0) {
+        fuse_reply_err(request, errno);
+    } else if (buffer.empty()) {
+        fuse_reply_xattr(request, static_cast<std::size_t>(length));
+    } else {
+        fuse_reply_buf(request, buffer.data(), static_cast<std::size_t>(length));
+    }
+}
+
+/// The kernel asks for security.capability before every write, so a regular file needs neither a
+/// path lookup nor an exception here.
+void on_getxattr(fuse_req_t request, fuse_ino_t inode, const char* name, std::size_t size) {
+    std::string value(size, '\0');
+    reply_with_xattr(
+        request,
+        value,
+        S_ISREG(files_of(request).inode(inode).type)
+            ? ::fgetxattr(fd_of(request, inode), name, value.data(), size)
+            : ::getxattr(proc_path_of(request, inode).c_str(), name, value.data(), size));
+}
+
+void on_listxattr(fuse_req_t request, fuse_ino_t inode, std::size_t size) {
+    std::string names(size, '\0');
+    reply_with_xattr(
+        request, names, ::listxattr(proc_path_of(request, inode).c_str(), names.data(), size));
+}
+
+void on_setxattr(fuse_req_t request,
+                 fuse_ino_t inode,
+                 const char* name,
+                 const char* value,
+                 std::size_t size,
+                 int flags) {
+    checked(::setxattr(proc_path_of(request, inode).c_str(), name, value, size, flags), "setxattr");
+    fuse_reply_err(request, 0);
+}
+
+void on_removexattr(fuse_req_t request, fuse_ino_t inode, const char* name) {
+    checked(::removexattr(proc_path_of(request, inode).c_str(), name), "removexattr");
+    fuse_reply_err(request, 0);
+}
+
+/// Serves the inode flags of lsattr and chattr, except those that would block a rollback or promise
+/// a durability that the model does not know.
+void on_ioctl(fuse_req_t request,
+              fuse_ino_t inode,
+              unsigned command,
+              const void* input,
+              std::size_t input_size,
+              std::size_t output_size) {
+    constexpr unsigned refused = FS_IMMUTABLE_FL | FS_APPEND_FL | FS_SYNC_FL | FS_DIRSYNC_FL;
+    std::array<unsigned, sizeof(fsxattr) / sizeof(unsigned)> words{};
+    if (command == FS_IOC_SETFLAGS && input_size >= sizeof(unsigned)) {
+        std::memcpy(words.data(), input, sizeof(unsigned));
+    } else if (command != FS_IOC_GETFLAGS && command != FS_IOC_FSGETXATTR) {
+        fuse_reply_err(request, ENOTTY);
+        return;
+    }
+    if ((words[0] & refused) != 0) {
+        volume::throw_error(EOPNOTSUPP, "ioctl");
+    }
+    const os::Descriptor file(
+        checked(::open(proc_path_of(request, inode).c_str(), O_RDONLY | O_CLOEXEC), "open"));
+    checked(::ioctl(file.number(), command, words.data()), "ioctl");
+    fuse_reply_ioctl(request, 0, words.data(), std::min(output_size, sizeof(words)));
+}
+
+/// Drops the arguments that only unrestricted ioctls need.
+constexpr auto guarded_ioctl = [](fuse_req_t request,
+                                  fuse_ino_t inode,
+                                  unsigned command,
+                                  void* /*address*/,
+                                  fuse_file_info* /*info*/,
+                                  unsigned /*flags*/,
+                                  const void* input,
+                                  std::size_t input_size,
+                                  std::size_t output_size) {
+    guarded<on_ioctl>(request, inode, command, input, input_size, output_size);
+};
+
 void on_opendir(fuse_req_t request, fuse_ino_t inode, fuse_file_info* info) {
     const std::string path = volume::path_through_proc(fd_of(request, inode));
     const int directory = checked(::open(path.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC), "open");
@@ -323,7 +423,12 @@ const fuse_lowlevel_ops& fuse_operations() {
                                               .releasedir = on_releasedir,
                                               .fsyncdir = on_fsync<true>,
                                               .statfs = guarded<on_statfs>,
+                                              .setxattr = guarded<on_setxattr>,
+                                              .getxattr = on_getxattr,
+                                              .listxattr = on_listxattr,
+                                              .removexattr = guarded<on_removexattr>,
                                               .create = guarded<on_create>,
+                                              .ioctl = guarded_ioctl,
                                               .fallocate = guarded<on_fallocate>,
                                               .lseek = guarded<on_lseek>};
     return operations;

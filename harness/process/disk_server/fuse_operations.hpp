@@ -5,8 +5,7 @@
 
 namespace squall::harness::process::disk_server {
 
-/// Locks, flushes and extended attributes have no operation: the kernel then manages the first,
-/// skips the second and refuses the third.
+/// Locks and flushes have no operation: the kernel then manages the former and skips the latter.
 [[nodiscard]] const fuse_lowlevel_ops& fuse_operations();
 
 }  // namespace squall::harness::process::disk_server

@@ -32,6 +32,11 @@ InodeId InodeTable::find(const Entry& entry) {
     checked(result, "fstatat");
     // The number of an open file is not reused.
     if (const auto known = by_number_.find(status.st_ino); known != by_number_.end()) {
+        // The descriptor of an O_TMPFILE never learns the name that reports should show.
+        if (Inode& inode = at(known->second); inode.unnamed) {
+            inode.file = open_for_changes(directory, entry.name);
+            inode.unnamed = false;
+        }
         return known->second;
     }
     os::Descriptor file =
@@ -40,11 +45,17 @@ InodeId InodeTable::find(const Entry& entry) {
             : os::Descriptor(
                   checked(::openat(directory, entry.name.c_str(), O_PATH | O_NOFOLLOW | O_CLOEXEC),
                           "open"));
+    return add(std::move(file));
+}
+
+InodeId InodeTable::add(os::Descriptor file) {
+    const struct stat status = status_of(file.number());
     inodes_.emplace(
         ++latest_,
         Inode{.file = std::move(file),
               .type = status.st_mode & S_IFMT,
               .number = status.st_ino,
+              .unnamed = status.st_nlink == 0,
               .unsynced = disk::UnsyncedFile(static_cast<std::uint64_t>(status.st_size))});
     by_number_.emplace(status.st_ino, latest_);
     return latest_;

@@ -22,9 +22,10 @@ using disk::InodeId;
 inline constexpr InodeId root_inode = 1;
 
 struct Inode {
-    os::Descriptor file;  ///< Readable and writable if it is a regular file, otherwise O_PATH.
-    mode_t type = 0;      ///< S_IFREG, ...
-    ino_t number = 0;     ///< On the underlying file system.
+    os::Descriptor file;   ///< Readable and writable if it is a regular file, otherwise O_PATH.
+    mode_t type = 0;       ///< S_IFREG, ...
+    ino_t number = 0;      ///< On the underlying file system.
+    bool unnamed = false;  ///< It comes from O_TMPFILE, and has had no link yet.
     std::uint64_t lookups = 0;  ///< The kernel's references.
     disk::UnsyncedFile unsynced{0};
     /// By thread: the bytes of an O_SYNC or O_DSYNC write. The kernel follows such a write with an
@@ -52,6 +53,9 @@ class InodeTable {
 
     /// Returns the inode that the entry names, or 0.
     [[nodiscard]] InodeId find(const Entry& entry);
+
+    /// Takes a file that the table does not have yet, opened as Inode::file requires.
+    [[nodiscard]] InodeId add(os::Descriptor file);
 
     [[nodiscard]] Inode& at(InodeId id) { return inodes_.at(id); }
 

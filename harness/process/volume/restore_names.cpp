@@ -4,9 +4,11 @@
 #include <array>
 #include <climits>
 #include <cstdio>
+#include <cstring>
 #include <fcntl.h>
 #include <filesystem>
 #include <map>
+#include <sys/xattr.h>
 #include <unistd.h>
 
 #include "harness/process/volume/file_io.hpp"
@@ -25,24 +27,43 @@ void copy_content(int from, int to) {
     }
 }
 
+/// Skips what this process may not read or set, such as a security label.
+void copy_xattrs(const std::string& from, const std::string& to) {
+    std::string names(XATTR_LIST_MAX, '\0');
+    std::string value(XATTR_SIZE_MAX, '\0');
+    const char* const end =
+        names.data() + std::max<ssize_t>(0, ::listxattr(from.c_str(), names.data(), names.size()));
+    for (const char* name = names.data(); name < end; name += std::strlen(name) + 1) {
+        if (const ssize_t size = ::getxattr(from.c_str(), name, value.data(), value.size());
+            size >= 0) {
+            ::lsetxattr(to.c_str(), name, value.data(), static_cast<std::size_t>(size), 0);
+        }
+    }
+}
+
 /// Creates a copy of the deleted inode at `path`, and makes the inode refer to the copy.
 void recreate(Inode& inode, const std::string& path) {
     const struct stat status = status_of(inode.fd());
     if (S_ISDIR(inode.type)) {
-        checked(::mkdir(path.c_str(), status.st_mode & ALLPERMS), "mkdir");
+        checked(::mkdir(path.c_str(), S_IRWXU), "mkdir");
     } else if (S_ISLNK(inode.type)) {
         std::array<char, PATH_MAX + 1> target{};
         checked(::readlinkat(inode.fd(), "", target.data(), PATH_MAX), "readlink");
         checked(::symlink(target.data(), path.c_str()), "symlink");
     } else {
-        checked(::mknod(path.c_str(), status.st_mode, status.st_rdev), "mknod");
+        checked(::mknod(path.c_str(), inode.type | S_IRWXU, status.st_rdev), "mknod");
     }
     if (S_ISREG(inode.type)) {
         copy_content(inode.fd(), open_for_changes(AT_FDCWD, path).number());
     }
+    copy_xattrs(path_through_proc(inode.fd()), path);
     inode.file =
         os::Descriptor(checked(::open(path.c_str(), O_PATH | O_NOFOLLOW | O_CLOEXEC), "open"));
     checked(::lchown(path.c_str(), status.st_uid, status.st_gid), "chown");
+    // This comes last, because a read-only file takes no attributes.
+    if (!S_ISLNK(inode.type)) {
+        checked(::chmod(path.c_str(), status.st_mode & ALLPERMS), "chmod");
+    }
 }
 
 }  // namespace

@@ -62,6 +62,15 @@ InodeId Volume::create(const Entry& entry, const std::function<int(int, const ch
     return id;
 }
 
+InodeId Volume::create_unnamed(InodeId directory, mode_t mode) {
+    os::Descriptor file(checked(
+        ::openat(inode(directory).fd(), ".", O_TMPFILE | O_RDWR | O_CLOEXEC, mode & ALLPERMS),
+        "open"));
+    const InodeId id = inodes_.add(std::move(file));
+    ++inode(id).lookups;
+    return id;
+}
+
 void Volume::remove(const Entry& entry, bool directory) {
     const InodeId id = inodes_.find(entry);
     checked(

@@ -38,6 +38,9 @@ class Volume {
     /// `make` is the system call that creates the entry, given its directory and its name.
     InodeId create(const Entry& entry, const std::function<int(int, const char*)>& make);
 
+    /// Creates a file as O_TMPFILE does. A power loss removes it, unless it has got a durable link.
+    InodeId create_unnamed(InodeId directory, mode_t mode);
+
     void remove(const Entry& entry, bool directory);
 
     /// `flags` are those of renameat2.

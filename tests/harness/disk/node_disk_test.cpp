@@ -3,6 +3,7 @@
 #include <filesystem>
 #include <memory>
 #include <optional>
+#include <sys/xattr.h>
 
 #include <gtest/gtest.h>
 
@@ -141,6 +142,17 @@ TEST_P(EitherDisk, SyncfsSavesEverything) {
     EXPECT_EQ(log(), "saved");
 }
 
+TEST_P(EitherDisk, ALinkedTmpfileKeepsOnlyItsSyncedData) {
+    run("d = os.open('.', os.O_RDONLY); t = os.open('.', os.O_TMPFILE | os.O_RDWR, 0o600)\n"
+        "os.write(t, b'saved'); os.fsync(t); assert os.listdir() == ['log']\n"
+        "os.link(f'/proc/self/fd/{t}', 'new', dst_dir_fd=d); assert os.fstat(t).st_nlink == 1\n"
+        "os.rename('new', 'log'); os.fsync(d)\n"
+        "os.write(os.open('log', os.O_WRONLY | os.O_APPEND), b' lost')");
+
+    EXPECT_EQ(lose_power().files, (std::vector<history::FileLoss>{{0, "log", "write", {{5, 10}}}}));
+    EXPECT_EQ(log(), "saved");
+}
+
 TEST_P(EitherDisk, LosesAnAllocationThatWasNotSynced) {
     run("assert libc.fallocate(f, 0, 0, 4096) == 0; os.fsync(f); assert libc.fallocate(f, 0, 0, "
         "9000) == 0");
@@ -244,6 +256,40 @@ TEST_F(Mounted, SyncfsSavesMappedPages) {
     lose_power();
 
     EXPECT_EQ(log(), "saved" + old.substr(5));
+}
+
+TEST_F(Mounted, ATmpfileWithoutADurableLinkDisappears) {
+    run("a, b = (os.open('.', os.O_TMPFILE | os.O_RDWR) for _ in 'ab')\n"
+        "os.write(a, b'a'); os.write(b, b'b'); os.fsync(b)\n"
+        "os.link(f'/proc/self/fd/{b}', 'new', dst_dir_fd=os.open('.', os.O_RDONLY))");
+
+    EXPECT_EQ(lose_power().files, (std::vector<history::FileLoss>{{0, "new", "creation"}}));
+    run("assert os.listdir() == ['log']");
+}
+
+TEST_F(Mounted, ExtendedAttributesReturnWithTheirFile) {
+    if (::setxattr(directory.path().c_str(), "user.a", "", 0, 0) != 0) {
+        GTEST_SKIP() << "the temporary directory has no extended attributes";
+    }
+    run("os.setxattr(f, 'user.term', b'7'); os.setxattr('.', 'user.id', b'1')\n"
+        "os.setxattr(f, 'user.old', b''); os.removexattr(f, 'user.old')\n"
+        "assert error(os.setxattr, f, 'user.term', b'8', os.XATTR_CREATE) == 'EEXIST'\n"
+        "os.chmod(f, 0o640); os.unlink('log')");
+
+    lose_power();
+
+    run("assert (os.getxattr(f, 'user.term'), os.getxattr('.', 'user.id')) == (b'7', b'1')\n"
+        "assert 'user.term' in os.listxattr(f) and os.fstat(f).st_mode & 0o777 == 0o640\n"
+        "assert error(os.getxattr, f, 'user.old') == 'ENODATA'");
+}
+
+TEST_F(Mounted, InodeFlagsWorkAsOnThePlainFileSystem) {
+    run("GET, SET, NODUMP, SYNC = 0x80086601, 0x40086602, 0x40, 0x8\n"
+        "flags = lambda g: int.from_bytes(fcntl.ioctl(g, GET, bytes(8)), 'little')\n"
+        "add = lambda g, flag: fcntl.ioctl(g, SET, (flags(g) | flag).to_bytes(8, 'little'))\n"
+        "outcome = lambda g: error(add, g, NODUMP) or flags(g)\n"
+        "assert outcome(f) == outcome(os.open('../plain', os.O_RDWR | os.O_CREAT))\n"
+        "assert error(add, f, SYNC)");
 }
 
 TEST_F(Mounted, DirectWritesNeedASyncToo) {
