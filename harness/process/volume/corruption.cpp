@@ -1,33 +1,11 @@
 #include "harness/process/volume/corruption.hpp"
 
-#include <algorithm>
 #include <fcntl.h>
 #include <filesystem>
 #include <map>
 #include <unistd.h>
 
 namespace squall::harness::process::volume {
-namespace {
-
-std::uint64_t bytes_in_use(int file) {
-    constexpr std::uint64_t step = std::uint64_t{1} << 18U;
-    std::vector<ByteRange> ranges =
-        data_ranges(file, {0, static_cast<std::uint64_t>(status_of(file).st_size)});
-    std::ranges::reverse(ranges);
-    for (ByteRange range : ranges) {
-        while (range.begin < range.end) {
-            const std::uint64_t from = range.end - std::min(step, range.end - range.begin);
-            if (const std::size_t used =
-                    read_at(file, {from, range.end}).find_last_not_of('\0') + 1) {
-                return from + used;
-            }
-            range.end = from;
-        }
-    }
-    return 0;
-}
-
-}  // namespace
 
 bool corrupt(const std::string& directory, Damage damage, std::uint64_t bits, LossReport& report) {
     std::map<std::string, std::uint64_t> used;  // Ordered, so that `bits` alone decides.

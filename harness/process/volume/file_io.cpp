@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <fcntl.h>
+#include <filesystem>
 #include <system_error>
 #include <unistd.h>
 #include <utility>
@@ -69,6 +70,52 @@ std::vector<ByteRange> data_ranges(int file, ByteRange range) {
         }
     }
     return ranges;
+}
+
+std::uint64_t bytes_in_use(int file) {
+    constexpr std::uint64_t step = std::uint64_t{1} << 18U;
+    std::vector<ByteRange> ranges =
+        data_ranges(file, {0, static_cast<std::uint64_t>(status_of(file).st_size)});
+    std::ranges::reverse(ranges);
+    for (ByteRange range : ranges) {
+        while (range.begin < range.end) {
+            const std::uint64_t from = range.end - std::min(step, range.end - range.begin);
+            if (const std::size_t used =
+                    read_at(file, {from, range.end}).find_last_not_of('\0') + 1) {
+                return from + used;
+            }
+            range.end = from;
+        }
+    }
+    return 0;
+}
+
+std::uint64_t free_trailing_zeros(const std::string& directory) {
+    constexpr off_t block = 4096;
+    std::uint64_t freed = 0;
+    std::error_code error;
+    for (std::filesystem::recursive_directory_iterator at(directory, error), end;
+         !error && at != end;
+         at.increment(error)) {
+        try {
+            if (at->is_symlink() || !at->is_regular_file()) {
+                continue;
+            }
+            const os::Descriptor file(
+                checked(::open(at->path().c_str(), O_RDWR | O_CLOEXEC | O_NOFOLLOW), "open"));
+            const off_t from =
+                (static_cast<off_t>(bytes_in_use(file.number())) + block - 1) / block * block;
+            const off_t length = status_of(file.number()).st_size - from;
+            if (length > 0 &&
+                ::fallocate(
+                    file.number(), FALLOC_FL_PUNCH_HOLE | FALLOC_FL_KEEP_SIZE, from, length) == 0) {
+                freed += static_cast<std::uint64_t>(length);
+            }
+        } catch (const std::system_error&) {
+            continue;
+        }
+    }
+    return freed;
 }
 
 void roll_back(int file, const disk::Rollback& rollback) {

@@ -43,6 +43,14 @@ void write_at(int file, std::uint64_t offset, std::string_view bytes);
 /// Returns the parts of `range` that are no holes.
 [[nodiscard]] std::vector<ByteRange> data_ranges(int file, ByteRange range);
 
+/// Returns the offset after the last byte that is not zero. It reads no holes.
+[[nodiscard]] std::uint64_t bytes_in_use(int file);
+
+/// Frees the blocks after that offset in every file below `directory`, so that a stored run does
+/// not keep its preallocated logs. Sizes and contents stay. Returns the length of the freed ranges,
+/// and skips files for which a call fails.
+std::uint64_t free_trailing_zeros(const std::string& directory);
+
 /// Collects the damage of one fault for the history, within bounds.
 class LossReport {
   public:

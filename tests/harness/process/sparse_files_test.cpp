@@ -1,5 +1,3 @@
-#include "harness/os/sparse_files.hpp"
-
 #include <filesystem>
 #include <fstream>
 #include <iterator>
@@ -7,6 +5,7 @@
 
 #include <gtest/gtest.h>
 
+#include "harness/process/volume/file_io.hpp"
 #include "support.hpp"
 
 namespace squall::harness::process::test {
@@ -31,7 +30,7 @@ TEST(SparseFiles, WhatWasReservedAndNeverWrittenIsGivenBack) {
     const std::string content = std::string(5000, 'x') + std::string(4 << 20, '\0');
     std::ofstream(path, std::ios::binary) << content;
 
-    const std::uint64_t freed = os::free_trailing_zeros(directory.path());
+    const std::uint64_t freed = volume::free_trailing_zeros(directory.path());
 
     EXPECT_EQ(read(path), content);
     // Not every file system has holes.
@@ -41,6 +40,23 @@ TEST(SparseFiles, WhatWasReservedAndNeverWrittenIsGivenBack) {
     }
 }
 
+TEST(SparseFiles, HolesAreNotRead) {
+    const TemporaryDirectory directory;
+    std::ofstream(directory / "map") << "header";
+    std::filesystem::resize_file(directory / "map", std::uint64_t{1} << 30U);
+    const auto bytes_read = [] {
+        return std::stoull(read("/proc/self/io").substr(sizeof("rchar:")));
+    };
+    if (!std::filesystem::exists("/proc/self/io")) {
+        GTEST_SKIP() << "this kernel has no I/O accounting";
+    }
+    const auto before = bytes_read();
+
+    volume::free_trailing_zeros(directory.path());
+
+    EXPECT_LT(bytes_read() - before, 8U << 20U);
+}
+
 TEST(SparseFiles, FilesWithoutZerosAtTheirEndStay) {
     const TemporaryDirectory directory;
     for (const std::size_t size : {0UL, 1UL, 4096UL, 300'000UL}) {
@@ -48,10 +64,10 @@ TEST(SparseFiles, FilesWithoutZerosAtTheirEndStay) {
         const std::string content = std::string(size, '\0') + "end";
         std::ofstream(path, std::ios::binary) << content;
 
-        EXPECT_EQ(os::free_trailing_zeros(directory.path()), 0U);
+        EXPECT_EQ(volume::free_trailing_zeros(directory.path()), 0U);
         EXPECT_EQ(read(path), content);
     }
-    EXPECT_EQ(os::free_trailing_zeros(directory.path() + "/missing"), 0U);
+    EXPECT_EQ(volume::free_trailing_zeros(directory.path() + "/missing"), 0U);
 }
 
 }  // namespace
