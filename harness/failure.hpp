@@ -11,6 +11,13 @@ class Failure : public std::runtime_error {
     using std::runtime_error::runtime_error;
 };
 
+/// This machine lacks something that the plan needs, so no run starts and the verdict is *unknown*.
+/// The message names the remedy.
+class MissingCapability : public Failure {
+  public:
+    using Failure::Failure;
+};
+
 /// The user's input is wrong; exit code 64. The message names what and the remedy.
 class UsageError : public std::runtime_error {
   public:

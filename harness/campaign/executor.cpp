@@ -1,6 +1,7 @@
 #include "harness/campaign/executor.hpp"
 
 #include <filesystem>
+#include <mutex>
 #include <system_error>
 #include <utility>
 
@@ -10,6 +11,7 @@
 #include "harness/failure.hpp"
 #include "harness/judge/judge.hpp"
 #include "harness/os/user_namespace.hpp"
+#include "harness/remark.hpp"
 
 namespace squall::harness::campaign {
 
@@ -137,6 +139,13 @@ Trial Processes::run(const Plan& plan, const TrialOptions& options) {
     experiment::ProcessRunOptions process = options.process;
     process.node_binary = nodes_.node_binary;
     experiment::ProcessRun done = experiment::run_on_processes(own, directory, process);
+    // No report of a scratch run is printed, so the user would not learn why it was inconclusive.
+    for (const checker::Check& check : done.results.checks) {
+        if (check.name == capabilities_check && options.directory.empty()) {
+            static std::once_flag warned;
+            std::call_once(warned, [&check] { remark("squall: {}\n", check.reason); });
+        }
+    }
     return {std::move(done), std::move(directory), std::move(scratch)};
 }
 

@@ -14,6 +14,7 @@
 #include "harness/experiment/version.hpp"
 #include "harness/failure.hpp"
 #include "harness/os/huge_pages.hpp"
+#include "harness/process/node/mounted_disk.hpp"
 
 namespace squall::harness::cli {
 namespace {
@@ -35,6 +36,17 @@ void add_all_commands(CLI::App& app, Command& chosen) {
     add_system_command(app, &chosen);
     add_list_command(app, &chosen);
     add_help_commands(app, &chosen);
+}
+
+/// Returns the directory below which the chosen command creates its runs.
+std::string output_directory_of(const CLI::App& app) {
+    for (const CLI::App* command : app.get_subcommands()) {
+        const CLI::Option* out = command->get_option_no_throw("--out");
+        if (out != nullptr && !out->empty() && !out->results().back().empty()) {
+            return out->results().back();
+        }
+    }
+    return "runs";
 }
 
 }  // namespace
@@ -63,6 +75,7 @@ int run_command_line(int argc, char** argv) {
             std::fprintf(stderr, "squall: no command was given\n\n%s", app.help().c_str());
             return exit_usage;
         }
+        process::expect_mounts_below(output_directory_of(app));
         return chosen();
     } catch (const CLI::ParseError& error) {
         if (error.get_exit_code() == 0) {
@@ -73,6 +86,9 @@ int run_command_line(int argc, char** argv) {
     } catch (const UsageError& error) {
         std::fprintf(stderr, "squall: %s\n", error.what());
         return exit_usage;
+    } catch (const MissingCapability& error) {
+        std::fprintf(stderr, "squall: unknown: %s\n", error.what());
+        return exit_unknown;
     } catch (const std::bad_alloc&) {
         std::fprintf(stderr, "squall: void: out of memory\n");
         return exit_void;

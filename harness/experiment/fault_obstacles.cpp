@@ -36,12 +36,11 @@ bool has_message_rule(const nemesis::PlannedFault& fault) {
 }  // namespace
 
 std::string obstacle_to_disk_faults() {
-    const std::string& why = process::obstacle_to_fuse();
-    return why.empty()
+    return process::machine_has_fuse()
                ? ""
                : fmt::format(
                      "it needs FUSE, but {}; squall sim and the class power work without FUSE",
-                     why);
+                     process::obstacle_to_fuse());
 }
 
 FaultObstacles::FaultObstacles(const Plan& plan, Tier tier)

@@ -16,10 +16,10 @@
 #include "harness/experiment/replace_program.hpp"
 #include "harness/experiment/service.hpp"
 #include "harness/failure.hpp"
-#include "harness/os/user_namespace.hpp"
 #include "harness/plan/limits.hpp"
 #include "harness/plan/swarm.hpp"
 #include "harness/process/node/mounted_disk.hpp"
+#include "harness/process/run_processes.hpp"
 #include "harness/remark.hpp"
 #include "harness/shell_word.hpp"
 #include "harness/systems/system.hpp"
@@ -102,8 +102,11 @@ void draw_from_seed(const PlanOptions& options, Plan& plan) {
 void choose_network(const std::string& network, Plan& plan) {
     if (!network.empty()) {
         plan.loopback = network == "loopback";
-    } else if (!plan.loopback && !has_link_faults(plan)) {
-        const std::string obstacle = os::obstacle_to_networks();
+    } else if (!plan.loopback) {
+        const std::string& obstacle = process::obstacle_to_node_networks();
+        if (!obstacle.empty() && has_link_faults(plan)) {
+            throw MissingCapability("the plan's link faults need network namespaces: " + obstacle);
+        }
         plan.loopback = !obstacle.empty();
         if (plan.loopback) {
             remark("squall: the nodes share the loopback network: {}\n", obstacle);

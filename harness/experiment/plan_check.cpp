@@ -170,7 +170,8 @@ std::vector<std::string> possible_fault_classes(const Plan& plan, Tier tier) {
     const FaultObstacles obstacles(plan, tier);
     std::vector<std::string> names;
     for (const nemesis::FaultClass* entry : obstacles.classes()) {
-        if (obstacles.to(*entry).empty()) {
+        const bool mounts = tier == Tier::processes && entry->needs() == nemesis::Needs::disks;
+        if (obstacles.to(*entry).empty() && (!mounts || process::obstacle_to_fuse().empty())) {
             names.emplace_back(entry->name());
         }
     }

@@ -57,6 +57,7 @@ TrialVerdict trial_verdict(const Results& results,
         covered =
             covered || (each.name == "coverage" && (holds || (needed && covers(results, *needed))));
         complete = complete && !(violated && (each.name == "no-crash" || each.name == "progress"));
+        complete = complete && each.name != capabilities_check;
     }
     return judged && covered && complete ? TrialVerdict::passed : TrialVerdict::inconclusive;
 }

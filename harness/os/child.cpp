@@ -11,6 +11,7 @@ extern "C" {
 #include <sys/pidfd.h>
 }
 
+#include <algorithm>
 #include <csignal>
 #include <cstring>
 #include <filesystem>
@@ -29,6 +30,21 @@ extern "C" {
 namespace squall::harness::os {
 
 namespace {
+
+/// Marks all descriptors but the standard ones. Linux before 5.11 and older container profiles
+/// refuse close_range. The loop has a bound because containers set limits of up to a billion.
+bool close_others_on_exec() {
+    if (::close_range(STDERR_FILENO + 1, ~0U, CLOSE_RANGE_CLOEXEC) == 0) {
+        return true;
+    }
+    const int end = std::min(::getdtablesize(), 1 << 16);
+    for (int file = STDERR_FILENO + 1; file < end; ++file) {
+        if (::fcntl(file, F_SETFD, FD_CLOEXEC) != 0 && errno != EBADF) {
+            return false;
+        }
+    }
+    return true;
+}
 
 namespace asio = boost::asio;
 
@@ -65,7 +81,7 @@ void prepare_child(pid_t parent, const Command& command, int input, int output, 
     good = good && ::dup2(input, STDIN_FILENO) >= 0 && ::dup2(output, STDOUT_FILENO) >= 0 &&
            ::dup2(errors, STDERR_FILENO) >= 0;
     // Marked, not closed: the pipe on which Boost reports a failed exec must live until the exec.
-    good = good && ::close_range(STDERR_FILENO + 1, ~0U, CLOSE_RANGE_CLOEXEC) == 0;
+    good = good && close_others_on_exec();
     sigset_t none;
     ::sigemptyset(&none);
     good = good && ::sigprocmask(SIG_SETMASK, &none, nullptr) == 0;

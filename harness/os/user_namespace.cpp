@@ -2,6 +2,7 @@
 
 #include <array>
 #include <cerrno>
+#include <climits>
 #include <cstdint>
 #include <cstring>
 #include <fcntl.h>
@@ -15,6 +16,7 @@
 #include <fmt/format.h>
 
 #include "harness/failure.hpp"
+#include "harness/os/descriptor.hpp"
 
 namespace squall::harness::os {
 
@@ -31,7 +33,7 @@ namespace {
     return (sets[0].effective & needed) == needed;
 }
 
-/// Whole, or not at all, as these files want it. No allocation: it is also used after a fork.
+/// Whole, or not at all, as these files want it.
 [[nodiscard]] bool write_once(const char* path, std::string_view text) {
     const int file = ::open(path, O_WRONLY | O_CLOEXEC);
     const bool written =
@@ -67,29 +69,46 @@ namespace {
     return fmt::format("{0} {0} 1", id);
 }
 
+/// Changes the namespaces of the calling process.
+[[nodiscard]] std::string try_networks(const std::function<void()>& trial) {
+    if (!has_rights() &&
+        !(enter_own_users(only(::geteuid()), only(::getegid())) && enter_own_network())) {
+        return fmt::format(
+            "user namespaces are not allowed here ({}); run Squall as root, or see "
+            "the settings kernel.apparmor_restrict_unprivileged_userns and "
+            "user.max_user_namespaces of sysctl",
+            std::strerror(errno));
+    }
+    try {
+        gain_network_rights();
+        trial();
+    } catch (const std::exception& failure) {
+        return failure.what();
+    }
+    return {};
+}
+
 }  // namespace
 
-std::string obstacle_to_networks() {
-    if (has_rights()) {
-        return {};
+std::string obstacle_to_networks(const std::function<void()>& trial) {
+    std::array<int, 2> ends{};
+    if (::pipe2(ends.data(), O_CLOEXEC | O_NONBLOCK) != 0) {
+        throw Failure(fmt::format("pipe: {}", std::strerror(errno)));
     }
-    const std::string users = only(::geteuid());
-    const std::string groups = only(::getegid());
+    const Descriptor reader(ends[0]);
+    const Descriptor writer(ends[1]);
     const pid_t child = ::fork();
     if (child == 0) {
-        ::_exit(enter_own_users(users, groups) && enter_own_network() ? 0 : errno);
+        // The final zero distinguishes success from a child that died.
+        const std::string obstacle = try_networks(trial);
+        ::_exit(::write(writer.number(), obstacle.c_str(), obstacle.size() + 1) > 0 ? 0 : 1);
     }
-    int status = 0;
-    if (child < 0 || ::waitpid(child, &status, 0) != child || !WIFEXITED(status)) {
-        return "a process that tried it did not end";
+    while (child > 0 && ::waitpid(child, nullptr, 0) < 0 && errno == EINTR) {
     }
-    return WEXITSTATUS(status) == 0
-               ? ""
-               : fmt::format(
-                     "user namespaces are not allowed here ({}); run Squall as root, or see "
-                     "the settings kernel.apparmor_restrict_unprivileged_userns and "
-                     "user.max_user_namespaces of sysctl",
-                     std::strerror(WEXITSTATUS(status)));
+    std::array<char, PIPE_BUF> text{};
+    return ::read(reader.number(), text.data(), text.size() - 1) > 0
+               ? text.data()
+               : "the process that tried to make a network namespace failed";
 }
 
 void enter_user_namespace() {

@@ -190,9 +190,17 @@ class ProcessCluster::Impl final : private FaultSurface {
 
     [[nodiscard]] std::vector<std::string> remarks(Time origin) const {
         std::vector<std::string> remarks = wiring_->remarks(origin);
-        std::ranges::move(disks_.remarks(), std::back_inserter(remarks));
+        std::ranges::move(disks_.remarks(!started_ || !died_.empty()), std::back_inserter(remarks));
         std::ranges::copy(remarks_, std::back_inserter(remarks));
         return remarks;
+    }
+
+    [[nodiscard]] std::vector<checker::Check> checks() const {
+        std::vector<checker::Check> checks = wiring_->checks();
+        if (std::optional<checker::Check> missing = disks_.missing_capabilities()) {
+            checks.push_back(std::move(*missing));
+        }
+        return checks;
     }
 
     void inject(FaultId id, const nemesis::Fault& fault) {
@@ -552,7 +560,7 @@ std::vector<NodeMessage> ProcessCluster::messages(Time origin) const {
 }
 
 std::vector<checker::Check> ProcessCluster::checks() const {
-    return impl_->wiring().checks();
+    return impl_->checks();
 }
 
 void ProcessCluster::inject(FaultId id, const nemesis::Fault& fault) {

@@ -14,13 +14,14 @@
 
 #include "checker/trace/trace.hpp"
 #include "harness/failure.hpp"
-#include "harness/os/sparse_files.hpp"
 #include "harness/os/user_namespace.hpp"
+#include "harness/process/netns/node_network.hpp"
 #include "harness/process/node/clock_support.hpp"
 #include "harness/process/process_cluster.hpp"
 #include "harness/process/real_time_driver.hpp"
 #include "harness/process/run_follower.hpp"
 #include "harness/process/trace_numbers.hpp"
+#include "harness/process/volume/file_io.hpp"
 #include "harness/run/audit.hpp"
 #include "harness/run/early_end.hpp"
 #include "harness/run/fault_retries.hpp"
@@ -191,7 +192,7 @@ RunRecord run_processes(const Plan& plan, const ProcessOptions& options) {
         record.wiring_checks = cluster.checks();
         record.unplanned_exits = cluster.crashed_at_start();
     }
-    os::free_trailing_zeros(options.run_directory + "/nodes");
+    volume::free_trailing_zeros(options.run_directory + "/nodes");
     record.realised = run.realised();
     record.events = recorder.take_events();
     record.audit_events = audit ? audit->take_events() : std::vector<history::Event>();
@@ -211,6 +212,12 @@ RunRecord run_processes(const Plan& plan, const ProcessOptions& options) {
     std::ranges::move(teardown.remarks, std::back_inserter(record.remarks));
     record.trace_checks = check_traces(plan, system, options.run_directory);
     return record;
+}
+
+const std::string& obstacle_to_node_networks() {
+    static const std::string obstacle =
+        os::obstacle_to_networks([] { const NodeNetwork only_clients(0); });
+    return obstacle;
 }
 
 }  // namespace squall::harness::process

@@ -47,4 +47,8 @@ struct ProcessOptions {
 /// (`void_reason`) instead of throwing; one before (missing binary, no address) throws Failure.
 [[nodiscard]] RunRecord run_processes(const Plan& plan, const ProcessOptions& options);
 
+/// Why services cannot get network namespaces here, with the remedy; empty if they can. The first
+/// call builds a small network in a child process.
+[[nodiscard]] const std::string& obstacle_to_node_networks();
+
 }  // namespace squall::harness::process

@@ -28,6 +28,10 @@ struct LagFacts {
 /// then have nothing to act on, and coverage does not require them.
 inline constexpr std::string_view unused_links_check = "links";
 
+/// Name of the check that exists, and is unknown, when this machine could only inject weaker faults
+/// than the plan has.
+inline constexpr std::string_view capabilities_check = "capabilities";
+
 /// What a message and a write may take while nothing is wrong with link or disk, by which bounds on
 /// time are derived.
 struct AssumedDelays {

@@ -1,13 +1,15 @@
 // squall-disk namespace|fusermount serve DIRECTORY SEED ext4|strict
 //   Serves the directory. Standard input is the controller's socket.
-// squall-disk namespace|fusermount probe
-//   Exits with 0 if it can mount in this way.
+// squall-disk namespace|fusermount probe [PARENT]
+//   Exits with 0 if it can mount in this way: with fusermount, in PARENT or the temporary
+//   directory.
 #include <csignal>
 #include <cstdio>
 #include <cstdlib>
 #include <exception>
 #include <fcntl.h>
 #include <filesystem>
+#include <sched.h>
 #include <string>
 #include <sys/prctl.h>
 #include <sys/resource.h>
@@ -40,12 +42,13 @@ void prepare_process(bool private_mounts) {
 }
 
 /// In a private namespace any directory can be covered, so nothing is created that could be left.
-void probe(bool private_mounts) {
+void probe(bool private_mounts, const std::filesystem::path& parent) {
     // The probe may run before Squall has a reaper, so it outlives a killed Squall to clean up.
     ::prctl(PR_SET_PDEATHSIG, 0);
     std::string directory = "/tmp";
     if (!private_mounts) {
-        directory = std::filesystem::temp_directory_path() / "squall-XXXXXX";
+        directory =
+            (parent.empty() ? std::filesystem::temp_directory_path() : parent) / ".squall-XXXXXX";
         volume::checked(::mkdtemp(directory.data()) == nullptr ? -1 : 0, "mkdtemp");
     }
     std::exception_ptr failure;
@@ -60,10 +63,16 @@ void probe(bool private_mounts) {
     if (failure) {
         std::rethrow_exception(failure);
     }
+    if (private_mounts) {
+        // Nodes join the namespace with these calls, which need more rights than the mount.
+        const os::Descriptor mounts(::open("/proc/self/ns/mnt", O_RDONLY | O_CLOEXEC));
+        volume::checked(::setns(mounts.number(), CLONE_NEWNS), "cannot enter a mount namespace");
+        volume::checked(::chroot("."), "chroot");
+    }
 }
 
 int run(const std::vector<std::string>& words) {
-    const bool probes = words.size() == 2 && words[1] == "probe";
+    const bool probes = (words.size() == 2 || words.size() == 3) && words[1] == "probe";
     if (!probes && (words.size() != 5 || words[1] != "serve")) {
         std::fputs("squall-disk is started by squall; see docs/reference/faults.md\n", stderr);
         return exit_usage;
@@ -71,7 +80,7 @@ int run(const std::vector<std::string>& words) {
     const bool private_mounts = words[0] == "namespace";
     prepare_process(private_mounts);
     if (probes) {
-        probe(private_mounts);
+        probe(private_mounts, words.size() == 3 ? words[2] : "");
     } else {
         DiskServer({words[2], std::stoull(words[3]), words[4] == "strict", private_mounts})
             .run(STDIN_FILENO);

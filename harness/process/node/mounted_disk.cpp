@@ -13,6 +13,8 @@
 #include <sys/mman.h>
 #include <sys/socket.h>
 #include <sys/syscall.h>
+#include <unistd.h>
+#include <utility>
 
 #include <fmt/format.h>
 
@@ -44,9 +46,44 @@ class MemoryLog {
 };
 
 struct FuseAccess {
-    std::string way;  ///< The first argument of squall-disk.
+    std::string way;  ///< The first argument of squall-disk. Empty if no mount worked.
     std::string obstacle;
 };
+
+std::string& expected_mount_place() {
+    static std::string directory;
+    return directory;
+}
+
+/// Returns the nearest existing directory at or above that place, or nothing unless it is writable.
+std::string trial_mount_parent() {
+    std::error_code ignored;
+    std::filesystem::path path = std::filesystem::absolute(expected_mount_place(), ignored);
+    while (path.has_relative_path() && !std::filesystem::is_directory(path, ignored)) {
+        path = path.parent_path();
+    }
+    return ::access(path.c_str(), W_OK | X_OK) == 0 ? path.string() : "";
+}
+
+std::string refused_mount_text(const std::string& place, const std::string& reason) {
+    return fmt::format(
+        "mounting fails in {} ({}); keep the run in another place, such as the temporary directory "
+        "(--out)",
+        place,
+        reason);
+}
+
+/// Returns why it failed, or nothing. An empty `parent` stands for the temporary directory.
+std::optional<std::string> try_mount(const std::string& way, const std::string& parent) {
+    const MemoryLog log;
+    std::vector<std::string> words{own_library("squall-disk"), way, "probe"};
+    if (!parent.empty()) {
+        words.push_back(parent);
+    }
+    const bool mounted =
+        os::run_tool({.words = words, .log = log.path(), .limit = disk_server_patience}).code == 0;
+    return mounted ? std::nullopt : std::optional(log.first_line());
+}
 
 FuseAccess probe_fuse() {
     const char* variable = std::getenv("SQUALL_FUSE");
@@ -57,26 +94,26 @@ FuseAccess probe_fuse() {
     if (!setting.empty() && setting != "fusermount") {
         throw UsageError("SQUALL_FUSE: must be off or fusermount, or not be set");
     }
-    const std::string program = own_library("squall-disk");
-    if (!std::filesystem::exists(program)) {
+    if (!std::filesystem::exists(own_library("squall-disk"))) {
         return {"",
                 "squall-disk was not built (install libfuse3-dev, and configure the build again)"};
     }
     std::signal(SIGCHLD, SIG_DFL);  // An ignored signal would discard the exit status.
+    const std::string parent = trial_mount_parent();
     std::string reasons;
     for (const std::string way : {"namespace", "fusermount"}) {
         if (!setting.empty() && setting != way) {
             continue;
         }
-        const MemoryLog log;
-        if (os::run_tool({.words = {program, way, "probe"},
-                          .log = log.path(),
-                          .limit = disk_server_patience})
-                .code == 0) {
+        const std::optional<std::string> reason = try_mount(way, parent);
+        if (!reason) {
             return {way, ""};
         }
-        if (const std::string reason = log.first_line(); reason != reasons) {
-            reasons += (reasons.empty() ? "" : "; ") + reason;
+        if (way == "fusermount" && !parent.empty() && !try_mount(way, "")) {
+            return {way, refused_mount_text(parent, *reason)};
+        }
+        if (*reason != reasons) {
+            reasons += (reasons.empty() ? "" : "; ") + *reason;
         }
     }
     return {"", fmt::format("mounting fails here ({})", reasons)};
@@ -115,6 +152,18 @@ class MountedDisk final : public NodeDisk {
 
     /// A mount through fusermount3 would outlive the server.
     ~MountedDisk() override { try_to(volume::Command::eject); }
+
+    /// The server responds only after it has mounted the directory.
+    void await_mount() {
+        try {
+            ask({});
+        } catch (const Failure&) {
+            if (log_.first_line().empty()) {
+                throw;
+            }
+            throw MissingCapability(refused_mount_text(directory_, log_.first_line()));
+        }
+    }
 
     void attach(os::Command& command) override {
         ask({.command = volume::Command::start_node});
@@ -217,6 +266,14 @@ class MountedDisk final : public NodeDisk {
 
 }  // namespace
 
+void expect_mounts_below(std::string directory) {
+    expected_mount_place() = std::move(directory);
+}
+
+bool machine_has_fuse() {
+    return !fuse_access().way.empty();
+}
+
 const std::string& obstacle_to_fuse() {
     return fuse_access().obstacle;
 }
@@ -225,7 +282,12 @@ std::unique_ptr<NodeDisk> mount_disk(boost::asio::io_context& io,
                                      const std::string& directory,
                                      std::uint64_t seed,
                                      bool strict_names) {
-    return std::make_unique<MountedDisk>(io, directory, seed, strict_names);
+    if (!machine_has_fuse()) {
+        throw MissingCapability(obstacle_to_fuse());
+    }
+    auto disk = std::make_unique<MountedDisk>(io, directory, seed, strict_names);
+    disk->await_mount();
+    return disk;
 }
 
 }  // namespace squall::harness::process

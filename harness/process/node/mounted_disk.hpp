@@ -10,12 +10,19 @@
 
 namespace squall::harness::process {
 
-/// Why this machine cannot mount such a disk; empty if it can. The first call tries a mount.
+/// Names the place for the trial mount, because a security policy can restrict fusermount3 to some
+/// directories. It need not exist yet. Call it before the functions below, and before any thread.
+void expect_mounts_below(std::string directory);
+
+/// Why no disk can be mounted in that place; empty if one can. The first call tries a mount.
 /// SQUALL_FUSE=off or SQUALL_FUSE=fusermount restricts the ways that it tries.
 [[nodiscard]] const std::string& obstacle_to_fuse();
 
-/// Starts the server for the existing directory. Requires that there is no obstacle. `io` must
-/// outlive the disk, and the calling thread must too.
+/// Whether a mount works in that place or at least in the temporary directory.
+[[nodiscard]] bool machine_has_fuse();
+
+/// Mounts the existing directory, or throws MissingCapability. `io` must outlive the disk, and the
+/// calling thread must too.
 [[nodiscard]] std::unique_ptr<NodeDisk> mount_disk(boost::asio::io_context& io,
                                                    const std::string& directory,
                                                    std::uint64_t seed,

@@ -4,16 +4,20 @@
 #include <array>
 #include <chrono>
 #include <csignal>
+#include <cstdlib>
 #include <functional>
+#include <string_view>
 #include <utility>
 
 #include <boost/asio/io_context.hpp>
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include "harness/failure.hpp"
 #include "harness/process/node/mounted_disk.hpp"
 #include "harness/process/node/preload.hpp"
 #include "harness/process/node/preloaded_disk.hpp"
+#include "harness/run/record.hpp"
 #include "history/random.hpp"
 
 namespace squall::harness::process {
@@ -36,34 +40,85 @@ std::string disk_library() {
     return own_library("libsquall_disk.so");
 }
 
+/// raft-node syncs only with fsync and fdatasync, and uses nothing that the mounted disk lacks.
+bool runs_only_raft_node(const Plan& plan) {
+    return plan.program.empty() && plan.service.empty();
+}
+
+bool user_trusts_syncs() {
+    const char* variable = std::getenv("SQUALL_SYNCS");
+    const std::string_view setting = variable == nullptr ? "" : variable;
+    if (!setting.empty() && setting != "visible") {
+        throw UsageError("SQUALL_SYNCS: must be visible, or not be set");
+    }
+    return !setting.empty();
+}
+
+const char* invisible_syncs(bool mounted) {
+    return mounted ? "sync or syncfs" : "raw system calls";
+}
+
 }  // namespace
 
-NodeDisks::NodeDisks(boost::asio::io_context& io, const Plan& plan, const std::string& program)
+NodeDisks::NodeDisks(boost::asio::io_context& io, const Plan& plan, std::string program)
     : io_(io),
       plan_(plan),
       needed_(has_disk_faults(plan)),
-      mounted_(needed_ && obstacle_to_fuse().empty()) {
-    if (!needed_ || mounted_) {
-        return;
-    }
-    if (needs_fuse(plan)) {
-        throw Failure("the plan's disk faults need FUSE, but " + obstacle_to_fuse());
-    }
-    if (const auto problem = preload_problem(program, disk_library(), "power")) {
-        throw Failure(
-            fmt::format("{}. FUSE would reach any program, but {}", *problem, obstacle_to_fuse()));
-    }
-}
+      program_(std::move(program)),
+      trusts_syncs_(user_trusts_syncs() || runs_only_raft_node(plan)),
+      mounted_(needed_) {}
 
 void NodeDisks::add(NodeId node, const std::string& directory) {
     if (mounted_) {
-        disks_[node].device = mount_disk(io_,
-                                         directory + "/data",
-                                         history::Stream(plan_.seed, "disk").bits(node, 0),
-                                         plan_.strict_names);
-    } else if (needed_) {
+        try {
+            disks_.emplace(node,
+                           Disk{mount_disk(io_,
+                                           directory + "/data",
+                                           history::Stream(plan_.seed, "disk").bits(node, 0),
+                                           plan_.strict_names)});
+        } catch (const MissingCapability& refusal) {
+            fall_back(refusal.what());
+        }
+    }
+    if (needed_ && !mounted_) {
         disks_[node].device = std::make_unique<PreloadedDisk>(directory, disk_library());
     }
+}
+
+/// Disks that are already mounted stay so.
+void NodeDisks::fall_back(const std::string& obstacle) {
+    mounted_ = false;
+    obstacle_ = obstacle;
+    if (needs_fuse(plan_)) {
+        missing_.insert("the plan's disk faults need FUSE, but " + obstacle);
+    } else if (const auto problem = preload_problem(program_, disk_library(), "power")) {
+        missing_.insert(
+            fmt::format("{}. FUSE would reach any program, but {}", *problem, obstacle));
+    }
+}
+
+// The node may have synced that data invisibly. Keeping it, instead of doubting the verdict
+// afterwards, means that every violation in the run is still the node's own.
+bool NodeDisks::admit_loss(NodeId node) {
+    if (trusts_syncs_ || !disks_.at(node).device->may_miss_syncs()) {
+        return true;
+    }
+    missing_.insert(fmt::format(
+        "no unsynced data was discarded, because the kernel refused the seccomp listener that "
+        "reports {0}; run Squall outside of the sandbox (on WSL2, without mirrored networking), or "
+        "set SQUALL_SYNCS=visible if the program does not rely on {0}",
+        invisible_syncs(mounted_)));
+    return false;
+}
+
+std::optional<checker::Check> NodeDisks::missing_capabilities() const {
+    if (missing_.empty()) {
+        return std::nullopt;
+    }
+    return checker::Check{.name = std::string(capabilities_check),
+                          .detector = "coverage",
+                          .verdict = checker::Verdict::unknown,
+                          .reason = fmt::to_string(fmt::join(missing_, "; "))};
 }
 
 DiskResponse NodeDisks::ask(NodeId node, const volume::Request& request) {
@@ -142,7 +197,7 @@ std::vector<pid_t> NodeDisks::servers() const {
     return ids;
 }
 
-std::vector<std::string> NodeDisks::remarks() const {
+std::vector<std::string> NodeDisks::remarks(bool node_failed) const {
     const auto any = [this](const auto& holds) {
         return std::ranges::any_of(disks_,
                                    [&holds](const auto& entry) { return holds(entry.second); });
@@ -152,12 +207,17 @@ std::vector<std::string> NodeDisks::remarks() const {
         remarks.push_back(
             fmt::format("power loss used the preloaded library, which cannot lose directory "
                         "entries or delay fsync, because FUSE is unavailable: {}",
-                        obstacle_to_fuse()));
+                        obstacle_));
     }
-    if (any([](const Disk& disk) { return disk.device->may_miss_syncs(); })) {
+    if (mounted_ && node_failed && !runs_only_raft_node(plan_)) {
+        remarks.emplace_back(
+            "the data directory was a FUSE mount point; if a node failed with EXDEV, EBUSY or an "
+            "unsupported file operation, set SQUALL_FUSE=off to get a plain directory");
+    }
+    if (trusts_syncs_ && any([](const Disk& disk) { return disk.device->may_miss_syncs(); })) {
         remarks.push_back(fmt::format(
             "the kernel refused a seccomp filter, so data that was synced by {} may be lost",
-            mounted_ ? "sync or syncfs" : "raw system calls"));
+            invisible_syncs(mounted_)));
     }
     if (any(std::mem_fn(&Disk::lost_power)) && !any(std::mem_fn(&Disk::in_use))) {
         remarks.emplace_back(
@@ -168,7 +228,11 @@ std::vector<std::string> NodeDisks::remarks() const {
 }
 
 nemesis::DiskCounters NodeDisks::set_rule(NodeId node, const nemesis::DiskRule& rule) {
-    const DiskResponse response = ask(node, {.command = DiskCommand::set_rule, .rule = rule});
+    volume::Request request{.command = DiskCommand::set_rule, .rule = rule};
+    if (rule.sync_error > 0 && !admit_loss(node)) {
+        request.rule.sync_error = 0;
+    }
+    const DiskResponse response = ask(node, request);
     return response.in_use ? response.counters : nemesis::DiskCounters{};
 }
 
@@ -223,6 +287,9 @@ void NodeDisks::poll(std::list<Hold>::iterator hold) {
 }
 
 DiskResponse NodeDisks::cut_power(NodeId node, FaultId id, const nemesis::PowerFault& fault) {
+    if (!admit_loss(node)) {
+        ask(node, {.command = DiskCommand::sync_all});
+    }
     DiskResponse response = ask(node,
                                 {.command = DiskCommand::cut_power,
                                  .bits = history::Stream(plan_.seed, "power").bits(node, id),

@@ -6,11 +6,14 @@
 #include <list>
 #include <map>
 #include <memory>
+#include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
 #include <boost/asio/steady_timer.hpp>
 
+#include "checker/check.hpp"
 #include "harness/plan/plan.hpp"
 #include "harness/process/node/disk_surface.hpp"
 
@@ -18,9 +21,8 @@ namespace squall::harness::process {
 
 class NodeDisks final : public DiskSurface {
   public:
-    /// `io` and `plan` must outlive it. Throws Failure if the plan's faults are impossible for
-    /// `program` on this machine.
-    NodeDisks(boost::asio::io_context& io, const Plan& plan, const std::string& program);
+    /// `io` and `plan` must outlive it.
+    NodeDisks(boost::asio::io_context& io, const Plan& plan, std::string program);
 
     /// `directory` is the node's, and contains `data`.
     void add(NodeId node, const std::string& directory);
@@ -53,7 +55,12 @@ class NodeDisks final : public DiskSurface {
     [[nodiscard]] Excuse excuse(NodeId node, const std::string& how);
 
     [[nodiscard]] std::vector<pid_t> servers() const;
-    [[nodiscard]] std::vector<std::string> remarks() const;
+
+    /// `node_failed`: a node did not start, or ended by itself.
+    [[nodiscard]] std::vector<std::string> remarks(bool node_failed) const;
+
+    /// Returns an unknown check with the remedy if the faults were weaker than planned.
+    [[nodiscard]] std::optional<checker::Check> missing_capabilities() const;
 
     nemesis::DiskCounters set_rule(NodeId node, const nemesis::DiskRule& rule) override;
     std::vector<history::FileLoss> take_failed_syncs(NodeId node) override;
@@ -80,6 +87,11 @@ class NodeDisks final : public DiskSurface {
         bool seen = false;  ///< A sync was being held at the previous poll.
     };
 
+    void fall_back(const std::string& obstacle);
+
+    /// Returns whether a fault may discard the node's unsynced data, and records it if not.
+    [[nodiscard]] bool admit_loss(NodeId node);
+
     DiskResponse ask(NodeId node, const volume::Request& request);
     std::int64_t syncs_held(const std::vector<NodeId>& nodes, volume::Command command);
     void poll(std::list<Hold>::iterator hold);
@@ -87,7 +99,11 @@ class NodeDisks final : public DiskSurface {
     boost::asio::io_context& io_;
     const Plan& plan_;
     const bool needed_;
-    const bool mounted_;
+    const std::string program_;
+    const bool trusts_syncs_;  ///< The program needs no os::SyncWatcher.
+    bool mounted_;
+    std::string obstacle_;           ///< Why the disks are not mounted.
+    std::set<std::string> missing_;  ///< The reasons for `missing_capabilities`.
     std::map<NodeId, Disk> disks_;
     std::list<Hold> holds_;
 };

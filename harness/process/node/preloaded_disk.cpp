@@ -46,6 +46,8 @@ DiskResponse PreloadedDisk::ask(const volume::Request& request) {
     DiskResponse response;
     if (request.command == volume::Command::node_serves) {
         serves_since_ = std::filesystem::file_time_type::clock::now();
+    } else if (request.command == volume::Command::sync_all) {
+        reset_undo_lists(data_, lists_);
     } else if (request.command == volume::Command::eject) {
         lists_current_ = false;
     } else if (request.command == volume::Command::cut_power && lists_current_) {

@@ -24,6 +24,14 @@ TEST(TrialVerdict, FailsOnAViolationOfTheCheckEvenInAnIncompleteRun) {
     EXPECT_EQ(trial_verdict(results, "linearizable"), TrialVerdict::failed);
 }
 
+TEST(TrialVerdict, ARunWithWeakenedFaultsCanFailButNotPass) {
+    Results results = results_of(Behaviour::loses_writes);
+    results.checks.push_back({.name = "capabilities", .verdict = checker::Verdict::unknown});
+
+    EXPECT_EQ(trial_verdict(results, "linearizable"), TrialVerdict::failed);
+    EXPECT_EQ(trial_verdict(results, "no-crash"), TrialVerdict::inconclusive);
+}
+
 TEST(TrialVerdict, PassesBesideAnUnrelatedViolation) {
     EXPECT_EQ(trial_verdict(results_of(Behaviour::loses_writes), "no-crash"), TrialVerdict::passed);
 }

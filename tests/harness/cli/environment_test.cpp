@@ -80,6 +80,20 @@ TEST_F(Environment, AStoredPlanWithoutLinkFaultsFallsBackToLoopback) {
                    "cannot make namespaces");
 }
 
+TEST_F(Environment, AStoredPlanWithLinkFaultsIsUnknownWithoutNamespaces) {
+    // The process has all rights in its user namespace, so only a trial shows the limit.
+    write("limited", "echo 0 >/proc/sys/user/max_net_namespaces && exec \"$@\"");
+    const char* const limited = "unshare --map-root-user --net sh limited";
+    ASSERT_EQ(squall(failing_run).code, 1);
+    nlohmann::json plan = json_of("run/plan.json");
+    plan["fault_classes"] = {"partition"};
+    write("plan.json", plan.dump());
+
+    for (const char* wrapper : {without_namespaces, limited}) {
+        expect_refused(2, squall("run --plan plan.json", wrapper), "need network namespaces");
+    }
+}
+
 TEST_F(Environment, ASuiteFallsBackToLoopbackAndTakesFlags) {
     const Outcome outcome = squall(
         "suite suite.toml --nodes 1 --time-limit 2 --min-ok 50 --rate 100 --set missing= --out out",

@@ -36,6 +36,8 @@ class Log:
         os.fsync(self.file)
         if habit != "no-directory-sync":
             sync_directory()
+        if habit == "forgets-at-start":
+            self.values.clear()
         self.get = self.values.get
 
     def put(self, key, value):
@@ -52,6 +54,8 @@ class Log:
             self.sync()
 
     def sync(self):
+        if self.habit == "syncfs":
+            return ctypes.CDLL(None).syncfs(self.file)
         while True:
             try:
                 return os.fsync(self.file)
