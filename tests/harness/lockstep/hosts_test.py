@@ -231,7 +231,7 @@ class Shipped(Case):
         done = subprocess.run([ROOT / "scripts/squall", "sim", "--system", name, "--swarm", "--seed", "1", "--seeds",
                                "25"], cwd=self.folder, env=self.environment, text=True, capture_output=True,
                               check=False)
-        if "could not install" in done.stderr or "no sudo" in done.stderr:
+        if re.search("could not install|no sudo|found no supported", done.stderr):
             self.skipTest(done.stderr)
         self.assertEqual(done.returncode, 0, done.stdout + done.stderr)
         self.assertIn("; 0 unknown", done.stdout)
@@ -253,11 +253,31 @@ class EtcdRaft(Shipped):
 
 
 class Libraft(Shipped):
-    def test_commits_by_counting_without_its_workaround(self):
+    def test_bugs_return_without_their_workarounds(self):
         self.provide("libraft")
-        self.squall(1, "sim --seed 1 --system libraft --swarm --seeds 300 --set fix_own_term=false --no-shrink")
-        self.assertIn("commit-certificate", self.checks("invalid"))
+        snapshots = ("sim --system libraft --nodes 3 --time-limit 10 --faults disk,partition,packet --interval 1 "
+                     "--snapshot-interval 10 --set trailing=1 --no-shrink")
+        self.squall(0, f"{snapshots} --seed 1")
+        # Only libraft 0.22 has this setting.
+        if "fix_vote" in self.read("plan.json"):
+            for setting, seed, check in (("fix_install", 3, "no-crash"), ("fix_commit", 39, "applied-hash"),
+                                         ("fix_vote", 1, "durable-hard-state")):
+                self.squall(0, f"{snapshots} --seed {seed}")
+                self.squall(1, f"{snapshots} --seed {seed} --seeds 300 --set {setting}=false")
+                self.assertIn(check, self.checks("invalid"))
+        else:
+            self.squall(1, "sim --seed 1 --system libraft --swarm --seeds 300 --set fix_own_term=false --no-shrink")
+            self.assertIn("commit-certificate", self.checks("invalid"))
         self.assert_replays_alone([ROOT / "build/hosts/libraft-host"], 1)
+
+    def test_other_versions_are_refused(self):
+        numbered = "#define RAFT_VERSION_NUMBER 1801\n#define RAFT_VERSION_MAJOR 0\n#define RAFT_VERSION_MINOR 18\n"
+        for header in (numbered, "struct raft { struct raft_log* log; };\n"):
+            (self.folder / "raft.h").write_text(header)
+            done = subprocess.run([EXAMPLES / "hosts/libraft/build", self.folder / "host"], text=True, check=False,
+                                  env={**self.environment, "CFLAGS": f"-I{self.folder}"}, capture_output=True)
+            self.assertEqual(done.returncode, 3, done.stderr)
+            self.assertIn("install libraft-dev 0.15 (Debian 12) or 0.22", done.stderr)
 
     def test_its_library_is_also_valid_cpp(self):
         subprocess.run(["g++", "-std=c++17", "-Wall", "-Wextra", "-Werror", "-fsyntax-only", "-x", "c++",

@@ -135,6 +135,7 @@ static int load(struct raft_io* io,
             (*entries)[i] = get_entry(&record, batch.base);
         }
     }
+    trace_init(io->impl, *snapshot, *count > 0 ? &(*entries)[*count - 1] : NULL);
     return 0;
 }
 
@@ -157,7 +158,8 @@ static int set_state(struct node* node, raft_term term, raft_id vote) {
 }
 
 static int set_term(struct raft_io* io, raft_term term) {
-    return set_state(io->impl, term, 0);
+    struct node* node = io->impl;
+    return node->workarounds.vote && term == node->disk.term ? 0 : set_state(node, term, 0);
 }
 
 static int set_vote(struct raft_io* io, raft_id vote) {

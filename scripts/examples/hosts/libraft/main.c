@@ -1,4 +1,4 @@
-// A lock-step host for Canonical's libraft 0.15: the life, clock and event loop of each node.
+// A lock-step host for libraft 0.15 and 0.22: the life, clock and event loop of each node.
 #include "node.h"
 
 enum { ns_per_ms = 1000000 };
@@ -13,8 +13,9 @@ static void describe(squall_buffer* hello, bool members) {
         "\"disk\",\"transfer\",\"duplicate\",\"heal-quorum\"%s],"
         "\"settings\":{\"pre_vote\":[false,true],\"trailing\":[128,1,16],\"fix_own_term\":[true],"
         "\"fix_acks\":[true],\"fix_stored\":[true],\"fix_no_leader\":[true],\"fix_backtrack\":["
-        "true]}",
-        members ? ",\"member\"" : "");
+        "true]%s}",
+        members ? ",\"member\"" : "",
+        workarounds_more_settings);
     squall_put(hello, "", 1);
 }
 
@@ -36,7 +37,6 @@ static int init_io(struct raft_io* io, raft_id id, const char* address) {
     return 0;
 }
 
-/// libraft calls this after it has restored its state, and before it acts.
 static int start_io(struct raft_io* io,
                     unsigned ms,
                     raft_io_tick_cb tick,
@@ -45,7 +45,6 @@ static int start_io(struct raft_io* io,
     node->tick = tick;
     node->receive = receive;
     node->next_tick = time_ms(io) + ms;
-    trace_init(node);
     return 0;
 }
 
@@ -70,6 +69,7 @@ static void begin_term(struct node* node) {
 
 /// Follows every call into libraft, which expects no callback before the call has returned.
 static void settle(struct node* node) {
+    complete_requests(&node->raft);
     trace_changes(node);
     begin_term(node);
     while (network_call_back(node) || disk_call_back(node)) {
@@ -104,6 +104,10 @@ static void configure(struct node* node, squall_json start) {
     const unsigned trailing = (unsigned)squall_number_at(settings, "trailing");
     raft_set_snapshot_trailing(raft, trailing > 0 ? trailing : 1);
     raft_set_pre_vote(raft, squall_true_at(settings, "pre_vote"));
+#if LIBRAFT_MINOR == 22
+    // The simulated disk does not report its free space.
+    raft_set_capacity_threshold(raft, 0);
+#endif
     workarounds_open(node, settings);
 }
 

@@ -30,7 +30,7 @@ void members_change(struct node* node, squall_json changes) {
     struct raft* raft = &node->raft;
     // A change is safe only after the leader has committed an entry of its own term, which libraft
     // leaves to its caller.
-    if (raft->state != RAFT_LEADER || raft->leader_state.change ||
+    if (raft->state != RAFT_LEADER || is_changing(raft) ||
         term_at(raft, raft->commit_index) != raft->current_term) {
         return;
     }

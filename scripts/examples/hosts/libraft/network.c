@@ -6,12 +6,12 @@ struct sent {
     struct raft_io_send* request;
 };
 
-static const char* const names[] = {[RAFT_IO_APPEND_ENTRIES] = "append",
-                                    [RAFT_IO_APPEND_ENTRIES_RESULT] = "append_result",
-                                    [RAFT_IO_REQUEST_VOTE] = "vote",
-                                    [RAFT_IO_REQUEST_VOTE_RESULT] = "vote_result",
-                                    [RAFT_IO_INSTALL_SNAPSHOT] = "install_snapshot",
-                                    [RAFT_IO_TIMEOUT_NOW] = "timeout_now"};
+static const char* const names[] = {[RAFT_APPEND_ENTRIES] = "append",
+                                    [RAFT_APPEND_ENTRIES_RESULT] = "append_result",
+                                    [RAFT_REQUEST_VOTE] = "vote",
+                                    [RAFT_REQUEST_VOTE_RESULT] = "vote_result",
+                                    [RAFT_INSTALL_SNAPSHOT] = "install_snapshot",
+                                    [RAFT_TIMEOUT_NOW] = "timeout_now"};
 
 /// An absent field reads as 0.
 static void put_field(squall_buffer* out, const char* name, unsigned long long value) {
@@ -93,30 +93,30 @@ static void encode(struct node* node, const struct raft_message* message) {
     const struct address dest = address_of(message->server_id);
     squall_buffer* out = squall_begin(node->host, dest.text, names[message->type]);
     switch (message->type) {
-        case RAFT_IO_APPEND_ENTRIES:
+        case RAFT_APPEND_ENTRIES:
             encode_append(node, &message->append_entries);
             break;
-        case RAFT_IO_APPEND_ENTRIES_RESULT:
+        case RAFT_APPEND_ENTRIES_RESULT:
             put_field(out, "term", message->append_entries_result.term);
             put_field(out, "last", message->append_entries_result.last_log_index);
             put_field(out, "rejected", message->append_entries_result.rejected);
             break;
-        case RAFT_IO_REQUEST_VOTE:
+        case RAFT_REQUEST_VOTE:
             put_field(out, "term", message->request_vote.term);
             put_field(out, "last", message->request_vote.last_log_index);
             put_field(out, "last_term", message->request_vote.last_log_term);
             put_field(out, "disrupt", message->request_vote.disrupt_leader);
             put_field(out, "pre_vote", message->request_vote.pre_vote);
             break;
-        case RAFT_IO_REQUEST_VOTE_RESULT:
+        case RAFT_REQUEST_VOTE_RESULT:
             put_field(out, "term", message->request_vote_result.term);
             put_field(out, "granted", message->request_vote_result.vote_granted);
-            put_field(out, "pre_vote", message->request_vote_result.pre_vote == raft_tribool_true);
+            put_field(out, "pre_vote", is_pre_vote(&message->request_vote_result));
             break;
-        case RAFT_IO_INSTALL_SNAPSHOT:
+        case RAFT_INSTALL_SNAPSHOT:
             encode_install(node, message->install_snapshot);
             break;
-        case RAFT_IO_TIMEOUT_NOW:
+        case RAFT_TIMEOUT_NOW:
             put_field(out, "term", message->timeout_now.term);
             put_field(out, "last", message->timeout_now.last_log_index);
             put_field(out, "last_term", message->timeout_now.last_log_term);
@@ -129,14 +129,16 @@ static void encode(struct node* node, const struct raft_message* message) {
 static void decode(squall_json body, struct raft_message* message) {
     const raft_term term = squall_number_at(body, "term");
     switch (message->type) {
-        case RAFT_IO_APPEND_ENTRIES:
+        case RAFT_APPEND_ENTRIES:
             message->append_entries = decode_append(body, term);
             break;
-        case RAFT_IO_APPEND_ENTRIES_RESULT:
+        case RAFT_APPEND_ENTRIES_RESULT:
             message->append_entries_result = (struct raft_append_entries_result){
-                term, squall_number_at(body, "rejected"), squall_number_at(body, "last")};
+                .term = term,
+                .rejected = squall_number_at(body, "rejected"),
+                .last_log_index = squall_number_at(body, "last")};
             break;
-        case RAFT_IO_REQUEST_VOTE:
+        case RAFT_REQUEST_VOTE:
             message->request_vote =
                 (struct raft_request_vote){.term = term,
                                            .candidate_id = message->server_id,
@@ -145,18 +147,19 @@ static void decode(squall_json body, struct raft_message* message) {
                                            .disrupt_leader = squall_number_at(body, "disrupt"),
                                            .pre_vote = squall_number_at(body, "pre_vote")};
             break;
-        case RAFT_IO_REQUEST_VOTE_RESULT:
+        case RAFT_REQUEST_VOTE_RESULT:
             message->request_vote_result = (struct raft_request_vote_result){
-                .term = term,
-                .vote_granted = squall_number_at(body, "granted"),
-                .pre_vote = TO_RAFT_TRIBOOL(squall_number_at(body, "pre_vote"))};
+                .term = term, .vote_granted = squall_number_at(body, "granted")};
+            set_pre_vote(&message->request_vote_result, squall_number_at(body, "pre_vote"));
             break;
-        case RAFT_IO_INSTALL_SNAPSHOT:
+        case RAFT_INSTALL_SNAPSHOT:
             message->install_snapshot = decode_install(body, term);
             break;
-        case RAFT_IO_TIMEOUT_NOW:
-            message->timeout_now = (struct raft_timeout_now){
-                term, squall_number_at(body, "last"), squall_number_at(body, "last_term")};
+        case RAFT_TIMEOUT_NOW:
+            message->timeout_now =
+                (struct raft_timeout_now){.term = term,
+                                          .last_log_index = squall_number_at(body, "last"),
+                                          .last_log_term = squall_number_at(body, "last_term")};
             break;
     }
 }
@@ -193,9 +196,9 @@ bool network_call_back(struct node* node) {
 }
 
 void network_receive(struct node* node, const squall_message* line) {
-    unsigned short type = RAFT_IO_APPEND_ENTRIES;
+    unsigned short type = RAFT_APPEND_ENTRIES;
     while (!squall_is(line->type, names[type])) {
-        if (++type > RAFT_IO_TIMEOUT_NOW) {
+        if (++type > RAFT_TIMEOUT_NOW) {
             return;
         }
     }
@@ -204,11 +207,13 @@ void network_receive(struct node* node, const squall_message* line) {
     struct raft_message message = {
         .type = type, .server_id = sender, .server_address = address.text};
     decode(line->body, &message);
-    if (type == RAFT_IO_APPEND_ENTRIES || type == RAFT_IO_INSTALL_SNAPSHOT) {
+    if (type == RAFT_APPEND_ENTRIES || type == RAFT_INSTALL_SNAPSHOT) {
         const raft_term term = squall_number_at(line->body, "term");
         node->heard_term = term > node->heard_term ? term : node->heard_term;
     }
-    workarounds_incoming(node, &message);
+    if (!workarounds_incoming(node, &message)) {
+        return;
+    }
     node->receiving = true;
     node->receive(&node->io, &message);
     node->receiving = false;

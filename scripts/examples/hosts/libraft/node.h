@@ -2,10 +2,9 @@
 #ifndef NODE_H
 #define NODE_H
 
-#include <raft.h>
-
 #include "codec.h"
 #include "squall_host.h"
+#include "version.h"
 
 struct block;
 struct job;
@@ -43,7 +42,8 @@ struct traced {
 
 /// Which workarounds are on, and their state. See workarounds.c.
 struct workarounds {
-    bool own_term, acks, stored, backtrack, no_leader;
+    bool own_term, acks, stored, backtrack, no_leader, vote, commit, install;
+    bool stale_request;  ///< The latest message from a peer was a request of an earlier term.
     raft_term verified_term;
     raft_index verified;  ///< The log is known to match that of this term's leader up to here.
 };
@@ -116,11 +116,12 @@ void members_report(struct node* node);
 
 // trace.c
 
-/// 0 if the log does not hold that entry.
-raft_term term_at(const struct raft* raft, raft_index index);
 /// The leader of the current term, or 0.
 raft_id known_leader(struct node* node);
-void trace_init(struct node* node);
+/// Reports the recovered state before libraft acts on it. Either pointer is null if there is none.
+void trace_init(struct node* node,
+                const struct raft_snapshot* snapshot,
+                const struct raft_entry* last);
 /// Reports changes of role, commit index and applied index. libraft has no hooks for these.
 void trace_changes(struct node* node);
 void trace_append(struct node* node, raft_index first, const struct raft_entry* entries, size_t n);
@@ -131,9 +132,11 @@ void trace_close(struct node* node);
 
 // workarounds.c
 
+/// The settings that only this version of libraft has, as JSON members with leading commas.
+extern const char workarounds_more_settings[];
 void workarounds_open(struct node* node, squall_json settings);
-/// May amend the message.
-void workarounds_incoming(struct node* node, struct raft_message* message);
+/// May amend the message. Returns false after it has freed a message that must be dropped.
+bool workarounds_incoming(struct node* node, struct raft_message* message);
 /// May amend the message. Returns false to drop it.
 bool workarounds_outgoing(struct node* node, struct raft_message* message);
 bool workarounds_allow_tick(const struct node* node);

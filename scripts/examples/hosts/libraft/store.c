@@ -120,9 +120,10 @@ static struct outcome execute(struct node* node, squall_json command) {
 }
 
 static int apply(struct raft_fsm* fsm, const struct raft_buffer* command, void** result) {
-    // libraft hands the result to the proposal's callback before it applies anything else.
     static struct outcome outcome;
     struct node* node = fsm->data;
+    // The previous command's callback needs the outcome and the value that this one overwrites.
+    complete_requests(&node->raft);
     const raft_index before = raft_last_applied(&node->raft);
     trace_applied(node, before);
     outcome = execute(node, json_of(*command));

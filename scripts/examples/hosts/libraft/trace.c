@@ -5,15 +5,6 @@
 
 #define HASH "\"%016" PRIx64 "\""
 
-raft_term term_at(const struct raft* raft, raft_index index) {
-    const struct raft_log* log = &raft->log;
-    const size_t count = log->back + (log->back < log->front ? log->size : 0) - log->front;
-    if (index > log->offset && index - log->offset <= count) {
-        return log->entries[(log->front + (index - log->offset - 1)) % log->size].term;
-    }
-    return index == log->snapshot.last_index ? log->snapshot.last_term : 0;
-}
-
 raft_id known_leader(struct node* node) {
     const struct raft* raft = &node->raft;
     if (raft->state == RAFT_LEADER) {
@@ -24,21 +15,22 @@ raft_id known_leader(struct node* node) {
     return current ? raft->follower_state.current_leader.id : 0;
 }
 
-void trace_init(struct node* node) {
-    struct raft* raft = &node->raft;
-    const raft_index last = raft_last_index(raft);
-    node->traced.commit = node->traced.applied = raft->log.snapshot.last_index;
+void trace_init(struct node* node,
+                const struct raft_snapshot* snapshot,
+                const struct raft_entry* last) {
+    const struct raft_snapshot base = snapshot ? *snapshot : (struct raft_snapshot){0};
+    node->traced.commit = node->traced.applied = base.index;
     squall_tell(node->host,
                 "init",
                 "\"term\":%llu,\"vote\":%llu,\"snapshot_term\":%llu,\"snapshot_index\":%llu,"
                 "\"last_term\":%llu,\"last_index\":%llu,\"hash\":" HASH,
-                raft->current_term,
-                raft->voted_for,
-                raft->log.snapshot.last_term,
-                raft->log.snapshot.last_index,
-                term_at(raft, last),
-                last,
-                node->store.hash);
+                node->disk.term,
+                node->disk.vote,
+                base.term,
+                base.index,
+                last ? last->term : base.term,
+                node->disk.end - 1,
+                snapshot ? store_hash_of(&snapshot->bufs[0]) : 0);
 }
 
 static void trace_role(struct node* node) {
@@ -78,9 +70,7 @@ static void trace_commit(struct node* node) {
         const struct raft_server* server = &raft->configuration.servers[i];
         if (server->role == RAFT_VOTER) {
             // A leader sets its own match only when it has written something in its term.
-            const raft_index match = server->id == raft->id
-                                         ? raft->last_stored
-                                         : raft->leader_state.progress[i].match_index;
+            const raft_index match = server->id == raft->id ? raft->last_stored : match_at(raft, i);
             squall_printf(out, "%s\"%llu\":%llu", comma, server->id, match);
             comma = ",";
         }

@@ -1,5 +1,7 @@
-// Workarounds for five bugs of libraft 0.15, without which a sweep soon ends. Each is a setting,
-// and `--set NAME=false` brings its bug back. Issue numbers are those of canonical/raft.
+// Workarounds for bugs of libraft, without which a sweep soon ends. Each is a setting, and
+// `--set NAME=false` brings its bug back. Issue numbers are those of canonical/raft.
+//
+// Bugs of 0.15. With 0.22, these settings have no effect.
 //
 // fix_own_term   A leader commits entries of earlier terms by counting replicas (issue 220).
 // fix_acks       A follower acknowledges its whole log, also a tail from an earlier leader that the
@@ -13,9 +15,21 @@
 // heartbeat,
 //                so a cluster that needs this follower can be unavailable for many seconds.
 //
+// Bugs of 0.22:
+//
+// fix_vote       A server that grants a repeated request stores its term again, which erases its
+//                vote until the next write. After a crash in between, it could vote twice.
+// fix_commit     A follower lowers its commit index to the end of a request that covers only older
+//                entries. Its next snapshot can then have a lower index than its state.
+// fix_install    A follower that receives a snapshot while it writes its own dereferences null.
+//
 // Membership changes have bugs without a workaround, so the host declares the fault `member` only
 // if it has the argument `--members`.
 #include "node.h"
+
+#if LIBRAFT_MINOR == 15
+
+const char workarounds_more_settings[] = "";
 
 static raft_index min(raft_index a, raft_index b) {
     return a < b ? a : b;
@@ -47,23 +61,24 @@ static void discount_earlier_terms(const struct raft* raft,
     }
 }
 
-void workarounds_incoming(struct node* node, struct raft_message* message) {
+bool workarounds_incoming(struct node* node, struct raft_message* message) {
     struct workarounds* state = &node->workarounds;
-    if (message->type == RAFT_IO_APPEND_ENTRIES) {
+    if (message->type == RAFT_APPEND_ENTRIES) {
         const struct raft_append_entries* append = &message->append_entries;
         if (term_at(&node->raft, append->prev_log_index) == append->prev_log_term) {
             note_match(state, append->term, append->prev_log_index + append->n_entries);
         }
-    } else if (message->type == RAFT_IO_INSTALL_SNAPSHOT) {
+    } else if (message->type == RAFT_INSTALL_SNAPSHOT) {
         note_match(state, message->install_snapshot.term, message->install_snapshot.last_index);
-    } else if (message->type == RAFT_IO_APPEND_ENTRIES_RESULT && state->own_term) {
+    } else if (message->type == RAFT_APPEND_ENTRIES_RESULT && state->own_term) {
         discount_earlier_terms(&node->raft, &message->append_entries_result);
     }
+    return true;
 }
 
 bool workarounds_outgoing(struct node* node, struct raft_message* message) {
     const struct workarounds* state = &node->workarounds;
-    if (message->type != RAFT_IO_APPEND_ENTRIES_RESULT) {
+    if (message->type != RAFT_APPEND_ENTRIES_RESULT) {
         return true;
     }
     struct raft_append_entries_result* result = &message->append_entries_result;
@@ -93,3 +108,53 @@ bool workarounds_allow_tick(const struct node* node) {
     const bool installs = node->raft.last_stored == 0 && node->raft.snapshot.put.data;
     return !(node->workarounds.no_leader && installs);
 }
+
+#else
+
+const char workarounds_more_settings[] =
+    ",\"fix_vote\":[true],\"fix_commit\":[true],\"fix_install\":[true]";
+
+void workarounds_open(struct node* node, squall_json settings) {
+    node->workarounds = (struct workarounds){.vote = squall_true_at(settings, "fix_vote"),
+                                             .commit = squall_true_at(settings, "fix_commit"),
+                                             .install = squall_true_at(settings, "fix_install")};
+}
+
+bool workarounds_incoming(struct node* node, struct raft_message* message) {
+    struct workarounds* state = &node->workarounds;
+    const struct raft* raft = &node->raft;
+    state->stale_request = false;
+    if (message->type == RAFT_APPEND_ENTRIES) {
+        struct raft_append_entries* append = &message->append_entries;
+        state->stale_request = append->term < raft->current_term;
+        if (state->commit && append->prev_log_index + append->n_entries < raft->commit_index) {
+            append->leader_commit = raft->commit_index;
+        }
+    } else if (message->type == RAFT_INSTALL_SNAPSHOT) {
+        state->stale_request = message->install_snapshot.term < raft->current_term;
+        if (state->install && raft->legacy.snapshot_taking) {
+            raft_configuration_close(&message->install_snapshot.conf);
+            raft_free(message->install_snapshot.data.base);
+            return false;
+        }
+    }
+    return true;
+}
+
+/// The response to a request of an earlier term has an uninitialized index, so only its term is
+/// sent. This workaround has no setting, because runs without it would not be repeatable.
+bool workarounds_outgoing(struct node* node, struct raft_message* message) {
+    if (message->type == RAFT_APPEND_ENTRIES_RESULT && node->receiving &&
+        node->workarounds.stale_request) {
+        message->append_entries_result =
+            (struct raft_append_entries_result){.term = node->raft.current_term};
+    }
+    return true;
+}
+
+bool workarounds_allow_tick(const struct node* node) {
+    (void)node;
+    return true;
+}
+
+#endif
