@@ -8,7 +8,7 @@ class PlanInPage : public Command {
   protected:
     void SetUp() override {
         const Outcome outcome = squall("sim --seed 4 --time-limit 2 --no-shrink --out run");
-        ASSERT_LE(outcome.code, 2) << outcome.output;
+        ASSERT_EQ(outcome.code, 0) << outcome.output;
         page_ = read("run/report.html");
         ASSERT_NE(page_.find("sim --plan report.html"), std::string::npos);
     }
@@ -21,7 +21,7 @@ TEST_F(PlanInPage, TheSameHappensAgain) {
 
     const Outcome outcome = squall("sim --plan report.html --no-shrink --out again");
 
-    EXPECT_LE(outcome.code, 2) << outcome.output;
+    EXPECT_EQ(outcome.code, 0) << outcome.output;
     EXPECT_EQ(read("again/history.jsonl"), read("run/history.jsonl"));
     EXPECT_EQ(read("again/plan.json"), read("run/plan.json"));
 }

@@ -219,20 +219,19 @@ request = "POST /release/{{key}}/{{holder}}"
     };
     const std::string run =
         "run --system ./store.toml --nodes 1 --faults none --time-limit 3 --rate 30 --seed 1";
-    // Shorter than the run, so that a lock has to be renewed. A machine that is too slow for that
-    // accuses nobody.
+    // Shorter than the run, so that a lock has to be renewed.
     describe("2");
-    const Outcome right = squall(run + " --workload lock");
+    const Outcome right = squall(run + " --workload lock --min-ok 23");
     if (!possible(right)) {
         GTEST_SKIP() << right.output;
     }
-    EXPECT_NE(right.code, 1) << right.output;
+    EXPECT_EQ(right.code, 0) << right.output;
 
     describe("0.1");
     const Outcome wrong = squall(run + " --workload lock");
     EXPECT_EQ(wrong.code, 1) << wrong.output;
     EXPECT_NE(wrong.output.find("INVALID: mutual-exclusion"), std::string::npos) << wrong.output;
-    EXPECT_EQ(squall(run + " --workload fenced-lock").code, 0);
+    EXPECT_EQ(squall(run + " --workload fenced-lock --min-ok 23").code, 0);
 
     const Outcome undescribed = squall(run + " --workload watch");
     EXPECT_EQ(undescribed.code, 64);

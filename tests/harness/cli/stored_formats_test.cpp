@@ -77,7 +77,7 @@ TEST_F(StoredFormats, PlansAskForTheSameAgain) {
     EXPECT_EQ(asked("again/history.jsonl"), asked("run/history.jsonl"));
 
     const Outcome outcome = squall("sim --plan faults.json --no-shrink --out faults");
-    EXPECT_LE(outcome.code, 2) << outcome.output;
+    expect_refused(2, outcome, "UNKNOWN: coverage: no pause could be injected");
     const auto stored = nlohmann::json::parse(read("faults.json"));
     const auto run = nlohmann::json::parse(read("faults/plan.json"));
     for (const auto& [field, value] : stored.items()) {

@@ -4,7 +4,6 @@ import ctypes.util
 import json
 import os
 import random
-import re
 import shutil
 import signal
 import subprocess
@@ -20,8 +19,6 @@ SQUALL = Path(sys.argv.pop(1)).resolve()
 STORE = str(HERE / "disk_store.py")
 NO_FUSE = {"SQUALL_FUSE": "off"}
 SKIPPED = 77
-# On a busy machine, restarts can take most of a short run. Every other reason for UNKNOWN fails a test.
-TOO_LITTLE_SERVICE = re.compile(r"^UNKNOWN: coverage: only \d+ operations succeeded of \d+ wanted$", re.MULTILINE)
 
 
 def power(at_ms, nodes=(1,), duration_ms=100, **damage):
@@ -63,9 +60,10 @@ class Runs(unittest.TestCase):
         self.count += 1
         self.run_directory = self.directory / f"run-{self.count}"
         seed = [] if {"--seed", "--plan"} & set(arguments) else ["--seed", "1"]
-        done = self.squall("run", *seed, "--out", self.run_directory, *arguments, **options)
-        if code != 0 or not TOO_LITTLE_SERVICE.search(done.stdout):
-            self.assertEqual(done.returncode, code, done.stdout)
+        # On a busy machine, restarts can take most of a short run.
+        enough = ["--min-ok", "100"] if code == 0 else []
+        done = self.squall("run", *seed, *enough, "--out", self.run_directory, *arguments, **options)
+        self.assertEqual(done.returncode, code, done.stdout)
         for word in words:
             self.assertIn(word, done.stdout)
 

@@ -16,8 +16,6 @@ HERE = Path(__file__).resolve().parent
 ROOT = HERE.parents[2]
 SQUALL = Path(sys.argv.pop(1)).resolve()
 SKIPPED = 77
-# On a busy machine, restarts can take most of a short run. Every other reason for UNKNOWN fails a test.
-TOO_LITTLE_SERVICE = re.compile(r"^UNKNOWN: coverage: only \d+ operations succeeded of \d+ wanted$", re.MULTILINE)
 STORE = '"python3", "-BS", "{folder}/hooked_store.py"'
 NODE = """
 [system]
@@ -36,7 +34,9 @@ text = '''{"node": "{node}", "host": "{host}", "port": {client_port}, "admin": {
 """.replace("STORE", STORE)
 HTTP = '[client.read]\nrequest = "GET /{key}"\n[client.write]\nrequest = "PUT /{key}"\nbody = "{value}"\n'
 PROGRAM = f'[client]\nprotocol = "program"\ncommand = [{STORE}, "client"]\n'
-PREVIOUS = "python3 -BS {folder}/hooked_store.py serve {config}/node.json old"
+# A request to stop stays pending until the store has logged its start, however long the interpreter takes.
+DEFER_SIGNALS = "env --block-signal=INT,TERM"
+PREVIOUS = DEFER_SIGNALS + " python3 -BS {folder}/hooked_store.py serve {config}/node.json old"
 
 
 def ctl(path, host="{host}"):
@@ -57,6 +57,8 @@ def cluster_hooks(init, status, transfer, members, remove, add):
 
 
 class Service(unittest.TestCase):
+    node = NODE
+
     def setUp(self):
         self.directory = Path(self.enterContext(tempfile.TemporaryDirectory(prefix="squall-hooks-")))
         shutil.copy(HERE / "hooked_store.py", self.directory)
@@ -66,21 +68,22 @@ class Service(unittest.TestCase):
         self.define("")
 
     def define(self, extra, client=HTTP, ready="30s"):
-        (self.directory / "s.toml").write_text(NODE.replace("READY", ready) + extra + client)
+        (self.directory / "s.toml").write_text(self.node.replace("READY", ready) + extra + client)
 
     def squall(self, code, *arguments, words=(), prefix=()):
         done = subprocess.run([*prefix, SQUALL, *arguments], cwd=self.directory, text=True, timeout=300, check=False,
                               env=os.environ | {"SQUALL_COMPARE_CACHE": f"{self.directory}/.cache"},
                               stdout=subprocess.PIPE, stderr=subprocess.STDOUT)
         self.output = done.stdout
-        if code != 0 or not TOO_LITTLE_SERVICE.search(done.stdout):
-            self.assertEqual(done.returncode, code, done.stdout)
+        self.assertEqual(done.returncode, code, done.stdout)
         for word in words:
             self.assertIn(word, done.stdout)
 
     def expect(self, code, flags, *words, seconds="2"):
         self.count += 1
         self.out = self.directory / f"run-{self.count}"
+        if code == 0:
+            flags += f" --min-ok {13 * int(seconds)}"  # Coverage needs a quarter of 50 operations per second.
         self.squall(code, "run", "--system", "./s.toml", "--nodes", "3", "--rate", "50", "--keys", "2", "--seed", "1",
                     "--write-once-rate", "5", "--interval", "0.5", "--time-limit", seconds, "--out", self.out,
                     *shlex.split(flags), words=words)
@@ -117,7 +120,7 @@ class Steps(Service):
     def test_a_transfer_that_changes_nothing_has_no_effect(self):
         self.define(cluster_hooks(admin("/leader/n1"), admin("/status"), admin("/other/{to_id}"), admin("/members"),
                                   admin("/remove/{id}"), admin("/add/{node}")))
-        self.expect(2, "--faults transfer", "no transfer took effect")
+        self.expect(2, "--faults transfer --min-ok 25", "no transfer took effect")
 
     def test_only_offered_operations_are_issued(self):
         self.define("", PROGRAM)
@@ -185,12 +188,12 @@ class Faults(Service):
 
     def test_a_tolerated_failure_is_no_effect(self):
         self.define(f"[fault.f]\ntolerate = 'already'\n[fault.f.inject]\n{shell('echo already done; exit 1')}")
-        self.expect(2, "--faults f", "no user:f took effect")
+        self.expect(2, "--faults f --min-ok 25", "no user:f took effect")
 
     def test_shrinking_keeps_the_user_fault_that_loses_data(self):
         self.define(f"[fault.compact.inject]\n{admin('/forget')}[fault.harmless.inject]\n{admin('/nothing')}")
-        self.expect(1, "--faults compact,harmless")
-        self.squall(1, "shrink", self.out, "--budget", "25s", "--confirm", "1")
+        self.expect(1, "--faults compact,harmless --min-ok 25")
+        self.squall(1, "shrink", self.out, "--runs", "12", "--confirm", "1")
         faults = json.loads((self.out / "shrunk/plan.json").read_text())["faults"]
         self.assertIn("user:compact", {fault["name"] for fault in faults})
 
@@ -212,6 +215,8 @@ class Faults(Service):
 
 
 class Upgrades(Service):
+    node = NODE.replace(STORE, ", ".join([*map(json.dumps, DEFER_SIGNALS.split()), STORE]))
+
     def test_a_compatible_version_passes_and_every_node_moves(self):
         self.expect(0, f"--faults none --upgrade-from '{PREVIOUS}' --rollback full", "nodes upgraded 3",
                     "nodes rolled back 3", seconds="5")
@@ -242,7 +247,7 @@ class Upgrades(Service):
         if not released.exists():
             self.skipTest("the first release is not built")
         self.squall(0, "run", "--upgrade-from", released, "--faults", "partition", "--nodes", "3", "--rate", "100",
-                    "--time-limit", "6", "--seed", "1", words=["nodes upgraded 3"])
+                    "--time-limit", "6", "--min-ok", "100", "--seed", "1", words=["nodes upgraded 3"])
 
 
 class Security(Service):
@@ -271,7 +276,7 @@ class Security(Service):
                 read.request = ["GET", "{{key}}"]
                 write.request = ["SET", "{{key}}", "{{value}}"]""")
             self.squall(code, "run", "--system", "./s.toml", "--nodes", "1", "--faults", "none", "--time-limit", "1",
-                        "--rate", "50", "--seed", "1", words=words)
+                        "--rate", "50", "--min-ok", "13", "--seed", "1", words=words)
 
 
 class Users(Service):
@@ -282,7 +287,8 @@ class Users(Service):
             self.skipTest("an ordinary user has no user namespaces here, or cannot run this build")
         self.directory.chmod(0o777)
         self.squall(0, "run", "--system", "./s.toml", "--nodes", "3", "--rate", "50", "--faults", "clock",
-                    "--seed", "1", "--network", "netns", "--time-limit", "2", prefix=user, words=["clock changes"])
+                    "--seed", "1", "--network", "netns", "--time-limit", "2", "--min-ok", "25", prefix=user,
+                    words=["clock changes"])
 
 
 class Patches(Service):
@@ -319,7 +325,7 @@ class Patches(Service):
         self.squall(1, "run", "--plan", f"{failure}/plan.json", "--system", "./s.toml")
         self.squall(64, "shrink", failure, "--bin", "python3", words=["for a service, use --system"])
         shutil.copy(HERE / "hooked_store.py", self.directory)
-        self.squall(0, "run", "--plan", f"{failure}/plan.json", "--system", "./s.toml")
+        self.squall(0, "run", "--plan", f"{failure}/plan.json", "--system", "./s.toml", "--min-ok", "50")
         # A replay that does not fail is repeated, but never passes a patch.
         self.squall(2, "compare", "--system", "./s.toml", "--base", "HEAD~", "--patch", "HEAD~", "--build", "true",
                     "--plan", f"{failure}/plan.json", words=["did not fail in 5 pairs"])

@@ -37,16 +37,12 @@ def main():
         assert expected, listed.stdout
 
         Path(directory, "short.toml").write_text(shortened(SUITE.read_text()))
-        done = squall(directory, "./short.toml", "--seed", "1", "--budget", "8h", "--out", "out")
+        done = squall(directory, "./short.toml", "--seed", "1", "--min-ok", "100", "--budget", "8h", "--out", "out")
         cells = json.loads(Path(directory, "out/summary.json").read_text())["cells"]
 
     assert {cell["name"] for cell in cells} == expected
     assert all(cell["seeds"] == 1 for cell in cells), done.stdout
-    # One short run may miss a fault class or serve too little, but few may.
-    others = [cell for cell in cells if cell["verdict"] != "valid"]
-    assert all(cell["verdict"] == "unknown" and "coverage: " in cell["reason"] for cell in others), done.stdout
-    assert len(others) <= len(cells) // 10, done.stdout
-    print(f"{len(cells)} cells, {len(others)} without coverage")
+    assert all(cell["verdict"] == "valid" for cell in cells), done.stdout
 
 
 if __name__ == "__main__":

@@ -24,8 +24,9 @@ def lines():
 class Store:
     """Answers init, echo and, on n1, lin-kv; the others say that they are not available."""
 
-    def __init__(self):
+    def __init__(self, waits=False):
         self.name = None
+        self.waits = waits  # n1 serves only after a message from another node.
         self.data = {}
 
     def answer(self, body):
@@ -35,7 +36,7 @@ class Store:
             return {"type": "init_ok"}
         if kind == "echo":
             return {"type": "echo_ok", "echo": body["echo"]}
-        if self.name != "n1":
+        if self.name != "n1" or self.waits:
             return {"type": "error", "code": 11, "text": "ask n1"}
         key = json.dumps(body["key"])
         if kind == "read":
@@ -53,6 +54,7 @@ def serve(extra=lambda store, message, reply: None, store=None):
     store = store or Store()
     for message, body in lines():
         if message["src"].startswith("n") or "type" not in body:
+            store.waits = False
             continue
         reply = store.answer(body)
         reply["in_reply_to"] = body["msg_id"]
@@ -107,18 +109,19 @@ def long_line():
     def extra(store, message, reply):
         if store.name == "n2" and reply["type"] == "init_ok":
             out.write(b"x" * 10_000_000 + b"\n")
-            out.flush()
+            send("n2", "n1", {"type": "written"})
 
-    serve(extra)
+    serve(extra, Store(waits=True))
 
 
 def flood():
     def extra(store, message, reply):
         if store.name == "n3" and reply["type"] == "init_ok":
             while True:
-                out.write(b"garbage\n" * 100_000)
+                out.write(b"garbage\n" * 300_000)  # Squall takes more than a second to read this.
+                send("n3", "n1", {"type": "written"})
 
-    serve(extra)
+    serve(extra, Store(waits=True))
 
 
 def twice():
