@@ -16,6 +16,9 @@ inputs:
   name:
     description: Name of the artifact with all reports, and of the cache with earlier results
     default: squall
+  package:
+    description: Path or pattern of one .deb or tarball that scripts/package made; with it, Squall is not compiled
+    default: ""
 outputs:
   verdict:
     description: valid, unknown, invalid or void
@@ -59,11 +62,16 @@ runs:
         SUITE: ${{ inputs.suite }}
         WORDS: ${{ inputs.arguments }}
         PARTS: ${{ inputs.parts }}
+        PACKAGE: ${{ inputs.package }}
         SQUALL_NIGHTS: ${{ github.workspace }}
       run: |
         words=$(xargs -r -n1 printf '%s\n' <<<"$WORDS") || { echo "::error title=squall::arguments: a quote is not closed"; exit 64; }
         arguments=()
         [ -z "$words" ] || mapfile -t arguments <<<"$words"
+        if [ -n "${PACKAGE:-}" ]; then
+          SQUALL_BIN_DIR=$("$GITHUB_ACTION_PATH/scripts/ci/unpack_package" "$PACKAGE" "$RUNNER_TEMP")
+          export SQUALL_BIN_DIR
+        fi
         if [ -z "$PARTS" ]; then
           "$GITHUB_ACTION_PATH/scripts/nightly" "$SUITE" "${arguments[@]}" || [ $? -eq 2 ]
         else

@@ -10,6 +10,7 @@ set(CPACK_THREADS 0)
 
 set(CPACK_GENERATOR DEB)
 set(CPACK_DEBIAN_FILE_NAME DEB-DEFAULT)
+set(CPACK_DEBIAN_COMPRESSION_TYPE zstd)
 set(CPACK_DEBIAN_PACKAGE_SECTION devel)
 # The programs' libraries are looked up; whoever links squall::raft needs the headers of fmt and nlohmann/json, too,
 # and OpenSSL if it was built with TLS.

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Squall as other projects get it: an installation, a .deb, and the sources from git.
+"""Squall as other projects get it: an installation, a .deb, a binary tarball, and the sources from git.
 
 The same consumer is built outside the source tree each time; what its programs print is what the documentation shows.
 Usage: package_test.py PROJECT BUILD SCRATCH [CASE...]
@@ -10,6 +10,8 @@ import re
 import shutil
 import subprocess
 import sys
+import tempfile
+import textwrap
 import unittest
 from pathlib import Path
 
@@ -21,6 +23,9 @@ STRICT = "-Wall -Wextra -Wconversion -Wshadow -Werror"
 # What only the harness needs must not be looked for: it would not be found.
 HIDDEN = [f"-DCMAKE_DISABLE_FIND_PACKAGE_{name}=ON"
           for name in ("CLI11", "GTest", "OpenSSL", "SQLite3", "ZLIB", "rapidcheck", "tomlplusplus")]
+CCACHE = ["ccache"] if shutil.which("ccache") else []
+# The depend mode spares a cache miss the preprocessor. Headers that were just installed are complete, however new.
+os.environ.update(CCACHE_DEPEND="1", CCACHE_SLOPPINESS="include_file_ctime,include_file_mtime")
 
 
 def run(*command, cwd=None, **environment):
@@ -51,13 +56,17 @@ class Case(unittest.TestCase):
 
     def configure(self, source, *options):
         build = self.scratch / "build"
-        launcher = ["-DCMAKE_CXX_COMPILER_LAUNCHER=ccache"] if shutil.which("ccache") else []
+        launcher = ["-DCMAKE_CXX_COMPILER_LAUNCHER=ccache"] if CCACHE else []
         run("cmake", "-S", source, "-B", build, "-G", "Ninja", "-DCMAKE_UNITY_BUILD=ON", *launcher, *options)
         return build
 
+    def compile(self, *command):
+        """With paths relative to the scratch directory, cases share cached objects. Huge pages spare page faults."""
+        run(*command, cwd=self.scratch, CCACHE_BASEDIR=str(self.scratch), GLIBC_TUNABLES="glibc.malloc.hugetlb=1")
+
     def build_consumer(self, *options):
         build = self.configure(CONSUMER, f"-DCMAKE_CXX_FLAGS={STRICT}", "-DCMAKE_EXPORT_COMPILE_COMMANDS=ON", *options)
-        run("cmake", "--build", build, "--parallel", 2)
+        self.compile("cmake", "--build", build, "--parallel", 2)
         self.check_programs(build)
         return build
 
@@ -74,7 +83,7 @@ class Installed(Case):
         prefix = self.scratch / "first"
         run("cmake", "--install", BUILD, "--prefix", prefix)
         # Nothing in it may know where it was installed.
-        prefix = prefix.rename(self.scratch / "moved")
+        prefix = prefix.rename(self.scratch / "usr")
 
         with self.subTest("find_package"):
             self.build_consumer("-DSQUALL_COMES=installed", f"-DCMAKE_PREFIX_PATH={prefix}",
@@ -82,7 +91,7 @@ class Installed(Case):
         with self.subTest("pkg-config"):
             self.check_pkg_config(prefix)
         with self.subTest("headers"):
-            self.check_headers(prefix / "include/squall")
+            self.check_headers(prefix)
         with self.subTest("examples"):
             self.check_examples(prefix)
         with self.subTest("versions"):
@@ -93,14 +102,16 @@ class Installed(Case):
     def check_pkg_config(self, prefix):
         found = next(prefix.rglob("pkgconfig"))
         for program, package in (("check_history", "squall-checker"), ("replicate", "squall-raft")):
-            flags = run("pkg-config", "--cflags", "--libs", package, PKG_CONFIG_PATH=str(found)).split()
-            run("c++", "-std=c++20", CONSUMER / f"{program}.cpp", "-o", self.scratch / program, *flags)
+            flags, libraries = (run("pkg-config", kind, package, PKG_CONFIG_PATH=str(found)).split()
+                                for kind in ("--cflags", "--libs"))
+            self.compile(*CCACHE, "c++", "-std=c++20", *flags, "-MD", "-c", CONSUMER / f"{program}.cpp")
+            self.compile("c++", f"{program}.o", "-o", program, *libraries)
         self.check_programs(self.scratch)
 
-    def check_headers(self, include):
+    def check_headers(self, prefix):
         """Each finds what it includes. The supported ones are compiled alone, and so are those without a source file,
         which would show it."""
-        alone = supported_headers()
+        include, alone = prefix / "include/squall", supported_headers()
         self.assertGreater(len(alone), 15)
         self.assertEqual([name for name in alone if not (include / name).exists()], [])
         for header in sorted(include.rglob("*.hpp")):
@@ -109,24 +120,22 @@ class Installed(Case):
             name = header.relative_to(include)
             if name not in alone and not (PROJECT / name).with_suffix(".cpp").exists():
                 alone.append(name)
-        lines = [f"add_library(h{number} OBJECT {number}.cpp)" for number in range(len(alone))]
-        source = self.scratch / "headers"
-        source.mkdir()
-        for number, name in enumerate(alone):
-            (source / f"{number}.cpp").write_text(f'#include "{name}"\n')
-        (source / "CMakeLists.txt").write_text("\n".join([
-            "cmake_minimum_required(VERSION 3.25)", "project(headers LANGUAGES CXX)", "set(CMAKE_CXX_STANDARD 20)",
-            f"include_directories({include})", *lines, ""]))
-        shutil.rmtree(self.scratch / "build")
-        run("cmake", "--build", self.configure(source), "--parallel", 2)
+        sources = [self.scratch / f"header_{number}.cpp" for number in range(len(alone))]
+        for source, name in zip(sources, alone, strict=True):
+            source.write_text(f'#include "{name}"\n')
+        build = self.configure_project(prefix, "set(CMAKE_CXX_STANDARD 20)", f"include_directories({include})",
+                                       f"add_library(headers OBJECT {' '.join(map(str, sources))})")
+        self.compile("cmake", "--build", build, "--parallel", 2)
 
-    def configure_project(self, name, prefix, *lines):
-        source = self.scratch / name
-        source.mkdir(exist_ok=True)
+    def configure_project(self, prefix, *lines):
+        """Every call uses the same directories, so CMake examines the compiler once."""
+        source = self.scratch / "project"
+        if not source.exists():
+            source.mkdir()
+            shutil.rmtree(self.scratch / "build", ignore_errors=True)
         (source / "CMakeLists.txt").write_text("\n".join([
-            "cmake_minimum_required(VERSION 3.25)", f"project({name} LANGUAGES CXX)", *lines, ""]))
-        shutil.rmtree(self.scratch / "build", ignore_errors=True)
-        return self.configure(source, f"-DCMAKE_PREFIX_PATH={prefix}", "-DCMAKE_UNITY_BUILD=OFF")
+            "cmake_minimum_required(VERSION 3.25)", "project(user LANGUAGES CXX)", *lines, ""]))
+        return self.configure(source, f"-DCMAKE_PREFIX_PATH={prefix}", "-DCMAKE_UNITY_BUILD=OFF", "-Usquall_DIR")
 
     def check_examples(self, prefix):
         """Without optimization, and with no include directory but that of squall::raft."""
@@ -139,16 +148,16 @@ class Installed(Case):
             if "leveldb" in example.stem:
                 target = f"if(LEVELDB)\n{target}\ntarget_link_libraries({example.stem} ${{LEVELDB}})\nendif()"
             lines.append(target)
-        build = self.configure_project("examples", prefix, *lines)
-        run("cmake", "--build", build, "--parallel", 2)
+        build = self.configure_project(prefix, *lines)
+        self.compile("cmake", "--build", build, "--parallel", 2)
         self.assertEqual(run(build / "typed_accounts"), "42\n")
 
     def check_versions(self, prefix):
         for version in ("0.1", "0.1.0", "0.2"):
-            self.configure_project("version", prefix, f"find_package(squall {version} REQUIRED)")
+            self.configure_project(prefix, f"find_package(squall {version} REQUIRED)")
         for version in ("0.3", "1.0"):
             with self.assertRaisesRegex(AssertionError, r"squallConfig.cmake, version: 0\.2\.0"):
-                self.configure_project("version", prefix, f"find_package(squall {version} REQUIRED)")
+                self.configure_project(prefix, f"find_package(squall {version} REQUIRED)")
 
     def check_programs_of_users(self, programs):
         user = self.scratch / "user"
@@ -191,7 +200,7 @@ class Testing(Case):
         (source / "CMakeLists.txt").write_text(block("cmake", page=self.GUIDE).partition("add_executable")[0] +
                                                block("cmake", "find_package", self.GUIDE))
         build = self.configure(source, f"-DCMAKE_PREFIX_PATH={prefix}", f"-DCMAKE_CXX_FLAGS={STRICT}")
-        run("cmake", "--build", build)
+        self.compile("cmake", "--build", build)
         return build / "counter_test"
 
     def failure(self, *command, **environment):
@@ -211,16 +220,94 @@ class Testing(Case):
         self.assertIn(reason, self.failure("sh", "-c", command, NO_SUM="1"))
 
 
-class Debian(Case):
-    def test_consumer(self):
-        run("cpack", "--config", BUILD / "CPackConfig.cmake", "-B", self.scratch)
-        package, = self.scratch.glob("*.deb")
-        self.assertRegex(run("dpkg-deb", "--field", package, "Depends"), r"libfmt-dev.*libsqlite3")
-        root = self.scratch / "root"
-        run("dpkg-deb", "-x", package, root)
+class Packaged(Case):
+    SUITE = """
+        [suite]
+        name = "s"
+        budget = "10m"
+        shrink = "0s"
+        failures_per_cell = 1
+        [[matrix]]
+        profiles = ["partition"]
+        nodes = [3]
+        seeds = 2
+        """
+    BUG = 'configurations = ["broken"]\n[configuration.broken]\nbug = "ack-before-commit"\n'
 
-        self.assertRegex(run(root / "usr/bin/squall", "--version"), r"^\d+\.\d+\.\d+\+")
-        self.build_consumer("-DSQUALL_COMES=installed", f"-DCMAKE_PREFIX_PATH={root}/usr")
+    def setUp(self):
+        super().setUp()
+        # Inside the checkout, squall would find files that the package lacks.
+        self.outside = Path(self.enterContext(tempfile.TemporaryDirectory(prefix="squall-package-"))).resolve()
+        # Without sources, the action cannot compile.
+        for name in ("scripts", "harness/systems"):
+            shutil.copytree(PROJECT / name, self.outside / "action" / name)
+        (self.outside / "s.toml").write_text(self.SUITE)
+
+    def package(self, kind):
+        printed = subprocess.check_output([PROJECT / "scripts/package", "--build", BUILD, "--out", self.scratch, kind])
+        package, = self.scratch.iterdir()
+        self.assertEqual(printed.decode(), f"{package}\n")
+        return package
+
+    def action(self, package, arguments="--seed 1", parts=""):
+        """Runs the main step of action.yml as a runner does, and returns the suite's verdict."""
+        step = re.search(r"PACKAGE: \${{ inputs.package }}\n(?:.*\n)*? +run: \|\n((?: {8}.*\n)+)",
+                         (PROJECT / "action.yml").read_text())[1]
+        run("bash", "-eo", "pipefail", "-c", textwrap.dedent(step), cwd=self.outside, SUITE="s.toml", WORDS=arguments,
+            PARTS=parts, PACKAGE=str(package), SQUALL_NIGHTS=str(self.outside), RUNNER_TEMP=str(self.outside / "temp"),
+            GITHUB_ACTION_PATH=str(self.outside / "action"), GITHUB_RUN_ID="1", GITHUB_RUN_ATTEMPT="1")
+        return json.loads((self.outside / "runs/nightly/summary.json").read_text())["verdict"]
+
+
+class Debian(Packaged):
+    def test_consumer(self):
+        package = self.package("deb")
+        self.assertRegex(run("dpkg-deb", "--field", package, "Depends"), r"libfmt-dev.*libsqlite3")
+        run("dpkg-deb", "-x", package, self.scratch)
+
+        self.assertRegex(run(self.scratch / "usr/bin/squall", "--version"), r"^\d+\.\d+\.\d+\+")
+        self.build_consumer("-DSQUALL_COMES=installed", f"-DCMAKE_PREFIX_PATH={self.scratch}/usr")
+        self.assertEqual(self.action(package), "valid")
+
+
+class Binaries(Packaged):
+    def test_programs_and_action(self):
+        package = self.package("tarball")
+        run("tar", "-xf", package, "-C", self.outside)
+        prefix = self.outside / package.name.removesuffix(".tar.gz")
+
+        self.check_libraries(prefix)
+        run(prefix / "bin/squall", "run", "--nodes", 3, "--time-limit", 2, "--faults", "clock", "--interval", 0.5,
+            "--seed", 1, cwd=self.outside)
+        self.assertEqual(self.action(self.scratch / "*.tar.gz", "--seed 1 --shard 1/1"), "valid")
+        (self.outside / "runs/nightly").unlink()
+        (self.outside / "runs").rename(self.outside / "part-1")
+        self.assertEqual(self.action(package, "", parts="part-*"), "valid")
+        (self.outside / "s.toml").write_text(self.SUITE + self.BUG)
+        with self.assertRaisesRegex(AssertionError, "(?s)ended with 1:.*INVALID"):
+            self.action(package)
+
+    def check_libraries(self, prefix):
+        def beyond_runtime(file):
+            return {Path(path).resolve() for name, path in re.findall(r"(\S+)\.so\S* => (\S+)", run("ldd", file))
+                    if name not in ("libc", "libm", "libgcc_s", "libstdc++")}
+
+        programs = [*prefix.glob("bin/*"), prefix / "lib/squall/squall-disk"]
+        self.assertEqual(set().union(*map(beyond_runtime, programs)), set(prefix.glob("lib/squall/bundled/*")))
+        for preloaded in ("libsquall_clock.so", "libsquall_disk.so"):
+            self.assertEqual(beyond_runtime(prefix / "lib/squall" / preloaded), set())
+            self.assertNotRegex(run("readelf", "-d", prefix / "lib/squall" / preloaded), "RPATH|RUNPATH")
+        for licence in ("libfmt*.copyright", "libfuse3*.copyright", "libtomlplusplus*.copyright", "LGPL-2*"):
+            self.assertTrue(any(prefix.glob(f"share/doc/squall/third-party/{licence}")), licence)
+
+    def test_the_action_refuses_other_files(self):
+        (self.outside / "s.deb").write_text("Not Found")
+        run("tar", "-czf", "sources.tar.gz", "action/harness", cwd=self.outside)
+        for package, problem in (("absent.deb", "matches 0 files"), ("s.*", "matches 2 files"),
+                                 ("s.deb", "cannot unpack"), ("s.toml", "cannot unpack"),
+                                 ("sources.tar.gz", "contains no bin/squall")):
+            with self.subTest(package), self.assertRaisesRegex(AssertionError, f"(?s)ended with 64:.*{problem}"):
+                self.action(package)
 
 
 class Fetched(Case):
