@@ -19,6 +19,16 @@ SQUALL = Path(sys.argv.pop(1)).resolve()
 STORE = str(HERE / "disk_store.py")
 NO_FUSE = {"SQUALL_FUSE": "off"}
 SKIPPED = 77
+# Runs its arguments below a seccomp filter that allows everything, and whose listener leaves none for Squall.
+BELOW_LISTENER = [sys.executable, "-c", """
+import ctypes, os, sys
+libc, word = ctypes.CDLL(None), ctypes.c_uint64
+return_allow = word(0x7FFF0000 << 32 | 6)
+libc.prctl(38, 1, 0, 0, 0)  # PR_SET_NO_NEW_PRIVS
+seccomp = 317 if os.uname().machine == "x86_64" else 277
+libc.syscall(seccomp, 1, 8, (word * 2)(1, ctypes.addressof(return_allow)))  # SET_MODE_FILTER, NEW_LISTENER
+sys.exit(os.spawnv(os.P_WAIT, sys.argv[1], sys.argv[1:]))
+""", SQUALL]
 
 
 def power(at_ms, nodes=(1,), duration_ms=100, **damage):
@@ -178,6 +188,28 @@ class Fallback(Runs):
         self.expect(2, self.drawn("sqlite-wal", "power"), "did not see every write and sync of kv.db-shm", env=NO_FUSE)
 
 
+class Capabilities(Runs):
+    def one_loss(self, habit):
+        return self.store(habit, [power(700)], time_limit_ms=1200)
+
+    def test_invisible_syncs_make_a_correct_store_unknown(self):
+        for env in ({}, NO_FUSE):
+            self.expect(2, self.one_loss("syncfs"), "SQUALL_SYNCS=visible", command=BELOW_LISTENER, env=env)
+            self.assertEqual(self.effect("power")["bytes_lost"], 0)
+
+    def test_invisible_syncs_excuse_no_other_loss(self):
+        self.expect(1, self.one_loss("forgets-at-start"), command=BELOW_LISTENER)
+
+    def test_the_user_can_vouch_for_the_syncs(self):
+        for code, habit in ((0, "correct"), (1, "syncfs")):
+            self.expect(code, self.one_loss(habit), command=BELOW_LISTENER, env={"SQUALL_SYNCS": "visible"})
+        self.expect(64, self.one_loss("correct"), "SQUALL_SYNCS", env={"SQUALL_SYNCS": "yes"})
+
+    def test_a_node_that_fails_on_the_mount_point_gets_the_remedy(self):
+        program = ["/bin/sh", "-c", f'cd "$SQUALL_DATA_DIR" && touch ../a && ln -f ../a a && exec {STORE} correct']
+        self.expect(3, self.store("", [power(700)], program=program), "SQUALL_FUSE=off")
+
+
 class Usage(Runs):
     def test_impossible_requests_are_refused(self):
         self.expect(64, ["--faults", "corrupt", "--nodes", "2"], "no minority")
@@ -248,6 +280,23 @@ class Users(AsUser):
             self.expect(0, flags, "syncs stuck", command=command, env={"SQUALL_FUSE": way})
             self.assertNotIn("fuse.squall", self.mounts.read_text())
 
+    def test_a_refused_mount_point_leads_to_the_fallback_or_to_unknown(self):
+        command = self.command_of_user()
+        helper = shutil.which("fusermount3")
+        shutil.copy(SQUALL.parent / "libsquall_disk.so", self.directory)
+        policy = self.directory / "policy"
+        policy.write_text(f'#!/bin/sh\ncase "$*" in *{self.directory}/*) echo denied >&2; exit 1;; esac\n'
+                          f'exec {self.directory}/dev/fusermount3 "$@"\n')
+        policy.chmod(0o755)
+        subprocess.run([*command[:3], "sh", "-c", f"cp -p {helper} dev && mount --bind policy {helper}"], check=True)
+        options = {"command": command, "env": {"SQUALL_FUSE": "fusermount"}}
+
+        self.squall("run", "--seed", "1", "--out", ".", **options)
+        self.assertIn("the default faults exclude power and disk", self.output)
+        self.expect(0, self.plan([power(500)], nodes=3, time_limit_ms=1200), "preloaded library", **options)
+        self.expect(2, self.plan([rule(200, stuck=True)], nodes=3, time_limit_ms=1200), "capabilities", "(--out)",
+                    **options)
+
 
 class Leftovers(AsUser):
     @staticmethod
@@ -292,17 +341,14 @@ class Leftovers(AsUser):
     def test_sigkill_during_the_trial_mount_leaves_nothing(self):
         command = self.command_of_user()
         flags = ["run", "--seed", "1", "--out", "run"]
-        temporary = self.directory / "tmp"
-        temporary.mkdir()
-        temporary.chmod(0o777)
         with subprocess.Popen([*command, *flags], cwd=self.directory, stderr=subprocess.DEVNULL,
-                              env=os.environ | {"SQUALL_FUSE": "fusermount", "TMPDIR": str(temporary)}) as squall:
+                              env=os.environ | {"SQUALL_FUSE": "fusermount"}) as squall:
             while squall.poll() is None and "fuse.squall" not in self.mounts.read_text():
                 pass
             squall.send_signal(signal.SIGKILL)
 
         self.assertTrue(eventually(lambda: "fuse.squall" not in self.mounts.read_text()))
-        self.assertTrue(eventually(lambda: not any(temporary.iterdir())))
+        self.assertTrue(eventually(lambda: not any(self.directory.glob(".squall-*"))))
 
     def test_sigkill_leaves_no_mount_and_no_process(self):
         as_user = self.command_of_user()
