@@ -7,7 +7,6 @@ squall_library(
           huge_pages.cpp
           own_program.cpp
           reaper.cpp
-          sparse_files.cpp
           stale_mounts.cpp
           sync_watcher.cpp
           tool.cpp
