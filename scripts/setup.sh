@@ -173,11 +173,11 @@ unpack_debian() (
   dpkg -x ./*.deb "$2" && rm -rf "$2/apt"
 )
 
-# fetch_peer SOURCE PACKAGE: unpacks a package of debian or conda-forge into build/peers/PACKAGE without installing it.
-# Returns 1 if that is impossible. Conda packages record their path, so a marker tells a complete directory from an
-# interrupted one.
+# fetch_peer SOURCE PACKAGE[=VERSION]: unpacks a package of debian or conda-forge into build/peers/PACKAGE[-VERSION]
+# without installing it. Returns 1 if that is impossible. Conda packages record their path, so a marker tells a complete
+# directory from an interrupted one.
 fetch_peer() (
-  package=$2 directory=$squall_root/build/peers/$2
+  package=$2 directory=$squall_root/build/peers/${2/=/-}
   [ ! -f "$directory/.complete" ] || exit 0
   may_build && mkdir -p "$squall_root/build/peers" || exit 1
   exec 9>"$directory.lock"
@@ -194,6 +194,28 @@ fetch_peer() (
   fi
   touch "$directory/.complete"
 )
+
+# provide_clang_tidy: exports the command as SQUALL_CLANG_TIDY. Version 22 takes half the time of Debian 12's version 16,
+# which is the fallback without micromamba. Its package lacks the compiler's own headers, so it uses those of clang 16.
+provide_clang_tidy() {
+  local version=22.1.0
+  [ -z "${SQUALL_CLANG_TIDY:-}" ] || return 0
+  if command -v micromamba >/dev/null && install_missing clang-16 && fetch_peer conda-forge "clang-tools=$version"; then
+    printf -v SQUALL_CLANG_TIDY '%q --extra-arg=-resource-dir=%q' \
+      "$squall_root/build/peers/clang-tools-$version/bin/clang-tidy" "$(clang-16 -print-resource-dir)"
+  else
+    install_missing clang-tidy-16 || return
+    SQUALL_CLANG_TIDY=clang-tidy-16
+  fi
+  export SQUALL_CLANG_TIDY
+}
+
+# resolve_python: puts the real interpreter first in PATH. The shim of a version manager makes each start ten times slower.
+resolve_python() {
+  local interpreter
+  interpreter=$(python3 -c 'import sys; print(sys.executable)') || return 0
+  [ "$interpreter" -ef "$(command -v python3)" ] || PATH=${interpreter%/*}:$PATH
+}
 
 # names_system SYSTEM ARGS...: whether the arguments of squall, or a suite file among them, select this shipped system.
 names_system() {
@@ -246,6 +268,7 @@ build_host() (
 provide_hosts() {
   local script
   for script in "$squall_root"/scripts/examples/hosts/*/build; do
+    [ -f "$script" ] || continue
     script=${script%/build}
     ! names_system "${script##*/}" "$@" || build_host "${script##*/}" || true
   done

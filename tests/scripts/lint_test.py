@@ -3,6 +3,7 @@
 usage: lint_test.py SOURCE_ROOT
 """
 import json
+import os
 import shutil
 import subprocess
 import sys
@@ -14,7 +15,7 @@ TIDY = Path(sys.argv.pop(1)).resolve() / "tests/layout/lint/tidy.py"
 RULES = "Checks: '-*,modernize-use-nullptr{}'\nWarningsAsErrors: '*'\n"
 
 
-@unittest.skipUnless(shutil.which("clang-tidy-16"), "clang-tidy-16 is not installed")
+@unittest.skipUnless("SQUALL_CLANG_TIDY" in os.environ or shutil.which("clang-tidy-16"), "clang-tidy is not installed")
 class Lint(unittest.TestCase):
     def setUp(self):
         self.root = Path(self.enterContext(tempfile.TemporaryDirectory()))
@@ -43,7 +44,15 @@ class Lint(unittest.TestCase):
     def test_an_indirect_header_causes_a_finding_every_time(self):
         self.write("x/deep.hpp", "#pragma once\nusing Value = int*;\n")
         self.expect(1, "x/a.cpp:2:")
-        self.expect(1, "2 to check, 1 cached")
+        self.expect(1, "1 to check, 2 cached")
+
+    def test_a_redundant_initializer_is_a_finding_only_in_a_constructor(self):
+        self.write(".clang-tidy", RULES.format(",readability-redundant-member-init"))
+        defaulted = "struct Text { Text(); };\nstruct A {\n    Text text{};\n};\n"
+        self.write("x/b.cpp", defaulted)
+        self.expect(0, "3 to check")
+        self.write("x/b.cpp", defaulted + "struct B {\n    B() : text{} {}\n    Text text;\n};\n")
+        self.expect(1, "x/b.cpp:6:")
 
     def test_a_header_is_checked(self):
         self.write("x/a.hpp", '#pragma once\n#include "x/deep.hpp"\nint* pointer = 0;\n')

@@ -16,13 +16,19 @@ import subprocess
 import sys
 from pathlib import Path
 
-from cache import marker_of
+from cache import inputs_of, marker_of
 
 TOGETHER = 120
+# provide_clang_tidy in scripts/setup.sh chooses the command.
+CLANG_TIDY = shlex.split(os.environ.get("SQUALL_CLANG_TIDY", "clang-tidy-16"))
 # The deep analysis takes several times as long, so it runs with the long variants of the tests (scripts/measure long).
 ANALYSIS = "mode=deep" if os.environ.get("SQUALL_LONG_TESTS") == "1" else "mode=shallow,max-nodes=10000"
 PLACE = re.compile(r"^(?P<file>\S+?):(?P<line>\d+):(?P<rest>.*)$")
 COUNTS = re.compile(r"^(\d+ (warnings?|errors?)( and )?)+ (generated|treated as errors?)")
+FINDING = re.compile(r"^(?:(\S+?):\d+:\d+: )?(?:fatal )?error: ", re.MULTILINE)
+# `Type member{};` lets users omit the member from a designated initializer without a compiler warning. Version 22
+# reports it along with redundant initializers in constructors, and has no option to separate the two.
+DEFAULT_INITIALIZER = re.compile(r"^.*\[readability-redundant-member-init.*\n.*\w\{\};.*\n(?: .*\n)*", re.MULTILINE)
 
 
 def flags_of(command: str) -> tuple[str, ...]:
@@ -96,7 +102,7 @@ def together(group: list[str]) -> tuple[list[str], list[int]]:
 
 
 def clang_tidy(*arguments: str) -> subprocess.CompletedProcess[str]:
-    return subprocess.run(["clang-tidy-16", "--quiet", f"--config-file={Path.cwd()}/.clang-tidy", *arguments],
+    return subprocess.run([*CLANG_TIDY, "--quiet", f"--config-file={Path.cwd()}/.clang-tidy", *arguments],
                           text=True, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, check=False)
 
 
@@ -111,10 +117,11 @@ def check(group: list[str], flags: tuple[str, ...], text: Path) -> str:
                   *(["-Wno-shadow"] if len(group) > 1 else []),
                   *(["-Wno-return-type"] if len(group) > 1 and is_program(group[0]) else [])]
     done = clang_tidy(f"--header-filter=({pattern})$", str(text), "--", *compile_as)
-    if done.returncode == 0:
+    output, exempt = DEFAULT_INITIALIZER.subn("", done.stdout)
+    if done.returncode == 0 or (done.returncode == 1 and exempt and not FINDING.search(output)):
         return ""
     said = []
-    for line in done.stdout.splitlines():
+    for line in output.splitlines():
         place = PLACE.match(line)
         if place and place["file"] == str(text):
             number = int(place["line"]) - 1
@@ -123,6 +130,14 @@ def check(group: list[str], flags: tuple[str, ...], text: Path) -> str:
         if not COUNTS.match(line):
             said.append(line.removeprefix(f"{Path.cwd()}/"))
     return "\n".join(said) or f"{' '.join(group)}: clang-tidy ended with code {done.returncode} and said nothing"
+
+
+def passed_files(group: list[str], findings: str) -> list[str]:
+    """The files that neither have nor include a finding. A failure without a place in the group counts against all."""
+    places = {os.path.normpath(place) for place in FINDING.findall(findings)}
+    if findings and not (places and places <= set(group)):
+        return []
+    return [file for file in group if places.isdisjoint(inputs_of(file))]
 
 
 def main() -> int:
@@ -145,9 +160,8 @@ def main() -> int:
             print(f"clang-tidy: splitting a group, which is slower: {error[0]}", flush=True)
             middle = len(group) // 2
             return "\n".join(filter(None, map(checked, (group[:middle], group[middle:]))))
-        if not said:
-            for file in group:
-                markers[file].touch()
+        for file in passed_files(group, said):
+            markers[file].touch()
         return said
 
     with concurrent.futures.ThreadPoolExecutor(len(os.sched_getaffinity(0))) as pool:
