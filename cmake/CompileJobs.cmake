@@ -30,7 +30,7 @@ function(squall_cgroup_mib out mib root)
   set(${out} ${mib} PARENT_SCOPE)
 endfunction()
 
-# squall_compile_jobs(OUT CORES ROOT): at least one. The largest unit needs about 2 GB.
+# squall_compile_jobs(OUT CORES ROOT): at least one. The largest unit needs about 2.3 GB.
 function(squall_compile_jobs out cores root)
   set(jobs ${cores})
   if(EXISTS ${root}/proc/meminfo)
@@ -39,7 +39,7 @@ function(squall_compile_jobs out cores root)
   if(meminfo MATCHES "MemAvailable: *([0-9]+)")
     math(EXPR mib "${CMAKE_MATCH_1} >> 10")
     squall_cgroup_mib(mib ${mib} "${root}")
-    math(EXPR jobs "${mib} / 2200")
+    math(EXPR jobs "${mib} / 2350")
   endif()
   if(jobs GREATER cores)
     set(jobs ${cores})

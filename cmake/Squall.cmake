@@ -1,5 +1,5 @@
 # What every target of the project shares: language level, warnings, sanitizers, third-party packages,
-# and the functions that the folders use to declare libraries, programs and tests.
+# and the functions that the folders use to declare libraries and programs.
 
 # These hold in this folder and below; a project that takes Squall in keeps its own.
 set(CMAKE_CXX_EXTENSIONS OFF)
@@ -96,13 +96,6 @@ if(SQUALL_HARNESS)
   # Everything that `squall` needs at run time. scripts/squall builds this target.
   add_custom_target(squall_programs)
 endif()
-if(SQUALL_TESTS)
-  # scripts/test builds the first two. .ci/run adds package_tests, and unit_tests with sanitizers.
-  add_custom_target(unit_tests)
-  add_custom_target(system_tests)
-  add_custom_target(package_tests)
-  add_custom_target(benchmarks)
-endif()
 
 # Release builds spend compile time only where it pays. The Raft, the simulator and the checkers get the build's -O2.
 # WARM code runs for each message or operation of a real run, and COLD code a few times per run.
@@ -112,13 +105,56 @@ function(squall_optimize name level)
   target_compile_options(${name} PRIVATE $<$<CONFIG:Release>:${squall_${level}_flag}>)
 endfunction()
 
-# squall_library(NAME [WARM|COLD] SOURCES a.cpp... DEPS other... THIRD_PARTY pkg::target...
+function(squall_join_unit name unit level)
+  if(NOT TARGET ${unit})
+    add_library(${unit} STATIC)
+    set_target_properties(${unit} PROPERTIES squall_level ${level})
+  endif()
+  get_target_property(unit_level ${unit} squall_level)
+  if(NOT level STREQUAL unit_level)
+    message(FATAL_ERROR "${name} must be WARM or COLD like the other libraries of ${unit}")
+  endif()
+  add_library(${name} INTERFACE)
+  target_link_libraries(${name} INTERFACE ${unit})
+  set_target_properties(${name} PROPERTIES squall_unit ${unit})
+endfunction()
+
+# squall_compiled_target(OUT LIBRARY): the target that compiles the library's sources.
+function(squall_compiled_target out library)
+  get_target_property(unit ${library} squall_unit)
+  if(unit)
+    set(library ${unit})
+  endif()
+  set(${out} ${library} PARENT_SCOPE)
+endfunction()
+
+# squall_objects(OUT LIBRARY...): their object files. The linker keeps the first copy of each template instance, so a
+# program lists the objects of its most optimized libraries first.
+function(squall_objects out)
+  set(objects)
+  foreach(library IN LISTS ARGN)
+    squall_compiled_target(target ${library})
+    list(APPEND objects $<TARGET_OBJECTS:${target}>)
+  endforeach()
+  list(REMOVE_DUPLICATES objects)
+  set(${out} ${objects} PARENT_SCOPE)
+endfunction()
+
+# squall_library(NAME [WARM|COLD] [UNIT unit] SOURCES a.cpp... DEPS other... THIRD_PARTY pkg::target...
 #                [INSTALL part [INTERNAL a.hpp...]])
 # With INSTALL, other projects get the library and its folder's headers as a piece of squall::PART. INTERNAL names the
 # headers that only its sources include.
+# A unity build compiles the libraries of one UNIT together, so that they instantiate their templates once. NAME is then
+# an interface to the library squall_unit_UNIT.
 function(squall_library name)
-  cmake_parse_arguments(arg "WARM;COLD" "INSTALL" "SOURCES;DEPS;THIRD_PARTY;INTERNAL" ${ARGN})
-  add_library(${name} STATIC ${arg_SOURCES})
+  cmake_parse_arguments(arg "WARM;COLD" "INSTALL;UNIT" "SOURCES;DEPS;THIRD_PARTY;INTERNAL" ${ARGN})
+  if(arg_UNIT AND CMAKE_UNITY_BUILD)
+    squall_join_unit(${name} squall_unit_${arg_UNIT} "${arg_WARM}-${arg_COLD}")
+    set(name squall_unit_${arg_UNIT})
+  else()
+    add_library(${name} STATIC)
+  endif()
+  target_sources(${name} PRIVATE ${arg_SOURCES})
   target_compile_features(${name} PUBLIC cxx_std_20)
   target_link_libraries(${name} PUBLIC $<BUILD_INTERFACE:squall_options> ${arg_DEPS})
   foreach(package IN LISTS arg_THIRD_PARTY)
@@ -149,53 +185,12 @@ endfunction()
 function(squall_program name)
   cmake_parse_arguments(arg "" "" "SOURCES;DEPS;HOT" ${ARGN})
   add_executable(${name} ${arg_SOURCES})
-  # The linker keeps the first copy of each template instance, so the objects of the HOT libraries come first.
-  list(TRANSFORM arg_HOT REPLACE "(.+)" "$<TARGET_OBJECTS:\\1>")
-  target_link_libraries(${name} PRIVATE ${arg_HOT} ${arg_DEPS})
+  squall_objects(hot ${arg_HOT})
+  target_link_libraries(${name} PRIVATE ${hot} ${arg_DEPS})
   squall_optimize(${name} WARM)
   set_target_properties(${name} PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/bin)
   if(SQUALL_INSTALL)
     install(TARGETS ${name} RUNTIME)
     add_dependencies(installation ${name})
   endif()
-endfunction()
-
-# squall_test(NAME LABEL unit SOURCES a.cpp... DEPS lib... [TIMEOUT seconds])
-# One program per folder of tests; every TEST in it becomes one ctest entry with the given label. Tests run in
-# parallel, and the timeout only guards against hanging.
-function(squall_test name)
-  cmake_parse_arguments(arg "" "LABEL;TIMEOUT" "SOURCES;DEPS" ${ARGN})
-  if(NOT arg_TIMEOUT)
-    set(arg_TIMEOUT 300)
-  endif()
-  add_executable(${name} ${arg_SOURCES})
-  target_link_libraries(${name} PRIVATE ${arg_DEPS} squall_test_main)
-  target_precompile_headers(${name} REUSE_FROM squall_test_main)
-  set(properties LABELS "${arg_LABEL}" TIMEOUT ${arg_TIMEOUT})
-  gtest_discover_tests(${name} DISCOVERY_TIMEOUT 60 PROPERTIES ${properties})
-  if(arg_LABEL MATCHES "unit|property")
-    add_dependencies(unit_tests ${name})
-  elseif(arg_LABEL STREQUAL "package")
-    add_dependencies(package_tests ${name})
-  else()
-    add_dependencies(system_tests ${name})
-  endif()
-endfunction()
-
-# squall_test_properties(NAME REGEX property value...)
-# Sets ctest properties on those tests of the program NAME that match REGEX; a later call overrides an earlier one.
-# COST is about the seconds that a test takes, so that long ones start first. PROCESSORS marks one that keeps cores busy.
-function(squall_test_properties name regex)
-  string(MD5 id "${regex}")
-  set(script ${CMAKE_CURRENT_BINARY_DIR}/${name}_${id}.cmake)
-  list(JOIN ARGN " " properties)
-  # The names of the tests are known only after the build, so ctest runs this loop.
-  file(CONFIGURE OUTPUT ${script} @ONLY CONTENT [=[
-foreach(test IN LISTS @name@_TESTS)
-  if(test MATCHES "@regex@")
-    set_tests_properties("${test}" PROPERTIES @properties@)
-  endif()
-endforeach()
-]=])
-  set_property(DIRECTORY APPEND PROPERTY TEST_INCLUDE_FILES ${script})
 endfunction()

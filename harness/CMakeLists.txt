@@ -1,5 +1,5 @@
 squall_library(
-  squall_harness
+  squall_harness WARM UNIT runs
   SOURCES duration_text.cpp
           node_names.cpp
           remark.cpp
@@ -62,8 +62,6 @@ squall_library(
   DEPS squall_history squall_checker squall_checker_transactions squall_workloads squall_nemesis
   THIRD_PARTY fmt::fmt nlohmann_json::nlohmann_json)
 
-# Ninja follows this order. The largest unit comes first, so that no core is idle at the end of a build.
-add_subdirectory(cli)
 add_subdirectory(toml)
 add_subdirectory(services)
 add_subdirectory(systems)
@@ -87,6 +85,7 @@ add_subdirectory(check)
 add_subdirectory(scorecard)
 add_subdirectory(suite/work)
 add_subdirectory(compare/work)
+add_subdirectory(cli)
 add_subdirectory(testing)
 
 # Sanitizers bring their own allocator, and must see every block being freed.

@@ -1,5 +1,5 @@
 squall_library(
-  squall_nemesis
+  squall_nemesis WARM UNIT faults
   SOURCES active_faults.cpp
           clock.cpp
           corrupt.cpp

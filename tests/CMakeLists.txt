@@ -1,6 +1,11 @@
 find_package(GTest REQUIRED)
 find_package(rapidcheck REQUIRED)
-include(GoogleTest)
+find_package(Python3 REQUIRED COMPONENTS Interpreter)
+include(TestPrograms)
+
+# CMake may have found the shim of a version manager, which is slow to start.
+execute_process(COMMAND ${Python3_EXECUTABLE} -c "import sys; print(sys.executable, end='')"
+                OUTPUT_VARIABLE Python3_EXECUTABLE COMMAND_ERROR_IS_FATAL ANY)
 
 # What `tests/test_data.hpp` takes where SQUALL_TEST_DATA is not set.
 add_compile_definitions(SQUALL_DEFAULT_TEST_DATA="${PROJECT_SOURCE_DIR}/../shared/data")
@@ -17,6 +22,40 @@ target_precompile_headers(
   squall_test_main PRIVATE <algorithm> <chrono> <filesystem> <fstream> <future> <random> <ranges> <regex> <span> <thread>
   <fmt/format.h> <nlohmann/json.hpp> <gmock/gmock.h> <gtest/gtest.h> <rapidcheck.h>)
 
+# scripts/test builds the first two, and `scripts/test --all` the first four. .ci/run also builds unit_tests with
+# sanitizers.
+add_custom_target(unit_tests)
+add_custom_target(sample_tests)
+add_custom_target(system_tests)
+add_custom_target(package_tests)
+add_custom_target(benchmarks)
+add_dependencies(sample_tests squall_programs)
+add_dependencies(system_tests sample_tests squall-runner)
+
+set(raft squall_raft squall_raft_replica squall_raft_server squall_raft_storage)
+set(checker squall_checker squall_history squall_checker_transactions)
+set(simulator squall_harness_sim ${raft} ${checker} squall_harness_explore squall_harness squall_nemesis)
+squall_test_program(checker_unit_tests LABEL unit GROUP unit_tests HOT ${checker} ${raft})
+squall_test_program(raft_unit_tests LABEL unit GROUP unit_tests HOT ${raft})
+squall_test_program(api_unit_tests LABEL unit GROUP unit_tests HOT ${raft} squall_raft_api)
+squall_test_program(run_unit_tests LABEL unit GROUP unit_tests HOT ${simulator})
+squall_test_program(campaign_unit_tests LABEL unit GROUP unit_tests HOT ${simulator})
+squall_test_program(property_tests LABEL property GROUP unit_tests HOT ${simulator})
+squall_test_program(simulator_tests LABEL sim GROUP sample_tests HOT ${simulator})
+squall_test_program(command_sim_tests LABEL sim GROUP system_tests HOT ${simulator})
+squall_test_program(command_process_tests LABEL process GROUP system_tests TIMEOUT 600)
+squall_test_program(harness_process_tests LABEL process GROUP system_tests HOT ${checker} squall_harness_process)
+squall_test_program(version_tests LABEL package GROUP package_tests)
+# It finds squall-disk beside itself.
+set_target_properties(harness_process_tests PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${PROJECT_BINARY_DIR}/bin)
+if(TARGET squall_block_cache)
+  squall_test_program(allocator_tests LABEL unit GROUP unit_tests)
+  # These simulate with the allocator that squall has.
+  foreach(program property_tests simulator_tests command_sim_tests)
+    target_link_libraries(${program} PRIVATE squall_block_cache)
+  endforeach()
+endif()
+
 add_subdirectory(history)
 add_subdirectory(raft)
 add_subdirectory(checker)
@@ -28,4 +67,3 @@ add_subdirectory(docs)
 add_subdirectory(layout)
 add_subdirectory(package)
 add_subdirectory(scripts)
-add_dependencies(system_tests squall raft-node squall-runner)

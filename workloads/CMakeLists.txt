@@ -1,5 +1,5 @@
 squall_library(
-  squall_workloads
+  squall_workloads WARM UNIT faults
   SOURCES election.cpp
           growing.cpp
           lock.cpp

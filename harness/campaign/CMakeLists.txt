@@ -1,5 +1,5 @@
 squall_library(
-  squall_harness_campaign COLD
+  squall_harness_campaign COLD UNIT experiments
   SOURCES attempts_log.cpp
           executor.cpp
           failed_run.cpp

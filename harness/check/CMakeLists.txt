@@ -1,5 +1,5 @@
 squall_library(
-  squall_harness_check COLD
+  squall_harness_check COLD UNIT commands
   SOURCES check_file.cpp
           check_jobs.cpp
           check_page.cpp

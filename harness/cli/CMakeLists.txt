@@ -1,5 +1,5 @@
 squall_library(
-  squall_harness_cli COLD
+  squall_harness_cli COLD UNIT commands
   SOURCES check_command.cpp
           bisect_command.cpp
           command_line.cpp

@@ -1,11 +1,11 @@
 # What the simulator of a build says, and how it is read: all that squall-runner needs.
-squall_library(squall_harness_recorded SOURCES
+squall_library(squall_harness_recorded WARM UNIT runs SOURCES
   recorded_run.cpp
   trace_bytes.cpp
   DEPS squall_harness squall_checker squall_history
   THIRD_PARTY fmt::fmt nlohmann_json::nlohmann_json)
 
-squall_library(squall_harness_compare COLD SOURCES
+squall_library(squall_harness_compare COLD UNIT commands SOURCES
   bisection.cpp
   change_sites.cpp
   changes.cpp

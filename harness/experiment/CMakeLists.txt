@@ -3,9 +3,12 @@ add_custom_target(
   COMMAND ${CMAKE_COMMAND} -DSOURCE_DIR=${PROJECT_SOURCE_DIR} -DVERSION=${PROJECT_VERSION}
           -DOUTPUT=${CMAKE_CURRENT_BINARY_DIR}/version.cpp -P ${PROJECT_SOURCE_DIR}/cmake/WriteVersion.cmake
   BYPRODUCTS ${CMAKE_CURRENT_BINARY_DIR}/version.cpp)
+# It changes with every commit, so it is compiled alone.
+squall_library(squall_harness_version SOURCES ${CMAKE_CURRENT_BINARY_DIR}/version.cpp)
+add_dependencies(squall_harness_version squall_version)
 
 squall_library(
-  squall_harness_experiment COLD
+  squall_harness_experiment COLD UNIT experiments
   SOURCES called_as.cpp
           budget.cpp
           cause.cpp
@@ -29,11 +32,7 @@ squall_library(
           service.cpp
           simulated_run.cpp
           tested_system.cpp
-          ${CMAKE_CURRENT_BINARY_DIR}/version.cpp
   DEPS squall_harness squall_harness_lockstep squall_harness_maelstrom squall_harness_process squall_harness_report
        squall_harness_services squall_harness_sim squall_harness_systems
-       squall_harness_toml squall_harness_triage
+       squall_harness_toml squall_harness_triage squall_harness_version
   THIRD_PARTY fmt::fmt Boost::filesystem nlohmann_json::nlohmann_json)
-add_dependencies(squall_harness_experiment squall_version)
-# It changes with every commit.
-set_source_files_properties(${CMAKE_CURRENT_BINARY_DIR}/version.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)

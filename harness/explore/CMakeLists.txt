@@ -1,4 +1,4 @@
-squall_library(squall_harness_explore SOURCES
+squall_library(squall_harness_explore UNIT engines SOURCES
   deepening.cpp
   disk.cpp
   history.cpp

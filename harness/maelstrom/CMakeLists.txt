@@ -1,6 +1,6 @@
 # Maelstrom's protocol, as values and decisions. Opens nothing and waits for nothing.
 squall_library(
-  squall_harness_maelstrom WARM
+  squall_harness_maelstrom WARM UNIT systems
   SOURCES breach.cpp
           envelope.cpp
           errors.cpp

@@ -1,5 +1,5 @@
 squall_library(
-  squall_harness_os COLD
+  squall_harness_os COLD UNIT experiments
   SOURCES captured_child.cpp
           child.cpp
           files.cpp

@@ -1,6 +1,6 @@
 # The real-time driver and the cluster of real processes. Talks to nodes over the wire only.
 squall_library(
-  squall_harness_process WARM
+  squall_harness_process WARM UNIT systems
   SOURCES cpu_waits.cpp
           fault_injector.cpp
           link/addresses.cpp
@@ -77,8 +77,9 @@ squall_library(
 # Only services with protocol "https" need OpenSSL.
 find_package(OpenSSL 1.1.1)
 if(OpenSSL_FOUND)
-  set_source_files_properties(service/tls.cpp PROPERTIES COMPILE_DEFINITIONS SQUALL_HAS_TLS)
-  target_link_libraries(squall_harness_process PRIVATE OpenSSL::SSL)
+  squall_compiled_target(target squall_harness_process)
+  target_compile_definitions(${target} PRIVATE SQUALL_HAS_TLS)
+  target_link_libraries(${target} PRIVATE OpenSSL::SSL)
 endif()
 
 add_subdirectory(clock_shim)

@@ -1,7 +1,7 @@
 add_subdirectory(web)
 
 squall_library(
-  squall_harness_report WARM
+  squall_harness_report WARM UNIT runs
   SOURCES basis_rows.cpp
           cluster_past.cpp
           cycle_ring.cpp
@@ -60,7 +60,8 @@ function(squall_define_detection_runs macro table column)
     endif()
     string(APPEND runs "${field},")
   endforeach()
-  target_compile_definitions(squall_harness_report PRIVATE "${macro}=${runs}")
+  squall_compiled_target(target squall_harness_report)
+  target_compile_definitions(${target} PRIVATE "${macro}=${runs}")
 endfunction()
 
 squall_define_detection_runs(SQUALL_RUNS_SIM zoo-default 2)

@@ -1,6 +1,6 @@
 # scorecard.cpp, json.cpp and text.cpp only count and print: they belong to squall_harness.
 squall_library(
-  squall_harness_scorecard COLD
+  squall_harness_scorecard COLD UNIT commands
   SOURCES inspector.cpp
           kept.cpp
           progress.cpp

@@ -1,4 +1,4 @@
-squall_library(squall_harness_search SOURCES
+squall_library(squall_harness_search WARM UNIT runs SOURCES
   bursts.cpp
   features.cpp
   search.cpp

@@ -1,4 +1,4 @@
-squall_library(squall_harness_shrink COLD SOURCES
+squall_library(squall_harness_shrink COLD UNIT experiments SOURCES
   bites.cpp
   config_edits.cpp
   ddmin.cpp

@@ -1,5 +1,5 @@
 squall_library(
-  squall_harness_store COLD
+  squall_harness_store COLD UNIT experiments
   SOURCES file_system.cpp
           results_store.cpp
           schema.cpp

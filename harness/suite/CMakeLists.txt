@@ -6,9 +6,11 @@ add_custom_command(
           ${CMAKE_CURRENT_SOURCE_DIR}/web/embed.cmake
   DEPENDS web/runs.css web/runs.js web/embed.cmake
   VERBATIM)
+# A library with a generated source waits for all its dependencies, so this one has none.
+squall_library(squall_suite_web SOURCES ${runs_web})
 
 squall_library(
-  squall_harness_suite COLD
+  squall_harness_suite COLD UNIT commands
   SOURCES cell_course.cpp
           cell_notes.cpp
           cells.cpp
@@ -24,7 +26,6 @@ squall_library(
           fault_states.cpp
           retention.cpp
           runs_page.cpp
-          ${runs_web}
           schedule.cpp
           shard.cpp
           slurm.cpp
@@ -35,4 +36,5 @@ squall_library(
           summary_text.cpp
           sweep_summary.cpp
   DEPS squall_harness squall_harness_report squall_harness_store squall_harness_toml squall_harness_triage
+       squall_suite_web
   THIRD_PARTY fmt::fmt nlohmann_json::nlohmann_json)

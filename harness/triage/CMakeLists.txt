@@ -1,5 +1,5 @@
 squall_library(
-  squall_harness_triage COLD
+  squall_harness_triage COLD UNIT experiments
   SOURCES circumstance.cpp
           client_view.cpp
           confirmation.cpp

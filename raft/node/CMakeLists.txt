@@ -1,23 +1,26 @@
-squall_library(squall_raft_node_options COLD SOURCES admin_options.cpp options.cpp
-  DEPS squall_raft_net squall_raft_server
-  THIRD_PARTY Boost::headers CLI11::CLI11 fmt::fmt)
-
-squall_library(squall_raft_node SOURCES
+# Startup and administration. No read or write of a client passes through these files.
+squall_library(squall_raft_node_control COLD SOURCES
   admin.cpp
+  admin_options.cpp
   admission.cpp
-  client_network.cpp
-  descriptors.cpp
   event_log.cpp
   metrics.cpp
   metrics_page.cpp
+  options.cpp
+  status.cpp
+  temporary_data.cpp
+  DEPS squall_raft_net squall_raft_runtime squall_raft_server
+  THIRD_PARTY Boost::headers CLI11::CLI11 fmt::fmt nlohmann_json::nlohmann_json)
+
+squall_library(squall_raft_node SOURCES
+  client_network.cpp
+  descriptors.cpp
   node.cpp
   server_host.cpp
   socket_network.cpp
-  status.cpp
   stdio_network.cpp
   stdio_start.cpp
-  temporary_data.cpp
-  DEPS squall_raft_maelstrom squall_raft_net squall_raft_node_options squall_raft_runtime squall_raft_server
+  DEPS squall_raft_maelstrom squall_raft_net squall_raft_node_control squall_raft_runtime squall_raft_server
        squall_raft_storage Threads::Threads
   THIRD_PARTY Boost::headers fmt::fmt nlohmann_json::nlohmann_json)
 

@@ -1,6 +1,5 @@
 squall_test(
-  test_checker
-  LABEL unit
+  checker_unit_tests
   SOURCES anomaly_test.cpp
           cell_models_test.cpp
           claimed_order_test.cpp
@@ -40,8 +39,7 @@ squall_library(
 
 # Histories generated and drawn at random, and recorded ones where they are at hand.
 squall_test(
-  test_checker_property
-  LABEL property
+  property_tests
   SOURCES drawn_history.cpp
           engines_property_test.cpp
           failed_cas_property_test.cpp
@@ -57,11 +55,10 @@ squall_test(
           zones_property_test.cpp
   DEPS squall_checker squall_checker_test_support squall_history nlohmann_json::nlohmann_json)
 # g++ 12 takes what a std::variant does not hold for uninitialized at -O2.
-target_compile_options(test_checker_property PRIVATE $<$<CXX_COMPILER_ID:GNU>:-Wno-maybe-uninitialized>)
+target_compile_options(property_tests PRIVATE $<$<CXX_COMPILER_ID:GNU>:-Wno-maybe-uninitialized>)
 
 squall_test(
-  test_checker_mutation
-  LABEL property
+  property_tests
   SOURCES large_explanations_test.cpp mutation_test.cpp random_history.cpp
   DEPS squall_checker squall_history)
 

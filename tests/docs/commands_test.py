@@ -1,6 +1,7 @@
 #!/usr/bin/env python3
 """commands_test.py BUILD [PAGE...]: runs the commands of the README and the guides, and checks their exit codes.
 
+Without a PAGE, it runs all but the README, which has a test of its own.
 Each page gets a scratch checkout with the real scripts and only the files that scripts/squall builds. README.md in this
 directory has the conventions for pages.
 """
@@ -18,6 +19,8 @@ from pathlib import Path
 
 ROOT = Path(__file__).resolve().parents[2]
 SKIPPED = 77
+# The messages of scripts/setup.sh for a package that it cannot provide.
+UNAVAILABLE = re.compile(r"^squall: (could not (fetch|install) |no apt-get here|these packages are missing).*", re.MULTILINE)
 
 # By prefix. Every other command is run.
 NOT_RUN = {
@@ -36,7 +39,7 @@ REQUIRED = ("run", "run --faults all,power", "run --system etcd", "sim --seeds 1
             "suite nightly --budget 7m")
 # Simulated runs keep their length: they do not depend on the machine, so their exit codes must match exactly.
 LIMITS = {
-    "run": {"--time-limit": "5"},
+    "run": {"--time-limit": "5", "--min-ok": "100"},
     "suite": {"--budget": "5s"},
     # A comparison ends at the first confirmed failure. A smaller --budget could only cut that short.
     "compare": {"--shrink-budget": "1s"},
@@ -84,13 +87,10 @@ def shorten(command):
 
 
 def only_too_short(result):
-    """Whether a results.json or summary.json is unknown for no other reason than a lack of time."""
-    if "cells" in result:
-        ran = [cell for cell in result["cells"] if cell["attempts"]]
-        return bool(ran) and all(
-            cell["verdict"] == "valid" or (cell["verdict"] == "unknown" and "coverage: " in cell["reason"])
-            for cell in ran)
-    return {check["name"] for check in result["checks"] if check["verdict"] != "valid"} == {"coverage"}
+    """Whether a suite is unknown only because this test cut its budget."""
+    ran = [cell for cell in result["cells"] if cell["attempts"]]
+    return bool(ran) and all(
+        cell["verdict"] == "valid" or (cell["verdict"] == "unknown" and "coverage: " in cell["reason"]) for cell in ran)
 
 
 def built_files(build, *targets):
@@ -123,7 +123,7 @@ class Checkout:
                               stdout=subprocess.PIPE, stderr=subprocess.STDOUT)
 
     def results(self):
-        return {path.resolve() for path in self.directory.glob("runs/*/*.json") if path.stem in ("results", "summary")}
+        return {path.resolve() for path in self.directory.glob("runs/*/summary.json")}
 
     def passes(self, command, expected):
         if prefix := exemption(command):
@@ -132,13 +132,13 @@ class Checkout:
         before, began = self.results(), time.monotonic()
         done = self.execute(shorten(command))
         self.log.append(f"exit {done.returncode}, {time.monotonic() - began:4.1f} s: {shorten(command)}")
-        if done.returncode == 2 and expected in (0, 2) and subcommand(command) in ("run", "suite"):
+        if done.returncode == 2 and expected in (0, 2) and subcommand(command) == "suite":
             written = self.results() - before
             passed = bool(written) and all(only_too_short(json.loads(path.read_text())) for path in written)
         else:
             passed = done.returncode == expected
-        if not passed and "squall: could not fetch " in done.stdout:
-            self.log.append(f"skipped, because the package is unavailable:\n{done.stdout}")
+        if not passed and (message := UNAVAILABLE.search(done.stdout)):
+            self.log.append(f"{done.stdout}\nskipped: {message[0]}")
             self.skipped = passed = True
         if not passed:
             self.log.append(f"FAILED: expected exit {expected}\n{done.stdout[-4000:]}")
@@ -172,11 +172,12 @@ def self_test(checkout):
     assert not follows("scripts/squall --version  # exit 1")
     assert not follows("scripts/squall run --no-such-flag")
     assert not follows("squall bisect --no-such-flag")
+    assert not checkout.skipped
+    assert follows("echo 'squall: could not install libraft-dev'; exit 64") and checkout.skipped
     (checkout.bin / "libsquall_disk.so").unlink(missing_ok=True)
     (checkout.bin / "squall-disk").unlink(missing_ok=True)
     assert not follows("scripts/squall run --faults all,power")
     assert "libsquall_disk.so" in checkout.log[-1], checkout.log[-1]
-    assert not only_too_short({"checks": [{"name": name, "verdict": "unknown"} for name in ("coverage", "progress")]})
     assert not only_too_short({"cells": [{"attempts": 1, "verdict": "unknown", "reason": "linearizable: budget"}]})
     assert not only_too_short({"cells": [{"attempts": 0}]})
 
@@ -184,7 +185,7 @@ def self_test(checkout):
 def main():
     build = Path(sys.argv[1]).resolve()
     if not (build / "build.ninja").exists():
-        print("skipped, because this is not a Ninja build")
+        print("skipped: this is not a Ninja build")
         return SKIPPED
     pages = {page.stem: page.read_text() for page in (ROOT / "README.md", ROOT / "docs/reference/jepsen.md",
                                                     *sorted(ROOT.glob("docs/guides/*.md")))}
@@ -197,18 +198,23 @@ def main():
         scratch = Path(directory)
         # Copies, because squall would follow a symbolic link back into the complete build.
         programs = [Path(shutil.copy(file, scratch)) for file in built_files(build, "squall_programs")]
-        runner = Path(shutil.copy(build / "bin/squall-runner", scratch))
         self_test(Checkout(scratch / "self-test", programs))
 
         def follow(name):
             compares = any(subcommand(command) == "compare" and not exemption(command) for command in commands[name])
-            checkout = Checkout(scratch / name, {*programs, runner} if compares else programs)
+            checkout = Checkout(scratch / name, programs)
+            if compares:
+                shutil.copy(build / "bin/squall-runner", checkout.bin)
+            if name == "README":
+                # The nightly suite would install Go for its optional hosts. The guides cover those.
+                for script in checkout.directory.glob("scripts/examples/hosts/*/build"):
+                    script.unlink()
             passed = checkout.follow(pages[name])
             print("\n  ".join([name, *checkout.log]), flush=True)
             return (SKIPPED if checkout.skipped else 0) if passed else 1
 
         with ThreadPoolExecutor(len(pages)) as pool:
-            codes = list(pool.map(follow, sys.argv[2:] or pages))
+            codes = list(pool.map(follow, sys.argv[2:] or [name for name in pages if name != "README"]))
     return 1 if 1 in codes else max(codes)
 
 

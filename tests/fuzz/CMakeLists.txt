@@ -1,5 +1,4 @@
-# What the targets need of folders whose libraries bring sockets or the web page along is compiled
-# in by itself.
+# hello.cpp is compiled in by itself, because its library would bring sockets along.
 add_library(
   fuzz_targets OBJECT
   client_protocol_target.cpp
@@ -16,18 +15,15 @@ add_library(
   transactions_target.cpp
   wal_script.cpp
   wal_target.cpp
-  ${PROJECT_SOURCE_DIR}/harness/report/results_json.cpp
-  ${PROJECT_SOURCE_DIR}/harness/report/results_load.cpp
   ${PROJECT_SOURCE_DIR}/raft/net/hello.cpp)
 target_link_libraries(
   fuzz_targets
   PUBLIC squall_test_options squall_history squall_history_formats squall_checker squall_checker_transactions squall_harness squall_harness_systems
-         squall_raft_runtime squall_raft_server squall_raft_storage
+         squall_harness_report squall_raft_runtime squall_raft_server squall_raft_storage
   PRIVATE fmt::fmt nlohmann_json::nlohmann_json)
 
 squall_test(
-  test_fuzz
-  LABEL unit
+  checker_unit_tests
   SOURCES replay_test.cpp
   DEPS fuzz_targets)
 

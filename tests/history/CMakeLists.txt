@@ -1,6 +1,5 @@
 squall_test(
-  test_history
-  LABEL unit
+  checker_unit_tests
   SOURCES compact_history_test.cpp
           input_file_test.cpp
           jsonl_compact_test.cpp

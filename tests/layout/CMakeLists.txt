@@ -1,4 +1,3 @@
-find_package(Python3 REQUIRED COMPONENTS Interpreter)
 add_test(NAME layout.include_directions
          COMMAND ${Python3_EXECUTABLE} ${CMAKE_CURRENT_SOURCE_DIR}/test_include_directions.py
                  ${PROJECT_SOURCE_DIR})
@@ -9,3 +8,6 @@ set_tests_properties(layout.checks PROPERTIES LABELS unit)
 add_test(NAME layout.fixed_seeds
          COMMAND ${Python3_EXECUTABLE} ${CMAKE_CURRENT_SOURCE_DIR}/test_fixed_seeds.py ${PROJECT_SOURCE_DIR})
 set_tests_properties(layout.fixed_seeds PROPERTIES LABELS unit)
+add_test(NAME layout.fmt_headers
+         COMMAND ${Python3_EXECUTABLE} ${CMAKE_CURRENT_SOURCE_DIR}/test_fmt_headers.py ${PROJECT_SOURCE_DIR})
+set_tests_properties(layout.fmt_headers PROPERTIES LABELS unit)

@@ -1,5 +1,4 @@
-find_package(Python3 REQUIRED COMPONENTS Interpreter)
-foreach(case Installed Testing Debian Fetched Tarball Page)
+foreach(case Installed Testing Debian Binaries Fetched Tarball Page)
   string(TOLOWER ${case} name)
   add_test(NAME package.${name}
            COMMAND ${Python3_EXECUTABLE} ${CMAKE_CURRENT_SOURCE_DIR}/package_test.py ${PROJECT_SOURCE_DIR}
@@ -7,4 +6,6 @@ foreach(case Installed Testing Debian Fetched Tarball Page)
   # Of the build that users have. CI runs these at a low priority beside lint, so the timeout is long.
   set_tests_properties(package.${name} PROPERTIES LABELS package TIMEOUT 3000)
 endforeach()
+# It then finds its consumer in ccache.
+set_tests_properties(package.debian PROPERTIES DEPENDS package.installed)
 add_dependencies(package_tests installation)

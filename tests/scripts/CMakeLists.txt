@@ -1,8 +1,7 @@
-find_package(Python3 REQUIRED COMPONENTS Interpreter)
 foreach(script setup nightly report build steps lint mutants)
   add_test(NAME scripts.${script} COMMAND ${Python3_EXECUTABLE} ${CMAKE_CURRENT_SOURCE_DIR}/${script}_test.py
                                           ${PROJECT_SOURCE_DIR})
   set_tests_properties(scripts.${script} PROPERTIES LABELS unit)
 endforeach()
-# It needs clang-tidy, which only .ci/run installs.
+# It needs clang-tidy, which only `scripts/test --all` installs.
 set_tests_properties(scripts.lint PROPERTIES LABELS package)

@@ -1,5 +1,4 @@
 squall_test(
-  test_workloads
-  LABEL unit
+  checker_unit_tests
   SOURCES growing_test.cpp lock_test.cpp new_workload_test.cpp register_test.cpp
   DEPS squall_workloads)

@@ -1,5 +1,5 @@
 squall_library(
-  squall_harness_compare_work COLD
+  squall_harness_compare_work COLD UNIT commands
   SOURCES bisect.cpp
           build.cpp
           confirm.cpp

@@ -1,5 +1,5 @@
 squall_library(
-  squall_harness_suite_work COLD
+  squall_harness_suite_work COLD UNIT commands
   SOURCES attempt.cpp
           children.cpp
           clock.cpp

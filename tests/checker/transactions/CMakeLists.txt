@@ -5,14 +5,12 @@ squall_library(
   DEPS squall_checker_transactions)
 
 squall_test(
-  test_transactions
-  LABEL unit
+  checker_unit_tests
   SOURCES phenomena_test.cpp recorded_transactions_test.cpp run_check_test.cpp
   DEPS squall_small_transactions squall_history_formats nlohmann_json::nlohmann_json)
 
 # Compared with an exhaustive search.
 squall_test(
-  test_transactions_property
-  LABEL property
+  property_tests
   SOURCES exhaustive_test.cpp mutation_test.cpp sessions_test.cpp
   DEPS squall_small_transactions)

@@ -1,5 +1,4 @@
 squall_test(
-  test_campaign
-  LABEL unit
+  campaign_unit_tests
   SOURCES bisect_test.cpp compare_test.cpp shrink_test.cpp sweep_test.cpp trial_verdict_test.cpp
   DEPS squall_harness_compare_work fmt::fmt)

@@ -1,18 +1,16 @@
 squall_test(
-  test_cli
-  LABEL sim
+  command_sim_tests
   SOURCES bad_files_test.cpp bad_flags_test.cpp command_test.cpp compare_faults_test.cpp election_time_test.cpp explore_test.cpp fingerprint_test.cpp help_test.cpp
           histories_test.cpp live_line_test.cpp plan_in_page_test.cpp progress_line_test.cpp recorded_shapes_test.cpp
           seed_tally_test.cpp shrink_test.cpp stored_formats_test.cpp traces_test.cpp transactions_test.cpp zoo_test.cpp
   DEPS squall_harness_cli fmt::fmt nlohmann_json::nlohmann_json)
-add_dependencies(test_cli squall)
-target_compile_definitions(test_cli PRIVATE SQUALL_PROGRAM="$<TARGET_FILE:squall>"
+add_dependencies(command_sim_tests squall)
+target_compile_definitions(command_sim_tests PRIVATE SQUALL_PROGRAM="$<TARGET_FILE:squall>"
                                             EMIT_TRACES="${PROJECT_SOURCE_DIR}/tests/traces/emit.py"
                                             STORED_FORMATS="${PROJECT_SOURCE_DIR}/tests/formats")
 
 squall_test(
-  test_storm
-  LABEL process
+  command_process_tests
   SOURCES bad_nodes_test.cpp
           interrupted_test.cpp
           killed_test.cpp
@@ -20,30 +18,28 @@ squall_test(
           storm.cpp
           storm_test.cpp
   DEPS squall_harness_cli)
-add_dependencies(test_storm squall raft-node)
-target_compile_definitions(test_storm PRIVATE SQUALL_PROGRAM="$<TARGET_FILE:squall>"
+add_dependencies(command_process_tests squall raft-node)
+target_compile_definitions(command_process_tests PRIVATE SQUALL_PROGRAM="$<TARGET_FILE:squall>"
                                               RAFT_NODE="$<TARGET_FILE:raft-node>")
 
 squall_test(
-  test_own_program
-  LABEL process
+  command_process_tests
   SOURCES bisect_test.cpp maelstrom_test.cpp messages_test.cpp own_program_test.cpp
   DEPS squall_harness_cli)
-add_dependencies(test_own_program squall raft-node)
+add_dependencies(command_process_tests squall raft-node)
 target_compile_definitions(
-  test_own_program
+  command_process_tests
   PRIVATE SQUALL_PROGRAM="$<TARGET_FILE:squall>" RAFT_NODE="$<TARGET_FILE:raft-node>"
           EXAMPLES="${PROJECT_SOURCE_DIR}/scripts/examples" LAZY_STORE="${CMAKE_CURRENT_SOURCE_DIR}/lazy_store.py"
           LONE_NODE="${CMAKE_CURRENT_SOURCE_DIR}/lone_node.py")
 
 squall_test(
-  test_services_run
-  LABEL process
+  command_process_tests
   SOURCES audit_test.cpp environment_test.cpp service_test.cpp
   DEPS squall_harness_cli)
-add_dependencies(test_services_run squall)
+add_dependencies(command_process_tests squall)
 target_compile_definitions(
-  test_services_run PRIVATE SQUALL_PROGRAM="$<TARGET_FILE:squall>" HTTP_STORE="${CMAKE_CURRENT_SOURCE_DIR}/http_store.py"
+  command_process_tests PRIVATE SQUALL_PROGRAM="$<TARGET_FILE:squall>" HTTP_STORE="${CMAKE_CURRENT_SOURCE_DIR}/http_store.py"
                             RAFT_SERVICE="${CMAKE_CURRENT_SOURCE_DIR}/raft_service"
                             LOCK_STORE="${CMAKE_CURRENT_SOURCE_DIR}/lock_store.py"
                             JOINING_STORE="${CMAKE_CURRENT_SOURCE_DIR}/joining_store.py"
@@ -57,12 +53,18 @@ add_test(NAME recorded_histories
          COMMAND ${PROJECT_SOURCE_DIR}/scripts/check_histories --squall $<TARGET_FILE:squall> --jobs 2 --time 30)
 set_tests_properties(recorded_histories PROPERTIES LABELS sim TIMEOUT 600 SKIP_RETURN_CODE 77)
 
-squall_test_properties(test_storm . COST 6)
-squall_test_properties(test_storm LeavesNothingAtAnyMoment COST 20)
-squall_test_properties(test_storm "CorrectClusterSurvives|FullDisk|FloodOfOutput" PROCESSORS 2 COST 15)
+squall_test_properties(command_process_tests "Storm|BadNodes|Interrupted|Killed" COST 6)
+squall_test_properties(command_process_tests LeavesNothingAtAnyMoment COST 20)
+squall_test_properties(command_process_tests "CorrectClusterSurvives|FullDiskIsVoid|FloodOfOutput" PROCESSORS 2 COST 15)
 # It starts two busy loops per core.
-squall_test_properties(test_storm BesideCpuHogs RUN_SERIAL TRUE COST 1000)
-squall_test_properties(test_own_program . COST 10)
-squall_test_properties(test_own_program ShrunkByRepetition PROCESSORS 2 COST 40)
-squall_test_properties(test_services_run . COST 10)
-squall_test_properties(test_services_run "Etcd|Consul|Transactions" PROCESSORS 2 COST 30)
+squall_test_properties(command_process_tests BesideCpuHogs RUN_SERIAL TRUE COST 1000)
+squall_test_properties(command_process_tests "^(OwnProgram|MaelstromRun|Bisect)[.]" COST 10)
+squall_test_properties(command_process_tests ShrunkByRepetition PROCESSORS 2 COST 40)
+squall_test_properties(command_process_tests "^(Service|AuditedService|Environment)[.]" COST 10)
+squall_test_properties(command_process_tests "^Service[.].*(Etcd|Consul|Transactions)" PROCESSORS 2 COST 30)
+
+foreach(case IN ITEMS RaftNode MaelstromProgram Service Host)
+  add_test(NAME kinds.${case} COMMAND ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/kinds_test.py
+                                      $<TARGET_FILE:squall> ${case})
+  set_tests_properties(kinds.${case} PROPERTIES LABELS "process;sample" TIMEOUT 400 COST 10)
+endforeach()

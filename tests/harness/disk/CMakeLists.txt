@@ -1,20 +1,16 @@
 squall_test(
-  test_disk_model
-  LABEL property
+  property_tests
   SOURCES faulty_device_test.cpp unsynced_file_test.cpp volume_test.cpp
   DEPS squall_harness_volume squall_harness_os)
 
 squall_test(
-  test_mounted_disk
-  LABEL process
+  harness_process_tests
   SOURCES node_disk_test.cpp system_calls_test.cpp
   DEPS squall_harness_process)
-# It finds squall-disk beside itself.
-set_target_properties(test_mounted_disk PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${PROJECT_BINARY_DIR}/bin)
-add_dependencies(test_mounted_disk squall_node_support)
+add_dependencies(harness_process_tests squall_node_support)
 
-find_package(Python3 REQUIRED COMPONENTS Interpreter)
-foreach(case IN ITEMS Power HeldSync Errors Names Databases Fallback Usage Corruption Etcd Users Leftovers Mutants)
+foreach(case IN ITEMS Power HeldSync Errors Names Databases Fallback Usage Corruption Etcd Users Leftovers Mutants
+                      Capabilities)
   add_test(NAME disk_faults.${case} COMMAND ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/disk_faults_test.py
                                             $<TARGET_FILE:squall> ${case})
   set_tests_properties(disk_faults.${case} PROPERTIES LABELS process TIMEOUT 400 COST 20 SKIP_RETURN_CODE 77)

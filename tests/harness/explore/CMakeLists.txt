@@ -1,12 +1,10 @@
 squall_test(
-  test_explore
-  LABEL property
+  property_tests
   SOURCES image_test.cpp interner_test.cpp report_test.cpp
   DEPS squall_harness_explore fmt::fmt nlohmann_json::nlohmann_json)
 
 squall_test(
-  test_explore_spaces
-  LABEL sim
+  command_sim_tests
   SOURCES bugs_test.cpp deepening_test.cpp reduction_test.cpp search_test.cpp
   DEPS squall_harness_explore)
 

@@ -1,10 +1,8 @@
 squall_test(
-  test_hooks
-  LABEL unit
+  run_unit_tests
   SOURCES definition_test.cpp plans_test.cpp program_files_test.cpp
   DEPS squall_harness_experiment squall_harness_compare_work)
 
-find_package(Python3 REQUIRED COMPONENTS Interpreter)
 foreach(case IN ITEMS Steps Broken Faults Upgrades Security Users Patches)
   add_test(NAME hooks.${case} COMMAND ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/hooks_test.py
                                       $<TARGET_FILE:squall> ${case})

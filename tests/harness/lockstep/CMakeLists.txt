@@ -1,10 +1,8 @@
 squall_test(
-  test_lockstep
-  LABEL unit
+  run_unit_tests
   SOURCES lines_test.cpp node_test.cpp plans_test.cpp
   DEPS squall_harness_lockstep nlohmann_json::nlohmann_json)
 
-find_package(Python3 REQUIRED COMPONENTS Interpreter)
 foreach(case IN ITEMS Misbehaviour Determinism Store ExampleRaft Campaigns EtcdRaft Libraft PySyncObj)
   add_test(NAME hosts.${case} COMMAND ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/hosts_test.py
                                       $<TARGET_FILE:squall> ${case})

@@ -1,6 +1,5 @@
 squall_test(
-  harness_maelstrom_test
-  LABEL unit
+  run_unit_tests
   SOURCES breach_test.cpp
           envelope_test.cpp
           exchange_test.cpp

@@ -4,15 +4,13 @@ add_executable(squall_run_helper run_helper.cpp)
 target_link_libraries(squall_run_helper PRIVATE squall_options squall_harness_process)
 
 squall_test(
-  harness_process_unit_test
-  LABEL unit
+  run_unit_tests
   SOURCES cpu_waits_test.cpp fault_injector_test.cpp link_queue_test.cpp raft_node_system_test.cpp
           real_time_driver_test.cpp service_logs_test.cpp sparse_files_test.cpp trace_follower_test.cpp
   DEPS squall_harness_process squall_harness_systems squall_raft_server)
 
 squall_test(
-  harness_process_test
-  LABEL process
+  harness_process_tests
   SOURCES addresses_test.cpp
           child_test.cpp
           courier_test.cpp
@@ -24,24 +22,22 @@ squall_test(
           node_network_test.cpp
           node_process_test.cpp
   DEPS squall_harness_process squall_raft_server)
-target_compile_definitions(harness_process_test PRIVATE SPAWN_HELPER="$<TARGET_FILE:squall_spawn_helper>")
-add_dependencies(harness_process_test squall_spawn_helper)
+target_compile_definitions(harness_process_tests PRIVATE SPAWN_HELPER="$<TARGET_FILE:squall_spawn_helper>")
+add_dependencies(harness_process_tests squall_spawn_helper)
 
 squall_test(
-  harness_run_processes_test
-  LABEL process
+  harness_process_tests
   SOURCES run_processes_test.cpp
   DEPS squall_harness_process)
 target_compile_definitions(
-  harness_run_processes_test PRIVATE RAFT_NODE="$<TARGET_FILE:raft-node>"
+  harness_process_tests PRIVATE RAFT_NODE="$<TARGET_FILE:raft-node>"
                                      CLOCK_SHIM="$<TARGET_FILE:squall_clock>"
                                      RUN_HELPER="$<TARGET_FILE:squall_run_helper>")
-add_dependencies(harness_run_processes_test raft-node squall_clock squall_run_helper)
+add_dependencies(harness_process_tests raft-node squall_clock squall_run_helper)
 
 add_subdirectory(clock_shim)
 add_subdirectory(stdio)
 
-find_package(Python3 REQUIRED COMPONENTS Interpreter)
 add_test(NAME process.boost_layout COMMAND ${Python3_EXECUTABLE} ${CMAKE_CURRENT_SOURCE_DIR}/boost_layout_test.py
                                            ${PROJECT_SOURCE_DIR} ${CMAKE_CXX_COMPILER})
 # It runs the compiler, like the package tests.
@@ -58,4 +54,4 @@ set_target_properties(memory_service service_network_bench
                       PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${PROJECT_BINARY_DIR}/bin)
 
 # It takes the port of every cluster for a moment.
-squall_test_properties(harness_process_test LeavesAPortThatSomebodyHas RUN_SERIAL TRUE COST 1000)
+squall_test_properties(harness_process_tests LeavesAPortThatSomebodyHas RUN_SERIAL TRUE COST 1000)

@@ -1,6 +1,5 @@
 squall_test(
-  test_harness_run
-  LABEL unit
+  run_unit_tests
   SOURCES attempts_test.cpp
           audit_test.cpp
           availability_bound_test.cpp availability_test.cpp

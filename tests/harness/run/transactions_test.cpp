@@ -12,7 +12,7 @@ namespace squall::harness {
 namespace {
 
 using history::Value;
-using std::string_literals::operator""s;
+using namespace std::string_literals;
 
 Value step(const char* function, const char* key, Value value = {}) {
     return Value::List{std::string(function), std::string(key), std::move(value)};

@@ -1,4 +1,4 @@
-squall_test(test_services LABEL unit SOURCES
+squall_test(run_unit_tests SOURCES
             answers_test.cpp
             client_program_test.cpp
             collections_test.cpp creating_test.cpp
@@ -13,4 +13,4 @@ squall_test(test_services LABEL unit SOURCES
             trial_test.cpp
             versioned_cas_test.cpp
             DEPS squall_harness_services squall_harness)
-target_compile_definitions(test_services PRIVATE SQUALL_SOURCE_DIR="${PROJECT_SOURCE_DIR}")
+target_compile_definitions(run_unit_tests PRIVATE SQUALL_SOURCE_DIR="${PROJECT_SOURCE_DIR}")

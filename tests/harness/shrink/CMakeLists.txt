@@ -1,12 +1,10 @@
 squall_test(
-  test_shrink
-  LABEL property
+  property_tests
   SOURCES ddmin_test.cpp edits_test.cpp passes_test.cpp race_test.cpp search_test.cpp session_test.cpp
   DEPS squall_harness_shrink fmt::fmt)
 
 squall_test(
-  test_shrink_simulated
-  LABEL sim
+  simulator_tests
   SOURCES simulated_test.cpp
   DEPS squall_harness_shrink squall_harness_sim)
 

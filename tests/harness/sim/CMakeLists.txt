@@ -1,4 +1,4 @@
-squall_test(squall_harness_sim_test LABEL sim SOURCES
+squall_test(simulator_tests SOURCES
   answers_test.cpp
   event_queue_test.cpp
   extra_checks_test.cpp
@@ -22,5 +22,8 @@ target_link_libraries(sim_bench PRIVATE squall_harness_sim)
 set_target_properties(sim_bench PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/bin)
 
 if(TARGET squall_block_cache)
-  squall_test(test_block_cache LABEL unit SOURCES block_cache_test.cpp DEPS squall_block_cache)
+  squall_test(allocator_tests SOURCES block_cache_test.cpp DEPS squall_block_cache)
 endif()
+
+# The sample of scripts/test: every fault and workload on the correct Raft, and injected bugs that must be detected.
+squall_test_properties(simulator_tests "^(Simulate|InlineInvariants|WorkloadHistories)[.]|/(Zoo|WorkloadStorms)[.]" LABELS sample)

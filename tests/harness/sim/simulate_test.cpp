@@ -11,7 +11,7 @@ namespace squall::harness::sim {
 namespace {
 
 using history::FaultPhase;
-using Effect = std::map<std::string, std::int64_t>;
+using Counts = std::map<std::string, std::int64_t>;
 
 std::string joined(const std::vector<std::string>& lines) {
     std::string text;
@@ -45,13 +45,13 @@ std::int64_t ok_after(const RunRecord& record, std::uint64_t fault) {
 }
 
 /// Runs a plan with one fault and expects that it took hold, was undone, and harmed nothing.
-Effect effect_of(const Plan& plan) {
+Counts effect_of(const Plan& plan) {
     const RunRecord record = simulate(plan).record;
     EXPECT_EQ(joined(problems(record)), "");
     EXPECT_NE(find_fault(record, 1, FaultPhase::begin), nullptr);
     EXPECT_GT(ok_after(record, 1), 20);
     const history::FaultRecord* end = find_fault(record, 1, FaultPhase::end);
-    return end != nullptr ? end->effect : Effect{};
+    return end != nullptr ? end->effect : Counts{};
 }
 
 TEST(Simulate, OneOperationGoesAllTheWayThrough) {

@@ -1,5 +1,4 @@
 squall_test(
-  test_testing
-  LABEL unit
+  campaign_unit_tests
   SOURCES state_machine_test.cpp
   DEPS squall::testing)

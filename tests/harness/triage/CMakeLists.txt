@@ -1,6 +1,5 @@
 squall_test(
-  test_triage
-  LABEL unit
+  campaign_unit_tests
   SOURCES confirmation_test.cpp
           headline_test.cpp
           service_view_test.cpp
@@ -11,7 +10,6 @@ squall_test(
 
 # Simulates many runs until some fail.
 squall_test(
-  test_triage_simulated
-  LABEL sim
+  simulator_tests
   SOURCES evidence_test.cpp
   DEPS squall_harness_triage squall_harness_sim)

@@ -1,6 +1,5 @@
 squall_test(
-  test_history_formats
-  LABEL unit
+  checker_unit_tests
   SOURCES as_saved_test.cpp
           edn_test.cpp
           export_test.cpp

@@ -1,4 +1,4 @@
-squall_test(raft_api_node_test LABEL unit SOURCES node_contract_test.cpp streamed_snapshot_test.cpp
+squall_test(api_unit_tests SOURCES node_contract_test.cpp streamed_snapshot_test.cpp
             DEPS squall_raft_api squall_raft_node_test_support)
 # Not a test: prints figures.
 add_executable(large_join_bench ${PROJECT_SOURCE_DIR}/tests/bench/large_join_bench.cpp)
@@ -6,31 +6,29 @@ add_dependencies(benchmarks large_join_bench)
 target_link_libraries(large_join_bench PRIVATE squall_raft_api fmt::fmt)
 set_target_properties(large_join_bench PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/bin)
 
-squall_test(raft_api_test LABEL unit
+squall_test(api_unit_tests
             SOURCES broadcaster_test.cpp calls_test.cpp commands_test.cpp election_test.cpp elector_test.cpp
                     kept_messages_test.cpp maelstrom_test.cpp node_test.cpp
                     node_threads_test.cpp node_trace_test.cpp raft_test.cpp
             DEPS squall_checker squall_raft_api Boost::headers fmt::fmt nlohmann_json::nlohmann_json)
 
-squall_test(raft_typed_test LABEL unit SOURCES registers_test.cpp typed_test.cpp
+squall_test(api_unit_tests SOURCES registers_test.cpp typed_test.cpp
             DEPS squall_raft_api nlohmann_json::nlohmann_json)
-squall_test(raft_api_tcp_test LABEL unit SOURCES line_server_test.cpp tcp_life_cycle_test.cpp tcp_transport_test.cpp
+squall_test(api_unit_tests SOURCES line_server_test.cpp tcp_life_cycle_test.cpp tcp_transport_test.cpp
             DEPS squall_raft_api Boost::headers fmt::fmt)
-squall_test(raft_api_contract_test LABEL unit
+squall_test(api_unit_tests
             SOURCES api_contract_test.cpp api_life_cycle.cpp api_life_cycle_test.cpp tcp_cluster_test.cpp
             DEPS squall_raft_api squall_raft_node_test_support Boost::headers fmt::fmt nlohmann_json::nlohmann_json)
-squall_test_properties(raft_api_contract_test LifeCycle COST 8)
 
-squall_test(raft_member_test LABEL unit
+squall_test(api_unit_tests
             SOURCES life_cycle.cpp mailbox_test.cpp member_life_cycle_test.cpp member_test.cpp node_life_cycle_test.cpp
             DEPS squall_raft_api fmt::fmt)
-squall_test_properties(raft_member_test LifeCycle COST 15)
+squall_test_properties(api_unit_tests LifeCycle COST 15)
 if(TARGET squall_test_certificates)
-  target_sources(raft_member_test PRIVATE member_tls_test.cpp)
-  target_link_libraries(raft_member_test PRIVATE squall_test_certificates)
+  target_sources(api_unit_tests PRIVATE member_tls_test.cpp)
+  target_link_libraries(api_unit_tests PRIVATE squall_test_certificates)
 endif()
 
-find_package(Python3 REQUIRED COMPONENTS Interpreter)
 foreach(example core_three_nodes raft_register typed_accounts)
   add_test(NAME raft.api.${example}
            COMMAND ${Python3_EXECUTABLE} ${CMAKE_CURRENT_SOURCE_DIR}/examples_test.py pages ${PROJECT_SOURCE_DIR}

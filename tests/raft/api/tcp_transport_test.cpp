@@ -39,9 +39,9 @@ class Count final : public replica::StateMachine {
     int count_ = 0;
 };
 
-class TcpCluster {
+class TcpNodes {
   public:
-    TcpCluster() {
+    TcpNodes() {
         for (const NodeId id : everybody_.voters) {
             listen(id, "127.0.0.1:0");
             everybody_.addresses[id] = transports_[id]->address();
@@ -92,7 +92,7 @@ class TcpCluster {
 };
 
 TEST(TcpTransport, ThreeNodesApplyWhatEachOfThemIsGiven) {
-    TcpCluster cluster;
+    TcpNodes cluster;
 
     EXPECT_EQ(cluster[1].submit("x").get().value, "1");
     EXPECT_EQ(cluster[2].submit("x").get().value, "2");
@@ -101,7 +101,7 @@ TEST(TcpTransport, ThreeNodesApplyWhatEachOfThemIsGiven) {
 }
 
 TEST(TcpTransport, ANodeThatComesBackAtItsAddressIsFoundAgain) {
-    TcpCluster cluster;
+    TcpNodes cluster;
     EXPECT_EQ(cluster[1].submit("x").get().value, "1");
 
     cluster.stop(3);
@@ -142,7 +142,7 @@ TEST(TcpTransport, AMemberThatMovedIsFoundAtItsNewAddress) {
 }
 
 TEST(TcpTransport, WhoeverSpeaksSomethingElseDisturbsNobody) {
-    TcpCluster cluster;
+    TcpNodes cluster;
     const net::Address port = *net::parse_address(cluster.address(1));
 
     for (const std::string& garbage : {std::string("GET / HTTP/1.1\r\n\r\n"),

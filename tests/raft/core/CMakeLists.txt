@@ -1,4 +1,4 @@
-squall_test(raft_core_test LABEL unit SOURCES
+squall_test(raft_unit_tests SOURCES
             disk_model.cpp
             host.cpp
             log_test.cpp
@@ -13,7 +13,7 @@ squall_test(raft_core_test LABEL unit SOURCES
             lease_test.cpp
             identity_test.cpp
             DEPS squall_raft)
-squall_test(raft_core_property_test LABEL property SOURCES
+squall_test(property_tests SOURCES
             disk_model.cpp
             host.cpp
             oracle.cpp

@@ -1,4 +1,4 @@
-squall_test(raft_mit_test LABEL sim SOURCES
+squall_test(command_sim_tests SOURCES
             agreement.cpp
             elections.cpp
             fleet.cpp

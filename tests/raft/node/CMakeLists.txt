@@ -4,29 +4,30 @@ target_link_libraries(squall_raft_node_test_support
 target_compile_definitions(squall_raft_node_test_support
                            PRIVATE RAFT_NODE_PROGRAM="$<TARGET_FILE:raft-node>")
 add_dependencies(squall_raft_node_test_support raft-node)
+squall_optimize(squall_raft_node_test_support COLD)
 
-squall_test(raft_node_unit_test LABEL unit
+squall_test(api_unit_tests
             SOURCES limits_test.cpp options_test.cpp queues_test.cpp temporary_data_test.cpp
                     trace_writer_test.cpp
             DEPS squall_raft_node_test_support)
-squall_test(raft_node_process_test LABEL process
+squall_test(command_process_tests
             SOURCES admin_test.cpp cluster_test.cpp corruption_test.cpp hostile.cpp hostile_client_test.cpp hostile_peer_test.cpp
                     members_test.cpp process_test.cpp stdio_test.cpp
             DEPS squall_raft_node_test_support)
 if(TARGET squall_test_certificates)
-  squall_test(raft_node_access_test LABEL process SOURCES access_test.cpp
+  squall_test(command_process_tests SOURCES access_test.cpp
               DEPS squall_raft_node_test_support squall_test_certificates)
 endif()
 
 # It compiles an earlier release, so it runs with the package tests.
-squall_test(raft_node_versions_test LABEL package SOURCES versions_test.cpp DEPS squall_raft_node_test_support)
+squall_test(version_tests SOURCES versions_test.cpp DEPS squall_raft_node_test_support)
 # The script returns at once if the program exists. All presets share its folder.
 set(released_folder ${PROJECT_SOURCE_DIR}/build/released)
 add_custom_target(released_raft_node COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/released_node ${released_folder}
                   COMMENT "Building raft-node of the last release" JOB_POOL "${CMAKE_JOB_POOL_COMPILE}" VERBATIM)
-add_dependencies(raft_node_versions_test released_raft_node)
-target_compile_definitions(raft_node_versions_test PRIVATE RELEASED_NODE="${released_folder}/raft-node")
-squall_test_properties(raft_node_process_test "TenThousand|AMillion|DoesNotRead|LargeValues" PROCESSORS 2 COST 8)
+add_dependencies(version_tests released_raft_node)
+target_compile_definitions(version_tests PRIVATE RELEASED_NODE="${released_folder}/raft-node")
+squall_test_properties(command_process_tests "TenThousand|AMillion|DoesNotRead|LargeValues" PROCESSORS 2 COST 8)
 
 # Not a test: prints figures.
 add_executable(raft_node_bench ${PROJECT_SOURCE_DIR}/tests/bench/raft_node_bench.cpp)

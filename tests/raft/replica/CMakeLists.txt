@@ -1,2 +1,2 @@
-squall_test(raft_replica_tests LABEL unit SOURCES bounds_test.cpp held_reads_test.cpp replica_test.cpp waiting_test.cpp
+squall_test(raft_unit_tests SOURCES bounds_test.cpp held_reads_test.cpp replica_test.cpp waiting_test.cpp
             DEPS squall_raft_replica)

@@ -1,6 +1,6 @@
-squall_test(raft_state_machine_tests LABEL unit SOURCES codec_test.cpp objects_test.cpp state_machine_test.cpp
+squall_test(raft_unit_tests SOURCES codec_test.cpp objects_test.cpp state_machine_test.cpp
             transaction_test.cpp
             DEPS squall_raft_server)
 
-squall_test(raft_server_tests LABEL unit SOURCES server_test.cpp shared_map_test.cpp
+squall_test(raft_unit_tests SOURCES server_test.cpp shared_map_test.cpp
             DEPS squall_raft_server squall_raft_storage)

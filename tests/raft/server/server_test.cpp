@@ -19,7 +19,7 @@ Request put(std::string value) {
     return {0, 0, Operation::put, "k", std::move(value), {}};
 }
 
-Request append(std::uint64_t session, std::uint64_t sequence, std::string value) {
+Request session_append(std::uint64_t session, std::uint64_t sequence, std::string value) {
     return {session, sequence, Operation::append, "k", std::move(value), {}};
 }
 
@@ -109,11 +109,11 @@ TEST(Server, LeaderThatStepsDownAnswersUnknownForWhatItAppended) {
 TEST(Server, ResentMutationIsAppliedOnceAcrossLeaders) {
     Cluster cluster(3);
     const NodeId old = cluster.elect();
-    const auto first = cluster.ask(old, append(7, 1, "x"));
+    const auto first = cluster.ask(old, session_append(7, 1, "x"));
     cluster.isolate(old);
     const NodeId leader = cluster.elect();
 
-    const auto second = cluster.ask(leader, append(7, 1, "x"));
+    const auto second = cluster.ask(leader, session_append(7, 1, "x"));
 
     ASSERT_NE(leader, old);
     EXPECT_EQ(second, first);
@@ -182,7 +182,7 @@ TEST(Server, RestartedClusterRemembersEverythingAcknowledged) {
         const NodeId leader = cluster.elect();
         for (int i = 0; i < 15; ++i) {
             const std::string value(1, static_cast<char>('a' + i));
-            const auto reply = cluster.ask(leader, append(0, 0, value));
+            const auto reply = cluster.ask(leader, session_append(0, 0, value));
             ASSERT_TRUE(reply && reply->status == ReplyStatus::ok);
             expected += value;
         }
@@ -210,7 +210,7 @@ TEST(Server, LaggardCatchesUpBySnapshot) {
     const NodeId laggard = other_than(leader);
     cluster.isolate(laggard);
     for (std::uint64_t i = 1; i <= 100; ++i) {
-        ASSERT_EQ(cluster.ask(leader, append(7, i, "x"))->status, ReplyStatus::ok);
+        ASSERT_EQ(cluster.ask(leader, session_append(7, i, "x"))->status, ReplyStatus::ok);
     }
 
     cluster.heal();
@@ -269,9 +269,9 @@ TEST(ServerBugs, AckBeforeCommitAnswersAnIsolatedLeadersWritesInOrder) {
     cluster.run(200);
     cluster.isolate(leader);
 
-    const auto first = cluster.ask(leader, append(7, 1, "x"));
+    const auto first = cluster.ask(leader, session_append(7, 1, "x"));
     const auto second = cluster.ask(leader, {0, 0, Operation::cas, "k", "y", "x"});
-    const auto repeated = cluster.ask(leader, append(7, 1, "x"));
+    const auto repeated = cluster.ask(leader, session_append(7, 1, "x"));
 
     EXPECT_EQ(first->status, ReplyStatus::ok);
     EXPECT_TRUE(second->applied);

@@ -1,4 +1,4 @@
-squall_test(raft_storage_tests LABEL unit SOURCES crash_test.cpp disk_id_test.cpp disk_test.cpp every_call_test.cpp storage_test.cpp
+squall_test(raft_unit_tests SOURCES crash_test.cpp disk_id_test.cpp disk_test.cpp every_call_test.cpp storage_test.cpp
             DEPS squall_raft_storage)
 
 add_executable(fsync_bench ${PROJECT_SOURCE_DIR}/tests/bench/fsync_bench.cpp)

@@ -1,4 +1,4 @@
-squall_test(test_raft_zoo LABEL unit SOURCES catalogue_test.cpp DEPS squall_raft)
+squall_test(raft_unit_tests SOURCES catalogue_test.cpp DEPS squall_raft)
 
 # The Raft once more, without the zoo, to look whether anything of it is left.
 set(without_zoo)
@@ -17,7 +17,6 @@ add_library(raft_without_zoo STATIC ${without_zoo})
 target_link_libraries(raft_without_zoo PRIVATE squall_options fmt::fmt Boost::headers CLI11::CLI11)
 target_compile_options(raft_without_zoo PRIVATE -USQUALL_ZOO -O2)
 
-find_package(Python3 REQUIRED COMPONENTS Interpreter)
 add_test(NAME raft.zoo.symbols
          COMMAND ${Python3_EXECUTABLE} ${CMAKE_CURRENT_SOURCE_DIR}/symbols_test.py
                  $<TARGET_FILE:squall_raft> $<TARGET_FILE:raft_without_zoo> $<BOOL:${SQUALL_ZOO}>

@@ -7,21 +7,19 @@ target_compile_options(squall_static_program PRIVATE -fno-sanitize=all)
 target_link_options(squall_static_program PRIVATE -static -fno-sanitize=all)
 
 squall_test(
-  clock_arithmetic_test
-  LABEL unit
+  run_unit_tests
   SOURCES clock_arithmetic_test.cpp)
 
 squall_test(
-  clock_shim_test
-  LABEL process
+  harness_process_tests
   SOURCES clock_shim_test.cpp other_programs_test.cpp
   DEPS squall_harness_process fmt::fmt)
 target_compile_definitions(
-  clock_shim_test
+  harness_process_tests
   PRIVATE CLOCK_SHIM="$<TARGET_FILE:squall_clock>" CLOCK_PROBE="$<TARGET_FILE:squall_clock_probe>"
           STATIC_PROGRAM="$<TARGET_FILE:squall_static_program>"
           ETCD="${PROJECT_SOURCE_DIR}/build/peers/etcd-server/usr/bin/etcd")
-add_dependencies(clock_shim_test squall_clock squall_clock_probe squall_static_program)
+add_dependencies(harness_process_tests squall_clock squall_clock_probe squall_static_program)
 
 add_executable(clock_shim_bench ${PROJECT_SOURCE_DIR}/tests/bench/clock_shim_bench.cpp)
 add_dependencies(benchmarks clock_shim_bench)

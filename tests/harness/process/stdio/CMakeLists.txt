@@ -1,9 +1,8 @@
 squall_test(
-  harness_stdio_test
-  LABEL process
+  harness_process_tests
   SOURCES carried_messages_test.cpp stdio_pipes_test.cpp stdio_wiring_test.cpp
   DEPS squall_harness_process Boost::headers)
-target_compile_definitions(harness_stdio_test
+target_compile_definitions(harness_process_tests
                            PRIVATE ODD_NODE="${CMAKE_CURRENT_SOURCE_DIR}/odd_node.py")
 
 # Not a test: bin/stdio_router_bench prints what the router costs.
@@ -16,6 +15,6 @@ target_link_libraries(stdio_router_bench PRIVATE squall_harness_process fmt::fmt
 set_target_properties(echo_node stdio_router_bench
                       PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${PROJECT_BINARY_DIR}/bin)
 
-squall_test_properties(harness_stdio_test . COST 4)
+squall_test_properties(harness_process_tests ^Stdio COST 4)
 # It counts the operations that succeed beside a node that keeps a core busy.
-squall_test_properties(harness_stdio_test AFlood RUN_SERIAL TRUE COST 999)
+squall_test_properties(harness_process_tests AFlood RUN_SERIAL TRUE COST 999)
