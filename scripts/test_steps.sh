@@ -8,14 +8,24 @@ begin_steps() {
   mkdir -p "$results"
 }
 
-# step NAME COMMAND...: runs the command, and records its time and its exit code, which it returns.
+# read_cpu_seconds VARIABLE: the CPU time of the children that this shell has waited for.
+read_cpu_seconds() {
+  local stat fields
+  read -r stat <"/proc/$BASHPID/stat"
+  read -ra fields <<<"${stat##*) }"
+  printf -v "$1" %d $(((fields[13] + fields[14]) / $(getconf CLK_TCK)))
+}
+
+# step NAME COMMAND...: runs the command, and records its wall time, its CPU time and its exit code, which it returns.
 step() {
-  local name=$1 began=$SECONDS code=0
+  local name=$1 began=$SECONDS code=0 before after
   shift
+  read_cpu_seconds before
   printf '\n== %s\n' "$name"
   "$@" || code=$?
-  printf '%s\t%d\t%d\n' "$name" $((SECONDS - began)) "$code" >>"$results/steps.tsv"
-  echo "== $name: $((SECONDS - began)) s"
+  read_cpu_seconds after
+  printf '%s\t%d\t%d\t%d\n' "$name" $((SECONDS - began)) "$code" $((after - before)) >>"$results/steps.tsv"
+  echo "== $name: $((SECONDS - began)) s, $((after - before)) s of CPU"
   return "$code"
 }
 
@@ -32,19 +42,25 @@ background_test_step() {
     renice -n $(($(nice) + 5)) -p "$BASHPID" >/dev/null || true
     test_step "$@" >"$results/background.out" 2>&1
     cat "$results/background.out"
+    # More than a pipe holds, so this shell ends in await_background_step. Otherwise its CPU time would be added to
+    # the step that is running.
+    head -c 2M /dev/zero
   )
+  background_pid=$!
 }
 
 await_background_step() {
-  cat <&"$background"
+  tr -d '\0' <&"$background"
   exec {background}<&-
+  wait "$background_pid" || true
 }
 
-# Tests that pass in under ten seconds appear in the log only.
+# Tests that pass in under ten seconds appear in the log only, and the summary reports skipped ones.
 run_ctest() {
   ctest --test-dir "build/$2" --output-on-failure --no-tests=error --no-label-summary --test-output-truncation head \
     --output-junit "$1.xml" "${@:3}" | tee "$1.log" |
-    sed -uE '/^$|^Internal ctest|^Test project|^Total Test|^ +Start +[0-9]+: | Passed +[0-9][.][0-9]+ sec$/d'
+    sed -uE -e '/[*]Skipped |[(]Skipped[)]|^The following tests did not run/d' \
+      -e '/^$|^Internal ctest|^Test project|^Total Test|^ +Start +[0-9]+: | Passed +[0-9][.][0-9]+ sec$/d'
   return "${PIPESTATUS[0]}"
 }
 

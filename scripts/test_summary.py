@@ -1,7 +1,7 @@
 """Summarizes the steps of scripts/test_steps.sh: test_summary.py DIRECTORY...
 
-Prints the time of each step, the slowest tests, every skipped or failed test, and the totals. A step that failed
-without a failed test, such as a build, counts as one failure. The exit code is 1 if anything failed.
+Prints the time of each step, the slowest tests, each reason for skipping, every failed test, and the totals. A step that
+failed without a failed test, such as a build, counts as one failure. The exit code is 1 if anything failed.
 """
 import re
 import sys
@@ -41,15 +41,24 @@ def read_junit(file: Path) -> list[Result]:
     return results
 
 
+def skip_lines(skipped: list[Result]) -> list[str]:
+    """One line for each reason. The JUnit files name all skipped tests."""
+    names: dict[str, list[str]] = {}
+    for result in skipped:
+        names.setdefault(result.reason or "no reason given", []).append(result.name)
+    return [f"skipped: {first}" + (f" and {len(others)} more" if others else "") + f" ({reason})"
+            for reason, (first, *others) in names.items()]
+
+
 def main(directories: list[Path]) -> int:
     results: list[Result] = []
-    print("\nSteps")
+    print("\n    wall       CPU  step")
     for directory in directories:
         for line in (directory / "steps.tsv").read_text().splitlines():
-            name, seconds, code = line.split("\t")
+            name, seconds, code, cpu = line.split("\t")
             junit = directory / f"{name.replace(' ', '-')}.xml"
             tests = read_junit(junit) if junit.exists() else []
-            print(f"{seconds:>6} s  {name}" + (f" ({len(tests)})" if tests else ""))
+            print(f"{seconds:>6} s  {cpu:>6} s  {name}" + (f" ({len(tests)})" if tests else ""))
             if code != "0" and not any(test.outcome == "failed" for test in tests):
                 tests.append(Result(f"step '{name}'", "failed", 0, f"exit code {code}"))
             results += tests
@@ -59,7 +68,9 @@ def main(directories: list[Path]) -> int:
             print(f"{result.seconds:6.0f} s  {result.name}")
     groups = {outcome: [result for result in results if result.outcome == outcome]
               for outcome in ("passed", "failed", "skipped")}
-    for result in groups["skipped"] + groups["failed"]:
+    for line in skip_lines(groups["skipped"]):
+        print(line)
+    for result in groups["failed"]:
         print(f"{result.outcome}: {result.name}" + (f" ({result.reason})" if result.reason else ""))
     if not groups["failed"]:
         print("\n== all tests passed")

@@ -6,6 +6,10 @@
 
 namespace squall::test_data {
 
+/// The reason of every test that is skipped for lack of this data.
+inline constexpr const char* missing =
+    "no recorded data of other projects; see SQUALL_TEST_DATA in CONTRIBUTING.md";
+
 /// SQUALL_TEST_DATA, or the folder `shared/data` beside the checkout.
 inline std::filesystem::path folder() {
     const char* named =

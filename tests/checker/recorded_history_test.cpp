@@ -70,8 +70,7 @@ TEST(RecordedHistories, HaveTheirKnownVerdicts) {
     const auto file = squall::test_data::folder() / "histories/synthetic/fuzz_dev.jsonl";
     std::ifstream in(file);
     if (!in) {
-        GTEST_SKIP() << "no recorded histories: " << file
-                     << " is not there (SQUALL_TEST_DATA names the folder)";
+        GTEST_SKIP() << squall::test_data::missing;
     }
     const ZeroRegister model;
     std::map<Verdict, int> seen;

@@ -14,7 +14,8 @@ add_test(good /bin/true)
 add_test(bad /bin/false)
 add_test(unbuilt /no/such/program)
 add_test(absent /bin/sh -c "echo skipped: no browser && exit 77")
-set_tests_properties(absent PROPERTIES SKIP_RETURN_CODE 77)
+add_test(alike /bin/sh -c "echo skipped: no browser && exit 77")
+set_tests_properties(absent alike PROPERTIES SKIP_RETURN_CODE 77)
 add_test(partly /bin/echo "test_x (A.test_x) ... skipped 'needs root'")
 """
 
@@ -35,6 +36,11 @@ class Summary(unittest.TestCase):
         output = self.expect("test_step 'a b' x -R 'good|absent|partly'", 0, "2 passed, 0 failed, 2 skipped")
         self.assertIn("skipped: absent (no browser)\nskipped: partly: test_x (needs root)\n", output)
         self.assertRegex(output, r"\d+ s  a b")
+
+    def test_a_reason_for_skipping_takes_one_line(self):
+        output = self.expect("test_step a x -R 'good|absent|alike'", 0, "1 passed, 0 failed, 2 skipped")
+        self.assertEqual([line for line in output.splitlines()[:-1] if "skip" in line.lower()],
+                         ["skipped: absent and 1 more (no browser)"])
 
     def test_later_steps_run_after_a_failure(self):
         output = self.expect("test_step a x -R bad; test_step b x -R good", 1, "1 passed, 1 failed, 0 skipped")

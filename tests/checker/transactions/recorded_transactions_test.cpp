@@ -52,8 +52,7 @@ TEST(RecordedTransactions, HaveTheirKnownAnomalies) {
     const auto folder = squall::test_data::folder() / "histories/elle";
     std::ifstream manifest(folder / "MANIFEST.json");
     if (!manifest) {
-        GTEST_SKIP() << "no recorded histories: " << folder
-                     << " is not there (SQUALL_TEST_DATA names the folder)";
+        GTEST_SKIP() << squall::test_data::missing;
     }
 
     const Json entries = Json::parse(manifest)["entries"];

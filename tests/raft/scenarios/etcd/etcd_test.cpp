@@ -70,8 +70,7 @@ std::vector<std::string> files_of(const std::set<std::string>& applies) {
 /// What keeps a test from running here; empty when nothing does.
 std::string obstacle() {
     if (!std::filesystem::is_directory(folder)) {
-        return "no files of etcd/raft in " + folder.string() +
-               " (SQUALL_TEST_DATA names the folder above)";
+        return test_data::missing;
     }
     return zoo::Bugs::compiled_in ? "" : "built without the zoo, which etcd's options need";
 }
