@@ -142,12 +142,21 @@ class Installed(Case):
         examples = sorted((prefix / "share/squall/examples").glob("*.cpp"))
         self.assertEqual([path.name for path in examples],
                          sorted(path.name for path in (PROJECT / "raft/api/examples").glob("*.cpp")))
-        lines = ["find_package(squall REQUIRED)", "find_library(LEVELDB leveldb)", "link_libraries(squall::raft)"]
-        for example in examples:
-            target = f'add_executable({example.stem} "{example}")'
-            if "leveldb" in example.stem:
-                target = f"if(LEVELDB)\n{target}\ntarget_link_libraries({example.stem} ${{LEVELDB}})\nendif()"
-            lines.append(target)
+        # Most of the time goes into templates that all examples use, so they share a unit with a namespace for each.
+        # The main build shows that each compiles alone. The one that is run keeps the global namespace.
+        includes, bodies = [], []
+        for example in sorted(examples, key=lambda path: path.stem == "typed_accounts"):
+            condition = "#ifdef WITH_LEVELDB" if "leveldb" in example.stem else "#if 1"
+            includes += [condition, *re.findall(r"^#include .*", example.read_text(), re.MULTILINE), "#endif"]
+            body = f'#include "{example.name}"'
+            if example.stem != "typed_accounts":
+                body = f"namespace example_{example.stem} {{\n{body}\n}}"
+            bodies += [condition, body, "#endif"]
+        unit = examples[0].with_name("unit.cxx")
+        unit.write_text("\n".join([*includes, *bodies, ""]))
+        lines = ["find_package(squall REQUIRED)", "find_library(LEVELDB leveldb)", "link_libraries(squall::raft)",
+                 "if(LEVELDB)", "link_libraries(${LEVELDB})", "add_compile_definitions(WITH_LEVELDB)", "endif()",
+                 f'add_executable(typed_accounts "{unit}")']
         build = self.configure_project(prefix, *lines)
         self.compile("cmake", "--build", build, "--parallel", 2)
         self.assertEqual(run(build / "typed_accounts"), "42\n")

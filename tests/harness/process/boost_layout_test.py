@@ -5,6 +5,7 @@ usage: boost_layout_test.py SOURCE_ROOT COMPILER
 Boost.Process lies in boost/process/v1/ there, and what includes it by the old paths fails. Two ways: the names where
 they always were, and in the inner namespace v1, as Boost has had them since 1.86.
 """
+import shutil
 import subprocess
 import sys
 import tempfile
@@ -36,12 +37,14 @@ def lay_out(boost, inner_namespace):
 
 
 def main():
-    root, compiler = Path(sys.argv[1]), sys.argv[2]
+    root, compiler = Path(sys.argv[1]).resolve(), sys.argv[2]
+    ccache = ["ccache"] if shutil.which("ccache") else []
     for inner_namespace in (False, True):
         with tempfile.TemporaryDirectory() as scratch:
             lay_out(Path(scratch) / "boost", inner_namespace)
-            command = [compiler, "-std=c++20", "-fsyntax-only", "-isystem", scratch, "-I", str(root)]
-            subprocess.run([*command, str(root / "harness/os/child.cpp")], check=True)
+            # The path is relative, so that ccache recognizes a repetition.
+            command = [*ccache, compiler, "-std=c++20", "-fsyntax-only", "-c", "-isystem", ".", "-I", str(root)]
+            subprocess.run([*command, str(root / "harness/os/child.cpp")], cwd=scratch, check=True)
 
 
 if __name__ == "__main__":
