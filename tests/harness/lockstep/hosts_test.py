@@ -255,15 +255,15 @@ class EtcdRaft(Shipped):
 class Libraft(Shipped):
     def test_bugs_return_without_their_workarounds(self):
         self.provide("libraft")
-        snapshots = ("sim --system libraft --nodes 3 --time-limit 10 --faults disk,partition,packet --interval 1 "
+        snapshots = ("--system libraft --nodes 3 --time-limit 10 --faults disk,partition,packet --interval 1 "
                      "--snapshot-interval 10 --set trailing=1 --no-shrink")
-        self.squall(0, f"{snapshots} --seed 1")
+        self.squall(0, f"sim {snapshots} --seed 1")
         # Only libraft 0.22 has this setting.
         if "fix_vote" in self.read("plan.json"):
             for setting, seed, check in (("fix_install", 3, "no-crash"), ("fix_commit", 39, "applied-hash"),
                                          ("fix_vote", 1, "durable-hard-state")):
-                self.squall(0, f"{snapshots} --seed {seed}")
-                self.squall(1, f"{snapshots} --seed {seed} --seeds 300 --set {setting}=false")
+                self.squall(0, f"sim {snapshots} --seed {seed}")
+                self.squall(1, f"sim {snapshots} --seed {seed} --seeds 300 --set {setting}=false")
                 self.assertIn(check, self.checks("invalid"))
         else:
             self.squall(1, "sim --seed 1 --system libraft --swarm --seeds 300 --set fix_own_term=false --no-shrink")
