@@ -86,8 +86,7 @@ class Installed(Case):
         prefix = prefix.rename(self.scratch / "usr")
 
         with self.subTest("find_package"):
-            self.build_consumer("-DSQUALL_COMES=installed", f"-DCMAKE_PREFIX_PATH={prefix}",
-                                *(flag for flag in HIDDEN if "OpenSSL" not in flag))
+            self.build_consumer("-DSQUALL_COMES=installed", f"-DCMAKE_PREFIX_PATH={prefix}", *HIDDEN)
         with self.subTest("pkg-config"):
             self.check_pkg_config(prefix)
         with self.subTest("headers"):
@@ -104,6 +103,7 @@ class Installed(Case):
         for program, package in (("check_history", "squall-checker"), ("replicate", "squall-raft")):
             flags, libraries = (run("pkg-config", kind, package, PKG_CONFIG_PATH=str(found)).split()
                                 for kind in ("--cflags", "--libs"))
+            self.assertNotIn("-lssl", libraries, "it needs OpenSSL's development package")
             self.compile(*CCACHE, "c++", "-std=c++20", *flags, "-MD", "-c", CONSUMER / f"{program}.cpp")
             self.compile("c++", f"{program}.o", "-o", program, *libraries)
         self.check_programs(self.scratch)
