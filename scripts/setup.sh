@@ -268,7 +268,6 @@ build_host() (
 provide_hosts() {
   local script
   for script in "$squall_root"/scripts/examples/hosts/*/build; do
-    [ -f "$script" ] || continue
     script=${script%/build}
     ! names_system "${script##*/}" "$@" || build_host "${script##*/}" || true
   done

@@ -19,8 +19,9 @@ from pathlib import Path
 
 ROOT = Path(__file__).resolve().parents[2]
 SKIPPED = 77
-# The messages of scripts/setup.sh for a package that it cannot provide.
-UNAVAILABLE = re.compile(r"^squall: (could not (fetch|install) |no apt-get here|these packages are missing).*", re.MULTILINE)
+# The messages of the scripts for a package that they cannot provide.
+UNAVAILABLE = re.compile(r"(squall: (could not (fetch|install) |no apt-get here|these packages are missing)"
+                         r"|found no supported libraft).*")
 
 # By prefix. Every other command is run.
 NOT_RUN = {
@@ -208,7 +209,8 @@ def main():
             if name == "README":
                 # The nightly suite would install Go for its optional hosts. The guides cover those.
                 for script in checkout.directory.glob("scripts/examples/hosts/*/build"):
-                    script.unlink()
+                    script.write_text("#!/bin/sh\nexit 1\n")
+                    script.with_name("packages.txt").write_text("")
             passed = checkout.follow(pages[name])
             print("\n  ".join([name, *checkout.log]), flush=True)
             return (SKIPPED if checkout.skipped else 0) if passed else 1

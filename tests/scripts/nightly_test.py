@@ -45,7 +45,9 @@ class Nightly(unittest.TestCase):
 
     def start(self, *arguments, cwd=None, **environment):
         clean = {name: value for name, value in os.environ.items() if name not in ("GITHUB_ACTIONS", "JOURNAL_STREAM")}
-        return subprocess.Popen(["bash", self.tree / "scripts/nightly", *arguments], cwd=cwd or self.tree, text=True,
+        # A shell cannot trap a signal that it inherits as ignored, as it does under nohup or in a background job.
+        command = ["env", "--default-signal", "bash", self.tree / "scripts/nightly", *arguments]
+        return subprocess.Popen(command, cwd=cwd or self.tree, text=True,
                                 stdout=subprocess.PIPE, stderr=subprocess.STDOUT, env={**clean, **environment})
 
     def test_a_signal_to_the_shell_reaches_squall(self):

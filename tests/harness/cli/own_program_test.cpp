@@ -48,8 +48,9 @@ class OwnProgram : public Command {
 
     /// The run lasts until `needed` operations have succeeded, so load cannot make it unknown.
     /// Coverage needs a quarter of the planned ones, and at most 100.
-    Outcome run_valid(const std::string& flags, int needed = 100) {
-        Outcome outcome = squall(fmt::format("run --min-ok {} {}", needed, flags));
+    Outcome run_valid(std::string command, int needed = 100) {
+        Outcome outcome =
+            squall(command.insert(command.find(' '), fmt::format(" --min-ok {}", needed)));
         EXPECT_EQ(outcome.code, 0) << outcome.output;
         return outcome;
     }
@@ -84,7 +85,7 @@ TEST_F(OwnProgram, WhatWasNotSyncedIsLostWithThePower) {
     const std::string flags =
         "--nodes 1 --faults power --interval 1 --time-limit 6 "
         "--election-timeout 0.3 --seed 3 ";
-    run_valid(example("store.py") + flags);
+    run_valid("run " + example("store.py") + flags);
 
     const Outcome outcome = squall("run --bin " LAZY_STORE " " + flags + "-- " EXAMPLES);
     EXPECT_EQ(outcome.code, 1) << outcome.output;
@@ -122,7 +123,7 @@ TEST_F(OwnProgram, AFailingRunIsShrunkByRepetition) {
 }
 
 TEST_F(OwnProgram, ASmallCorrectRaftSurvivesWithoutKills) {
-    run_valid(example("raft.py") +
+    run_valid("run " + example("raft.py") +
               "-w lin-kv --node-count 3 --concurrency 2n --rate 100 --time-limit 8 --latency 5 "
               "--nemesis partition,packet,pause --interval 1 --seed 1 "
               R"(--leader-pattern 'became leader.*term (\d+)')");
@@ -130,7 +131,7 @@ TEST_F(OwnProgram, ASmallCorrectRaftSurvivesWithoutKills) {
 
 TEST_F(OwnProgram, NodesThatRememberSurviveAKillAndThoseThatForgetAreConvicted) {
     write_plan_of_a_kill("");
-    run_valid("--plan plan.json --out right");
+    run_valid("run --plan plan.json --out right");
     EXPECT_NE(read("right/history.jsonl").find("\"nodes_killed\":1"), std::string::npos);
 
     write_plan_of_a_kill(R"(, "--forget")");
@@ -147,13 +148,13 @@ TEST_F(OwnProgram, NodesThatRememberSurviveAKillAndThoseThatForgetAreConvicted) 
 TEST_F(OwnProgram, RaftNodeOnStandardInputAndOutputSurvivesAStorm) {
     const std::string flags = "--system maelstrom --bin " RAFT_NODE
                               " --node-count 3 --time-limit 8 --interval 1 --seed 1 ";
-    run_valid(flags + "-- --stdio");
+    run_valid("run " + flags + "-- --stdio");
     EXPECT_NE(read("runs/latest/plan.json").find("--stdio"), std::string::npos);
 }
 
 TEST_F(OwnProgram, FaultsAreTimedByItsElections) {
     const Outcome outcome = run_valid(
-        "--system maelstrom --bin " RAFT_NODE
+        "run --system maelstrom --bin " RAFT_NODE
         " --nodes 3 --rate 100 --faults pause --time-limit 10.1 --seed 3 --out run -- --stdio "
         "--election-min-ms 200 --election-max-ms 250");
 
@@ -170,9 +171,9 @@ TEST_F(OwnProgram, FaultsAreTimedByItsElections) {
 }
 
 TEST_F(OwnProgram, ItsRealisedPlanRunsAgain) {
-    run_valid(example("raft.py") +
+    run_valid("run " + example("raft.py") +
               "--node-count 3 --rate 50 --time-limit 3 --interval 1 --seed 1 --out run");
-    run_valid("--plan run/realised.json --out again");
+    run_valid("run --plan run/realised.json --out again");
     EXPECT_NE(read("again/plan.json").find("raft.py"), std::string::npos);
 }
 
@@ -189,7 +190,7 @@ TEST_F(OwnProgram, AFailureOfAProgramThatIsGoneRunsOnAnother) {
     EXPECT_EQ(shrunk.code, 1) << shrunk.output;
     // The link moves with the next run, so the commands must name its target.
     EXPECT_EQ(shrunk.output.find("runs/latest"), std::string::npos) << shrunk.output;
-    run_valid("--plan runs/latest/shrunk/plan.json --bin ./correct.py", 10);
+    run_valid("run --plan runs/latest/shrunk/plan.json --bin ./correct.py", 10);
     expect_usage_error(squall("run --plan runs/latest/plan.json --system ./s.toml"), "use --bin");
     expect_usage_error(squall("run --plan runs/latest/plan.json --system raft-node"),
                        "the plan is for maelstrom");
@@ -218,7 +219,7 @@ TEST_F(OwnProgram, FlagsThatMakeNoSenseAreRefused) {
 /// As in Maelstrom's tutorial, with flags that mean nothing here.
 TEST_F(OwnProgram, ACommandOfMaelstromsUsersRuns) {
     const Outcome outcome = run_valid(
-        "-w lin-kv --bin python3 --node-count 3 --time-limit 4 --rate 20 "
+        "run -w lin-kv --bin python3 --node-count 3 --time-limit 4 --rate 20 "
         "--concurrency 2n --nemesis none --nemesis-interval 2 --test-count 1 --seed 1 "
         "--log-net-send --topology line --leader-pattern 'became leader' --out run "
         "-- " EXAMPLES "/raft.py",
@@ -235,9 +236,9 @@ TEST_F(OwnProgram, ACommandOfMaelstromsUsersRuns) {
 }
 
 TEST_F(OwnProgram, NodesAreCalledFromOneWithoutNodeCount) {
-    run_valid(
-        example("raft.py") + "--nodes 3 --faults none --time-limit 2 --rate 20 --seed 1 --out run",
-        10);
+    run_valid("run " + example("raft.py") +
+                  "--nodes 3 --faults none --time-limit 2 --rate 20 --seed 1 --out run",
+              10);
     expect_own_names({"1", "2", "3"});
     EXPECT_EQ(read("run/plan.json").find("nodes_from_zero"), std::string::npos);
 }

@@ -1,9 +1,10 @@
 // squall compare as a user runs it: what it refuses, what it says of a build that fails, and two
 // real programs of which one is wrong.
 #include "tests/harness/cli/command.hpp"
-#include "tests/harness/cli/twin_stores.hpp"
 
 #include <nlohmann/json.hpp>
+
+#include "tests/harness/cli/twin_stores.hpp"
 
 namespace squall::harness::cli {
 namespace {

@@ -9,5 +9,3 @@ foreach(case IN ITEMS Steps Broken Faults Upgrades Security Users Patches)
   set_tests_properties(hooks.${case} PROPERTIES LABELS process TIMEOUT 600 COST 50 SKIP_RETURN_CODE 77)
 endforeach()
 set_tests_properties(hooks.Patches PROPERTIES PROCESSORS 2)
-# Their hooks start interpreters within a time limit, which fails beside five other clusters.
-set_tests_properties(hooks.Steps hooks.Upgrades PROPERTIES PROCESSORS 3)

@@ -16,5 +16,3 @@ set_target_properties(echo_node stdio_router_bench
                       PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${PROJECT_BINARY_DIR}/bin)
 
 squall_test_properties(harness_process_tests ^Stdio COST 4)
-# It counts the operations that succeed beside a node that keeps a core busy.
-squall_test_properties(harness_process_tests AFlood RUN_SERIAL TRUE COST 999)
