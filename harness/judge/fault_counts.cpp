@@ -4,6 +4,7 @@
 #include <optional>
 #include <set>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include <fmt/format.h>
@@ -48,6 +49,21 @@ void remark_on_retries(const RunRecord& record, Results& results) {
             fmt::format("the run continued for {:.1f} s to retry faults that had no effect: {}",
                         history::to_seconds(record.realised.time_limit - record.plan.time_limit),
                         fmt::join(retried, ", ")));
+    }
+}
+
+void remark_on_min_ok(const RunRecord& record, Results& results) {
+    const auto in_time = std::ranges::count_if(record.events, [&](const history::Event& event) {
+        return event.type == history::EventType::ok && event.time <= record.plan.time_limit;
+    });
+    if (std::cmp_less(in_time, record.plan.min_ok) &&
+        record.realised.time_limit > record.plan.time_limit) {
+        results.remarks.push_back(fmt::format(
+            "--min-ok {} extended the run: {} operations succeeded within the time limit, and {} "
+            "in total",
+            record.plan.min_ok,
+            in_time,
+            results.operations.ok));
     }
 }
 
@@ -129,6 +145,9 @@ void summarise_faults(const RunRecord& record, Results& results) {
         }
     }
     remark_on_retries(record, results);
+    if (record.plan.min_ok > 0) {
+        remark_on_min_ok(record, results);
+    }
     remark_on_losses(record, results);
 }
 

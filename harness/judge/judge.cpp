@@ -25,6 +25,7 @@
 #include "harness/judge/workload_checks.hpp"
 #include "harness/node_names.hpp"
 #include "harness/run/early_end.hpp"
+#include "harness/run/serving.hpp"
 #include "history/notes.hpp"
 #include "history/operation.hpp"
 #include "nemesis/targets.hpp"
@@ -172,13 +173,44 @@ std::vector<Check> no_crash(const Evidence& evidence) {
     return {check};
 }
 
+/// The longest time without a fault event or a successful write, in the part of the main phase that
+/// follows the time limit. A workload without writes shows its recovery by any success.
+Duration longest_outage_after_time_limit(const RunRecord& record) {
+    const bool writes = std::ranges::any_of(record.events, is_write);
+    const Time end = record.realised.time_limit;
+    Time since = record.plan.time_limit;
+    Duration longest{};
+    for (const history::Event& event : record.events) {
+        const bool served =
+            writes ? shows_service(record.plan, event) : event.type == history::EventType::ok;
+        if ((served || event.fault) && event.time > since && event.time <= end) {
+            longest = std::max(longest, event.time - since);
+            since = event.time;
+        }
+    }
+    return std::max(longest, end - since);
+}
+
 std::vector<Check> progress(const Evidence& evidence) {
     const RunRecord& record = evidence.record;
     const checker::ProgressLimits limits{.recovery_bound = record.plan.recovery_bound,
                                          .election_timeout = record.plan.timing.election_max};
     const checker::LagFacts lag{.recovery_loop_lag_max = record.lag.loop_lag_recovery_max};
     const auto writes = record.plan.audit ? recovery_writes(record) : checker::RecoveryWrites{};
-    return {checker::progress_check(record.events, limits, lag, writes)};
+    Check check = checker::progress_check(record.events, limits, lag, writes);
+    // Waiting for `min_ok` gives a healed cluster time that the recovery bound does not count. The
+    // outage is no violation by itself: clients with a low rate may have sent no write meanwhile.
+    if (record.plan.min_ok > 0 && check.verdict == Verdict::valid) {
+        if (const Duration outage = longest_outage_after_time_limit(record);
+            outage > limits.recovery_bound) {
+            check.verdict = Verdict::unknown;
+            check.reason = fmt::format(
+                "no write succeeded for {:.1f} s while the run waited for --min-ok, which exceeds "
+                "the recovery bound; repeat the run without that flag",
+                history::to_seconds(outage));
+        }
+    }
+    return {std::move(check)};
 }
 
 std::vector<Check> audited(const Evidence& evidence) {
