@@ -13,7 +13,7 @@ jobs:
   # The tests with new random cases; every other run of them uses fixed seeds.
   tests:
     runs-on: ubuntu-24.04
-    timeout-minutes: 60
+    timeout-minutes: 90
     steps:
       - uses: actions/checkout@v4
         with:

@@ -138,7 +138,9 @@ class Checkout:
             passed = bool(written) and all(only_too_short(json.loads(path.read_text())) for path in written)
         else:
             passed = done.returncode == expected
-        if not passed and (message := UNAVAILABLE.search(done.stdout)):
+        # A suite continues without its optional hosts, so their absence does not explain its failure.
+        could_not_start = done.returncode in (3, 64) and "suite nightly" not in command
+        if not passed and could_not_start and (message := UNAVAILABLE.search(done.stdout)):
             self.log.append(f"{done.stdout}\nskipped: {message[0]}")
             self.skipped = passed = True
         if not passed:
@@ -173,7 +175,7 @@ def self_test(checkout):
     assert not follows("scripts/squall --version  # exit 1")
     assert not follows("scripts/squall run --no-such-flag")
     assert not follows("squall bisect --no-such-flag")
-    assert not checkout.skipped
+    assert not follows("echo 'squall: could not install libraft-dev'; exit 1") and not checkout.skipped
     assert follows("echo 'squall: could not install libraft-dev'; exit 64") and checkout.skipped
     (checkout.bin / "libsquall_disk.so").unlink(missing_ok=True)
     (checkout.bin / "squall-disk").unlink(missing_ok=True)

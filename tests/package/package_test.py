@@ -175,7 +175,8 @@ class Installed(Case):
         def squall(*arguments):
             return run("squall", *arguments, cwd=user, PATH=f"{programs}:{os.environ['PATH']}", SQUALL_CALLED_AS="")
 
-        said = squall("run", "--nodes", 3, "--time-limit", 2, "--faults", "clock", "--interval", 0.5, "--seed", 1)
+        said = squall("run", "--nodes", 3, "--time-limit", 2, "--faults", "clock", "--interval", 0.5, "--seed", 1,
+                      "--min-ok", 100)
         self.assertRegex(said, r"reproduce +squall run --seed 1 ")
         self.assertTrue((user / "runs/latest/report.html").exists())
         said = squall("sim", "--seed", 1, "--time-limit", 5, "--faults", "none")
@@ -287,6 +288,7 @@ class Binaries(Packaged):
 
         self.check_libraries(prefix)
         run(prefix / "bin/squall", "run", "--nodes", 3, "--time-limit", 2, "--faults", "clock", "--interval", 0.5,
+            "--min-ok", 100,
             "--seed", 1, cwd=self.outside)
         self.assertEqual(self.action(self.scratch / "*.tar.gz", "--seed 1 --shard 1/1"), "valid")
         (self.outside / "runs/nightly").unlink()

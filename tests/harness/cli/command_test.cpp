@@ -64,8 +64,8 @@ TEST_F(Command, SimulatedStormIsValidAndKept) {
 }
 
 TEST_F(Command, SimulatedHistoryIsTheSameEveryTime) {
-    ASSERT_EQ(squall("sim --seed 5 --time-limit 8 --out first").code & ~2, 0);
-    ASSERT_EQ(squall("sim --seed 5 --time-limit 8 --out second").code & ~2, 0);
+    ASSERT_EQ(squall("sim --seed 5 --time-limit 8 --out first").code, 0);
+    ASSERT_EQ(squall("sim --seed 5 --time-limit 8 --out second").code, 0);
 
     EXPECT_FALSE(read("first/history.jsonl").empty());
     EXPECT_EQ(read("first/history.jsonl"), read("second/history.jsonl"));
@@ -93,7 +93,7 @@ TEST_F(Command, TheSimulatedAuditVerifiesEveryAcknowledgedWrite) {
 }
 
 TEST_F(Command, WithoutFuseDisksOfRealNodesLoseOnlyTheirPower) {
-    EXPECT_EQ(squall("sim --seed 1 --faults disk --time-limit 8 --out run").code & ~2, 0);
+    EXPECT_EQ(squall("sim --seed 1 --faults disk --time-limit 8 --out run").code, 0);
 
     expect_usage_error(squall("run --faults disk", "env SQUALL_FUSE=off"),
                        "--faults",
@@ -110,7 +110,7 @@ TEST_F(Command, WithoutFuseDisksOfRealNodesLoseOnlyTheirPower) {
 }
 
 TEST_F(Command, OnlyAQuorumIsHealedOnDemand) {
-    EXPECT_EQ(squall("sim --seed 1 --heal quorum --time-limit 8 --out run").code & ~2, 0);
+    EXPECT_EQ(squall("sim --seed 1 --heal quorum --time-limit 8 --out run").code, 0);
 
     EXPECT_NE(read("run/history.jsonl").find("for-ever"), std::string::npos);
     EXPECT_NE(read("run/plan.json").find("heal_quorum_only"), std::string::npos);
@@ -128,11 +128,11 @@ TEST_F(Command, StaleReadIsInvalidAlsoFromTheHistoryAlone) {
 }
 
 TEST_F(Command, PlanOfARunIsRunAgain) {
-    ASSERT_EQ(squall("sim --seed 9 --time-limit 8 --out first").code & ~2, 0);
+    ASSERT_EQ(squall("sim --seed 9 --time-limit 8 --out first").code, 0);
 
     const Outcome again = squall("sim --plan first/plan.json --out second");
 
-    EXPECT_EQ(again.code & ~2, 0) << again.output;
+    EXPECT_EQ(again.code, 0) << again.output;
     EXPECT_EQ(read("first/history.jsonl"), read("second/history.jsonl"));
     expect_usage_error(squall("sim --plan nowhere.json"), "nowhere.json");
 }

@@ -65,7 +65,7 @@ TEST(ClockFaults, ARunningEtcdSeesAJumpAtOnce) {
     const char* found = std::getenv("SQUALL_ETCD");
     const std::string program = found != nullptr ? found : ETCD;
     if (!std::filesystem::exists(program)) {
-        GTEST_SKIP() << program << " is not there: scripts/test fetches it where it can";
+        GTEST_SKIP() << program << " is not there: scripts/test --all fetches it where it can";
     }
     if (const auto problem = clock_problem(program, CLOCK_SHIM)) {
         GTEST_SKIP() << *problem;
