@@ -114,6 +114,12 @@ class Store(Case):
         self.store(1, "read-only", "--faults kill --no-shrink")
         self.assertEqual(self.checks("invalid"), {"convergence"})
 
+    def test_waiting_for_operations_does_not_hide_a_slow_recovery(self):
+        flags = "--faults kill --min-ok 300 --no-shrink"
+        self.assertIn("--min-ok 300 extended the run", self.store(0, "none", flags))
+        self.assertIn("exceeds the recovery bound", self.store(2, "slow-recovery", flags))
+        self.assertIn("progress", self.checks("unknown"))
+
     def test_the_host_of_the_guide(self):
         source = (ROOT / "docs/guides/simulate.md").read_text().split("```python\n")[1].split("```")[0]
         (self.folder / "host.py").write_text(source)

@@ -28,6 +28,8 @@ class Store:
         op = maelstrom.operation(request["body"])
         if DEFECT == "read-only" and self.life > 1 and op[0] != "read":
             return host.reply(request, maelstrom.error(11, "read-only"))
+        if DEFECT == "slow-recovery" and self.life > 1 and host.now() < 25:
+            return host.reply(request, maelstrom.error(11, "recovering"))
         self.journal.write(op)
         if not self.syncs:
             host.write("log", self.journal.unsynced.pop())
