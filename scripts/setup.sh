@@ -124,7 +124,9 @@ build_locked() {
     fi
     echo "squall: building $preset; the first build takes a few minutes (log: build/$preset.log)" >&2
   fi
-  NINJA_STATUS='[%f/%t] ' with_huge_pages cmake --build "$directory" "${targets[@]}" 2>&1 | tee "$log" | show_progress "$preset"
+  # In its depend mode, ccache does not run the preprocessor a second time after a miss.
+  CCACHE_DEPEND=1 NINJA_STATUS='[%f/%t] ' with_huge_pages cmake --build "$directory" "${targets[@]}" 2>&1 |
+    tee "$log" | show_progress "$preset"
   if [ "${PIPESTATUS[0]}" -ne 0 ]; then
     tail -n 60 "$log" >&2
     echo "squall: the build failed; all of its output is in build/$preset.log" >&2
