@@ -151,7 +151,9 @@ constexpr std::array suite_groups{
     FlagGroup{"Execution",
               "jobs budget seed shard executor stop-on-failure whole-runs dry-run fresh"},
     FlagGroup{"Output", "store out disk-budget"},
-    FlagGroup{"Services", "set network strict-names"}};
+    FlagGroup{"Services", "set network strict-names"},
+    FlagGroup{"Overrides of the length of runs", "time-limit min-ok"}};
+constexpr std::array shrink_groups{FlagGroup{"Effort", "budget runs confirm"}};
 
 }  // namespace
 
@@ -182,6 +184,9 @@ std::span<const FlagGroup> flag_groups(std::string_view path) {
     }
     if (path == "squall check") {
         return check_groups;
+    }
+    if (path == "squall shrink") {
+        return shrink_groups;
     }
     if (path == "squall zoo") {
         return zoo_groups;
