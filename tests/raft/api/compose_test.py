@@ -28,8 +28,11 @@ class Stack:
         self.addresses: dict[str, str] = {}
         (folder / "hosts").touch()
         (folder / "nsswitch.conf").write_text("hosts: files\n")
+        # A bridge without an address of its own takes that of a port. Killing that service would then leave the
+        # others with a stale ARP entry for the client.
         shell(f"mount --bind {folder}/hosts /etc/hosts; mount --bind {folder}/nsswitch.conf /etc/nsswitch.conf; "
-              "ip link add hub type bridge; ip address add 10.0.0.254/24 dev hub; ip link set hub up")
+              "ip link add hub address 02:00:00:00:00:01 type bridge; "
+              "ip address add 10.0.0.254/24 dev hub; ip link set hub up")
         self.hosts = iter(range(1, 254))
 
     def start(self, name: str) -> None:
