@@ -78,6 +78,7 @@ std::optional<EarliestViolation> earliest_violation(std::span<const BadKey> keys
                                                     const ExplainOptions& options) {
     // The most promising first, since each narrows what is asked of the others.
     std::vector<std::pair<EventIndex, std::size_t>> order;
+    order.reserve(keys.size());
     for (std::size_t key = 0; key < keys.size(); ++key) {
         order.emplace_back(bad_by(keys[key]), key);
     }

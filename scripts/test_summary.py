@@ -1,7 +1,7 @@
 """Summarizes the steps of scripts/test_steps.sh: test_summary.py DIRECTORY...
 
-Prints the time of each step, the slowest tests, each reason for skipping, every failed test, and the totals. A step that
-failed without a failed test, such as a build, counts as one failure. The exit code is 1 if anything failed.
+Prints the time of each step, the slowest tests, each reason for skipping, every failed test, and the totals. A step
+that failed without a failed test, such as a build, counts as one failure. The exit code is 1 if anything failed.
 """
 import re
 import sys

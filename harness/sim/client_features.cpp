@@ -129,6 +129,7 @@ void fill_sessions(FeatureProbe& probe, const NodeLimits& limits, Draws& draws) 
         };
         idle(limits.session_guard);
         std::vector<Submission> requests;
+        requests.reserve(std::size_t{2} * limits.max_sessions);
         for (std::uint64_t i = 0; i < std::uint64_t{2} * limits.max_sessions; ++i) {
             requests.push_back(request(
                 i < limits.max_sessions ? i : draws.between(0, limits.max_sessions - 1), 1));

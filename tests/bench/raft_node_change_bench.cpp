@@ -69,6 +69,7 @@ void fill(const TestCluster& cluster, std::size_t megabytes) {
     const std::size_t keys = megabytes * 1'000'000 / value_bytes / writers;
     std::vector<std::thread> threads;
     const NodeId leader = leader_of(cluster);
+    threads.reserve(writers);
     for (std::size_t writer = 0; writer < writers; ++writer) {
         threads.emplace_back([&cluster, leader, writer, keys] {
             TestClient client(cluster.host(leader), TestCluster::client_port);
@@ -92,6 +93,7 @@ void measure_snapshots(const TestCluster& cluster) {
             .get<std::uint64_t>();
     };
     const std::uint64_t before = taken();
+    writers.reserve(16);
     for (std::uint64_t i = 0; i < 16; ++i) {
         writers.push_back(std::make_unique<Writer>(cluster, i, 1000));
     }

@@ -34,6 +34,7 @@ auto any_of(std::vector<Item>& items, Chance& chance) {
 void change_list(Value::List& list, const Value& replacement, Chance& chance) {
     const auto one = any_of(list, chance);
     const auto other = any_of(list, chance);
+    // NOLINTNEXTLINE(performance-unnecessary-copy-initialization): the list changes below.
     const Value copy = *one;
     switch (chance.below(4)) {
         case 0:

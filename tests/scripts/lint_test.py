@@ -48,11 +48,11 @@ class Lint(unittest.TestCase):
 
     def test_a_redundant_initializer_is_a_finding_only_in_a_constructor(self):
         self.write(".clang-tidy", RULES.format(",readability-redundant-member-init"))
-        defaulted = "struct Text { Text(); };\nstruct A {\n    Text text{};\n};\n"
+        defaulted = "struct Text { Text(); };\nstruct A {\n    Text text{};\n    Text other = {};\n};\n"
         self.write("x/b.cpp", defaulted)
         self.expect(0, "3 to check")
         self.write("x/b.cpp", defaulted + "struct B {\n    B() : text{} {}\n    Text text;\n};\n")
-        self.expect(1, "x/b.cpp:6:")
+        self.expect(1, "x/b.cpp:7:")
 
     def test_a_header_is_checked(self):
         self.write("x/a.hpp", '#pragma once\n#include "x/deep.hpp"\nint* pointer = 0;\n')

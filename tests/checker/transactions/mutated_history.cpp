@@ -66,6 +66,7 @@ class Mutator {
     bool change_steps(std::vector<SmallStep>& steps) {
         const auto one = any_of(steps);
         const auto other = any_of(steps);
+        // NOLINTNEXTLINE(performance-unnecessary-copy-initialization): the list changes below.
         const SmallStep copy = *one;
         switch (below(3)) {
             case 0:

@@ -37,7 +37,8 @@ class Case(unittest.TestCase):
                               stderr=subprocess.STDOUT, check=False)
         self.assertEqual(done.returncode, 1 if violated else 0, done.stdout)
         run = self.directory / "runs/latest"
-        verdicts = {check["name"]: check["verdict"] for check in json.loads((run / "results.json").read_text())["checks"]}
+        checks = json.loads((run / "results.json").read_text())["checks"]
+        verdicts = {check["name"]: check["verdict"] for check in checks}
         self.assertEqual(verdicts[violated or "linearizable"], "invalid" if violated else "valid", done.stdout)
         self.assertTrue((run / "report.html").is_file())
 

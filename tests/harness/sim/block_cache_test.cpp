@@ -18,6 +18,7 @@ constexpr std::size_t size_max = 600;
 /// Enough to overflow the cache of the largest size classes.
 std::vector<std::vector<char>> filled_blocks() {
     std::vector<std::vector<char>> blocks;
+    blocks.reserve(40 * size_max);
     for (std::size_t i = 0; i < 40 * size_max; ++i) {
         blocks.emplace_back(i % size_max + 1, static_cast<char>(i % 127));
     }

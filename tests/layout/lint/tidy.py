@@ -28,7 +28,8 @@ COUNTS = re.compile(r"^(\d+ (warnings?|errors?)( and )?)+ (generated|treated as 
 FINDING = re.compile(r"^(?:(\S+?):\d+:\d+: )?(?:fatal )?error: ", re.MULTILINE)
 # `Type member{};` lets users omit the member from a designated initializer without a compiler warning. Version 22
 # reports it along with redundant initializers in constructors, and has no option to separate the two.
-DEFAULT_INITIALIZER = re.compile(r"^.*\[readability-redundant-member-init.*\n.*\w\{\};.*\n(?: .*\n)*", re.MULTILINE)
+DEFAULT_INITIALIZER = re.compile(r"^.*\[readability-redundant-member-init.*\n.*\w(?: = )?\{\};.*\n(?: .*\n)*",
+                                 re.MULTILINE)
 
 
 def flags_of(command: str) -> tuple[str, ...]:

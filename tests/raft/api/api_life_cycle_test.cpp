@@ -123,7 +123,8 @@ class Broadcasters final : public Subject {
     void destroy(NodeId place) override { nodes_.put(place, nullptr); }
 
     void in_callback(NodeId place, std::function<void()> action) override {
-        after_request([&](auto done) { nodes_[place].broadcast("", done); }, std::move(action));
+        after_request([&](const auto& done) { nodes_[place].broadcast("", done); },
+                      std::move(action));
     }
 
     Written write(NodeId place, const std::string& value) override {
@@ -232,7 +233,8 @@ class Rafts final : public Subject {
     void destroy(NodeId place) override { nodes_.put(place, nullptr); }
 
     void in_callback(NodeId place, std::function<void()> action) override {
-        after_request([&](auto done) { nodes_[place].client_read("", done); }, std::move(action));
+        after_request([&](const auto& done) { nodes_[place].client_read("", done); },
+                      std::move(action));
     }
 
     Written write(NodeId place, const std::string& value) override {
