@@ -324,8 +324,9 @@ void add_suite_command(CLI::App& app, Command* chosen) {
     CLI::App* command = app.add_subcommand(
         "suite", "Run many combinations of systems, workloads and faults within a time budget");
     auto options = std::make_shared<SuiteOptions>();
+    // CLI11 2.4 refuses the name "file" here, because `suite mute` has a flag --file.
     command->add_option(
-        "file",
+        "file-or-name",
         options->file,
         "Suite file (docs/reference/suites.md), or the name of one that comes with Squall: smoke, "
         "pr or nightly");
