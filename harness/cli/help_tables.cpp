@@ -151,8 +151,7 @@ constexpr std::array suite_groups{
     FlagGroup{"Execution",
               "jobs budget seed shard executor stop-on-failure whole-runs dry-run fresh"},
     FlagGroup{"Output", "store out disk-budget"},
-    FlagGroup{"Services", "set network strict-names"},
-    FlagGroup{"Overrides of the length of runs", "time-limit min-ok"}};
+    FlagGroup{"Services", "set network strict-names"}};
 constexpr std::array shrink_groups{FlagGroup{"Effort", "budget runs confirm"}};
 
 }  // namespace

@@ -168,7 +168,8 @@ void add_suite_overrides(CLI::App& command, experiment::PlanOptions& options) {
     add_workload_options(command, options);
     for (CLI::Option* flag : added.all()) {
         flag->default_str("");
-        flag->group("Overrides of the suite file");
+        const bool length = flag->check_lname("time-limit") || flag->check_lname("min-ok");
+        flag->group(length ? "Overrides of the length of runs" : "Overrides of the suite file");
     }
     add_system_options(command, options);
 }
