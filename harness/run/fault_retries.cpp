@@ -12,7 +12,10 @@
 namespace squall::harness {
 namespace {
 
-constexpr std::uint32_t retry_rounds_max = 3;
+/// On the slow machine that `min_ok` expects, more injections miss a serving cluster.
+std::uint32_t retry_rounds_max(const Plan& plan) {
+    return plan.min_ok > 0 ? 8 : 3;
+}
 
 // Both in election timeouts. The wait is well below the recovery bound, so that it cannot hide a
 // cluster that fails to recover.
@@ -50,7 +53,7 @@ std::vector<nemesis::PlannedFault> retry_schedule(const Plan& plan,
 
 Duration retry_time_max(const Plan& plan) {
     if (plan.retry_faults) {
-        return service_wait(plan) + retry_rounds_max * retry_round_time(plan);
+        return service_wait(plan) + retry_rounds_max(plan) * retry_round_time(plan);
     }
     return plan.min_ok > 0 ? service_wait(plan) : Duration{};
 }
@@ -71,7 +74,7 @@ bool FaultRetries::continue_main_phase(Time now, std::uint64_t succeeded) {
     }
     served_ = served_ && idle_;
     idle_ = faults_.all_ended() && !faults_.next_due();
-    if (now >= *deadline_ || (idle_ && rounds_ == retry_rounds_max)) {
+    if (now >= *deadline_ || (idle_ && rounds_ == retry_rounds_max(plan_))) {
         return false;
     }
     if (idle_ && served_ && enough) {

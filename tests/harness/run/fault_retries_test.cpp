@@ -88,6 +88,14 @@ TEST(MinOk, PrecedesRetries) {
     EXPECT_GT(run.injected.at(2), std::chrono::seconds(4));
 }
 
+TEST(MinOk, AllowsEightRetries) {
+    Plan plan = plan_with_retries();
+    plan.min_ok = 1;
+
+    EXPECT_TRUE(pause_took_effect(fake_run(plan, {.ineffective_faults = 8})));
+    EXPECT_FALSE(pause_took_effect(fake_run(plan, {.ineffective_faults = 9})));
+}
+
 TEST(MinOk, StopsWaitingForAClusterThatNeverServes) {
     Plan plan = plan_with_retries();
     plan.min_ok = 1;
