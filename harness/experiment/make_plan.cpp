@@ -84,6 +84,7 @@ void draw_from_seed(const PlanOptions& options, Plan& plan) {
         plan.rollback = nemesis::Rollback::none;
     }
     plan.only_offered = !plan.service.empty();
+    plan.fallback_keys = !plan.service.empty();
     plan.heal_quorum_only = heals_quorum_only(options, plan);
     materialise_faults(plan, options.tier);
     // This shape of the class member cuts the leader's links.

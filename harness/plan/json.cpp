@@ -255,6 +255,7 @@ class PlanReader {
         fields_.read("heal_quorum_only", plan_.heal_quorum_only);
         fields_.read("retry_faults", plan_.retry_faults);
         fields_.read("faults_wait", plan_.faults_wait);
+        fields_.read("fallback_keys", plan_.fallback_keys);
         fields_.read("power_during_sync", plan_.power_during_sync);
         fields_.read("strict_names", plan_.strict_names);
         fields_.read("followers_serve", plan_.followers_serve);
@@ -384,6 +385,7 @@ std::string to_json(const Plan& plan) {
     for (const auto& [name, set] : {std::pair{"heal_quorum_only", plan.heal_quorum_only},
                                     std::pair{"retry_faults", plan.retry_faults},
                                     std::pair{"faults_wait", plan.faults_wait},
+                                    std::pair{"fallback_keys", plan.fallback_keys},
                                     std::pair{"operations_wait", plan.operations_wait},
                                     std::pair{"power_during_sync", plan.power_during_sync},
                                     std::pair{"strict_names", plan.strict_names},

@@ -162,6 +162,8 @@ struct Plan {
     /// replicas are compared.
     bool audit = false;
     double write_once_rate = 0;  ///< Writes per second to write-once keys; needs `audit`.
+    /// Write-once keys take names like the workload's while a service rejects their own.
+    bool fallback_keys = false;
     /// At the end only a majority, drawn by seed, is healed; the others are broken for ever, and
     /// the majority owes progress all the same.
     bool heal_quorum_only = false;

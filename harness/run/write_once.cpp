@@ -176,7 +176,7 @@ Duration WriteOnceKeys::period() const {
 /// A service may accept only keys that look like the workload's. It may also just have been
 /// unavailable, so the audit's own names are tried again until one works.
 bool WriteOnceKeys::needs_fallback_name() const {
-    return !plan_.service.empty() && form_ == Form::registers && !own_names_work_ &&
+    return plan_.fallback_keys && form_ == Form::registers && !own_names_work_ &&
            failed_writes_ >= failures_until_fallback && count() % keys_until_own_name != 0;
 }
 

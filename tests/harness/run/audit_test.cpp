@@ -211,9 +211,27 @@ TEST(Audit, CorrectStoreIsValidAndAllReplicasAreCompared) {
     }
 }
 
+Plan plan_with_fallback_keys() {
+    Plan plan = audited_plan();
+    plan.fallback_keys = true;
+    return plan;
+}
+
+TEST(Audit, PlanWithoutFallbackKeysKeepsItsKeyNames) {
+    const RunRecord record = ModelStore(audited_plan(), {.only_workload_keys = true}).play();
+
+    ASSERT_GT(record.audit_events.size(), 100U);
+    for (const history::Event& event : record.audit_events) {
+        if (event.function == "write") {
+            ASSERT_TRUE(event.key.starts_with("once")) << event.key;
+        }
+    }
+}
+
 TEST(Audit, ServiceThatAcceptsOnlyTheWorkloadsKeysIsAuditedWithSuchKeys) {
-    const Results correct = audited_run({.only_workload_keys = true});
-    const Results broken = audited_run({.all_forget = true, .only_workload_keys = true});
+    const Results correct = audited_run({.only_workload_keys = true}, plan_with_fallback_keys());
+    const Results broken =
+        audited_run({.all_forget = true, .only_workload_keys = true}, plan_with_fallback_keys());
 
     EXPECT_EQ(correct.reasons, std::vector<std::string>{});
     EXPECT_GT(correct.basis->writes_verified, 200U);
@@ -222,7 +240,7 @@ TEST(Audit, ServiceThatAcceptsOnlyTheWorkloadsKeysIsAuditedWithSuchKeys) {
 
 TEST(Audit, KeepsItsOwnKeyNamesAfterAnOutageAtTheStart) {
     const RunRecord record =
-        ModelStore(audited_plan(), {.writes_end = 0s, .writes_resume = 2s}).play();
+        ModelStore(plan_with_fallback_keys(), {.writes_end = 0s, .writes_resume = 2s}).play();
 
     EXPECT_EQ(judge(record, {}).reasons, std::vector<std::string>{});
     for (const history::Event& event : record.audit_events) {
