@@ -5,6 +5,7 @@
 #include <poll.h>
 #include <sched.h>
 #include <sys/prctl.h>
+#include <sys/timerfd.h>
 #include <sys/wait.h>
 #include <unistd.h>
 extern "C" {
@@ -13,10 +14,12 @@ extern "C" {
 
 #include <algorithm>
 #include <csignal>
+#include <cstdint>
 #include <cstring>
 #include <filesystem>
 #include <fstream>
 #include <optional>
+#include <tuple>
 #include <utility>
 
 #include <boost/asio/io_context.hpp>
@@ -143,17 +146,36 @@ std::string describe_exit(int wait_status) {
     return fmt::format("exit code {}", WEXITSTATUS(wait_status));
 }
 
+namespace {
+
+/// Returns a descriptor that becomes readable when the child may have ended, or -1. Some sandboxes
+/// refuse pidfd_open; there, a periodic timer takes its place.
+int open_exit_watch(pid_t child) {
+    if (const int descriptor = ::pidfd_open(child, 0); descriptor >= 0) {
+        return descriptor;
+    }
+    constexpr timespec period{0, 5'000'000};
+    constexpr itimerspec periodic{period, period};
+    const int timer = ::timerfd_create(CLOCK_MONOTONIC, TFD_CLOEXEC | TFD_NONBLOCK);
+    if (timer >= 0) {
+        ::timerfd_settime(timer, 0, &periodic, nullptr);
+    }
+    return timer;
+}
+
+}  // namespace
+
 class Child::Impl : public std::enable_shared_from_this<Impl> {
   public:
     Impl(asio::io_context& io, const Command& command, OnExit on_exit)
         : pid_(spawn(command)), on_exit_(std::move(on_exit)), watch_(io) {
         // The child is not reaped yet, so its pid cannot be anybody else's.
-        const int descriptor = ::pidfd_open(pid_, 0);
+        const int descriptor = open_exit_watch(pid_);
         if (descriptor < 0) {
             const int problem = errno;
             ::kill(pid_, SIGKILL);
             ::waitpid(pid_, nullptr, 0);
-            throw Failure(fmt::format("pidfd_open: {}", std::strerror(problem)));
+            throw Failure(fmt::format("cannot watch a child process: {}", std::strerror(problem)));
         }
         watch_.assign(descriptor);
     }
@@ -211,6 +233,9 @@ class Child::Impl : public std::enable_shared_from_this<Impl> {
     }
 
     bool reap() {
+        // A timer stays readable until it is read. On a pidfd, the call fails without an effect.
+        std::uint64_t ticks = 0;
+        std::ignore = ::read(watch_.native_handle(), &ticks, sizeof ticks);
         siginfo_t ended{};
         ::waitid(P_PID, static_cast<id_t>(pid_), &ended, WEXITED | WNOHANG | WNOWAIT);
         if (ended.si_pid != pid_) {
@@ -236,7 +261,7 @@ class Child::Impl : public std::enable_shared_from_this<Impl> {
     }
 
     OnExit on_exit_;
-    asio::posix::stream_descriptor watch_;  ///< A pidfd: readable when the process has ended.
+    asio::posix::stream_descriptor watch_;  ///< See open_exit_watch.
     std::optional<int> status_;
 };
 

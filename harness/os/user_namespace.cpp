@@ -59,7 +59,7 @@ namespace {
 }
 
 [[noreturn]] void fail_without_namespaces() {
-    throw Failure(
+    throw MissingCapability(
         fmt::format("cannot make namespaces for the nodes: {}; run Squall as root, or run without "
                     "link faults (--network loopback)",
                     std::strerror(errno)));

@@ -128,6 +128,9 @@ RunRecord run_processes(const Plan& plan, const ProcessOptions& options) {
     }
     if (!plan.service.empty() && !plan.loopback) {
         os::gain_network_rights();  // No thread exists yet.
+        if (const std::string& obstacle = obstacle_to_node_networks(); !obstacle.empty()) {
+            throw MissingCapability(obstacle);
+        }
     }
     Run run(plan);
     RunFollower follower(plan, options);

@@ -75,7 +75,7 @@ TEST_F(Environment, AStoredPlanWithoutLinkFaultsFallsBackToLoopback) {
     ASSERT_EQ(squall(failing_run).code, 1);
 
     expect_refused(1, squall("run --plan run/plan.json", without_namespaces), "share the loopback");
-    expect_refused(3,
+    expect_refused(2,
                    squall("run --plan run/plan.json --network netns", without_namespaces),
                    "cannot make namespaces");
 }
@@ -91,6 +91,7 @@ TEST_F(Environment, AStoredPlanWithLinkFaultsIsUnknownWithoutNamespaces) {
 
     for (const char* wrapper : {without_namespaces, limited}) {
         expect_refused(2, squall("run --plan plan.json", wrapper), "need network namespaces");
+        expect_refused(2, squall("run --plan plan.json --network netns", wrapper), "namespace");
     }
 }
 
@@ -109,19 +110,18 @@ TEST_F(Environment, ASuiteFallsBackToLoopbackAndTakesFlags) {
 TEST_F(Environment, OnLoopbackNoNodeStaysCutOff) {
     const Outcome outcome = squall(
         "run --system ./store.toml --set missing= --nodes 3 --faults none --time-limit 1 --rate 50 "
-        "--heal quorum --network loopback --out run");
+        "--min-ok 25 --heal quorum --network loopback --out run");
 
     expect_refused(1, outcome, "all nodes are healed");
     EXPECT_EQ(read("run/history.jsonl").find("a quorum only"), std::string::npos);
 }
 
 TEST_F(Environment, MergeKeepsTheFailureOfAPartThatHadOtherFlags) {
-    ASSERT_EQ(
-        squall(
-            "suite suite.toml --nodes 2 --time-limit 1 --keys 1 --set missing= --network loopback "
-            "--shard 1/1 --store part/suites.db --out part/suite")
-            .code,
-        1);
+    ASSERT_EQ(squall("suite suite.toml --nodes 2 --time-limit 1 --min-ok 25 --keys 1 --set "
+                     "missing= --network loopback "
+                     "--shard 1/1 --store part/suites.db --out part/suite")
+                  .code,
+              1);
 
     expect_refused(1, squall("suite merge suite.toml part --store a.db"), "INVALID", "not run");
     const Outcome same =

@@ -1,7 +1,11 @@
 #include "harness/os/child.hpp"
 
 #include <csignal>
+#include <linux/filter.h>
+#include <linux/seccomp.h>
 #include <poll.h>
+#include <sys/prctl.h>
+#include <sys/syscall.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
@@ -14,6 +18,7 @@ extern "C" {
 #include <array>
 #include <optional>
 #include <string>
+#include <thread>
 
 #include <boost/asio/io_context.hpp>
 #include <boost/asio/posix/stream_descriptor.hpp>
@@ -56,6 +61,25 @@ TEST_F(Children, ReportTheirExit) {
     EXPECT_TRUE(until([&] { return exited.has_value(); }));
     EXPECT_EQ(os::describe_exit(*exited), "exit code 3");
     EXPECT_FALSE(child->running());
+}
+
+TEST_F(Children, ReportTheirExitWherePidfdOpenIsRefused) {
+    // A seccomp filter cannot be removed, but it ends with its thread.
+    std::thread([this] {
+        std::array<sock_filter, 4> rules{{{BPF_LD | BPF_W | BPF_ABS, 0, 0, 0},
+                                          {BPF_JMP | BPF_JEQ | BPF_K, 0, 1, SYS_pidfd_open},
+                                          {BPF_RET | BPF_K, 0, 0, SECCOMP_RET_ERRNO | ENOSYS},
+                                          {BPF_RET | BPF_K, 0, 0, SECCOMP_RET_ALLOW}}};
+        const sock_fprog filter{4, rules.data()};
+        ASSERT_EQ(::prctl(PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0), 0);
+        ASSERT_EQ(::prctl(PR_SET_SECCOMP, SECCOMP_MODE_FILTER, &filter), 0);
+        ASSERT_EQ(::pidfd_open(::getpid(), 0), -1);
+
+        const auto child = spawn("sleep 0.1; exit 3");
+
+        ASSERT_TRUE(until([&] { return exited.has_value(); }));
+        EXPECT_EQ(os::describe_exit(*exited), "exit code 3");
+    }).join();
 }
 
 // The event of a descriptor that is closed before it is handled reaches whoever comes next.
