@@ -18,8 +18,8 @@
 namespace squall::harness::process::volume {
 namespace {
 
-using test::Tree;
-using test::tree_of;
+using harness::test::Tree;
+using harness::test::tree_of;
 
 /// Addresses the volume by paths, as the kernel would.
 class Directory {
