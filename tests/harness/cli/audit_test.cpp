@@ -55,7 +55,8 @@ TEST_F(AuditedService, EveryReportStatesTheBasisOfTheVerdict) {
         "[client.local_read]\nrequest = 'GET /local/{key}'\n"
         "[client.digest]\nrequest = 'GET /digest'\n");
 
-    const Outcome outcome = run("--nodes 3 --faults none --time-limit 3 --rate 100 --keep-data");
+    const Outcome outcome =
+        run("--nodes 3 --faults none --time-limit 3 --rate 100 --min-ok 100 --keep-data");
 
     ASSERT_EQ(outcome.code, 0) << outcome.output;
     for (const std::string& text :
@@ -74,10 +75,10 @@ TEST_F(AuditedService, EveryReportStatesTheBasisOfTheVerdict) {
 TEST_F(AuditedService, LocalReadsThatLackWritesAreDetectedByRunCheckAndSystemCheck) {
     define_raft(
         "[client.local_read]\nrequest = 'GET /local/other-{key}'\n"
-        "[client.digest]\nrequest = 'GET /status'\nvalue = '/term'\n");
+        "[client.digest]\nrequest = 'GET /status'\nvalue = '/version'\n");
 
     expect_refused(1,
-                   run("--nodes 3 --faults none --time-limit 2 --rate 50"),
+                   run("--nodes 3 --faults none --time-limit 2 --rate 50 --min-ok 50"),
                    "The replicas differ after healing",
                    "INVALID: replicas: n1 lacks");
     expect_refused(1, squall("check run"), "replicas: n1 lacks");
@@ -106,8 +107,8 @@ request = ["INCRBY", "{key}", "{value}"]
                                            std::pair{redis, "append"},
                                            std::pair{redis, "counter"}}) {
         define_store(client);
-        const std::string flags =
-            fmt::format("-w {} --faults none --time-limit 1 --rate 60 --concurrency 2", workload);
+        const std::string flags = fmt::format(
+            "-w {} --faults none --time-limit 1 --rate 60 --min-ok 40 --concurrency 2", workload);
 
         const Outcome alone = run(flags + " --nodes 1");
         const Outcome unreplicated = run(flags + " --nodes 2 --keys 2");
@@ -125,7 +126,7 @@ TEST_F(AuditedService, FindingNamesTheDefiniteRuleThatItRestsOn) {
 
     expect_refused(
         1,
-        run("--nodes 1 --faults none --time-limit 2 --until-violation"),
+        run("--nodes 1 --faults none --time-limit 60 --until-violation"),
         "counts as failed because rule 1 of [[client.definite]] (text = '^set$') matched "
         "the response 200 set",
         "set rules_first");

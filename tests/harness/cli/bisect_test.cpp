@@ -40,7 +40,8 @@ class Bisect : public Command {
 
 TEST_F(Bisect, NamesTheCommitThatBroughtTheFailure) {
     const Outcome failed = squall(
-        "run --bin ./node.py --nodes 1 --faults none --rate 200 --time-limit 1 --seed 1 --out run");
+        "run --bin ./node.py --nodes 1 --faults none --rate 200 --time-limit 1 --min-ok 100 --seed "
+        "1 --out run");
     ASSERT_EQ(failed.code, 1) << failed.output;
 
     const Outcome outcome =

@@ -10,8 +10,9 @@ namespace {
 class MaelstromRun : public Command {
   protected:
     [[nodiscard]] Outcome run(const std::string& flags) const {
-        return squall("run --seed 1 --time-limit 1 --rate 100 --keys 2 --operation-timeout 10 " +
-                      flags);
+        return squall(
+            "run --seed 1 --time-limit 1 --min-ok 25 --rate 100 --keys 2 --operation-timeout 10 " +
+            flags);
     }
 
     template <typename... Words>

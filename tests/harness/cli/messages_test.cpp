@@ -41,10 +41,11 @@ INSTANTIATE_TEST_SUITE_P(
     LongCommands,
     MessagesOf,
     ::testing::Values(
-        Long{"run",
-             "run --seeds 2 --seed 1 --nodes 3 --faults none --time-limit 3 --rate 300",
-             0,
-             "2 seeds"},
+        Long{
+            "run",
+            "run --seeds 2 --seed 1 --nodes 3 --faults none --time-limit 3 --min-ok 100 --rate 300",
+            0,
+            "2 seeds"},
         Long{"sim", "sim --seeds 3 --seed 1 --time-limit 5 --faults none", 0, "3 seeds"},
         Long{"shrinking", "sim --bug stale-read --seed 844601377", 1, "shrunk: linearizable"},
         Long{"suite", "suite ./one.toml", 0, "VALID: 1 cell,"},

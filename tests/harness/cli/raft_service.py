@@ -96,7 +96,7 @@ class Service:
     def request(self, client, method, path, body):
         raft, (_, kind, key) = self.raft, (path + "/").split("/")[:3]
         if kind == "status":
-            self.respond(client, 200, json.dumps({"role": raft.role, "term": raft.term}))
+            self.respond(client, 200, json.dumps({"role": raft.role, "term": raft.term, "version": 1}))
         elif kind == "digest":
             self.respond(client, 200, hashlib.sha256(json.dumps(raft.store, sort_keys=True).encode()).hexdigest())
         elif kind == "local":

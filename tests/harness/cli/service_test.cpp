@@ -34,6 +34,13 @@ ok = "^set$"
                           HTTP_STORE));
     }
 
+    /// A run lasts until it has enough operations for a verdict, however busy the machine is.
+    [[nodiscard]] Outcome squall(const std::string& arguments) const {
+        const bool extended =
+            arguments.starts_with("run ") && arguments.find("--min-ok") == std::string::npos;
+        return Command::squall(extended ? arguments + " --min-ok 100" : arguments);
+    }
+
     /// Asked through a program.
     void write_with_client(const std::string& argument) {
         write("store.toml",
@@ -228,7 +235,7 @@ request = "POST /release/{{key}}/{{holder}}"
     EXPECT_EQ(right.code, 0) << right.output;
 
     describe("0.1");
-    const Outcome wrong = squall(run + " --workload lock");
+    const Outcome wrong = squall(run + " --workload lock --min-ok 23");
     EXPECT_EQ(wrong.code, 1) << wrong.output;
     EXPECT_NE(wrong.output.find("INVALID: mutual-exclusion"), std::string::npos) << wrong.output;
     EXPECT_EQ(squall(run + " --workload fenced-lock --min-ok 23").code, 0);
@@ -393,7 +400,8 @@ TEST_F(Service, HasANetworkOfItsOwnWithoutRoot) {
     ASSERT_EQ(::chown(directory_.c_str(), nobody, nobody), 0);
     const std::string line = fmt::format(
         "cd {} && setpriv --reuid {} --regid {} --clear-groups {} run --system "
-        "./store.toml --nodes 1 --faults none --time-limit 3 --seed 1 --out run > log 2>&1",
+        "./store.toml --nodes 1 --faults none --time-limit 3 --min-ok 100 --seed 1 --out run > log "
+        "2>&1",
         directory_,
         nobody,
         nobody,

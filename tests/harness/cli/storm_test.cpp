@@ -20,7 +20,8 @@ namespace fs = std::filesystem;
 TEST_F(Storm, CorrectClusterSurvives) {
     const std::string run = directory_ + "/run";
 
-    const int code = exit_code(start({"run", "--time-limit", "12", "--seed", "7", "--out", run}));
+    const int code = exit_code(
+        start({"run", "--time-limit", "12", "--min-ok", "100", "--seed", "7", "--out", run}));
 
     EXPECT_EQ(code, 0) << log();
     EXPECT_NE(content_of(run + "/results.json").find("\"verdict\": \"valid\""), std::string::npos);
@@ -32,6 +33,7 @@ TEST_F(Storm, CorrectClusterSurvives) {
 TEST_F(Storm, MembersAndLeadersChangeOnRequest) {
     // A transfer to the current leader has no effect, so there are two with different targets.
     const std::string plan = WrittenPlan(std::chrono::seconds(9))
+                                 .set("min_ok", 100)
                                  .change_member(1, "leader", {1000, 1500})
                                  .change_member(3, "removed", {2500, 1500})
                                  .change_member(2, "leader", {5000, 1500})
@@ -47,6 +49,7 @@ TEST_F(Storm, MembersAndLeadersChangeOnRequest) {
 TEST_F(Storm, OperatorProceduresLeaveTheClusterValid) {
     const std::string plan =
         WrittenPlan(std::chrono::seconds(13))
+            .set("min_ok", 100)
             .operate({{"nodes", {2, 3}}, {"way", "joining"}}, {0, 1500})
             .operate({{"nodes", {1}}, {"way", "replaced"}, {"id", "same"}}, {2500, 1500})
             .operate({{"nodes", {2}},
@@ -83,6 +86,8 @@ TEST_P(StormOfWorkload, IsValidOnACorrectCluster) {
                                       "none",
                                       "--time-limit",
                                       "4",
+                                      "--min-ok",
+                                      "100",
                                       "--seed",
                                       "1",
                                       "--out",
@@ -155,6 +160,7 @@ TEST_F(Storm, FullDiskIsVoidNotABug) {
 
 TEST_F(Storm, TwoAtOnceDoNotMeet) {
     const std::string plan = WrittenPlan(std::chrono::seconds(5))
+                                 .set("min_ok", 100)
                                  .kill(1, {1000, 1000})
                                  .pause(2, {3000, 1000})
                                  .save(directory_);
@@ -166,7 +172,8 @@ TEST_F(Storm, TwoAtOnceDoNotMeet) {
     EXPECT_EQ(exit_code(other), 0) << log();
 }
 
-/// A busy machine makes a cluster slow, not wrong.
+/// A busy machine makes a cluster slow, not wrong. Coverage requires writes in a fifth of the
+/// seconds, so within five seconds, the write that the first fault waits for is enough.
 TEST_F(Storm, BesideCpuHogsIsNeverInvalid) {
     std::vector<pid_t> hogs;
     for (unsigned i = 0; i < 2 * std::thread::hardware_concurrency(); ++i) {
@@ -180,7 +187,7 @@ TEST_F(Storm, BesideCpuHogsIsNeverInvalid) {
 
     const int code = exit_code(start({"run",
                                       "--time-limit",
-                                      "6",
+                                      "5",
                                       "--min-ok",
                                       "100",
                                       "--interval",

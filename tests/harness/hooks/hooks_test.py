@@ -292,7 +292,7 @@ class Users(Service):
 
 
 class Patches(Service):
-    SHORT = ("--time-limit", "1", "--faults", "none", "--seed", "1", "--shrink-budget", "1s")
+    SHORT = ("--time-limit", "1", "--min-ok", "25", "--faults", "none", "--seed", "1", "--shrink-budget", "1s")
 
     def commit(self, message):
         for command in (["init", "-q"], ["add", "s.toml", "hooked_store.py"],

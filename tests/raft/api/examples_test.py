@@ -45,6 +45,7 @@ def plan_for(program: str, workload: str) -> dict:
     faults = [("partition", isolate(1)), ("kill", {"kill": [2]}), ("partition", isolate(3)), ("kill", {"kill": [1]})]
     return {"squall_plan": 1, "seed": 1, "system": "maelstrom", "program": [program], "workload": workload,
             "nodes": 3, "pinned_clients": 3, "rate": 300, "time_limit_ms": 9000, "recovery_bound_ms": 16000,
+            "min_ok": 100,
             "timing": {"election_min_ms": 500, "election_max_ms": 1000}, "fault_classes": ["kill", "partition"],
             "faults": [{"id": number, "name": name, "at_ms": 1500 * number, "duration_ms": 1200, "action": action}
                        for number, (name, action) in enumerate(faults, 1)]}
