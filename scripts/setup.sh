@@ -212,7 +212,7 @@ provide_clang_tidy() {
   export SQUALL_CLANG_TIDY
 }
 
-# resolve_python: puts the real interpreter first in PATH. The shim of a version manager makes each start ten times slower.
+# resolve_python: puts the real interpreter first in PATH. The shim of a version manager slows every start.
 resolve_python() {
   local interpreter
   interpreter=$(python3 -c 'import sys; print(sys.executable)') || return 0

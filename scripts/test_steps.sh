@@ -37,21 +37,24 @@ test_step() {
 # background_test_step NAME PRESET CTEST_ARGS...: a test_step that uses the processor time that the next steps leave.
 # Its output is held back until await_background_step.
 background_test_step() {
+  # The step's shell ends only when await_background_step releases this lock. Otherwise its CPU time would be added to
+  # the step that is running.
+  exec {background_gate}>"$results/background.lock"
+  flock "$background_gate"
   # Unlike `&`, a process substitution leaves SIGINT enabled, so Ctrl-C ends these tests too.
   exec {background}< <(
+    exec {background_gate}>&-
     renice -n $(($(nice) + 5)) -p "$BASHPID" >/dev/null || true
     test_step "$@" >"$results/background.out" 2>&1
-    cat "$results/background.out"
-    # More than a pipe holds, so this shell ends in await_background_step. Otherwise its CPU time would be added to
-    # the step that is running.
-    head -c 2M /dev/zero
+    flock "$results/background.lock" cat "$results/background.out"
   )
   background_pid=$!
 }
 
 await_background_step() {
-  tr -d '\0' <&"$background"
-  exec {background}<&-
+  flock --unlock "$background_gate"
+  cat <&"$background"
+  exec {background}<&- {background_gate}>&-
   wait "$background_pid" || true
 }
 
