@@ -25,7 +25,7 @@ using testing::HasSubstr;
 
 /// Adds numbers, and throws on other text. Each result is padded with the command's trailing
 /// spaces.
-class StrictSum final : public replica::StateMachine {
+class StrictSum : public replica::StateMachine {
   public:
     std::optional<replica::Outcome> apply(std::string_view command) override {
         if (command == "throw an int") {
@@ -227,16 +227,24 @@ class ThreadNotingStore final : public LogStore {
   public:
     explicit ThreadNotingStore(Threading declared) : declared_(declared) {}
 
-    [[nodiscard]] Recovered recover() override { return {}; }
+    [[nodiscard]] Recovered recover() override { return memory_.recover(); }
 
-    void write(std::span<const Persist>) override { writer = std::this_thread::get_id(); }
+    void write(std::span<const Persist> writes) override {
+        writer = std::this_thread::get_id();
+        memory_.write(writes);
+        for (const Persist& each : writes) {
+            has_snapshot = has_snapshot || each.snapshot.has_value();
+        }
+    }
 
     [[nodiscard]] Threading threading() const override { return declared_; }
 
     std::thread::id writer;
+    std::atomic<bool> has_snapshot = false;
 
   private:
     Threading declared_;
+    MemoryLogStore memory_;
 };
 
 TEST_F(NodeContract, OnlyASerialStoreIsWrittenOnTheThreadOfTheStateMachine) {
@@ -253,6 +261,45 @@ TEST_F(NodeContract, OnlyASerialStoreIsWrittenOnTheThreadOfTheStateMachine) {
 
         EXPECT_EQ(testing::internal::GetCapturedStderr().empty(), declared != unspecified);
         EXPECT_EQ(store.writer == applier, declared == serial);
+    }
+}
+
+class CopyNotingSum final : public StrictSum {
+  public:
+    explicit CopyNotingSum(std::atomic<bool>& copied) : copied_(copied) {}
+
+    [[nodiscard]] std::unique_ptr<StateMachine> copy() const override {
+        copied_ = true;
+        auto made = std::make_unique<StrictSum>();
+        EXPECT_TRUE(made->restore(snapshot()));
+        return made;
+    }
+
+  private:
+    std::atomic<bool>& copied_;
+};
+
+TEST_F(NodeContract, ASerialStoreGetsSnapshotsWithoutACopyForAnotherThread) {
+    using enum LogStore::Threading;
+    cluster_.config.snapshot_interval = 4;
+    for (const LogStore::Threading declared : {concurrent, serial}) {
+        ThreadNotingStore store(declared);
+        std::atomic<bool> copied = false;
+        const NodeParts usual = cluster_.parts(1, {1});
+        const NodeParts parts{usual.config, store, usual.transport, [&] {
+                                  return std::make_unique<CopyNotingSum>(copied);
+                              }};
+        std::optional<std::string> sum;
+        {
+            Node node(parts);
+            await_condition([&] {
+                sum = node.submit("1").get().value;
+                return store.has_snapshot.load();
+            });
+        }
+
+        EXPECT_EQ(copied, declared == concurrent);
+        EXPECT_EQ(Node(parts).submit("0").get().value, sum);
     }
 }
 
