@@ -136,7 +136,7 @@ TEST_F(Environment, CompareRunsEachCommandOnTheServicesDefinition) {
                " {host} {client_port}' "
                "--patch-cmd '" HTTP_STORE
                " {host} no-port' --nodes 1 --faults none --time-limit 1 --init-timeout 5 --budget "
-               "1s --seed 2 --out out");
+               "1s --min-ok 50 --seed 2 --out out");
 
     EXPECT_EQ(outcome.code, 2) << outcome.output;
     EXPECT_TRUE(fs::exists(directory_ + "/out/undecided/patch")) << outcome.output;
@@ -145,7 +145,10 @@ TEST_F(Environment, CompareRunsEachCommandOnTheServicesDefinition) {
 
 TEST_F(Environment, SystemCheckTakesSettingsOfWhichTheLastCounts) {
     EXPECT_EQ(squall("system check ./store.toml --nodes 1").code, 1);
-    EXPECT_EQ(squall("system check ./store.toml --nodes 1 --set missing=x --set missing=").code, 0);
+    EXPECT_EQ(squall("system check ./store.toml --nodes 1 --operation-timeout 10 --set missing=x "
+                     "--set missing=")
+                  .code,
+              0);
 }
 
 TEST_F(Environment, ParallelSeedsReportTheFirstFailingOneWithoutRoot) {

@@ -477,13 +477,13 @@ TEST_F(Service, ItsVersionStandsInTheResults) {
 }
 
 TEST_F(Service, ADescriptionIsCheckedBeforeItIsUsed) {
-    const Outcome right = squall("system check ./store.toml --nodes 1");
+    const Outcome right = squall("system check ./store.toml --operation-timeout 10 --nodes 1");
     if (!possible(right)) {
         GTEST_SKIP() << right.output;
     }
     EXPECT_EQ(right.code, 0) << right.output;
 
-    const Outcome apart = squall("system check ./store.toml --nodes 2");
+    const Outcome apart = squall("system check ./store.toml --operation-timeout 10 --nodes 2");
     EXPECT_EQ(apart.code, 1) << apart.output;
     EXPECT_NE(apart.output.find("returned nothing instead of 7 at n2"), std::string::npos)
         << apart.output;

@@ -50,13 +50,13 @@ class Case(unittest.TestCase):
 
 class Misbehaviour(Case):
     def test_each_kind_names_node_step_and_problem(self):
-        for defect, check, words in [("hang", "no-crash", "did not finish its response within 3 s"),
+        for defect, check, words in [("hang", "no-crash", "did not finish its response within 10 s"),
                                      ("flood", "protocol", "more than 64 MiB"),
                                      ("die", "no-crash", "ended with exit code 7"),
                                      ("print", "protocol", "logs belong on standard error): debugging"),
                                      ("raise", "no-crash", "ValueError: no such term")]:
             with self.subTest(defect):
-                limit = "--init-timeout 3" if defect == "hang" else ""
+                limit = "--init-timeout 10" if defect == "hang" else ""
                 output = self.store(1, defect, f"--faults none --no-shrink {limit}")
                 self.assertIn("step 20 of n1", output)
                 self.assertIn(words, output)

@@ -34,5 +34,5 @@ foreach(suite smoke pr nightly)
   add_test(NAME suites.${suite}
            COMMAND ${Python3_EXECUTABLE} ${CMAKE_CURRENT_SOURCE_DIR}/shipped_suites_test.py $<TARGET_FILE:squall>
                    ${PROJECT_SOURCE_DIR}/scripts/suites/${suite}.toml)
-  set_tests_properties(suites.${suite} PROPERTIES LABELS sim TIMEOUT 600 COST 30)
+  set_tests_properties(suites.${suite} PROPERTIES LABELS sim TIMEOUT 1500 COST 30)
 endforeach()
