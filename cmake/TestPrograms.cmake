@@ -13,7 +13,7 @@ function(squall_test_program name)
   add_executable(${name})
   target_link_libraries(${name} PRIVATE squall_test_main)
   target_precompile_headers(${name} REUSE_FROM squall_test_main)
-  if(CMAKE_BUILD_TYPE STREQUAL "Release")
+  if(CMAKE_BUILD_TYPE STREQUAL "Release" OR SQUALL_SANITIZE)
     # As options, they precede the unoptimized object of the tests.
     squall_objects(hot ${arg_HOT})
     target_link_options(${name} PRIVATE ${hot})
