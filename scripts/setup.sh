@@ -197,7 +197,7 @@ fetch_peer() (
   touch "$directory/.complete"
 )
 
-# provide_clang_tidy: exports the command as SQUALL_CLANG_TIDY. Version 22 takes half the time of Debian 12's version 16,
+# provide_clang_tidy: exports the command as SQUALL_CLANG_TIDY. Version 22 is faster than Debian 12's version 16,
 # which is the fallback without micromamba. Its package lacks the compiler's own headers, so it uses those of clang 16.
 provide_clang_tidy() {
   local version=22.1.0
