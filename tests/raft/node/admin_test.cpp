@@ -35,7 +35,7 @@ std::pair<int, std::string> admin(const TestCluster& cluster,
 
 bool await_members(const TestCluster& cluster, NodeId node, const char* field, const auto& value) {
     return eventually([&] {
-        const auto status = status_of(cluster, node);
+        const auto status = durable_status_of(cluster, node);
         return status && status->at("members").at(field) == value;
     });
 }

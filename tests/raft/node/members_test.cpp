@@ -29,7 +29,7 @@ bool change_members(const TestCluster& cluster, const std::vector<MemberChange>&
 /// The node goes by these voters, and no change is under way.
 bool await_voters(const TestCluster& cluster, NodeId node, const std::vector<NodeId>& voters) {
     return eventually([&] {
-        const auto status = status_of(cluster, node);
+        const auto status = durable_status_of(cluster, node);
         return status && status->at("members").at("voters") == voters &&
                status->at("members").at("outgoing").empty() &&
                (status->at("role") != "leader" || status->at("members").at("settled"));
@@ -38,7 +38,7 @@ bool await_voters(const TestCluster& cluster, NodeId node, const std::vector<Nod
 
 bool await_level(const TestCluster& cluster, NodeId node, Level level) {
     return eventually([&] {
-        const auto status = status_of(cluster, node);
+        const auto status = durable_status_of(cluster, node);
         return status && status->at("members").at("level") == level;
     });
 }

@@ -106,6 +106,11 @@ std::optional<nlohmann::json> status_of(const TestCluster& cluster, NodeId id) {
     return client.status();
 }
 
+std::optional<nlohmann::json> durable_status_of(const TestCluster& cluster, NodeId id) {
+    auto status = status_of(cluster, id);
+    return status && status->at("durable") == status->at("last") ? status : std::nullopt;
+}
+
 NodeId leader_of(const TestCluster& cluster, NodeId without) {
     NodeId leader = no_node;
     for (NodeId id = 1; id <= cluster.size(); ++id) {

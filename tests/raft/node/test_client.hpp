@@ -57,6 +57,11 @@ class TestClient {
 /// The node's status, or nothing when it does not answer.
 [[nodiscard]] std::optional<nlohmann::json> status_of(const TestCluster& cluster, NodeId id);
 
+/// As `status_of`, but nothing while the node's log is not durable. A configuration takes effect
+/// before it is on the disk, so a test that kills the node afterwards must wait for this status.
+[[nodiscard]] std::optional<nlohmann::json> durable_status_of(const TestCluster& cluster,
+                                                              NodeId id);
+
 /// The node that the whole cluster, except `without`, follows; 0 when there is none yet.
 [[nodiscard]] NodeId leader_of(const TestCluster& cluster, NodeId without = no_node);
 

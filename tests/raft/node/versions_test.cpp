@@ -71,7 +71,7 @@ TEST_F(Versions, OnceAllAreNewTheOldOneIsRefusedWithASentence) {
     use(cluster, 3, false);
     cluster.start(3);
     ASSERT_TRUE(eventually([&] {
-        const auto status = status_of(cluster, 3);
+        const auto status = durable_status_of(cluster, 3);
         return status && status->at("members").at("level") == newest_level;
     }));
 

@@ -245,13 +245,15 @@ def panics_when_late():
 
 
 def restarts_once():
-    """Cannot start a second time on the same directory."""
+    """Cannot start a second time on the same directory. n1 serves only after such an attempt."""
     marker = os.path.join(os.environ["SQUALL_DATA_DIR"], "started")
     if os.path.exists(marker):
         print("the directory is in use", file=sys.stderr, flush=True)
-        sys.exit(3)
+        _, init = next(lines())
+        send(init["node_id"], "n1", {"type": "leaving"})
+        os._exit(3)
     open(marker, "w").close()
-    serve()
+    serve(store=Store(waits=True))
 
 
 def leads_twice():

@@ -271,7 +271,7 @@ TEST_F(Stdio, WithoutDelayTheSameProgramDoesNotPanic) {
 }
 
 TEST_F(Stdio, ANodeThatCannotStartAgainIsAFinding) {
-    Plan plan = plan_of("restarts_once", 2s);
+    Plan plan = until_more_than(50, plan_of("restarts_once", 2s));
     add(plan, 300ms, 300ms, nemesis::KillFault{{3}});
     const Check crash = check(run(plan), "no-crash");
     EXPECT_THAT(crash.reason, HasSubstr("n3 ended by itself: exit code 3"));
