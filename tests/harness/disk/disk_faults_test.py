@@ -128,11 +128,14 @@ class HeldSync(Runs):
 
 class Errors(Runs):
     def test_a_node_that_exits_on_errors_is_restarted(self):
-        faults = [rule(400, write_error=1), rule(2400, sync_error=1), rule(4400, full=True), rule(6400, stuck=True),
-                  rule(7200, sync_delay_ms=50), power(8000)]
-        self.expect(0, self.store("correct", faults, time_limit_ms=8500))
-        self.assertIn("after an injected disk error", (self.run_directory / "history.jsonl").read_text())
-        self.assertEqual(len([amount for amount in self.effect("disk").values() if amount > 0]), 5)
+        # Each run has one fatal error, because a slow restart could outlast the next fault.
+        effects = set()
+        for faults in ([rule(300, sync_delay_ms=50), rule(1100, write_error=1)], [rule(1100, sync_error=1)],
+                       [rule(300, stuck=True), rule(1100, full=True)]):
+            self.expect(0, self.store("correct", [*faults, power(2700)]))
+            self.assertIn("after an injected disk error", (self.run_directory / "history.jsonl").read_text())
+            effects |= {name for name, amount in self.effect("disk").items() if amount > 0}
+        self.assertEqual(len(effects), 5)
 
     def test_an_ignored_write_error_is_detected(self):
         self.expect(1, self.store("ignores-write-errors", [rule(500, write_error=0.5), power(1500)]))
