@@ -41,4 +41,24 @@ Address listen_on(tcp::acceptor& acceptor, const Address& address, std::string_v
                     host.problem));
 }
 
+void report_resolution(const Logger& logger,
+                       const Address& address,
+                       const boost::asio::ip::address& ip,
+                       std::string_view name) {
+    boost::system::error_code not_numeric;
+    boost::asio::ip::make_address(address.host, not_numeric);
+    if (!not_numeric || address.host == "localhost" || address.host.ends_with(".localhost")) {
+        return;
+    }
+    report(logger,
+           ip.is_loopback() ? LogLevel::warning : LogLevel::info,
+           fmt::format("{} ({}) resolves to {}{}",
+                       to_string(address),
+                       name,
+                       ip.to_string(),
+                       ip.is_loopback() ? ", which other machines cannot reach; listen on an IP "
+                                          "address and advertise the name"
+                                        : ""));
+}
+
 }  // namespace squall::raft::net

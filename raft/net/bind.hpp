@@ -5,6 +5,7 @@
 
 #include <boost/asio/ip/tcp.hpp>
 
+#include "raft/logger.hpp"
 #include "raft/net/address.hpp"
 
 namespace squall::raft::net {
@@ -15,5 +16,12 @@ namespace squall::raft::net {
 [[nodiscard]] Address listen_on(boost::asio::ip::tcp::acceptor& acceptor,
                                 const Address& address,
                                 std::string_view name);
+
+/// Logs the address `ip` on which a host name listens. It warns of a loopback address for a name
+/// other than localhost, because Debian gives a machine's own name such an address.
+void report_resolution(const Logger& logger,
+                       const Address& address,
+                       const boost::asio::ip::address& ip,
+                       std::string_view name);
 
 }  // namespace squall::raft::net

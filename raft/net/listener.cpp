@@ -51,6 +51,11 @@ Listener::Listener(boost::asio::io_context& io, Config config, Traffic& traffic)
 
 void Listener::start(OnGreeted on_greeted) {
     on_greeted_ = std::move(on_greeted);
+    error_code error;
+    const auto endpoint = acceptor_.local_endpoint(error);
+    if (!error) {
+        report_resolution(config_.logger, bound_, endpoint.address(), config_.name);
+    }
     accept();
     watch_later();
 }

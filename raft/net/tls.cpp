@@ -149,6 +149,9 @@ class OpenSslContext final : public TlsContext {
         // Without resumption, every connection proves its certificate.
         ::SSL_CTX_set_num_tickets(context, 0);
         ::SSL_CTX_set_verify(context, SSL_VERIFY_PEER | SSL_VERIFY_FAIL_IF_NO_PEER_CERT, nullptr);
+        // An intermediate CA is an anchor too. Requiring its root would admit the root's other
+        // certificates. The flag is on the store, so that `trusts` agrees with handshakes.
+        ::X509_STORE_set_flags(::SSL_CTX_get_cert_store(context), X509_V_FLAG_PARTIAL_CHAIN);
         // OpenSSL would otherwise wait for a password on the terminal.
         ::SSL_CTX_set_default_passwd_cb(context, [](char*, int, int, void*) { return 0; });
         require_file(::SSL_CTX_load_verify_locations(context, files.ca.c_str(), nullptr),

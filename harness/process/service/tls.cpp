@@ -80,6 +80,9 @@ std::unique_ptr<TlsSession> TlsContext::open(boost::asio::ip::tcp::socket& socke
         };
         if (!settings_.ca.empty()) {
             context.set_verify_mode(ssl::verify_peer);
+            // The CA may be an intermediate one.
+            ::X509_STORE_set_flags(::SSL_CTX_get_cert_store(context.native_handle()),
+                                   X509_V_FLAG_PARTIAL_CHAIN);
             context.load_verify_file(settings_.ca, error);
             require("ca", settings_.ca);
         }

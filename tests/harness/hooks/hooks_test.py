@@ -263,6 +263,13 @@ class Security(Service):
         self.expect(0, "--faults none --set habit=tls")
         self.define(prepare + tls.replace("NAME", "another"), ready="4s")
         self.expect(3, "--faults none --set habit=tls", "certificate verify failed")
+        # An intermediate CA is the client's only trust anchor.
+        new = "openssl req -x509 -newkey ed25519 -nodes"
+        chain = (f"test -e $0.key || ({new} -subj /CN=root -keyout $0.root -out $0.root.crt && "
+                 f"{new} -subj /CN=ca -keyout $0.ca -out $0.ca.crt -CA $0.root.crt -CAkey $0.root && "
+                 f"{new} -subj /CN=store -keyout $0.key -out $0.crt -CA $0.ca.crt -CAkey $0.ca)")
+        self.define(prepare.replace(make, chain) + tls.replace("NAME", "store").replace("pem.crt", "pem.ca.crt", 1))
+        self.expect(0, "--faults none --set habit=tls")
 
     def test_redis_auth(self):
         for code, password, words in [(0, "secret", []), (3, "wrong", ["AUTH failed: WRONGPASS"])]:

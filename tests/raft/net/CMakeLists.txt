@@ -1,5 +1,5 @@
 squall_test(api_unit_tests
-            SOURCES address_test.cpp hello_test.cpp limits_test.cpp names_test.cpp throttled_log_test.cpp
+            SOURCES address_test.cpp bind_test.cpp hello_test.cpp limits_test.cpp names_test.cpp throttled_log_test.cpp
             DEPS squall_raft_net Boost::headers)
 
 find_package(OpenSSL 1.1.1)

@@ -24,7 +24,7 @@ using Certificate = std::shared_ptr<X509>;
 }
 
 /// Writes `stem`.pem and `stem`.key. Without an issuer, the certificate is a self-signed CA.
-void generate(const std::string& stem, X509* issuer, EVP_PKEY* issuer_key, int days) {
+void generate(const std::string& stem, X509* issuer, EVP_PKEY* issuer_key, int days, bool is_ca) {
     const std::shared_ptr<EVP_PKEY_CTX> generator(::EVP_PKEY_CTX_new_id(EVP_PKEY_ED25519, nullptr),
                                                   ::EVP_PKEY_CTX_free);
     EVP_PKEY* generated = nullptr;
@@ -37,8 +37,8 @@ void generate(const std::string& stem, X509* issuer, EVP_PKEY* issuer_key, int d
     ::X509_set_version(x509, 2);
     ::X509_gmtime_adj(::X509_getm_notBefore(x509), -2 * day_s);
     ::X509_gmtime_adj(::X509_getm_notAfter(x509), days * day_s);
-    // All authorities have the same name, so that only their signatures tell them apart.
-    const char* name = issuer == nullptr ? "authority" : "program";
+    // All roots have the same name, so that only their signatures tell them apart.
+    const char* name = issuer == nullptr ? "authority" : is_ca ? "intermediate" : "program";
     ::X509_NAME_add_entry_by_txt(::X509_get_subject_name(x509),
                                  "CN",
                                  MBSTRING_ASC,
@@ -50,7 +50,7 @@ void generate(const std::string& stem, X509* issuer, EVP_PKEY* issuer_key, int d
     ::X509_set_pubkey(x509, key.get());
     const std::shared_ptr<X509_EXTENSION> constraints(
         ::X509V3_EXT_conf_nid(
-            nullptr, nullptr, NID_basic_constraints, issuer == nullptr ? "CA:TRUE" : "CA:FALSE"),
+            nullptr, nullptr, NID_basic_constraints, is_ca ? "CA:TRUE" : "CA:FALSE"),
         ::X509_EXTENSION_free);
     ::X509_add_ext(x509, constraints.get(), -1);
     ASSERT(::X509_sign(x509, issuer == nullptr ? key.get() : issuer_key, nullptr) > 0);
@@ -61,11 +61,15 @@ void generate(const std::string& stem, X509* issuer, EVP_PKEY* issuer_key, int d
 
 }  // namespace
 
-Authority::Authority() {
+Authority::Authority(const Authority* parent) {
     std::string name = std::filesystem::temp_directory_path() / "squall-tls-XXXXXX";
     ASSERT(::mkdtemp(name.data()) != nullptr);
     directory_ = name;
-    generate(directory_ / "ca", nullptr, nullptr, 1);
+    if (parent == nullptr) {
+        generate(directory_ / "ca", nullptr, nullptr, 1, true);
+    } else {
+        parent->sign(directory_ / "ca", 1, true);
+    }
 }
 
 Authority::~Authority() {
@@ -73,14 +77,18 @@ Authority::~Authority() {
     std::filesystem::remove_all(directory_, ignored);
 }
 
-TlsFiles Authority::issue(const Authority& trusted, int days) {
+void Authority::sign(const std::string& stem, int days, bool is_ca) const {
     const Certificate own(::PEM_read_bio_X509(pem_file(ca(), "r").get(), nullptr, nullptr, nullptr),
                           ::X509_free);
     const Key key(::PEM_read_bio_PrivateKey(
                       pem_file(directory_ / "ca.key", "r").get(), nullptr, nullptr, nullptr),
                   ::EVP_PKEY_free);
+    generate(stem, own.get(), key.get(), days, is_ca);
+}
+
+TlsFiles Authority::issue(const Authority& trusted, int days) {
     const std::string stem = directory_ / std::to_string(++issued_);
-    generate(stem, own.get(), key.get(), days);
+    sign(stem, days, false);
     return {trusted.ca(), stem + ".pem", stem + ".key"};
 }
 

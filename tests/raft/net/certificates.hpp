@@ -11,7 +11,8 @@ namespace squall::raft::net::test {
 
 class Authority {
   public:
-    Authority();
+    /// With a `parent`, it is an intermediate CA.
+    explicit Authority(const Authority* parent = nullptr);
     ~Authority();
     Authority(const Authority&) = delete;
     Authority& operator=(const Authority&) = delete;
@@ -25,6 +26,8 @@ class Authority {
     [[nodiscard]] TlsFiles issue() { return issue(*this); }
 
   private:
+    void sign(const std::string& stem, int days, bool is_ca) const;
+
     std::filesystem::path directory_;
     int issued_ = 0;
 };

@@ -73,6 +73,20 @@ TEST(Tls, ARequestNeedsAValidCertificate) {
     EXPECT_TRUE(node.logs("expired"));
 }
 
+TEST(Tls, AnIntermediateCaAdmitsOnlyItsOwnCertificates) {
+    Authority root;
+    Authority cluster(&root);
+    Authority sibling(&root);
+    const TestPeer node(secured(1, cluster.issue()));
+
+    EXPECT_EQ(ask(node.address(), 1, "x", ask_timeout, cluster.issue()).payload, "re: x");
+    EXPECT_FALSE(ask(node.address(), 1, "x", ask_timeout, root.issue(cluster)).payload);
+    EXPECT_FALSE(ask(node.address(), 1, "x", ask_timeout, sibling.issue(cluster)).payload);
+    // raft-node uses this to refuse a client CA whose certificates could act as members.
+    EXPECT_TRUE(load_tls(cluster.issue())->trusts(cluster.ca()));
+    EXPECT_FALSE(load_tls(cluster.issue())->trusts(sibling.ca()));
+}
+
 TEST(Tls, TheDiallerRefusesAForeignOrPlainNode) {
     Authority authority;
     Authority foreign;
