@@ -7,6 +7,9 @@
 
 #include <fmt/format.h>
 
+#include "raft/replica/snapshot_buffers.hpp"
+#include "raft/replica/streaming_state_machine.hpp"
+
 namespace squall::testing {
 namespace {
 
@@ -64,6 +67,39 @@ void play_restored(Turn& turn) {
     turn.play();
 }
 
+struct StringSink final : raft::SnapshotSink {
+    void append(std::string_view bytes) override { data->append(bytes); }
+
+    std::shared_ptr<const raft::SnapshotSource> finish() override { return nullptr; }
+
+    std::shared_ptr<std::string> data = std::make_shared<std::string>();
+};
+
+/// Uses the stream buffers of a node. Unlike those of `snapshot` and `restore`, they do not seek.
+void play_streamed(Turn& turn) {
+    if (!raft::replica::is_streaming(*turn.machine)) {
+        return;
+    }
+    StringSink sink;
+    // `save` cannot observe the capacity, and a node's would be slow to allocate for every call.
+    raft::replica::SinkBuffer written(sink, raft::limits::kib(1));
+    std::ostream out(&written);
+    out.exceptions(std::ios::badbit);
+    raft::replica::save_state(*turn.machine, out);
+    written.drain();
+
+    const raft::Snapshot snapshot{.data = sink.data};
+    raft::replica::SourceBuffer read(snapshot, 0, sink.data->size());
+    std::istream in(&read);
+    in.exceptions(std::ios::badbit);
+    turn.machine = turn.make();
+    if (!raft::replica::load_state(*turn.machine, in)) {
+        throw std::runtime_error("load() refused a snapshot");
+    }
+    turn.before = text_of(turn.machine->snapshot());
+    turn.play();
+}
+
 void play_rolled_back(Turn& turn) {
     const std::string snapshot = turn.machine->snapshot();
     turn.play();
@@ -94,6 +130,9 @@ constexpr std::array twins{
     Twin{
         "Reading changes the state", "without earlier queries or snapshots", play_with_fewer_reads},
     Twin{"The snapshot does not restore the state", "on a restored instance", play_restored},
+    Twin{"save() or load() fails on a node's streams, which cannot seek or report their size",
+         "with these streams",
+         play_streamed},
     Twin{"restore() keeps old state", "after restoring a used instance", play_rolled_back},
     Twin{"copy() is not an independent, equal copy", "with copy()", play_copied},
 };

@@ -4,6 +4,7 @@
 #include <charconv>
 #include <cstdlib>
 #include <filesystem>
+#include <iostream>
 #include <utility>
 
 #include <fmt/format.h>
@@ -128,6 +129,15 @@ Conclusion sweep_seeds(const StateMachineTest& test, const std::string& argument
         return {false,
                 fmt::format(
                     "only {} of {} runs tested anything: {}", passed, passed + inconclusive, lack)};
+    }
+    if (passed < test.runs) {
+        // GoogleTest does not show the message of an assertion that holds.
+        std::cerr << fmt::format(
+            "squall::testing: warning: only {} of {} runs finished within the time_limit of {} ms; "
+            "raise it or lower `runs`\n",
+            passed,
+            test.runs,
+            test.time_limit.count());
     }
     return {true, fmt::format("{} runs passed, {} were inconclusive", passed, inconclusive)};
 }

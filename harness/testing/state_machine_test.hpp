@@ -64,8 +64,8 @@ struct StateMachineTest {
     std::uint32_t runs = 200;
     /// Commands and queries in each run.
     std::uint32_t operations = 200;
-    /// No further run starts after this time, and those that have passed suffice. Shrinking a
-    /// failure may take half as long again.
+    /// No further run starts after this time, and those that have passed suffice, with a warning
+    /// on standard error. Shrinking a failure may take half as long again.
     std::chrono::milliseconds time_limit = std::chrono::seconds(10);
 };
 

@@ -19,7 +19,10 @@ inline constexpr std::size_t snapshot_buffer_bytes = limits::kib(256);
 /// Passes its output to a sink, and computes the checksum.
 class SinkBuffer final : public std::streambuf {
   public:
-    explicit SinkBuffer(SnapshotSink& sink) : sink_(sink) { rewind(); }
+    explicit SinkBuffer(SnapshotSink& sink, std::size_t capacity = snapshot_buffer_bytes)
+        : sink_(sink), buffer_(capacity, '\0') {
+        rewind();
+    }
 
     /// Writes the buffered bytes, and returns the checksum of all bytes so far.
     std::uint32_t drain() {
@@ -40,7 +43,7 @@ class SinkBuffer final : public std::streambuf {
     void rewind() { setp(buffer_.data(), buffer_.data() + buffer_.size()); }
 
     SnapshotSink& sink_;
-    std::string buffer_ = std::string(snapshot_buffer_bytes, '\0');
+    std::string buffer_;
     std::uint32_t checksum_ = 0;
 };
 

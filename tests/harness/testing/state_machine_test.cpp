@@ -12,6 +12,7 @@
 
 #include "harness/os/files.hpp"
 #include "harness/testing/gtest.hpp"
+#include "raft/replica/streaming_state_machine.hpp"
 #include "tests/test_settings.hpp"
 
 namespace {
@@ -277,7 +278,61 @@ TEST_F(StateMachineTesting, TheTimeLimitEndsATest) {
     test.seed = 1;
     test.time_limit = {};
 
-    EXPECT_STREQ(check(test).message(), "1 runs passed, 0 were inconclusive");
+    for (const std::uint32_t runs : {1U, 7U}) {
+        test.runs = runs;
+        testing::internal::CaptureStderr();
+        EXPECT_STREQ(check(test).message(), "1 runs passed, 0 were inconclusive");
+        EXPECT_THAT(testing::internal::GetCapturedStderr(),
+                    testing::Conditional(runs == 1, "", HasSubstr("only 1 of 7 runs")));
+    }
+}
+
+/// `habit` names a use of the streams that works only on string streams; empty: none.
+class StreamedText final : public squall::raft::replica::StreamingStateMachine {
+  public:
+    explicit StreamedText(std::string_view habit) : habit_(habit) {}
+
+    std::optional<Outcome> apply(std::string_view command) override {
+        text_ += command;
+        return Outcome{};
+    }
+
+    [[nodiscard]] std::optional<std::string> query(std::string_view /*question*/) const override {
+        return text_;
+    }
+
+    void save(std::ostream& out) const override {
+        out << text_;
+        if (habit_ == "seekp") {
+            out.seekp(0);
+        }
+    }
+
+    bool load(std::istream& in) override {
+        if (habit_ == "seekg") {
+            in.seekg(0);
+        }
+        if (habit_ != "in_avail" || in.rdbuf()->in_avail() > 0) {
+            text_.assign(std::istreambuf_iterator<char>(in), {});
+        }
+        return !in.fail();
+    }
+
+  private:
+    std::string_view habit_;
+    std::string text_ = "start";
+};
+
+TEST_F(StateMachineTesting, StreamsAreThoseOfANode) {
+    for (const std::string_view habit : {"", "seekp", "seekg", "in_avail"}) {
+        StateMachineTest test = journal(Defect::none);
+        test.machine = [habit] { return std::make_unique<StreamedText>(habit); };
+        test.commands = rc::gen::just(std::string(300, 'x'));
+        test.runs = 2;
+        test.operations = 20;
+
+        EXPECT_THAT(failure_of(test), HasSubstr(habit.empty() ? "passed" : "cannot seek")) << habit;
+    }
 }
 
 TEST_F(StateMachineTesting, AFailureIsShrunkAndItsReportsNameTheCommandThatRepeatsIt) {
