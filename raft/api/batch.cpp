@@ -99,4 +99,9 @@ std::unique_ptr<replica::StateMachine> BatchMachine::copy() const {
     return inner == nullptr ? nullptr : std::make_unique<BatchMachine>(std::move(inner));
 }
 
+std::unique_ptr<replica::StateMachine> BatchMachine::snapshot_verifier() const {
+    std::unique_ptr<replica::StateMachine> inner = replica::snapshot_verifier_of(*inner_);
+    return inner == nullptr ? nullptr : std::make_unique<BatchMachine>(std::move(inner));
+}
+
 }  // namespace squall::raft::api

@@ -50,6 +50,8 @@ class BatchMachine final : public replica::StreamingStateMachine {
 
     [[nodiscard]] std::unique_ptr<replica::StateMachine> copy() const override;
 
+    [[nodiscard]] std::unique_ptr<replica::StateMachine> snapshot_verifier() const override;
+
   private:
     std::unique_ptr<replica::StateMachine> inner_;
 };

@@ -24,10 +24,11 @@
 #include <nlohmann/json.hpp>
 
 #include "raft/api/done.hpp"
+#include "raft/api/json_snapshot.hpp"
 #include "raft/api/mailbox.hpp"
 #include "raft/api/node.hpp"
 #include "raft/api/raft.hpp"
-#include "raft/replica/state_machine.hpp"
+#include "raft/replica/streaming_state_machine.hpp"
 
 namespace squall::raft::api {
 
@@ -84,6 +85,52 @@ concept TypedState = std::semiregular<State> && requires(State& state,
     { std::as_const(state).query(query) } -> std::convertible_to<typename State::QueryResponse>;
 };
 
+namespace typed_detail {
+
+/// Returns nothing if the conversion throws. A lack of memory differs between nodes, so it must
+/// stop this one instead of making it skip a command that the others apply.
+template <class Convert>
+[[nodiscard]] auto attempt(const Convert& convert) -> std::optional<decltype(convert())> {
+    try {
+        return std::optional<decltype(convert())>(std::in_place, convert());
+    } catch (const std::bad_alloc&) {
+        throw;
+    } catch (const std::exception&) {
+        return std::nullopt;
+    }
+}
+
+template <class Codec, class T>
+[[nodiscard]] std::optional<T> try_decode(std::string_view bytes) {
+    return attempt([&]() -> T { return Codec::template decode<T>(bytes); });
+}
+
+template <class Codec, class T>
+[[nodiscard]] std::optional<std::string> try_encode(const T& value) {
+    return attempt([&] { return Codec::encode(value); });
+}
+
+template <class Codec, class State>
+[[nodiscard]] std::optional<replica::Outcome> apply_encoded(State& state, std::string_view bytes) {
+    const auto command = try_decode<Codec, typename State::Command>(bytes);
+    if (!command) {
+        return std::nullopt;
+    }
+    return replica::Outcome{
+        true, typed_detail::try_encode<Codec, typename State::Response>(state.apply(*command))};
+}
+
+template <class Codec, class State>
+[[nodiscard]] std::optional<std::string> query_encoded(const State& state, std::string_view bytes) {
+    const auto query = try_decode<Codec, typename State::Query>(bytes);
+    if (!query) {
+        return std::nullopt;
+    }
+    return typed_detail::try_encode<Codec, typename State::QueryResponse>(state.query(*query));
+}
+
+}  // namespace typed_detail
+
 /// Adapts a `State` to the byte interface. Exceptions from `State::apply`, `State::query` and the
 /// encoding of a snapshot follow the rule for user code in raft/api/node.hpp.
 template <TypedState State, class Codec = JsonCodec>
@@ -95,25 +142,30 @@ class TypedStateMachine final : public replica::StateMachine {
     [[nodiscard]] const State& state() const { return state_; }
 
     std::optional<replica::Outcome> apply(std::string_view command) override {
-        const auto decoded = try_decode<typename State::Command>(command);
-        if (!decoded) {
-            return std::nullopt;
-        }
-        return replica::Outcome{true, try_encode<typename State::Response>(state_.apply(*decoded))};
+        return typed_detail::apply_encoded<Codec>(state_, command);
     }
 
     [[nodiscard]] std::optional<std::string> query(std::string_view question) const override {
-        const auto decoded = try_decode<typename State::Query>(question);
-        if (!decoded) {
-            return std::nullopt;
-        }
-        return try_encode<typename State::QueryResponse>(state_.query(*decoded));
+        return typed_detail::query_encoded<Codec>(state_, question);
     }
 
-    [[nodiscard]] std::string snapshot() const override { return Codec::encode(state_); }
+    /// Throws if the codec cannot decode the result, so that a node stops with its log intact.
+    [[nodiscard]] std::string snapshot() const override {
+        std::string bytes = encode_state();
+        try {
+            static_cast<void>(decode_state(bytes));
+        } catch (const std::bad_alloc&) {
+            throw;
+        } catch (const std::exception& error) {
+            throw std::runtime_error(std::string("the new snapshot cannot be read back (") +
+                                     error.what() +
+                                     "); correct the encoding of the state and restart");
+        }
+        return bytes;
+    }
 
     [[nodiscard]] bool restore(std::string_view bytes) override {
-        auto decoded = try_decode<State>(bytes);
+        auto decoded = typed_detail::attempt([&] { return decode_state(bytes); });
         if (decoded) {
             state_ = std::move(*decoded);
         }
@@ -125,28 +177,31 @@ class TypedStateMachine final : public replica::StateMachine {
     }
 
   private:
-    // A lack of memory differs between nodes, so it must stop this one instead of making it skip a
-    // command that the others apply.
-    template <class T>
-    [[nodiscard]] static std::optional<T> try_decode(std::string_view bytes) {
-        try {
-            return std::optional<T>(std::in_place, Codec::template decode<T>(bytes));
-        } catch (const std::bad_alloc&) {
-            throw;
-        } catch (const std::exception&) {
-            return std::nullopt;
+    [[nodiscard]] std::string encode_state() const {
+        if constexpr (std::same_as<Codec, JsonCodec>) {
+            // Text is preferred wherever it restores the state, because every release reads it.
+            const nlohmann::json tree(state_);
+            auto text = typed_detail::attempt([&] { return tree.dump(); });
+            if (text && !json_snapshot::is_lossy_as_text(tree)) {
+                return *std::move(text);
+            }
+            const auto restored = typed_detail::try_decode<Codec, State>(text.value_or(""));
+            if (text && restored && json_snapshot::same_values(tree, nlohmann::json(*restored))) {
+                return *std::move(text);
+            }
+            return json_snapshot::to_binary(tree);
+        } else {
+            return Codec::encode(state_);
         }
     }
 
-    template <class T>
-    [[nodiscard]] static std::optional<std::string> try_encode(const T& value) {
-        try {
-            return Codec::encode(value);
-        } catch (const std::bad_alloc&) {
-            throw;
-        } catch (const std::exception&) {
-            return std::nullopt;
+    [[nodiscard]] static State decode_state(std::string_view bytes) {
+        if constexpr (std::same_as<Codec, JsonCodec>) {
+            if (bytes.starts_with(json_snapshot::binary_prefix)) {
+                return json_snapshot::from_binary(bytes, Codec::max_depth).template get<State>();
+            }
         }
+        return Codec::template decode<State>(bytes);
     }
 
     State state_;
@@ -156,6 +211,58 @@ class TypedStateMachine final : public replica::StateMachine {
 template <TypedState State, class Codec = JsonCodec>
 [[nodiscard]] std::unique_ptr<replica::StateMachine> make_typed() {
     return std::make_unique<TypedStateMachine<State, Codec>>();
+}
+
+/// A state that writes its own snapshots, under the contract of replica::StreamingStateMachine.
+template <class State>
+concept StreamingTypedState =
+    TypedState<State> && requires(State& state, std::ostream& out, std::istream& in) {
+        std::as_const(state).save(out);
+        { state.load(in) } -> std::convertible_to<bool>;
+    };
+
+/// As TypedStateMachine, but the codec never sees the state. A node loads each new snapshot into a
+/// fresh `State` before it compacts its log, in parallel with `apply` on the live one. Copies of a
+/// large state should share immutable parts.
+template <StreamingTypedState State, class Codec = JsonCodec>
+class StreamingTypedStateMachine final : public replica::StreamingStateMachine {
+  public:
+    explicit StreamingTypedStateMachine(State state = {}) : state_(std::move(state)) {}
+
+    /// For `NodeParts::on_applied`; valid during that callback.
+    [[nodiscard]] const State& state() const { return state_; }
+
+    std::optional<replica::Outcome> apply(std::string_view command) override {
+        return typed_detail::apply_encoded<Codec>(state_, command);
+    }
+
+    [[nodiscard]] std::optional<std::string> query(std::string_view question) const override {
+        return typed_detail::query_encoded<Codec>(state_, question);
+    }
+
+    void save(std::ostream& out) const override { state_.save(out); }
+
+    [[nodiscard]] bool load(std::istream& in) override {
+        state_ = State{};
+        return state_.load(in);
+    }
+
+    [[nodiscard]] std::unique_ptr<replica::StateMachine> copy() const override {
+        return std::make_unique<StreamingTypedStateMachine>(state_);
+    }
+
+    [[nodiscard]] std::unique_ptr<replica::StateMachine> snapshot_verifier() const override {
+        return std::make_unique<StreamingTypedStateMachine>();
+    }
+
+  private:
+    State state_;
+};
+
+/// As `make_typed`. After a switch from that, `State::load` also receives the codec's snapshots.
+template <StreamingTypedState State, class Codec = JsonCodec>
+[[nodiscard]] std::unique_ptr<replica::StateMachine> make_streaming_typed() {
+    return std::make_unique<StreamingTypedStateMachine<State, Codec>>();
 }
 
 /// `replica::Reply` with a decoded value, which is present exactly if `status` is `ok`.

@@ -1,10 +1,12 @@
 #include "raft/replica/replica.hpp"
 
 #include <algorithm>
+#include <stdexcept>
 #include <utility>
 
 #include "raft/hand_over.hpp"
 #include "raft/replica/replica_impl.hpp"
+#include "raft/replica/streaming_state_machine.hpp"
 
 namespace squall::raft::replica {
 
@@ -13,6 +15,18 @@ namespace {
 /// Of applied entries, beyond the size of the last snapshot.
 constexpr std::size_t log_bytes_limit =
     limits::snapshot_after_bytes + limits::compaction_margin_bytes;
+
+[[nodiscard]] Snapshot write_snapshot(const SnapshotOrder& order) {
+    if (order.open_sink) {
+        const std::unique_ptr<SnapshotSink> sink =
+            order.open_sink(order.state->last(), order.members);
+        order.state->save(*sink);
+        return streamed_snapshot(order.state->last(), order.members, sink->finish());
+    }
+    return {order.state->last(),
+            order.members,
+            std::make_shared<const std::string>(order.state->encode())};
+}
 
 }  // namespace
 
@@ -189,15 +203,13 @@ void Replica::Impl::answer_lost_mutations() {
 }
 
 Snapshot make_snapshot(const SnapshotOrder& order) {
-    if (order.open_sink) {
-        const std::unique_ptr<SnapshotSink> sink =
-            order.open_sink(order.state->last(), order.members);
-        order.state->save(*sink);
-        return streamed_snapshot(order.state->last(), order.members, sink->finish());
+    Snapshot snapshot = write_snapshot(order);
+    std::unique_ptr<StateMachine> verifier = snapshot_verifier_of(order.state->machine());
+    if (verifier && !AppliedState(std::move(verifier), order.state->sessions()).load(snapshot)) {
+        throw std::runtime_error(
+            "the new snapshot cannot be read back; correct `save` or `load` and restart");
     }
-    return {order.state->last(),
-            order.members,
-            std::make_shared<const std::string>(order.state->encode())};
+    return snapshot;
 }
 
 Replica::Replica(const ReplicaConfig& config,

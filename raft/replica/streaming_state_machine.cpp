@@ -23,6 +23,11 @@ bool is_streaming(const StateMachine& machine) {
     return streaming != nullptr && streaming->streams();
 }
 
+std::unique_ptr<StateMachine> snapshot_verifier_of(const StateMachine& machine) {
+    const auto* streaming = dynamic_cast<const StreamingStateMachine*>(&machine);
+    return streaming == nullptr ? nullptr : streaming->snapshot_verifier();
+}
+
 void save_state(const StateMachine& machine, std::ostream& out) {
     if (const auto* streaming = dynamic_cast<const StreamingStateMachine*>(&machine)) {
         streaming->save(out);

@@ -31,13 +31,20 @@ class StreamingStateMachine : public StateMachine {
     /// Adapters override it to say whether the state machine that they wrap streams.
     [[nodiscard]] virtual bool streams() const { return true; }
 
+    /// An empty instance that must load a new snapshot before the log is compacted; if it cannot,
+    /// the node stops. Null: snapshots are not read back.
+    [[nodiscard]] virtual std::unique_ptr<StateMachine> snapshot_verifier() const {
+        return nullptr;
+    }
+
     [[nodiscard]] std::string snapshot() const override;
     [[nodiscard]] bool restore(std::string_view bytes) override;
 };
 
 [[nodiscard]] bool is_streaming(const StateMachine& machine);
 
-/// `save` and `load` for a state machine of either kind.
+/// `snapshot_verifier`, `save` and `load` for a state machine of either kind.
+[[nodiscard]] std::unique_ptr<StateMachine> snapshot_verifier_of(const StateMachine& machine);
 void save_state(const StateMachine& machine, std::ostream& out);
 [[nodiscard]] bool load_state(StateMachine& machine, std::istream& in);
 

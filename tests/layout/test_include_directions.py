@@ -102,8 +102,8 @@ IMPURE = re.compile(
 IMPURE_ALLOWED = {"history/recorder.cpp", "checker/dispatch.cpp"}
 HEAVY = re.compile(r"#\s*include\s+<(boost/(asio|beast|process)[^>]*|nlohmann/json\.hpp|CLI/[^>]*)>")
 # What these headers are for needs them; few files include one.
-HEAVY_ALLOWED = ("harness/os/", "harness/process/", "raft/api/examples/", "raft/api/typed.hpp", "raft/net/",
-                 "raft/node/")
+HEAVY_ALLOWED = ("harness/os/", "harness/process/", "raft/api/examples/", "raft/api/typed.hpp",
+                 "raft/api/json_snapshot.hpp", "raft/net/", "raft/node/")
 # Plans are run through a campaign::Executor. Only these files call the drivers themselves.
 RUNS_A_PLAN = re.compile(r"\b(run_on_processes|run_processes|sim::simulate)\(")
 MAY_RUN_A_PLAN = ("harness/campaign/executor.cpp", "harness/experiment/process_run.", "harness/process/run_processes.",

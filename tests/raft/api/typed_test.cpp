@@ -1,12 +1,16 @@
 #include "raft/api/typed.hpp"
 
+#include <cmath>
 #include <cstdint>
+#include <limits>
 #include <string>
 #include <vector>
 
+#include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
 #include "raft/api/memory_network.hpp"
+#include "tests/raft/api/member_setup.hpp"
 
 namespace squall::raft::api {
 namespace {
@@ -177,6 +181,132 @@ TEST(TypedStateMachine, SnapshotOfACopyRestoresTheStateOfThatMoment) {
     ASSERT_TRUE(machine.restore(copy->snapshot()));
 
     EXPECT_EQ(machine.state().words, std::vector<std::string>{"a"});
+}
+
+struct Gauge : Mismatched<int, int> {
+    std::vector<double> values;
+    nlohmann::json extra;
+    NLOHMANN_DEFINE_TYPE_INTRUSIVE(Gauge, values, extra)
+};
+
+template <class State>
+State through_snapshot(const State& state) {
+    TypedStateMachine<State> restored;
+    EXPECT_TRUE(restored.restore(TypedStateMachine<State>(state).snapshot()));
+    return restored.state();
+}
+
+TEST(TypedStateMachine, SnapshotsKeepValuesThatJsonTextLacks) {
+    const double infinity = std::numeric_limits<double>::infinity();
+    const std::vector<double> values{infinity, -infinity, 0.1, 1e-320};
+
+    EXPECT_EQ(through_snapshot(Gauge{{}, values, {}}).values, values);
+    EXPECT_TRUE(std::isnan(through_snapshot(Gauge{{}, {std::nan("")}, {}}).values.at(0)));
+    EXPECT_EQ(through_snapshot(Words{{"\xff"}}).words.at(0), "\xff");
+    // As text, these two would be read back without an error, but changed.
+    EXPECT_TRUE(through_snapshot(Gauge{{}, {}, infinity}).extra.is_number());
+    EXPECT_TRUE(through_snapshot(Gauge{{}, {}, nlohmann::json::binary({1})}).extra.is_binary());
+}
+
+TEST(TypedStateMachine, OrdinarySnapshotsKeepTheFirstFormat) {
+    const std::string released = R"({"extra":null,"values":[0.5]})";
+    TypedStateMachine<Gauge> machine;
+
+    ASSERT_TRUE(machine.restore(released));
+
+    EXPECT_EQ(machine.snapshot(), released);
+}
+
+/// Reads `null` as NaN, as programs for format 1 may do.
+struct Ratio : Mismatched<int, int> {
+    double value = 0;
+
+    friend void to_json(nlohmann::json& tree, const Ratio& ratio) { tree = ratio.value; }
+
+    friend void from_json(const nlohmann::json& tree, Ratio& ratio) {
+        ratio.value = tree.is_null() ? std::nan("") : tree.get<double>();
+    }
+};
+
+TEST(TypedStateMachine, AStateThatRestoresItsOwnNanKeepsTheFirstFormat) {
+    EXPECT_EQ(TypedStateMachine<Ratio>(Ratio{{}, -std::nan("")}).snapshot(), "null");
+    EXPECT_EQ(through_snapshot(Ratio{{}, HUGE_VAL}).value, HUGE_VAL);
+}
+
+TEST(TypedStateMachine, DamagedBinarySnapshotsAreRefused) {
+    const std::string whole = TypedStateMachine<Words>(Words{{"\xff"}}).snapshot();
+    TypedStateMachine<Words> machine;
+
+    for (std::size_t size = 0; size < whole.size(); ++size) {
+        EXPECT_FALSE(machine.restore(whole.substr(0, size))) << size;
+    }
+    EXPECT_FALSE(machine.restore(whole + "x"));
+    EXPECT_FALSE(machine.restore(whole.substr(0, 2) + std::string(1'000'000, '\x91')));
+}
+
+/// Encodes the state wrongly, and everything else as JSON.
+struct OneWayCodec : JsonCodec {
+    using JsonCodec::encode;
+
+    static std::string encode(const Words& /*state*/) { return "{}"; }
+};
+
+template <bool Seeks>
+struct StreamedWords : Words {
+    void save(std::ostream& out) const {
+        for (const std::string& word : words) {
+            out << word << '\n';
+        }
+    }
+
+    bool load(std::istream& in) {
+        if (Seeks && !in.seekg(0)) {
+            return false;
+        }
+        for (std::string word; std::getline(in, word);) {
+            words.push_back(word);
+        }
+        return true;
+    }
+};
+
+/// A broken state machine stops at its first snapshot. Its correction recovers from the log, and
+/// then from a snapshot of its own.
+void expect_recovery_after(const replica::MakeStateMachine& broken,
+                           const replica::MakeStateMachine& corrected) {
+    const member_test::Scratch scratch;
+    MemoryNetwork network;
+    replica::ReplicaConfig config;
+    config.core.id = 1;
+    config.core.voters = {1};
+    config.core.compaction_margin = 0;
+    config.snapshot_interval = 6;
+    {
+        DiskLogStore log(scratch.of(1), 1);
+        Node node({config, log, network.at(1), broken});
+        for (int i = 0; i < 6; ++i) {
+            TypedClient<Words>(node).submit({"kept", 0}).wait();
+        }
+        ASSERT_TRUE(member_test::eventually([&] { return node.status().stopped; }));
+        EXPECT_THAT(node.status().failure, testing::HasSubstr("cannot be read back"));
+    }
+    for (const bool has_snapshot : {false, true}) {
+        DiskLogStore log(scratch.of(1), 1);
+        Node node({config, log, network.at(1), corrected});
+        EXPECT_TRUE(!has_snapshot || node.status().core.snapshot > 0);
+        EXPECT_EQ(TypedClient<Words>(node).query(2).get().value,
+                  std::vector<std::string>(2, "kept"));
+        ASSERT_TRUE(member_test::eventually([&] { return node.status().core.snapshot > 0; }));
+    }
+}
+
+TEST(TypedStateMachine, AnUnreadableSnapshotNeverReplacesTheLog) {
+    expect_recovery_after(make_typed<Words, OneWayCodec>, make_typed<Words>);
+}
+
+TEST(TypedStateMachine, AnUnreadableStreamedSnapshotNeverReplacesTheLog) {
+    expect_recovery_after(make_streaming_typed<StreamedWords<true>>,
+                          make_streaming_typed<StreamedWords<false>>);
 }
 
 TEST(JsonCodec, LimitsNestingButNotBracketsInStrings) {
