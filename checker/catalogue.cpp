@@ -29,6 +29,11 @@ constexpr std::array check_entries{
                one_way,
                "A node that restarts must still know its term and its vote. Otherwise, it can vote "
                "twice in one term."},
+    CheckEntry{"stray-machines",
+               safety,
+               one_way,
+               "A replaced machine never leads, and a node with the log of another cluster never "
+               "follows."},
     CheckEntry{"durable-acknowledgement",
                safety,
                one_way,
@@ -138,6 +143,11 @@ constexpr std::array check_entries{
                several_ways,
                "While a majority is up and connected, clients are served, except for the time that "
                "elections take."},
+    CheckEntry{
+        "catch-up",
+        service,
+        one_way,
+        "A node that returns over slow links becomes a voter while the clients keep writing."},
     CheckEntry{"ok-fraction",
                service,
                one_way,

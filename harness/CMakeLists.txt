@@ -8,6 +8,7 @@ squall_library(
           judge/audit_checks.cpp
           judge/availability.cpp
           judge/availability_bound.cpp
+          judge/catch_up.cpp
           judge/basis.cpp
           judge/definite_rules.cpp
           judge/duplicated_messages.cpp
@@ -46,6 +47,7 @@ squall_library(
           run/final_reads.cpp
           run/leader_tour.cpp
           run/members.cpp
+          run/mistakes.cpp
           run/node_message.cpp
           run/operations.cpp
           run/read_sweep.cpp

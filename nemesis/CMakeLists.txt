@@ -1,6 +1,7 @@
 squall_library(
   squall_nemesis WARM UNIT faults
   SOURCES active_faults.cpp
+          catch_up.cpp
           clock.cpp
           corrupt.cpp
           disk.cpp
@@ -12,6 +13,7 @@ squall_library(
           member.cpp
           member_words.cpp
           message.cpp
+          mistake.cpp
           operator.cpp
           packet.cpp
           partition.cpp

@@ -3,6 +3,7 @@
 // here acts.
 #pragma once
 
+#include <array>
 #include <compare>
 #include <cstdint>
 #include <map>
@@ -145,6 +146,19 @@ enum class MemberWay : std::uint8_t {
 /// The id of a replaced node. `usual` is a new one in the simulator and the same on real processes.
 enum class ReplacementId : std::uint8_t { usual, same, fresh };
 
+/// A careless action of an operator; harness/run/mistakes.hpp carries it out.
+enum class Mistake : std::uint8_t {
+    none,
+    old_machine,  ///< A directory that the node had before a replacement starts beside it.
+    foreign,      ///< The directory of another cluster starts beside it, and may be added.
+    damage,       ///< It restarts with one file truncated or deleted.
+    request       ///< An arbitrary administrative request, which stands until healed.
+};
+
+/// In files and as shapes, in the order of the enumerators.
+inline constexpr std::array<std::string_view, 5> mistake_names{
+    "none", "old-machine", "foreign", "damage", "request"};
+
 /// The steps that an operator adds to a change of members. Defaults mean no step.
 struct Procedure {
     ReplacementId id = ReplacementId::usual;
@@ -156,6 +170,8 @@ struct Procedure {
     std::uint32_t clock_drift_permille = 0;
     std::uint32_t max_append_bytes = 0;
     std::uint32_t max_uncommitted_bytes = 0;
+    Mistake mistake = Mistake::none;
+    std::uint32_t choice = 0;  ///< Random bits for the details of the mistake.
     friend bool operator==(const Procedure&, const Procedure&) = default;
 };
 

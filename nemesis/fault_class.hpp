@@ -36,6 +36,7 @@ struct ScheduleParameters {
     /// Whether class `disk` ends most periods of errors with a power loss of the same nodes.
     bool reboot_after_errors = false;
     Rollback rollback = Rollback::none;
+    bool mistakes = false;  ///< Whether class `operator` includes them.
 };
 
 enum class Needs : std::uint8_t { links, processes, clocks, disks, members, restarts, hooks };

@@ -28,10 +28,30 @@ std::string describe_way(const std::string& nodes, MemberWay way) {
     return {};
 }
 
+std::string describe_mistake(const std::string& nodes, Mistake mistake) {
+    switch (mistake) {
+        case Mistake::old_machine:
+            return "start an old machine of " + nodes;
+        case Mistake::foreign:
+            return "start a node of another cluster beside " + nodes;
+        case Mistake::damage:
+            return "truncate or delete a file of " + nodes;
+        case Mistake::request:
+            return "send an arbitrary request about " + nodes;
+        case Mistake::none:
+            break;
+    }
+    return {};
+}
+
 }  // namespace
 
 std::string describe(const MemberFault& fault) {
     const Procedure& steps = fault.procedure;
+    std::string mistake = describe_mistake(to_text(fault.nodes), steps.mistake);
+    if (!mistake.empty() && fault.way == MemberWay::voter) {
+        return mistake;
+    }
     std::string words = describe_way(to_text(fault.nodes), fault.way);
     if (steps.id != ReplacementId::usual) {
         words += steps.id == ReplacementId::same ? ", same id" : ", new id";
@@ -46,7 +66,7 @@ std::string describe(const MemberFault& fault) {
     add("clock-drift-permille", steps.clock_drift_permille);
     add("max-append-bytes", steps.max_append_bytes);
     add("max-uncommitted-bytes", steps.max_uncommitted_bytes);
-    return words;
+    return mistake.empty() ? words : words + ", then " + mistake;
 }
 
 }  // namespace squall::nemesis

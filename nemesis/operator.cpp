@@ -11,6 +11,7 @@
 #include "history/random.hpp"
 #include "nemesis/fault_class.hpp"
 #include "nemesis/member_words.hpp"
+#include "nemesis/mistake.hpp"
 #include "nemesis/targets.hpp"
 #include "nemesis/timetable.hpp"
 #include "nemesis/topology.hpp"
@@ -92,16 +93,6 @@ std::optional<MemberFault> procedure_of(std::string_view shape,
     return MemberFault{nodes, MemberWay::voter, steps};
 }
 
-/// Every link to and from `node` gets the rule.
-LinkFault links_of(NodeId node, const Nodes& all, const LinkRule& rule) {
-    LinkFault links;
-    for (const NodeId other : others(all, {node})) {
-        links.rules[{node, other}] = rule;
-        links.rules[{other, node}] = rule;
-    }
-    return links;
-}
-
 /// The target returns over a lossy link, or over a slow one that then fails, or another node misses
 /// the whole procedure.
 std::vector<PlannedFault> disturbances_of(const PlannedFault& procedure,
@@ -159,7 +150,9 @@ class Operator final : public FaultClass {
 
     [[nodiscard]] std::string_view description() const override {
         return "runs operator procedures: grows from one node, shrinks to one, replaces, wipes and "
-               "moves nodes, adds one that never starts, and changes priorities and settings";
+               "moves nodes, adds one that never starts, and changes priorities and settings; also "
+               "makes mistakes: starts old, foreign and damaged directories, and sends arbitrary "
+               "requests";
     }
 
     [[nodiscard]] Needs needs() const override { return Needs::members; }
@@ -199,6 +192,9 @@ class Operator final : public FaultClass {
                                   std::back_inserter(faults));
             }
             timetable.advance(planned.duration);
+        }
+        if (parameters.mistakes && all.size() > 1) {
+            std::ranges::copy(schedule_mistakes(parameters), std::back_inserter(faults));
         }
         std::ranges::stable_sort(faults, {}, &PlannedFault::at);
         for (std::size_t i = 0; i < faults.size(); ++i) {

@@ -7,6 +7,7 @@
 
 namespace squall::nemesis {
 
+const FaultClass& catch_up_class();
 const FaultClass& clock_class();
 const FaultClass& corrupt_class();
 const FaultClass& disk_class();
@@ -42,6 +43,7 @@ std::span<const FaultClass* const> fault_classes() {
         &restart_class(),
         &upgrade_class(),
         &message_class(),
+        &catch_up_class(),
     };
     return classes;
 }

@@ -97,4 +97,13 @@ std::size_t minority_third_of(std::size_t nodes) {
     return std::max<std::size_t>(1, (nodes + 2) / 3 - 1);
 }
 
+LinkFault links_of(NodeId node, const Nodes& all, const LinkRule& rule) {
+    LinkFault links;
+    for (const NodeId other : others(all, {node})) {
+        links.rules[{node, other}] = rule;
+        links.rules[{other, node}] = rule;
+    }
+    return links;
+}
+
 }  // namespace squall::nemesis

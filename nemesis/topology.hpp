@@ -40,4 +40,7 @@ using Grudge = std::set<Link>;
 [[nodiscard]] std::size_t minority_of(std::size_t nodes);        ///< The largest one.
 [[nodiscard]] std::size_t minority_third_of(std::size_t nodes);  ///< Fewer than a third.
 
+/// Every link to and from `node` gets the rule.
+[[nodiscard]] LinkFault links_of(NodeId node, const Nodes& all, const LinkRule& rule);
+
 }  // namespace squall::nemesis

@@ -3,6 +3,7 @@ squall_library(squall_raft SOURCES
                message.cpp
                log.cpp
                quorum.cpp
+               quorum_recovery.cpp
                membership.cpp
                core.cpp
                identity.cpp

@@ -21,6 +21,10 @@ CoreConfig clamped(CoreConfig config) {
     config.snapshot_chunk_bytes =
         std::clamp(config.snapshot_chunk_bytes, std::size_t{1}, payload_limit);
     std::ranges::sort(config.voters);
+    config.begins_at = std::min(config.begins_at, newest_level);
+    if (config.disk == 0) {
+        config.level = std::min(config.level, newest_level);
+    }
     return config;
 }
 
@@ -143,8 +147,8 @@ void Core::Impl::tick_leader(Leader& self) {
     }
     if (now_ >= self.heartbeat_at) {
         check_own_disk(self);
-        if (!members().joining.empty()) {
-            advance_membership();  // A joiner may have become overdue.
+        if (!members().joining.empty() || !members().leaving.empty()) {
+            advance_membership();  // A joiner may have become overdue, or a quorum reachable.
         }
         if (leading() == nullptr) {
             return;
@@ -191,12 +195,7 @@ bool Core::Impl::plausible(const Envelope& envelope) {
         ++refusals_.misaddressed;
         return false;
     }
-    if (is_for_other_disk(envelope)) {
-        ++refusals_.other_disk;
-        met_other_disk(envelope.message);
-        return false;
-    }
-    if (displaced_ || abstains(envelope)) {
+    if (!admit(envelope) || displaced_ || abstains(envelope)) {
         return false;
     }
     if (!plausible_term(envelope.message)) {
@@ -278,14 +277,14 @@ void Core::Impl::take_ready(Ready& ready) {
         ask_leader(*follower);
     }
     cut_persist();
-    take_committed();
+    take_committed(ready.committed);
     check_invariants();
     hand_over(out_.persist, ready.persist);
     hand_over(out_.trace, ready.trace);
     hand_over(out_.messages, ready.messages);
     ready.restore.reset();
     ready.restore.swap(out_.restore);
-    hand_over(out_.committed, ready.committed);
+
     hand_over(out_.reads, ready.reads);
     hand_over(out_.forwards, ready.forwards);
 }
@@ -307,6 +306,7 @@ Status Core::Impl::status() const {
     status.refusals = refusals_;
     status.members_committed = members_committed();
     status.displaced = displaced_;
+    status.snapshots_rejected = snapshots_rejected_;
     return status;
 }
 
@@ -340,6 +340,14 @@ Time Core::next_deadline() const {
 
 void Core::step(Time now, Envelope&& envelope) {
     impl_->step(now, std::move(envelope));
+}
+
+Mismatch Core::check_identity(const Envelope& envelope) const {
+    return impl_->check_identity(envelope);
+}
+
+bool Core::wants_snapshot() const {
+    return impl_->wants_snapshot();
 }
 
 std::optional<ProposeError> Core::propose(Time now,

@@ -55,12 +55,13 @@ struct CoreConfig {
     /// It runs on a node on which there was another server, which has left the cluster: nothing
     /// that that one said binds it. Until it has caught up, it does not vote.
     bool replaced = false;
-    /// The newest level that it announces to know. The first: it can go back to older programs.
-    Level level = newest_level;
+    /// The newest level that it announces to know. A lower one keeps older programs usable.
+    Level level = identity_level;
     /// Of the disk that it writes on; told to the other members. 0: none.
     DiskId disk = 0;
     /// A leader raises the cluster's level as soon as every member has announced its own, so that
-    /// members can be changed even when one of them is down.
+    /// members can be changed even when one of them is down. The cluster gets an identity only
+    /// this way, and only if all members have a `disk`.
     bool raises_level = false;
     Duration heartbeat_interval = std::chrono::milliseconds(50);
     /// Drawn afresh for every election from [min, max).
@@ -82,6 +83,9 @@ struct CoreConfig {
     zoo::Bugs bugs;
     /// Takes the chunks of a leader's snapshot. Empty: they are collected in memory.
     OpenSnapshotSink open_snapshot_sink{};
+    /// The network carries every field of an Envelope, so a message without an identity comes from
+    /// a server that has none.
+    bool whole_envelopes = false;
 };
 
 /// Longer commands are refused as overloaded: no message could carry them.
@@ -131,7 +135,12 @@ struct Refusals {
     std::uint64_t other_disk = 0;  ///< For the server whose disk was here before.
     /// Heartbeats that count on entries which this server acknowledged and no longer has.
     std::uint64_t lost_entries = 0;
+    std::uint64_t other_sender = 0;   ///< From a former server with the id of a member.
+    std::uint64_t other_cluster = 0;  ///< From a cluster to which this log does not belong.
 };
+
+/// The part of a message's identity that does not match.
+enum class Mismatch : std::uint8_t { none, receiver, sender, cluster };
 
 struct Status {
     NodeId id = no_node;
@@ -153,6 +162,8 @@ struct Status {
     /// It founded a cluster alone, although an existing one knows its id by another disk. It takes
     /// no part until it restarts.
     bool displaced = false;
+    /// Snapshots that this server sent and a follower could not use.
+    std::uint64_t snapshots_rejected = 0;
 };
 
 /// The part of a Status that drivers ask for at every step.
@@ -167,6 +178,7 @@ struct Extent {
     Index applied = 0;
     Index base = 0;
     std::size_t inflight = 0;
+    Index retained = 0;  ///< Entries after `base` that are kept only for followers that catch up.
 };
 
 enum class ProposeError : std::uint8_t { not_leader, overloaded };
@@ -175,7 +187,8 @@ enum class MembersError : std::uint8_t {
     not_leader,  ///< Also of transfers, as all but `busy`.
     busy,        ///< Another change, or the first entry of this leader, is not committed yet.
     impossible,  ///< No voter would be left, there would be too many members, or a bad address.
-    unknown      ///< A member that stays has not announced that it knows such changes.
+    unknown,     ///< A member that stays has not announced that it knows such changes.
+    no_quorum    ///< No majority of the remaining voters has responded within an election timeout.
 };
 
 /// The same in the words of who asked for it from afar.
@@ -200,6 +213,9 @@ class Core {
     void step(Time now, Envelope&& envelope);
 
     void step(Time now, const Envelope& envelope) { step(now, Envelope(envelope)); }
+
+    /// Returns why `step` would drop the message because of its sender or receiver.
+    [[nodiscard]] Mismatch check_identity(const Envelope& envelope) const;
 
     /// Leader only: appends all or nothing. On success `*first` is the id of the first; the others
     /// follow.
@@ -253,6 +269,8 @@ class Core {
     /// committed. `hash` is for the trace. The core persists it and compacts the log behind it.
     /// `stored`: storage::store_snapshot was done with it and its members.
     void on_snapshot_taken(Time now, Snapshot snapshot, std::uint64_t hash, bool stored = false);
+    /// Returns whether a follower could not use the newest snapshot, so that another one is due.
+    [[nodiscard]] bool wants_snapshot() const;
 
     [[nodiscard]] Ready take_ready();
 

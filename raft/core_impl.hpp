@@ -27,7 +27,15 @@ class Core::Impl {
 
     [[nodiscard]] Standing standing() const { return {role(), hard_state_.term, leader()}; }
 
-    [[nodiscard]] Extent extent() const { return {applied_, log_.base().index, inflight()}; }
+    [[nodiscard]] Extent extent() const {
+        return {applied_, log_.base().index, inflight(), retained_};
+    }
+
+    [[nodiscard]] bool wants_snapshot() const {
+        return rejected_snapshot_ != 0 && rejected_snapshot_ == snapshot_.last.index;
+    }
+
+    [[nodiscard]] Mismatch check_identity(const Envelope& envelope) const;
 
     [[nodiscard]] const Log& log() const { return log_; }
 
@@ -153,6 +161,12 @@ class Core::Impl {
         [[nodiscard]] Snapshot finish(const Membership& members);
     };
 
+    /// The identity that a request carried, for the messages that go back to its sender.
+    struct Requester {
+        bool identified = false;
+        DiskId disk = 0;
+    };
+
     /// What the invariants compare with after the next input.
     struct Before {
         HardState hard_state;
@@ -243,7 +257,10 @@ class Core::Impl {
 
     // identity.cpp
     void recover_identity();
-    [[nodiscard]] bool is_for_other_disk(const Envelope& envelope) const;
+    [[nodiscard]] bool is_same_cluster(const Envelope& envelope) const;
+    [[nodiscard]] bool admit(const Envelope& envelope);
+    void note_responder(const Envelope& envelope);
+    void address(Envelope& envelope) const;
     void met_other_disk(const Message& message);
     void end_catching_up(NodeId from, const AppendRequest& request, Index matched);
     [[nodiscard]] bool catching_up() const;
@@ -274,7 +291,7 @@ class Core::Impl {
     void advance_follower_commit(Index index);
     void set_commit(Index index);
     void trace_commit();
-    void take_committed();
+    void take_committed(std::vector<Entry>& committed);
 
     // reconfiguration.cpp (§6)
     [[nodiscard]] std::pair<Index, Membership> members_at(Index index) const;
@@ -287,6 +304,9 @@ class Core::Impl {
     void advance_membership();
     [[nodiscard]] std::optional<Membership> step_for_joiners();
     void advance_settled(Leader& self);
+    [[nodiscard]] bool keeps_up(const Progress& peer) const;
+    [[nodiscard]] bool reaches_quorum(const Membership& next);
+    [[nodiscard]] Level agreed_level(const Leader& self) const;
     [[nodiscard]] std::map<NodeId, DiskId> disks_of(const Leader& self,
                                                     const Membership& members) const;
     [[nodiscard]] static bool all_know(const Leader& self,
@@ -318,6 +338,9 @@ class Core::Impl {
     [[nodiscard]] Index first_entry_to_keep();
     void start_snapshot(Progress& peer);
     void send_chunk(NodeId to, SnapshotTransfer& transfer);
+    void fill_window(NodeId to, SnapshotTransfer& transfer);
+    void note_rejection(Progress& peer, SnapshotTransfer& transfer);
+    void retry_transfer(Progress& peer, SnapshotTransfer& transfer);
     void acknowledge_snapshot(NodeId to, LogId last);
     void install(Snapshot snapshot);
 
@@ -346,7 +369,7 @@ class Core::Impl {
             out_.messages.reserve(
                 self->peers.size());  // What it says to one it mostly says to all.
         }
-        out_.messages.emplace_back(config_.id, to, std::forward<Said>(said), disk_of(to));
+        address(out_.messages.emplace_back(config_.id, to, std::forward<Said>(said)));
     }
 
     template <class Said>
@@ -354,7 +377,8 @@ class Core::Impl {
         if (after <= confirmed_) {
             send(to, std::forward<Said>(said));
         } else if (held_.size() < limits::held_messages) {
-            held_.push_back({after, {config_.id, to, std::forward<Said>(said), disk_of(to)}});
+            held_.push_back({after, {config_.id, to, std::forward<Said>(said)}});
+            address(held_.back().envelope);
         }
     }
 
@@ -377,10 +401,12 @@ class Core::Impl {
     Configuration configuration_;
     Index configuration_index_ = 0;  ///< Of its entry; 0: the snapshot's, or that of the start.
     bool voted_before_ = false;      ///< This server is a voter of the one before.
+    std::map<NodeId, DiskId> departed_disks_;  ///< Of the members that it has removed.
     Log log_;
     Snapshot snapshot_;  ///< The newest, taken or received; last.index == 0: none.
     Time now_;
     Ready out_;
+    std::vector<Entry> spare_entries_;  ///< Their buffers serve the next committed ones.
 
     // Figure 2, persistent and volatile state of all servers.
     HardState hard_state_;
@@ -396,9 +422,12 @@ class Core::Impl {
     bool transferred_ = false;  ///< Bug transfer_flag_stays: it was once told to campaign.
 
     // See identity.cpp.
-    bool newcomer_ = false;   ///< It began without members and has not caught up yet. Durable.
-    bool successor_ = false;  ///< Another server may have had its id.
+    bool newcomer_ = false;     ///< It began without members and has not caught up yet. Durable.
+    bool began_empty_ = false;  ///< In this life.
+    bool successor_ = false;    ///< Another server may have had its id.
     bool displaced_ = false;  ///< It founded a cluster although its id belongs to an existing one.
+    Requester requester_;     ///< Of the message that is being handled.
+    Requester followed_;      ///< Of the leader's latest request.
 
     ReadId reads_started_ = 0;
     ForwardId forwards_started_ = 0;
@@ -416,6 +445,9 @@ class Core::Impl {
 
     std::optional<Incoming> incoming_;
     std::optional<Snapshot> installing_;  ///< Received whole, not yet durable.
+    Index retained_ = 0;                  ///< See Extent.
+    Index rejected_snapshot_ = 0;
+    std::uint64_t snapshots_rejected_ = 0;
 
     Refusals refusals_;
     Before before_;

@@ -36,6 +36,8 @@ ForwardOutcome outcome_of(const std::optional<MembersError>& error) {
             return ForwardOutcome::impossible;
         case MembersError::unknown:
             return ForwardOutcome::unknown;
+        case MembersError::no_quorum:
+            return ForwardOutcome::no_quorum;
     }
     return ForwardOutcome::not_leader;
 }
@@ -52,6 +54,9 @@ std::optional<ForwardId> Core::Impl::forward(Time now, Forward request) {
     if (self == nullptr || self->leader == no_node || members().level == first_level) {
         return std::nullopt;
     }
+    for (MemberChange& change : request.changes) {
+        change.force = change.force && followed_.identified;  // Older leaders cannot decode it.
+    }
     ++forwards_started_;
     request.term = hard_state_.term;
     request.nonce = next_nonce(forwards_started_ | of_forwards);
@@ -63,6 +68,9 @@ std::optional<ForwardId> Core::Impl::forward(Time now, Forward request) {
 
 void Core::Impl::handle(NodeId from, const Forward& request) {
     ForwardReply reply = carry_out(request);
+    if (reply.outcome == ForwardOutcome::no_quorum && !requester_.identified) {
+        reply.outcome = ForwardOutcome::busy;
+    }
     if (Progress* peer = find_peer(from); peer != nullptr && reply.first.index != 0) {
         peer->forwarded = log_.last().index;
     }

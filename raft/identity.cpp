@@ -1,4 +1,8 @@
-// Reuse of an id by a server with an empty disk. The log that such a server replays has
+// A server's identity is (cluster, node, disk). `address` puts it on every message, and
+// `check_identity` compares it for every message. Safety never depends on the network delivering a
+// message to the right machine.
+//
+// A server with an empty disk may reuse an id. The log that such a server replays has
 // configurations that name its id and mean its predecessor. It must neither campaign nor vote in
 // them, or it could form a majority with servers that are long gone. There are two defences:
 //
@@ -6,6 +10,8 @@
 // * A server that begins without members is a newcomer until it has caught up with a leader. This
 //   covers configurations that record no disk. The state is durable as `joining_mark`, so it needs
 //   no support from the log store.
+#include <utility>
+
 #include "raft/core_impl.hpp"
 
 namespace squall::raft {
@@ -19,6 +25,7 @@ void Core::Impl::recover_identity() {
     newcomer_ =
         marked || (config_.voters.empty() && hard_state_ == HardState{} && log_.last().index == 0);
     successor_ = config_.replaced;
+    began_empty_ = log_.last().index == 0;
 }
 
 HardState Core::Impl::as_stored(HardState state) const {
@@ -28,19 +35,115 @@ HardState Core::Impl::as_stored(HardState state) const {
     return state;
 }
 
-/// Only leaders and candidates are believed. A follower that replays an old configuration addresses
-/// its present leader by the disk of that leader's predecessor.
-bool Core::Impl::is_for_other_disk(const Envelope& envelope) const {
-    if (envelope.disk == 0 || config_.disk == 0 || envelope.disk == config_.disk) {
-        return false;
-    }
+/// A request names the disk in the configuration. A response names the requester's instead, because
+/// the responder's configuration may be arbitrarily old.
+void Core::Impl::address(Envelope& envelope) const {
     const Message& message = envelope.message;
-    return !std::holds_alternative<VoteReply>(message) &&
-           !std::holds_alternative<AppendReply>(message) &&
-           !std::holds_alternative<HeartbeatReply>(message) &&
-           !std::holds_alternative<SnapshotReply>(message) &&
-           !std::holds_alternative<ReadRequest>(message) &&
-           !std::holds_alternative<Forward>(message);
+    envelope.disk = disk_of(envelope.to);
+    bool identified = members().level >= identity_level;
+    if (is_from_follower(message)) {
+        const bool unprompted = std::holds_alternative<ReadRequest>(message) ||
+                                std::holds_alternative<Forward>(message);
+        const Requester& requester = unprompted ? followed_ : requester_;
+        identified = requester.identified && !config_.bugs.has(zoo::Bug::old_machine_leads);
+        envelope.disk = identified ? requester.disk : envelope.disk;
+    }
+    if (identified) {
+        envelope.from_disk = config_.disk;
+        envelope.cluster = members().cluster;
+    }
+}
+
+Mismatch Core::Impl::check_identity(const Envelope& envelope) const {
+    const auto differ = [](DiskId a, DiskId b) { return a != 0 && b != 0 && a != b; };
+    const bool from_follower = is_from_follower(envelope.message);
+    // Below `identity_level`, a follower that replays an old configuration addresses its present
+    // leader by the disk of that leader's predecessor.
+    if (from_follower && !envelope.identified() &&
+        (members().level < identity_level || config_.bugs.has(zoo::Bug::old_machine_leads))) {
+        return Mismatch::none;
+    }
+    const bool exact = !from_follower || envelope.identified() || config_.whole_envelopes;
+    if (exact && differ(envelope.disk, config_.disk)) {
+        return Mismatch::receiver;
+    }
+    if (!is_same_cluster(envelope) && !config_.bugs.has(zoo::Bug::foreign_log_merged)) {
+        return Mismatch::cluster;
+    }
+    if (!differ(envelope.from_disk, disk_of(envelope.from))) {
+        return Mismatch::none;
+    }
+    // The sender is the member's predecessor, or a successor that this server has missed. Only a
+    // successor can have a longer log or lead a current term. Neither counts for a quorum here.
+    const auto* vote = std::get_if<VoteRequest>(&envelope.message);
+    return from_follower || (vote != nullptr && vote->last <= log_.last()) ? Mismatch::sender
+                                                                           : Mismatch::none;
+}
+
+bool Core::Impl::is_same_cluster(const Envelope& envelope) const {
+    const ClusterId own = members().cluster;
+    if (envelope.cluster == own || log_.last().index == 0 ||
+        (!envelope.identified() && !config_.whole_envelopes)) {
+        return true;
+    }
+    // Either log may lack the entry with the identity, or have one that was never committed. A disk
+    // belongs to one cluster for life, so it suffices that one side knows the other's.
+    if ((envelope.disk != 0 && envelope.disk == config_.disk) ||
+        (envelope.from_disk != 0 && envelope.from_disk == disk_of(envelope.from))) {
+        return true;
+    }
+    // A newcomer replays the time before the identity, and before a recovery from quorum loss.
+    // After a restart, it can no longer tell from which cluster a log without an identity came.
+    return newcomer_ &&
+           (own == 0 ? began_empty_ : (own | recovery_bits) == (envelope.cluster | recovery_bits));
+}
+
+bool Core::Impl::admit(const Envelope& envelope) {
+    const bool from_follower = is_from_follower(envelope.message);
+    switch (check_identity(envelope)) {
+        case Mismatch::receiver:
+            ++refusals_.other_disk;
+            if (!from_follower) {
+                met_other_disk(envelope.message);
+            }
+            return false;
+        case Mismatch::sender:
+            ++refusals_.other_sender;
+            return false;
+        case Mismatch::cluster:
+            ++refusals_.other_cluster;
+            return false;
+        case Mismatch::none:
+            break;
+    }
+    requester_ = {envelope.identified(), envelope.from_disk};
+    if (from_follower) {
+        note_responder(envelope);
+    } else if (envelope.cluster != 0 && envelope.disk == 0 && log_.last().index == 0 &&
+               !newcomer_) {
+        // It was started as a founder, but an existing cluster is adding it.
+        newcomer_ = true;
+        become_follower(hard_state_.term, leader());
+        pending_.hard_state = hard_state_;
+    }
+    return true;
+}
+
+/// Until a member's disk is recorded, several machines may respond for it. The acknowledgements of
+/// one must not count for another.
+void Core::Impl::note_responder(const Envelope& envelope) {
+    Progress* peer = envelope.from_disk == 0 ? nullptr : find_peer(envelope.from);
+    if (peer == nullptr || config_.bugs.has(zoo::Bug::former_server_reply)) {
+        return;
+    }
+    const DiskId before = std::exchange(peer->responder, envelope.from_disk);
+    if (before != 0 && before != envelope.from_disk) {
+        peer->match = 0;
+        peer->level = 0;
+        peer->disk = 0;
+        peer->current_at.reset();
+        peer->start_probe(log_.last().index + 1);
+    }
 }
 
 /// A peer knows this id by another disk. A founder learns from it that its data was lost.

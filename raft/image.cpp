@@ -2,10 +2,10 @@
 //
 // Left out, and why: the time and everything drawn from it (the owner of the clock decides when a
 // timer fires; of elapsed time only those thresholds are kept that decide what an input does), the
-// counters of what was refused, transfers, leases, the watch on a leader's disk and what a leader
-// was asked for (all of them end by the clock), the configuration (it follows from the log, the
-// snapshot or CoreConfig), and what is empty after take_ready. Ids of writes count from the last
-// confirmed one.
+// counters of what was refused, transfers, leases, reachability, the lag of peers, the watch on a
+// leader's disk and what a leader was asked for (all of them end by the clock), the configuration
+// (it follows from the log, the snapshot or CoreConfig), and what is empty after take_ready. Ids of
+// writes count from the last confirmed one.
 #include "raft/image.hpp"
 
 #include <algorithm>
@@ -19,7 +19,7 @@ auto image_members(image::Like<SnapshotTrace> auto& v) {
 }
 
 auto image_members(image::Like<SnapshotTransfer> auto& v) {
-    return std::tie(v.snapshot, v.offset);
+    return std::tie(v.snapshot, v.offset, v.sent);
 }
 
 namespace {
@@ -135,6 +135,7 @@ void Core::Impl::write_image(image::Writer& writer) const {
         writer(peer->transfer);
         writer(peer->admitted);
         writer(peer->admitted_round);
+        writer(peer->recovering);
         writer.number(intervals_since(peer->progress_at, now_, interval));
         if (peer->transfer) {
             writer.number(intervals_since(peer->transfer->sent_at, now_, interval));
@@ -173,6 +174,8 @@ void Core::Impl::read_image(image::Reader& reader) {
         reader(peer.transfer);
         reader(peer.admitted);
         reader(peer.admitted_round);
+        reader(peer.recovering);
+        peer.responded = true;
         peer.progress_at = intervals_ago(reader.number(), now_, interval);
         peer.contact = peer.known_since = now_;
         if (peer.transfer) {

@@ -87,6 +87,9 @@ inline constexpr std::size_t snapshot_bytes = mib(1024);
 inline constexpr std::uint64_t streamed_snapshot_bytes = std::uint64_t{1} << 40U;
 /// A follower is silent while it loads a streamed snapshot. The leader keeps its entries this long.
 inline constexpr auto snapshot_load_time = std::chrono::seconds(60);
+/// The unacknowledged chunks of one transfer, and their bytes. One chunk is always allowed.
+inline constexpr std::size_t snapshot_window_chunks = 16;
+inline constexpr std::size_t snapshot_window_bytes = mib(4);
 
 // Sessions.
 /// Longer values of failed mutations are not remembered: a re-sent one is answered

@@ -247,6 +247,10 @@ void put(std::string& out, const Membership& members) {
     put_map(out, members.disks);
     put_map(out, members.priorities);
     put_map(out, members.settings);
+    if (members.level >= identity_level) {
+        put(out, members.cluster);
+        put_nodes(out, members.removed);
+    }
 }
 
 std::string encode(const Membership& members) {
@@ -279,6 +283,10 @@ Membership get_membership(ByteReader& reader) {
     get_map(reader, members.disks);
     get_map(reader, members.priorities);
     get_map(reader, members.settings);
+    if (members.level >= identity_level) {
+        members.cluster = reader.get<ClusterId>();
+        members.removed = get_nodes(reader);
+    }
     if (members.voters.empty() || members.level < first_level ||
         receivers(members).size() > max_members || !problem_of(members.settings).empty() ||
         !std::ranges::includes(members.voters, members.leaving)) {

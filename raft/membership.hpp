@@ -28,8 +28,13 @@ struct MemberChange {
     To to = To::voter;
     std::string address{};                    ///< Of its port for peers; empty: as before.
     std::optional<std::uint32_t> priority{};  ///< None: as before.
+    /// Accepts the request even if no majority of the remaining voters is reachable.
+    bool force = false;
     friend bool operator==(const MemberChange&, const MemberChange&) = default;
 };
+
+/// On the wire, MemberChange::force is this bit of `to`.
+inline constexpr std::uint8_t forced_change = 0x80;
 
 /// Leadership is to be handed over, and nothing else.
 [[nodiscard]] inline bool is_transfer(const std::vector<MemberChange>& changes) {

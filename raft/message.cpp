@@ -29,6 +29,8 @@ constexpr std::uint8_t vote_for_transfer = 34;
 constexpr std::uint8_t heartbeat_reply_with_disk = 35;
 /// Before the disk for which a message is, and the message itself.
 constexpr std::uint8_t for_disk = 36;
+/// The same, with the sender's disk and cluster after the receiver's disk.
+constexpr std::uint8_t with_identity = 37;
 
 void fields(auto& archive, Like<LogId> auto& m) {
     archive(m.term, m.index);
@@ -85,10 +87,6 @@ void fields(auto& archive, Like<ReadReply> auto& m) {
     archive(m.term, m.nonce, m.index);
 }
 
-void fields(auto& archive, Like<MemberChange> auto& m) {
-    archive(m.node, m.to, m.address, m.priority);
-}
-
 void fields(auto& archive, Like<Forward> auto& m) {
     archive(m.term, m.nonce, m.commands, m.changes, m.settings);
 }
@@ -139,7 +137,10 @@ class Writer {
         }
     }
 
-    void add(const MemberChange& value) { fields(*this, value); }
+    void add(const MemberChange& change) {
+        const unsigned to = static_cast<unsigned>(change.to) | (change.force ? forced_change : 0U);
+        (*this)(change.node, static_cast<std::uint8_t>(to), change.address, change.priority);
+    }
 
     void add(const Settings& settings) {
         put(out_, static_cast<std::uint32_t>(settings.size()));
@@ -209,11 +210,10 @@ class Reader {
     void read(EntryKind& value) { read(value, EntryKind::noop, EntryKind::configuration); }
 
     void read(ForwardOutcome& value) {
-        read(value, ForwardOutcome::appended, ForwardOutcome::unknown);
-    }
-
-    void read(MemberChange::To& value) {
-        read(value, MemberChange::To::voter, MemberChange::To::leader);
+        read(value, ForwardOutcome::appended, ForwardOutcome::no_quorum);
+        if (value == ForwardOutcome::lost) {
+            bytes_.fail();
+        }
     }
 
     template <class Enum>
@@ -233,7 +233,15 @@ class Reader {
         }
     }
 
-    void read(MemberChange& value) { fields(*this, value); }
+    void read(MemberChange& change) {
+        std::uint8_t to = 0;
+        (*this)(change.node, to, change.address, change.priority);
+        change.force = (to & forced_change) != 0;
+        change.to = static_cast<MemberChange::To>(to & ~forced_change);
+        if (change.to < MemberChange::To::voter || change.to > MemberChange::To::leader) {
+            bytes_.fail();
+        }
+    }
 
     void read(Settings& settings) {
         const auto count = bytes_.get<std::uint32_t>();
@@ -347,6 +355,14 @@ Term term_of(const Message& message) {
     return std::visit([](const auto& m) { return m.term; }, message);
 }
 
+bool is_from_follower(const Message& message) {
+    return std::holds_alternative<VoteReply>(message) ||
+           std::holds_alternative<AppendReply>(message) ||
+           std::holds_alternative<HeartbeatReply>(message) ||
+           std::holds_alternative<SnapshotReply>(message) ||
+           std::holds_alternative<ReadRequest>(message) || std::holds_alternative<Forward>(message);
+}
+
 const char* name_of(const Message& message) {
     static constexpr std::array<const char*, 13> names = {"vote_request",
                                                           "vote_reply",
@@ -389,22 +405,37 @@ std::optional<Message> decode(std::string_view bytes) {
 
 std::string encode(const Envelope& envelope) {
     std::string message = encode(envelope.message);
-    if (envelope.disk == 0) {
+    if (envelope.disk == 0 && !envelope.identified()) {
         return message;
     }
     std::string out;
-    out.reserve(1 + sizeof(DiskId) + message.size());
-    put(out, for_disk);
+    out.reserve(1 + 2 * sizeof(DiskId) + sizeof(ClusterId) + message.size());
+    put(out, envelope.identified() ? with_identity : for_disk);
     put(out, envelope.disk);
-    return out += message;
+    if (envelope.identified()) {
+        put(out, envelope.from_disk);
+        put(out, envelope.cluster);
+    }
+    out += message;
+    return out;
+}
+
+DiskId addressed_disk(std::string_view bytes) {
+    ByteReader reader(bytes);
+    return reader.get<std::uint8_t>() == with_identity ? reader.get<DiskId>() : 0;
 }
 
 std::optional<Envelope> decode(std::string_view bytes, NodeId from, NodeId to) {
     Envelope envelope{from, to, {}};
-    if (bytes.starts_with(static_cast<char>(for_disk))) {
+    const bool identified = bytes.starts_with(static_cast<char>(with_identity));
+    if (identified || bytes.starts_with(static_cast<char>(for_disk))) {
         ByteReader reader(bytes.substr(1));
         envelope.disk = reader.get<DiskId>();
-        if (reader.failed() || envelope.disk == 0) {
+        if (identified) {
+            envelope.from_disk = reader.get<DiskId>();
+            envelope.cluster = reader.get<ClusterId>();
+        }
+        if (reader.failed() || (identified ? !envelope.identified() : envelope.disk == 0)) {
             return std::nullopt;
         }
         bytes = reader.rest();

@@ -91,7 +91,9 @@ struct SnapshotReply {
     LogId last;
     std::uint64_t offset = 0;  ///< Next byte wanted.
     bool installed = false;    ///< The snapshot (or something newer) is durable here.
-    Index match = 0;           ///< installed: what the sender may take as matched.
+    /// installed: what the sender may take as matched. Otherwise 0, or `last.index` if the whole
+    /// snapshot arrived and was unusable.
+    Index match = 0;
     friend bool operator==(const SnapshotReply&, const SnapshotReply&) = default;
 };
 
@@ -133,7 +135,8 @@ enum class ForwardOutcome : std::uint8_t {
     busy,  ///< As MembersError, and so are the next two.
     impossible,
     unknown,
-    lost  ///< No answer came. Never sent.
+    lost,      ///< No answer came. Never sent.
+    no_quorum  ///< As in MembersError. Sent as `busy` below `identity_level`.
 };
 
 struct ForwardReply {
@@ -167,7 +170,16 @@ struct Envelope {
     Message message;
     /// The receiver's, if it has told the members: whoever lost its own is not meant.
     DiskId disk = 0;
+    /// The rest of the sender's identity, from `identity_level` on. A response has it if its
+    /// request had, and then names the requester in `disk`.
+    DiskId from_disk = 0;
+    ClusterId cluster = 0;
+
+    [[nodiscard]] bool identified() const { return from_disk != 0 || cluster != 0; }
 };
+
+/// Returns whether the message is a vote, or one that only a leader receives.
+[[nodiscard]] bool is_from_follower(const Message& message);
 
 inline constexpr std::size_t max_message_bytes = limits::peer_frame_bytes;
 
@@ -181,5 +193,7 @@ inline constexpr std::size_t max_message_bytes = limits::peer_frame_bytes;
 /// The message, and for whose disk it is.
 [[nodiscard]] std::string encode(const Envelope& envelope);
 [[nodiscard]] std::optional<Envelope> decode(std::string_view bytes, NodeId from, NodeId to);
+/// Returns `disk` of an encoded envelope that is identified, and otherwise 0.
+[[nodiscard]] DiskId addressed_disk(std::string_view bytes);
 
 }  // namespace squall::raft

@@ -16,6 +16,9 @@ void PeerDirectory::learn(NodeId node, const std::string& address) {
 
 void PeerDirectory::follow(const Membership& members) {
     members_ = receivers(members);
+    disks_ = members.disks;
+    knows_identities_ = members.level >= identity_level;
+    exclusive_.clear();
     for (const auto& [node, address] : members.addresses) {
         const bool vague = address.starts_with("0.0.0.0:") || address.starts_with("[::]:") ||
                            address.ends_with(":0");
@@ -24,6 +27,10 @@ void PeerDirectory::follow(const Membership& members) {
             (overrides || !addresses_.contains(node))) {
             addresses_[node] = address;
         }
+        if (overrides && !disks_.contains(node) &&
+            std::ranges::binary_search(members.removed, node)) {
+            exclusive_.push_back(node);
+        }
     }
 }
 
@@ -31,7 +38,8 @@ std::vector<std::string> PeerDirectory::routes(NodeId node) const {
     std::vector<std::string> all;
     for (const auto* known : {&addresses_, &learned_}) {
         const auto found = known->find(node);
-        if (found != known->end() && (all.empty() || all.front() != found->second)) {
+        if (found != known->end() &&
+            (all.empty() || (all.front() != found->second && !is_exclusive(node)))) {
             all.push_back(found->second);
         }
     }
@@ -41,7 +49,8 @@ std::vector<std::string> PeerDirectory::routes(NodeId node) const {
 bool PeerDirectory::has_route(NodeId node, const std::string& address) const {
     return std::ranges::any_of(std::array{&addresses_, &learned_}, [&](const auto* known) {
         const auto found = known->find(node);
-        return found != known->end() && found->second == address;
+        return found != known->end() && found->second == address &&
+               (known == &addresses_ || !is_exclusive(node));
     });
 }
 
@@ -64,6 +73,20 @@ bool PeerDirectory::accepts(NodeId node) const {
 
 bool PeerDirectory::dials(NodeId node, bool connected) const {
     return connected || may_be_member(node);
+}
+
+bool PeerDirectory::is_exclusive(NodeId node) const {
+    return std::ranges::binary_search(exclusive_, node);
+}
+
+bool PeerDirectory::prefers_accepted(NodeId node, DiskId disk, bool first_route) const {
+    const auto recorded = disks_.find(node);
+    return disk != 0 && (!first_route || recorded == disks_.end() || recorded->second != disk) &&
+           responds_on_accepted() && !bugs_.has(zoo::Bug::old_machine_captures_link);
+}
+
+bool PeerDirectory::turns_away(DiskId disk, DiskId own) const {
+    return disk != 0 && own != 0 && disk != own && !bugs_.has(zoo::Bug::old_machine_captures_link);
 }
 
 bool PeerDirectory::responds_on_accepted() const {

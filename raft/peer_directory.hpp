@@ -52,6 +52,19 @@ class PeerDirectory {
     /// Returns whether messages may use the connection that a peer opened when dialling it fails.
     [[nodiscard]] bool responds_on_accepted() const;
 
+    /// Returns whether only the address in the log leads to the node. That holds while a reused id
+    /// is being added, when the former machine would accept its messages too.
+    [[nodiscard]] bool is_exclusive(NodeId node) const;
+    /// Returns whether a message for `disk` should use a connection that this disk opened, because
+    /// the dialled one may lead to another machine. `first_route`: it uses the first of `routes`.
+    [[nodiscard]] bool prefers_accepted(NodeId node, DiskId disk, bool first_route) const;
+    /// Returns whether the server with the disk `own` closes a connection that brings a message for
+    /// `disk`, so that the sender tries its next route.
+    [[nodiscard]] bool turns_away(DiskId disk, DiskId own) const;
+
+    /// Returns whether connections with the same id are distinguished by their disks.
+    [[nodiscard]] bool knows_identities() const { return knows_identities_; }
+
   private:
     [[nodiscard]] bool may_be_member(NodeId node) const;
 
@@ -60,6 +73,9 @@ class PeerDirectory {
     std::map<NodeId, std::string> addresses_;
     std::map<NodeId, std::string> learned_;
     std::vector<NodeId> members_;
+    std::map<NodeId, DiskId> disks_;
+    std::vector<NodeId> exclusive_;
+    bool knows_identities_ = false;
 };
 
 }  // namespace squall::raft

@@ -35,10 +35,15 @@ PersistId Core::Impl::term_durable() const {
 }
 
 /// Whoever has told the members on which disk it writes is meant with that disk only: a server that
-/// lost it forgot what it had promised.
+/// lost it forgot what it had promised. That also holds for a server that was just removed, which
+/// still receives the log and may still campaign.
 DiskId Core::Impl::disk_of(NodeId member) const {
-    const auto disk = members().disks.find(member);
-    return disk == members().disks.end() ? DiskId{0} : disk->second;
+    for (const auto* disks : {&members().disks, &departed_disks_}) {
+        if (const auto disk = disks->find(member); disk != disks->end()) {
+            return disk->second;
+        }
+    }
+    return 0;
 }
 
 void Core::Impl::release_held() {

@@ -11,13 +11,15 @@
 
 namespace squall::raft {
 
-/// A snapshot on its way to a follower, one chunk at a time. Shares the bytes, so a newer snapshot
+/// A snapshot on its way to a follower. Shares the bytes, so a newer snapshot
 /// taken meanwhile does not disturb it.
 struct SnapshotTransfer {
     Snapshot snapshot;
-    std::uint64_t offset = 0;  ///< Of the chunk under way.
+    std::uint64_t offset = 0;  ///< Of the first unacknowledged chunk.
     Time sent_at{};
-    Time rewound_at{};  ///< When the follower last wanted an earlier chunk.
+    Time rewound_at{};       ///< When the follower last wanted an earlier chunk.
+    std::uint64_t sent = 0;  ///< The end of the last chunk that was sent.
+    bool rejected = false;   ///< The follower could not use it, at `sent_at`.
 };
 
 struct Progress {
@@ -42,7 +44,17 @@ struct Progress {
     /// after it. A response about anything earlier may come from a former server with the same id.
     Index admitted = 0;
     std::uint64_t admitted_round = 0;
-    Time known_since{};  ///< When the leader began to send to it.
+    Time known_since{};      ///< When the leader began to send to it.
+    bool responded = false;  ///< In this term.
+    /// The disk whose responses `match` reflects, while the configuration records none.
+    DiskId responder = 0;
+    bool recovering = false;  ///< It needed a snapshot, and has not caught up since.
+    int rejections = 0;       ///< Of snapshots, in a row.
+    /// The end of an unacknowledged append that reached the commit index, and when it was sent.
+    Index target = 0;
+    Time target_at{};
+    /// It has all entries that were committed at this time.
+    std::optional<Time> current_at{};
 
     void start_probe(Index from) {
         state = State::probe;
@@ -75,6 +87,10 @@ struct Progress {
             return false;
         }
         match = index;
+        if (target != 0 && match >= target) {
+            current_at = target_at;
+            target = 0;
+        }
         next = next > index ? next : index + 1;
         progress_at = now;
         return true;

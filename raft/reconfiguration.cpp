@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "raft/core_impl.hpp"
+#include "raft/random.hpp"
 #include "raft/settings.hpp"
 
 namespace squall::raft {
@@ -13,6 +14,30 @@ namespace {
 
 /// Election timeouts after which a joiner that responds but has not caught up delays no other.
 constexpr int catch_up_timeouts = 10;
+
+/// Random, because disk ids are. Leaders that compete to name one cluster choose the same value.
+[[nodiscard]] ClusterId cluster_id_of(const std::map<NodeId, DiskId>& disks) {
+    ClusterId id = 0;
+    for (const auto& [node, disk] : disks) {
+        id = random_bits({id, node, disk});
+    }
+    return std::max<ClusterId>(id, 1);
+}
+
+void record_removals(const Membership& before, Membership& next) {
+    const std::vector<NodeId> remaining = receivers(next);
+    std::vector<NodeId>& removed = next.removed;
+    for (const NodeId node : receivers(before)) {
+        if (std::ranges::binary_search(remaining, node) ||
+            std::ranges::binary_search(removed, node)) {
+            continue;
+        }
+        if (removed.size() == max_members) {
+            removed.erase(removed.begin());
+        }
+        removed.insert(std::ranges::lower_bound(removed, node), node);
+    }
+}
 
 }  // namespace
 
@@ -33,7 +58,12 @@ void Core::Impl::adopt_configuration(Index last) {
     auto [index, members] = members_at(last);
     configuration_index_ = index;
     configuration_ = configuration_of(started_with_, members);
-    voted_before_ = index > 0 && Configuration(members_at(index - 1).second).contains(config_.id);
+    const Membership before = index > 0 ? members_at(index - 1).second : Membership();
+    voted_before_ = Configuration(before).contains(config_.id);
+    departed_disks_ = before.disks;
+    for (const NodeId node : receivers(members)) {
+        departed_disks_.erase(node);
+    }
     const Duration longest = config_.election_timeout_max;
     config_ = overruled(started_with_, members.settings);
     if (config_.election_timeout_max != longest) {
@@ -124,6 +154,9 @@ std::map<NodeId, DiskId> Core::Impl::disks_of(const Leader& self, const Membersh
 
 void Core::Impl::append_configuration(Membership members) {
     members.disks = disks_of(*leading(), members);
+    if (members.level >= identity_level) {
+        record_removals(configuration_.members(), members);
+    }
     if (config_.bugs.has(zoo::Bug::single_server)) {
         members.outgoing.clear();
     }
@@ -182,6 +215,9 @@ std::optional<MembersError> Core::Impl::change_members(Time now,
     if (!next->joint()) {
         next = next_step(*next, [](NodeId) { return false; }).value_or(*next);
     }
+    if (!reaches_quorum(*next) && std::ranges::none_of(changes, &MemberChange::force)) {
+        return MembersError::no_quorum;
+    }
     append_configuration(std::move(*next));
     *entry = log_.last();
     check_invariants();
@@ -225,7 +261,9 @@ void Core::Impl::advance_membership() {
     if (self == nullptr || configuration_index_ > commit_ || commit_ < self->term_start) {
         return;
     }
-    if (self->peers.size() + 1 > now.voters.size() + now.learners.size() + now.joining.size()) {
+    // A voter that is to become a learner is in two of the lists.
+    if (!now.leaving.empty() ||
+        self->peers.size() + 1 > now.voters.size() + now.learners.size() + now.joining.size()) {
         forget_former_peers(*self);
     }
     const bool inherited = configuration_index_ < self->term_start;
@@ -245,13 +283,42 @@ void Core::Impl::advance_membership() {
     }
 }
 
+/// A joint configuration cannot be undone without a majority of its new voters.
+bool Core::Impl::reaches_quorum(const Membership& next) {
+    if (!next.joint() || config_.bugs.has(zoo::Bug::removal_without_quorum)) {
+        return true;
+    }
+    const auto reachable = std::ranges::count_if(next.voters, [this](NodeId voter) {
+        const Progress* peer = find_peer(voter);
+        if (peer == nullptr) {
+            return voter == config_.id;
+        }
+        // A server whose disk hangs, or that waits for a snapshot, responds and commits nothing.
+        const bool stalled =
+            peer->match < commit_ &&
+            (peer->transfer ||
+             (peer->target != 0 && now_ - peer->target_at >= config_.election_timeout_max));
+        return peer->responded && now_ - peer->contact <= config_.election_timeout_min && !stalled;
+    });
+    return 2 * reachable > std::ssize(next.voters);
+}
+
+/// Dissertation §4.2.1: under steady writes, a distant server never reaches the commit index. It is
+/// close enough if it lags by less than an election timeout.
+bool Core::Impl::keeps_up(const Progress& peer) const {
+    return peer.match >= commit_ ||
+           (peer.current_at && now_ - *peer.current_at < config_.election_timeout_max &&
+            peer.match >= std::max(configuration_index_, leading()->term_start) &&
+            !config_.bugs.has(zoo::Bug::joiner_chases_commit));
+}
+
 std::optional<Membership> Core::Impl::step_for_joiners() {
     // A joiner must have accepted an append, which ends its state as a newcomer, and have responded
     // to a heartbeat, so that the configuration in which it votes records its disk.
     const auto caught_up = [this](NodeId node) {
         const Progress* peer = find_peer(node);
-        return peer != nullptr && peer->match >= commit_ &&
-               peer->state == Progress::State::replicate && (config_.disk == 0 || peer->level != 0);
+        return peer != nullptr && keeps_up(*peer) && peer->state == Progress::State::replicate &&
+               (config_.disk == 0 || peer->level != 0);
     };
     const auto overdue = [this](NodeId node) {
         const Progress* peer = find_peer(node);
@@ -260,13 +327,37 @@ std::optional<Membership> Core::Impl::step_for_joiners() {
                 now_ - peer->known_since >= catch_up_timeouts * config_.election_timeout_max) &&
                !config_.bugs.has(zoo::Bug::absent_joiner_blocks);
     };
-    return next_step(members(), caught_up, overdue);
+    std::optional<Membership> next = next_step(members(), caught_up, overdue);
+    return next && reaches_quorum(*next) ? next : std::nullopt;
+}
+
+/// Returns the level to which the cluster can rise now. The identity follows the commit of all
+/// disks, by which members recognize each other while only some of them have its entry.
+Level Core::Impl::agreed_level(const Leader& self) const {
+    const Membership& now = members();
+    if (!config_.raises_level || now.level >= config_.level) {
+        return now.level;
+    }
+    const auto ready = [&](const Progress& peer) {
+        if (!std::ranges::binary_search(now.joining, peer.id)) {
+            return peer.level >= identity_level && now.disks.contains(peer.id);
+        }
+        // A joiner that never arrives must not leave the cluster without an identity.
+        return peer.level >= identity_level ||
+               (!peer.responded &&
+                now_ - peer.known_since >= catch_up_timeouts * config_.election_timeout_max);
+    };
+    if (config_.level >= identity_level && configuration_.contains(config_.id) &&
+        std::ranges::all_of(self.peers, ready)) {
+        return identity_level;
+    }
+    return all_know(self, newest_level, {}) ? newest_level : now.level;
 }
 
 void Core::Impl::advance_settled(Leader& self) {
     const Membership& now = members();
-    const bool rises =
-        config_.raises_level && now.level < config_.level && all_know(self, config_.level, {});
+    const Level level = agreed_level(self);
+    const bool rises = level > now.level;
     // A joiner may still start over with another disk. Its promotion records the one that counts.
     const bool new_disk = now.level > first_level &&
                           std::ranges::any_of(disks_of(self, now), [&now](const auto& entry) {
@@ -275,7 +366,13 @@ void Core::Impl::advance_settled(Leader& self) {
                           });
     if (rises || new_disk) {
         Membership next = now;
-        next.level = std::max(now.level, rises ? config_.level : first_level);
+        next.level = level;
+        if (rises && level == identity_level) {
+            next.cluster = cluster_id_of(disks_of(self, now));
+            // A dead member prevents the rise, so it has often just been removed.
+            record_removals(config_.voters, next);
+            record_removals(members_at(std::max<Index>(configuration_index_, 1) - 1).second, next);
+        }
         append_configuration(std::move(next));
     } else if (!configuration_.contains(config_.id) &&
                !config_.bugs.has(zoo::Bug::removed_leader_stays)) {

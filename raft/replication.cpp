@@ -86,6 +86,7 @@ bool Core::Impl::follow(NodeId from, Term term) {
         ++refusals_.contradictory;
         return false;
     }
+    followed_ = requester_;
     become_follower(term, from);
     restart_election_timer();
     sticky_until_ = now_ + promised();
@@ -193,6 +194,7 @@ Progress* Core::Impl::heard_from(NodeId from, Term term) {
     Progress* peer = find_peer(from);
     if (peer != nullptr) {
         peer->contact = now_;
+        peer->responded = true;
     }
     return peer;
 }
@@ -286,6 +288,10 @@ void Core::Impl::send_appends(Progress& peer) {
         request.entries = log_.slice(peer.next, end);
         request.commit = commit_;
         send(peer.id, std::move(request));
+        if (peer.target == 0 && end >= commit_ && end > peer.match) {
+            peer.target = end;
+            peer.target_at = now_;
+        }
         if (probing) {
             peer.paused = true;
             peer.progress_at = now_;
@@ -374,7 +380,7 @@ void Core::Impl::attend(Progress& peer) {
             break;
         case Progress::State::snapshot:
             if (peer.transfer && now_ - peer.transfer->sent_at >= 2 * config_.heartbeat_interval) {
-                send_chunk(peer.id, *peer.transfer);
+                retry_transfer(peer, *peer.transfer);
             }
             break;
     }

@@ -1,11 +1,18 @@
 // Snapshots (§7): log compaction, and their transfer in chunks to followers that need entries which
-// are gone. A transfer is identified by sender and last entry; one chunk at a time is under way.
+// are gone. A transfer is identified by sender and last entry; a window of chunks is in flight.
 #include <algorithm>
 
 #include "raft/assert.hpp"
 #include "raft/core_impl.hpp"
 
 namespace squall::raft {
+
+namespace {
+
+/// The longest pause after a rejected snapshot, in election timeouts.
+constexpr int rejection_timeouts = 10;
+
+}  // namespace
 
 Membership Core::Impl::members_of_snapshot(Index index) const {
     Membership members = members_at(index).second;
@@ -41,21 +48,33 @@ void Core::Impl::on_snapshot_taken(Time now, Snapshot snapshot, std::uint64_t ha
 
 Index Core::Impl::first_entry_to_keep() {
     const Index last = snapshot_.last.index;
-    Index first = log_.run_start(last, config_.compaction_margin, limits::compaction_margin_bytes);
-    const Leader* self = leading();
-    if (self == nullptr || !snapshot_.stream) {
-        return first;
+    const Index usual =
+        log_.run_start(last, config_.compaction_margin, limits::compaction_margin_bytes);
+    retained_ = 0;
+    Leader* self = leading();
+    if (self == nullptr || config_.bugs.has(zoo::Bug::snapshot_after_snapshot)) {
+        return usual;
     }
     // A transfer can outlast the interval between snapshots. Without the entries that follow it,
     // the follower would need one snapshot after another. They are kept while they are smaller
-    // than a snapshot.
-    const Index affordable = log_.run_start(last, last, snapshot_size(snapshot_));
-    for (const Progress& peer : self->peers) {
+    // than a snapshot, or can be sent in a few round trips.
+    constexpr std::size_t round_trips = 16;
+    const std::size_t quickly_sent =
+        std::min(round_trips * config_.max_inflight_messages * config_.max_append_bytes,
+                 limits::compaction_margin_bytes);
+    Index first = usual;
+    for (Progress& peer : self->peers) {
         const Index needed = (peer.transfer ? peer.transfer->snapshot.last.index : peer.match) + 1;
-        if (needed >= affordable && now_ - peer.contact < limits::snapshot_load_time) {
-            first = std::min(first, needed);
+        peer.recovering = peer.transfer || (peer.recovering && needed < usual);
+        const std::size_t affordable =
+            std::max<std::size_t>(snapshot_size(snapshot_), peer.recovering ? quickly_sent : 0);
+        if ((peer.recovering || snapshot_.stream) && needed < first &&
+            now_ - peer.contact < limits::snapshot_load_time &&
+            needed >= log_.run_start(last, last, affordable)) {
+            first = needed;
         }
     }
+    retained_ = usual - first;
     return first;
 }
 
@@ -63,6 +82,7 @@ void Core::Impl::start_snapshot(Progress& peer) {
     ASSERT(snapshot_.last.index >= log_.base().index);
     ASSERT(snapshot_.data != nullptr);
     peer.state = Progress::State::snapshot;
+    peer.recovering = true;
     peer.paused = false;
     peer.inflight.clear();
     send_chunk(peer.id, peer.transfer.emplace(SnapshotTransfer{snapshot_, 0, now_, now_}));
@@ -74,10 +94,58 @@ void Core::Impl::send_chunk(NodeId to, SnapshotTransfer& transfer) {
     chunk.term = hard_state_.term;
     chunk.last = transfer.snapshot.last;
     chunk.members = transfer.snapshot.members;
-    chunk.offset = transfer.offset;
+    chunk.offset = transfer.sent;
     chunk.total = snapshot_size(transfer.snapshot);
-    chunk.data = read_snapshot(transfer.snapshot, transfer.offset, config_.snapshot_chunk_bytes);
+    chunk.data = read_snapshot(transfer.snapshot, transfer.sent, config_.snapshot_chunk_bytes);
+    transfer.sent += chunk.data.size();
     send(to, std::move(chunk));
+}
+
+/// Only progress opens the window. The first chunk and a repeated one travel alone, because the
+/// follower may not need the rest.
+void Core::Impl::fill_window(NodeId to, SnapshotTransfer& transfer) {
+    const std::size_t chunks =
+        std::min(config_.max_inflight_messages, limits::snapshot_window_chunks);
+    const std::uint64_t window =
+        std::min(chunks * config_.snapshot_chunk_bytes, limits::snapshot_window_bytes);
+    const std::uint64_t end = std::min(transfer.offset + window, snapshot_size(transfer.snapshot));
+    transfer.sent = std::max(transfer.sent, transfer.offset);
+    transfer.sent_at = now_;
+    while (transfer.sent < end) {
+        send_chunk(to, transfer);
+    }
+}
+
+/// The snapshot may be damaged here, so the application is asked for another one.
+void Core::Impl::note_rejection(Progress& peer, SnapshotTransfer& transfer) {
+    transfer.rejected = true;
+    transfer.sent_at = now_;
+    peer.rejections = std::min(peer.rejections + 1, rejection_timeouts);
+    ++snapshots_rejected_;
+    rejected_snapshot_ = std::max(rejected_snapshot_, transfer.snapshot.last.index);
+    if (log_.last().index == rejected_snapshot_) {
+        // The next snapshot needs another index.
+        append({{hard_state_.term, rejected_snapshot_ + 1, EntryKind::noop, {}}});
+    }
+}
+
+/// The transfer has made no progress for a while, although the follower responds.
+void Core::Impl::retry_transfer(Progress& peer, SnapshotTransfer& transfer) {
+    if (!transfer.rejected) {
+        // A whole window is too much to repeat only because the round trip is long.
+        if (transfer.sent - transfer.offset <= config_.snapshot_chunk_bytes ||
+            now_ - transfer.sent_at >= config_.election_timeout_min) {
+            transfer.sent = transfer.offset;
+            send_chunk(peer.id, transfer);
+        }
+        return;
+    }
+    // An application need not take another snapshot, and the follower may have been repaired.
+    const int timeouts =
+        transfer.snapshot.last == snapshot_.last ? rejection_timeouts : peer.rejections - 1;
+    if (now_ - transfer.sent_at >= timeouts * config_.election_timeout_max) {
+        start_snapshot(peer);
+    }
 }
 
 void Core::Impl::handle(NodeId from, const SnapshotReply& reply) {
@@ -93,6 +161,7 @@ void Core::Impl::handle(NodeId from, const SnapshotReply& reply) {
         const bool moved = peer->matched(reply.match, now_);
         if (peer->needs_no_snapshot(log_.base().index)) {
             peer->start_probe(peer->match + 1);
+            peer->rejections = 0;
         }
         if (moved) {
             advance_leader_commit();
@@ -100,11 +169,15 @@ void Core::Impl::handle(NodeId from, const SnapshotReply& reply) {
         }
         return;
     }
-    if (!peer->transfer) {
+    if (!peer->transfer || peer->transfer->rejected) {
         return;
     }
     SnapshotTransfer& transfer = *peer->transfer;
     if (transfer.snapshot.last != reply.last || reply.offset > snapshot_size(transfer.snapshot)) {
+        return;
+    }
+    if (reply.match != 0) {
+        note_rejection(*peer, transfer);
         return;
     }
     // An answer that wants the chunk under way is a duplicate of the one that caused it. One that
@@ -112,12 +185,15 @@ void Core::Impl::handle(NodeId from, const SnapshotReply& reply) {
     // seldom, so that duplicates do not multiply.
     const bool rewind =
         reply.offset < transfer.offset && now_ - transfer.rewound_at >= config_.heartbeat_interval;
-    if (rewind) {
+    if (rewind && reply.offset == 0) {
+        start_snapshot(*peer);  // Nothing is lost by taking the newest one.
+    } else if (rewind) {
         transfer.rewound_at = now_;
-    }
-    if (rewind || reply.offset > transfer.offset) {
-        transfer.offset = reply.offset;
+        transfer.offset = transfer.sent = reply.offset;
         send_chunk(peer->id, transfer);
+    } else if (reply.offset > transfer.offset) {
+        transfer.offset = reply.offset;
+        fill_window(peer->id, transfer);
     }
 }
 
@@ -170,7 +246,10 @@ void Core::Impl::handle(NodeId from, const SnapshotChunk& chunk) {
         incoming_.reset();
         if (config_.usable_snapshot && !config_.usable_snapshot(snapshot)) {
             ++refusals_.unusable_snapshots;
-            return;  // The leader tries again, from its start.
+            reply.term = hard_state_.term;
+            reply.match = chunk.last.index;
+            send_after(term_durable(), from, reply);
+            return;
         }
         install(std::move(snapshot));
         acknowledge_snapshot(from, chunk.last);
@@ -196,6 +275,7 @@ void Core::Impl::install(Snapshot snapshot) {
     cut_persist();
     const LogId last = snapshot.last;
     log_.reset(last);
+    retained_ = 0;
     snapshot_ = snapshot;
     adopt_configuration(last.index);
     trace_configuration();

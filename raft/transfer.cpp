@@ -70,7 +70,7 @@ void Core::Impl::prefer_another(Leader& self) {
     };
     NodeId best = config_.id;
     for (const Progress& peer : self.peers) {
-        const bool ready = peer.match >= commit_ &&
+        const bool ready = keeps_up(peer) &&
                            now_ - peer.contact <= 2 * config_.heartbeat_interval &&
                            configuration_.contains(peer.id);
         if (ready && priority_of(peer.id) > priority_of(best)) {

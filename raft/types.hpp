@@ -64,10 +64,17 @@ struct Entry {
 /// second, and only when every member has said that it knows it (raft/membership.hpp).
 using Level = std::uint8_t;
 inline constexpr Level first_level = 1;   ///< The members are those that the cluster began with.
-inline constexpr Level newest_level = 2;  ///< They change.
+inline constexpr Level newest_level = 2;  ///< They change. The newest at which a cluster can begin.
+/// The cluster has an identity, and messages name their sender's cluster and disk.
+inline constexpr Level identity_level = 3;
 
 /// Tells a server's disk from every other, also from an empty one that takes its place. 0: none.
 using DiskId = std::uint64_t;
+
+/// Distinguishes a cluster from all others. 0: none yet.
+using ClusterId = std::uint64_t;
+/// The bits of a ClusterId that a recovery from quorum loss changes.
+inline constexpr ClusterId recovery_bits = 0xFFFF;
 
 /// What the members have agreed on instead of what each was started with. raft/settings.hpp tells
 /// what is possible.
@@ -105,6 +112,10 @@ struct Membership {
     std::map<NodeId, std::uint32_t> priorities;
     Settings settings;
     Level level = first_level;
+    // From `identity_level` on.
+    ClusterId cluster = 0;
+    /// Up to 64 ids that were once removed, so that several machines may respond to them.
+    std::vector<NodeId> removed;
 
     [[nodiscard]] bool joint() const { return !outgoing.empty(); }
 

@@ -80,6 +80,10 @@ std::string FaultObstacles::to_members(std::string_view name) const {
         return "SQUALL_EXIT_CODES=0.1 refuses it for Maelstrom programs; unset the variable if the "
                "program responds to `members`";
     }
+    if (name == "catch-up" &&
+        (plan_.loopback || (plan_.hosted() && !plan_.host_survives("packet")))) {
+        return "it also needs links that can be delayed";
+    }
     if (name == "operator" && system_.over_sockets() == nullptr) {
         return "its procedures are those of raft-node; use the class member";
     }

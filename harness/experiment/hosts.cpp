@@ -91,10 +91,11 @@ SimulatedRun Hosts::run_once(Plan plan, const JudgeOptions& options, SelfCheck w
                                   fmt::join(host->offer().workloads, ", ")));
     }
     for (const nemesis::PlannedFault& fault : plan.faults) {
-        if ((fault.name == "member" || fault.name == "transfer") &&
-            std::ranges::count(host->offer().faults, fault.name) == 0) {
+        const std::string needed = fault.name == "catch-up" ? "member" : fault.name;
+        if ((needed == "member" || needed == "transfer") &&
+            std::ranges::count(host->offer().faults, needed) == 0) {
             throw Failure(fmt::format(
-                "{} does not declare the fault {} of the plan", plan.program.front(), fault.name));
+                "{} does not declare the fault {} of the plan", plan.program.front(), needed));
         }
     }
     // This version of the host may have settings that the plan does not know.

@@ -14,6 +14,7 @@
 #include "harness/run/exits.hpp"
 #include "history/notes.hpp"
 #include "nemesis/active_faults.hpp"
+#include "nemesis/mistake.hpp"
 #include "workloads/workload.hpp"
 
 namespace squall::harness {
@@ -44,6 +45,14 @@ bool only_cuts_or_stops(const nemesis::Fault& fault, const NodeTiming& timing) {
     return std::holds_alternative<nemesis::KillFault>(fault.action) ||
            std::holds_alternative<nemesis::PowerFault>(fault.action) ||
            std::holds_alternative<nemesis::PauseFault>(fault.action);
+}
+
+/// Returns whether the action is only a stray machine or a careless request.
+bool leaves_nodes_healthy(const nemesis::Action& action) {
+    const auto* member = std::get_if<nemesis::MemberFault>(&action);
+    return member != nullptr && member->way == nemesis::MemberWay::voter &&
+           member->procedure.mistake != nemesis::Mistake::none &&
+           member->procedure.mistake != nemesis::Mistake::damage;
 }
 
 /// The nodes, as bits, of all majorities of running nodes with healthy disks whose members all hear
@@ -128,7 +137,7 @@ class Watch {
             begin(event);
         } else if (event.fault) {
             end(event.time);
-            apply(*event.fault);
+            apply(*event.fault, event.time);
             begin(event);
         } else if (event.type == EventType::invoke) {
             // Whoever asks one of the others, or one node alone, may never hear of those that could
@@ -181,7 +190,9 @@ class Watch {
     void begin(const Event& event) {
         const auto& active = faults_.active();
         const bool judged = std::all_of(active.begin(), active.end(), [this](const auto& entry) {
-            return only_cuts_or_stops(entry.second, record_.plan.timing);
+            return leaves_nodes_healthy(entry.second.action) ||
+                   (only_cuts_or_stops(entry.second, record_.plan.timing) &&
+                    survives_requests(entry.second));
         });
         members_ = judged ? connected_majorities(faults_, gone_, record_.plan.nodes) : 0;
         silences_.fill({event.time, event.index, 0});
@@ -209,14 +220,35 @@ class Watch {
         }
     }
 
-    void apply(const history::FaultRecord& fault) {
+    /// A request may rightly leave fewer voters, which a later fault can stop. So service is owed
+    /// only if the leader had time to notice every stopped node before the first request.
+    [[nodiscard]] bool survives_requests(const nemesis::Fault& fault) const {
+        const bool stops = std::holds_alternative<nemesis::KillFault>(fault.action) ||
+                           std::holds_alternative<nemesis::PowerFault>(fault.action) ||
+                           std::holds_alternative<nemesis::PauseFault>(fault.action);
+        return !first_request_ || (stops && *first_request_ - last_disturbance_ >=
+                                                2 * record_.plan.timing.election_max);
+    }
+
+    void apply(const history::FaultRecord& fault, Time now) {
+        const auto known = planned_.find(fault.id);
+        const auto* action =
+            known != planned_.end() && known->second->action ? &*known->second->action : nullptr;
+        if (action == nullptr || !leaves_nodes_healthy(*action)) {
+            last_disturbance_ = now;
+        } else if (nemesis::mistake_of(*known->second) != nemesis::Mistake::old_machine) {
+            first_request_ = first_request_.value_or(now);
+        }
         if (fault.phase == history::FaultPhase::end) {
             faults_.end(fault.id);
-        } else if (fault.phase == history::FaultPhase::begin) {
-            const auto planned = planned_.find(fault.id);
-            if (planned != planned_.end() && planned->second->action) {
-                faults_.begin(fault.id, {fault.name, fault.detail, {}, *planned->second->action});
+            // The fault of a request ends when all nodes are voters again.
+            if (std::ranges::none_of(faults_.active(), [](const auto& entry) {
+                    return leaves_nodes_healthy(entry.second.action);
+                })) {
+                first_request_.reset();
             }
+        } else if (fault.phase == history::FaultPhase::begin && action != nullptr) {
+            faults_.begin(fault.id, {fault.name, fault.detail, {}, *action});
         }
     }
 
@@ -230,6 +262,8 @@ class Watch {
     std::array<Silence, 2> silences_{};
     std::uint64_t silent_since_ = 0;
     Duration longest_{};
+    std::optional<Time> first_request_;
+    Time last_disturbance_{};
     std::optional<std::string> violation_;
 };
 

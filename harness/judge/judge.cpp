@@ -15,6 +15,7 @@
 #include "harness/exit_code.hpp"
 #include "harness/judge/audit_checks.hpp"
 #include "harness/judge/availability.hpp"
+#include "harness/judge/catch_up.hpp"
 #include "harness/judge/definite_rules.hpp"
 #include "harness/judge/duplicated_messages.hpp"
 #include "harness/judge/early_findings.hpp"
@@ -219,6 +220,9 @@ std::vector<Check> audited(const Evidence& evidence) {
 
 std::vector<Check> availability(const Evidence& evidence) {
     std::vector<Check> checks{availability_check(evidence.record)};
+    if (std::optional<Check> check = catch_up_check(evidence.record)) {
+        checks.push_back(std::move(*check));
+    }
     if (evidence.record.plan.availability > 0) {
         checks.push_back(ok_fraction_check(evidence.record));
     }

@@ -29,7 +29,7 @@ constexpr std::array only_outdated{Anomaly::stale_read,
 
 /// By check. Logs or states that differ lose writes as soon as another node leads, and a client
 /// that takes another's answer for its own believes in a write that never happened.
-constexpr std::array<std::pair<std::string_view, Severity>, 46> severities{{
+constexpr std::array<std::pair<std::string_view, Severity>, 48> severities{{
     {"linearizable", lost_write},
     {"claimed-order", lost_write},
     {"transactions", lost_write},
@@ -40,6 +40,7 @@ constexpr std::array<std::pair<std::string_view, Severity>, 46> severities{{
     {"bank", lost_write},
     {"unique-ids", lost_write},
     {"durable-acknowledgement", lost_write},
+    {"stray-machines", lost_write},
     {"leader-append-only", lost_write},
     {"truncate-on-conflict", lost_write},
     {"log-matching", lost_write},
@@ -65,6 +66,7 @@ constexpr std::array<std::pair<std::string_view, Severity>, 46> severities{{
     {"convergence", no_progress},
     {"unanswered", no_progress},
     {"availability", no_progress},
+    {"catch-up", no_progress},
     {"ok-fraction", no_progress},
     {"term-growth", slow},
     {"bounded-resources", slow},

@@ -260,6 +260,14 @@ class FaultReader {
         fields.read_unsigned("clock_drift_permille", steps.clock_drift_permille, 1, 500);
         fields.read_unsigned("max_append_bytes", steps.max_append_bytes, 1, 1U << 20U);
         fields.read_unsigned("max_uncommitted_bytes", steps.max_uncommitted_bytes, 1, 1U << 30U);
+        std::string mistake = "none";
+        fields.read("mistake", mistake);
+        const auto* const known = std::ranges::find(nemesis::mistake_names, mistake);
+        if (known == nemesis::mistake_names.end()) {
+            fields.fail("mistake", "must be one of old-machine, foreign, damage and request");
+        }
+        steps.mistake = static_cast<nemesis::Mistake>(known - nemesis::mistake_names.begin());
+        fields.read_unsigned("choice", steps.choice, 0, UINT32_MAX);
         return steps;
     }
 

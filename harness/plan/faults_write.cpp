@@ -40,6 +40,10 @@ Json write_members(const MemberFault& fault) {
     add("clock_drift_permille", steps.clock_drift_permille);
     add("max_append_bytes", steps.max_append_bytes);
     add("max_uncommitted_bytes", steps.max_uncommitted_bytes);
+    if (steps.mistake != nemesis::Mistake::none) {
+        json["mistake"] = nemesis::mistake_names.at(static_cast<std::size_t>(steps.mistake));
+    }
+    add("choice", steps.choice);
     return json;
 }
 

@@ -143,6 +143,7 @@ class PlanReader {
             "snapshot_interval", plan_.snapshot_interval, 1, limits::snapshot_interval_max);
         fields_.read_ms(
             "snapshot_time_ms", plan_.snapshot_time, Duration{}, std::chrono::seconds(3));
+        fields_.read("streamed_snapshots", plan_.streamed_snapshots);
         read_strings(fields_, "extra_checks", plan_.extra_checks);
         for (const std::string& name : plan_.extra_checks) {
             if (std::ranges::count(extra_check_names, name) == 0) {
@@ -373,6 +374,9 @@ std::string to_json(const Plan& plan) {
               {"fault_interval_ms", JsonFields::to_ms(plan.fault_interval)},
               {"faults", Json::array()},
               {"deleted_operations", plan.deleted_operations}};
+    if (plan.streamed_snapshots) {
+        json["streamed_snapshots"] = true;
+    }
     if (plan.snapshot_time != Duration{}) {
         json["snapshot_time_ms"] = JsonFields::to_ms(plan.snapshot_time);
     }

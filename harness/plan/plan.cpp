@@ -9,6 +9,7 @@
 #include "history/random.hpp"
 #include "nemesis/episodes.hpp"
 #include "nemesis/fault_class.hpp"
+#include "nemesis/mistake.hpp"
 #include "nemesis/restart.hpp"
 #include "nemesis/topology.hpp"
 #include "workloads/workload.hpp"
@@ -88,6 +89,7 @@ void materialise_faults(Plan& plan, Tier tier) {
     plan.recovery_bound = std::max(plan.recovery_bound, time_to_get_over_faults(plan));
     // Squall's own nodes elect a leader so quickly that faults of all classes at once leave room.
     const bool own_nodes = plan.program.empty() && plan.service.empty();
+    parameters.mistakes = own_nodes && !upgrades;  // Earlier releases do not survive them.
     plan.faults = own_nodes || plan.hosted() ? nemesis::make_schedule(classes, parameters)
                                              : nemesis::make_episodes(classes, parameters);
     if (upgrades) {
@@ -125,6 +127,12 @@ bool changes_members(const Plan& plan) {
         }
         const nemesis::FaultClass* known = nemesis::find_fault_class(fault.name);
         return known != nullptr && known->needs() == nemesis::Needs::members;
+    });
+}
+
+bool has_mistakes(const Plan& plan) {
+    return std::ranges::any_of(plan.faults, [](const nemesis::PlannedFault& fault) {
+        return nemesis::mistake_of(fault) != nemesis::Mistake::none;
     });
 }
 

@@ -132,6 +132,7 @@ struct Plan {
     /// The longest time that a simulated node's snapshot thread takes before it writes its file.
     /// 0: snapshots take no time, and the log thread writes them.
     Duration snapshot_time{};
+    bool streamed_snapshots = false;  ///< Simulated nodes use the streamed format.
     /// Out of `extra_check_names`: costly checks of Squall's own Raft, in the simulator only.
     std::vector<std::string> extra_checks;
     std::optional<NodeLimits> limits;  ///< Nothing: as the nodes have them by themselves.
@@ -230,6 +231,9 @@ void materialise_faults(Plan& plan, Tier tier = Tier::simulation);
 
 /// Whether any fault of the plan changes who belongs to the cluster.
 [[nodiscard]] bool changes_members(const Plan& plan);
+
+/// Whether any fault is a mistake of the operator.
+[[nodiscard]] bool has_mistakes(const Plan& plan);
 
 /// Returns the nodes that start the cluster, ascending. The others join it (MemberWay::joining).
 [[nodiscard]] std::vector<NodeId> founders_of(const Plan& plan);

@@ -15,6 +15,7 @@
 #include "harness/plan/swarm_limits.hpp"
 #include "history/random.hpp"
 #include "nemesis/fault_class.hpp"
+#include "nemesis/mistake.hpp"
 #include "workloads/workload.hpp"
 
 namespace squall::harness {
@@ -286,7 +287,8 @@ void add_member_class(Plan& plan, std::string_view name, Duration interval, Draw
                                     .length = plan.time_limit,
                                     .interval = interval,
                                     .election_timeout = plan.timing.election_max,
-                                    .first_id = last + 1});
+                                    .first_id = last + 1,
+                                    .mistakes = Draws(plan.seed, "swarm/mistakes").percent(50)});
     if (favourites != nullptr) {
         choose_favourites(*favourites, changes);
     }
@@ -345,6 +347,48 @@ void fail_disks_in_turn(Plan& plan) {
                                .action = nemesis::DiskFault{{{node, rule}}},
                                .detail = fmt::format("disk: n{} {}", node, shape)});
     }
+}
+
+/// In some runs a machine stays dead for longer than the availability bound, and the operator
+/// reacts with a random action.
+void react_to_dead_node(Plan& plan) {
+    Draws draws(plan.seed, "swarm/dead");
+    if (plan.nodes < 3 || !has_mistakes(plan) || !draws.percent(25)) {
+        return;
+    }
+    const Duration timeout = plan.timing.election_max;
+    plan.time_limit = 35 * timeout + 2 * plan.operation_timeout;
+    plan.rate = std::min(plan.rate, 20.0);
+    plan.faults = {{.id = 1,
+                    .name = "kill",
+                    .shape = "minority",
+                    .at = 3 * timeout,
+                    .duration = plan.time_limit - 3 * timeout,
+                    .draw = draws.bits()}};
+    const nemesis::PlannedFault timing{
+        .at = 6 * timeout, .duration = timeout, .draw = draws.bits()};
+    for (nemesis::PlannedFault& entry :
+         nemesis::draw_mistake(timing, static_cast<NodeId>(draws.between(1, plan.nodes)))) {
+        entry.id = plan.faults.size() + 1;
+        plan.faults.push_back(std::move(entry));
+    }
+}
+
+/// In some runs the only fault is a distant node that must catch up. A snapshot then has many
+/// chunks, and the leader takes several others while it sends one.
+void catch_up_under_load(Plan& plan) {
+    Draws draws(plan.seed, "swarm/catch-up");
+    if (plan.nodes < 3 || !draws.percent(4)) {
+        return;
+    }
+    plan = with_single_operations(std::move(plan));
+    plan.faults.clear();
+    plan.time_limit = 4 * plan.timing.election_max + std::chrono::seconds(14);
+    plan.rate = static_cast<double>(draws.between(100, 200));
+    plan.snapshot_interval = draws.between(8, 30);
+    plan.snapshot_time = {};
+    plan.limits = NodeLimits{.snapshot_chunk_bytes = draws.one_of(std::array{64U, 256U})};
+    add_member_class(plan, "catch-up", std::chrono::seconds(2), nullptr);
 }
 
 /// In some runs a few clients ask one node alone. Drawn from a stream of its own, too.
@@ -432,6 +476,7 @@ Plan swarm_plan(std::uint64_t seed, const SwarmOptions& options) {
     }
     if (options.newest && !options.real_time) {
         fail_disks_in_turn(plan);
+        react_to_dead_node(plan);
         if (Draws(seed, "swarm/snapshots").percent(70)) {
             plan.snapshot_time = usual_snapshot_time(plan);
         }
@@ -442,6 +487,10 @@ Plan swarm_plan(std::uint64_t seed, const SwarmOptions& options) {
         ask_for_queues_and_locks(plan);
         plan.repeated_values = draw_repeated_values(plan);
         draw_small_limits(plan, options.real_time);
+    }
+    if (options.newest && !options.real_time) {
+        plan.streamed_snapshots = Draws(seed, "swarm/streams").percent(15);
+        catch_up_under_load(plan);
     }
     return plan;
 }

@@ -52,6 +52,7 @@ squall_library(
           socket/link_proxy.cpp
           socket/socket_wiring.cpp
           socket/status_poller.cpp
+          socket/careless_machines.cpp
           stdio/carried_messages.cpp
           stdio/service_link.cpp
           stdio/stdio_members.cpp

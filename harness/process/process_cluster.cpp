@@ -287,6 +287,8 @@ class ProcessCluster::Impl final : private FaultSurface {
     NodeProcess::Events node_events() {
         return {.spawning =
                     [this](NodeId node, os::Command& command) {
+                        wiring_->tamper(
+                            node, empty_.contains(node), [this, node] { disks_.detach(node); });
                         if (empty_.erase(node) > 0) {
                             disks_.eject(node);
                             empty_data(node);
@@ -383,7 +385,8 @@ class ProcessCluster::Impl final : private FaultSurface {
     bool may_end(NodeId node, int status) {
         const std::string how = os::describe_exit(status);
         if (disks_.excuse(node, how) != NodeDisks::Excuse::disk_error) {
-            return WIFEXITED(status) && wiring_->may_end(node);
+            return WIFEXITED(status) &&
+                   (wiring_->may_end(node) || wiring_->excuse_refusal(node, WEXITSTATUS(status)));
         }
         report_(NodeExited{.node = node,
                            .how = how + " after an injected disk error",

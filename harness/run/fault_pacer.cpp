@@ -36,8 +36,9 @@ FaultPacer::FaultPacer(const Plan& plan, const ServingMeter& serving)
     const bool procedures = std::ranges::count(plan.fault_classes, "operator") > 0;
     std::map<std::string, std::size_t> latest;  // Index of each class's latest injection.
     for (const nemesis::PlannedFault& fault : plan.faults) {
-        // The link faults that accompany a procedure are the only drawn entries with an action.
-        std::string name = procedures && fault.action ? "operator" : fault.name;
+        // The faults that accompany a procedure or a mistake are drawn with their action.
+        std::string name =
+            procedures && fault.action && fault.name != "catch-up" ? "operator" : fault.name;
         if (name == nemesis::upgrade_fault) {
             name += std::to_string(fault.id);  // Each step has a lane, so that none is dropped.
         }

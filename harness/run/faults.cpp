@@ -185,7 +185,8 @@ void FaultBook::ended(const FaultEnded& report) {
     Open& open = found->second;
     if (open.begun) {
         // The cut that accompanies a change of members does not show that a service made one.
-        if (!plan_.service.empty() && open.fault.name == "member" &&
+        if ((open.fault.name == "catch-up" ||
+             (!plan_.service.empty() && open.fault.name == "member")) &&
             std::holds_alternative<nemesis::LinkFault>(open.fault.action)) {
             open.hit_serving = false;
         }

@@ -79,7 +79,8 @@ MembersBook::MembersBook(const Plan& plan, nemesis::ReplacementId usual_id, Addr
       lease_(plan.lease),
       single_founder_(founders_of(plan).size() == 1),
       usual_id_(usual_id),
-      address_of_(std::move(address_of)) {
+      address_of_(std::move(address_of)),
+      mistakes_(plan.nodes, address_of_) {
     const std::vector<NodeId> founders = founders_of(plan);
     for (NodeId node = 1; node <= plan.nodes; ++node) {
         const bool joins = std::ranges::count(founders, node) == 0;
@@ -154,6 +155,11 @@ std::vector<PlaceChange> MembersBook::missing_changes(const LeaderView& leader) 
             changes.push_back(std::move(change));
         }
     }
+    for (const auto& [server, place] : leader.places) {
+        if (is_foreign_id(server)) {
+            changes.push_back({server, Place::nobody});
+        }
+    }
     return changes;
 }
 
@@ -163,6 +169,7 @@ void MembersBook::begin(FaultId id, const nemesis::Fault& fault) {
     for (const NodeId node : member.nodes) {
         Node& known = nodes_.at(node - 1);
         known.held_back = false;
+        mistakes_.begin(id, node, member.procedure);
         if (member.procedure.priority != 0) {
             known.priority = member.procedure.priority;
         }
@@ -174,6 +181,7 @@ void MembersBook::begin(FaultId id, const nemesis::Fault& fault) {
 
 void MembersBook::heal(FaultId id) {
     active_.end(id);
+    mistakes_.heal(id);
     if (const auto found = away_.find(id); found != away_.end()) {
         found->second.healed = true;
     }
@@ -185,8 +193,8 @@ bool MembersBook::advance(Away& away, NodeId node, const LeaderView& leader, New
     if (fault.way != MemberWay::voter && fault.way != MemberWay::wiped) {
         return fault.way != MemberWay::leader && place_of(leader, node) != Place::voter;
     }
-    if (has_wiped_member() || !missing_changes(leader).empty() ||
-        !missing_settings(leader).empty()) {
+    if (fault.procedure.mistake != nemesis::Mistake::none || has_wiped_member() ||
+        !missing_changes(leader).empty() || !missing_settings(leader).empty()) {
         return false;
     }
     NodeIdentity& next = nodes_[node - 1].identity;
@@ -197,6 +205,7 @@ bool MembersBook::advance(Away& away, NodeId node, const LeaderView& leader, New
                      (next.joins || !single_founder_);
         if (next.wiped) {
             news.wiped.push_back(node);
+            mistakes_.lose_directory(node);
         }
         return next.wiped;
     }
@@ -225,6 +234,7 @@ void MembersBook::replace(NodeId node, const LeaderView& leader, News& news) {
     }
     known.replaced = wanted;
     const NodeIdentity& old = known.identity;
+    mistakes_.retire(node, old);
     known.identity = {
         .server = old.server + (same_id ? 0 : servers_apart),
         .address = (old.address + (known.replacement.new_address ? 1 : 0)) % addresses_per_node,
@@ -245,11 +255,39 @@ MembersBook::News MembersBook::see(const LeaderView& leader) {
             away.changed.insert(leader.node);
         }
     }
-    if (!leader.settled &&
-        (!leader.details.committed || !leader.details.leaving.empty() || awaits_joiner(leader))) {
-        return {};
-    }
     News news;
+    for (NodeId node = 1; node <= nodes_.size(); ++node) {
+        // A log that ends before the cluster got its identity may be unable to prove that it
+        // belongs to it. As the manual says, the node then starts over with an empty directory.
+        NodeIdentity& returning = nodes_[node - 1].identity;
+        if (mistakes_.refuses(node) &&
+            std::ranges::count(leader.details.joining, returning.server) != 0) {
+            mistakes_.lose_directory(node);
+            returning.joins = true;
+            news.replaced.push_back(node);
+        }
+    }
+    // Before `settle`, which ends faults and reports their mistakes.
+    news.moved = mistakes_.advance(leader, identities());
+    if (leader.settled ||
+        (leader.details.committed && leader.details.leaving.empty() && !awaits_joiner(leader))) {
+        settle(leader, news);
+    }
+    mistakes_.vacate(identities());
+    return news;
+}
+
+std::vector<NodeIdentity> MembersBook::identities() const {
+    std::vector<NodeIdentity> all;
+    all.reserve(nodes_.size());
+    for (const Node& node : nodes_) {
+        all.push_back(node.identity);
+    }
+    return all;
+}
+
+/// No change is in progress.
+void MembersBook::settle(const LeaderView& leader, News& news) {
     for (auto& [id, away] : away_) {
         for (const NodeId node : away.fault.nodes) {
             if (!away.healed && !away.changed.contains(node) && advance(away, node, leader, news)) {
@@ -273,12 +311,21 @@ MembersBook::News MembersBook::see(const LeaderView& leader) {
         ended.effect["members_changed"] = 0;
         const bool transfer = away->second.fault.way == nemesis::MemberWay::leader;
         ended.effect[transfer ? "leaders_changed" : "members_changed"] = changed;
+        if (away->second.fault.procedure.mistake != nemesis::Mistake::none) {
+            ended.effect["mistakes_made"] = mistakes_.made(away->first) ? 1 : 0;
+        }
         away = away_.erase(away);
     }
-    return news;
 }
 
 MembersRequest MembersBook::next_request(const LeaderView& leader) {
+    if (mistakes_.has_requests() && !has_wiped_member()) {
+        const bool orderly = leader.settled && missing_changes(leader).empty();
+        if (std::optional<MembersRequest> careless =
+                mistakes_.next_request(leader, identities(), orderly)) {
+            return *careless;
+        }
+    }
     std::vector<MembersRequest> requests;
     for (const auto& [id, fault] : active_.active()) {
         const auto& member = std::get<nemesis::MemberFault>(fault.action);

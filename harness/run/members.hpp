@@ -11,47 +11,18 @@
 #include <vector>
 
 #include "harness/plan/plan.hpp"
+#include "harness/run/mistakes.hpp"
+#include "harness/run/operator_types.hpp"
 #include "harness/run/place.hpp"
 #include "harness/run/run.hpp"
 #include "nemesis/active_faults.hpp"
 
 namespace squall::harness {
 
-/// What a leader says of the cluster.
-struct LeaderView {
-    NodeId node = 0;
-    std::uint64_t term = 0;
-    bool settled = false;  ///< It is committed, and no change is under way.
-    Places places;         ///< By Raft id.
-    MemberDetails details{};
-    /// Every node has a configuration that records disks, so it would recognize an empty one.
-    bool disks_known = false;
-};
-
-/// One request to a leader. Empty: nothing is missing.
-struct MembersRequest {
-    std::vector<PlaceChange> changes;
-    ServerId leader = 0;
-    ClusterSettings settings{};
-
-    [[nodiscard]] bool empty() const { return changes.empty() && leader == 0 && settings.empty(); }
-};
-
-/// The number of addresses that a node uses in turn.
-inline constexpr std::uint32_t addresses_per_node = 4;
-
-/// The command line of a node's next start.
-struct NodeIdentity {
-    ServerId server = 0;
-    std::uint32_t address = 0;  ///< Below `addresses_per_node`.
-    bool joins = false;         ///< It is no founder.
-    bool wiped = false;         ///< Its disk was emptied while it was a member.
-};
-
 /// The member faults of one run, from their begin until everybody is back.
 class MembersBook {
   public:
-    using AddressOf = std::function<std::string(NodeId node, std::uint32_t address)>;
+    using AddressOf = harness::AddressOf;
 
     /// `usual_id` is the tier's meaning of ReplacementId::usual.
     MembersBook(const Plan& plan, nemesis::ReplacementId usual_id, AddressOf address_of);
@@ -65,7 +36,7 @@ class MembersBook {
     struct News {
         std::vector<NodeId> replaced;   ///< No members any more: their disks are to be emptied.
         std::vector<NodeId> wiped;      ///< Members whose disks are to be emptied.
-        std::vector<NodeId> moved;      ///< They keep their data.
+        std::vector<NodeId> moved;      ///< They keep their data, but for Mistakes::take_damage.
         std::vector<FaultEnded> ended;  ///< Everybody is back.
     };
 
@@ -85,10 +56,16 @@ class MembersBook {
         return address_of_(node, identity(node).address);
     }
 
+    [[nodiscard]] std::string address(NodeId node, std::uint32_t number) const {
+        return address_of_(node, number);
+    }
+
     [[nodiscard]] std::string first_address(NodeId node) const { return address_of_(node, 0); }
 
     /// What the faults make of the node.
     [[nodiscard]] Place wanted_place(NodeId node) const;
+
+    [[nodiscard]] Mistakes& mistakes() { return mistakes_; }
 
     /// Nobody is away.
     [[nodiscard]] bool restored() const { return away_.empty(); }
@@ -114,6 +91,8 @@ class MembersBook {
     [[nodiscard]] ClusterSettings missing_settings(const LeaderView& leader) const;
     [[nodiscard]] std::vector<PlaceChange> missing_changes(const LeaderView& leader) const;
     [[nodiscard]] bool advance(Away& away, NodeId node, const LeaderView& leader, News& news);
+    [[nodiscard]] std::vector<NodeIdentity> identities() const;
+    void settle(const LeaderView& leader, News& news);
     void replace(NodeId node, const LeaderView& leader, News& news);
 
     NodeTiming timing_;
@@ -121,6 +100,7 @@ class MembersBook {
     bool single_founder_;
     nemesis::ReplacementId usual_id_;
     AddressOf address_of_;
+    Mistakes mistakes_;
     std::vector<Node> nodes_;
     nemesis::ActiveFaults active_;
     std::map<FaultId, Away> away_;

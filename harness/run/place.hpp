@@ -43,12 +43,21 @@ struct MemberDetails {
     ClusterSettings settings;
 };
 
+/// A node's knowledge of its cluster's identity.
+enum class Affiliation : std::uint8_t {
+    none,
+    refuses,  ///< It has no committed one, and has refused a message as another cluster's.
+    pending,
+    durable
+};
+
 /// What a node says of the cluster's members.
 struct SeenMembers {
     Places places;
     bool settled = false;      ///< It is committed, and no change is under way.
     bool knows_disks = false;  ///< Of all voters.
     MemberDetails details{};
+    Affiliation affiliation = Affiliation::none;
 };
 
 }  // namespace squall::harness

@@ -8,6 +8,7 @@
 
 #include "harness/plan/draws.hpp"
 #include "nemesis/fault_class.hpp"
+#include "nemesis/mistake.hpp"
 #include "nemesis/topology.hpp"
 
 namespace squall::harness::search {
@@ -85,6 +86,12 @@ class BurstWriter {
             fault.nodes = {plan_.nodes};
         } else if (FeatureSet{packet, ramp, clock, disk}.has(kind)) {
             add_injection(fault);
+            return;
+        } else if (kind == mistakes) {
+            const NodeId node = draws_.percent(60) ? focus_ : draws_.one_of(all_);
+            for (PlannedFault& entry : nemesis::draw_mistake(fault, node)) {
+                append(std::move(entry));
+            }
             return;
         } else if (kind == partition) {
             shape_partition(fault);

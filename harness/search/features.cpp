@@ -6,29 +6,15 @@
 #include <fmt/ranges.h>
 
 #include "harness/judge/trial_verdict.hpp"
+#include "nemesis/mistake.hpp"
 
 namespace squall::harness::search {
 namespace {
 
-constexpr std::array<std::string_view, feature_count> feature_names{"snapshots",
-                                                                    "leases",
-                                                                    "follower-reads",
-                                                                    "forwarding",
-                                                                    "small-limits",
-                                                                    "learners",
-                                                                    "joint",
-                                                                    "transfer",
-                                                                    "priorities",
-                                                                    "procedures",
-                                                                    "partition",
-                                                                    "kill",
-                                                                    "pause",
-                                                                    "packet",
-                                                                    "ramp",
-                                                                    "clock",
-                                                                    "disk",
-                                                                    "power",
-                                                                    "message"};
+constexpr std::array<std::string_view, feature_count> feature_names{
+    "snapshots", "leases",     "follower-reads", "forwarding", "small-limits", "learners", "joint",
+    "transfer",  "priorities", "procedures",     "mistakes",   "partition",    "kill",     "pause",
+    "packet",    "ramp",       "clock",          "disk",       "power",        "message"};
 
 bool host_offers(const Plan& plan, Feature feature) {
     if (feature == Feature::learners || feature == Feature::joint) {
@@ -82,7 +68,15 @@ std::string_view to_string(Feature feature) {
 
 FeatureSet member_features() {
     using enum Feature;
-    return {leases, follower_reads, forwarding, learners, joint, transfer, priorities, procedures};
+    return {leases,
+            follower_reads,
+            forwarding,
+            learners,
+            joint,
+            transfer,
+            priorities,
+            procedures,
+            mistakes};
 }
 
 FeatureSet possible_features(const Plan& plan, const Scope& scope) {
@@ -93,7 +87,8 @@ FeatureSet possible_features(const Plan& plan, const Scope& scope) {
         possible.set(feature, !plan.hosted() || host_offers(plan, feature));
     }
     if (!scope.newest) {
-        possible = possible.without({small_limits, priorities, procedures, power, message});
+        possible =
+            possible.without({small_limits, priorities, procedures, mistakes, power, message});
     }
     return possible;
 }
@@ -115,7 +110,9 @@ FeatureSet exercised_features(const Results& results,
     }
     for (const nemesis::PlannedFault& fault : plan.faults) {
         if (fault.name == "operator" && effective.contains(fault.name)) {
-            seen.set(fault.shape == "priority" ? Feature::priorities : Feature::procedures);
+            seen.set(nemesis::mistake_of(fault) != nemesis::Mistake::none ? Feature::mistakes
+                     : fault.shape == "priority"                          ? Feature::priorities
+                                                                          : Feature::procedures);
         }
     }
     for (const checker::TraceRecord& record : traces) {

@@ -30,6 +30,7 @@ enum class Feature : std::uint8_t {
     transfer,
     priorities,
     procedures,
+    mistakes,
     // Fault classes, under their own names.
     partition,
     kill,

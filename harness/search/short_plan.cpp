@@ -154,7 +154,9 @@ void draw_bursts(Draws& draws, const std::vector<Feature>& faults, bool rot, Pla
 /// A liveness bug shows only if its fault outlasts the availability bound.
 void draw_lasting_fault(Draws& draws, const std::vector<Feature>& faults, Plan& plan) {
     const Duration timeout = plan.timing.election_max;
-    const std::array kinds{draws.one_of(faults)};
+    // An operator reacts to a lasting fault, mostly to a dead machine, and not always correctly.
+    const bool reacts = std::ranges::count(faults, Feature::mistakes) > 0;
+    const std::array kinds{reacts && draws.percent(70) ? Feature::kill : draws.one_of(faults)};
     const Time at = draws.share(timeout, 150, 250);
     const auto focus = static_cast<NodeId>(draws.between(1, plan.nodes));
     add_burst({.at = at, .focus = focus, .kinds = kinds, .draw = draws.bits()}, plan);
@@ -164,7 +166,16 @@ void draw_lasting_fault(Draws& draws, const std::vector<Feature>& faults, Plan& 
                   [](const auto& fault) { return fault.name == "disk" && fault.continues; });
     // These two derive their delays from the duration, and a delay must not outlast the recovery.
     if (!plan.faults.empty() && !FeatureSet{Feature::message, Feature::ramp}.has(kinds.front())) {
-        plan.faults.back().duration = plan.time_limit;
+        plan.faults.back().duration = 2 * plan.time_limit;
+    }
+    if (reacts) {
+        const std::vector reaction(draws.between(1, 2), Feature::mistakes);
+        add_burst({.at = at + 4 * timeout,
+                   .focus = static_cast<NodeId>(draws.between(1, plan.nodes)),
+                   .kinds = reaction,
+                   .draw = draws.bits()},
+                  plan);
+        plan.time_limit += 6 * timeout;
     }
 }
 
@@ -198,11 +209,13 @@ Plan short_plan(Plan plan, const Scope& scope, const FeatureSet& required) {
     std::erase_if(faults, [](Feature feature) { return !is_fault(feature); });
     // There are many procedures, so they get more shares.
     faults.insert(faults.end(), features.has(Feature::procedures) ? 2 : 0, Feature::procedures);
+    faults.insert(faults.end(), features.has(Feature::mistakes) ? 2 : 0, Feature::mistakes);
     // A partition ends terms under all other faults, so it gets a second share.
     if (possible.has(Feature::partition) && (faults.empty() || features.has(Feature::partition))) {
         faults.push_back(Feature::partition);
     }
-    if (!faults.empty() && plan.faults.empty() && draws.percent(6)) {
+    if (!faults.empty() && plan.faults.empty() &&
+        draws.percent(features.has(Feature::mistakes) ? 20 : 6)) {
         draw_lasting_fault(draws, faults, plan);
     } else if (!faults.empty()) {
         draw_bursts(draws, faults, features == features.without(member_features()), plan);

@@ -20,6 +20,7 @@ Edit edit(Change change) {
         change(changed);
         const bool same = changed.snapshot_interval == plan.snapshot_interval &&
                           changed.limits == plan.limits && changed.audit == plan.audit &&
+                          changed.streamed_snapshots == plan.streamed_snapshots &&
                           changed.keep_level_1 == plan.keep_level_1 &&
                           changed.heal_quorum_only == plan.heal_quorum_only;
         return same ? std::nullopt : std::optional<Plan>(std::move(changed));
@@ -54,6 +55,7 @@ std::vector<Edit> usual_configuration() {
                 plan.write_once_rate = 0;
             }),
             edit([](Plan& plan) { plan.heal_quorum_only = false; }),
+            edit([](Plan& plan) { plan.streamed_snapshots = false; }),
             edit([](Plan& plan) { plan.limits.reset(); }),
             limit(&NodeLimits::segment_bytes, usual.segment_bytes),
             limit(&NodeLimits::max_inflight, usual.max_inflight),

@@ -37,6 +37,8 @@ squall_library(squall_harness_sim SOURCES
   virtual_network.cpp
   virtual_node.cpp
   virtual_peers.cpp
+  stray_machine.cpp
+  virtual_cluster_strays.cpp
   virtual_world.cpp
   virtual_world_faults.cpp
   virtual_world_processes.cpp

@@ -27,7 +27,8 @@ class CodecAudit {
                 continue;
             }
             const auto received = raft::decode(raft::encode(sent), sent.from, sent.to);
-            if (!received || received->message != sent.message || received->disk != sent.disk) {
+            if (!received || received->message != sent.message || received->disk != sent.disk ||
+                received->from_disk != sent.from_disk || received->cluster != sent.cluster) {
                 throw NodeCrash{std::string("its ") + raft::name_of(sent.message) +
                                 " does not decode to the message that was encoded"};
             }

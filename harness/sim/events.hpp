@@ -16,6 +16,7 @@ struct MessageArrives {
     raft::Envelope envelope;
     std::uint64_t era = 0;
     MessageLog::Id logged = 0;
+    std::uint32_t stray = 0;  ///< The directory of the stray machine that gets it, or 0.
 };
 
 struct RequestArrives {

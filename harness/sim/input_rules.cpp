@@ -76,7 +76,7 @@ void InputRules::delivered(const InvalidMessage& message,
                            const raft::replica::Output& output,
                            const ObservedNode& receiver) {
     const bool answered = std::ranges::any_of(output.messages, [](const raft::Envelope& sent) {
-        return response_term(sent.message) != 0;
+        return response_term(sent.message) != 0 && !rejects_snapshot(sent.message);
     });
     const bool unchanged = after.term == before.term && after.leader == before.leader &&
                            after.last == before.last && after.commit == before.commit &&

@@ -63,7 +63,8 @@ constexpr std::array<Defect<SnapshotChunk>, 9> chunk_defects{{
      }},
     {"a snapshot with too many voters",
      [](SnapshotChunk& m) { m.members = Membership(too_many_ids(1)); }},
-    {"an oversized snapshot", [](SnapshotChunk& m) { m.total = raft::limits::snapshot_bytes + 1; }},
+    {"an oversized snapshot",
+     [](SnapshotChunk& m) { m.total = raft::limits::streamed_snapshot_bytes + 1; }},
     {"a chunk that starts after the end", [](SnapshotChunk& m) { m.offset = m.total + 1; }},
     {"a chunk that ends after the end", [](SnapshotChunk& m) { m.offset = 1; }},
 }};

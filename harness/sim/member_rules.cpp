@@ -146,6 +146,9 @@ bool MemberRules::is_newcomer(const ObservedStep& step, const ObservedNode& node
     }
     for (const raft::replica::Input& input : step.inputs) {
         const auto* peer = std::get_if<raft::replica::PeerInput>(&input);
+        if (peer != nullptr && peer->envelope.cluster != 0 && peer->envelope.disk == 0) {
+            ever_new_.insert(self);  // It is being added, whatever its command line says.
+        }
         if (peer == nullptr || !is_leader_request(peer->envelope.message)) {
             continue;
         }

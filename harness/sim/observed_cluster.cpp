@@ -36,6 +36,11 @@ raft::Term response_term(const raft::Message& message) {
     return snapshot == nullptr ? 0 : snapshot->term;
 }
 
+bool rejects_snapshot(const raft::Message& message) {
+    const auto* reply = std::get_if<raft::SnapshotReply>(&message);
+    return reply != nullptr && !reply->installed && reply->match != 0;
+}
+
 bool is_leader_request(const raft::Message& message) {
     return std::holds_alternative<raft::AppendRequest>(message) ||
            std::holds_alternative<raft::Heartbeat>(message) ||

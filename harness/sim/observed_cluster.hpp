@@ -34,6 +34,8 @@ struct ObservedStep {
 /// Returns the term of a response to a leader, or 0 for any other message.
 [[nodiscard]] raft::Term response_term(const raft::Message& message);
 
+/// Returns whether the message tells a leader that its snapshot was unusable.
+[[nodiscard]] bool rejects_snapshot(const raft::Message& message);
 /// Returns whether the message is an append, a heartbeat or a snapshot chunk.
 [[nodiscard]] bool is_leader_request(const raft::Message& message);
 

@@ -198,7 +198,9 @@ std::string ResponseRules::judge_debts(State& state,
     for (const raft::Envelope& envelope : step.output.messages) {
         const std::pair response{envelope.to, envelope.message.index()};
         state.owed.erase(response);
-        if (response_term(envelope.message) != 0 && --state.unanswered[response] < 0) {
+        // The unusable snapshots of the check "input-rules" are not among the inputs.
+        if (response_term(envelope.message) != 0 && !rejects_snapshot(envelope.message) &&
+            --state.unanswered[response] < 0) {
             return fmt::format("sent n{} more responses than it had received requests",
                                node_of(envelope.to));
         }

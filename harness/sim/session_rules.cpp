@@ -13,11 +13,13 @@ void SessionRules::observe(const ObservedStep& step,
         for (const raft::Entry& entry : write.append) {
             // The layout of docs/internals/state-machine.md, read without the code under test.
             raft::ByteReader reader(entry.data);
-            const bool known =
-                entry.kind == raft::EntryKind::command && reader.get<std::uint8_t>() == 1;
+            const int tag = entry.kind == raft::EntryKind::command ? reader.get<std::uint8_t>() : 0;
             const raft::SessionEffect request{reader.get<std::uint64_t>(),
                                               reader.get<std::uint64_t>()};
-            if (known && !reader.failed() && request.session != 0 && entry.index > applied_) {
+            if (tag == 2 && reader.complete()) {
+                idle_to_ = std::max(idle_to_, request.session);  // The first field of an expiry.
+            }
+            if (tag == 1 && !reader.failed() && request.session != 0 && entry.index > applied_) {
                 requests_.try_emplace(entry.id(), request);
             }
         }
@@ -43,7 +45,8 @@ void SessionRules::observe(const ObservedStep& step,
 std::string SessionRules::apply(raft::Index index, raft::SessionEffect request, bool took_effect) {
     const auto found = sessions_.find(request.session);
     const bool known = found != sessions_.end();
-    const bool kept = known && (sessions_.size() <= limit_ || index - found->second.used < guard_);
+    const bool kept = known && found->second.used > idle_to_ &&
+                      (sessions_.size() <= limit_ || index - found->second.used < guard_);
     const bool fresh = known ? request.sequence > found->second.sequence : request.sequence == 1;
     const bool owed = fresh && (known ? kept : sessions_.size() < limit_);
     const bool forbidden = !fresh && (kept || request.sequence != 1);

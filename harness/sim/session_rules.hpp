@@ -36,6 +36,7 @@ class SessionRules {
     std::map<raft::LogId, raft::SessionEffect> requests_;  ///< In some log, and not yet applied.
     std::map<std::uint64_t, Session> sessions_;            ///< Including forgotten ones.
     raft::Index applied_ = 0;
+    raft::Index idle_to_ = 0;  ///< Some leader has let the sessions up to here expire.
 };
 
 }  // namespace squall::harness::sim

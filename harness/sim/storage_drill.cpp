@@ -13,6 +13,7 @@
 #include "harness/sim/virtual_kernel.hpp"
 #include "raft/bytes.hpp"
 #include "raft/crc32c.hpp"
+#include "raft/snapshot_stream.hpp"
 #include "raft/storage/disk_id.hpp"
 #include "raft/storage/posix_disk.hpp"
 
@@ -96,6 +97,12 @@ class StorageDrill {
             result.id = raft::storage::identify(files, ++ids_);
             raft::storage::Storage storage(files, config_);
             result.found = storage.take_recovered();
+            if (auto& snapshot = result.found.snapshot; snapshot && snapshot->stream) {
+                // Its file closes with this mount.
+                const auto stream = std::exchange(snapshot->stream, nullptr);
+                snapshot->data =
+                    std::make_shared<const std::string>(stream->read(0, stream->size()));
+            }
             result.calls_to_open = kernel.calls();
             for (const Batch& batch : batches) {
                 storage.write(batch);
@@ -213,14 +220,18 @@ class StorageDrill {
         }
     }
 
-    /// Returns a description. The loss of the newest segment or of the id cannot be detected.
+    /// Returns a description. Below cluster version 3, the loss of the id cannot be detected.
     [[nodiscard]] std::string harm(DiskImage& image) {
         const auto file = std::next(
             image.begin(), static_cast<std::ptrdiff_t>(draws_.between(0, image.size() - 1)));
         const std::string name = file->first;
         std::string& bytes = file->second;
-        const bool replaceable = std::next(file) != image.end() && name != "disk-id";
+
         const std::size_t used = bytes.find_last_not_of('\0') + 1;
+        if (used == 0) {
+            image.erase(file);
+            return "the loss of " + name;
+        }
         const std::size_t at = draws_.between(
             0,
             std::min<std::size_t>(
@@ -228,17 +239,15 @@ class StorageDrill {
                 draws_.one_of(std::array{std::size_t{11}, std::size_t{90}, used, used, used})));
         const std::size_t sector = at - at % raft::storage::sector_bytes;
         const std::uint64_t kind = draws_.between(0, 7);
-        if (kind == 0 && replaceable) {
+        if (kind == 0 && name != "disk-id") {
             image.erase(file);
             return "the loss of " + name;
         }
-        if (kind == 1 && std::next(file) != image.end()) {
+        if (kind == 1) {
             bytes.resize(at);
             return "the truncation of " + name;
         }
-        // An empty segment looks unfinished if it is the first ever or the last of several.
-        const bool only_segment = file == image.lower_bound("wal-") && !name.ends_with("0001");
-        if (kind == 6 && (replaceable || only_segment)) {
+        if (kind == 6) {
             std::ranges::fill(bytes, '\0');
             return "the erasure of " + name;
         }

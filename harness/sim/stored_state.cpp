@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "raft/snapshot_stream.hpp"
+
 namespace squall::harness::sim {
 
 namespace {
@@ -40,6 +42,10 @@ bool replay_records(raft::Recovered& state,
     return false;
 }
 
+std::string contents_of(const raft::Snapshot& snapshot) {
+    return raft::read_snapshot(snapshot, 0, raft::snapshot_size(snapshot));
+}
+
 }  // namespace
 
 raft::LogId last_of(const raft::Recovered& state) {
@@ -59,7 +65,7 @@ std::string difference(const raft::Recovered& found, const raft::Recovered& expe
     if (found.snapshot && expected.snapshot
             ? found.snapshot->last != expected.snapshot->last ||
                   found.snapshot->members != expected.snapshot->members ||
-                  *found.snapshot->data != *expected.snapshot->data
+                  contents_of(*found.snapshot) != contents_of(*expected.snapshot)
             : found.snapshot || expected.snapshot) {
         return "snapshot";
     }

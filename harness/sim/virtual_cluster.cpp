@@ -66,6 +66,9 @@ void VirtualCluster::conclude(RunRecord& record, std::span<const NodeId> without
         }
     }
     record.trace_checks.push_back(answers());
+    if (std::optional<checker::Check> check = members_book_.mistakes().check()) {
+        record.trace_checks.push_back(std::move(*check));
+    }
     for (checker::Check& check : rules_.checks()) {
         record.trace_checks.push_back(std::move(check));
     }

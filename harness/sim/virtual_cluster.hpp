@@ -6,6 +6,7 @@
 #include <cstdint>
 #include <deque>
 #include <map>
+#include <memory>
 #include <optional>
 #include <span>
 #include <string>
@@ -24,6 +25,7 @@
 #include "harness/sim/promise_audit.hpp"
 #include "harness/sim/rule_audit.hpp"
 #include "harness/sim/step_rules.hpp"
+#include "harness/sim/stray_machine.hpp"
 #include "harness/sim/virtual_node.hpp"
 #include "harness/sim/virtual_peers.hpp"
 #include "harness/sim/virtual_world.hpp"
@@ -71,6 +73,8 @@ class VirtualCluster final : public VirtualWorld, private HealthyCluster {
         /// Its latest response of each kind, and those of the server that it replaced.
         std::map<std::size_t, raft::Envelope> responses;
         std::vector<raft::Envelope> late_responses;
+        std::optional<Stray> stray_started;
+        std::unique_ptr<StrayMachine> stray;  ///< Null also if it refused to start.
     };
 
     struct OpenOperation {
@@ -134,7 +138,7 @@ class VirtualCluster final : public VirtualWorld, private HealthyCluster {
     void run_node(Member& member);
     void carry_out(Member& member, raft::server::Output& output);
     void send(raft::Envelope&& envelope);
-    void transmit(raft::Envelope&& envelope);
+    void transmit(raft::Envelope&& envelope, bool to_stray = false);
     void begin_write(Member& member);
 
     /// Does something with a node's own code. False: that failed an assertion, the node is gone.
@@ -168,11 +172,18 @@ class VirtualCluster final : public VirtualWorld, private HealthyCluster {
     void empty_disk(Member& member);
     void ask_for_members(Member& leader);
     void settle_members(const Member& leader);
+    [[nodiscard]] std::map<raft::NodeId, std::string> founder_addresses() const;
+
+    // Stray machines.
+    void watch_machines();
+    void update_stray(Member& member);
+    void step_stray(Member& member, Time now, raft::server::Input input);
 
     Application* application_;
     bool members_change_;  ///< Otherwise every node can connect to every other.
     std::vector<NodeId> founders_;
     history::Stream members_stream_;
+    std::map<std::uint32_t, raft::storage::MemoryDisk> directories_;  ///< Of stray machines.
     std::deque<Member> members_;
     VirtualPeers peers_;
     PromiseAudit audit_;

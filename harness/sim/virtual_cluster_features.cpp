@@ -9,7 +9,7 @@ namespace squall::harness::sim {
 
 void VirtualCluster::try_features(RunRecord& record) {
     const auto healthy = [](const Member& each) {
-        return each.node.running() && !each.node.disk().rotten();
+        return each.node.running() && !each.node.disk().rotten() && !each.stray;
     };
     if (members_.size() > 1 && std::ranges::all_of(members_, healthy)) {
         // The traffic is a measure of the workload.

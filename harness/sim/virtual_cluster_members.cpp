@@ -48,6 +48,7 @@ std::vector<VirtualCluster::Member*> VirtualCluster::leaders() {
 
 void VirtualCluster::on(MembersWatched&&) {
     events_.push(now_ + watch_interval, MembersWatched{});
+    watch_machines();
     for (Member& each : members_) {
         ask_for_addresses(each);
     }
@@ -91,14 +92,19 @@ LeaderView VirtualCluster::view_of(const Member& leader) const {
             })};
 }
 
+std::map<raft::NodeId, std::string> VirtualCluster::founder_addresses() const {
+    std::map<raft::NodeId, std::string> addresses;
+    for (const NodeId founder : founders_) {
+        addresses[founder] = members_book_.first_address(founder);
+    }
+    return addresses;
+}
+
 /// A founder is given the first addresses of all founders. A joiner has to ask.
 void VirtualCluster::start_network(Member& member) {
     const NodeId id = member.node.id();
     const bool joins = members_book_.identity(id).joins;
-    std::map<raft::NodeId, std::string> given;
-    for (const NodeId founder : joins ? std::vector<NodeId>{} : founders_) {
-        given[founder] = members_book_.first_address(founder);
-    }
+    const auto given = joins ? std::map<raft::NodeId, std::string>{} : founder_addresses();
     peers_.start(member.node.server(), members_book_.address(id), given, member.node.bugs());
     member.admitted = !joins;
 }
@@ -177,6 +183,9 @@ void VirtualCluster::ask_for_members(Member& leader) {
 
 void VirtualCluster::empty_disk(Member& member) {
     kill(member);
+    if (const auto directory = members_book_.mistakes().take_retired(member.node.id())) {
+        member.node.copy_files(directories_[*directory]);
+    }
     member.node.replace_disk(now_);
     audit_.forget(member.node.server());
     rules_.forget(member.node.server());
@@ -215,6 +224,9 @@ void VirtualCluster::settle_members(const Member& leader) {
     for (const NodeId node : news.moved) {
         kill(member(node));
         restart(member(node));
+    }
+    for (Member& each : members_) {
+        update_stray(each);
     }
     for (const FaultEnded& ended : news.ended) {
         inputs_.emplace_back(ended);

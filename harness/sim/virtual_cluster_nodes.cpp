@@ -131,32 +131,36 @@ void VirtualCluster::send(raft::Envelope&& envelope) {
     if (node_of(envelope.to) - 1 >= members_.size()) {
         return;
     }
+    VirtualPeers::Target target = VirtualPeers::Target::member;
     if (members_change_) {
-        if (!peers_.reaches(envelope.from, envelope.to)) {
+        target = peers_.route(now_, envelope, false);
+        if (target == VirtualPeers::Target::nobody) {
             messages_.sent(now_, envelope, Fate::nobody);
             return;
         }
         keep_response(envelope);
     }
-    transmit(std::move(envelope));
+    transmit(std::move(envelope), target == VirtualPeers::Target::stray);
 }
 
-void VirtualCluster::transmit(raft::Envelope&& envelope) {
+void VirtualCluster::transmit(raft::Envelope&& envelope, bool to_stray) {
     const nemesis::Link link{.from = node_of(envelope.from), .to = node_of(envelope.to)};
     const auto sent =
         network_.send(now_, link, member(link.to).node.running(), raft::name_of(envelope.message));
     const auto deliveries = sent.all();
+    const std::uint32_t stray =
+        to_stray ? member(link.to).stray_started.value_or(Stray{}).directory : 0;
     if (deliveries.empty()) {
         messages_.sent(now_, envelope, network_.cut(link) ? Fate::cut : Fate::dropped);
         return;
     }
     for (std::size_t i = 0; i + 1 < deliveries.size(); ++i) {
         const MessageLog::Id logged = messages_.sent(now_, envelope, Fate::under_way, true);
-        events_.push(deliveries[i].at, MessageArrives{envelope, deliveries[i].era, logged});
+        events_.push(deliveries[i].at, MessageArrives{envelope, deliveries[i].era, logged, stray});
     }
     const MessageLog::Id logged = messages_.sent(now_, envelope, Fate::under_way);
     events_.emplace<MessageArrives>(
-        deliveries.back().at, std::move(envelope), deliveries.back().era, logged);
+        deliveries.back().at, std::move(envelope), deliveries.back().era, logged, stray);
 }
 
 void VirtualCluster::begin_write(Member& member) {
@@ -183,9 +187,16 @@ void VirtualCluster::on(MessageArrives&& event) {
     const bool arrives = network_.arrives(link, event.era);
     messages_.ended(now_,
                     event.logged,
-                    !arrives             ? Fate::cut
-                    : receiver.node.up() ? Fate::arrived
-                                         : Fate::nobody);
+                    !arrives                                 ? Fate::cut
+                    : receiver.node.up() && event.stray == 0 ? Fate::arrived
+                                                             : Fate::nobody);
+    if (event.stray != 0) {
+        if (arrives && receiver.stray &&
+            receiver.stray_started.value_or(Stray{}).directory == event.stray) {
+            step_stray(receiver, now_, raft::server::PeerInput{std::move(event.envelope)});
+        }
+        return;
+    }
     if (arrives && input_rules_) {
         deliver_invalid(receiver, event.envelope);
     }

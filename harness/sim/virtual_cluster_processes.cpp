@@ -10,8 +10,15 @@ using raft::server::RequestToken;
 
 void VirtualCluster::start_node(NodeId id) {
     Member& owner = member(id);
+    if (const auto choice = members_book_.mistakes().take_damage(id)) {
+        owner.node.damage(*choice);
+    }
     std::optional<VirtualNode::Refusal> refusal;
     if (!survives(owner, [&] { refusal = owner.node.start(now_); })) {
+        return;
+    }
+    if (refusal && owner.node.undo_damage()) {
+        restart(owner);
         return;
     }
     if (refusal) {
@@ -29,6 +36,7 @@ void VirtualCluster::start_node(NodeId id) {
 }
 
 void VirtualCluster::node_ended(NodeId id) {
+    peers_.member_ended(id);
     std::ranges::sort(member(id).unanswered);
     for (const RequestToken token : std::exchange(member(id).unanswered, {})) {
         answer(token, Lost{});

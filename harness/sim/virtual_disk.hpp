@@ -79,6 +79,9 @@ class VirtualDisk final : public raft::storage::Disk {
     /// Nothing happens to an empty disk.
     void flip_a_bit();
 
+    /// The files, for changes from outside the node that take no time. Every File must be gone.
+    [[nodiscard]] raft::storage::MemoryDisk& files() { return disk_; }
+
     /// Some bit of it was flipped.
     [[nodiscard]] bool rotten() const { return counters_.bits_flipped > 0; }
 

@@ -7,7 +7,10 @@
 #include <utility>
 
 #include "harness/failure.hpp"
+#include "harness/run/mistakes.hpp"
 #include "harness/sim/between.hpp"
+#include "harness/sim/streamed_store.hpp"
+#include "raft/storage/disk_id.hpp"
 #include "raft/storage/snapshot_file.hpp"
 
 namespace squall::harness::sim {
@@ -43,6 +46,13 @@ raft::zoo::Bugs bugs_of(const Plan& plan) {
     return bugs;
 }
 
+void put_file(raft::storage::Disk& disk, const std::string& name, std::string_view contents) {
+    const std::unique_ptr<raft::storage::File> file = disk.open(name, true);
+    file->write(0, contents);
+    file->sync_data();
+    disk.sync_directory();
+}
+
 }  // namespace
 
 VirtualNode::VirtualNode(const Plan& plan, NodeId id, bool assertions_off, Application* application)
@@ -72,6 +82,12 @@ VirtualNode::VirtualNode(const Plan& plan, NodeId id, bool assertions_off, Appli
         server_config_.max_waiting = plan.limits->max_waiting;
     }
     core.bugs = bugs;
+    core.whole_envelopes = true;
+    if (plan.streamed_snapshots && application == nullptr) {
+        core.open_snapshot_sink = [](raft::LogId, const raft::Membership&) {
+            return std::make_unique<MemorySink>();
+        };
+    }
     core.disk = next_disk();
     core.raises_level = needs_newest_level(plan);
     if (core.raises_level && !needs_members(plan)) {
@@ -94,9 +110,19 @@ std::optional<VirtualNode::Refusal> VirtualNode::start(Time now) {
     config.core.seed = stream_.bits(id_ * draws + Draw::core_seed, incarnation_);
     try {
         storage_ = std::make_unique<raft::storage::Storage>(disk_, storage_config_);
+        if (config.core.raises_level) {
+            // A deleted id must not come back by chance.
+            const raft::DiskId drawn = undamaged_ ? next_disk() : config.core.disk;
+            server_config_.core.disk = config.core.disk = raft::storage::identify(disk_, drawn);
+        }
         raft::Recovered recovered = storage_->take_recovered();
         found_ = FoundOnDisk::of(recovered);
-        if (application_ == nullptr) {
+        if (config.core.open_snapshot_sink) {
+            const auto make = [this] {
+                return std::make_unique<StreamedStore>(raft::server::make_key_value_store(bugs()));
+            };
+            server_.emplace(config, make, std::move(recovered), read_clock(now));
+        } else if (application_ == nullptr) {
             server_.emplace(raft::server::Server(config, std::move(recovered), read_clock(now)));
         } else {
             const auto make = [this] { return application_->make_state_machine(id_); };
@@ -110,6 +136,7 @@ std::optional<VirtualNode::Refusal> VirtualNode::start(Time now) {
         return Refusal{error.what(), false};
     }
     up_ = true;
+    undamaged_.reset();
     busy_until_ = disk_.idle_at();
     return std::nullopt;
 }
@@ -125,6 +152,36 @@ void VirtualNode::replace_disk(Time now) {
     emptied_ = true;
 }
 
+void VirtualNode::copy_files(raft::storage::MemoryDisk& to) {
+    for (const std::string& name : disk_.list()) {
+        put_file(to, name, disk_.files().contents(name));
+    }
+}
+
+void VirtualNode::damage(std::uint32_t choice) {
+    raft::storage::MemoryDisk& files = disk_.files();
+    std::map<std::string, std::uint64_t> used;
+    for (const std::string& name : files.list()) {
+        used[name] = files.contents(name).find_last_not_of('\0') + 1;
+    }
+    const FileDamage chosen = choose_damage(used, choice);
+    const auto& [name, contents] = undamaged_.emplace(chosen.name, files.contents(chosen.name));
+    files.remove(name);
+    files.sync_directory();
+    if (chosen.kept_bytes) {
+        put_file(files, name, std::string_view(contents).substr(0, *chosen.kept_bytes));
+    }
+}
+
+bool VirtualNode::undo_damage() {
+    const auto file = std::exchange(undamaged_, std::nullopt);
+    if (file) {
+        put_file(disk_.files(), file->first, file->second);
+        disk_.files().mark();
+    }
+    return file.has_value();
+}
+
 void VirtualNode::join_as(raft::NodeId server) {
     server_config_.core.id = server;
     storage_config_.node = server;
@@ -138,6 +195,7 @@ void VirtualNode::forget() {
     inbox_.clear();
     batch_max_ = no_limit;
     server_.reset();
+
     storage_.reset();
     write_error_.clear();
     snapshot_state_ = SnapshotState::waiting;
@@ -165,6 +223,15 @@ raft::server::Output& VirtualNode::step(Time now) {
     }
     batch_max_ = no_limit;
     server_->step(read_clock(now), batch_, output_, std::exchange(reply_room_, no_limit));
+    // The rules hold for the messages that a node accepts. They model requests for another disk.
+    for (const std::size_t dropped : output_.dropped_inputs) {
+        const raft::Envelope& envelope =
+            std::get<raft::server::PeerInput>(batch_[dropped]).envelope;
+        if (envelope.disk == 0 || envelope.disk == disk_id() ||
+            raft::is_from_follower(envelope.message)) {
+            batch_[dropped] = raft::server::TickInput{};
+        }
+    }
     asked_ = output_.persist.size();
     for (raft::Persist& persist : output_.persist) {
         queued_writes_.push_back(std::move(persist));

@@ -53,6 +53,18 @@ class VirtualNode final : public VirtualMachine {
     /// From its next start on it has this id and waits to be added. Only with an empty disk.
     void join_as(raft::NodeId server);
 
+    /// These three only when not up. `choice` is for `choose_damage`.
+    void copy_files(raft::storage::MemoryDisk& to);
+    void damage(std::uint32_t choice);
+    /// Puts the damaged file back, unless the node has started without it. Returns whether it did.
+    [[nodiscard]] bool undo_damage();
+
+    [[nodiscard]] const raft::server::ServerConfig& server_config() const { return server_config_; }
+
+    [[nodiscard]] const raft::storage::StorageConfig& storage_config() const {
+        return storage_config_;
+    }
+
     [[nodiscard]] const raft::zoo::Bugs& bugs() const { return server_config_.core.bugs; }
 
     /// Goes on with what has piled up, not necessarily all of it at once. Only when paused.
@@ -203,6 +215,7 @@ class VirtualNode final : public VirtualMachine {
     raft::Snapshot snapshot_;
     SnapshotState snapshot_state_ = SnapshotState::waiting;
     std::optional<Time> snapshot_due_;
+    std::optional<std::pair<std::string, std::string>> undamaged_;  ///< Name and contents.
     bool emptied_ = false;  ///< The disk was replaced since the last step.
 };
 

@@ -4,10 +4,12 @@
 #pragma once
 
 #include <map>
+#include <set>
 #include <string>
 #include <vector>
 
 #include "harness/run/server_ids.hpp"
+#include "raft/message.hpp"
 #include "raft/peer_directory.hpp"
 
 namespace squall::harness::sim {
@@ -33,6 +35,23 @@ class VirtualPeers {
     /// Returns whether a connection could carry a message, link faults aside.
     [[nodiscard]] bool reaches(raft::NodeId from, raft::NodeId to);
 
+    /// A second machine starts on the node of `server`, as for `start`.
+    void start_stray(raft::NodeId server,
+                     std::string address,
+                     const std::map<raft::NodeId, std::string>& given,
+                     const raft::zoo::Bugs& bugs,
+                     raft::DiskId disk);
+
+    void stop_stray(history::NodeId node) { strays_.erase(node); }
+
+    void follow_stray(history::NodeId node, const raft::Membership& members);
+    /// The links to the node break, and those with a second route may end up at its stray machine.
+    void member_ended(history::NodeId node);
+
+    enum class Target : std::uint8_t { nobody, member, stray };
+    /// Returns the machine that gets the message, link faults aside.
+    [[nodiscard]] Target route(raft::Time now, const raft::Envelope& envelope, bool from_stray);
+
   private:
     struct Peer {
         raft::NodeId server;
@@ -41,11 +60,27 @@ class VirtualPeers {
         raft::Membership followed{};
     };
 
+    struct StrayPeer {
+        Peer peer;
+        raft::DiskId disk = 0;
+        std::set<history::NodeId> captured{};  ///< Nodes whose links have left the first route.
+        std::map<history::NodeId, raft::Time> closed_until{};
+    };
+
+    [[nodiscard]] static Peer make_peer(raft::NodeId server,
+                                        std::string address,
+                                        const std::map<raft::NodeId, std::string>& given,
+                                        const raft::zoo::Bugs& bugs);
+    [[nodiscard]] bool goes_astray(raft::Time now,
+                                   const Peer& sender,
+                                   const raft::Envelope& envelope,
+                                   StrayPeer& stray) const;
     [[nodiscard]] static bool connects(const Peer& from, const Peer& to, bool dialled_back);
 
-    [[nodiscard]] bool has_connection(raft::NodeId from, raft::NodeId to) const;
+    [[nodiscard]] bool has_connection(const Peer& sender, raft::NodeId to) const;
 
     std::map<history::NodeId, Peer> peers_;
+    std::map<history::NodeId, StrayPeer> strays_;
     /// By sending node: the servers that it was found to reach since any directory last changed.
     std::vector<std::vector<raft::NodeId>> reached_;
 };

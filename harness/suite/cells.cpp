@@ -172,7 +172,8 @@ class Expander {
             own != nullptr && own->system.empty() && !own->host && !own->members;
         for (const std::string& fault : plan.fault_classes) {
             if (std::ranges::find(possible, fault) == possible.end() ||
-                (fixed_members && (fault == "member" || fault == "transfer"))) {
+                (fixed_members &&
+                 (fault == "member" || fault == "transfer" || fault == "catch-up"))) {
                 return fmt::format("{} is not possible with {} {} of {}{}",
                                    fault,
                                    plan.nodes,

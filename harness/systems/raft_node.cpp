@@ -133,6 +133,24 @@ std::optional<SeenMembers> to_members(const nlohmann::json& json) {
     }
 }
 
+/// Releases without identities are judged by their disks, so that mistakes reveal their defects.
+Affiliation to_affiliation(const nlohmann::json& status, const SeenMembers& members) {
+    const auto field = [&status](const char* path) {
+        const nlohmann::json::json_pointer pointer(path);
+        return status.contains(pointer) ? status.at(pointer) : nlohmann::json();
+    };
+    const nlohmann::json cluster = field("/members/cluster");
+    const bool named =
+        cluster.is_string() ? !cluster.get<std::string>().empty() : members.knows_disks;
+    if (named && members.details.committed && field("/durable") >= field("/commit")) {
+        return Affiliation::durable;
+    }
+    if (field("/metrics/messages_from_another_cluster") > 0) {
+        return Affiliation::refuses;
+    }
+    return named ? Affiliation::pending : Affiliation::none;
+}
+
 std::optional<FromNode> decode_status(std::uint64_t id, ByteReader& reader) {
     const auto json = nlohmann::json::parse(reader.get_bytes(), nullptr, false);
     if (!reader.complete() || !json.is_object()) {
@@ -153,6 +171,9 @@ std::optional<FromNode> decode_status(std::uint64_t id, ByteReader& reader) {
     message.observed.leader = node_of(static_cast<ServerId>(number("leader")));
     if (const auto members = json.find("members"); members != json.end()) {
         message.observed.members = to_members(*members);
+        if (auto& seen = message.observed.members) {
+            seen->affiliation = to_affiliation(json, *seen);
+        }
         // From level 2 on, a follower serves a read from its own state.
         message.observed.offers.local_reads = members->contains("level") &&
                                               (*members)["level"].is_number() &&

@@ -13,6 +13,7 @@ squall_library(squall_raft_api SOURCES
   elector.cpp
   exclusive_use.cpp
   incarnation.cpp
+  keep_alive.cpp
   kept_messages.cpp
   line_server.cpp
   log_store.cpp
@@ -36,7 +37,7 @@ squall_library(squall_raft_api SOURCES
        Threads::Threads
   THIRD_PARTY Boost::headers fmt::fmt nlohmann_json::nlohmann_json
   INSTALL raft
-  INTERNAL contacts.hpp incarnation.hpp mailbox_link.hpp member_directory.hpp)
+  INTERNAL contacts.hpp incarnation.hpp keep_alive.hpp mailbox_link.hpp member_directory.hpp)
 
 if(SQUALL_HARNESS)
   add_subdirectory(examples)

@@ -1,5 +1,8 @@
 #include "raft/api/batch.hpp"
 
+#include <stdexcept>
+#include <utility>
+
 #include "raft/assert.hpp"
 #include "raft/bytes.hpp"
 #include "raft/replica/applied_state.hpp"
@@ -25,13 +28,28 @@ constexpr std::uint8_t refused_with_value = 4;
     return outcome->applied ? applied : refused;
 }
 
-[[nodiscard]] std::optional<std::vector<std::string_view>> commands_of(std::string_view batch) {
-    std::vector<std::string_view> commands;
-    ByteReader reader(batch);
+[[nodiscard]] bool is_batch(std::string_view bytes) {
+    ByteReader reader(bytes);
     while (!reader.failed() && !reader.rest().empty()) {
-        commands.push_back(reader.get_bytes());
+        static_cast<void>(reader.get_bytes());
     }
-    return reader.failed() || commands.empty() ? std::nullopt : std::optional(std::move(commands));
+    return !reader.failed() && !bytes.empty();
+}
+
+[[nodiscard]] bool is_checked(const replica::CommandId& id) {
+    const std::uint64_t number = id.session == 0 ? id.sequence : id.session;
+    return marked_as_checked(number) == number;
+}
+
+void read_outcome(ByteReader& outcomes, replica::Reply& reply) {
+    const auto mark = outcomes.get<std::uint8_t>();
+    reply.applied = mark == applied || mark == applied_with_value;
+    if (mark == unreadable) {
+        reply.status = replica::ReplyStatus::malformed;
+        reply.message = "unreadable command";
+    } else if (mark == applied_with_value || mark == refused_with_value) {
+        reply.value = outcomes.get_bytes();
+    }
 }
 
 }  // namespace
@@ -55,27 +73,36 @@ std::vector<replica::Reply> replies_of(const replica::Reply& batch, std::size_t 
     ASSERT(batch.value.has_value());
     ByteReader outcomes(*batch.value);
     for (replica::Reply& reply : replies) {
-        const auto mark = outcomes.get<std::uint8_t>();
-        reply.applied = mark == applied || mark == applied_with_value;
-        if (mark == unreadable) {
-            reply.status = replica::ReplyStatus::malformed;
-            reply.message = "unreadable command";
-        } else if (mark == applied_with_value || mark == refused_with_value) {
-            reply.value = outcomes.get_bytes();
-        }
+        read_outcome(outcomes, reply);
     }
     ASSERT(outcomes.complete());
     return replies;
 }
 
-std::optional<replica::Outcome> BatchMachine::apply(std::string_view batch) {
-    const auto commands = commands_of(batch);
-    if (!commands) {
+void unpack_single(replica::Reply& reply) {
+    const std::optional<std::string> outcome = std::exchange(reply.value, std::nullopt);
+    if (reply.status == replica::ReplyStatus::ok && outcome) {
+        ByteReader reader(*outcome);
+        read_outcome(reader, reply);
+    }
+}
+
+std::optional<replica::Outcome> BatchMachine::apply_logged(const replica::Command& batch) {
+    if (!is_batch(batch.body)) {
         return std::nullopt;
     }
     std::string outcomes;
-    for (const std::string_view command : *commands) {
-        const std::optional<replica::Outcome> outcome = inner_->apply(command);
+    for (ByteReader commands(batch.body); !commands.rest().empty();) {
+        const std::optional<replica::Outcome> outcome = inner_->apply(commands.get_bytes());
+        const bool skipped = !outcome && checker_ != nullptr;
+        if (skipped && is_checked(batch.id)) {
+            throw std::runtime_error(
+                "a committed command cannot be decoded; restart this node with a version whose "
+                "command type decodes all earlier commands");
+        }
+        if (on_command_) {
+            on_command_(skipped);
+        }
         put(outcomes, mark_of(outcome));
         if (outcome && outcome->value) {
             put_bytes(outcomes, *outcome->value);

@@ -2,6 +2,7 @@
 // into the next. Bytes only, and the state machine that takes them apart.
 #pragma once
 
+#include <functional>
 #include <memory>
 #include <optional>
 #include <span>
@@ -25,15 +26,39 @@ namespace squall::raft::api {
 [[nodiscard]] std::vector<replica::Reply> replies_of(const replica::Reply& batch,
                                                      std::size_t count);
 
+/// The same for a batch of one command, in place.
+void unpack_single(replica::Reply& reply);
+
+/// Returns a session, or a sequence number for session 0, whose high bits mark commands that passed
+/// replica::CheckedCommands. Earlier releases, which logged commands unchecked, ignore the mark.
+[[nodiscard]] constexpr std::uint64_t marked_as_checked(std::uint64_t number) {
+    constexpr unsigned free_bits = 44;
+    constexpr std::uint64_t mark = 0xC4EC1;
+    return mark << free_bits | (number & ((std::uint64_t{1} << free_bits) - 1));
+}
+
 /// Applies the commands of each batch to another state machine, which keeps the state.
 class BatchMachine final : public replica::StreamingStateMachine {
   public:
-    explicit BatchMachine(std::unique_ptr<replica::StateMachine> inner)
-        : inner_(std::move(inner)) {}
+    /// Runs after each command. `skipped`: it was logged unchecked, and cannot be decoded.
+    using OnCommand = std::function<void(bool skipped)>;
+
+    explicit BatchMachine(std::unique_ptr<replica::StateMachine> inner, OnCommand on_command = {})
+        : inner_(std::move(inner)),
+          checker_(dynamic_cast<const replica::CheckedCommands*>(inner_.get())),
+          on_command_(std::move(on_command)) {}
+
+    /// Null if the inner state machine is none.
+    [[nodiscard]] const replica::CheckedCommands* checker() const { return checker_; }
 
     [[nodiscard]] const replica::StateMachine& inner() const { return *inner_; }
 
-    std::optional<replica::Outcome> apply(std::string_view batch) override;
+    std::optional<replica::Outcome> apply(std::string_view batch) override {
+        return apply_logged({{}, batch});
+    }
+
+    /// Throws std::runtime_error instead of skipping a checked command.
+    std::optional<replica::Outcome> apply_logged(const replica::Command& batch) override;
 
     /// Turns every exception of the inner state machine into a replica::QueryFailure.
     [[nodiscard]] std::optional<std::string> query(std::string_view question) const override;
@@ -54,6 +79,8 @@ class BatchMachine final : public replica::StreamingStateMachine {
 
   private:
     std::unique_ptr<replica::StateMachine> inner_;
+    const replica::CheckedCommands* checker_;
+    OnCommand on_command_;
 };
 
 }  // namespace squall::raft::api

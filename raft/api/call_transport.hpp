@@ -33,6 +33,8 @@ class CallTransport final : public Transport {
     /// Also waits for the calls under way, in both directions, so it must not run inside one.
     void stop() override;
 
+    [[nodiscard]] Guarantees guarantees() const override { return {true, true}; }
+
     /// Whether the caller is inside a call that this transport makes.
     [[nodiscard]] bool in_call() const;
 

@@ -44,6 +44,7 @@ CommandLog::CommandLog(Config config, std::shared_ptr<void> owned)
       inbox_(std::make_unique<runtime::Inbox>()) {
     deliveries_.offer(kept_);
     publish_status();
+    config_.transport.know_disk(config_.log.disk());
     config_.transport.start([this](Envelope message) {
         const std::size_t bytes = payload_bytes(message.message);
         // A message that finds no room is lost, as on any network.
@@ -79,6 +80,8 @@ Core CommandLog::start(Recovered recovered) {
     core.seed = core.seed == 0 ? drawn() : core.seed;
     core.disk = config_.log.disk();
     core.begins_at = newest_level;
+    core.raises_level = true;
+    core.whole_envelopes = core.whole_envelopes || config_.transport.guarantees().whole_envelopes;
     core.traces = trace_ != nullptr;
     core.open_snapshot_sink = nullptr;
     core.usable_snapshot = [keep = config_.keep](const Snapshot& snapshot) {

@@ -68,6 +68,11 @@ class Incarnation final : public Transport {
     void start(Receive receive) override;
     void send(const Envelope& message) override;
     void stop() override;
+
+    void know_disk(DiskId disk) override { tcp_.know_disk(disk); }
+
+    [[nodiscard]] Guarantees guarantees() const override { return {true, true}; }
+
     void know(const Membership& members) override;
 
     void on_status(const NodeStatus& status);

@@ -88,6 +88,12 @@ void keep(Recovered& stored, const Persist& write) {
 
 MemoryLogStore::MemoryLogStore() : disk_(drawn()) {}
 
+void MemoryLogStore::adopt(Persist&& write) {
+    std::vector<Entry> entries = std::exchange(write.append, {});
+    keep(stored_, write);  // A write never compacts the entries that it appends.
+    std::ranges::move(entries, std::back_inserter(stored_.entries));
+}
+
 void MemoryLogStore::write(std::span<const Persist> writes) {
     for (const Persist& one : writes) {
         keep(stored_, one);
@@ -136,7 +142,8 @@ class DiskLogStore::Impl {
   private:
     [[nodiscard]] std::unique_ptr<storage::Storage> open() const {
         return std::make_unique<storage::Storage>(
-            *disk_, storage::StorageConfig{.node = id_, .salt_seed = drawn()});
+            storage::with_its_log(*disk_),
+            storage::StorageConfig{.node = id_, .salt_seed = drawn()});
     }
 
     NodeId id_;

@@ -61,6 +61,9 @@ class MemoryLogStore final : public LogStore {
   public:
     MemoryLogStore();
 
+    /// As `write`, without copying the entries.
+    void adopt(Persist&& write);
+
     [[nodiscard]] Recovered recover() override { return stored_; }
 
     void write(std::span<const Persist> writes) override;

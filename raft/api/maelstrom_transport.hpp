@@ -22,6 +22,8 @@ class MaelstromTransport final : public Transport {
 
     void send(const Envelope& message) override { node_.send(message.to, encode(message)); }
 
+    [[nodiscard]] Guarantees guarantees() const override { return {true, true}; }
+
     void stop() override {
         const std::scoped_lock lock(mutex_);
         receive_ = nullptr;

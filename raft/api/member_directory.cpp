@@ -19,7 +19,7 @@ constexpr const char* unfinished_marker = "start-unfinished";
 constexpr const char* removed_marker = "member-removed";
 
 [[nodiscard]] bool is_log_file(const std::string& name) {
-    return name.starts_with("wal-") || name.starts_with("snap-");
+    return name.starts_with("wal-") || name.starts_with("snap-") || name.starts_with("head1-");
 }
 
 void open_and_sync(const std::filesystem::path& path, int flags) {

@@ -15,14 +15,18 @@ class MemoryNetwork::End final : public Transport {
 
     void send(const Envelope& message) override { network_.deliver(message); }
 
+    void send_owned(Envelope&& message) override { network_.deliver(std::move(message)); }
+
+    [[nodiscard]] Guarantees guarantees() const override { return {true, true}; }
+
     void stop() override {
         const std::scoped_lock lock(network_.mutex_);
         receive_ = nullptr;
     }
 
-    void receive(const Envelope& message) const {
+    void receive(Envelope&& message) const {
         if (receive_) {
-            receive_(message);
+            receive_(std::move(message));
         }
     }
 
@@ -54,11 +58,11 @@ void MemoryNetwork::heal() {
     isolated_.clear();
 }
 
-void MemoryNetwork::deliver(const Envelope& message) {
+void MemoryNetwork::deliver(Envelope message) {
     const std::scoped_lock lock(mutex_);
     const auto to = ends_.find(message.to);
     if (to != ends_.end() && !isolated_.contains(message.from) && !isolated_.contains(message.to)) {
-        to->second->receive(message);
+        to->second->receive(std::move(message));
     }
 }
 

@@ -29,7 +29,7 @@ class MemoryNetwork {
   private:
     class End;
 
-    void deliver(const Envelope& message);
+    void deliver(Envelope message);
 
     /// Held while a message is handed over, so that none arrives after `stop`.
     std::mutex mutex_;

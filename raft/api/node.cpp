@@ -1,6 +1,7 @@
 #include "raft/api/node.hpp"
 
 #include <algorithm>
+#include <atomic>
 #include <deque>
 #include <exception>
 #include <iterator>
@@ -17,6 +18,7 @@
 #include "raft/api/batch.hpp"
 #include "raft/api/drawn.hpp"
 #include "raft/api/exclusive_use.hpp"
+#include "raft/api/keep_alive.hpp"
 #include "raft/api/monotonic_clock.hpp"
 #include "raft/api/node_checks.hpp"
 #include "raft/api/payload_bytes.hpp"
@@ -24,6 +26,7 @@
 #include "raft/replica/applied_state.hpp"
 #include "raft/replica/command.hpp"
 #include "raft/runtime/raft_loop.hpp"
+#include "raft/settings.hpp"
 
 namespace squall::raft::api {
 
@@ -34,6 +37,8 @@ namespace {
 
 /// Of the node's own submissions.
 constexpr replica::RequestToken submission = 0;
+/// The memory that any other request takes beside its payload.
+constexpr std::size_t asked_bytes = 384;
 
 [[nodiscard]] std::string stop_reason(const std::string& failure) {
     return failure.empty() ? "the node has stopped" : "the node has stopped: " + failure;
@@ -41,17 +46,19 @@ constexpr replica::RequestToken submission = 0;
 
 [[nodiscard]] NodeParts checked(NodeParts parts) {
     check_node_parts(parts);
+    parts.config.core.whole_envelopes |= parts.transport.guarantees().whole_envelopes;
     warn_of_unspecified_threading(parts.logger, parts.config.core.id, parts.log);
     return parts;
 }
 
-[[nodiscard]] replica::MakeStateMachine batched(replica::MakeStateMachine make) {
-    return [make = std::move(make)] {
+[[nodiscard]] replica::MakeStateMachine batched(replica::MakeStateMachine make,
+                                                BatchMachine::OnCommand on_command) {
+    return [make = std::move(make), on_command = std::move(on_command)] {
         std::unique_ptr<replica::StateMachine> machine = make();
         if (machine == nullptr) {
             throw std::invalid_argument("make_state_machine returned a null pointer");
         }
-        return std::make_unique<BatchMachine>(std::move(machine));
+        return std::make_unique<BatchMachine>(std::move(machine), on_command);
     };
 }
 
@@ -63,6 +70,7 @@ constexpr replica::RequestToken submission = 0;
     config.core.open_snapshot_sink = log.snapshot_sink_opener();
     // Every member runs this program or a later one, so nothing has to wait for them to say so.
     config.core.begins_at = newest_level;
+    config.core.raises_level = true;
     config.core.traces = traces;
     config.snapshots_aside = log.threading() != LogStore::Threading::serial;
     return config;
@@ -80,12 +88,9 @@ class Node::Impl {
     Impl& operator=(const Impl&) = delete;
 
     void submit(std::string command, Done done);
+    void propose(std::string_view command, Done done);
     void query(replica::Question question, Done done);
-
-    /// `make` gets the token under which the request will be answered. `bytes`: of the request.
-    void ask(std::size_t bytes,
-             Done done,
-             const std::function<replica::Input(replica::RequestToken)>& make);
+    void change(replica::MembersInput input, Done done);
 
     [[nodiscard]] NodeStatus status() const;
     void stop();
@@ -100,15 +105,29 @@ class Node::Impl {
   private:
     struct Submitted {
         std::string command;
-        Done done;
     };
 
-    struct Asked {
+    struct Proposed {
+        std::string entry;
+        std::size_t command_bytes = 0;  ///< At the end of `entry`.
+    };
+
+    /// Waits for the node's thread.
+    struct Request {
+        std::variant<Submitted, Proposed, replica::Question, replica::MembersInput> body;
         Done done;
+        std::size_t bytes = 0;
+    };
+
+    /// Waits for the replica's reply.
+    struct Asked {
+        enum class Kind : std::uint8_t { answered, proposal, query, change };
+        Kind kind = Kind::answered;
+        Done done;
+        std::size_t bytes = 0;
         Time deadline{};
         /// Asked again while no leader is known, as everything that is submitted.
-        std::optional<replica::Question> question{};
-        bool read_only = false;
+        std::unique_ptr<replica::Question> question{};
     };
 
     struct Retry {
@@ -116,17 +135,22 @@ class Node::Impl {
         replica::RequestToken token = 0;
     };
 
-    /// Requests that wait for the node's thread.
-    struct Requests {
-        std::vector<replica::Input> inputs;
-        std::vector<Submitted> submitted;
-    };
-
     [[nodiscard]] Time next_deadline() const;
     [[nodiscard]] replica::Output step(Time now, std::vector<replica::Input> inputs);
     void take_requests(std::vector<replica::Input>& inputs);
-    void deliver(const replica::Output& output);
-    void answer(const replica::ClientReply& reply);
+    void begin(Request& request, Time deadline, std::vector<replica::Input>& inputs);
+    void deliver(replica::Output& output);
+    void answer(replica::ClientReply& reply);
+    /// Null if the request has been answered.
+    [[nodiscard]] Asked* find_asked(replica::RequestToken token);
+    void finish(Asked& asked, const Reply& reply);
+    void refuse_undecodable();
+    void on_command(bool skipped);
+
+    [[nodiscard]] const BatchMachine& machine() const {
+        return dynamic_cast<const BatchMachine&>(replica_.state_machine());
+    }
+
     void ask_again(Time now, std::vector<replica::Input>& inputs);
     void check_snapshot_sizes(const std::vector<replica::Input>& inputs) const;
     void announce_commit(std::vector<Envelope>& messages) const;
@@ -144,23 +168,32 @@ class Node::Impl {
 
     [[nodiscard]] Time deadline_from(Time now) const;
     void give_up(const std::string& failure);
-    /// Unless the request is refused, calls `add` under the mutex and wakes the node's thread.
-    void enqueue(std::size_t bytes, Done done, const std::function<void(Done)>& add);
-    /// `done`, once what was reserved has been given back.
-    [[nodiscard]] Done released(std::size_t bytes, Done done);
+    void enqueue(Request&& request);
+    /// Releases the bytes of a request and calls `done`.
+    void complete(std::size_t bytes, const Done& done, const Reply& reply);
 
     NodeParts parts_;
     ExclusiveUse log_use_{&parts_.log, "log store"};
     ExclusiveUse transport_use_{&parts_.transport, "transport"};
     std::unique_ptr<runtime::TraceWriter> trace_;  ///< Null: no trace.
+    KeepAlive keep_alive_{parts_.transport, parts_.config.core};
     replica::Replica replica_;
+    const bool checks_commands_ = machine().checker() != nullptr;
     DiskId disk_ = parts_.log.disk();
-    Submissions submissions_{drawn()};
+    Submissions submissions_{checks_commands_ ? marked_as_checked(drawn()) : drawn()};
+    /// By token and by deadline. The first one is unanswered.
+    std::deque<Asked> asked_;
+    replica::RequestToken first_asked_ = submission + 1;
+    std::vector<Request> taken_;        ///< Its memory alternates with that of `requests_`.
+    std::vector<Request> undecodable_;  ///< Answered after the step.
+    std::vector<replica::ClientReply> spare_replies_;
     std::deque<Retry> retries_;  ///< In the order of their times.
     LogId told_applied_;
     bool told_status_ = false;
     bool warned_of_timeout_ = false;
+    bool warned_of_skipping_ = false;
     bool was_member_ = false;
+
     bool removal_pending_ = false;
     Time removed_at_ = Time::max();  ///< When `removed_` is due.
     bool removed_ = false;           ///< Requests that need a leader are refused.
@@ -171,12 +204,15 @@ class Node::Impl {
     std::mutex transport_mutex_;
     bool transport_stopped_ = false;
 
+    // The difference of these two is the size of all unanswered requests. Each has one writer at a
+    // time.
+    std::atomic<std::size_t> accepted_bytes_ = 0;
+    std::atomic<std::size_t> answered_bytes_ = 0;
+    std::atomic<std::size_t> expired_bytes_ =
+        0;  ///< Of commands that timed out and are still retried.
+
     mutable std::mutex mutex_;
-    Requests requests_;
-    std::size_t unanswered_bytes_ = 0;  ///< Of requests, wherever they wait.
-    std::size_t expired_bytes_ = 0;     ///< Of commands that timed out and are still retried.
-    std::map<replica::RequestToken, Asked> asked_;  ///< Also in the order of their deadlines.
-    replica::RequestToken tokens_ = submission;
+    std::vector<Request> requests_;
     NodeStatus status_;
     bool stopping_ = false;
     std::optional<runtime::RaftLoop> loop_;  ///< Last: uses all of the above.
@@ -188,10 +224,11 @@ Node::Impl::Impl(NodeParts parts)
                  ? runtime::TraceWriter::from_environment(parts_.config.core.id)
                  : nullptr),
       replica_(completed(parts_.config, parts_.log, trace_ != nullptr),
-               batched(parts_.make_state_machine),
+               batched(parts_.make_state_machine, [this](bool skipped) { on_command(skipped); }),
                parts_.log.recover(),
                monotonic_now()),
       status_(current_status()) {
+    parts_.transport.know_disk(disk_);
     parts_.transport.start([this](Envelope message) {
         const std::size_t bytes = payload_bytes(message.message);
         // A message that finds no room is lost, as on any network.
@@ -207,8 +244,7 @@ Node::Impl::Impl(NodeParts parts)
         .deliver = std::bind_front(&Impl::deliver, this),
         .stopped = std::bind_front(&Impl::give_up, this),
         .write = std::bind_front(&LogStore::write, &parts_.log),
-        .writes_inline = typeid(parts_.log) == typeid(MemoryLogStore) ||
-                         parts_.log.threading() == LogStore::Threading::serial});
+        .writes_inline = parts_.log.threading() == LogStore::Threading::serial});
 }
 
 // ---- on any thread
@@ -236,60 +272,45 @@ Time Node::Impl::deadline_from(Time now) const {
     return now + std::min(parts_.request_timeout, Time::max() - now);
 }
 
-void Node::Impl::enqueue(std::size_t bytes, Done done, const std::function<void(Done)>& add) {
+void Node::Impl::enqueue(Request&& request) {
     std::unique_lock lock(mutex_);
-    const std::size_t held = unanswered_bytes_ + expired_bytes_;
-    if (stopping_ || (held != 0 && held + bytes > limits::inbox_bytes)) {
+    const std::size_t held = accepted_bytes_ - answered_bytes_ + expired_bytes_;
+    if (stopping_ || (held != 0 && held + request.bytes > limits::inbox_bytes)) {
         const std::string reason = stopping_ ? stop_reason(status_.failure) : "too much waits";
         lock.unlock();
-        if (done) {
-            done(refusal(ReplyStatus::overloaded, reason));
+        if (request.done) {
+            request.done(refusal(ReplyStatus::overloaded, reason));
         }
         return;
     }
-    unanswered_bytes_ += bytes;
-    add(released(bytes, std::move(done)));
-    inbox_.wake();
-}
-
-Done Node::Impl::released(std::size_t bytes, Done done) {
-    return [this, bytes, done = std::move(done)](const Reply& reply) {
-        {
-            const std::scoped_lock lock(mutex_);
-            unanswered_bytes_ -= bytes;
-            expired_bytes_ = submissions_.expired_bytes();
-        }
-        if (done) {
-            guarded([&] { done(reply); });
-        }
-    };
+    accepted_bytes_.store(accepted_bytes_ + request.bytes, std::memory_order_release);
+    requests_.push_back(std::move(request));
+    if (requests_.size() == 1) {
+        inbox_.wake();
+    }
 }
 
 void Node::Impl::submit(std::string command, Done done) {
-    enqueue(command.size() + sizeof(Submitted), std::move(done), [&](Done accepted) {
-        requests_.submitted.push_back({std::move(command), std::move(accepted)});
-    });
+    const std::size_t bytes = command.size() + sizeof(Submitted) + sizeof(Done);
+    enqueue({Submitted{std::move(command)}, std::move(done), bytes});
 }
 
-void Node::Impl::ask(std::size_t bytes,
-                     Done done,
-                     const std::function<replica::Input(replica::RequestToken)>& make) {
-    enqueue(bytes + sizeof(replica::Input), std::move(done), [&](Done accepted) {
-        const replica::RequestToken token = ++tokens_;
-        asked_.emplace(token, Asked{std::move(accepted), deadline_from(monotonic_now())});
-        requests_.inputs.push_back(make(token));
-    });
+void Node::Impl::propose(std::string_view command, Done done) {
+    std::string entry;
+    entry.reserve(1 + sizeof(replica::CommandId) + batched_bytes(command.size()));
+    replica::put_command_id(entry, {0, checks_commands_ ? marked_as_checked(0) : 0});
+    put_bytes(entry, command);
+    const std::size_t bytes = entry.size() + asked_bytes;
+    enqueue({Proposed{std::move(entry), command.size()}, std::move(done), bytes});
 }
 
 void Node::Impl::query(replica::Question question, Done done) {
-    const std::size_t bytes = question.text.size();
-    ask(bytes, std::move(done), [&](replica::RequestToken token) {
-        asked_.at(token).read_only = true;
-        if (question.freshness == replica::Freshness::current_anywhere) {
-            asked_.at(token).question = question;
-        }
-        return replica::ClientInput{token, std::move(question)};
-    });
+    const std::size_t bytes = question.text.size() + asked_bytes;
+    enqueue({std::move(question), std::move(done), bytes});
+}
+
+void Node::Impl::change(replica::MembersInput input, Done done) {
+    enqueue({std::move(input), std::move(done), asked_bytes});
 }
 
 NodeStatus Node::Impl::status() const {
@@ -301,12 +322,11 @@ NodeStatus Node::Impl::status() const {
 
 Time Node::Impl::next_deadline() const {
     const Time retry = retries_.empty() ? Time::max() : retries_.front().at;
-    const std::scoped_lock lock(mutex_);
     return std::min({replica_.next_deadline(),
                      removed_ ? Time::max() : submissions_.next_deadline(),
                      submissions_.next_expiry(),
-                     asked_.empty() ? Time::max() : asked_.begin()->second.deadline,
-                     unanswered_bytes_ != 0 && !removed_ ? removed_at_ : Time::max(),
+                     asked_.empty() ? Time::max() : asked_.front().deadline,
+                     accepted_bytes_ != answered_bytes_ && !removed_ ? removed_at_ : Time::max(),
                      retry});
 }
 
@@ -321,12 +341,27 @@ replica::Output Node::Impl::step(Time now, std::vector<replica::Input> inputs) {
         }
     }
     replica::Output output;
+    output.replies.swap(spare_replies_);
+    const Standing before = replica_.standing();
+    keep_alive_.begin_step(now);
     try {
         replica_.step(now, inputs, output);
     } catch (...) {
         step_failure_ = std::current_exception();
         output.snapshot.reset();
         announce_commit(output.messages);
+    }
+    keep_alive_.end_step();
+    if (typeid(parts_.log) == typeid(MemoryLogStore)) {
+        for (Persist& write : std::exchange(output.persist, {})) {
+            const PersistId id = write.id;
+            static_cast<MemoryLogStore&>(parts_.log).adopt(std::move(write));
+            inbox_.push_persisted(id);
+        }
+    }
+    const Standing after = replica_.standing();
+    if (after.term != before.term || after.leader != before.leader) {
+        keep_alive_.forget();
     }
     return output;
 }
@@ -363,21 +398,76 @@ void Node::Impl::check_snapshot_sizes(const std::vector<replica::Input>& inputs)
 }
 
 void Node::Impl::take_requests(std::vector<replica::Input>& inputs) {
-    Requests requests;
     {
         const std::scoped_lock lock(mutex_);
-        requests = std::exchange(requests_, {});
+        taken_.swap(requests_);
     }
-    std::ranges::move(requests.inputs, std::back_inserter(inputs));
-    const Time deadline = requests.submitted.empty() ? Time{} : deadline_from(monotonic_now());
-    for (Submitted& submitted : requests.submitted) {
-        submissions_.add(std::move(submitted.command), std::move(submitted.done), deadline);
+    const Time deadline = taken_.empty() ? Time{} : deadline_from(monotonic_now());
+    for (Request& request : taken_) {
+        begin(request, deadline, inputs);
+    }
+    taken_.clear();
+}
+
+void Node::Impl::begin(Request& request, Time deadline, std::vector<replica::Input>& inputs) {
+    auto* submitted = std::get_if<Submitted>(&request.body);
+    auto* proposed = std::get_if<Proposed>(&request.body);
+    if (checks_commands_ && (submitted != nullptr || proposed != nullptr)) {
+        const std::string_view command =
+            submitted != nullptr ? submitted->command
+                                 : std::string_view(proposed->entry)
+                                       .substr(proposed->entry.size() - proposed->command_bytes);
+        bool decodes = false;
+        guarded([&] { decodes = machine().checker()->decodes(command); });
+        if (!decodes) {
+            undecodable_.push_back(std::move(request));
+            return;
+        }
+    }
+    if (submitted != nullptr) {
+        submissions_.add(
+            std::move(submitted->command),
+            [this, bytes = request.bytes, done = std::move(request.done)](const Reply& reply) {
+                complete(bytes, done, reply);
+            },
+            deadline);
+        return;
+    }
+    const replica::RequestToken token = first_asked_ + asked_.size();
+    Asked& asked = asked_.emplace_back(
+        Asked::Kind::proposal, std::move(request.done), request.bytes, deadline);
+    if (proposed != nullptr) {
+        replica_.offer(token, std::move(proposed->entry));
+    } else if (auto* question = std::get_if<replica::Question>(&request.body)) {
+        asked.kind = Asked::Kind::query;
+        if (question->freshness == replica::Freshness::current_anywhere) {
+            asked.question = std::make_unique<replica::Question>(*question);
+        }
+        inputs.emplace_back(replica::ClientInput{token, std::move(*question)});
+    } else {
+        asked.kind = Asked::Kind::change;
+        auto& input = std::get<replica::MembersInput>(request.body);
+        input.token = token;
+        inputs.emplace_back(std::move(input));
     }
 }
 
-void Node::Impl::deliver(const replica::Output& output) {
-    for (const Envelope& message : output.messages) {
-        parts_.transport.send(message);
+void Node::Impl::on_command(bool skipped) {
+    keep_alive_.progress();
+    if (skipped && !std::exchange(warned_of_skipping_, true)) {
+        report(parts_.logger,
+               LogLevel::warning,
+               fmt::format(
+                   "node {}: skipped a command that an earlier release logged unchecked and that "
+                   "cannot be decoded; if the command type has changed, this node's state is wrong",
+                   parts_.config.core.id));
+    }
+}
+
+void Node::Impl::deliver(replica::Output& output) {
+    for (Envelope& message : output.messages) {
+        keep_alive_.note(message);
+        parts_.transport.send_owned(std::move(message));
     }
     if (step_failure_) {
         std::rethrow_exception(step_failure_);
@@ -385,44 +475,67 @@ void Node::Impl::deliver(const replica::Output& output) {
     // Any callback may destroy the node, so nothing below the first one uses the transport.
     const Time now = monotonic_now();
     tell(now);
-    for (const replica::ClientReply& reply : output.replies) {
+    for (replica::ClientReply& reply : output.replies) {
         answer(reply);
     }
+    spare_replies_.swap(output.replies);
+    refuse_undecodable();
     expire(now);
 }
 
-void Node::Impl::answer(const replica::ClientReply& reply) {
+void Node::Impl::refuse_undecodable() {
+    for (const Request& request : std::exchange(undecodable_, {})) {
+        complete(
+            request.bytes, request.done, refusal(ReplyStatus::malformed, "unreadable command"));
+    }
+}
+
+void Node::Impl::complete(std::size_t bytes, const Done& done, const Reply& reply) {
+    expired_bytes_.store(submissions_.expired_bytes(), std::memory_order_release);
+    answered_bytes_.store(answered_bytes_ + bytes, std::memory_order_release);
+    if (done) {
+        guarded([&] { done(reply); });
+    }
+}
+
+Node::Impl::Asked* Node::Impl::find_asked(replica::RequestToken token) {
+    Asked* asked = token - first_asked_ < asked_.size() ? &asked_[token - first_asked_] : nullptr;
+    return asked != nullptr && asked->kind != Asked::Kind::answered ? asked : nullptr;
+}
+
+void Node::Impl::finish(Asked& asked, const Reply& reply) {
+    const Asked finished = std::move(asked);
+    asked = {};
+    for (; !asked_.empty() && asked_.front().kind == Asked::Kind::answered; ++first_asked_) {
+        asked_.pop_front();
+    }
+    complete(finished.bytes, finished.done, reply);
+}
+
+void Node::Impl::answer(replica::ClientReply& reply) {
     if (reply.token == submission) {
         submissions_.settle(monotonic_now(), reply.reply);
         return;
     }
-    Done done;
-    {
-        const std::scoped_lock lock(mutex_);
-        const auto asked = asked_.find(reply.token);
-        if (asked == asked_.end()) {
-            return;  // It has timed out.
-        }
-        if (asked->second.question && reply.reply.status == ReplyStatus::not_leader) {
-            retries_.push_back({monotonic_now() + Submissions::retry_after, reply.token});
-            return;
-        }
-        done = std::move(asked->second.done);
-        asked_.erase(asked);
+    Asked* asked = find_asked(reply.token);
+    if (asked == nullptr) {
+        return;  // It has timed out.
     }
-    done(reply.reply);
+    if (asked->question && reply.reply.status == ReplyStatus::not_leader) {
+        retries_.push_back({monotonic_now() + Submissions::retry_after, reply.token});
+        return;
+    }
+    if (asked->kind == Asked::Kind::proposal) {
+        unpack_single(reply.reply);
+    }
+    finish(*asked, reply.reply);
 }
 
 void Node::Impl::ask_again(Time now, std::vector<replica::Input>& inputs) {
-    const std::scoped_lock lock(mutex_);
     for (; !retries_.empty() && retries_.front().at <= now; retries_.pop_front()) {
         const replica::RequestToken token = retries_.front().token;
-        const auto asked = asked_.find(token);
-        if (asked == asked_.end()) {
-            continue;
-        }
-        if (const auto& question = asked->second.question) {
-            inputs.emplace_back(replica::ClientInput{token, *question});
+        if (const Asked* asked = find_asked(token)) {
+            inputs.emplace_back(replica::ClientInput{token, *asked->question});
         }
     }
 }
@@ -438,20 +551,11 @@ void Node::Impl::expire(Time now) {
         warn_of_submit_timeout(parts_);
     }
     submissions_.expire(now);
-    std::vector<Asked> expired;
-    {
-        const std::scoped_lock lock(mutex_);
-        expired_bytes_ = submissions_.expired_bytes();
-        // Requests that no step has seen yet may be served locally, even by a removed node.
-        const replica::RequestToken stepped = tokens_ - requests_.inputs.size();
-        while (!asked_.empty() && (asked_.begin()->second.deadline <= now ||
-                                   (removed_ && asked_.begin()->first <= stepped))) {
-            expired.push_back(std::move(asked_.extract(asked_.begin()).mapped()));
-        }
-    }
-    for (const Asked& asked : expired) {
-        asked.done(
-            refusal(asked.read_only ? ReplyStatus::not_leader : ReplyStatus::unknown, reason));
+    expired_bytes_ = submissions_.expired_bytes();
+    while (!asked_.empty() && (asked_.front().deadline <= now || removed_)) {
+        const bool read_only = asked_.front().kind == Asked::Kind::query;
+        finish(asked_.front(),
+               refusal(read_only ? ReplyStatus::not_leader : ReplyStatus::unknown, reason));
     }
 }
 
@@ -509,16 +613,14 @@ void Node::Impl::tell(Time now) {
     }
     if (changed) {
         note_membership(now, status);
+        keep_alive_.set_timing(overruled(parts_.config.core, status.members.settings));
         parts_.transport.know(status.members);
     }
     removed_ = now >= removed_at_;
     if (const LogId applied = replica_.applied_entry();
         parts_.on_applied && applied != told_applied_) {
         told_applied_ = applied;
-        guarded([&] {
-            parts_.on_applied(dynamic_cast<const BatchMachine&>(replica_.state_machine()).inner(),
-                              applied.index);
-        });
+        guarded([&] { parts_.on_applied(machine().inner(), applied.index); });
     }
     if (changed && parts_.on_status && !let_go_) {
         guarded([&] { parts_.on_status(status); });
@@ -540,7 +642,7 @@ void Node::Impl::give_up(const std::string& failure) {
     trace_.reset();
     log_use_.announce_release();
     transport_use_.announce_release();
-    std::map<replica::RequestToken, Asked> asked;
+    std::vector<Request> waiting;
     {
         const std::scoped_lock lock(mutex_);
         stopping_ = true;
@@ -549,7 +651,7 @@ void Node::Impl::give_up(const std::string& failure) {
         status_.core.role = Role::follower;
         status_.core.leader = no_node;
         status_.replicated.clear();
-        asked = std::exchange(asked_, {});
+        waiting.swap(requests_);
     }
     if (!failure.empty() && !let_go_) {
         report(parts_.logger,
@@ -559,11 +661,14 @@ void Node::Impl::give_up(const std::string& failure) {
     if (parts_.on_stopped && !let_go_) {
         guarded([this] { parts_.on_stopped(status_); });
     }
-    std::vector<replica::Input> dropped;  // Their callers are in `asked`.
-    take_requests(dropped);
-    submissions_.give_up(stop_reason(failure));
-    for (const auto& [token, one] : asked) {
-        one.done(refusal(ReplyStatus::unknown, stop_reason(failure)));
+    const Reply unknown = refusal(ReplyStatus::unknown, stop_reason(failure));
+    refuse_undecodable();
+    submissions_.give_up(unknown.message);
+    while (!asked_.empty()) {
+        finish(asked_.front(), unknown);
+    }
+    for (const Request& request : waiting) {
+        complete(request.bytes, request.done, unknown);
     }
     const bool tells = !failure.empty() && parts_.on_status && !let_go_;
     let_go();
@@ -593,19 +698,9 @@ std::future<Reply> Node::submit(std::string command) {
     return future_of([&](Done done) { submit(std::move(command), std::move(done)); });
 }
 
+// NOLINTNEXTLINE(performance-unnecessary-value-param): the signature is released.
 void Node::propose(std::string command, Done done) {
-    std::string entry = replica::encode_command({}, encode_batch({&command, 1}));
-    const std::size_t bytes = entry.size();
-    impl_->ask(
-        bytes,
-        [done = std::move(done)](const Reply& reply) {
-            if (done) {
-                done(replies_of(reply, 1).front());
-            }
-        },
-        [&entry](replica::RequestToken token) {
-            return replica::ClientInput{token, replica::Proposal{std::move(entry)}};
-        });
+    impl_->propose(command, std::move(done));
 }
 
 std::future<Reply> Node::propose(std::string command) {
@@ -621,9 +716,7 @@ std::future<Reply> Node::query(std::string question, replica::Freshness freshnes
 }
 
 void Node::change_members(std::vector<MemberChange> changes, Done done) {
-    impl_->ask(sizeof(MemberChange), std::move(done), [&](replica::RequestToken token) {
-        return replica::MembersInput{token, std::move(changes)};
-    });
+    impl_->change({0, std::move(changes)}, std::move(done));
 }
 
 std::future<Reply> Node::change_members(std::vector<MemberChange> changes) {
@@ -631,9 +724,7 @@ std::future<Reply> Node::change_members(std::vector<MemberChange> changes) {
 }
 
 void Node::change_settings(Settings settings, Done done) {
-    impl_->ask(sizeof(Settings), std::move(done), [&](replica::RequestToken token) {
-        return replica::MembersInput{token, {}, std::move(settings)};
-    });
+    impl_->change({0, {}, std::move(settings)}, std::move(done));
 }
 
 NodeStatus Node::status() const {

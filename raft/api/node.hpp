@@ -11,7 +11,8 @@
 // thread: they must return soon, and may call, stop or destroy the node, but not wait for one of
 // its futures. A request that is refused at once runs its `Done` on the caller's thread. The log is
 // written on a second thread, and a third takes snapshots of state machines that implement `copy`.
-// With a `serial` log store (LogStore::threading), the node's thread does both.
+// With a `serial` log store (LogStore::threading), the node's thread does both. A fourth repeats
+// heartbeats while the state machine is slow, for up to ten election timeouts per command.
 //
 // Results. Every request completes exactly once, at the latest after `request_timeout`. `unknown`
 // means that it may take effect; after any other error it never does. A node that has stopped, or
@@ -111,7 +112,8 @@ class Node {
 
     /// Members that join, leave, become learners, or get the leadership. Answered once the change
     /// has begun for good; `status().settled` tells when it is done. `overloaded`: another change
-    /// is in progress. `malformed`: no cluster could result.
+    /// is in progress, or no majority of the remaining voters is reachable. `malformed`: no cluster
+    /// could result.
     void change_members(std::vector<MemberChange> changes, Done done);
     [[nodiscard]] std::future<replica::Reply> change_members(std::vector<MemberChange> changes);
 

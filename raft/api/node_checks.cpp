@@ -112,6 +112,16 @@ void log_changes(const Logger& logger, const NodeStatus& before, const NodeStatu
             "rejected the leader's snapshot: it is damaged, or the state machine cannot restore "
             "it");
     }
+    if (now.snapshots_rejected != before.core.snapshots_rejected) {
+        log(LogLevel::warning,
+            "a follower could not use this node's snapshot and will get a new one; check this "
+            "disk, and the follower's state machine");
+    }
+    if (now.refusals.other_cluster != 0 && before.core.refusals.other_cluster == 0) {
+        log(LogLevel::warning,
+            "refused a message of another cluster; to join that one, start with an empty log store "
+            "and no voters");
+    }
     if (now.displaced && !before.core.displaced) {
         log(LogLevel::warning,
             "an existing cluster knows this id with another disk; remove it there, and add it "

@@ -73,6 +73,7 @@ class TcpTransport::Impl : public std::enable_shared_from_this<Impl> {
     void start(Receive receive);
     void send(const Envelope& message);
     void know(const Membership& members);
+    void know_disk(DiskId disk);
     void stop();
 
     /// Stops, and disposes of the thread. For the destructor.
@@ -242,6 +243,13 @@ void TcpTransport::Impl::know(const Membership& members) {
     }
 }
 
+void TcpTransport::Impl::know_disk(DiskId disk) {
+    const std::scoped_lock lock(mutex_);
+    if (!stopped_) {
+        boost::asio::post(*io_, [this, disk] { network_->set_disk(disk); });
+    }
+}
+
 void TcpTransport::Impl::stop() {
     std::unique_lock lock(mutex_);
     if (!stopped_.exchange(true)) {
@@ -306,6 +314,10 @@ void TcpTransport::answer_questions(OnQuestion answer) {
 
 void TcpTransport::start(Receive receive) {
     impl_->start(std::move(receive));
+}
+
+void TcpTransport::know_disk(DiskId disk) {
+    impl_->know_disk(disk);
 }
 
 void TcpTransport::send(const Envelope& message) {

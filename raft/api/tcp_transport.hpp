@@ -80,6 +80,9 @@ class TcpTransport final : public Transport {
     /// Closes the port and all connections, and waits for a running callback. Called from a
     /// callback, it returns at once and no further callback begins. Idempotent.
     void stop() override;
+    void know_disk(DiskId disk) override;
+
+    [[nodiscard]] Guarantees guarantees() const override { return {true, true}; }
 
     /// Dials these members from now on. Ignores invalid addresses; does nothing after `stop`.
     void know(const Membership& members) override;

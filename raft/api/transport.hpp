@@ -31,6 +31,24 @@ class Transport {
 
     /// The cluster has these members now, some with the addresses that they joined with.
     virtual void know(const Membership& members) { static_cast<void>(members); }
+
+    /// Before `start`: the node's disk. A transport that closes connections which bring messages
+    /// for another disk helps their senders to find the right machine.
+    virtual void know_disk(DiskId disk) { static_cast<void>(disk); }
+
+    /// As `send`, for a transport that can save a copy.
+    virtual void send_owned(Envelope&& message) { send(message); }
+
+    struct Guarantees {
+        /// Every field of an Envelope arrives, as with `encode(envelope)`. The node then also
+        /// refuses other clusters that have no identity yet.
+        bool whole_envelopes = false;
+        /// `send` may run on a second thread, never in parallel with itself. The node then keeps
+        /// its role during one slow command, and not only between commands.
+        bool sends_on_any_thread = false;
+    };
+
+    [[nodiscard]] virtual Guarantees guarantees() const { return {}; }
 };
 
 }  // namespace squall::raft::api

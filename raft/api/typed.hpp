@@ -5,8 +5,8 @@
 //     const TypedClient<Accounts> client(node);
 //     client.submit({"ann", 5}).get().value;                // std::optional<Accounts::Response>
 //
-// Bytes that cannot be decoded fail their own request and never stop the node. Commands and
-// snapshots are stored in encoded form, so a new version of a type must decode the old bytes.
+// A request that cannot be decoded is refused before it is logged. Commands and snapshots are
+// stored in encoded form, so a new version of a type must decode the old bytes, or its node stops.
 #pragma once
 
 #include <concepts>
@@ -134,7 +134,7 @@ template <class Codec, class State>
 /// Adapts a `State` to the byte interface. Exceptions from `State::apply`, `State::query` and the
 /// encoding of a snapshot follow the rule for user code in raft/api/node.hpp.
 template <TypedState State, class Codec = JsonCodec>
-class TypedStateMachine final : public replica::StateMachine {
+class TypedStateMachine final : public replica::StateMachine, public replica::CheckedCommands {
   public:
     explicit TypedStateMachine(State state = {}) : state_(std::move(state)) {}
 
@@ -147,6 +147,10 @@ class TypedStateMachine final : public replica::StateMachine {
 
     [[nodiscard]] std::optional<std::string> query(std::string_view question) const override {
         return typed_detail::query_encoded<Codec>(state_, question);
+    }
+
+    [[nodiscard]] bool decodes(std::string_view command) const override {
+        return typed_detail::try_decode<Codec, typename State::Command>(command).has_value();
     }
 
     /// Throws if the codec cannot decode the result, so that a node stops with its log intact.
@@ -225,7 +229,8 @@ concept StreamingTypedState =
 /// fresh `State` before it compacts its log, in parallel with `apply` on the live one. Copies of a
 /// large state should share immutable parts.
 template <StreamingTypedState State, class Codec = JsonCodec>
-class StreamingTypedStateMachine final : public replica::StreamingStateMachine {
+class StreamingTypedStateMachine final : public replica::StreamingStateMachine,
+                                         public replica::CheckedCommands {
   public:
     explicit StreamingTypedStateMachine(State state = {}) : state_(std::move(state)) {}
 
@@ -238,6 +243,10 @@ class StreamingTypedStateMachine final : public replica::StreamingStateMachine {
 
     [[nodiscard]] std::optional<std::string> query(std::string_view question) const override {
         return typed_detail::query_encoded<Codec>(state_, question);
+    }
+
+    [[nodiscard]] bool decodes(std::string_view command) const override {
+        return typed_detail::try_decode<Codec, typename State::Command>(command).has_value();
     }
 
     void save(std::ostream& out) const override { state_.save(out); }

@@ -30,8 +30,9 @@ void PeerLink::start() {
 
 void PeerLink::move_to(std::vector<Address> routes) {
     const bool same_first = to_string(routes.front()) == to_string(routes_.front());
+    route_ %= routes_.size();
     routes_ = std::move(routes);
-    if (same_first) {
+    if (same_first && route_ < routes_.size()) {
         return;
     }
     route_ = 0;
@@ -76,10 +77,7 @@ void PeerLink::pause() {
 void PeerLink::connected(std::shared_ptr<Connection> connection, const Address& peer) {
     traffic_.dials.add();
     connected_at_ = std::chrono::steady_clock::now();
-    // Where the kernel lacks it, only recovery after a cut of packets is slower.
-    const int timeout_ms = static_cast<int>(unacknowledged_timeout.count());
-    ::setsockopt(
-        connection->descriptor(), IPPROTO_TCP, TCP_USER_TIMEOUT, &timeout_ms, sizeof(timeout_ms));
+    limit_unacknowledged_time(*connection);
     connection_ = std::move(connection);
     connection_->on_frame(callbacks_.on_frame);
     connection_->on_close([this, peer] {
@@ -99,6 +97,12 @@ void PeerLink::connected(std::shared_ptr<Connection> connection, const Address& 
     connection_->queue(hello_);
     connection_->flush();
     callbacks_.on_change(true);
+}
+
+void limit_unacknowledged_time(Connection& connection) {
+    const int timeout_ms = static_cast<int>(PeerLink::unacknowledged_timeout.count());
+    ::setsockopt(
+        connection.descriptor(), IPPROTO_TCP, TCP_USER_TIMEOUT, &timeout_ms, sizeof(timeout_ms));
 }
 
 void queue_for_peer(Connection* connection, std::string_view message, Traffic& traffic) {

@@ -56,6 +56,8 @@ class PeerLink {
 
     [[nodiscard]] bool open() const { return connection_ != nullptr; }
 
+    [[nodiscard]] bool on_first_route() const { return route_ % routes_.size() == 0; }
+
     /// Drops the message when there is no connection or too much waits for it.
     void queue(std::string_view message);
     void flush();
@@ -78,6 +80,10 @@ class PeerLink {
     std::chrono::steady_clock::time_point connected_at_;
     std::chrono::milliseconds pause_ = min_pause;
 };
+
+/// Applies PeerLink::unacknowledged_timeout. Where the kernel lacks it, only recovery after a cut
+/// of packets is slower.
+void limit_unacknowledged_time(Connection& connection);
 
 /// Queues a message for a peer, or drops it when `connection` is null, closed or too far behind.
 void queue_for_peer(Connection* connection, std::string_view message, Traffic& traffic);

@@ -16,6 +16,9 @@ namespace {
 /// theirs on which a message arrives, so the peer's connection is the last resort.
 constexpr auto dial_grace = 2 * PeerLink::max_pause;
 
+/// Former machines may use a member's id, and must not displace its connection.
+constexpr std::size_t connections_per_id = 4;
+
 }  // namespace
 
 PeerNetwork::PeerNetwork(boost::asio::io_context& io,
@@ -74,7 +77,7 @@ void PeerNetwork::add_link(NodeId node, std::vector<Address> routes) {
             }
         },
         [this, node](std::string_view payload) { return receive(node, payload); },
-        [this, node] { return directory_.dials(node, connection_from(node) != nullptr); },
+        [this, node] { return directory_.dials(node, find_sender(node, 0) != nullptr); },
         [this, node](const Address& address, const std::string& problem) {
             log_.warn(fmt::format(
                 "cannot connect to node {} at {}: {}", node, to_string(address), problem));
@@ -93,10 +96,42 @@ void PeerNetwork::add_link(NodeId node, std::vector<Address> routes) {
     }
 }
 
-std::shared_ptr<Connection> PeerNetwork::connection_from(NodeId node) const {
-    const auto sender = senders_.find(node);
-    auto connection = sender == senders_.end() ? nullptr : sender->second.connection.lock();
-    return connection && !connection->closed() ? connection : nullptr;
+const PeerNetwork::Sender* PeerNetwork::find_sender(NodeId node, DiskId disk) const {
+    const Sender* found = nullptr;
+    for (auto [each, end] = senders_.equal_range(node); each != end; ++each) {
+        const Sender& sender = each->second;
+        const auto connection = sender.connection.lock();
+        if (!connection || connection->closed()) {
+            continue;
+        }
+        if (disk == 0 || sender.disk == 0) {
+            found = &sender;
+        } else if (sender.disk == disk) {
+            return &sender;
+        }
+    }
+    return found;
+}
+
+/// A peer that dials again has given its earlier connection up, even if the end never arrived.
+void PeerNetwork::replace(const Sender& earlier) {
+    if (const auto connection = earlier.connection.lock(); connection && !connection->closed()) {
+        traffic_.peers_replaced.add();
+        connection->close();
+    }
+}
+
+void PeerNetwork::note_sender(NodeId from, DiskId disk, const Connection& connection) {
+    for (auto [each, end] = senders_.equal_range(from); each != end; ++each) {
+        Sender& sender = each->second;
+        if (sender.connection.lock().get() == &connection) {
+            sender.disk = disk;
+            return;
+        }
+        if (sender.disk == disk) {
+            replace(sender);
+        }
+    }
 }
 
 void PeerNetwork::start() {
@@ -124,15 +159,18 @@ bool PeerNetwork::accepted(const std::shared_ptr<Connection>& connection,
     if (directory_.knows(from)) {
         listener_.set_busy(guest);
     }
-    // A peer has one connection to us; when it dials again it has given the earlier one up, even if
-    // its end never reached us.
-    if (const auto earlier = connection_from(from)) {
-        traffic_.peers_replaced.add();
-        earlier->close();
+    std::erase_if(senders_, [](const auto& entry) {
+        const auto open = entry.second.connection.lock();
+        return !open || open->closed();
+    });
+    if (senders_.count(from) >= (directory_.knows_identities() ? connections_per_id : 1)) {
+        replace(senders_.lower_bound(from)->second);
     }
-    std::erase_if(senders_, [](const auto& entry) { return entry.second.connection.expired(); });
-    senders_[from] = {connection, std::chrono::steady_clock::now()};
-    connection->on_frame([this, from](std::string_view payload) { return receive(from, payload); });
+    senders_.emplace(from, Sender{connection, std::chrono::steady_clock::now()});
+    limit_unacknowledged_time(*connection);
+    connection->on_frame([this, from, source = connection.get()](std::string_view payload) {
+        return receive(from, payload, source);
+    });
     return true;
 }
 
@@ -159,30 +197,38 @@ void PeerNetwork::listen_to_guest(const std::shared_ptr<Connection>& connection)
     });
 }
 
-bool PeerNetwork::receive(NodeId from, std::string_view payload) {
+bool PeerNetwork::receive(NodeId from, std::string_view payload, const Connection* accepted) {
     std::optional<Envelope> envelope = decode(payload, from, self_);
     if (!envelope) {
         traffic_.frames_malformed.add();
         return false;
     }
     traffic_.messages_received.add();
+    if (accepted != nullptr && envelope->from_disk != 0) {
+        note_sender(from, envelope->from_disk, *accepted);
+    }
     if (!callbacks_.receive(std::move(*envelope), payload.size())) {
         traffic_.messages_dropped.add();
     }
-    return true;
+    return !directory_.turns_away(addressed_disk(payload), disk_);
 }
 
 void PeerNetwork::send(NodeId to, std::string_view message) {
     const auto link = links_.find(to);
-    if (link != links_.end() && link->second.open()) {
+    const bool open = link != links_.end() && link->second.open();
+    const DiskId disk = addressed_disk(message);
+    const bool doubtful =
+        directory_.prefers_accepted(to, disk, open && link->second.on_first_route());
+    const Sender* sender = doubtful || !open ? find_sender(to, disk) : nullptr;
+    const bool certain = doubtful && sender != nullptr && sender->disk == disk;
+    if (open && !certain) {
         link->second.queue(message);
         return;
     }
-    auto connection = directory_.responds_on_accepted() ? connection_from(to) : nullptr;
-    if (connection && link != links_.end() &&
-        std::chrono::steady_clock::now() - senders_.at(to).since < dial_grace) {
-        connection = nullptr;
-    }
+    const bool last_resort =
+        sender != nullptr && directory_.responds_on_accepted() && !directory_.is_exclusive(to) &&
+        (link == links_.end() || std::chrono::steady_clock::now() - sender->since >= dial_grace);
+    auto connection = certain || last_resort ? sender->connection.lock() : nullptr;
     queue_for_peer(connection.get(), message, traffic_);
     if (connection) {
         unflushed_.push_back(std::move(connection));

@@ -49,6 +49,9 @@ class PeerNetwork {
 
     void start();
 
+    /// From now on, a peer that dials this node but means another disk is disconnected.
+    void set_disk(DiskId disk) { disk_ = disk; }
+
     void send(NodeId to, std::string_view message);
     /// After the last message of several.
     void flush();
@@ -75,19 +78,29 @@ class PeerNetwork {
                                 NodeId from,
                                 GuestId guest);
     void listen_to_guest(const std::shared_ptr<Connection>& connection);
-    [[nodiscard]] bool receive(NodeId from, std::string_view payload);
+    /// `accepted` is the connection of the message, unless this node dialled it.
+    [[nodiscard]] bool receive(NodeId from,
+                               std::string_view payload,
+                               const Connection* accepted = nullptr);
+    void note_sender(NodeId from, DiskId disk, const Connection& connection);
     void update_links();
     void add_link(NodeId node, std::vector<Address> routes);
-    [[nodiscard]] std::shared_ptr<Connection> connection_from(NodeId node) const;
 
     struct Sender {
         std::weak_ptr<Connection> connection;
         std::chrono::steady_clock::time_point since;
+        DiskId disk = 0;  ///< 0 until it has sent an identified message.
     };
+
+    /// Returns the open connection from this disk, or else the newest one that may be from it. Null
+    /// if there is none. Disk 0 matches any.
+    [[nodiscard]] const Sender* find_sender(NodeId node, DiskId disk) const;
+    void replace(const Sender& earlier);
 
     boost::asio::io_context& io_;
     NodeId self_;
     std::uint64_t cluster_;
+    DiskId disk_ = 0;
     Callbacks callbacks_;
     Traffic& traffic_;
     bool started_ = false;
@@ -96,7 +109,7 @@ class PeerNetwork {
     Listener listener_;
     std::map<NodeId, PeerLink> links_;
     PeerDirectory directory_;
-    std::map<NodeId, Sender> senders_;                    ///< The last accepted connection of each.
+    std::multimap<NodeId, Sender> senders_;  ///< Accepted connections, the oldest first.
     std::vector<std::shared_ptr<Connection>> unflushed_;  ///< Accepted ones with queued messages.
 };
 

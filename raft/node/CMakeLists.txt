@@ -7,9 +7,10 @@ squall_library(squall_raft_node_control COLD SOURCES
   metrics.cpp
   metrics_page.cpp
   options.cpp
+  recover.cpp
   status.cpp
   temporary_data.cpp
-  DEPS squall_raft_net squall_raft_runtime squall_raft_server
+  DEPS squall_raft_net squall_raft_runtime squall_raft_server squall_raft_storage
   THIRD_PARTY Boost::headers CLI11::CLI11 fmt::fmt nlohmann_json::nlohmann_json)
 
 squall_library(squall_raft_node SOURCES

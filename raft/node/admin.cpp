@@ -29,6 +29,8 @@ using Clock = std::chrono::steady_clock;
 /// For one member to answer, and between two that are asked.
 constexpr auto answer_time = std::chrono::seconds(3);
 constexpr auto pause = std::chrono::milliseconds(100);
+/// A new leader may not have heard from all members yet.
+constexpr int quorum_attempts = 10;
 
 /// Asks a member once. Nothing, and why, when no answer came.
 [[nodiscard]] std::optional<ClientResponse> ask(const net::Address& member,
@@ -93,9 +95,16 @@ class Admin {
         const auto status =
             await_status([this](const nlohmann::json& found) { return is_done(found); });
         if (!status) {
-            return give_up("begun, but not done in time; it goes on by itself");
+            return give_up(
+                "begun, but not done in time; it goes on by itself. If a new member does not catch "
+                "up, its log may give the reason");
         }
         std::cout << in_words(*status) << "\n";
+        if (!options_.changes.empty() && !is_transfer(options_.changes) &&
+            status->at("members").at("level") < identity_level) {
+            std::cerr << "warning: the cluster has no identity until every member has run this "
+                         "release. Until then, add only empty directories, under new ids\n";
+        }
         return 0;
     }
 
@@ -140,6 +149,7 @@ class Admin {
         request.request_id = 1;
         request.changes = options_.changes;
         request.settings = options_.settings;
+        int without_quorum = 0;
         for (std::size_t turn = 0; Clock::now() < deadline_; ++turn) {
             const net::Address& member = options_.members[turn % options_.members.size()];
             const auto response = ask(member, options_, request, problem_);
@@ -148,6 +158,11 @@ class Admin {
             }
             if (response && response->reply.status == ReplyStatus::malformed) {
                 return give_up(response->reply.message);
+            }
+            if (response && response->reply.message == replica::no_quorum_message &&
+                ++without_quorum == quorum_attempts) {
+                problem_ = "--force overrides this";
+                return give_up("refused: " + response->reply.message);
             }
             if (response) {
                 problem_ = response->reply.status == ReplyStatus::not_leader

@@ -25,6 +25,7 @@ struct RawAdmin {
     std::vector<std::string> removed;
     std::vector<std::string> priorities;
     std::string leader;
+    bool force = false;
     std::vector<std::string> settings;
     std::uint64_t cluster = 0;
     std::uint64_t patience_s = 30;
@@ -128,6 +129,9 @@ struct Pair {
     if (auto problem = add_settings(raw, options)) {
         return problem;
     }
+    for (MemberChange& change : options.changes) {
+        change.force = raw.force;
+    }
     const bool hands_over = !raw.leader.empty();
     if (hands_over) {
         const auto leader = integer<NodeId>(raw.leader);
@@ -174,6 +178,10 @@ std::variant<AdminOptions, Usage> parse_admin_options(int argc, const char* cons
            "ID or ID=HOST:PORT: make this node a learner, which replicates but does not vote")
         ->delimiter(',');
     app.add_option("--remove", raw.removed, "ID: remove this node")->delimiter(',');
+    app.add_flag("--force",
+                 raw.force,
+                 "Change the voters even if no majority of them is reachable afterwards; the "
+                 "cluster then serves nothing until one is");
     app.add_option("--priority",
                    raw.priorities,
                    "ID=NUMBER: the available node with the highest priority leads; default: 0")

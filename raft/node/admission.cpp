@@ -17,6 +17,17 @@ using server::ClientRequest;
 using server::ClientResponse;
 using server::MessageKind;
 
+namespace {
+
+/// A request to join would then take over the address of that member.
+[[nodiscard]] bool names_other_disk(const std::string& status, NodeId node, DiskId disk) {
+    const auto json = nlohmann::json::parse(status, nullptr, false);
+    const nlohmann::json::json_pointer recorded(fmt::format("/members/disks/{}", node));
+    return json.contains(recorded) && json.at(recorded) != disk;
+}
+
+}  // namespace
+
 Admission::Admission(boost::asio::io_context& io,
                      const Options& options,
                      const StatusBoard& board,
@@ -80,6 +91,11 @@ bool Admission::take(std::string_view payload) {
         if (admitted_ || !change) {
             admitted_ = true;
             wait();
+            return false;
+        }
+        if (names_other_disk(response->json, options_.id, options_.server.core.disk)) {
+            later(
+                "another machine is a member under this id; remove it first, or choose another id");
             return false;
         }
         request_place(*change);

@@ -40,6 +40,8 @@ std::map<std::string, std::uint64_t> named_counters(const Metrics& metrics,
         {"messages_bad_content", refusals.bad_content},
         {"messages_contradictory", refusals.contradictory},
         {"messages_for_another_disk", refusals.other_disk},
+        {"messages_from_another_disk", refusals.other_sender},
+        {"messages_from_another_cluster", refusals.other_cluster},
         {"heartbeats_beyond_log", refusals.lost_entries},
         {"snapshots_unusable", refusals.unusable_snapshots},
     };

@@ -119,7 +119,7 @@ Node::Node(Options options, const MakeNetwork& make_network)
                              [this] { return metrics_page(board_.read(), metrics_, gauges()); },
                              [this](const std::string& why) { stop(why); }})),
       disk_(made(options_.data_directory)),
-      storage_(disk_, options_.storage) {
+      storage_(storage::with_its_log(disk_), options_.storage) {
     if (options_.trace_directory) {
         trace_.emplace(*options_.trace_directory, options_.id);
     }
@@ -284,7 +284,8 @@ void fit_into_descriptors(Options& options) {
     return fmt::format(
         "{}/{}; this node neither votes nor acknowledges anything, because a log with missing "
         "entries could violate safety. Restore a copy of the directory that was taken after the "
-        "node last stopped, or check the disk; do not just empty it: the other nodes continue "
+        "node last stopped, or replace the node (raft-node admin --remove, then an empty directory "
+        "and --join); do not just empty it: the other nodes continue "
         "without this one as long as they are a majority",
         options.data_directory,
         error.what());

@@ -32,6 +32,7 @@ struct Raw {
     std::vector<std::string> peers;
     std::vector<std::string> join;
     bool keep_level = false;
+    bool keep_level_2 = false;
     bool begins_at_newest = false;
     std::string listen_peer = "127.0.0.1:0";
     std::string listen_client = "127.0.0.1:0";
@@ -129,6 +130,11 @@ void add_identity(CLI::App& app, Raw& raw) {
                  raw.keep_level,
                  "Stay at cluster version 1, so that a rollback to raft-node 0.1.0 is possible; "
                  "membership changes are refused");
+    app.add_flag("--keep-level-2",
+                 raw.keep_level_2,
+                 "Stay at cluster version 2, so that earlier releases can join and a rollback is "
+                 "possible; the cluster gets no identity")
+        ->envname("RAFT_KEEP_LEVEL_2");
     app.add_flag("--begin-at-level-2",
                  raw.begins_at_newest,
                  "Start a new cluster at cluster version 2; all members must support it")
@@ -386,7 +392,8 @@ void add_limits(CLI::App& app, Raw& raw) {
         std::sort(core.voters.begin(), core.voters.end());
     }
     core.replaced = !options.join.empty();
-    core.level = raw.keep_level ? first_level : newest_level;
+    core.level = raw.keep_level ? first_level : raw.keep_level_2 ? newest_level : identity_level;
+    core.whole_envelopes = true;
     core.raises_level = !raw.keep_level && !raw.stdio;
     core.begins_at = raw.begins_at_newest ? newest_level : first_level;
     core.heartbeat_interval = std::chrono::milliseconds(raw.heartbeat_ms);
@@ -461,7 +468,8 @@ std::variant<Options, Usage> parse_options(int argc, const char* const* argv) {
     CLI::App app("One replica of a linearizable key-value store, kept consistent by Raft.",
                  "raft-node");
     app.footer(
-        "`raft-node admin` changes the members and settings of a cluster; see its --help.\n\n"
+        "`raft-node admin` changes the members and settings of a cluster, and `raft-node "
+        "recover`\nrecovers one that has lost its majority; see their --help.\n\n"
         "Exit codes: 0 stopped by SIGTERM or SIGINT, 1 could not start (such as an address that "
         "is\n"
         "taken), 3 the disk failed, is corrupt, or is in use by another\n"

@@ -61,6 +61,15 @@ void ServerHost::publish() {
             "does not participate. Remove it from the cluster (raft-node admin), and let it join "
             "again with an empty data directory and --join");
     }
+    if (status.refusals.other_cluster > 0 && !std::exchange(met_other_cluster_, true)) {
+        log_event(
+            id_,
+            "refused a message of another cluster. If this node is to join that cluster, stop it "
+            "and start it with an empty data directory and --join; otherwise check the addresses");
+    }
+    if (std::exchange(snapshots_rejected_, status.snapshots_rejected) < status.snapshots_rejected) {
+        log_event(id_, "a follower could not use this node's snapshot; it will get a new one");
+    }
     parts_.status.publish({status, members_, server_.applied(), server_.applied_hash()});
 }
 

@@ -41,6 +41,8 @@ class ServerHost {
     std::shared_ptr<const MembersStatus> members_;  ///< As last published.
     bool forgotten_ = false;                        ///< It has said that it lost its disk.
     std::uint64_t other_disk_ = 0;                  ///< Refusals::other_disk after the last step.
+    bool met_other_cluster_ = false;
+    std::uint64_t snapshots_rejected_ = 0;
     bool restored_ = false;  ///< The warning about lost entries has been logged.
 };
 

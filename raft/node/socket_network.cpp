@@ -60,6 +60,7 @@ namespace {
 SocketNetwork::SocketNetwork(const Parts& parts)
     : max_clients_(parts.options.max_clients),
       id_(parts.options.id),
+      disk_(parts.options.server.core.disk),
       board_(parts.board),
       client_admin_(parts.options.client_admin),
       tls_(net::load_tls(parts.options.tls)),
@@ -81,6 +82,7 @@ SocketNetwork::SocketNetwork(const Parts& parts)
 }
 
 void SocketNetwork::start() {
+    peers_.set_disk(disk_);
     log_raw(
         fmt::format("listening peer={} client={}{}\n",
                     to_string(peers_.address()),

@@ -38,6 +38,7 @@ class SocketNetwork final : public Network {
   private:
     std::size_t max_clients_;
     NodeId id_;
+    const DiskId& disk_;  ///< Known from `start` on.
     const StatusBoard& board_;
     std::shared_ptr<const MembersStatus> followed_;
     bool client_admin_;

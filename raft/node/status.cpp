@@ -37,6 +37,7 @@ std::string status_json(const NodeStatus& status,
                         const std::map<std::string, std::uint64_t>& gauges) {
     nlohmann::json counters = gauges;
     counters.update(named_counters(metrics, status.core.refusals));
+    counters["snapshots_rejected"] = status.core.snapshots_rejected;
     nlohmann::json known = nlohmann::json::object();
     for (const auto& [node, address] : addresses) {
         known[std::to_string(node)] = address;
@@ -58,18 +59,20 @@ std::string status_json(const NodeStatus& status,
     };
     if (status.members) {
         const Membership& members = status.members->members;
-        json["members"] = {{"voters", members.voters},
-                           {"outgoing", members.outgoing},
-                           {"learners", members.learners},
-                           {"joining", members.joining},
-                           {"leaving", members.leaving},
-                           {"priorities", by_node(members.priorities)},
-                           {"addresses", by_node(members.addresses)},
-                           {"disks", by_node(members.disks)},
-                           {"committed", status.core.members_committed},
-                           {"settings", named(members.settings)},
-                           {"level", members.level},
-                           {"settled", status.members->settled}};
+        json["members"] = {
+            {"voters", members.voters},
+            {"outgoing", members.outgoing},
+            {"learners", members.learners},
+            {"joining", members.joining},
+            {"leaving", members.leaving},
+            {"priorities", by_node(members.priorities)},
+            {"addresses", by_node(members.addresses)},
+            {"disks", by_node(members.disks)},
+            {"committed", status.core.members_committed},
+            {"settings", named(members.settings)},
+            {"level", members.level},
+            {"cluster", members.cluster == 0 ? "" : fmt::format("{:016x}", members.cluster)},
+            {"settled", status.members->settled}};
     }
     return json.dump();
 }

@@ -36,7 +36,8 @@ bool holds_data_of_a_node_alone(const fs::path& directory) {
                const std::string name = entry.path().filename().string();
                std::error_code ignored;
                return entry.symlink_status(ignored).type() == fs::file_type::regular &&
-                      (name == "lock" || name.starts_with("wal-") || name.starts_with("snap-"));
+                      (name == "lock" || name.starts_with("wal-") || name.starts_with("snap-") ||
+                       name.starts_with("head1-") || name == "disk-id");
            });
 }
 

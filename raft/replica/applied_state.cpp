@@ -67,7 +67,12 @@ Reply AppliedState::execute(const Entry& entry) {
         return reply;
     };
     if (!command) {
-        return malformed();
+        const std::optional<SessionExpiry> expiry = decode_expiry(entry.data);
+        if (!expiry) {
+            return malformed();
+        }
+        sessions_.expire(*expiry);
+        return reply;
     }
     const auto answer = [&reply](Outcome outcome) {
         reply.applied = outcome.applied;
@@ -81,7 +86,7 @@ Reply AppliedState::execute(const Entry& entry) {
         remembered ? sessions_.judge(session, sequence, entry.index) : Sessions::Verdict::fresh;
     switch (verdict) {
         case Sessions::Verdict::fresh: {
-            std::optional<Outcome> outcome = machine_->apply(command->body);
+            std::optional<Outcome> outcome = machine_->apply_logged(*command);
             if (!outcome) {
                 return malformed();
             }

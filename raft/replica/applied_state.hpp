@@ -55,6 +55,8 @@ class AppliedState {
     /// Of clients that it remembers.
     [[nodiscard]] std::size_t sessions() const { return sessions_.size(); }
 
+    [[nodiscard]] const Sessions& session_table() const { return sessions_; }
+
     /// Everything, with a checksum at the end: the data of a snapshot of `last`.
     [[nodiscard]] std::string encode() const;
 

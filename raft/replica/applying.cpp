@@ -157,8 +157,18 @@ void Replica::Impl::keep_result(const Entry& entry, Reply& reply) {
     }
 }
 
+/// The next snapshot is overdue before this one is finished, so the log must not grow further.
+bool Replica::Impl::snapshot_lags() const {
+    const std::size_t share = config_.core.open_snapshot_sink ? streamed_log_fraction / 4 : 1;
+    return making_.ongoing && making_.bytes + making_.entries * sizeof(Entry) >=
+                                  std::max(limits::snapshot_after_bytes, snapshot_bytes_ / share);
+}
+
 bool Replica::Impl::snapshot_due() const {
     const Index entries = std::max(state_.last().index, snapshot_index_) - snapshot_index_;
+    if (entries > 0 && core_.wants_snapshot()) {
+        return true;
+    }
     const bool many = entries >= interval();
     if (!config_.core.open_snapshot_sink) {
         return many ||

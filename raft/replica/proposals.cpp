@@ -43,6 +43,9 @@ void Replica::Impl::refuse_change(RequestToken token, ForwardOutcome outcome) {
         case ForwardOutcome::busy:
             refuse(token, ReplyStatus::overloaded, "another change is not done yet");
             break;
+        case ForwardOutcome::no_quorum:
+            refuse(token, ReplyStatus::overloaded, no_quorum_message);
+            break;
         case ForwardOutcome::impossible:
             refuse(token,
                    ReplyStatus::malformed,
@@ -62,6 +65,37 @@ void Replica::Impl::refuse_change(RequestToken token, ForwardOutcome outcome) {
     }
 }
 
+void Replica::Impl::sample_applied(Time now) {
+    constexpr int samples = 64;
+    if (applied_at_.empty() ||
+        now - applied_at_.back().first >= config_.session_idle_time / samples) {
+        applied_at_.emplace_back(now, state_.last().index);
+    }
+    while (!applied_at_.empty() && now - applied_at_.front().first >= config_.session_idle_time) {
+        idle_to_ = applied_at_.front().second;
+        applied_at_.pop_front();
+    }
+}
+
+/// Replicas have no common clock, so the leader decides which sessions are idle and logs that.
+void Replica::Impl::make_room_for_sessions(Time now, const std::vector<std::string>& commands) {
+    if (idle_to_ == 0 || core_.members().level < identity_level) {
+        return;
+    }
+    const Sessions& sessions = state_.session_table();
+    const auto room =
+        static_cast<std::uint64_t>(std::ranges::count_if(commands, [&](const std::string& bytes) {
+            const CommandId id = decode_command(bytes).value_or(Command{}).id;
+            return id.session != 0 && id.sequence == 1 && !sessions.contains(id.session);
+        }));
+    // Each entry that is not applied yet may begin a session too.
+    if (room > 0 &&
+        sessions.expires_any({idle_to_, room + core_.status().last - state_.last().index})) {
+        LogId entry;
+        static_cast<void>(core_.propose(now, {encode_expiry({idle_to_, room})}, &entry));
+    }
+}
+
 void Replica::Impl::propose(Time now, Mutations& mutations) {
     if (core_.standing().role != Role::leader) {
         hand_on(now, mutations);
@@ -69,6 +103,7 @@ void Replica::Impl::propose(Time now, Mutations& mutations) {
     if (mutations.tokens.empty()) {
         return;
     }
+    make_room_for_sessions(now, mutations.commands);
     const bool early = config_.core.bugs.has(zoo::Bug::ack_before_commit);
     LogId first;
     const std::optional<ProposeError> error =

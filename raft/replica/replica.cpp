@@ -54,10 +54,13 @@ void Replica::Impl::step(Time now,
                          Output& output,
                          std::size_t reply_room) {
     reply_room_ = reply_room;
+    sample_applied(now);
     std::vector<WaitingRead> reads;
     for (Input& input : inputs) {
         if (auto* peer = std::get_if<PeerInput>(&input)) {
-            core_.step(now, std::move(peer->envelope));
+            if (!receive(now, std::move(peer->envelope))) {
+                out_.dropped_inputs.push_back(static_cast<std::size_t>(&input - inputs.data()));
+            }
         } else if (auto* persisted = std::get_if<PersistedInput>(&input)) {
             core_.on_persisted(now, persisted->id);
         } else if (auto* client = std::get_if<ClientInput>(&input)) {
@@ -93,7 +96,28 @@ void Replica::Impl::step(Time now,
     take_output(output);
 }
 
+bool Replica::Impl::receive(Time now, Envelope&& envelope) {
+    const bool accepted = core_.check_identity(envelope) == Mismatch::none;
+    const auto* forward = std::get_if<Forward>(&envelope.message);
+    // The senders retry. Heartbeats and votes pass, so back pressure causes no election.
+    if (snapshot_lags() &&
+        (forward != nullptr || std::holds_alternative<AppendRequest>(envelope.message))) {
+        return false;
+    }
+    if (accepted && forward != nullptr) {
+        make_room_for_sessions(now, forward->commands);
+    }
+    core_.step(now, std::move(envelope));
+    return accepted;
+}
+
+void Replica::Impl::offer(RequestToken token, std::string&& command) {
+    std::vector<WaitingRead> no_reads;
+    take({token, Proposal{std::move(command)}}, gathered_, no_reads);
+}
+
 void Replica::Impl::take_output(Output& output) {
+    hand_over(out_.dropped_inputs, output.dropped_inputs);
     hand_over(out_.persist, output.persist);
     hand_over(out_.trace, output.trace);
     hand_over(out_.messages, output.messages);
@@ -104,7 +128,8 @@ void Replica::Impl::take_output(Output& output) {
 }
 
 void Replica::Impl::tell_heights(Time now) {
-    const Extent extent = core_.extent();
+    Extent extent = core_.extent();
+    extent.base += extent.retained;  // The core bounds these entries by their size.
     kept_.forget_to(extent.base);
     // The log grows until a snapshot is made, but not while many others could have been made.
     // A replica that catches up applies that many at once, so the snapshot must also be overdue.
@@ -146,6 +171,8 @@ void Replica::Impl::take(ClientInput&& client,
                (question != nullptr &&
                 held_reads_.bytes() + reads_.bytes() >= limits::waiting_read_bytes)) {
         refuse(client.token, ReplyStatus::overloaded);
+    } else if (proposal != nullptr && snapshot_lags()) {
+        refuse(client.token, ReplyStatus::overloaded, "the log is waiting for a snapshot");
     } else if (proposal != nullptr) {
         if (proposal->keeps_result) {
             const CommandId id = decode_command(proposal->command).value_or(Command{}).id;
@@ -232,6 +259,10 @@ Output Replica::step(Time now, std::vector<Input> inputs, std::size_t reply_room
 
 void Replica::step(Time now, std::span<Input> inputs, Output& output, std::size_t reply_room) {
     impl_->step(now, inputs, output, reply_room);
+}
+
+void Replica::offer(RequestToken token, std::string command) {
+    impl_->offer(token, std::move(command));
 }
 
 Time Replica::next_deadline() const {

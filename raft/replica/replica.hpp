@@ -34,6 +34,9 @@ struct ReplicaConfig {
     /// The driver makes snapshots (Output::snapshot), while the replica goes on. Only of state
     /// machines that can be copied.
     bool snapshots_aside = false;
+    /// From `identity_level` on, a session that was idle for this long gives way to a new one, even
+    /// within `session_guard`. Duration::max(): never.
+    Duration session_idle_time = std::chrono::seconds(60);
 };
 
 class AppliedState;
@@ -130,6 +133,8 @@ struct Output {
     std::size_t values_withheld = 0;  ///< Replies that did not fit into the reply room.
     /// Make it, and say so with SnapshotInput. There is no other before that.
     std::optional<SnapshotOrder> snapshot;
+    /// The positions of the inputs that were dropped because of their identity or back pressure.
+    std::vector<std::size_t> dropped_inputs{};
 };
 
 class Replica {
@@ -157,6 +162,9 @@ class Replica {
               std::span<Input> inputs,
               Output& output,
               std::size_t reply_room = std::numeric_limits<std::size_t>::max());
+
+    /// Adds a plain Proposal to the next step, at less cost than an Input.
+    void offer(RequestToken token, std::string command);
 
     [[nodiscard]] Time next_deadline() const;
 

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <cstdint>
+#include <deque>
 #include <map>
 #include <optional>
 #include <span>
@@ -28,6 +29,8 @@ class Replica::Impl {
          Time now);
 
     void step(Time now, std::span<Input> inputs, Output& output, std::size_t reply_room);
+
+    void offer(RequestToken token, std::string&& command);
 
     [[nodiscard]] const Core& core() const { return core_; }
 
@@ -57,6 +60,10 @@ class Replica::Impl {
     [[nodiscard]] CoreConfig with_check(CoreConfig config);
     [[nodiscard]] bool usable(const Snapshot& snapshot);
     void take(ClientInput&& client, Mutations& mutations, std::vector<WaitingRead>& reads);
+    /// Returns whether the core handled the message.
+    [[nodiscard]] bool receive(Time now, Envelope&& envelope);
+    void sample_applied(Time now);
+    void make_room_for_sessions(Time now, const std::vector<std::string>& commands);
     void change_members(Time now, const MembersInput& input);
     void refuse_change(RequestToken token, ForwardOutcome outcome);
     void propose(Time now, Mutations& mutations);
@@ -70,6 +77,7 @@ class Replica::Impl {
     void apply(const std::vector<Entry>& committed);
     void keep_result(const Entry& entry, Reply& reply);
     [[nodiscard]] bool snapshot_due() const;
+    [[nodiscard]] bool snapshot_lags() const;
     bool take_snapshot(Time now);
     void end_snapshot(Time now, SnapshotInput&& made);
     void ask_for_held(Time now);
@@ -128,6 +136,9 @@ class Replica::Impl {
     std::multimap<ForwardId, Forwarded> forwarded_;  ///< In the order in which they were asked.
     CommandId kept_id_;  ///< Of the last proposal with `keeps_result`; session 0: none.
     std::optional<Reply> kept_result_;
+    /// Samples of the applied index within `session_idle_time`, and the last one before that.
+    std::deque<std::pair<Time, Index>> applied_at_;
+    Index idle_to_ = 0;
     HeldReads held_reads_;
     WaitingReads reads_;
     /// Bug ack_before_commit only: the state as if all that this leader appended were committed.

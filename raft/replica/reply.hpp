@@ -19,6 +19,10 @@ enum class ReplyStatus : std::uint8_t {
     malformed = 5  ///< The request made no sense; nothing was appended.
 };
 
+/// The message of an `overloaded` reply for MembersError::no_quorum.
+inline constexpr const char* no_quorum_message =
+    "no majority of the remaining voters is reachable; start or remove the unreachable ones first";
+
 struct Reply {
     ReplyStatus status = ReplyStatus::ok;
     NodeId leader = no_node;

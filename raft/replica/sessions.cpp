@@ -89,6 +89,17 @@ void Sessions::record(std::uint64_t session,
     }
 }
 
+bool Sessions::expires_any(const SessionExpiry& expiry) const {
+    return !by_use_.empty() && by_use_.begin()->first <= expiry.idle_to &&
+           limit_ - std::min(records_.size(), limit_) < expiry.room;
+}
+
+void Sessions::expire(const SessionExpiry& expiry) {
+    while (expires_any(expiry)) {
+        records_.erase(by_use_.extract(by_use_.begin()).mapped());
+    }
+}
+
 void Sessions::encode(std::string& out) const {
     put(out, std::uint64_t{records_.size()});
     for (const auto& [session, record] : records_) {

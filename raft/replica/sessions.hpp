@@ -34,7 +34,7 @@ class Sessions {
         friend bool operator==(const Record&, const Record&) = default;
     };
 
-    /// A session used within `guard` entries is never forgotten.
+    /// A session used within `guard` entries is forgotten only by `expire`.
     Sessions(std::size_t limit, Index guard) : limit_(limit), guard_(guard) {}
 
     /// Of a request at log position `now`. A session starts with sequence 1. Gaps are allowed: what
@@ -46,6 +46,12 @@ class Sessions {
 
     /// Only after `judge` said fresh. The least recently used session makes room for a new one.
     void record(std::uint64_t session, std::uint64_t sequence, LogId position, Outcome outcome);
+
+    void expire(const SessionExpiry& expiry);
+    /// Returns whether `expire` would forget a session.
+    [[nodiscard]] bool expires_any(const SessionExpiry& expiry) const;
+
+    [[nodiscard]] bool contains(std::uint64_t session) const { return records_.contains(session); }
 
     [[nodiscard]] std::size_t size() const { return records_.size(); }
 

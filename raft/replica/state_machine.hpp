@@ -13,6 +13,7 @@
 #include <string_view>
 
 #include "raft/bytes.hpp"
+#include "raft/replica/command.hpp"
 
 namespace squall::raft::replica {
 
@@ -55,9 +56,29 @@ class StateMachine {
         }
     }
 
+    /// The replica's way to `apply`, for adapters that need the command's session.
+    virtual std::optional<Outcome> apply_logged(const Command& command) {
+        return apply(command.body);
+    }
+
   protected:
     StateMachine(const StateMachine&) = default;
     StateMachine& operator=(const StateMachine&) = default;
+};
+
+/// A second base class for a state machine that must never skip a committed command. api::Node
+/// refuses a command that it cannot decode before it is logged. If `apply` later returns nothing
+/// for a command that passed this check on any node, the node stops.
+class CheckedCommands {
+  public:
+    /// Must not depend on the state.
+    [[nodiscard]] virtual bool decodes(std::string_view command) const = 0;
+
+  protected:
+    CheckedCommands() = default;
+    CheckedCommands(const CheckedCommands&) = default;
+    CheckedCommands& operator=(const CheckedCommands&) = default;
+    virtual ~CheckedCommands() = default;
 };
 
 /// Makes an empty one.

@@ -19,6 +19,10 @@ void WaitingMutations::add(LogId entry, RequestToken token) {
     while (by_index_ && !waiting_.empty() && entry.index <= waiting_.back().entry.index) {
         waiting_.pop_back();
     }
+    if (waiting_.empty() || waiting_.back().entry.index < entry.index) {
+        waiting_.push_back({entry, token});
+        return;
+    }
     // The answers of a leader that was asked for several may come in another order.
     const auto place = std::ranges::lower_bound(
         waiting_, entry.index, {}, [](const Waiter& waiter) { return waiter.entry.index; });

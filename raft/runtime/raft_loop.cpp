@@ -1,7 +1,5 @@
 #include "raft/runtime/raft_loop.hpp"
 
-#include <sys/resource.h>
-#include <unistd.h>
 #include <utility>
 
 #include <pthread.h>
@@ -12,8 +10,6 @@
 namespace squall::raft::runtime {
 
 namespace {
-
-constexpr int lowest_priority = 19;
 
 [[nodiscard]] std::size_t size_of(std::span<const Persist> writes) {
     std::size_t bytes = 0;
@@ -122,8 +118,7 @@ void RaftLoop::write(std::span<const Persist> batch) {
 
 void RaftLoop::make_snapshot(replica::SnapshotOrder order) {
     current_loop = this;
-    // This affects the calling thread alone. Where processors are few, those that serve go first.
-    ::setpriority(PRIO_PROCESS, static_cast<id_t>(::gettid()), lowest_priority);
+
     Snapshot snapshot = replica::make_snapshot(order);
     order.state.reset();
     const bool stored = parts_.store_snapshot != nullptr;

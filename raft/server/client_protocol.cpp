@@ -34,7 +34,9 @@ void put_changes(std::string& out, const std::vector<MemberChange>& changes) {
     put(out, static_cast<std::uint32_t>(changes.size()));
     for (const MemberChange& change : changes) {
         put(out, change.node);
-        put(out, static_cast<std::uint8_t>(change.to));
+        put(out,
+            static_cast<std::uint8_t>(static_cast<unsigned>(change.to) |
+                                      (change.force ? forced_change : 0U)));
         put_bytes(out, change.address);
         put(out, static_cast<std::uint8_t>(change.priority ? 1 : 0));
         put(out, change.priority.value_or(0));
@@ -47,7 +49,9 @@ std::vector<MemberChange> get_changes(ByteReader& reader) {
     for (std::uint32_t i = 0; i < count && !reader.failed(); ++i) {
         MemberChange& change = changes.emplace_back();
         change.node = reader.get<NodeId>();
-        const auto to = reader.get<std::uint8_t>();
+        const auto marked = reader.get<std::uint8_t>();
+        const auto to = static_cast<std::uint8_t>(marked & ~forced_change);
+        change.force = marked != to;
         if (to < static_cast<std::uint8_t>(MemberChange::To::voter) ||
             to > static_cast<std::uint8_t>(MemberChange::To::leader) || i >= max_members) {
             reader.fail();

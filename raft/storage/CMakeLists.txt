@@ -3,6 +3,7 @@ squall_library(squall_raft_checksum SOURCES ../crc32c.cpp ../frame.cpp THIRD_PAR
 
 squall_library(squall_raft_storage SOURCES
   disk_id.cpp
+  log_head.cpp
   memory_disk.cpp
   memory_inode.cpp
   posix_disk.cpp
@@ -14,4 +15,4 @@ squall_library(squall_raft_storage SOURCES
   system_calls.cpp
   DEPS squall_raft squall_raft_checksum
   THIRD_PARTY fmt::fmt
-  INSTALL raft INTERNAL streamed_file.hpp)
+  INSTALL raft INTERNAL log_head.hpp streamed_file.hpp)

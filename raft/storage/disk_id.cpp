@@ -6,6 +6,7 @@
 
 #include "raft/bytes.hpp"
 #include "raft/crc32c.hpp"
+#include "raft/storage/recovery.hpp"
 #include "raft/storage/snapshot_file.hpp"
 #include "raft/storage/storage.hpp"
 
@@ -29,7 +30,25 @@ DiskId identify(Disk& disk, DiskId drawn) {
         }
         return id;
     }
+    if (const auto header = newest_header(disk); header && header->version >= identity_level) {
+        throw Corruption(file_name + ": missing");
+    }
     const DiskId id = std::max<DiskId>(drawn, 1);
+    set_disk_id(disk, id);
+    return id;
+}
+
+Disk& with_its_log(Disk& disk) {
+    const std::vector<std::string> names = disk.list();
+    if (std::ranges::binary_search(names, file_name) &&
+        std::ranges::none_of(names,
+                             [](const std::string& name) { return name.starts_with("wal-"); })) {
+        throw Corruption(file_name + ": a disk id, but the log is missing");
+    }
+    return disk;
+}
+
+void set_disk_id(Disk& disk, DiskId id) {
     std::string bytes;
     put(bytes, id);
     put(bytes, crc32c(bytes));
@@ -41,7 +60,6 @@ DiskId identify(Disk& disk, DiskId drawn) {
     }
     disk.rename(temporary, file_name);
     disk.sync_directory();
-    return id;
 }
 
 }  // namespace squall::raft::storage

@@ -7,7 +7,15 @@
 
 namespace squall::raft::storage {
 
-/// `drawn`: what it becomes if the disk has none. Throws Corruption when the file is damaged.
+/// `drawn`: what it becomes if the disk has none. Throws Corruption when the file is damaged, or
+/// missing beside a log that depends on it.
 [[nodiscard]] DiskId identify(Disk& disk, DiskId drawn);
+
+/// Throws Corruption if the disk has an id and no log, since it would then vote as a member that
+/// has forgotten everything. For drivers that open their Storage before `identify`, before they do.
+[[nodiscard]] Disk& with_its_log(Disk& disk);
+
+/// Replaces the id, which makes the disk another server. `id` is not 0.
+void set_disk_id(Disk& disk, DiskId id);
 
 }  // namespace squall::raft::storage

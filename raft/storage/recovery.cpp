@@ -11,6 +11,7 @@
 
 #include <fmt/format.h>
 
+#include "raft/storage/log_head.hpp"
 #include "raft/storage/segment.hpp"
 #include "raft/storage/snapshot_file.hpp"
 
@@ -55,6 +56,7 @@ class Recoverer {
 
   private:
     void remove_temporaries();
+    void check_head(const std::vector<std::uint64_t>& sequences);
     [[nodiscard]] std::vector<std::uint64_t> list_segments();
     [[nodiscard]] std::string read(const std::string& name);
     [[nodiscard]] std::optional<Segment> read_header(std::uint64_t sequence,
@@ -72,17 +74,20 @@ class Recoverer {
     const StorageConfig& config_;
     Recovery recovery_;
     LogId snapshot_;
+    LogHead head_;
+    Index owed_ = 0;  ///< An entry that the head names and no segment has, or 0.
 };
 
 Recovery Recoverer::run() {
     remove_temporaries();
     const std::vector<std::uint64_t> sequences = list_segments();
+    check_head(sequences);
     std::vector<Segment> segments;
     for (const std::uint64_t sequence : sequences) {
         // The one before goes only when this one holds records, so alone it can be unfinished only
         // if it is the first ever.
-        const bool may_be_unfinished =
-            sequence == sequences.back() && (sequence == 1 || sequences.size() > 1);
+        const bool may_be_unfinished = sequence == sequences.back() && sequence > head_.sequence &&
+                                       (sequence == 1 || sequences.size() > 1);
         if (auto segment = read_header(sequence, may_be_unfinished)) {
             segments.push_back(std::move(*segment));
         }
@@ -104,6 +109,21 @@ void Recoverer::remove_temporaries() {
     for (const std::string& name : disk_.list()) {
         if (name.ends_with(temporary_suffix)) {
             disk_.remove(name);
+        }
+    }
+}
+
+void Recoverer::check_head(const std::vector<std::uint64_t>& sequences) {
+    if (!config_.bugs.has(zoo::Bug::truncation_as_torn)) {
+        head_ = read_head(disk_).value_or(LogHead{});
+    }
+    const std::string name = segment_name(head_.sequence);
+    if (head_.sequence > (sequences.empty() ? 0 : sequences.back())) {
+        throw Corruption(name + ": missing");
+    }
+    if (std::ranges::binary_search(sequences, head_.sequence)) {
+        if (const std::uint64_t size = disk_.open(name, false)->size(); size < head_.bytes) {
+            corrupt(name, size, fmt::format("truncated; it had {} bytes", head_.bytes));
         }
     }
 }
@@ -178,7 +198,10 @@ void Recoverer::replay_sealed(const Segment& segment, std::uint64_t end) {
 }
 
 void Recoverer::replay_last(const Segment& segment) {
-    const std::string bytes = read(segment.name);
+    std::string bytes = read(segment.name);
+    if (config_.bugs.has(zoo::Bug::truncation_as_torn)) {
+        bytes.resize(std::max<std::size_t>(bytes.size(), config_.segment_bytes));
+    }
     const Scan scan = scan_segment(bytes, segment.header.salt);
     if (scan.tail == Scan::Tail::damaged) {
         corrupt(segment.name, scan.end, "damaged record");
@@ -217,6 +240,11 @@ void Recoverer::replay(const Segment& segment, const Scan& scan) {
     } else if (recovery_.recovered.hard_state != segment.header.hard_state ||
                snapshot_ != segment.header.snapshot) {
         corrupt(segment.name, 0, "the header does not continue the segments before");
+    }
+    const std::vector<Entry>& entries = recovery_.recovered.entries;
+    recovery_.before_last = entries.empty() ? 0 : entries.back().index;
+    if (segment.header.sequence == head_.sequence && entries.empty()) {
+        owed_ = head_.before;
     }
     recovery_.segments.push_back({segment.header.sequence, scan.end, 0});
     for (const Record& record : scan.records) {
@@ -259,6 +287,7 @@ void Recoverer::mark(const SnapshotMarker& marker) {
     snapshot_ = marker.last;
     if (marker.discard_log) {
         recovery_.recovered.entries.clear();
+        owed_ = 0;
         for (SegmentInfo& info : recovery_.segments) {
             info.highest = 0;
         }
@@ -297,6 +326,9 @@ void Recoverer::finish_snapshot() {
                             recovered.entries.front().index,
                             snapshot_.index));
     }
+    if (owed_ > snapshot_.index) {
+        throw Corruption(segment_name(recovery_.segments.front().sequence - 1) + ": missing");
+    }
     // Others were superseded, or never became current.
     for (const std::string& name : disk_.list()) {
         if (is_snapshot_name(name) && name != snapshot_name(snapshot_)) {
@@ -312,6 +344,20 @@ void Recoverer::finish_snapshot() {
 
 std::string segment_name(std::uint64_t sequence) {
     return fmt::format("{}{:016x}", segment_prefix, sequence);
+}
+
+std::optional<SegmentHeader> newest_header(Disk& disk) {
+    const std::vector<std::string> names = disk.list();
+    for (std::size_t i = names.size(); i > 0; --i) {
+        if (!sequence_of(names[i - 1])) {
+            continue;
+        }
+        if (auto header = decode_segment_header(
+                disk.open(names[i - 1], false)->read(0, segment_header_bytes))) {
+            return header;
+        }
+    }
+    return std::nullopt;
 }
 
 Recovery recover(Disk& disk, const StorageConfig& config) {

@@ -4,10 +4,12 @@
 
 #include <cstdint>
 #include <deque>
+#include <optional>
 #include <string>
 
 #include "raft/persist.hpp"
 #include "raft/storage/disk.hpp"
+#include "raft/storage/segment.hpp"
 #include "raft/storage/storage.hpp"
 
 namespace squall::raft::storage {
@@ -29,9 +31,13 @@ struct Recovery {
     std::uint64_t capacity = 0;
     std::uint32_t next_batch = 1;
     std::uint64_t repaired_tails = 0;  ///< Of records, and of the header of a new segment.
+    Index before_last = 0;  ///< The last entry of the log when the last segment began, or 0.
 };
 
 [[nodiscard]] std::string segment_name(std::uint64_t sequence);
+
+/// Returns the header of the newest segment that has a readable one. Changes nothing.
+[[nodiscard]] std::optional<SegmentHeader> newest_header(Disk& disk);
 
 /// Everything that it reports is durable when it returns.
 [[nodiscard]] Recovery recover(Disk& disk, const StorageConfig& config);

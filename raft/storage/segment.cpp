@@ -124,7 +124,8 @@ Scan::Tail judge_tail(std::string_view segment, std::uint64_t salt, const Scan& 
     const std::uint32_t torn_batch = batch_complete ? last_batch + 1 : last_batch;
     const std::optional<RecordHeader> header = read_record_header(segment, scan.end, salt);
     const std::size_t size = header ? record_size(*header) : record_header_bytes;
-    if (!may_be_torn(segment, scan.end, scan.end + size) ||
+    // Segments are preallocated, so no crash leaves one that ends within a record.
+    if (scan.end + size > segment.size() || !may_be_torn(segment, scan.end, scan.end + size) ||
         has_later_batch(segment, scan.end, salt, torn_batch)) {
         return Scan::Tail::damaged;
     }

@@ -5,6 +5,8 @@
 #include <utility>
 #include <vector>
 
+#include "raft/membership.hpp"
+#include "raft/storage/log_head.hpp"
 #include "raft/storage/recovery.hpp"
 #include "raft/storage/segment.hpp"
 #include "raft/storage/snapshot_file.hpp"
@@ -25,14 +27,20 @@ std::uint64_t salt_for(const StorageConfig& config, std::uint64_t sequence) {
     return word;
 }
 
-/// Older programs could not read it.
-[[nodiscard]] bool changes_members(std::span<const Persist> batch) {
-    return std::ranges::any_of(batch, [](const Persist& persist) {
-        return (persist.snapshot && persist.snapshot->members.level > first_level) ||
-               std::ranges::any_of(persist.append, [](const Entry& entry) {
-                   return entry.kind == EntryKind::configuration;
-               });
-    });
+/// Returns the first segment version that can hold the batch. It equals the cluster's level.
+[[nodiscard]] std::uint32_t version_for(std::span<const Persist> batch) {
+    Level level = first_level;
+    for (const Persist& persist : batch) {
+        level = std::max(level, persist.snapshot ? persist.snapshot->members.level : first_level);
+        for (const Entry& entry : persist.append) {
+            if (entry.kind == EntryKind::configuration) {
+                level = std::max({level,
+                                  newest_level,
+                                  decode_membership(entry.data).value_or(Membership()).level});
+            }
+        }
+    }
+    return std::min<std::uint32_t>(level, newest_segment_version);
 }
 
 }  // namespace
@@ -70,6 +78,7 @@ class Storage::Impl {
     /// As the records so far say; what the next segment's header restates.
     HardState hard_state_;
     LogId snapshot_;
+    Index last_ = 0;  ///< Of the entries in the segments, or 0.
     Index compact_to_ = 0;
     std::vector<LogId> old_snapshots_;  ///< Superseded by the records just written.
 };
@@ -80,6 +89,7 @@ Storage::Impl::Impl(Disk& disk, const StorageConfig& config) : disk_(disk), conf
     recovered_ = std::move(recovery.recovered);
     hard_state_ = recovered_.hard_state;
     snapshot_ = recovered_.snapshot ? recovered_.snapshot->last : LogId{};
+    last_ = recovered_.entries.empty() ? 0 : recovered_.entries.back().index;
     segments_ = std::move(recovery.segments);
     repaired_tails_ = recovery.repaired_tails;
     version_ = std::max(version_, recovery.version);
@@ -88,6 +98,9 @@ Storage::Impl::Impl(Disk& disk, const StorageConfig& config) : disk_(disk), conf
         salt_ = recovery.salt;
         capacity_ = recovery.capacity;
         next_batch_ = recovery.next_batch;
+        if (read_head(disk_).value_or(LogHead{}).sequence != segments_.back().sequence) {
+            write_head(disk_, {segments_.back().sequence, capacity_, recovery.before_last});
+        }
         // A server whose disk takes nothing must not begin: it would encourage candidates, and end
         // with the first vote that it has to keep, over and over.
         Persist known;
@@ -120,8 +133,9 @@ void Storage::Impl::write(std::span<const Persist> batch) {
 
 /// One write and one fdatasync for the whole batch.
 void Storage::Impl::append(std::span<const Persist> batch) {
-    const bool newer = version_ < newest_segment_version && changes_members(batch);
-    version_ = newer ? newest_segment_version : version_;
+    const std::uint32_t needed = version_for(batch);
+    const bool newer = version_ < needed;
+    version_ = std::max(version_, needed);
     std::string bytes = encode_batch(batch);
     if (!bytes.empty()) {
         if (newer || segments_.back().end + bytes.size() > capacity_) {
@@ -176,6 +190,7 @@ void Storage::Impl::begin_segment(std::uint64_t room) {
     file_->write(0, encode(header));
     file_->sync_data();
     disk_.sync_directory();
+    write_head(disk_, {header.sequence, capacity_, last_});
     salt_ = header.salt;
     next_batch_ = 1;
     segments_.push_back({header.sequence, segment_header_bytes, 0});
@@ -192,12 +207,17 @@ void Storage::Impl::note(const Persist& persist) {
         }
         snapshot_ = persist.snapshot->last;
         if (persist.discard_log) {
+            last_ = 0;
             for (SegmentInfo& segment : segments_) {
                 segment.highest = 0;
             }
         }
     }
+    if (persist.truncate_from) {
+        last_ = std::min(last_, *persist.truncate_from - 1);
+    }
     if (!persist.append.empty()) {
+        last_ = persist.append.back().index;
         SegmentInfo& segment = segments_.back();
         segment.highest = std::max(segment.highest, persist.append.back().index);
     }

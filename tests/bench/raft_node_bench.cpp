@@ -122,9 +122,9 @@ int run(const Load& load) {
         return 1;
     }
     if (load.at_follower && !eventually([&cluster] {
-            return status_of(cluster, 1)->at("members").at("level") == newest_level &&
-                   status_of(cluster, 2)->at("members").at("level") == newest_level &&
-                   status_of(cluster, 3)->at("members").at("level") == newest_level;
+            return status_of(cluster, 1)->at("members").at("level") >= newest_level &&
+                   status_of(cluster, 2)->at("members").at("level") >= newest_level &&
+                   status_of(cluster, 3)->at("members").at("level") >= newest_level;
         })) {
         fmt::print("followers serve no reads\n");
         return 1;

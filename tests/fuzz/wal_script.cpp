@@ -128,16 +128,10 @@ std::vector<Recovered> WalScript::damage(Feed& feed) {
         const std::size_t at = (feed.byte() * 256U + feed.byte()) % bytes.size();
         bytes.resize(at);
         disk_.set_contents(last.name, std::move(bytes));
-        for (const Known& known : last.states) {
-            if (known.end <= at) {
-                possible.assign(1, known.state);
-            } else if (known.snapshot) {
-                return {};
-            }
-        }
         return possible;
     }
-    const std::vector<std::string> names = disk_.list();
+    std::vector<std::string> names = disk_.list();
+    std::erase_if(names, [](const std::string& name) { return name.starts_with("head1-"); });
     const std::string& name = names[feed.byte() % names.size()];
     std::string bytes = disk_.contents(name);
     const std::size_t at = (feed.byte() * 256U + feed.byte()) % bytes.size();
@@ -162,12 +156,9 @@ std::vector<std::string> script_seeds() {
     }
     const std::string compacted = long_log + std::string("\0\2\0\0\5\xfe\0\5\xfe", 9);
     std::vector<std::string> made;
+    // A bit behind the records of a segment. A snapshot is the first file.
     for (const std::string& script : {appends, rewrites, snapshots, long_log, compacted}) {
-        made.push_back(script + std::string("\7\0\x0f\xff", 4));
-    }
-    // A bit behind the records of the first file, which is the snapshot if there is one.
-    for (const std::string& script : {appends, rewrites, long_log}) {
-        made.push_back(script + std::string("\7\1\0\x0f\xff\0", 6));
+        made.push_back(script + std::string("\7\1\1\x0f\xff\0", 6));
     }
     return made;
 }

@@ -25,10 +25,8 @@ class WalScript {
     [[nodiscard]] raft::Index compacted() const { return compacted_; }
 
     /// Cuts the last segment, or flips a bit of any file. Returns every state that a start may
-    /// find then, if it does not refuse: after a cut, the one that the whole records before it
-    /// amount to; after a flip, none that lacks a record of a batch before the last. None at all
-    /// if the record of a snapshot was cut off: it may be the only trace of removed segments
-    /// (docs/internals/storage.md, "Limits").
+    /// find then, if it does not refuse: none after a cut; after a flip, none that lacks a record
+    /// of a batch before the last.
     [[nodiscard]] std::vector<raft::Recovered> damage(Feed& feed);
 
   private:

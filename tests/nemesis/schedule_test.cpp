@@ -34,9 +34,11 @@ std::vector<PlannedFault> own_schedule(const FaultClass& fault_class,
 }
 
 /// An upgrade happens once in a run; tests/harness/hooks/plans_test.cpp has its schedule.
+/// `catch-up` has few, long injections of two entries each.
 std::vector<const FaultClass*> repeated_classes() {
     std::vector<const FaultClass*> classes(fault_classes().begin(), fault_classes().end());
     std::erase(classes, find_fault_class("upgrade"));
+    std::erase(classes, find_fault_class("catch-up"));
     return classes;
 }
 

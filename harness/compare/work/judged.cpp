@@ -64,6 +64,7 @@ JudgedPair pair_of_runners(CompareRunner& base_runner,
                            CompareRunner& patch_runner,
                            compare::PairOutcome outcome,
                            Plan plan) {
+    plan = base_runner.without_unknown_faults(patch_runner.without_unknown_faults(std::move(plan)));
     base_runner.start(plan);
     patch_runner.start(plan);
     const SimulatedHead base = base_runner.await();

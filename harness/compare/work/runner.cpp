@@ -20,6 +20,7 @@
 #include "harness/os/tool.hpp"
 #include "harness/run/members.hpp"
 #include "history/text_input.hpp"
+#include "nemesis/mistake.hpp"
 #include "workloads/workload.hpp"
 
 namespace squall::harness::compare::work {
@@ -210,7 +211,19 @@ void CompareRunner::launch() {
     knows_retries_ = json.value("retries", false);
     knows_search_ = json.value("search", false);
     knows_extra_checks_ = json.value("extra_checks", false);
+    knows_mistakes_ = json.value("mistakes", false);
     knows_queues_ = json.value("queues", false);
+}
+
+Plan CompareRunner::without_unknown_faults(Plan plan) const {
+    if (!knows_mistakes_) {
+        plan.streamed_snapshots = false;
+        std::erase(plan.fault_classes, "catch-up");
+        std::erase_if(plan.faults, [](const nemesis::PlannedFault& fault) {
+            return fault.name == "catch-up" || nemesis::mistake_of(fault) != nemesis::Mistake::none;
+        });
+    }
+    return plan;
 }
 
 void CompareRunner::start(const Plan& plan) {
@@ -228,7 +241,7 @@ void CompareRunner::start(const Plan& plan) {
     if (!knows_extra_checks_) {
         known.extra_checks.clear();
     }
-    const std::string text = to_json(known);
+    const std::string text = to_json(without_unknown_faults(std::move(known)));
     try {
         pipes_->write(fmt::format("run {}\n", text.size()));
         pipes_->write(text);

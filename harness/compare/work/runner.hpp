@@ -46,6 +46,9 @@ class CompareRunner {
     /// Returns whether it accepts every plan of a search.
     [[nodiscard]] bool knows_search() const { return knows_search_; }
 
+    /// Returns the plan without the mistakes, catch-up faults and streams that it would reject.
+    [[nodiscard]] Plan without_unknown_faults(Plan plan) const;
+
   private:
     class Pipes;
     void launch();
@@ -63,6 +66,7 @@ class CompareRunner {
     bool knows_retries_ = false;
     bool knows_search_ = false;
     bool knows_extra_checks_ = false;
+    bool knows_mistakes_ = false;  ///< And the class `catch-up`, and streamed snapshots.
 };
 
 }  // namespace squall::harness::compare::work

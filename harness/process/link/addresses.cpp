@@ -142,6 +142,10 @@ Endpoint Subnet::client(history::NodeId node) const {
     return {host(node), static_cast<std::uint16_t>(base_port_ + client_offset)};
 }
 
+Endpoint Subnet::stray_client(history::NodeId node) const {
+    return {host(node), static_cast<std::uint16_t>(base_port_ + client_offset + 1)};
+}
+
 Endpoint Subnet::proxy(history::NodeId node, std::uint32_t address) const {
     return {host(proxy_host + node),
             static_cast<std::uint16_t>(base_port_ + proxy_offset + address)};

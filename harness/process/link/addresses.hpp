@@ -38,6 +38,8 @@ class Subnet {
 
     /// Where `node` listens for clients.
     [[nodiscard]] Endpoint client(history::NodeId node) const;
+    /// The same for the stray machine beside it.
+    [[nodiscard]] Endpoint stray_client(history::NodeId node) const;
 
     /// Where the others dial in order to reach that.
     [[nodiscard]] Endpoint proxy(history::NodeId node, std::uint32_t address = 0) const;

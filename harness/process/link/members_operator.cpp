@@ -41,6 +41,9 @@ void MembersOperator::see(const Observed& observed) {
     if (!observed.members) {
         return;
     }
+    if (!gone_.contains(observed.node)) {
+        book_.mistakes().see_node(observed.node, observed.members->affiliation);
+    }
     if (observed.members->knows_disks) {
         informed_.insert(observed.node);
     }

@@ -36,6 +36,8 @@ class MembersOperator {
 
     [[nodiscard]] const MembersBook& book() const { return book_; }
 
+    [[nodiscard]] Mistakes& mistakes() { return book_.mistakes(); }
+
   private:
     void bring_back();
     void settle(const LeaderView& leader);

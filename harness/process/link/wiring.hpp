@@ -64,6 +64,16 @@ class Wiring {
     /// The node is about to start with an empty data directory. May block. Throws Failure.
     virtual void prepare(NodeId /*node*/) {}
 
+    /// The node is about to start, and its directory is yet to be emptied if `emptied`. A wiring
+    /// that touches the files calls `detach` first. Throws std::exception.
+    virtual void tamper(NodeId /*node*/,
+                        bool /*emptied*/,
+                        const std::function<void()>& /*detach*/) {}
+
+    /// The node has exited with this code. Returns whether `tamper` explains that; it then starts
+    /// again.
+    [[nodiscard]] virtual bool excuse_refusal(NodeId /*node*/, int /*code*/) { return false; }
+
     /// Returns another command line for the node with its placeholders filled in.
     [[nodiscard]] virtual std::vector<std::string> filled(
         NodeId /*node*/, const std::vector<std::string>& words) const {

@@ -161,9 +161,15 @@ void NodeDisks::killed(NodeId node) {
     ask(node, {.command = DiskCommand::node_killed});
 }
 
-void NodeDisks::eject(NodeId node) {
+void NodeDisks::detach(NodeId node) {
     if (needed_) {
         ask(node, {.command = DiskCommand::eject});
+    }
+}
+
+void NodeDisks::eject(NodeId node) {
+    detach(node);
+    if (needed_) {
         disks_.at(node).corrupted = false;
     }
 }

@@ -41,6 +41,8 @@ class NodeDisks final : public DiskSurface {
 
     /// Call it before the data directory is emptied.
     void eject(NodeId node);
+    /// Call it before files are changed from outside.
+    void detach(NodeId node);
 
     /// Ends all faults, so that the nodes can shut down.
     void release();

@@ -5,6 +5,7 @@
 #include "harness/process/link/addresses.hpp"
 #include "harness/process/link/client_connection.hpp"
 #include "harness/process/link/link_thread.hpp"
+#include "harness/process/socket/careless_machines.hpp"
 #include "harness/process/socket/courier.hpp"
 #include "harness/process/socket/link_proxy.hpp"
 #include "harness/process/socket/status_poller.hpp"
@@ -13,10 +14,12 @@ namespace squall::harness::process {
 
 namespace {
 
-std::map<NodeId, Endpoint> client_endpoints(const Subnet& subnet, NodeId nodes) {
+std::map<NodeId, Endpoint> client_endpoints(const Subnet& subnet,
+                                            NodeId nodes,
+                                            bool strays = false) {
     std::map<NodeId, Endpoint> endpoints;
     for (NodeId node = 1; node <= nodes; ++node) {
-        endpoints.emplace(node, subnet.client(node));
+        endpoints.emplace(node, strays ? subnet.stray_client(node) : subnet.client(node));
     }
     return endpoints;
 }
@@ -64,8 +67,15 @@ class SocketWiring final : public Wiring {
                   strays_,
                   [this](const auto& observed) {
                       observed_(observed);
+                      careless_.see_node(observed);
                       operator_.see(observed);
-                  }) {}
+                  }),
+          careless_(io, operator_.mistakes(), std::bind_front(&SocketWiring::stray_command, this)),
+          stray_poller_(io,
+                        system,
+                        client_endpoints(subnet_, plan.nodes, true),
+                        strays_,
+                        [this](const Observed& observed) { careless_.see_stray(observed); }) {}
 
     ~SocketWiring() override {
         for (const auto& [node, connection] : operator_connections_) {
@@ -103,6 +113,20 @@ class SocketWiring final : public Wiring {
 
     void spawning(NodeId node, os::Command& command) override {
         command.arguments = this->command(node, directories_.at(node)).arguments;
+        if (plan_.rollback != nemesis::Rollback::none) {
+            // A flag would keep the earlier release from starting.
+            command.environment["RAFT_KEEP_LEVEL_2"] = "1";
+        }
+    }
+
+    void tamper(NodeId node, bool emptied, const std::function<void()>& detach) override {
+        if (has_mistakes(plan_)) {
+            careless_.tamper(node, directories_.at(node), emptied, detach);
+        }
+    }
+
+    [[nodiscard]] bool excuse_refusal(NodeId node, int code) override {
+        return careless_.excuse_refusal(node, code);
     }
 
     void begin_fault(FaultId id, const nemesis::Fault& fault) override {
@@ -113,7 +137,12 @@ class SocketWiring final : public Wiring {
 
     void heal_fault(FaultId id) override { operator_.heal(id); }
 
-    void start() override { poller_.start(); }
+    void start() override {
+        poller_.start();
+        if (has_mistakes(plan_)) {
+            stray_poller_.start();
+        }
+    }
 
     [[nodiscard]] bool leaders_are_seen() const override { return true; }
 
@@ -132,9 +161,38 @@ class SocketWiring final : public Wiring {
 
     [[nodiscard]] Duration take_lag() override { return links_.take_lag(); }
 
-    [[nodiscard]] std::vector<checker::Check> checks() const override { return {strays_.check()}; }
+    [[nodiscard]] std::vector<checker::Check> checks() const override {
+        std::vector<checker::Check> all{strays_.check()};
+        if (std::optional<checker::Check> check = careless_.check()) {
+            all.push_back(std::move(*check));
+        }
+        return all;
+    }
 
   private:
+    [[nodiscard]] os::Command stray_command(NodeId node,
+                                            const Stray& stray,
+                                            const std::string& directory) const {
+        const MembersBook& book = operator_.book();
+        systems::NodeLaunch launch{stray.server,
+                                   to_string(subnet_.peer(node, stray.address)),
+                                   to_string(subnet_.stray_client(node)),
+                                   {},
+                                   directory + "/data",
+                                   directory + "/stray-trace"};
+        for (const NodeId founder : founders_of(plan_)) {
+            if (founder != node && stray.command != Stray::Command::alone) {
+                launch.peers[founder] = book.first_address(founder);
+            }
+        }
+        launch.peers[stray.server] = book.address(node, stray.address);
+        if (stray.command == Stray::Command::joiner) {
+            // With a reachable member, a removed node would rightly join again.
+            launch.join = {book.address(node, unreachable_address)};
+        }
+        return {node_binary_, system_.arguments(plan_, launch), directory + "/log"};
+    }
+
     void send(NodeId node, const MembersRequest& request) {
         auto& connection = operator_connections_[node];
         if (!connection) {
@@ -163,6 +221,8 @@ class SocketWiring final : public Wiring {
     std::uint64_t next_request_ = 1;
     std::function<void(const Observed&)> observed_;
     StatusPoller poller_;
+    CarelessMachines careless_;
+    StatusPoller stray_poller_;
 };
 
 }  // namespace

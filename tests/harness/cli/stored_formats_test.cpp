@@ -9,7 +9,9 @@
 #include "harness/store/sqlite_store.hpp"
 #include "harness/suite/sweep_summary.hpp"
 #include "raft/server/server.hpp"
+#include "raft/storage/disk_id.hpp"
 #include "raft/storage/memory_disk.hpp"
+#include "raft/storage/posix_disk.hpp"
 #include "raft/storage/segment.hpp"
 #include "raft/storage/storage.hpp"
 #include "tests/harness/cli/command.hpp"
@@ -107,6 +109,17 @@ TEST_F(StoredFormats, TheStoreOfNightsIsReadAndWritten) {
     EXPECT_EQ(opened->failures(9).at(0).failure.signature,
               "linearizable: read behind, served by no leader");
     EXPECT_EQ(opened->past(0).at("sim/raft-node/register/kill/n3/default").seeds, 5U);
+}
+
+TEST_F(StoredFormats, ALogOfVersionTwoKeepsItsMembersAndItsDisk) {
+    fs::copy(STORED_FORMATS "/0.2.0/raft", directory_ + "/second");
+    raft::storage::PosixDisk disk(directory_ + "/second");
+
+    const raft::Recovered found =
+        raft::storage::Storage(disk, {.node = 1, .cluster = 15}).take_recovered();
+
+    EXPECT_EQ(found.entries.back().index, 36U);
+    EXPECT_EQ(found.snapshot.value().members.disks.at(1), raft::storage::identify(disk, 1));
 }
 
 TEST_F(StoredFormats, ANodeFindsItsLogAndItsSnapshot) {

@@ -74,6 +74,21 @@ TEST_F(Storm, OperatorProceduresLeaveTheClusterValid) {
               std::string::npos);
 }
 
+TEST_F(Storm, OperatorMistakesLeaveTheClusterValid) {
+    const auto mistake = [](int node, const char* name, const char* way = "voter") {
+        return nlohmann::json{{"nodes", {node}}, {"way", way}, {"mistake", name}, {"choice", 1}};
+    };
+    const std::string plan = WrittenPlan(std::chrono::seconds(9))
+                                 .set("min_ok", 100)
+                                 .operate(mistake(1, "old-machine", "replaced"), {1000, 2000})
+                                 .operate(mistake(2, "foreign"), {4000, 4000})
+                                 .operate(mistake(3, "damage"), {4500, 3500})
+                                 .save(directory_);
+
+    EXPECT_EQ(exit_code(start({"run", "--plan", plan, "--out", run_})), 0) << log();
+    EXPECT_NE(content_of(run_ + "/results.json").find("stray-machines"), std::string::npos);
+}
+
 class StormOfWorkload : public Storm, public ::testing::WithParamInterface<const char*> {};
 
 TEST_P(StormOfWorkload, IsValidOnACorrectCluster) {

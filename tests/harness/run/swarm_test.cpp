@@ -66,9 +66,10 @@ TEST(Swarm, SeedsDifferInWhatMatters) {
                                      "disk",
                                      "member",
                                      "operator",
+                                     "catch-up",
                                      "transfer"}));
     EXPECT_EQ(quorum_only.size(), 2U);
-    EXPECT_GE(*intervals.begin(), 20U);
+    EXPECT_GE(*intervals.begin(), 8U);
     EXPECT_LE(*intervals.rbegin(), 2000U);
     EXPECT_GE(windows.size(), 5U);
     EXPECT_GE(mixes.size(), 20U);

@@ -4,6 +4,7 @@
 #include <gtest/gtest.h>
 
 #include "harness/judge/availability.hpp"
+#include "harness/judge/catch_up.hpp"
 #include "harness/plan/swarm.hpp"
 #include "harness/sim/simulate.hpp"
 #include "nemesis/member_words.hpp"
@@ -136,13 +137,74 @@ TEST(SnapshotThread, DelaysEverySnapshot) {
     EXPECT_GT(first_snapshot(milliseconds(500)), first_snapshot({}));
 }
 
+TEST(Mistakes, TakeEffectAndSurviveThePlanFormat) {
+    using enum nemesis::Mistake;
+    for (const nemesis::Mistake mistake : {old_machine, foreign, damage, request}) {
+        const MemberFault fault{{2},
+                                mistake == old_machine ? MemberWay::replaced : MemberWay::voter,
+                                {.id = ReplacementId::same, .mistake = mistake, .choice = 1}};
+        SCOPED_TRACE(nemesis::describe(fault));
+        const Plan plan = plan_with("operator", fault);
+        EXPECT_EQ(plan_from_json(to_json(plan), "plan").faults.front().action,
+                  nemesis::Action(fault));
+
+        const RunRecord record = simulate(plan).record;
+
+        EXPECT_THAT(problems(record), IsEmpty());
+        EXPECT_EQ(find_fault(record, 1, history::FaultPhase::end)->effect.at("mistakes_made"), 1);
+        EXPECT_EQ(std::ranges::count(record.trace_checks, "stray-machines", &checker::Check::name),
+                  mistake <= foreign ? 1 : 0);
+    }
+}
+
+TEST(Mistakes, ARequestBesideADeadNodeLeavesTheClusterAvailable) {
+    Plan plan = plan_with("kill", nemesis::KillFault{{3}});
+    plan.nodes = 3;
+    plan.rate = 20;
+    plan.time_limit = plan.faults.front().duration = seconds(25);
+    plan.faults.push_back({.id = 2, .name = "operator", .at = seconds(5), .duration = seconds(1)});
+    int detected = 0;
+    for (std::uint32_t choice = 1; choice <= 5; ++choice) {
+        plan.faults.back().action = MemberFault{
+            {2}, MemberWay::voter, {.mistake = nemesis::Mistake::request, .choice = choice}};
+        plan.bug.clear();
+        EXPECT_EQ(availability_check(simulate(plan).record).verdict, checker::Verdict::valid);
+        plan.bug = "removal-without-quorum";
+        detected +=
+            availability_check(simulate(plan).record).verdict == checker::Verdict::invalid ? 1 : 0;
+    }
+    EXPECT_GT(detected, 0);
+}
+
+TEST(FormerBugOfIdentity, AReplacedMachineLeads) {
+    Plan plan;
+    const auto leads = [&plan](std::uint64_t seed) {
+        plan = calm_plan(seed);
+        plan.nodes = 3;
+        plan.rate = 10;
+        plan.time_limit = seconds(30);
+        plan.fault_classes = {"operator", "kill"};
+        plan.fault_interval = seconds(1);
+        plan.bug = "old-machine-leads";
+        materialise_faults(plan);
+        return std::ranges::any_of(problems(simulate(plan).record), [](const std::string& problem) {
+            return problem.find("became a leader after it was replaced") != std::string::npos;
+        });
+    };
+    ASSERT_TRUE(recorded_seeds::find("former/old-machine-leads", {.last = 5000}, leads));
+    plan.bug.clear();
+    EXPECT_THAT(problems(simulate(plan).record), IsEmpty());
+}
+
 class FormerBug : public ::testing::TestWithParam<const char*> {};
 
 TEST_P(FormerBug, IsDetectedByTheSwarmInAPlanThatTheCorrectBuildPasses) {
     const auto fails = [](const Plan& plan) {
         const RunRecord record = simulate(plan).record;
         return !problems(record).empty() ||
-               availability_check(record).verdict == checker::Verdict::invalid;
+               availability_check(record).verdict == checker::Verdict::invalid ||
+               catch_up_check(record).value_or(checker::Check{}).verdict ==
+                   checker::Verdict::invalid;
     };
     const auto shows = [&](std::uint64_t seed) {
         Plan plan = swarm_plan(seed);
@@ -164,7 +226,12 @@ INSTANTIATE_TEST_SUITE_P(,
                                            "stuck-leader-stays",
                                            "former-server-reply",
                                            "absent-joiner-blocks",
-                                           "address-ignored"));
+                                           "address-ignored",
+                                           "old-machine-captures-link",
+                                           "foreign-log-merged",
+                                           "truncation-as-torn",
+                                           "snapshot-after-snapshot",
+                                           "joiner-chases-commit"));
 
 }  // namespace
 }  // namespace squall::harness::sim

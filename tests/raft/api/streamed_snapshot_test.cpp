@@ -180,7 +180,7 @@ TEST_F(StreamedSnapshot, AnInterruptedTransferLeavesNoFile) {
     EXPECT_EQ(digest(2), expected);
 }
 
-TEST_F(StreamedSnapshot, ADamagedFileIsNeitherInstalledNorRecovered) {
+TEST_F(StreamedSnapshot, ADamagedFileIsReplacedWhenSentAndRefusedAtAStart) {
     start(1);
     fill();
     cluster_.config.snapshot_interval = 10000;
@@ -188,8 +188,11 @@ TEST_F(StreamedSnapshot, ADamagedFileIsNeitherInstalledNorRecovered) {
     std::fstream(snapshot_files(1).at(0), std::ios::in | std::ios::out).seekp(700'000) << "damage";
     start(2);
     cluster_.change({2, MemberChange::To::learner});
-    await_condition([&] { return cluster_[2].status().core.refusals.unusable_snapshots > 0; });
-    EXPECT_EQ(cluster_[2].status().core.applied, 0U);
+    await_condition([&] { return cluster_[2].status().core.applied > 0; });
+    EXPECT_GT(cluster_[2].status().core.refusals.unusable_snapshots, 0U);
+
+    start(1);
+    std::fstream(snapshot_files(1).at(0), std::ios::in | std::ios::out).seekp(700'000) << "damage";
     EXPECT_THROW(start(1), storage::Corruption);
 }
 

@@ -322,5 +322,31 @@ TEST(JsonCodec, LimitsNestingButNotBracketsInStrings) {
     EXPECT_EQ(JsonCodec::decode<std::string>(JsonCodec::encode(text)), text);
 }
 
+struct RenamedWords : Words {
+    struct Command {
+        std::string text;
+        NLOHMANN_DEFINE_TYPE_INTRUSIVE(Command, text)
+    };
+
+    Response apply(const Command& command) { return Words::apply({command.text}); }
+};
+
+TEST_F(Typed, ANodeStopsInsteadOfSkippingACommittedCommand) {
+    expect_round_trip(TypedClient<Words>(start()));
+    node.reset();
+    EXPECT_EQ(start(make_typed<RenamedWords>).query("9").get().value, std::nullopt);
+    EXPECT_NE(node->status().failure.find("cannot be decoded"), std::string::npos);
+    node.reset();
+    EXPECT_EQ(start().query("9").get().value, R"(["apple"])");
+}
+
+TEST_F(Typed, GarbageThatAnEarlierReleaseLoggedDoesNotStopTheNode) {
+    Persist write;
+    write.append = {
+        {1, 1, EntryKind::command, replica::encode_command({7, 1}, std::string("\1\0\0\0?", 5))}};
+    log.write({&write, 1});
+    expect_round_trip(TypedClient<Words>(start()));
+}
+
 }  // namespace
 }  // namespace squall::raft::api

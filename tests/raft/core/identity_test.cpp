@@ -2,6 +2,7 @@
 #include <gtest/gtest.h>
 
 #include "raft/peer_directory.hpp"
+#include "raft/quorum_recovery.hpp"
 #include "tests/raft/core/host.hpp"
 
 namespace squall::raft::test {
@@ -230,6 +231,159 @@ TEST(PeerDirectory, AcceptsUnknownNodesAndDialsFormerMembersOnlyWhileTheyAreConn
     EXPECT_TRUE(directory.dials(2, false));
     EXPECT_FALSE(directory.dials(3, false));
     EXPECT_TRUE(directory.dials(3, true));
+}
+
+constexpr ClusterId our_cluster = 0x10000;
+constexpr ClusterId their_cluster = 0x20000;
+
+/// Each node's disk is its id, except that of node 3.
+Recovered identified_log() {
+    Membership members{1, 2, 3};
+    members.level = identity_level;
+    members.cluster = our_cluster;
+    members.disks = {{1, 1}, {2, 2}, {3, new_disk}};
+    return {{1, 1}, {}, {{1, 1, EntryKind::configuration, encode(members)}}};
+}
+
+CoreConfig identified_config(DiskId disk = 1) {
+    CoreConfig config = config_of();
+    config.disk = disk;
+    config.raises_level = true;
+    return config;
+}
+
+Outputs deliver(Host& host, const Envelope& envelope) {
+    host.core.step(host.now, decode(encode(envelope), envelope.from, envelope.to).value());
+    return host.settle();
+}
+
+TEST(Identity, IsCheckedForEveryKindOfMessage) {
+    const Host host(identified_config(), identified_log());
+    const std::vector<std::pair<Message, bool>> counts_for_a_quorum{{VoteRequest{}, true},
+                                                                    {VoteReply{}, true},
+                                                                    {AppendRequest{}, false},
+                                                                    {AppendReply{}, true},
+                                                                    {Heartbeat{}, false},
+                                                                    {HeartbeatReply{}, true},
+                                                                    {SnapshotChunk{}, false},
+                                                                    {SnapshotReply{}, true},
+                                                                    {TimeoutNow{}, false},
+                                                                    {ReadRequest{}, true},
+                                                                    {ReadReply{}, false},
+                                                                    {Forward{}, true},
+                                                                    {ForwardReply{}, false}};
+    ASSERT_EQ(counts_for_a_quorum.size(), std::variant_size_v<Message>);
+    for (const auto& [message, counts] : counts_for_a_quorum) {
+        SCOPED_TRACE(name_of(message));
+        EXPECT_EQ(host.core.check_identity({3, 1, message, 1, new_disk, our_cluster}),
+                  Mismatch::none);
+        EXPECT_EQ(host.core.check_identity({3, 1, message, 9, new_disk, our_cluster}),
+                  Mismatch::receiver);
+        EXPECT_EQ(host.core.check_identity({3, 1, message, 0, 9, their_cluster}),
+                  Mismatch::cluster);
+        EXPECT_EQ(host.core.check_identity({3, 1, message, 1, old_disk, our_cluster}),
+                  counts ? Mismatch::sender : Mismatch::none);
+    }
+}
+
+TEST(Identity, AVoteForAMissedSuccessorNamesItsDisk) {
+    Host host(identified_config(), identified_log());
+    const Outputs outputs = deliver(host, {3, 1, VoteRequest{2, {1, 9}}, 1, 77, our_cluster});
+    EXPECT_TRUE(outputs.sent<VoteReply>().at(0).granted);
+    EXPECT_EQ(outputs.messages.at(0).disk, 77U);
+}
+
+TEST(Identity, AMessageWithoutOneIsForeignOnlyIfTheNetworkWouldCarryIt) {
+    CoreConfig config = identified_config();
+    EXPECT_EQ(Host(config, identified_log()).core.check_identity({2, 1, Heartbeat{}}),
+              Mismatch::none);
+    config.whole_envelopes = true;
+    EXPECT_EQ(Host(config, identified_log()).core.check_identity({2, 1, Heartbeat{}}),
+              Mismatch::cluster);
+}
+
+TEST(Identity, ALogWithoutOneIsForeignUnlessTheClusterKnowsItsDisk) {
+    const Host host(identified_config(), recovered_of({1, 1}, {1, 1}));
+    EXPECT_EQ(host.core.check_identity({2, 1, Heartbeat{}, 0, 2, our_cluster}), Mismatch::cluster);
+    EXPECT_EQ(host.core.check_identity({2, 1, Heartbeat{}, 1, 2, our_cluster}), Mismatch::none);
+}
+
+TEST(Identity, APartialLogWithoutOneIsTrustedOnlyUntilARestart) {
+    Host host(identified_config());
+    deliver(host, {2, 1, AppendRequest{3, {}, entries_of(1, {1}), 50}, 0, 2, our_cluster});
+    EXPECT_EQ(host.core.check_identity({2, 1, Heartbeat{}, 0, 2, our_cluster}), Mismatch::none);
+    const Host restarted(identified_config(), host.disk.recovered());
+    EXPECT_EQ(restarted.core.check_identity({2, 1, Heartbeat{}, 0, 9, their_cluster}),
+              Mismatch::cluster);
+}
+
+TEST(Identity, AwaitsTheUpgradeOfEveryMember) {
+    Host host(identified_config());
+    host.lead();
+    host.acknowledge();
+    host.step(2, HeartbeatReply{1, 0, identity_level, 2});
+    host.step(3, HeartbeatReply{1, 0, newest_level, 3});
+    host.acknowledge();
+    EXPECT_EQ(host.core.members().level, newest_level);
+
+    host.step(3, HeartbeatReply{1, 0, identity_level, 3});
+    EXPECT_EQ(host.core.members().level, identity_level);
+    EXPECT_NE(host.core.members().cluster, 0U);
+}
+
+TEST(Identity, TheAcknowledgementOfOneMachineDoesNotPromoteAnother) {
+    Host host = leader_with_joiner();
+    const AppendReply complete{1, true, 0, host.core.status().last, {}};
+    const HeartbeatReply alive{
+        1, host.core.progress().back().admitted_round, identity_level, new_disk};
+    deliver(host, {4, 1, complete, 1, old_disk});
+    deliver(host, {4, 1, alive, 1, new_disk});
+    EXPECT_FALSE(host.core.members().joint());
+
+    deliver(host, {4, 1, complete, 1, new_disk});
+    EXPECT_EQ(host.core.members().disks.at(4), new_disk);
+}
+
+TEST(Identity, OnlyTheRemovedServerItselfCampaignsWhileItsRemovalIsUncommitted) {
+    Recovered log = identified_log();
+    log.entries.push_back(configuration_entry({1, 2}, {2, 3}, {{2, 2}, {3, new_disk}}));
+    Host removed(identified_config(), log);
+    Host predecessor(identified_config(old_disk), log);
+    EXPECT_TRUE(campaigns(removed));
+    EXPECT_FALSE(campaigns(predecessor));
+}
+
+TEST(Removal, WithoutAReachableQuorumIsRefusedUnlessForced) {
+    const auto remove = [](NodeId node, bool force) {
+        Host host(identified_config(), identified_log());
+        host.lead();
+        host.acknowledge(2);  // Node 3 has never responded to this leader.
+        LogId entry;
+        return host.core.change_members(
+            host.now, {{node, MemberChange::To::nobody, {}, {}, force}}, &entry);
+    };
+    EXPECT_EQ(remove(1, false), MembersError::no_quorum);
+    EXPECT_EQ(remove(2, false), MembersError::no_quorum);
+    EXPECT_EQ(remove(2, true), std::nullopt);
+    EXPECT_EQ(remove(3, false), std::nullopt);
+}
+
+TEST(QuorumRecovery, TheSurvivorLeadsAloneAndIsForeignToFormerMembers) {
+    DiskModel disk(identified_log());
+    disk.write(plan_quorum_recovery(identified_log(), 1, 77).write);
+    Host survivor(identified_config(77), disk.recovered());
+    survivor.advance(ms(10'000));
+    EXPECT_EQ(survivor.core.status().commit, 3U);
+    EXPECT_EQ(survivor.core.check_identity({2, 1, Heartbeat{}, 1, 2, our_cluster}),
+              Mismatch::receiver);
+
+    const Envelope invitation{1, 2, Heartbeat{}, 0, 77, survivor.core.members().cluster};
+    CoreConfig other = identified_config(2);
+    other.id = 2;
+    Recovered log = identified_log();
+    EXPECT_EQ(Host(other, log).core.check_identity(invitation), Mismatch::cluster);
+    log.hard_state.voted_for = joining_mark;
+    EXPECT_EQ(Host(other, log).core.check_identity(invitation), Mismatch::none);
 }
 
 }  // namespace

@@ -87,7 +87,7 @@ TEST(Compaction, ARestartBeginsAtTheSnapshot) {
 }
 
 // §7: InstallSnapshot, when the leader has discarded what the follower needs.
-TEST(SendSnapshot, GoesChunkByChunkThenEntriesFollow) {
+TEST(SendSnapshot, OpensItsWindowAfterTheFirstChunkThenEntriesFollow) {
     Host host = compacted_leader();
     host.settle();
 
@@ -99,10 +99,10 @@ TEST(SendSnapshot, GoesChunkByChunkThenEntriesFollow) {
 
     ASSERT_EQ(first.size(), 1U);
     EXPECT_EQ(first.front(), (SnapshotChunk{1, {1, 10}, {1, 2, 3}, 0, 10, "0123"}));
-    ASSERT_EQ(second.size(), 1U);
+    ASSERT_EQ(second.size(), 2U);
     EXPECT_EQ(second.front().data, "4567");
-    ASSERT_EQ(third.size(), 1U);
-    EXPECT_EQ(third.front().data, "89");
+    EXPECT_EQ(second.back().data, "89");
+    EXPECT_TRUE(third.empty());
     ASSERT_EQ(entries.size(), 1U);
     EXPECT_EQ(entries.front().previous, (LogId{1, 10}));
     EXPECT_EQ(entries.front().entries.size(), 1U);
@@ -148,10 +148,11 @@ TEST(SendSnapshot, OneThatIsOutdatedWhenItArrivesIsFollowedByANewerOne) {
     Host host = compacted_leader();
     host.settle();
     start_transfer(host);
+    // More than a leader keeps for a follower.
     for (int i = 0; i < 10; ++i) {
-        host.propose("x");
+        host.propose(std::string(limits::mib(2), 'x'));
+        host.acknowledge(2);
     }
-    host.acknowledge(2);
     host.core.on_snapshot_taken(host.now, snapshot_at({1, 20}, "newer"), 78);
     host.settle();
 
@@ -256,7 +257,8 @@ TEST(InstallSnapshot, WhatTheApplicationCannotUseIsNotInstalledAndBeginsAnew) {
     };
     Host host(config);
 
-    EXPECT_TRUE(host.step(2, chunk(1, {1, 7}, 0, "wrongwrong")).messages.empty());
+    EXPECT_EQ(only_snapshot_reply(host.step(2, chunk(1, {1, 7}, 0, "wrongwrong"))),
+              (SnapshotReply{1, {1, 7}, 0, false, 7}));
     EXPECT_EQ(host.core.status().refusals.unusable_snapshots, 1U);
     EXPECT_EQ(host.core.status().snapshot, 0U);
 
@@ -278,6 +280,34 @@ TEST(InstallSnapshot, NonsenseIsDropped) {
     EXPECT_TRUE(host.step(2, overrun).messages.empty());
     EXPECT_TRUE(host.step(2, nobody).messages.empty());
     EXPECT_TRUE(host.step(2, chunk(1, {}, 0, "0")).messages.empty());
+}
+
+TEST(SendSnapshot, ARejectedSnapshotIsReplacedInsteadOfRepeated) {
+    Host host = compacted_leader();
+    start_transfer(host);
+    EXPECT_TRUE(
+        host.step(3, SnapshotReply{1, {1, 10}, 0, false, 10}).sent<SnapshotChunk>().empty());
+    EXPECT_TRUE(host.core.wants_snapshot());
+    host.advance(ms(100));
+    EXPECT_TRUE(start_transfer(host).empty());
+
+    host.acknowledge(2);
+    host.core.on_snapshot_taken(host.now, snapshot_at({1, 11}, "intact"), 78);
+
+    EXPECT_FALSE(host.core.wants_snapshot());
+    EXPECT_EQ(start_transfer(host).at(0).last.index, 11U);
+}
+
+TEST(SendSnapshot, KeepsTheEntriesThatFollowATransfer) {
+    Host host = compacted_leader();
+    start_transfer(host);
+    for (int i = 0; i < 10; ++i) {
+        host.propose("x");
+    }
+    host.acknowledge(2);
+    host.core.on_snapshot_taken(host.now, snapshot_at({1, 20}, "newer"), 78);
+
+    EXPECT_EQ(host.step(3, installed({1, 10})).sent<AppendRequest>(3).at(0).previous.index, 10U);
 }
 
 }  // namespace

@@ -43,7 +43,7 @@ bool await_members(const TestCluster& cluster, NodeId node, const char* field, c
 /// All know of changes from then on.
 bool await_cluster_level(const TestCluster& cluster) {
     for (NodeId id = 1; id <= cluster.size(); ++id) {
-        if (!await_members(cluster, id, "level", newest_level)) {
+        if (!await_members(cluster, id, "level", identity_level)) {
             return false;
         }
     }
@@ -238,6 +238,40 @@ TEST(Node, HandsOnWritesWhereTheCallerAllowsIt) {
     EXPECT_EQ(client.call(request)->status, ReplyStatus::ok);
     request.session = 0;
     EXPECT_EQ(client.call(request)->status, ReplyStatus::malformed);
+}
+
+TEST(Recover, RestoresServiceAfterAForcedRemoval) {
+    TestCluster cluster(3, {});
+    cluster.start_all();
+    ASSERT_TRUE(await_cluster_level(cluster));
+    ASSERT_TRUE(call_any(cluster, put("k", "v")));
+    // No later leader hears from node 3.
+    for (const NodeId id : {3U, 2U, 1U}) {
+        cluster.kill(id);
+    }
+    cluster.start(1);
+    cluster.start(2);
+    EXPECT_THAT(admin(cluster, {"--remove", "2"}).second, HasSubstr("--force"));
+    ASSERT_TRUE(eventually([&] {
+        admin(cluster, {"--remove", "2", "--force", "--timeout-s", "1"});
+        const auto status = durable_status_of(cluster, 1);
+        return status && !status->at("members").at("outgoing").empty();
+    }));
+    const auto recover = [&cluster] {
+        const TemporaryDirectory directory;
+        return NodeProcess({"recover", "--data", cluster.data_directory(1), "--accept-data-loss"},
+                           directory.path() / "stderr")
+            .wait();
+    };
+    EXPECT_NE(recover(), 0) << "the node is running";
+
+    cluster.kill(1);
+    EXPECT_EQ(recover(), 0);
+    cluster.start(1);
+    cluster.join(4);
+
+    EXPECT_TRUE(await_members(cluster, 4, "voters", std::vector{1, 4}));
+    EXPECT_EQ(call_any(cluster, get("k")).value().value, "v");
 }
 
 }  // namespace

@@ -55,7 +55,8 @@ class CopiedSum final : public Sum {
 /// copy.
 class Alone {
   public:
-    Alone(Index snapshot_interval, MakeStateMachine make) : make_(std::move(make)) {
+    Alone(Index snapshot_interval, MakeStateMachine make, ReplicaConfig config = {})
+        : make_(std::move(make)), config_(std::move(config)) {
         config_.core.id = 1;
         config_.core.voters = {1};
         config_.core.compaction_margin = 0;
@@ -213,6 +214,36 @@ TEST(Replica, ACommandWhoseResultHasNoRoomMayHaveHappened) {
     EXPECT_EQ(alone.ask(Proposal{encode_command({}, large)}, 0).status, ReplyStatus::unknown);
     EXPECT_EQ(alone.ask(Question{large}, 0).status, ReplyStatus::overloaded);
     EXPECT_EQ(alone.ask(Question{large}).value, large);
+}
+
+TEST(Replica, OnlyAnIdleSessionGivesWayToANewOne) {
+    ReplicaConfig config;
+    config.core.disk = 1;
+    config.core.raises_level = true;
+    config.max_sessions = 2;
+    Alone alone(100, make_sum, config);
+    alone.add("1", {7, 1});
+    alone.add("1", {8, 1});
+    alone.wait_election_timeouts(10);
+    EXPECT_EQ(alone.add("1", {9, 1}).status, ReplyStatus::session_expired);
+
+    alone.wait_election_timeouts(101);
+    EXPECT_EQ(alone.add("1", {9, 1}).value, "3");
+    EXPECT_EQ(alone.add("1", {8, 2}).value, "4");
+    EXPECT_EQ(alone.add("1", {10, 1}).status, ReplyStatus::session_expired);
+    alone.start();
+    EXPECT_EQ(alone.ask(Question{"sum"}).value, "4");
+    EXPECT_EQ(alone.add("1", {7, 2}).status, ReplyStatus::session_expired);
+}
+
+TEST(Replica, RefusesCommandsWhileASnapshotIsFarBehind) {
+    Alone alone(2, [] { return std::make_unique<CopiedSum>(); });
+    alone.add("1");
+    for (int i = 0; i < 8; ++i) {
+        EXPECT_EQ(alone.add(std::string(limits::mib(4), 'x')).status, ReplyStatus::malformed);
+    }
+    EXPECT_EQ(alone.add("1").status, ReplyStatus::overloaded);
+    EXPECT_EQ(alone.ask(Question{"sum"}).value, "1");
 }
 
 }  // namespace

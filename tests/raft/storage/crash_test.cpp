@@ -263,7 +263,7 @@ TEST(TornWrite, IsCountedWhenItIsRepairedAndOnlyThen) {
         const Persist persist = appended(entries(1, 1, 1, "x"));
         storage.write(std::span(&persist, 1));
     }
-    const std::string name = disk.list().front();
+    const std::string name = disk.list().back();
     std::string bytes = disk.contents(name);
     ASSERT_EQ(Storage(disk, crash_config()).repaired_tails(), 0U);
 
@@ -274,11 +274,11 @@ TEST(TornWrite, IsCountedWhenItIsRepairedAndOnlyThen) {
     EXPECT_EQ(Storage(disk, crash_config()).repaired_tails(), 0U);
 }
 
-TEST(TornWrite, EveryPrefixThatEndsTheFileRecovers) {
+TEST(TornWrite, AFileThatEndsWithinARecordIsNone) {
     const Cut cut = make_cut();
 
-    for (std::size_t at = cut.confirmed; at <= cut.written; ++at) {
-        expect_prefix(cut, cut.bytes.substr(0, at), at);
+    for (const std::size_t at : {cut.confirmed - 1, cut.confirmed + 1, cut.written - 1}) {
+        EXPECT_THROW(expect_prefix(cut, cut.bytes.substr(0, at), at), Corruption);
     }
 }
 

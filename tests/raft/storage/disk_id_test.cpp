@@ -34,5 +34,13 @@ TEST(DiskId, DamagedIsSaid) {
     EXPECT_THROW(static_cast<void>(identify(disk, 8)), Corruption);
 }
 
+TEST(DiskId, WithoutALogIsRefused) {
+    MemoryDisk disk;
+    { const Storage storage(with_its_log(disk), {}); }
+    static_cast<void>(identify(disk, 7));
+    with_its_log(disk).remove("wal-0000000000000001");
+    EXPECT_THROW(static_cast<void>(with_its_log(disk)), Corruption);
+}
+
 }  // namespace
 }  // namespace squall::raft::storage

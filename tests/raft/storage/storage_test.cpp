@@ -362,6 +362,7 @@ TEST(Corruption, MissingFirstSegmentIsAGap) {
 TEST(Corruption, OnlySegmentWithoutAHeaderIsRefusedUnlessItIsTheFirst) {
     MemoryDisk first;
     { Storage storage(first, config()); }
+    first.remove(first.list().front());  // The head is written after the header.
     first.set_contents("wal-0000000000000001", std::string(40, '\0'));
     EXPECT_EQ(problem(first), "");
 
@@ -373,6 +374,7 @@ TEST(Corruption, OnlySegmentWithoutAHeaderIsRefusedUnlessItIsTheFirst) {
             write(storage, voted(term, 2));
         }
     }
+    later.remove(later.list().front());
     ASSERT_EQ(later.list().size(), 1U);
     const std::string name = later.list().front();
     ASSERT_NE(name, "wal-0000000000000001");
@@ -389,15 +391,15 @@ TEST(LaterVersion, IsRefusedAsSuchAndLeftAsItIs) {
     ASSERT_EQ(bytes.at(version_at), 1);
 
     // A bit of the number alone is damage: the checksum is that of version 1.
-    bytes[version_at] = 3;
+    bytes[version_at] = 5;
     disk.set_contents(name, bytes);
     EXPECT_EQ(problem(disk), name + " at offset 0: damaged header");
 
     // An empty log of a later version is no unfinished one of this.
-    bytes = bytes.substr(0, version_at) + '\3' + std::string(4096, '\0');
+    bytes = bytes.substr(0, version_at) + '\4' + std::string(4096, '\0');
     disk.set_contents(name, bytes);
     EXPECT_THROW(Storage(disk, config()), LaterVersion);
-    EXPECT_EQ(problem(disk), name + " is of version 3");
+    EXPECT_EQ(problem(disk), name + " is of version 4");
     EXPECT_EQ(disk.contents(name), bytes);
 }
 
@@ -463,7 +465,7 @@ TEST(Corruption, SnapshotsWithoutALogAreRefused) {
     fill(disk);
 
     for (const std::string& name : disk.list()) {
-        if (name.starts_with("wal-")) {
+        if (!name.starts_with("snap-")) {
             disk.remove(name);
         }
     }
@@ -525,6 +527,45 @@ TEST(Corruption, AnyFlippedBitIsNoticedOrWithoutEffect) {
     }
 
     EXPECT_GT(noticed, 10000U);
+}
+
+/// The last of two segments has only a vote, so no entry shows that the first one existed.
+void write_two_segments(MemoryDisk& disk) {
+    Storage storage(disk, config());
+    write(storage, appended(entries(1, 1, 5, "x")));
+    for (Term term = 1; storage.segments() < 2; ++term) {
+        write(storage, voted(term, 2));
+    }
+}
+
+TEST(LogHead, RevealsEveryTruncationOfTheLastSegment) {
+    MemoryDisk disk;
+    write_two_segments(disk);
+    const std::string name = disk.list().back();
+    const std::string whole = disk.contents(name);
+    for (std::size_t size = 0; size < 200; ++size) {
+        disk.set_contents(name, whole.substr(0, size));
+        EXPECT_THROW(reopened(disk), Corruption) << size;
+    }
+    disk.set_contents(name, whole);
+    EXPECT_EQ(reopened(disk).entries.size(), 5U);
+}
+
+TEST(LogHead, RevealsMissingSegmentsAlsoInTheDirectoryOfAnEarlierRelease) {
+    for (unsigned missing = 1; missing < 4; ++missing) {
+        MemoryDisk disk;
+        write_two_segments(disk);
+        const std::vector<std::string> names = disk.list();
+        disk.remove(names.at(0));
+        EXPECT_EQ(reopened(disk).entries.size(), 5U);
+        EXPECT_EQ(disk.list(), names);
+        for (const unsigned segment : {1U, 2U}) {
+            if ((missing & segment) != 0) {
+                disk.remove(names.at(segment));
+            }
+        }
+        EXPECT_THROW(reopened(disk), Corruption) << missing;
+    }
 }
 
 }  // namespace

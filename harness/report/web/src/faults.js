@@ -22,7 +22,7 @@ export function assignRows(faults) {
 
 /** The colour of a class of faults. @param {string} name */
 export function faultColour(name) {
-  if (name === "operator") return "fault-member";
+  if (name === "operator" || name === "catch-up") return "fault-member";
   if (name === "restart" || name === "upgrade") return "fault-kill";
   if (name === "power" || name === "corrupt") return "fault-disk";
   return CLASSES.includes(name) ? "fault-" + name : "fault";

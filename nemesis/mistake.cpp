@@ -1,0 +1,68 @@
+#include "nemesis/mistake.hpp"
+
+#include <array>
+
+#include "history/random.hpp"
+#include "nemesis/member_words.hpp"
+#include "nemesis/targets.hpp"
+#include "nemesis/timetable.hpp"
+
+namespace squall::nemesis {
+
+Mistake mistake_of(const PlannedFault& planned) {
+    const auto* member = planned.action ? std::get_if<MemberFault>(&*planned.action) : nullptr;
+    return member == nullptr ? Mistake::none : member->procedure.mistake;
+}
+
+std::vector<PlannedFault> draw_mistake(const PlannedFault& timing, NodeId node) {
+    using enum Mistake;
+    constexpr std::array kinds{
+        old_machine, old_machine, old_machine, foreign, damage, request, request, request};
+    const history::Stream stream(timing.draw, "mistake");
+    std::uint64_t drawn = 0;
+    const auto below = [&](std::uint64_t end) { return stream.below(end, 0, drawn++); };
+
+    MemberFault fault{{node}, MemberWay::voter};
+    fault.procedure.mistake = kinds.at(below(kinds.size()));
+    fault.procedure.choice = static_cast<std::uint32_t>(below(UINT32_MAX));
+    std::vector<PlannedFault> entries;
+    const auto add =
+        [&](const char* name, std::string_view shape, Action action, std::string detail) {
+            entries.push_back({.name = name,
+                               .shape = std::string(shape),
+                               .at = timing.at,
+                               .duration = timing.duration,
+                               .nodes = {node},
+                               .action = std::move(action),
+                               .detail = std::move(detail)});
+        };
+    // Old machines come from replacements, and most machines are replaced because they are dead.
+    if (fault.procedure.mistake == old_machine && below(4) != 0) {
+        fault.way = MemberWay::replaced;
+        fault.procedure.id = below(5) == 0 ? ReplacementId::fresh : ReplacementId::same;
+        fault.procedure.new_address = below(5) != 0;
+        if (below(4) != 0) {
+            add("kill", "one", KillFault{{node}}, "kill " + to_text({node}));
+        }
+    }
+    add("operator",
+        mistake_names.at(static_cast<std::size_t>(fault.procedure.mistake)),
+        fault,
+        describe(fault));
+    return entries;
+}
+
+std::vector<PlannedFault> schedule_mistakes(const ScheduleParameters& parameters) {
+    std::vector<PlannedFault> faults;
+    for (Timetable timetable(parameters, "mistakes"); !timetable.over();
+         timetable.advance(parameters.election_timeout)) {
+        const PlannedFault timing = entry_at(timetable, 0, "", "", timetable.duration("", {1, 3}));
+        for (PlannedFault& entry :
+             draw_mistake(timing, static_cast<NodeId>(1 + timetable.draw(1) % parameters.nodes))) {
+            faults.push_back(std::move(entry));
+        }
+    }
+    return faults;
+}
+
+}  // namespace squall::nemesis

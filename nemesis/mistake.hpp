@@ -1,0 +1,20 @@
+// The careless part of the fault class `operator`: small, independent actions in random order.
+#pragma once
+
+#include <vector>
+
+#include "nemesis/fault_class.hpp"
+
+namespace squall::nemesis {
+
+/// Returns the mistake of an entry.
+[[nodiscard]] Mistake mistake_of(const PlannedFault& planned);
+
+/// Returns the entries of one random action on `node`, at the time of `timing`. Their ids are
+/// unset.
+[[nodiscard]] std::vector<PlannedFault> draw_mistake(const PlannedFault& timing, NodeId node);
+
+/// Returns the actions of a whole run, which overlap. Their ids are unset.
+[[nodiscard]] std::vector<PlannedFault> schedule_mistakes(const ScheduleParameters& parameters);
+
+}  // namespace squall::nemesis
