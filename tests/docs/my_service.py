@@ -1,5 +1,6 @@
 #!/usr/bin/env python3
 """The server that docs/guides/service.md defines. It is linearizable because all nodes share one SQLite file."""
+import fcntl
 import json
 import sqlite3
 import sys
@@ -12,9 +13,13 @@ FLAGS = dict(zip(sys.argv[1::2], sys.argv[2::2], strict=True))
 
 
 def execute(statement, *values):
-    with closing(sqlite3.connect(Path(FLAGS["--dir"]).parents[2] / "shared.db", timeout=60)) as database, database:
-        database.execute("pragma synchronous = off")
-        return database.execute(statement, values).fetchall()
+    path = Path(FLAGS["--dir"]).parents[2] / "shared.db"
+    with path.with_suffix(".lock").open("w") as lock:
+        # Unlike SQLite's own locks, this one belongs to the descriptor, so it also excludes the other threads.
+        fcntl.flock(lock, fcntl.LOCK_EX)
+        with closing(sqlite3.connect(path, timeout=60)) as database, database:
+            database.execute("pragma synchronous = off")
+            return database.execute(statement, values).fetchall()
 
 
 class Store(BaseHTTPRequestHandler):
