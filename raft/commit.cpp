@@ -91,26 +91,13 @@ void Core::Impl::trace_commit() {
     trace(std::move(event));
 }
 
-void Core::Impl::take_committed(std::vector<Entry>& committed) {
-    constexpr std::size_t spare_count = 4096;
-    constexpr std::size_t spare_bytes = 512;
-    for (Entry& used : committed) {
-        if (spare_entries_.size() < spare_count && used.data.capacity() <= spare_bytes) {
-            spare_entries_.push_back(std::move(used));
-        }
-    }
-    committed.clear();
+void Core::Impl::take_committed() {
     // What is not durable here could be forgotten by a crash after the application saw it. While a
     // received snapshot is on its way to the disk, nothing before or after it is handed out.
     const Index end = std::min(commit_, log_.durable());
-    while (!installing_ && applied_ < end) {
-        const Entry& entry = log_.at(++applied_);
-        if (spare_entries_.empty()) {
-            committed.push_back(entry);
-        } else {
-            committed.emplace_back(std::move(spare_entries_.back())) = entry;
-            spare_entries_.pop_back();
-        }
+    if (!installing_ && end > applied_) {
+        log_.copy(applied_ + 1, end, out_.committed);
+        applied_ = end;
     }
 }
 

@@ -277,14 +277,14 @@ void Core::Impl::take_ready(Ready& ready) {
         ask_leader(*follower);
     }
     cut_persist();
-    take_committed(ready.committed);
+    take_committed();
     check_invariants();
     hand_over(out_.persist, ready.persist);
     hand_over(out_.trace, ready.trace);
     hand_over(out_.messages, ready.messages);
     ready.restore.reset();
     ready.restore.swap(out_.restore);
-
+    hand_over(out_.committed, ready.committed);
     hand_over(out_.reads, ready.reads);
     hand_over(out_.forwards, ready.forwards);
 }

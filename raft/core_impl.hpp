@@ -291,7 +291,7 @@ class Core::Impl {
     void advance_follower_commit(Index index);
     void set_commit(Index index);
     void trace_commit();
-    void take_committed(std::vector<Entry>& committed);
+    void take_committed();
 
     // reconfiguration.cpp (§6)
     [[nodiscard]] std::pair<Index, Membership> members_at(Index index) const;
@@ -406,7 +406,6 @@ class Core::Impl {
     Snapshot snapshot_;  ///< The newest, taken or received; last.index == 0: none.
     Time now_;
     Ready out_;
-    std::vector<Entry> spare_entries_;  ///< Their buffers serve the next committed ones.
 
     // Figure 2, persistent and volatile state of all servers.
     HardState hard_state_;

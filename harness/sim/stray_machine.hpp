@@ -12,7 +12,7 @@ namespace squall::harness::sim {
 class StrayMachine {
   public:
     /// `disk` must outlive it, and gets `server.core.disk` as its id if it has none. Throws
-    /// raft::storage::Corruption if the machine refuses to start.
+    /// std::runtime_error if the machine refuses to start.
     StrayMachine(raft::storage::Disk& disk,
                  raft::server::ServerConfig server,
                  const raft::storage::StorageConfig& storage,

@@ -1,4 +1,5 @@
 // The simulated cluster: the old and foreign machines that a careless operator starts.
+#include <stdexcept>
 #include <utility>
 
 #include "harness/sim/virtual_cluster.hpp"
@@ -53,10 +54,14 @@ void VirtualCluster::update_stray(Member& member) {
         founder ? founders_ : std::vector<NodeId>(server.core.replaced ? 0 : 1, wanted->server);
     server.core.seed = server.core.disk = members_stream_.bits(wanted->directory, 0) | 1U;
     try {
+        const NodeCrashGuard guard;
         member.stray =
             std::make_unique<StrayMachine>(directories_[wanted->directory], server, storage, now_);
-    } catch (const raft::storage::Corruption&) {
+    } catch (const NodeCrash& crash) {
+        members_book_.mistakes().stray_crashed(id, crash.last_words);
         return;
+    } catch (const std::runtime_error&) {
+        return;  // It refuses to start.
     }
     peers_.start_stray(wanted->server,
                        members_book_.address(id, wanted->address),

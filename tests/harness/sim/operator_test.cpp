@@ -157,6 +157,18 @@ TEST(Mistakes, TakeEffectAndSurviveThePlanFormat) {
     }
 }
 
+TEST(Mistakes, AStrayMachineThatCrashesAtItsStartIsAFinding) {
+    Plan plan = plan_with(
+        "operator",
+        MemberFault{{2},
+                    MemberWay::replaced,
+                    {.id = ReplacementId::same, .mistake = nemesis::Mistake::old_machine}});
+    plan.snapshot_interval = 5;
+    plan.bug = "off-by-one-apply";
+    EXPECT_THAT(problems(simulate(plan).record),
+                ::testing::Contains(::testing::HasSubstr("beside n2 crashed")));
+}
+
 TEST(Mistakes, ARequestBesideADeadNodeLeavesTheClusterAvailable) {
     Plan plan = plan_with("kill", nemesis::KillFault{{3}});
     plan.nodes = 3;
