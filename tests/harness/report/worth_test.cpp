@@ -20,7 +20,7 @@ TEST(Worth, IsThatOfTheProfile) {
         << worth_words(results);
 
     results.plan.swarm = true;
-    EXPECT_NE(worth_words(results).find(" of 64 injected bugs; 50 runs detected 56."),
+    EXPECT_NE(worth_words(results).find(" of 71 injected bugs; 50 runs detected 58."),
               std::string::npos)
         << worth_words(results);
     results.command = "run";
