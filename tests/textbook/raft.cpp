@@ -22,6 +22,8 @@ std::size_t Raft::start(Text self, Text node_ids, Text file) {
     const std::size_t size = journal.recover(file);
     if (has(Bug::forgets_vote)) {
         journal.vote = "null";
+    } else if (has(Bug::forgets_term)) {
+        journal.term = journal.at(journal.last()).term;
     }
     if (has(sentinel) && journal.last() == 0) {
         append("");
@@ -112,7 +114,12 @@ bool Raft::is_up_to_date(const Fields& request) const {
         return request.last >= journal.last();
     }
     return std::pair(request.last_term, request.last) >=
-           std::pair(journal.at(journal.last()).term, journal.last());
+           std::pair(journal.at(journal.last()).term,
+                     has(Bug::ignores_log_length) ? 0 : journal.last());
+}
+
+bool Raft::responds_early(Text command) const {
+    return has(Bug::responds_early) && field(command, "type") == R"("write")";
 }
 
 std::uint64_t Raft::after(long ms) const {
@@ -151,7 +158,7 @@ void Raft::follow() {
 
 void Raft::observe(long term) {
     if (term > journal.term) {
-        journal.set_term(term, "null");
+        journal.set_term(term, has(Bug::keeps_vote) ? journal.vote : "null");
         follow();
     }
 }
@@ -160,6 +167,7 @@ void Raft::campaign(Role role) {
     follow();
     restart_timer();
     role_ = role;
+    votes_ = 0;
     if (role == Role::candidate) {
         journal.set_term(journal.term + 1, self_);
     }
@@ -171,7 +179,7 @@ void Raft::campaign(Role role) {
 }
 
 void Raft::count_votes() {
-    if (is_majority(std::ranges::count(peers_, true, &Peer::granted))) {
+    if (is_majority(votes_)) {
         role_ == Role::candidate ? lead() : campaign(Role::candidate);
     }
 }
@@ -183,7 +191,7 @@ void Raft::lead() {
     request_ends_.clear();
     for (Peer& peer : peers_) {
         peer.next = journal.last() + (has(resends_last) ? 0 : 1);
-        peer.match = 0;
+        peer.match = has(Bug::keeps_match) ? peer.match : 0;
         peer.stride = 1;
     }
     if (has(no_op)) {
@@ -247,7 +255,8 @@ void Raft::commit_to(long index) {
         const std::string command =
             unpack(dialect_, parse(dialect_, dialect_.entry, entry.text).value().op);
         const std::string result = store_.execute(command);
-        if (role_ == Role::leader && entry.term == journal.term && !result.empty()) {
+        if (role_ == Role::leader && entry.term == journal.term && !result.empty() &&
+            !responds_early(command)) {
             respond(field(command, "client"), command, result);
         }
     }
@@ -261,6 +270,9 @@ void Raft::on_command(Text command, bool forwarded) {
         }
     } else if (role_ == Role::leader) {
         append(command);
+        if (responds_early(command)) {
+            respond(client, command, R"("type":"write_ok")");
+        }
         heartbeat_at_ = has(eager) ? 0 : heartbeat_at_;
     } else if (forwarded) {
         // A refusal could be wrong, because a duplicate of this request may have been appended.
@@ -278,7 +290,8 @@ void Raft::on_vote(const Peer& peer, const Fields& request) {
     observe(request.term);
     const bool is_free = journal.vote == "null" ||
                          (journal.vote == peer.name && !has(grants_once)) || has(Bug::votes_twice);
-    const bool granted = request.term == journal.term && is_free && is_up_to_date(request);
+    const bool current = request.term == journal.term || has(Bug::grants_old_candidate);
+    const bool granted = current && is_free && is_up_to_date(request);
     if (granted) {
         journal.set_term(journal.term, peer.name);
         restart_timer();
@@ -293,6 +306,7 @@ void Raft::on_voted(Peer& peer, const Fields& response, Role role) {
     // A pre-vote carries the term of the voter, which may lag.
     const bool current = response.term == journal.term || role == Role::pre_candidate;
     if (role_ == role && (current || has(Bug::counts_old_votes)) && response.ok == "true") {
+        votes_ += !peer.granted || has(Bug::counts_voter_twice) ? 1 : 0;
         peer.granted = true;
         count_votes();
     }
@@ -315,7 +329,8 @@ void Raft::on_append(const Peer& peer, const Fields& request) {
         journal.vote = peer.name;
     }
     const bool matches =
-        request.prev <= journal.last() && journal.at(request.prev).term == request.prev_term;
+        request.prev <= journal.last() &&
+        (journal.at(request.prev).term == request.prev_term || has(Bug::ignores_prev_term));
     if (!matches && !(has(Bug::unchecked_heartbeat) && entries.empty())) {
         response.conflict = std::min(request.prev, journal.last() + 1);
         response.after_log = 1;
@@ -325,13 +340,14 @@ void Raft::on_append(const Peer& peer, const Fields& request) {
     for (const Text entry : entries) {
         const long term = parse(dialect_, dialect_.entry, entry).value().term;
         ++index;
-        if (index > journal.last() || journal.at(index).term != term ||
+        if (index > journal.last() ||
+            (journal.at(index).term != term && !has(Bug::keeps_conflicts)) ||
             has(Bug::always_truncates)) {
             journal.put(index, term, entry);
         }
     }
     verified_ = std::max(verified_, end);
-    commit_to(std::min(request.commit, end));
+    commit_to(std::min(request.commit, has(Bug::commits_past_request) ? journal.last() : end));
     if (!has(quiet) || request.prev != journal.last()) {
         response.ok = "true";
         response.match = end;
@@ -360,6 +376,9 @@ void Raft::on_appended(Peer& peer, const Fields& response) {
         if (advanced && journal.last() - peer.next >= batch_max) {
             replicate(peer);
         }
+        return;
+    }
+    if (has(Bug::never_steps_back)) {
         return;
     }
     // Only `minimal` ever sends the sentinel.

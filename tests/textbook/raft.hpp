@@ -23,7 +23,19 @@ enum class Bug {
     commits_old_term,
     matches_own_log,
     skips_sync,
-    reads_locally
+    reads_locally,
+    forgets_term,
+    ignores_log_length,
+    counts_voter_twice,
+    grants_old_candidate,
+    keeps_vote,
+    ignores_prev_term,
+    keeps_conflicts,
+    commits_past_request,
+    keeps_match,
+    never_steps_back,
+    responds_early,
+    executes_twice
 };
 
 /// In the order of `Bug`.
@@ -41,6 +53,18 @@ inline constexpr auto bug_names = std::to_array<Text>({
     "matches-own-log",
     "skips-sync",
     "reads-locally",
+    "forgets-term",
+    "ignores-log-length",
+    "counts-voter-twice",
+    "grants-old-candidate",
+    "keeps-vote",
+    "ignores-prev-term",
+    "keeps-conflicts",
+    "commits-past-request",
+    "keeps-match",
+    "never-steps-back",
+    "responds-early",
+    "executes-twice",
 });
 
 struct Options {
@@ -82,6 +106,7 @@ class Raft {
 
     [[nodiscard]] bool is_majority(long peers) const;
     [[nodiscard]] bool is_up_to_date(const Fields& request) const;
+    [[nodiscard]] bool responds_early(Text command) const;
     [[nodiscard]] std::uint64_t after(long ms) const;
 
     void emit(Text source, Text destination, Text body);
@@ -107,9 +132,10 @@ class Raft {
     squall_node& node_;
     std::string self_, leader_;
     std::vector<Peer> peers_;
-    Store store_;
+    Store store_{!has(Bug::executes_twice)};
     Role role_ = Role::follower;
     long commit_ = 0, message_id_ = 0;
+    long votes_ = 0;                     ///< The votes of peers in this campaign.
     long verified_ = 0;                  ///< The log equals this term's leader's up to here.
     std::map<long, long> request_ends_;  ///< The last index of each pending append, by message id.
     std::uint64_t election_at_ = 0, heartbeat_at_ = 0;

@@ -74,12 +74,14 @@ class Journal {
 
 class Store {
   public:
+    explicit Store(bool deduplicates) : deduplicates_(deduplicates) {}
+
     /// Returns the members of the response, or nothing for a no-op or a repeated request. The
     /// network may duplicate a forwarded request.
     std::string execute(Text command) {
         const Text type = field(command, "type");
         const std::pair request{number(field(command, "client")), number(field(command, "msg_id"))};
-        if (type.empty() || !executed_.insert(request).second) {
+        if (type.empty() || (deduplicates_ && !executed_.insert(request).second)) {
             return "";
         }
         std::string& value = values_[std::string(field(command, "key"))];
@@ -101,6 +103,7 @@ class Store {
     }
 
   private:
+    bool deduplicates_;
     std::map<std::string, std::string> values_;
     std::set<std::pair<long, long>> executed_;
 };
