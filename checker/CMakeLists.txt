@@ -46,6 +46,7 @@ squall_library(
           models/unordered_queue.cpp
           rules/cluster.cpp
           rules/findings.cpp
+          rules/leases.cpp
           rules/message.cpp
           rules/participation.cpp
           rules/promises.cpp
@@ -97,6 +98,6 @@ squall_library(
   DEPS squall_history Threads::Threads
   THIRD_PARTY fmt::fmt nlohmann_json::nlohmann_json
   INSTALL checker INTERNAL trace/body.hpp rules/cluster.hpp rules/findings.hpp rules/participation.hpp rules/parts.hpp
-          rules/promises.hpp rules/reads.hpp rules/replication.hpp rules/requests.hpp rules/voting.hpp)
+          rules/leases.hpp rules/promises.hpp rules/reads.hpp rules/replication.hpp rules/requests.hpp rules/voting.hpp)
 
 add_subdirectory(transactions)

@@ -30,6 +30,7 @@ squall_library(
           judge/trial_verdict.cpp
           judge/workload_checks.cpp
           plan/client_slots.cpp
+          plan/crash_points.cpp
           plan/faults_read.cpp
           plan/faults_write.cpp
           plan/json.cpp
@@ -38,13 +39,16 @@ squall_library(
           plan/plan.cpp
           plan/swarm.cpp
           plan/swarm_limits.cpp
+          plan/triggers.cpp
           run/answer_log.cpp
           run/attempts.cpp
           run/audit.cpp
           run/clients.cpp
+          run/mix.cpp
           run/convergence.cpp
           run/early_end.cpp
           run/exits.cpp
+          run/failover_probe.cpp
           run/fault_pacer.cpp
           run/fault_retries.cpp
           run/faults.cpp
@@ -64,6 +68,7 @@ squall_library(
           run/serving.cpp
           run/telling_line.cpp
           run/transactions.cpp
+          run/waiting_faults.cpp
           run/watch.cpp
           run/write_once.cpp
           scorecard/json.cpp

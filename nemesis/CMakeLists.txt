@@ -1,6 +1,7 @@
 squall_library(
   squall_nemesis WARM UNIT faults
   SOURCES active_faults.cpp
+          armed_triggers.cpp
           catch_up.cpp
           clock.cpp
           corrupt.cpp
@@ -13,6 +14,7 @@ squall_library(
           member.cpp
           member_words.cpp
           message.cpp
+          message_purpose.cpp
           mistake.cpp
           operator.cpp
           packet.cpp
@@ -27,6 +29,7 @@ squall_library(
           timetable.cpp
           topology.cpp
           transfer.cpp
+          trigger.cpp
           user_fault.cpp
   DEPS squall_history
   THIRD_PARTY fmt::fmt)

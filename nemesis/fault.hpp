@@ -32,8 +32,8 @@ struct Link {
     friend auto operator<=>(const Link&, const Link&) = default;
 };
 
-/// What happens to one message, or to the messages of one type, while all others pass. Only the
-/// simulator applies it.
+/// What happens to one message, or to the messages of one type, while all others pass. The
+/// packets of a service have no types, so it does not apply to them.
 struct MessageRule {
     enum class Effect : std::uint8_t { none, hold, drop, duplicate };
     Effect effect = Effect::none;
@@ -119,6 +119,9 @@ struct PowerFault {
     std::vector<NodeId> nodes;
     std::uint32_t bit_flips = 0;    ///< In each node's files meanwhile, however well synced.
     std::uint32_t truncations = 0;  ///< Files cut short on each node. Real processes only.
+
+    /// Damage selects among files instead of bytes. Real processes only.
+    bool any_file = false;
 
     /// Whether synced data is damaged too.
     [[nodiscard]] bool corrupts() const { return bit_flips > 0 || truncations > 0; }
@@ -218,6 +221,48 @@ struct Fault {
     std::string detail;  ///< In words: "cut {n1 n2} | {n3 n4 n5}".
     std::vector<NodeId> targets;
     Action action;
+    bool triggered = false;  ///< An event chose the moment, so a power loss waits for no write.
+};
+
+/// What a node does to fire a trigger: it sends a message to a peer, or calls its disk.
+/// `start` is any disk call of the next process that starts.
+enum class TriggerEvent : std::uint8_t { message, write, fsync, rename, start };
+
+/// The target of a triggered fault: the node that had the event, the receiver of its message, both,
+/// or the nodes that the entry would hit without a trigger. Only `planned` uses its `action`.
+enum class TriggerTarget : std::uint8_t { source, receiver, both, planned };
+
+/// In files, in the order of the enumerators.
+inline constexpr std::array<std::string_view, 5> trigger_event_names{
+    "message", "write", "fsync", "rename", "start"};
+inline constexpr std::array<std::string_view, 4> trigger_target_names{
+    "source", "receiver", "both", "planned"};
+
+/// The event that a fault waits for, from its planned time on. Entries with equal times and
+/// conditions follow the same event.
+struct Trigger {
+    TriggerEvent event = TriggerEvent::message;
+    /// A message's type or kind (nemesis/armed_triggers.hpp), or a part of a file's name. Empty:
+    /// any.
+    std::string kind{};
+    NodeId node = 0;  ///< Only this node's events match. 0: those of all nodes.
+    /// An event matches only if its node had none of the same kind for this long.
+    Duration quiet{};
+    std::uint32_t skip = 0;  ///< The number of matching events that pass first.
+    Duration within{};       ///< The fault is skipped if no event comes in this time.
+    Duration delay{};        ///< From the event to the injection.
+    TriggerTarget target = TriggerTarget::source;
+    Duration waited{};  ///< Realised: from the planned time to the injection.
+    friend bool operator==(const Trigger&, const Trigger&) = default;
+};
+
+/// An event that fired the trigger of fault `id`.
+struct Triggered {
+    FaultId id = 0;
+    NodeId node = 0;
+    NodeId receiver = 0;        ///< 0 for disk events.
+    std::string kind{};         ///< The message's kind, or the file's name.
+    std::uint32_t skipped = 0;  ///< The messages of this kind that the trigger let pass.
 };
 
 /// An entry of a plan's schedule: when, and what kind. The class resolves it to a Fault when its
@@ -235,6 +280,7 @@ struct PlannedFault {
     /// Goes on with the injection that the entry of its class before it belongs to: hits the same
     /// nodes, and that entry ends the moment this one begins.
     bool continues = false;
+    std::optional<Trigger> when{};
 };
 
 /// What is known of the cluster when a fault is resolved.

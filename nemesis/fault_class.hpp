@@ -38,6 +38,12 @@ struct ScheduleParameters {
     bool reboot_after_errors = false;
     Rollback rollback = Rollback::none;
     bool mistakes = false;  ///< Whether class `operator` includes them.
+    /// Lengths have a long tail, and shapes vary more. The retries of stored plans do without.
+    bool wide = false;
+    /// Only the first injection may begin after this time.
+    Time last_start = Time::max();
+    /// Faults that can last for any time, and leave a majority running, last at least until then.
+    Time held{};
 };
 
 using history::Abilities;

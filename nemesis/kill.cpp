@@ -219,9 +219,9 @@ bool append_staggered(const Timetable& timetable,
 }
 
 /// A subset restart takes nearly a whole episode, and it is what convicts nodes that forget
-/// something. So the first episode begins with one, and half of the others do.
-bool opens_episode(const Timetable& timetable, const ScheduleParameters& parameters) {
-    return parameters.episode && (!parameters.proven || timetable.draw(3) % 2 == 0);
+/// something. So the first episode begins with one.
+bool opens_episode(const ScheduleParameters& parameters) {
+    return parameters.episode && !parameters.proven;
 }
 
 class Kill final : public BuiltInClass {
@@ -232,7 +232,7 @@ class Kill final : public BuiltInClass {
         const ScheduleParameters& parameters) const override {
         std::vector<PlannedFault> faults;
         for (Timetable timetable(parameters, name()); !timetable.over();) {
-            std::string_view shape = faults.empty() && opens_episode(timetable, parameters)
+            std::string_view shape = faults.empty() && opens_episode(parameters)
                                          ? subset_restart
                                          : timetable.shape(kill_shapes);
             if (shape == subset_restart && parameters.nodes >= 3 &&
@@ -241,7 +241,7 @@ class Kill final : public BuiltInClass {
                 continue;
             }
             shape = shape == subset_restart ? "all" : shape;
-            const Duration duration = timetable.duration(shape, down_time);
+            const Duration duration = timetable.lasting(shape, down_time);
             const FaultId id = parameters.first_id + faults.size();
             const PlannedFault entry = entry_at(timetable, id, name(), shape, duration);
             if (!append_staggered(timetable, entry, parameters, faults)) {

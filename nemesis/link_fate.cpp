@@ -67,4 +67,29 @@ Fate decide_fate(const LinkRule& rule,
     return fate;
 }
 
+void MessageFilter::set_rule(const MessageRule& rule) {
+    if (rule != rule_) {
+        rule_ = rule;
+        matched_type_.reset();
+    }
+}
+
+void MessageFilter::apply(std::string_view type, Fate& fate) {
+    using Effect = MessageRule::Effect;
+    const bool matches = matched_type_ ? !rule_.once && type == *matched_type_
+                                       : rule_.type.empty() || type == rule_.type;
+    if (rule_.effect == Effect::none || !matches) {
+        return;
+    }
+    matched_type_ = type;
+    if (rule_.effect == Effect::drop) {
+        fate.dropped = true;
+    } else if (rule_.effect == Effect::duplicate) {
+        fate.copy_after = rule_.delay;
+    } else {
+        fate.held_back = true;
+        fate.delay += rule_.delay;
+    }
+}
+
 }  // namespace squall::nemesis

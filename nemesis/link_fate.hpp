@@ -26,4 +26,16 @@ struct Fate {
                                Link link,
                                std::uint64_t ordinal);
 
+/// Applies the message rule of one link, and remembers what it has matched.
+class MessageFilter {
+  public:
+    /// A different rule starts anew.
+    void set_rule(const MessageRule& rule);
+    void apply(std::string_view type, Fate& fate);
+
+  private:
+    MessageRule rule_;
+    std::optional<std::string> matched_type_;
+};
+
 }  // namespace squall::nemesis

@@ -7,6 +7,7 @@
 #include <fmt/format.h>
 
 #include "history/random.hpp"
+#include "nemesis/armed_triggers.hpp"
 #include "nemesis/built_in_class.hpp"
 #include "nemesis/targets.hpp"
 #include "nemesis/timetable.hpp"
@@ -18,7 +19,9 @@ constexpr std::array<std::string_view, 4> effect_names{"none", "hold", "drop", "
 constexpr std::array<std::string_view, 4> message_shapes{"hold", "hold", "drop", "duplicate"};
 constexpr DurationRange message_duration{1.2, 4};
 
-/// A shape is an effect, optionally followed by a colon and a message type.
+/// A shape is an effect, optionally followed by a colon and a message type. An entry that waits
+/// for a message takes the type of that message by default; without targets, it affects all of that
+/// type.
 class MessageClass final : public BuiltInClass {
   public:
     using BuiltInClass::BuiltInClass;
@@ -40,16 +43,23 @@ class MessageClass final : public BuiltInClass {
             return std::nullopt;
         }
         const history::Stream stream(planned.draw, name());
+        const bool at_message = planned.when && planned.when->event == TriggerEvent::message;
+        const bool untargeted = at_message && planned.nodes.empty();
+        const std::string seen(at_message ? type_of_kind(planned.when->kind) : "");
         const MessageRule rule{
             .effect = *effect,
-            .type = colon == std::string::npos ? "" : planned.shape.substr(colon + 1),
-            .once = stream.below(3, 0, 0) == 0,
+            .type = colon == std::string::npos ? seen : planned.shape.substr(colon + 1),
+            .once = !untargeted && stream.below(3, 0, 0) == 0,
             .delay = *effect == MessageRule::Effect::drop ? Duration{} : planned.duration};
         const NodeId node =
             planned.nodes.empty() ? shuffled(view.nodes, planned.draw).front() : planned.nodes[0];
         constexpr std::array<std::string_view, 3> places{"from", "to", "on all links"};
-        const std::string_view place = places.at(stream.below(places.size(), 1, 0));
+        std::string_view place =
+            untargeted ? places.back() : places.at(stream.below(places.size(), 1, 0));
         const bool everywhere = place == places.back();
+        if (at_message && !everywhere) {
+            place = planned.when->target == TriggerTarget::receiver ? "to" : "from";
+        }
         LinkFault links;
         for (const Link& link : one_way(view.nodes, view.nodes)) {
             if (everywhere || (place == "from" ? link.from : link.to) == node) {
@@ -96,9 +106,8 @@ const FaultClass& message_class() {
     static const MessageClass instance({
         .name = message_fault,
         .description = "holds, drops or duplicates one message or one message type for longer "
-                       "than an election timeout; only in the simulator, and only if requested by "
-                       "name",
-        .needs = {.abilities = {Ability::simulation, Ability::links}, .nodes = 2},
+                       "than an election timeout; only if requested by name",
+        .needs = {.abilities = {Ability::messages, Ability::links}, .nodes = 2},
         .only_when_asked = true,
     });
     return instance;

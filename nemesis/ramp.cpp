@@ -1,7 +1,9 @@
 // A direction that grows slower and slower: what timeouts that adapt, and leases, are measured by.
 // Each injection is a stair of link faults, one longer delay after the other.
+#include <algorithm>
 #include <array>
 
+#include "history/number_text.hpp"
 #include "history/random.hpp"
 #include "nemesis/built_in_class.hpp"
 #include "nemesis/targets.hpp"
@@ -60,6 +62,98 @@ LinkFault links_of(const Nodes& nodes, const Nodes& rest, bool outward, Duration
     return links;
 }
 
+// A step of a wide ramp states its delay in milliseconds, as in "leader:800" or "from:0:cut", so
+// the delay does not depend on the step's duration.
+constexpr std::array wide_ramp_shapes{towards,
+                                      from,
+                                      leader_shape,
+                                      leader_shape,
+                                      leader_shape,
+                                      leader_shape,
+                                      leader_shape,
+                                      leader_shape,
+                                      leader_shape,
+                                      leader_shape};
+constexpr std::string_view cut_suffix = ":cut";
+constexpr std::uint32_t ramp_delay_ms_max = 3'600'000;
+
+struct RampStep {
+    std::string_view shape;
+    Duration delay{};
+    bool cuts = false;
+};
+
+/// Returns nothing if the shape is malformed.
+std::optional<RampStep> ramp_step_of(const PlannedFault& planned) {
+    std::string_view shape = planned.shape;
+    if (shape == leader_shape) {
+        const std::uint64_t number = planned.draw % leader_numbers;
+        return RampStep{shape, leader_delay(number, planned.duration), number > leader_stairs};
+    }
+    if (std::ranges::count(ramp_shapes, shape) > 0) {
+        return RampStep{shape,
+                        planned.duration * static_cast<Duration::rep>(planned.draw) / slope,
+                        shape == towards_then_cut && planned.draw >= stairs};
+    }
+    const bool cuts = shape.ends_with(cut_suffix);
+    shape.remove_suffix(cuts ? cut_suffix.size() : 0);
+    const std::size_t colon = shape.find(':');
+    if (colon == std::string_view::npos ||
+        std::ranges::count(wide_ramp_shapes, shape.substr(0, colon)) == 0) {
+        return std::nullopt;
+    }
+    const auto delay = history::parse_number<std::uint32_t>(shape.substr(colon + 1));
+    if (!delay || *delay > ramp_delay_ms_max) {
+        return std::nullopt;
+    }
+    return RampStep{shape.substr(0, colon), milliseconds(*delay), cuts};
+}
+
+/// The delay rises and is held. Then the other direction is cut until the last late message has
+/// arrived. New messages queue behind those, so they need no delay, and none outlasts the ramp.
+/// Returns the end.
+Time add_wide_ramp(const Timetable& timetable,
+                   const ScheduleParameters& parameters,
+                   std::vector<PlannedFault>& faults) {
+    const history::Stream stream(timetable.draw(), "nemesis/ramp/wide");
+    const auto between = [&stream](std::uint64_t purpose, double low, double high) {
+        return low + (high - low) * stream.unit(purpose, 0);
+    };
+    const std::string_view shape = timetable.shape(wide_ramp_shapes);
+    const bool at_leader = shape == leader_shape;
+    // Both are multiples of the final delay.
+    const double rise = between(0, 0.45, 1);
+    const double hold = between(1, 0.2, 1);
+    // A leader's old responses must outlast an election and a write. Longer delays are rare,
+    // because they take much time, and many systems give up the connection.
+    const double highest = between(3, 0, 1) < 0.1 ? 8 : 2.5;
+    const double timeouts = at_leader ? between(2, 1.9, highest) : between(2, 0.3, highest / 2);
+    const Duration peak =
+        std::min(scaled(parameters.election_timeout, timeouts),
+                 scaled(parameters.length - timetable.start(), 1 / (rise + hold + 1)));
+
+    PlannedFault entry = entry_at(timetable, 0, "ramp", shape, {});
+    if (!at_leader) {
+        entry.nodes = {static_cast<NodeId>(1 + timetable.draw() % parameters.nodes)};
+    }
+    const auto add = [&](Duration delay, Duration duration, std::string_view suffix) {
+        entry.shape = std::string(shape) + ":" + std::to_string(delay / milliseconds(1)) +
+                      std::string(suffix);
+        entry.duration = duration;
+        faults.push_back(entry);
+        entry.at += duration;
+        entry.continues = true;
+        ++entry.draw;
+    };
+    const auto steps = static_cast<Duration::rep>(at_leader ? leader_stairs : stairs);
+    for (Duration::rep step = 1; step < steps; ++step) {
+        add(peak * step / steps, scaled(peak, rise) / steps, "");
+    }
+    add(peak, scaled(peak, hold), "");
+    add({}, peak, cut_suffix);
+    return entry.at;
+}
+
 class Ramp final : public BuiltInClass {
   public:
     using BuiltInClass::BuiltInClass;
@@ -69,7 +163,9 @@ class Ramp final : public BuiltInClass {
         std::vector<PlannedFault> faults;
         for (Timetable timetable(parameters, name()); !timetable.over();) {
             const std::string_view shape = timetable.shape(ramp_shapes);
-            if (shape == leader_shape) {
+            if (parameters.wide) {
+                timetable.advance(add_wide_ramp(timetable, parameters, faults) - timetable.start());
+            } else if (shape == leader_shape) {
                 // These last long, so the cluster also gets more time to work after them.
                 const Time end = add_leader_ramp(timetable, faults);
                 timetable.advance(end - timetable.start() + parameters.interval / 2);
@@ -83,29 +179,30 @@ class Ramp final : public BuiltInClass {
 
     [[nodiscard]] std::optional<Fault> resolve(const PlannedFault& planned,
                                                const ClusterView& view) const override {
-        const bool at_leader = planned.shape == leader_shape;
-        const bool known = at_leader || planned.shape == towards || planned.shape == from ||
-                           planned.shape == towards_then_cut;
-        const Nodes targets = at_leader ? choose_targets(planned, view) : planned.nodes;
-        const Nodes rest = others(view.nodes, targets);
-        if (!known || targets.empty() || rest.empty()) {
+        const std::optional<RampStep> step = ramp_step_of(planned);
+        if (!step) {
             return std::nullopt;
         }
-        const std::uint64_t number = at_leader ? planned.draw % leader_numbers : planned.draw;
-        const Duration delay = at_leader
-                                   ? leader_delay(number, planned.duration)
-                                   : planned.duration * static_cast<Duration::rep>(number) / slope;
-        const bool outward = planned.shape == from;
+        const auto& [shape, delay, cuts] = *step;
+        PlannedFault aimed = planned;
+        aimed.shape = shape;
+        const Nodes targets = shape == leader_shape ? choose_targets(aimed, view) : planned.nodes;
+        const Nodes rest = others(view.nodes, targets);
+        if (targets.empty() || rest.empty()) {
+            return std::nullopt;
+        }
+        const bool outward = shape == from;
         LinkFault links = links_of(targets, rest, outward, delay);
         std::string words = "delay " + std::to_string(duration_cast<milliseconds>(delay).count()) +
                             " ms " + (outward ? "from " : "to ") + to_text(targets);
-        const bool cuts = (at_leader && number > leader_stairs) ||
-                          (planned.shape == towards_then_cut && number >= stairs);
         if (cuts) {
-            for (const Link& link : one_way(targets, rest)) {
+            for (const Link& link : outward ? one_way(rest, targets) : one_way(targets, rest)) {
                 links.rules.emplace(link, LinkRule{.cut = true});
             }
-            words += ", cut what it sends";
+            words = delay == Duration{}
+                        ? (outward ? "backlog from " : "backlog to ") + to_text(targets)
+                        : words;
+            words += outward ? ", cut what it receives" : ", cut what it sends";
         }
         return Fault{planned.name, words, targets, links};
     }

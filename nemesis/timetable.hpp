@@ -39,6 +39,10 @@ class Timetable {
     /// that another leader can be elected.
     [[nodiscard]] Duration duration(std::string_view shape, DurationRange range) const;
 
+    /// Like `duration`, for a fault that can last for any time. In a wide schedule, the result has
+    /// a long tail unless the shape stops a majority.
+    [[nodiscard]] Duration lasting(std::string_view shape, DurationRange range) const;
+
     /// Each round through `shapes` is a permutation of them, so that a short run sees most. The
     /// first injection is one that cannot miss: not "leader", no jump of the wall clock.
     [[nodiscard]] std::string_view shape(std::span<const std::string_view> shapes) const;
@@ -56,6 +60,7 @@ class Timetable {
 
     ScheduleParameters parameters_;
     history::Stream stream_;
+    bool cuts_;  ///< The shape "majority" leaves one connected.
     std::uint64_t ordinal_ = 0;
     Time start_{};
 };

@@ -57,7 +57,8 @@ class Generator {
 
     /// Operation `ordinal` (from 0) of a slot; called once, when the operation is invoked.
     /// Arguments that depend on the state of the object (a cas's expected value) are taken from
-    /// what `observe` has seen.
+    /// what `observe` has seen. If a workload has transactions, or a model of plain objects, any
+    /// client may send the operation, skip it, or read its keys instead.
     [[nodiscard]] virtual Request operation(std::uint32_t slot, std::uint64_t ordinal) = 0;
 
     /// Every completion of the run, in order, with what was asked.

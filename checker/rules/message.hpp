@@ -28,8 +28,9 @@ struct LogId {
 };
 
 struct Entry {
-    Term term = 0;             ///< 0: unknown.
-    std::uint64_t digest = 0;  ///< Of content that is equal on all nodes. 0: unknown.
+    Term term = 0;                    ///< 0: unknown.
+    std::uint64_t digest = 0;         ///< Of content that is equal on all nodes. 0: unknown.
+    std::optional<Duration> lease{};  ///< Of a configuration that sets the length of leases.
 };
 
 enum class Kind : std::uint8_t {

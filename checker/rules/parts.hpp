@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "checker/rules/cluster.hpp"
+#include "checker/rules/leases.hpp"
 #include "checker/rules/promises.hpp"
 #include "checker/rules/replication.hpp"
 #include "checker/rules/rules.hpp"
@@ -28,6 +29,7 @@ struct RuleChecker::Parts {
     Voting voting;
     Replication replication;
     std::map<NodeId, OwedLog> logs;
+    Leases leases;
     std::string suspended;
 };
 

@@ -24,9 +24,11 @@ class OwedLog {
     /// Its term is 0 if a snapshot covers it.
     [[nodiscard]] LogId owed() const { return owed_; }
 
+    /// Returns 0 if the log does not have that index.
+    [[nodiscard]] Term term_at(Index index) const;
+
   private:
     void truncate_from(Index index);
-    [[nodiscard]] Term term_at(Index index) const;
 
     LogId owed_;
     Index first_ = 1;

@@ -102,6 +102,7 @@ void RuleChecker::sent(const Message& message) {
         node.has_started = true;
         parts_->sent(node, message);
         parts_->infer_from_sent(node, message);
+        parts_->leases.sent(cluster, node, message);
     }
 }
 
@@ -151,6 +152,7 @@ void RuleChecker::started(NodeId id) {
     node.process.term = node.process.start_term = {node.promised.term, node.promised_by};
     node.process.stable_at = node.now;
     node.acknowledged.before_restart = true;
+    parts_->leases.started(id);
     node.heard = {};
 }
 
@@ -167,6 +169,9 @@ void RuleChecker::lost_state(NodeId node) {
 
 void RuleChecker::clock_fault(NodeId id, bool active) {
     Node& node = parts_->cluster.node(id);
+    if (active) {
+        parts_->leases.release(id);
+    }
     node.clock_fault = active;
     node.impaired = node.impaired || active;
     node.process.stable_at = node.now;

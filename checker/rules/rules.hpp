@@ -41,7 +41,9 @@ class RuleChecker {
     /// corrupted disk, or a restart of a program that promises no durability. Its promises are
     /// void, also at its next start, and so are the rules that rest on them.
     void lost_state(NodeId node);
-    /// The node's clock may be wrong from now on, or is right again.
+    /// A clock fault, a pause or a disk fault (including errors) begins, or the last one ends.
+    /// Meanwhile timeouts are not checked. The node may reject entries until it accepts one
+    /// afterwards.
     void clock_fault(NodeId node, bool active);
     /// Ends all checking, because the source can no longer keep this contract. Findings stay.
     /// `missing` is a noun phrase for RuleStatus.

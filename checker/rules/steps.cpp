@@ -56,6 +56,34 @@ void check_log_state(Cluster& cluster, const Node& node, const Step& step) {
     }
 }
 
+/// The exact log also shows entries of earlier leaders. A compacted entry is committed, so it
+/// matches that of every later leader.
+void check_rejection_in_step(Cluster& cluster,
+                             const Node& node,
+                             const OwedLog& log,
+                             const Step& step,
+                             const Message& response) {
+    // Another input may have changed the log or the term.
+    if (!step.single_input || step.received.empty() || step.started || step.log_changed) {
+        return;
+    }
+    const Message& request = step.received.front();
+    if (request.kind != Kind::append_request || !request.log || request.to != node.id ||
+        request.term != step.before.term || request.token != response.token) {
+        return;
+    }
+    const LogId previous = *request.log;
+    const Term held = log.term_at(previous.index);
+    if (held == 0 ? previous.index <= std::min(step.commit, step.last.index)
+                  : held == previous.term) {
+        cluster.report(Rule::keep_acknowledged,
+                       node,
+                       fmt::format("rejected an append after entry {}, although its log matched",
+                                   previous.index),
+                       {keep(response)});
+    }
+}
+
 }  // namespace
 
 void RuleChecker::recovered(NodeId node, std::uint64_t incarnation, const Recovered& found) {
@@ -124,6 +152,8 @@ void RuleChecker::Parts::response_in_step(Node& node, const Step& step, const Me
         if (!step.reconfigured && std::ranges::any_of(step.received, is_request)) {
             node.heard = {step.now, response.term, response.to, node.lease};
         }
+    } else if (response.kind == Kind::append_response && !response.granted) {
+        check_rejection_in_step(cluster, node, logs[node.id], step, response);
     } else if (response.granted && response.index && response.term == node.term) {
         // In any other term, a later leader may have replaced the entries.
         check_durable(cluster, node, response, *response.index);

@@ -20,9 +20,12 @@ void Voting::request_sent(Node& node, const Message& request) {
         }
         check_candidate_log(node, claim, *request.log);
     }
-    // Some Rafts keep the flag when the election of a transfer times out and is repeated.
+    // Some Rafts keep the flag when the election of a transfer times out and is repeated. Winning
+    // it ends the transfer.
+    const bool used =
+        node.process.led_term >= node.process.transfer_term && node.process.led_term < request.term;
     if (request.transfer && request.term > node.process.transfer_term &&
-        (cluster_.setup.steps || node.process.transfer_term == 0)) {
+        (cluster_.setup.steps || node.process.transfer_term == 0 || used)) {
         cluster_.report(
             Rule::transfer_requested,
             node,

@@ -170,6 +170,7 @@ class TraceChecker::Impl {
         const TraceEventId event = TraceEventId::of(record);
         hashes_.applied(event, snapshot.index, snapshot.term, snapshot.hash);
         if (!snapshot.installed) {
+            configurations_.took(record, snapshot);
             return;
         }
         monotone_.installs(record, life, snapshot.index);

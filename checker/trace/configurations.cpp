@@ -58,6 +58,12 @@ void Configurations::told(const TraceRecord& record,
         TraceEventId::of(record),
         !traced.strict && index > 0 && index <= std::max(traced.commit, traced.applied)};
     if (index == 0) {
+        // Another Raft may begin with its initial members, and then replay the later ones.
+        if (traced.strict && traced.applied > 0 && life.configurations.empty() &&
+            life.appended_end == 0 && life.installed == 0) {
+            snapshots_[traced.applied].recovered = next;
+            compare_at_snapshot(traced.applied);
+        }
         life.configurations.clear();
     } else if (!life.configurations.empty()) {
         const auto& [last, told] = *std::prev(life.configurations.end());
@@ -172,6 +178,32 @@ void Configurations::appended(const TraceRecord& record, const TraceAppend& appe
     life.configurations.erase(
         life.configurations.lower_bound(std::max<std::uint64_t>(append.first, 1)),
         life.configurations.end());
+}
+
+void Configurations::took(const TraceRecord& record, const TraceSnapshot& snapshot) {
+    const auto& known = life_of(record).configurations;
+    const auto after = known.upper_bound(snapshot.index);
+    // A configuration without an entry may belong to a later snapshot that is being installed.
+    if (after != known.begin() && std::prev(after)->first > 0) {
+        snapshots_[snapshot.index].logged = std::prev(after)->second;
+        compare_at_snapshot(snapshot.index);
+    }
+}
+
+void Configurations::compare_at_snapshot(std::uint64_t index) {
+    const auto& [logged, recovered] = snapshots_.at(index);
+    if (logged && recovered &&
+        electors(logged->configuration) != electors(recovered->configuration)) {
+        invariant_.violate(recovered->event,
+                           logged->event,
+                           fmt::format("n{} restarted from the snapshot at index {} with the "
+                                       "voters {}, but the log up to there has {}",
+                                       recovered->event.node,
+                                       index,
+                                       in_words(electors(recovered->configuration)),
+                                       in_words(electors(logged->configuration))),
+                           Anomaly::other_configuration);
+    }
 }
 
 void Configurations::installs(const TraceRecord& record,

@@ -36,6 +36,9 @@ class Configurations {
     /// The node's log has other entries from `first` on.
     void appended(const TraceRecord& record, const TraceAppend& append);
 
+    /// The node has taken a snapshot of its own.
+    void took(const TraceRecord& record, const TraceSnapshot& snapshot);
+
     /// The node installs a snapshot. `life` is still the state before.
     void installs(const TraceRecord& record, const TracedLife& life, const TraceSnapshot& snapshot);
 
@@ -84,6 +87,15 @@ class Configurations {
 
     void settle_overlap(const TraceRecord& record, const TraceCommit& commit);
 
+    /// The members at the index of a snapshot. Traces of different nodes come in any order.
+    struct AtSnapshot {
+        std::optional<Told> logged;
+        std::optional<Told> recovered;
+    };
+
+    void compare_at_snapshot(std::uint64_t index);
+
+    std::map<std::uint64_t, AtSnapshot> snapshots_;
     TraceOrder order_;
     TraceInvariant invariant_{
         "membership", "Cluster membership changes (§6)", "configuration", TraceInvariant::IfTold{}};

@@ -1,6 +1,7 @@
 squall_library(
   squall_harness_campaign COLD UNIT experiments
-  SOURCES attempts_log.cpp
+  SOURCES admission.cpp
+          attempts_log.cpp
           executor.cpp
           failed_run.cpp
           shrink.cpp

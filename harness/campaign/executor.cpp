@@ -1,7 +1,9 @@
 #include "harness/campaign/executor.hpp"
 
+#include <algorithm>
 #include <filesystem>
 #include <mutex>
+#include <sys/resource.h>
 #include <system_error>
 #include <utility>
 
@@ -58,6 +60,16 @@ void Trial::explain() {
 void Trial::keep(const std::string& directory) {
     std::error_code error;
     auto* simulated = std::get_if<experiment::SimulatedRun>(&run_);
+    if (simulated == nullptr && directory_.starts_with(directory + "/")) {
+        for (fs::directory_iterator entry(directory_, error), end; !error && entry != end;
+             ++entry) {
+            fs::rename(entry->path(), directory / entry->path().filename(), error);
+        }
+        if (error) {
+            throw Failure("cannot move the run out of " + directory_ + ": " + error.message());
+        }
+        fs::remove(std::exchange(directory_, directory), error);
+    }
     if (simulated == nullptr && directory != directory_) {
         fs::remove_all(directory, error);
     }
@@ -156,6 +168,12 @@ Trial Processes::run(const Plan& plan, const TrialOptions& options) {
 }
 
 void Processes::prepare(const Plan& plan) {
+    // The usual soft limit of 1024 open files is enough for only a few clusters.
+    constexpr rlim_t files_wanted = 16384;
+    if (rlimit files{}; ::getrlimit(RLIMIT_NOFILE, &files) == 0 && files.rlim_cur < files_wanted) {
+        files.rlim_cur = std::min(files.rlim_max, files_wanted);
+        ::setrlimit(RLIMIT_NOFILE, &files);
+    }
     // Only a process with one thread can enter a user namespace.
     if (traits_of(plan).needs_namespaces) {
         os::gain_network_rights();

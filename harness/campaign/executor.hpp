@@ -42,7 +42,7 @@ class Trial {
     void explain();
 
     /// Makes `directory` a complete run directory with reports. A run on real processes that ran
-    /// elsewhere replaces its content. Throws Failure.
+    /// elsewhere replaces its content; one that ran in a subdirectory moves up. Throws Failure.
     void keep(const std::string& directory);
 
   private:

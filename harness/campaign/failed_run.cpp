@@ -48,6 +48,7 @@ std::optional<FailedRun> failed_run(const std::string& directory,
     FailedRun run;
     run.directory = directory;
     run.command = results.command;
+    run.node_binary = results.node_binary;
     run.check = check.empty() ? check_to_preserve(results) : check;
     if (run.check.empty()) {
         return std::nullopt;

@@ -16,6 +16,7 @@ struct FailedRun {
     std::string command;  ///< run or sim: where it failed.
     std::string check;    ///< The one that every smaller plan has to fail, too.
     shrink::ObservedRun observed;
+    std::string node_binary = {};  ///< As in Results.
 };
 
 /// A run that is at hand. `check` empty: the rule on messages that is the cause, or else the first

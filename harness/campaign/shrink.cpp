@@ -11,6 +11,7 @@
 
 #include <fmt/format.h>
 
+#include "harness/campaign/admission.hpp"
 #include "harness/campaign/attempts_log.hpp"
 #include "harness/campaign/sweep.hpp"
 #include "harness/experiment/live_line.hpp"
@@ -112,7 +113,10 @@ class RepeatedShrinking {
                fmt::format(
                    "{} {}", task.run.check, history::stream_hash(to_json(task.run.observed.plan))),
                fingerprint_of(task)),
-          cores_(std::max(1U, std::thread::hardware_concurrency())),
+          searched_(shrink::is_searched(task.run.observed.plan)),
+          cores_(!searched_              ? std::max(1U, std::thread::hardware_concurrency())
+                 : task.options.jobs > 0 ? task.options.jobs
+                                         : clusters_max()),
           search_(task.run.observed,
                   {.budget = task.options.budget,
                    .cores = cores_,
@@ -126,7 +130,7 @@ class RepeatedShrinking {
         }
         task_.executor.prepare(task_.run.observed.plan);
         // A run of a few operations needs less than half a core.
-        const unsigned workers = 2 * cores_;
+        const unsigned workers = searched_ ? cores_ : 2 * cores_;
         sweep({.count = workers, .threads = workers, .ahead = workers}, [this](std::uint64_t) {
             work();
             return [] { return true; };
@@ -186,10 +190,11 @@ class RepeatedShrinking {
             while (!search_.over()) {
                 if (task_.interrupted()) {
                     search_.stop();
-                } else if (const auto next = search_.next(task_.elapsed())) {
+                } else if (const auto next = next_run()) {
                     lock.unlock();
                     const RunResult result = carry_out(*next);
                     lock.lock();
+                    --running_;
                     learn(*next, result);
                 } else {
                     report();
@@ -205,6 +210,19 @@ class RepeatedShrinking {
             throw;
         }
         changed_.notify_all();
+    }
+
+    std::optional<NextRun> next_run() {
+        if (searched_ && task_.options.jobs == 0 &&
+            !admission_.has_room(task_.elapsed(), running_, machine_load())) {
+            return std::nullopt;
+        }
+        std::optional<NextRun> next = search_.next(task_.elapsed());
+        if (next) {
+            admission_.start();
+            ++running_;
+        }
+        return next;
     }
 
     /// Called without the lock.
@@ -277,10 +295,13 @@ class RepeatedShrinking {
 
     ShrinkTask& task_;
     AttemptsLog log_;
+    const bool searched_;
     const unsigned cores_;
     std::mutex mutex_;  ///< Guards the log and the members below.
     std::condition_variable changed_;
     Search search_;
+    Admission admission_;
+    unsigned running_ = 0;
     std::deque<std::string> kept_;  ///< Directories of failing runs, the latest last.
     std::optional<Search::Stage> told_;
 };

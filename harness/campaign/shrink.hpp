@@ -28,6 +28,7 @@ struct ShrinkOptions {
     /// After a request, the smallest plan so far is the result.
     const std::atomic<int>* stop_requests = nullptr;
     bool quiet = false;  ///< Print neither progress nor a summary.
+    unsigned jobs = 0;   ///< Parallel runs of a searched plan. 0: as many as the machine carries.
 };
 
 /// If the failure was reproduced, the existing `directory` receives plan.json and, if there is one,

@@ -12,6 +12,7 @@
 #include "harness/experiment/stopwatch.hpp"
 #include "harness/failure.hpp"
 #include "harness/remark.hpp"
+#include "harness/report/words.hpp"
 #include "harness/shrink/size.hpp"
 
 namespace squall::harness::campaign {
@@ -34,7 +35,7 @@ class ShrinkWork {
     void note(const Shrunk& shrunk) const;
     [[nodiscard]] Reproduction measured(const Shrunk& shrunk) const;
     [[nodiscard]] Shrinkage shrinkage(const Shrunk& shrunk) const;
-    void print(const Shrunk& shrunk) const;
+    [[nodiscard]] Results told_of(const Shrunk& shrunk) const;
 
     const FailedRun& run_;
     const ShrinkOptions& options_;
@@ -61,7 +62,7 @@ Shrunk ShrinkWork::go(Executor& executor) {
         forget_shrinkage(run_.directory);
     }
     if (!options_.quiet) {
-        print(shrunk);
+        print_shrunk(told_of(shrunk), shrunk, experiment::seconds_since(begun_));
     }
     return shrunk;
 }
@@ -80,16 +81,18 @@ void ShrinkWork::nothing_found(const Shrunk& shrunk, bool deterministic) const {
               runs == 0 ? std::string("before the time ran out")
                         : fmt::format("in {} runs of the same plan", runs));
     if (!deterministic && shrunk.base.runs == 0) {
-        print_out("  allow more time with --budget\n");
+        print_out("  allow more time with squall shrink --budget\n");
     } else if (!deterministic) {
         print_out(
             "  it occurs in fewer than one in {} runs, which is too rare for a budget of {:.0f} s; "
-            "allow more with --budget\n",
+            "allow more with squall shrink --budget\n",
             shrunk.base.runs,
             history::to_seconds(options_.budget));
     }
     if (earlier) {
         print_out("  the earlier result stays in {}\n", directory_);
+    } else if (!deterministic) {
+        print_out("  replay      {}\n", report::reproduce_command(told_of(shrunk)));
     }
 }
 
@@ -97,6 +100,7 @@ void ShrinkWork::nothing_found(const Shrunk& shrunk, bool deterministic) const {
 void ShrinkWork::note(const Shrunk& shrunk) const {
     Results results = experiment::read_results(work_ + "/results.json", shrunk.plan);
     results.plan_given = true;
+    results.node_binary = run_.node_binary;
     results.directory = directory_;
     results.shrunk_from = shrinkage(shrunk);
     results.reproduction = Reproduction{.check = run_.check,
@@ -174,16 +178,17 @@ Reproduction ShrinkWork::measured(const Shrunk& shrunk) const {
             .runs = tried ? shrunk.base.runs : shrunk.runs};
 }
 
-void ShrinkWork::print(const Shrunk& shrunk) const {
+Results ShrinkWork::told_of(const Shrunk& shrunk) const {
     Results told;
     told.command = run_.command;
+    told.node_binary = run_.node_binary;
     told.squall = experiment::called_as();
     told.plan = run_.observed.plan;
     told.directory = run_.directory;
     told.verdict = RunVerdict::invalid;
     told.reproduction = measured(shrunk);
     told.shrunk_to = shrinkage(shrunk);
-    print_shrunk(told, shrunk, experiment::seconds_since(begun_));
+    return told;
 }
 
 }  // namespace

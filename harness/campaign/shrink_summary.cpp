@@ -10,6 +10,7 @@
 #include "harness/remark.hpp"
 #include "harness/report/reproduction.hpp"
 #include "harness/shrink/fault_edits.hpp"
+#include "nemesis/trigger.hpp"
 
 namespace squall::harness::campaign {
 namespace {
@@ -18,6 +19,18 @@ void print_faults_left(const Plan& plan) {
     constexpr std::size_t shown_max = 8;
     for (std::size_t i = 0; i < std::min(plan.faults.size(), shown_max); ++i) {
         const nemesis::PlannedFault& fault = plan.faults[i];
+        if (fault.when) {
+            print_out("  {}  {} for {:.3f} s, at {} after {:.3f} s\n",
+                      i == 0 ? "faults    " : "          ",
+                      fmt::format("{} ({})",
+                                  fault.name,
+                                  nemesis::trigger_target_names.at(
+                                      static_cast<std::size_t>(fault.when->target))),
+                      history::to_seconds(fault.duration),
+                      nemesis::describe(*fault.when),
+                      history::to_seconds(fault.at));
+            continue;
+        }
         print_out("  {}  {} from {:.3f} s to {:.3f} s\n",
                   i == 0 ? "faults    " : "          ",
                   fault.action ? shrink::words_of(*fault.action)

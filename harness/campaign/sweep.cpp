@@ -10,6 +10,8 @@
 #include <utility>
 #include <vector>
 
+#include "harness/campaign/admission.hpp"
+
 namespace squall::harness::campaign {
 namespace {
 
@@ -45,7 +47,8 @@ class Sweep {
             while (const std::optional<std::uint64_t> number = next_number()) {
                 SweepStep step = job(*number);
                 const std::scoped_lock lock(mutex_);
-                done_.emplace(*number, std::move(step));
+                done_.emplace(options_.in_order ? *number : finished_, std::move(step));
+                ++finished_;
                 ready_.notify_one();
             }
         } catch (...) {
@@ -59,15 +62,34 @@ class Sweep {
     }
 
     std::optional<std::uint64_t> next_number() {
+        // Only one thread at a time polls the machine.
+        const std::scoped_lock turn(turn_);
         std::unique_lock lock(mutex_);
         room_.wait(lock,
                    [this] { return ended_ || problem_ || started_ - taken_ < options_.ahead; });
+        while (wants_more()) {
+            if (!options_.paced || admit()) {
+                return started_++;
+            }
+            room_.wait_for(lock, std::chrono::milliseconds(50));
+        }
+        return std::nullopt;
+    }
+
+    [[nodiscard]] bool wants_more() const {
         const bool late = started_ > 0 && std::chrono::steady_clock::now() >= options_.until;
         const bool stopped = options_.stop_requests != nullptr && *options_.stop_requests > 0;
-        if (ended_ || problem_ || late || stopped || started_ == options_.count) {
-            return std::nullopt;
+        return !ended_ && !problem_ && !late && !stopped && started_ < options_.count;
+    }
+
+    bool admit() {
+        const bool room = admission_.has_room(std::chrono::steady_clock::now().time_since_epoch(),
+                                              static_cast<unsigned>(started_ - finished_),
+                                              machine_load());
+        if (room) {
+            admission_.start();
         }
-        return started_++;
+        return room;
     }
 
     /// Returns an empty step when all jobs have ended.
@@ -87,12 +109,15 @@ class Sweep {
     }
 
     const SweepOptions& options_;
+    std::mutex turn_;   ///< Taken before `mutex_`.
     std::mutex mutex_;  ///< Guards the members below, except for the threads.
     std::condition_variable ready_;
     std::condition_variable room_;
     std::map<std::uint64_t, SweepStep> done_;
     std::exception_ptr problem_;
+    Admission admission_;
     std::uint64_t started_ = 0;
+    std::uint64_t finished_ = 0;
     std::uint64_t taken_ = 0;
     std::uint64_t working_ = 0;
     bool ended_ = false;

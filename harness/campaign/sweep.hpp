@@ -20,6 +20,10 @@ struct SweepOptions {
     const std::atomic<int>* stop_requests = nullptr;
     /// Called on the caller's thread a few times per second while no result is ready.
     std::function<void()> waiting = [] {};
+    /// If false, steps are called as their jobs end, so a slow job delays no result.
+    bool in_order = true;
+    /// Each job runs a real cluster, and waits for Admission. `threads` is only the upper limit.
+    bool paced = false;
 };
 
 /// Consumes the result of a job on the caller's thread. Returning false ends the sweep.

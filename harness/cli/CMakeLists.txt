@@ -18,8 +18,11 @@ squall_library(
           man_page.cpp
           plan_flags.cpp
           progress_line.cpp
+          real_run.cpp
           report_command.cpp
           run_command.cpp
+          run_sweeps.cpp
+          search_tally.cpp
           seed_tally.cpp
           shrink_command.cpp
           sim_command.cpp

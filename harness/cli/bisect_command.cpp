@@ -67,6 +67,12 @@ void add_bisect_command(CLI::App& app, Command* chosen) {
             "--runs", flags->options.runs, "Maximum number of runs to reproduce the failure in BAD")
         ->check(CLI::Range(1, 1000))
         ->capture_default_str();
+    command
+        ->add_option("--jobs",
+                     flags->options.jobs,
+                     "Maximum number of real clusters in parallel; default: by the CPU load for a "
+                     "plan of a search, else 1")
+        ->check(CLI::Range(1, 256));
     command->add_option("--out", flags->options.out, "New directory; default: one under runs/");
     command->callback([chosen, flags] { *chosen = [flags] { return run_bisect(*flags); }; });
 }

@@ -167,7 +167,7 @@ int compare_sides(const compare::work::CompareOptions& options,
         session.found.interrupted |= session.stop_requests > 0;
         session.found.compare_seconds = experiment::seconds_since(session.begun);
         if (options.commands() && options.has(Ability::own_raft) &&
-            session.found.decider.total().pairs == 0) {
+            session.found.decider.total().pairs + session.found.decider.total().patch_only == 0) {
             session.found.remarks.emplace_back(
                 "both programs were started with the flags of raft-node; if they use Maelstrom's "
                 "protocol, add --system maelstrom");

@@ -63,8 +63,8 @@ void add_compare_options(CLI::App& command, compare::work::CompareOptions& optio
     command
         .add_option("--jobs",
                     options.jobs,
-                    "Number of compilers, and of simulated pairs, in parallel; for your own "
-                    "system, the maximum number of clusters (default: by the CPU load)")
+                    "Number of compilers, and of simulated pairs, in parallel; also the "
+                    "maximum number of real clusters (default: by the CPU load)")
         ->each([&options](const std::string&) { options.jobs_given = true; })
         ->capture_default_str();
     command.add_option("--plan",

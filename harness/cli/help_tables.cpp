@@ -20,7 +20,7 @@ constexpr std::array command_helps{
     CommandHelp{"squall", {"squall run", "squall help run"}, verdicts},
     CommandHelp{"squall run",
                 {"squall run --faults partition,kill --time-limit 1m",
-                 "squall run --bin ./my-raft -w lin-kv --nodes 3"},
+                 "squall run --bin ./my-raft --search --for 3m"},
                 verdicts},
     CommandHelp{"squall sim",
                 {"squall sim --swarm --seeds 1000", "squall sim --bug stale-read --seed 1"},
@@ -118,7 +118,8 @@ constexpr std::array run_groups{
     workload_flags,
     fault_flags,
     plan_flags,
-    FlagGroup{"Failures", "until-violation until-check shrink no-shrink shrink-budget"},
+    FlagGroup{"Failures",
+              "until-violation until-check until-failure shrink no-shrink shrink-budget"},
     FlagGroup{"Output", "out sweep-summary log-stderr keep-data"}};
 constexpr std::array compare_groups{
     FlagGroup{"Base and patch", "base patch build base-cmd patch-cmd base-set patch-set"},

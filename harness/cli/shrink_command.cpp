@@ -60,6 +60,7 @@ int run(const Options& options) {
         os::live_under_a_reaper();
     }
     if (failed->command != "sim") {
+        failed->node_binary = options.node_binary;
         executor = std::make_unique<campaign::Processes>(
             campaign::NodeProgram{.node_binary = options.node_binary});
     }

@@ -19,7 +19,6 @@
 #include "harness/cli/sweep_progress.hpp"
 #include "harness/cli/typed_values.hpp"
 #include "harness/experiment/budget.hpp"
-#include "harness/experiment/live_line.hpp"
 #include "harness/experiment/run_directory.hpp"
 #include "harness/experiment/this_machine.hpp"
 #include "harness/failure.hpp"
@@ -54,10 +53,7 @@ struct SimOptions {
 /// The totals of the seeds up to the first bad one.
 struct Sweep {
     const std::atomic<int>& stop_requests = watch_stop_signals();
-    std::optional<std::chrono::steady_clock::time_point> until;  ///< No seed is begun after it.
-    std::uint64_t seeds = 0;                                     ///< Asked for.
-    std::chrono::steady_clock::time_point begun = std::chrono::steady_clock::now();
-    std::chrono::steady_clock::time_point shown = begun;
+    SweepMeter meter;
     SweepCoverage total;
     std::uint64_t ok_operations_min = UINT64_MAX;
     std::uint64_t core_steps = 0;
@@ -73,30 +69,6 @@ struct Sweep {
     /// The plans of `bad` and `undecided`, which a search cannot derive from their seeds.
     std::map<std::uint64_t, Plan> kept_plans;
 };
-
-/// Four times a second on a terminal, else twice a minute.
-void show_progress(Sweep& sweep) {
-    const auto now = std::chrono::steady_clock::now();
-    const bool terminal = experiment::on_terminal();
-    const std::chrono::milliseconds pause(terminal ? 250 : 30'000);
-    if (now - sweep.shown < pause) {
-        return;
-    }
-    sweep.shown = now;
-    const std::string text = sweep_progress(
-        {.done = sweep.total.runs,
-         .seeds = sweep.seeds,
-         .unknown = sweep.total.unknown,
-         .seconds = std::chrono::duration<double>(now - sweep.begun).count(),
-         .seconds_left =
-             sweep.until ? std::optional(std::chrono::duration<double>(*sweep.until - now).count())
-                         : std::nullopt});
-    if (terminal) {
-        experiment::show_in_place("  " + text);
-    } else {
-        remark("squall: {}\n", text);
-    }
-}
 
 void note_result(Sweep& sweep,
                  std::uint64_t ordinal,
@@ -122,7 +94,7 @@ void note_result(Sweep& sweep,
         sweep.bad = ordinal;
         sweep.kept_plans[ordinal] = results.plan;
     }
-    show_progress(sweep);
+    sweep.meter.show(sweep.total);
 }
 
 void simulate_seeds(const SimOptions& options, std::uint64_t base, Sweep& sweep) {
@@ -170,7 +142,7 @@ void simulate_seeds(const SimOptions& options, std::uint64_t base, Sweep& sweep)
         {.count = options.seeds,
          .threads = options.jobs,
          .ahead = options.search ? search::Search::lag : std::uint64_t{64} * options.jobs,
-         .until = sweep.until.value_or(std::chrono::steady_clock::time_point::max()),
+         .until = sweep.meter.until,
          .stop_requests = &sweep.stop_requests},
         job);
 }
@@ -240,36 +212,16 @@ double processor_seconds() {
     return seconds;
 }
 
-/// For whoever runs the command: what a sweep came to, whether or not a run is kept. False: it
-/// cannot be written, which is said; the sweep is worth more.
 [[nodiscard]] bool write_summary(const std::string& path,
                                  std::uint64_t base,
                                  const Sweep& sweep,
                                  RunVerdict verdict) {
-    if (path.empty()) {
-        return true;
-    }
-    suite::SweepSummary summary;
-    summary.first_seed = base;
-    summary.seeds = sweep.total.runs;
-    summary.unknown = sweep.total.unknown;
-    summary.hollow = sweep.total.hollow();
-    summary.rules = sweep.total.rules;
-    summary.ok_operations = sweep.total.ok_operations;
-    summary.effective = sweep.total.effective;
-    summary.simulated_s = std::chrono::duration<double>(sweep.simulated).count();
-    summary.verdict = to_string(verdict);
+    suite::SweepSummary summary = summary_of(sweep.total, base, sweep.simulated, verdict);
     summary.covered = sweep.covered;
     if (sweep.search) {
         summary.missing_pairs = sweep.search->pairs().missing(sweep.search->possible());
     }
-    try {
-        experiment::write_file(path, suite::to_json(summary));
-    } catch (const Failure& failure) {
-        remark("squall: {}\n", failure.what());
-        return false;
-    }
-    return true;
+    return write_sweep_summary(path, summary);
 }
 
 constexpr std::uint64_t seeds_max = 1'000'000'000;
@@ -315,15 +267,13 @@ int run(SimOptions options) {
         return keep_one(first, options);
     }
     Sweep sweep;
-    sweep.seeds = options.seeds;
+    sweep.meter.seeds = options.seeds;
     const double began = processor_seconds();
     if (time) {
-        sweep.until = std::chrono::steady_clock::now() + *time;
+        sweep.meter.until = std::chrono::steady_clock::now() + *time;
     }
     simulate_seeds(options, base, sweep);
-    if (experiment::on_terminal()) {
-        experiment::clear_in_place();
-    }
+    SweepMeter::clear();
     const double cpu = std::max(processor_seconds() - began, 1e-6);
     const bool undecided = !sweep.total.gap(first).empty();
     const bool failed =

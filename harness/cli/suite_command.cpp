@@ -223,7 +223,7 @@ void weigh(store::ResultsStore& store, std::vector<suite::Cell>& cells) {
         const store::CellPast none;
         const store::CellPast& own = found == past.end() ? none : found->second;
         cell.weight = suite::deserved_weight(cell, own, experiment::version());
-        if (cell.tier == Tier::processes && own.attempt_ms > 0) {
+        if (!cell.sweeps() && own.attempt_ms > 0) {
             cell.run_s = static_cast<double>(own.attempt_ms) / 1000;
         }
     }

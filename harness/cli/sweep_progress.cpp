@@ -4,6 +4,9 @@
 
 #include <fmt/format.h>
 
+#include "harness/experiment/live_line.hpp"
+#include "harness/experiment/run_directory.hpp"
+#include "harness/remark.hpp"
 #include "harness/suite/work/progress.hpp"
 
 namespace squall::harness::cli {
@@ -13,12 +16,67 @@ std::string sweep_progress(const SweepProgress& progress) {
     const double by_seeds =
         static_cast<double>(progress.seeds - progress.done) / std::max(speed, 1e-9);
     const double left = std::min(by_seeds, progress.seconds_left.value_or(by_seeds));
-    return fmt::format("{} {}seeds, {:.0f} per second, {} left{}",
+    return fmt::format("{} {}seeds, {}, {} left{}",
                        progress.done,
                        progress.seconds_left ? "" : fmt::format("of {} ", progress.seeds),
-                       speed,
-                       suite::work::clock_text(left),
+                       progress.clusters > 0 ? fmt::format("{} running", progress.clusters)
+                                             : fmt::format("{:.0f} per second", speed),
+                       progress.done == 0 && !progress.seconds_left
+                           ? "?"
+                           : suite::work::clock_text(std::max(left, 0.0)),
                        progress.unknown == 0 ? "" : fmt::format("; {} unknown", progress.unknown));
+}
+
+void SweepMeter::show(const SweepCoverage& total, unsigned clusters) {
+    const auto now = Clock::now();
+    const bool terminal = experiment::on_terminal();
+    if (now - shown < std::chrono::milliseconds(terminal ? 250 : 30'000)) {
+        return;
+    }
+    shown = now;
+    const std::string text =
+        sweep_progress({.done = total.runs,
+                        .seeds = seeds,
+                        .unknown = total.unknown,
+                        .seconds = history::to_seconds(now - begun),
+                        .seconds_left = until == Clock::time_point::max()
+                                            ? std::nullopt
+                                            : std::optional(history::to_seconds(until - now)),
+                        .clusters = clusters});
+    if (terminal) {
+        experiment::show_in_place("  " + text);
+    } else {
+        remark("squall: {}\n", text);
+    }
+}
+
+void SweepMeter::clear() {
+    if (experiment::on_terminal()) {
+        experiment::clear_in_place();
+    }
+}
+
+suite::SweepSummary summary_of(const SweepCoverage& total,
+                               std::uint64_t first_seed,
+                               Duration elapsed,
+                               RunVerdict verdict) {
+    suite::SweepSummary summary;
+    summary.first_seed = first_seed;
+    summary.seeds = total.runs;
+    summary.unknown = total.unknown;
+    summary.hollow = total.hollow();
+    summary.rules = total.rules;
+    summary.ok_operations = total.ok_operations;
+    summary.effective = total.effective;
+    summary.simulated_s = history::to_seconds(elapsed);
+    summary.verdict = to_string(verdict);
+    return summary;
+}
+
+bool write_sweep_summary(const std::string& path, const suite::SweepSummary& summary) {
+    return path.empty() || experiment::exit_after_writing(0, [&] {
+                               experiment::write_file(path, suite::to_json(summary));
+                           }) == 0;
 }
 
 }  // namespace squall::harness::cli

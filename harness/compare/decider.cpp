@@ -34,6 +34,7 @@ Tally& operator+=(Tally& sum, const Tally& more) {
     sum.patch_only += more.patch_only;
     sum.reached += more.reached;
     sum.sampled += more.sampled;
+    sum.reached_alone += more.reached_alone;
     return sum;
 }
 
@@ -143,6 +144,7 @@ void Decider::add(const PairOutcome& pair) {
     Tally& tally = tallies_[{pair.tier, pair.profile}];
     if (pair.base_run == BaseRun::none) {
         ++tally.patch_only;
+        tally.reached_alone += pair.reached ? 1U : 0U;
         return;
     }
     for (const std::string& each : pair.base.deviations) {
@@ -269,7 +271,7 @@ std::vector<std::string> Decider::too_few_pairs(const Tally& simulated, const Ta
     // Where most could not be judged, time is not what they need.
     const bool unfit =
         all.undecided > all.pairs + all.patch_only || (all.pairs == 0 && all.undecided > 0);
-    if (!unfit && all.reached == 0 && !gaps_.empty()) {
+    if (!unfit && all.reached + all.reached_alone == 0 && !gaps_.empty()) {
         return {};
     }
     std::string pairs = report::counted(real.reached, "real pair");
@@ -277,13 +279,15 @@ std::vector<std::string> Decider::too_few_pairs(const Tally& simulated, const Ta
         pairs = report::counted(simulated.reached, "simulated pair") +
                 (real.reached > 0 ? " and " + pairs : "");
     }
-    if (real.patch_only > 0) {
-        pairs += fmt::format(" and {} of the patch alone", report::counted(real.patch_only, "run"));
+    if (real.reached_alone > 0) {
+        pairs +=
+            fmt::format(" and {} of the patch alone", report::counted(real.reached_alone, "run"));
     }
     std::vector<std::string> open{fmt::format(
         "too few runs {}were conclusive ({}){}; {}",
-        all.reached < all.pairs ? "reached the change and " : "",
-        all.reached + all.patch_only == 0 ? "none" : pairs,
+        all.reached < all.pairs || all.reached_alone < all.patch_only ? "reached the change and "
+                                                                      : "",
+        all.reached + all.reached_alone == 0 ? "none" : pairs,
         simulated_ ? "" : ", and the simulator does not run all that the patch changes",
         unfit ? fmt::format("{} were not", all.undecided)
               : fmt::format("a pass needs {} real plans or {} simulated ones: raise --budget",
@@ -325,10 +329,10 @@ std::vector<std::string> Decider::open_questions() const {
     simulated.reached = simulated.sampled;  // A branch repeats the executions of its parent.
     open.insert(open.end(), gaps_.begin(), gaps_.end());
     if ((simulated.reached < simulated_min || !simulated_) &&
-        (real.reached == 0 || real.reached + real.patch_only < real_runs_min)) {
+        (real.pairs == 0 || real.reached + real.reached_alone < real_runs_min)) {
         const std::vector<std::string> few = too_few_pairs(simulated, real);
         open.insert(open.end(), few.begin(), few.end());
-    } else if (real.pairs == 0 && patch_unfit_ > 0) {
+    } else if (real.pairs + real.patch_only == 0 && patch_unfit_ > 0) {
         open.push_back("on real processes, every run of the patch was inconclusive: " +
                        patch_problem_);
     } else if (patch_evades_judgement()) {
@@ -398,7 +402,7 @@ Sight Decider::sight(Tier tier) const {
     sum.reached = tier == Tier::simulation ? sum.sampled : sum.reached;
     Sight sight{tier, sum.pairs, {}, {}, sum.reached};
     const std::uint64_t proof = tier == Tier::simulation ? 1 : 2;
-    sight.safety = smallest_rate(sum.reached + sum.patch_only, proof, options_.power);
+    sight.safety = smallest_rate(sum.reached + sum.reached_alone, proof, options_.power);
     sight.service = smallest_rate(
         sum.sampled, convicting_pairs(alpha_of_test(), all.service.opposite), options_.power);
     return sight;

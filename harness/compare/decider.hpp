@@ -59,12 +59,13 @@ struct Tally {
     std::uint64_t pairs = 0;      ///< Judged on both sides.
     std::uint64_t undecided = 0;  ///< Not: unknown or void on either.
     std::uint64_t identical = 0;
-    Discordant safety;             ///< against: the patch alone failed.
-    Discordant service;            ///< The same.
-    std::uint64_t both = 0;        ///< Both failed in some way.
-    std::uint64_t patch_only = 0;  ///< Plans that the patch passed, and the base did not run.
-    std::uint64_t reached = 0;     ///< Those of `pairs` in which changed code ran.
-    std::uint64_t sampled = 0;     ///< Those of `reached` that count for the sequential test.
+    Discordant safety;                ///< against: the patch alone failed.
+    Discordant service;               ///< The same.
+    std::uint64_t both = 0;           ///< Both failed in some way.
+    std::uint64_t patch_only = 0;     ///< Plans that the patch passed, and the base did not run.
+    std::uint64_t reached = 0;        ///< Those of `pairs` in which changed code ran.
+    std::uint64_t sampled = 0;        ///< Those of `reached` that count for the sequential test.
+    std::uint64_t reached_alone = 0;  ///< Those of `patch_only` in which changed code ran.
 };
 
 /// The runs of each side that had one deviation from a policy.

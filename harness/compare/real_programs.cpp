@@ -58,7 +58,7 @@ std::string next_api_program(const std::vector<std::string>& programs,
         if (!tried && (has_gaps || turn % 3 == 2)) {
             return name;
         }
-        if (tried && tally->second.reached > 0) {
+        if (tried && tally->second.reached + tally->second.reached_alone > 0) {
             reaching.push_back(name);
         }
     }

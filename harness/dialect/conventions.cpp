@@ -38,6 +38,17 @@ std::vector<std::string> possible_terms(const Body& entry) {
     return paths;
 }
 
+bool is_no_op(const Body& entry) {
+    const auto names_it = [](const Body::Field& field) {
+        return is_among(word_of(unquoted(field.json)), "noop nop");
+    };
+    const auto has_content = [](const Body::Field& field) {
+        return is_set(field.json) && !integer_of(field.json);
+    };
+    return std::ranges::any_of(entry.fields(), names_it) ||
+           std::ranges::none_of(entry.fields(), has_content);
+}
+
 class Guesser {
   public:
     Guesser(std::span<const MessageType> types, std::span<const Sample> samples)
@@ -59,7 +70,7 @@ class Guesser {
             appointed_ = value_of(shape(*appends.front()).term, appends.front()->body) == 0;
             lay_out_entries(appends);
             place_log(appends);
-            place_commit(*appends.front());
+            place_commit(appends);
             place_votes();
 
             pair(Kind::vote_response);
@@ -143,12 +154,22 @@ class Guesser {
                  [this](Shape& each, const MessageType&) { each.log_index.offset = -origin_; });
     }
 
+    [[nodiscard]] bool begins_with_no_op(const Samples& appends) const {
+        return std::ranges::any_of(appends, [this](const Sample* append) {
+            const std::string_view entry = value_at(append->body[shape(*append).entries], "0");
+            return read(*append, &Shape::log_index) == 0 && !entry.empty() && is_no_op(Body(entry));
+        });
+    }
+
     /// The first append of a run states that nothing is committed.
-    void place_commit(const Sample& first) {
+    void place_commit(const Samples& appends) {
+        const Sample& first = *appends.front();
         const std::int64_t none = value_of(shape(first).commit, first.body).value_or(origin_);
         const bool counts = counts_entries(shape(first).commit);
+        // A fault can delay that append until clients have added entries, so those do not count.
         const bool empty_log =
-            read(first, &Shape::log_term) <= 0 && !is_set(first.body[shape(first).entries]);
+            (read(first, &Shape::log_term) <= 0 && !is_set(first.body[shape(first).entries])) ||
+            (none == origin_ + 1 && !begins_with_no_op(appends));
         // A higher value may be a count, or just an initial value. Where the log has entries and
         // starts as usual, it is a premature commit, which the rules must see.
         const bool ambiguous =

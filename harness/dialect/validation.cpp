@@ -97,7 +97,9 @@ std::string several_groups(std::span<const Reading> readings) {
 /// empty log. In that case, different entries appear to share an index.
 std::string clamped_index(std::span<const Reading> readings) {
     std::map<std::pair<Term, Index>, std::string_view> entries;
+    std::map<std::pair<NodeId, Term>, std::pair<Index, std::string_view>> first_batch_ends;
     bool term_at_zero = false;
+    bool shifted = false;
     bool overlap = false;
     for (const auto& [shape, body, message] : readings) {
         if (!message.log || message.entries.empty()) {
@@ -108,9 +110,19 @@ std::string clamped_index(std::span<const Reading> readings) {
         for (Children each((*body)[shape->entries]); each.next();) {
             const auto known = entries.try_emplace({message.term, ++index}, each.json()).first;
             overlap |= known->second != each.json();
+            // After a fault, the first batch may have several entries, so that no append follows
+            // the first entry alone. Programs may rewrite an entry when they apply it.
+            auto& end = first_batch_ends[{message.from, message.term}];
+            if (message.log->index == 0) {
+                end = {message.entries.size(), each.json()};  // The size excludes a dummy entry.
+            } else if (index == end.first && index > message.commit.value_or(0)) {
+                shifted |= end.second != each.json();
+            }
         }
     }
-    return term_at_zero && overlap ? "index 0 may mean both the first entry and an empty log" : "";
+    return (term_at_zero && overlap) || shifted
+               ? "index 0 may mean both the first entry and an empty log"
+               : "";
 }
 
 /// Requires that appends continue each other, which fails if a position or the entries are misread.

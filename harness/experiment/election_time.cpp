@@ -1,7 +1,6 @@
 #include "harness/experiment/election_time.hpp"
 
 #include <algorithm>
-#include <array>
 #include <filesystem>
 #include <map>
 #include <string>
@@ -24,24 +23,26 @@ namespace {
 
 using std::chrono::milliseconds;
 
-constexpr int elections = 3;
-constexpr std::array<Duration, 2> pauses{milliseconds(1200), milliseconds(5000)};
+/// A cluster of one or two nodes is not expected to fail over.
+Duration longest_pause(const Plan& plan) {
+    return std::chrono::seconds(plan.nodes < 3 ? 1 : 20);
+}
 
 }  // namespace
 
-Plan election_time_plan(const Plan& plan, Duration pause) {
-    // The cluster has so long to elect its first leader, and to take the previous one back.
-    const Duration rest = pause / 3;
+Plan election_time_plan(const Plan& plan) {
     Plan trial = plan;
     trial.faults.clear();
     trial.upgrade_from.clear();
     trial.fault_classes.clear();
     trial.heal_quorum_only = false;
-    trial.faults_wait = false;
+    trial.faults_wait = trial.probes_failover = true;
+    trial.mix_period = {};
+    trial.clients_back_off = false;
     trial.min_ok = 0;
     trial.audit = false;
     trial.full_recovery = false;
-    trial.late_bound = {};
+    trial.late_bound = std::chrono::seconds(1);  // Some programs replicate only with heartbeats.
     trial.write_once_rate = 0;
     trial.operations.reset();
     trial.deleted_operations.clear();
@@ -53,18 +54,17 @@ Plan election_time_plan(const Plan& plan, Duration pause) {
     trial.rate = 40.0 * trial.concurrency;
     // Who asks the paused node should soon ask the others again.
     trial.operation_timeout = std::max<Duration>(milliseconds(200), 10 * plan.latency);
-    Time at = 2 * rest;
-    for (FaultId id = 1; id <= elections; ++id) {
-        nemesis::PlannedFault fault;
-        fault.id = id;
-        fault.name = "pause";
-        fault.shape = "leader";
-        fault.at = at;
-        fault.duration = pause;
-        trial.faults.push_back(std::move(fault));
-        at += pause + rest;
+    // The node that serves a write may have forwarded it, so every node also gets a turn.
+    constexpr NodeId aimed = 1;
+    for (NodeId number = 1; number <= aimed + plan.nodes; ++number) {
+        trial.faults.push_back(
+            {.id = number,
+             .name = "pause",
+             .shape = number > aimed ? "one" : "leader",
+             .duration = longest_pause(plan),
+             .nodes = number > aimed ? std::vector{number - aimed} : std::vector<NodeId>()});
     }
-    trial.time_limit = at;
+    trial.time_limit = longest_pause(plan) + std::chrono::seconds(10);
     return trial;
 }
 
@@ -77,13 +77,14 @@ std::optional<Duration> election_time(std::span<const history::Event> events) {
 
     std::optional<Pause> open;
     std::map<ClientId, std::size_t> asked;
-    Duration longest{};
-    int measured = 0;
+    std::optional<Duration> longest;
     for (std::size_t i = 0; i < events.size(); ++i) {
         const history::Event& event = events[i];
         if (event.fault) {
             const bool begins = event.fault->phase == history::FaultPhase::begin;
-            open.reset();
+            if (open) {
+                return std::nullopt;
+            }
             if (begins && !event.fault->targets.empty()) {
                 open = Pause{event.time, event.fault->targets.front().node, i};
             }
@@ -92,12 +93,11 @@ std::optional<Duration> election_time(std::span<const history::Event> events) {
         } else if (open && event.type == history::EventType::ok &&
                    workloads::is_mutation(event.function) && event.node != open->node &&
                    asked[event.client] > open->index) {
-            longest = std::max(longest, event.time - open->since);
-            ++measured;
+            longest = std::max(longest.value_or(Duration{}), event.time - open->since);
             open.reset();
         }
     }
-    return measured == elections ? std::optional(longest) : std::nullopt;
+    return open ? std::nullopt : longest;
 }
 
 namespace {
@@ -120,31 +120,40 @@ std::optional<FailedCalibration> judge_calibration(const RunRecord& record,
         {record, std::move(results), {}, std::move(traces)}, directory, std::move(scratch)};
 }
 
-/// Returns nothing if no other node ever served a write, or the program cannot be run.
-std::optional<Duration> measure_election_time(const Plan& plan,
-                                              const ProcessRunOptions& options,
-                                              std::optional<FailedCalibration>& failed) {
-    for (const Duration pause : pauses) {
-        os::ScratchDirectory scratch("");
-        const std::string directory = make_output_directory("", scratch.path() + "/run");
-        const RunRecord record =
-            process::run_processes(election_time_plan(plan, pause),
-                                   {.run_directory = directory,
-                                    .node_binary = node_command(plan, options.node_binary).front(),
-                                    .on_progress = options.on_progress,
-                                    .stop_requests = options.stop_requests});
-        if (!failed) {
-            failed = judge_calibration(record, directory, std::move(scratch));
-        }
-        if (!record.void_reason.empty() ||
-            (options.stop_requests != nullptr && *options.stop_requests > 0)) {
-            return std::nullopt;
-        }
-        if (const std::optional<Duration> time = election_time(record.events)) {
-            return time;
-        }
+RunRecord run_calibration(const Plan& plan,
+                          const ProcessRunOptions& options,
+                          std::optional<FailedCalibration>& failed) {
+    os::ScratchDirectory scratch("");
+    const std::string directory = make_output_directory("", scratch.path() + "/run");
+    RunRecord record =
+        process::run_processes(election_time_plan(plan),
+                               {.run_directory = directory,
+                                .node_binary = node_command(plan, options.node_binary).front(),
+                                .on_progress = options.on_progress,
+                                .stop_requests = options.stop_requests,
+                                .until_violation = options.until_violation});
+    record.plan = record.realised;  // Only that has the times of the pauses, for a replay.
+    if (!failed) {
+        failed = judge_calibration(record, directory, std::move(scratch));
     }
-    return std::nullopt;
+    return record;
+}
+
+std::string why_unmeasured(const RunRecord& record) {
+    if (!record.void_reason.empty()) {
+        return "the program could not be run";
+    }
+    if (!record.live_findings.empty()) {
+        return "a violation ended it";
+    }
+    if (record.realised.faults.empty()) {
+        return "no write succeeded";
+    }
+    const auto& pause =
+        *std::ranges::max_element(record.realised.faults, {}, &nemesis::PlannedFault::duration);
+    return fmt::format("no failover happened in {:.0f} s of \"{}\"",
+                       history::to_seconds(pause.duration),
+                       pause.detail);
 }
 
 }  // namespace
@@ -154,11 +163,14 @@ std::string measure_election_timeout(const Plan& plan,
                                      std::optional<FailedCalibration>& failed) {
     remark(
         "squall: measuring how long elections take; --election-timeout makes this unnecessary\n");
-    const std::optional<Duration> measured = measure_election_time(plan, run, failed);
+    const RunRecord record = run_calibration(plan, run, failed);
+    const std::optional<Duration> measured =
+        record.void_reason.empty() ? election_time(record.events) : std::nullopt;
     if (!measured) {
         remark(
-            "squall: no failover happened while a node was paused, so faults are timed for "
-            "elections of {:g} s; --election-timeout sets another time\n",
+            "squall: warning: the measurement failed, because {}; faults are timed for elections "
+            "of {:g} s and may cause none; set --election-timeout\n",
+            why_unmeasured(record),
             history::to_seconds(plan.timing.election_max));
         return fmt::format("{}", history::to_seconds(plan.timing.election_max));
     }

@@ -15,12 +15,11 @@
 
 namespace squall::harness::experiment {
 
-/// A short run of the plan's program in which the node that serves writes is paused, three times
-/// for `pause` each. Pure.
-[[nodiscard]] Plan election_time_plan(const Plan& plan, Duration pause);
+/// Returns a run of the plan's program in which nodes are paused until another one serves. Pure.
+[[nodiscard]] Plan election_time_plan(const Plan& plan);
 
-/// The longest of the three times from a pause to a write that another node served, if each pause
-/// was long enough for one. Pure.
+/// Returns the longest time from a pause to a write that another node served, unless a pause ended
+/// without such a write. Pure.
 [[nodiscard]] std::optional<Duration> election_time(std::span<const history::Event> events);
 
 /// A measuring run that violated safety. Its files last as long as `scratch`.
@@ -30,7 +29,7 @@ struct FailedCalibration {
     os::ScratchDirectory scratch;
 };
 
-/// Runs such plans with longer and longer pauses, for 5 to 30 s. Reports the election timeout and
+/// Runs that plan, for a few failovers or at most 30 s. Reports the election timeout and
 /// returns it in seconds, as a value for the option; if no failover happened, that is the plan's
 /// own. The caller lives under a reaper, and must report `failed` if that is set.
 [[nodiscard]] std::string measure_election_timeout(const Plan& plan,

@@ -101,7 +101,8 @@ ProcessRun run_on_processes(const Plan& plan,
          .stop_requests = options.stop_requests,
          .on_finding = options.on_finding ? note_finding : options.on_finding,
          .until_violation = options.until_violation,
-         .until_check = options.until_check});
+         .until_check = options.until_check,
+         .environment = options.environment});
     options.on_judging();
     show_mapping(run.record);
     if (const auto service = services::definition_of(plan); service && service->checker) {

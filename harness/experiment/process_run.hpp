@@ -3,6 +3,7 @@
 
 #include <atomic>
 #include <functional>
+#include <map>
 #include <optional>
 #include <string>
 #include <vector>
@@ -32,6 +33,7 @@ struct ProcessRunOptions {
     bool until_violation = false;
     /// Only a violation of the check of this name ends it; empty: any.
     std::string until_check = {};
+    std::map<std::string, std::string> environment = {};  ///< Added to that of each node.
 };
 
 struct ProcessRun {

@@ -27,6 +27,7 @@ using history::EventType;
 
 /// Fewer prove nothing: the clients themselves may have been waiting.
 constexpr std::uint64_t asked_min = 5;
+constexpr std::uint64_t asked_late_min = 3;
 
 /// Returns whether the fault leaves each node and link either healthy or unusable. A leader with a
 /// moderately slow disk stays in office, and clients may time out.
@@ -98,6 +99,8 @@ class Watch {
         std::uint64_t asked = 0;  ///< Since then.
         /// The nodes, as bits, that were asked after any election and in time for a response.
         std::uint32_t reached = 0;
+        std::uint64_t asked_late = 0;  ///< After three quarters of the allowed time.
+        Time overdue = Time::max();    ///< When `asked_late_min` of those had timed out.
     };
 
     [[nodiscard]] Silence& silence_of(const Event& event) {
@@ -194,6 +197,10 @@ class Watch {
             silence.since = event.time;
             silence.event = event.index;
         }
+        if (event.time - silence.since >= allowed() * 3 / 4 &&
+            ++silence.asked_late == asked_late_min) {
+            silence.overdue = event.time + record_.plan.operation_timeout;
+        }
     }
 
     /// Where a plan lets nodes remember few sessions, a new one may find no place. The log says so:
@@ -226,6 +233,11 @@ class Watch {
 
     void end(const Silence& silence, Time now) {
         if (members_ == 0 || silence.asked < asked_min) {
+            return;
+        }
+        // A varying mix may stop sending writes during an election, so only late ones are evidence.
+        if (record_.plan.mix_period > Duration{} && now - silence.since >= allowed() &&
+            now < silence.overdue) {
             return;
         }
         longest_ = std::max(longest_, now - silence.since);
@@ -291,7 +303,7 @@ class Watch {
     std::optional<std::string> violation_;
 };
 
-/// Over the main phase.
+/// Over the main phase. With a varying mix, all operations of a period may be mutations.
 double mutations_per_second(const RunRecord& record) {
     double mutations = 0;
     Time end{};
@@ -300,8 +312,9 @@ double mutations_per_second(const RunRecord& record) {
         if (history::begins(event, history::RunPhase::heal)) {
             break;
         }
-        mutations +=
-            event.type == EventType::invoke && workloads::is_mutation(event.function) ? 1 : 0;
+        const bool mutates =
+            record.plan.mix_period > Duration{} || workloads::is_mutation(event.function);
+        mutations += event.type == EventType::invoke && mutates ? 1 : 0;
     }
     return mutations / std::max(history::to_seconds(end), 1e-3);
 }

@@ -33,8 +33,10 @@ std::vector<Copies> copies_in(std::span<const Event> events) {
         } else if (event.fault->phase == FaultPhase::end) {
             const auto effect = event.fault->effect.find("messages_duplicated");
             if (effect != event.fault->effect.end() && effect->second > 0) {
-                all.push_back(
-                    {begun[event.fault->id], event.time, effect->second, event.fault->name});
+                // The class `message` delays its copies by its own duration.
+                const Time from = begun[event.fault->id];
+                const Time to = event.fault->name == "message" ? 2 * event.time - from : event.time;
+                all.push_back({from, to, effect->second, event.fault->name});
             }
         }
     }

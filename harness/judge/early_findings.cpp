@@ -22,9 +22,10 @@ bool may_duplicate(const Plan& plan) {
     const auto duplicates = [](const nemesis::PlannedFault& fault) {
         const auto* links =
             fault.action ? std::get_if<nemesis::LinkFault>(&*fault.action) : nullptr;
-        return fault.name == "duplicate" ||
+        return fault.name == "duplicate" || fault.shape.starts_with("duplicate") ||
                (links != nullptr && std::ranges::any_of(links->rules, [](const auto& entry) {
-                    return entry.second.duplicate > 0;
+                    return entry.second.duplicate > 0 ||
+                           entry.second.message.effect == nemesis::MessageRule::Effect::duplicate;
                 }));
     };
     return std::ranges::any_of(plan.faults, duplicates);

@@ -87,6 +87,7 @@ struct Results {
     bool plan_given = false;
     /// The arguments of `command` that give this plan again. Empty: only the plan's file does.
     std::vector<std::string> arguments;
+    std::string node_binary;  ///< The value of --node-binary, which the plan does not record.
     /// Where the run is kept; empty: nobody said. Not part of results.json.
     std::string directory;
     std::optional<Reproduction> reproduction;

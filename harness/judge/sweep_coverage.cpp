@@ -121,6 +121,11 @@ std::string SweepCoverage::explanation(const Plan& plan) const {
                  ? "coverage: the unknown seeds lack only coverage, which the sweep as a whole has"
                  : reason);
     }
+    return text + rule_lines();
+}
+
+std::string SweepCoverage::rule_lines() const {
+    std::string text;
     if (!rules.empty()) {
         text += "\n  rules: " + rules_summary(rules);
     }

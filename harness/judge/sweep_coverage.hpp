@@ -46,6 +46,9 @@ struct SweepCoverage {
 
     /// Returns lines for the terminal on unknown runs, rules and deviations, each after a newline.
     [[nodiscard]] std::string explanation(const Plan& plan) const;
+
+    /// Returns only the lines on rules and deviations.
+    [[nodiscard]] std::string rule_lines() const;
 };
 
 }  // namespace squall::harness

@@ -267,6 +267,19 @@ void HostedCluster::transmit(Member& sender, PeerMessage&& message) {
         const dialect::Standing standing = observer_.standing(sender.node.server());
         sender.node.infer_role(standing.role, standing.term);
     }
+    if (!awaits_messages_ || link.from == link.to) {
+        enter_link(link, message, decoded);
+        return;
+    }
+    const std::string kind = nemesis::json_message_kind(message.type, message.line);
+    send_after_faults(link, kind, [this, link, held = std::move(message), decoded] {
+        enter_link(link, held, decoded);
+    });
+}
+
+void HostedCluster::enter_link(nemesis::Link link,
+                               const PeerMessage& message,
+                               const dialect::Decoded& decoded) {
     const auto log = [&](Fate fate, bool copy) {
         NodeMessage logged{
             .fate = fate,

@@ -93,6 +93,9 @@ class HostedCluster final : public sim::VirtualWorld {
     void receive(const Unsent& sent);
     void carry_out(Member& owner, Effect&& effect);
     void transmit(Member& sender, PeerMessage&& message);
+    void enter_link(nemesis::Link link,
+                    const PeerMessage& message,
+                    const dialect::Decoded& decoded);
     void preview_traces(Member& owner, const Effect& next);
     void trace(HostedNode& node, checker::TraceBody&& event);
     void stop(Member& owner);

@@ -46,7 +46,7 @@ void JournaledFiles::execute(const DiskOperation& operation) {
             break;
         case DiskOperation::Kind::rename:
             if (const std::uint64_t moved = size(); operation.file != operation.text) {
-                submit(operation, Call::directory_change);
+                submit(operation, Call::rename);
                 sizes_.erase(operation.file);
                 sizes_[operation.text] = moved;
             }
@@ -68,7 +68,8 @@ void JournaledFiles::execute(const DiskOperation& operation) {
 }
 
 void JournaledFiles::submit(DiskOperation operation, sim::DiskCall::Kind kind, bool needs_room) {
-    device_.perform(kind, needs_room);
+    device_.perform(
+        kind, needs_room, kind == sim::DiskCall::Kind::rename ? operation.text : operation.file);
     pending_.push_back(std::move(operation));
 }
 

@@ -4,6 +4,9 @@
 // version.
 #pragma once
 
+// Boost offers vfork only under older POSIX levels, although Linux always has it.
+#define BOOST_POSIX_HAS_VFORK 1
+
 #if __has_include(<boost/process/v1/child.hpp>)
 #include <boost/process/v1/args.hpp>
 #include <boost/process/v1/child.hpp>
@@ -13,6 +16,7 @@
 #include <boost/process/v1/extend.hpp>
 #include <boost/process/v1/io.hpp>
 #include <boost/process/v1/pipe.hpp>
+#include <boost/process/v1/posix.hpp>
 #else
 #include <boost/process/args.hpp>
 #include <boost/process/child.hpp>
@@ -22,6 +26,7 @@
 #include <boost/process/extend.hpp>
 #include <boost/process/io.hpp>
 #include <boost/process/pipe.hpp>
+#include <boost/process/posix.hpp>
 #endif
 
 namespace squall::harness::os {

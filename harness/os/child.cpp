@@ -60,8 +60,9 @@ Descriptor open_for_child(const std::string& path, int flags) {
     return file;
 }
 
-/// Runs in the child between fork and exec: only async-signal-safe calls. What fails here ends the
-/// child before it is the program; the parent then sees an exit with code 127.
+/// Runs in the child between vfork and exec: only async-signal-safe calls, and no writes to our
+/// memory. What fails here ends the child before it is the program; the parent then sees an exit
+/// with code 127.
 void prepare_child(pid_t parent, const Command& command, int input, int output, int errors) {
     // A process that dies with its parent's thread needs no cleaning up after a SIGKILL of the
     // harness. The parent may have died before prctl; then the signal will never come.
@@ -71,8 +72,13 @@ void prepare_child(pid_t parent, const Command& command, int input, int output, 
     good = good && (!command.before_exec || command.before_exec());
     good = good && ::dup2(input, STDIN_FILENO) >= 0 && ::dup2(output, STDOUT_FILENO) >= 0 &&
            ::dup2(errors, STDERR_FILENO) >= 0;
-    // Marked, not closed: the pipe on which Boost reports a failed exec must live until the exec.
     good = good && close_others_on_exec();
+    // Discards the signals that were sent to the parent's group. The parent has its own copies.
+    for (const int number : {SIGINT, SIGTERM, SIGHUP}) {
+        if (std::signal(number, SIG_IGN) != SIG_IGN) {
+            std::signal(number, SIG_DFL);
+        }
+    }
     sigset_t none;
     ::sigemptyset(&none);
     good = good && ::sigprocmask(SIG_SETMASK, &none, nullptr) == 0;
@@ -80,6 +86,24 @@ void prepare_child(pid_t parent, const Command& command, int input, int output, 
         ::_exit(127);
     }
 }
+
+/// Keeps signal handlers out of a child while it shares our memory and our process group.
+class BlockedSignals {
+  public:
+    BlockedSignals() {
+        sigset_t all;
+        ::sigfillset(&all);
+        ::pthread_sigmask(SIG_SETMASK, &all, &before_);
+    }
+
+    BlockedSignals(const BlockedSignals&) = delete;
+    BlockedSignals& operator=(const BlockedSignals&) = delete;
+
+    ~BlockedSignals() { ::pthread_sigmask(SIG_SETMASK, &before_, nullptr); }
+
+  private:
+    sigset_t before_{};
+};
 
 pid_t spawn(const Command& command) {
     const Descriptor nothing = open_for_child("/dev/null", O_RDONLY);
@@ -93,11 +117,14 @@ pid_t spawn(const Command& command) {
     for (const auto& [name, value] : command.environment) {
         environment[name] = value;
     }
+    const BlockedSignals blocked;
     try {
         bp::child child(
             bp::exe = command.program,
             bp::args = command.arguments,
             environment,
+            // After a fork, all clusters of this process would copy each page that they write.
+            bp::posix::use_vfork,
             bp::extend::on_exec_setup = [&](auto& /*executor*/) {
                 prepare_child(parent, command, input, output, errors);
             });

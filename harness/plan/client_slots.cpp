@@ -2,20 +2,30 @@
 
 #include <algorithm>
 
+#include "harness/plan/limits.hpp"
+
 namespace squall::harness {
 
 ClientId first_client(const Plan& plan) {
     return traits_of(plan).first_client;
 }
 
+std::uint32_t slot_count(const Plan& plan) {
+    // Shrinking turns spare slots into ordinary ones, so they share the limit.
+    return plan.clients_back_off
+               ? std::min(plan.concurrency + spare_slots_max, limits::concurrency_max)
+               : plan.concurrency;
+}
+
 ClientSlots::ClientSlots(const Plan& plan)
     : first_(static_cast<std::uint64_t>(first_client(plan))),
-      count_(std::max<std::uint32_t>(plan.concurrency, 1)),
+      count_(std::max<std::uint32_t>(slot_count(plan), 1)),
       numbered_by_slot_(plan.late_bound > Duration{}),
       pinned_(count_, false),
       next_(first_ + count_) {
     if (!plan.operations) {
         std::fill_n(pinned_.begin(), std::min(plan.pinned_clients, count_), true);
+        std::fill(pinned_.begin() + plan.concurrency, pinned_.end(), true);
         return;
     }
     for (const PlannedOperation& operation : *plan.operations) {

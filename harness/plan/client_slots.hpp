@@ -16,6 +16,13 @@ namespace squall::harness {
 /// sender of init.
 [[nodiscard]] ClientId first_client(const Plan& plan);
 
+/// With Plan::clients_back_off, this many pinned slots follow those of Plan::concurrency. They read
+/// from nodes whose own clients are waiting.
+inline constexpr std::uint32_t spare_slots_max = 24;
+
+/// Includes the spare slots.
+[[nodiscard]] std::uint32_t slot_count(const Plan& plan);
+
 class ClientSlots {
   public:
     explicit ClientSlots(const Plan& plan);

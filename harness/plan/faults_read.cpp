@@ -1,15 +1,20 @@
 // Reading the planned faults of plan.json, strictly.
 #include <algorithm>
 #include <optional>
+#include <span>
 #include <utility>
 #include <vector>
 
+#include <fmt/format.h>
+#include <fmt/ranges.h>
 #include <nlohmann/json.hpp>
 
 #include "harness/plan/faults_json.hpp"
 #include "harness/plan/json_fields.hpp"
 #include "harness/plan/limits.hpp"
+#include "nemesis/fault_class.hpp"
 #include "nemesis/message.hpp"
+#include "nemesis/message_purpose.hpp"
 
 namespace squall::harness {
 
@@ -57,6 +62,57 @@ std::vector<NodeId> read_nodes(const JsonFields& fields,
     return nodes;
 }
 
+template <typename Enum>
+Enum read_enumerator(JsonFields& fields,
+                     const std::string& field,
+                     std::span<const std::string_view> choices,
+                     std::string name) {
+    fields.read(field, name);
+    const auto found = std::ranges::find(choices, name);
+    if (found == choices.end()) {
+        fields.fail(field, fmt::format("must be one of {}", fmt::join(choices, ", ")));
+    }
+    return static_cast<Enum>(found - choices.begin());
+}
+
+nemesis::Trigger read_trigger(JsonFields fields, const PlannedFault& fault, std::uint32_t nodes) {
+    using nemesis::TriggerTarget;
+    constexpr std::uint32_t skip_max = 100'000;
+    constexpr std::size_t kind_bytes_max = 1000;
+    nemesis::Trigger when{.within = limits::duration_max};
+    when.event =
+        read_enumerator<nemesis::TriggerEvent>(fields, "event", nemesis::trigger_event_names, "");
+    when.target =
+        read_enumerator<TriggerTarget>(fields,
+                                       "target",
+                                       nemesis::trigger_target_names,
+                                       fault.action || !fault.nodes.empty() ? "planned" : "source");
+    fields.read("kind", when.kind);
+    fields.read_unsigned("node", when.node, 1, nodes);
+    fields.read_unsigned("skip", when.skip, 0, skip_max);
+    fields.read_ms("quiet_ms", when.quiet, Duration::zero(), limits::duration_max);
+    fields.read_ms("within_ms", when.within, Duration::zero(), limits::duration_max);
+    fields.read_ms("delay_ms", when.delay, Duration::zero(), limits::duration_max);
+    fields.read_ms("waited_ms", when.waited, Duration::zero(), limits::duration_max);
+    fields.finish();
+    if (when.event == nemesis::TriggerEvent::message && when.kind.starts_with('@')) {
+        static_cast<void>(
+            read_enumerator<std::size_t>(fields, "kind", nemesis::message_purposes, ""));
+    }
+    if (when.kind.size() > kind_bytes_max) {
+        fields.fail("kind", fmt::format("must have at most {} bytes", kind_bytes_max));
+    }
+    if (when.event != nemesis::TriggerEvent::message &&
+        (when.target == TriggerTarget::receiver || when.target == TriggerTarget::both)) {
+        fields.fail("target", "must be source or planned, because only a message has a receiver");
+    }
+    if (when.target != TriggerTarget::planned && fault.action &&
+        nemesis::find_fault_class(fault.name) == nullptr) {
+        fields.fail("target", "must be planned, because the entry names no fault class");
+    }
+    return when;
+}
+
 class FaultReader {
   public:
     FaultReader(std::string file, std::uint32_t nodes) : file_(std::move(file)), nodes_(nodes) {}
@@ -78,6 +134,9 @@ class FaultReader {
         fault.nodes = read_targets(fields);
         if (const Json* action = fields.find("action")) {
             fault.action = read_action(*action, path + ".action");
+        }
+        if (const Json* when = fields.find("when")) {
+            fault.when = read_trigger({*when, file_, path + ".when"}, fault, nodes_);
         }
         fields.finish();
         return fault;
@@ -305,6 +364,7 @@ class FaultReader {
         fault.nodes = read_targets(fields);
         fields.read_unsigned("bit_flips", fault.bit_flips, 0, bit_flips_max);
         fields.read_unsigned("truncations", fault.truncations, 0, bit_flips_max);
+        fields.read("any_file", fault.any_file);
         fields.finish();
         return fault;
     }

@@ -89,6 +89,19 @@ Json write_disks(const DiskFault& fault) {
     return disks;
 }
 
+Json write_trigger(const nemesis::Trigger& when) {
+    Json json{{"event", nemesis::trigger_event_names.at(static_cast<std::size_t>(when.event))}};
+    write_if_set(json, "kind", when.kind);
+    write_if_set(json, "node", when.node);
+    write_if_set(json, "quiet_ms", JsonFields::to_ms(when.quiet));
+    write_if_set(json, "skip", when.skip);
+    json["within_ms"] = JsonFields::to_ms(when.within);
+    write_if_set(json, "delay_ms", JsonFields::to_ms(when.delay));
+    json["target"] = nemesis::trigger_target_names.at(static_cast<std::size_t>(when.target));
+    write_if_set(json, "waited_ms", JsonFields::to_ms(when.waited));
+    return json;
+}
+
 Json write_action(const nemesis::Action& action) {
     if (const auto* links = std::get_if<LinkFault>(&action)) {
         return {{"links", write_links(*links)}};
@@ -105,6 +118,7 @@ Json write_action(const nemesis::Action& action) {
     if (const auto* power = std::get_if<PowerFault>(&action)) {
         Json json{{"nodes", power->nodes}, {"bit_flips", power->bit_flips}};
         write_if_set(json, "truncations", power->truncations);
+        write_if_set(json, "any_file", power->any_file);
         return {{"power_loss", json}};
     }
     if (const auto* members = std::get_if<MemberFault>(&action)) {
@@ -135,6 +149,9 @@ JsonFields::Json fault_to_json(const nemesis::PlannedFault& fault) {
               {"draw", fault.draw}};
     write_if_set(json, "nodes", fault.nodes);
     write_if_set(json, "continues", fault.continues);
+    if (fault.when) {
+        json["when"] = write_trigger(*fault.when);
+    }
     if (fault.action) {
         json["detail"] = fault.detail;
         json["action"] = write_action(*fault.action);

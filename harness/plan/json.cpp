@@ -248,6 +248,7 @@ class PlanReader {
         fields_.read("heal_quorum_only", plan_.heal_quorum_only);
         fields_.read("retry_faults", plan_.retry_faults);
         fields_.read("faults_wait", plan_.faults_wait);
+        fields_.read_ms("episode_gap_ms", plan_.episode_gap, Duration{}, limits::duration_max);
         fields_.read("fallback_keys", plan_.fallback_keys);
         fields_.read("power_during_sync", plan_.power_during_sync);
         fields_.read("strict_names", plan_.strict_names);
@@ -257,6 +258,8 @@ class PlanReader {
         fields_.read("leader_by_writes", plan_.leader_by_writes);
         fields_.read("leader_by_messages", plan_.leader_by_messages);
         fields_.read("message_mapping", plan_.message_mapping);
+        fields_.read("clients_back_off", plan_.clients_back_off);
+        fields_.read_ms("mix_period_ms", plan_.mix_period, Duration{}, limits::duration_max);
         fields_.read_ms("lease_ms", plan_.lease, Duration{}, limits::duration_max);
         fields_.read_ms("fault_interval_ms", plan_.fault_interval, shortest, limits::duration_max);
         read_strings(fields_, "fault_classes", plan_.fault_classes);
@@ -378,6 +381,7 @@ std::string to_json(const Plan& plan) {
     write_if_set(json, "heal_quorum_only", plan.heal_quorum_only);
     write_if_set(json, "retry_faults", plan.retry_faults);
     write_if_set(json, "faults_wait", plan.faults_wait);
+    write_if_set(json, "episode_gap_ms", JsonFields::to_ms(plan.episode_gap));
     write_if_set(json, "fallback_keys", plan.fallback_keys);
     write_if_set(json, "operations_wait", plan.operations_wait);
     write_if_set(json, "power_during_sync", plan.power_during_sync);
@@ -392,6 +396,8 @@ std::string to_json(const Plan& plan) {
     write_if_set(json, "leader_by_writes", plan.leader_by_writes);
     write_if_set(json, "leader_by_messages", plan.leader_by_messages);
     write_if_set(json, "message_mapping", plan.message_mapping);
+    write_if_set(json, "clients_back_off", plan.clients_back_off);
+    write_if_set(json, "mix_period_ms", JsonFields::to_ms(plan.mix_period));
     write_if_set(json, "followers_serve", plan.followers_serve);
     write_if_set(json, "lease_ms", JsonFields::to_ms(plan.lease));
     write_if_set(json, "consistency_model", plan.consistency_model);

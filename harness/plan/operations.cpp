@@ -9,6 +9,7 @@
 #include <fmt/format.h>
 #include <nlohmann/json.hpp>
 
+#include "harness/plan/client_slots.hpp"
 #include "harness/plan/json_fields.hpp"
 #include "harness/plan/limits.hpp"
 
@@ -70,7 +71,7 @@ class OperationReader {
 
     PlannedOperation read() {
         PlannedOperation operation;
-        fields_.read_unsigned("slot", operation.slot, 0, plan_.concurrency - 1);
+        fields_.read_unsigned("slot", operation.slot, 0, slot_count(plan_) - 1);
         fields_.read_unsigned("node", operation.node, 1, plan_.nodes);
         fields_.read_ms("at_ms", operation.at, Duration::zero(), limits::duration_max);
         Request& request = operation.request;
@@ -156,7 +157,7 @@ class OperationReader {
 
 class ListedGenerator final : public workloads::Generator {
   public:
-    explicit ListedGenerator(const Plan& plan) : by_slot_(plan.concurrency) {
+    explicit ListedGenerator(const Plan& plan) : by_slot_(slot_count(plan)) {
         for (const PlannedOperation& operation : *plan.operations) {
             by_slot_.at(operation.slot).push_back(&operation);
         }

@@ -79,13 +79,13 @@ Traits traits_of(const Plan& plan) {
             .free_timing = !host,
             .known_elections = !program,
             .ignores_duplicates = !program,
-            .needs_episodes = (program || service) && !host,
             .needs_namespaces = service && !plan.loopback,
             .notes_leaders = service || plan.leader_by_messages,
             .member_hooks = service,
             .definite_rules = service,
             .named_keys = !program || service,
             .may_halt = (program || service) && !host,
+            .typed_messages = !service,
             .first_client = program ? 1 : 0};
 }
 
@@ -106,7 +106,7 @@ NamedFaultClasses::NamedFaultClasses(const Plan& plan, const std::vector<std::st
     }
 }
 
-void materialise_faults(Plan& plan, Tier tier) {
+void materialise_faults(Plan& plan, Tier tier, FaultLayout layout) {
     std::vector<std::string> names = plan.fault_classes;
     const bool upgrades = std::erase(names, nemesis::upgrade_fault) > 0;
     const NamedFaultClasses named(plan, names);
@@ -123,8 +123,11 @@ void materialise_faults(Plan& plan, Tier tier) {
     parameters.reboot_after_errors = tier == Tier::processes;
     plan.recovery_bound = std::max(plan.recovery_bound, time_to_get_over_faults(plan));
     parameters.mistakes = traits.raft_node && !upgrades;  // Earlier releases do not survive them.
-    plan.faults = traits.needs_episodes ? nemesis::make_episodes(classes, parameters)
-                                        : nemesis::make_schedule(classes, parameters);
+    parameters.wide = layout != FaultLayout::narrow;
+    const bool episodes = layout == FaultLayout::episodes;
+    plan.episode_gap = episodes ? nemesis::episode_gap(plan.timing.election_max) : Duration{};
+    plan.faults = episodes ? nemesis::make_episodes(classes, parameters)
+                           : nemesis::make_schedule(classes, parameters);
     if (upgrades) {
         add_upgrade(parameters, plan);
     }

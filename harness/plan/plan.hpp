@@ -163,6 +163,11 @@ struct Plan {
     /// Most faults wait until the cluster serves writes (FaultPacer), and a class counts for
     /// coverage only if it hit a serving cluster.
     bool faults_wait = false;
+    /// Waiting faults that are less than this apart form an episode, which waits as a whole.
+    /// 0: each class waits separately.
+    Duration episode_gap{};
+    /// The waiting faults are pauses that FailoverProbe times. Not stored.
+    bool probes_failover = false;
     /// On real processes, most power losses hold the nodes' fsync calls first, and come while one
     /// is held.
     bool power_during_sync = false;
@@ -205,6 +210,10 @@ struct Plan {
     std::string message_mapping{};
     /// Roles and terms from recognized messages aim faults at the leader.
     bool leader_by_messages = false;
+    /// Clients back off after refusals, and requests keep flowing to every node.
+    bool clients_back_off = false;
+    /// The mix of operations is redrawn for each node at this period. 0: it never changes.
+    Duration mix_period{};
 
     /// Whether `program` is a host of the lock-step protocol, which only the simulator runs.
     [[nodiscard]] bool hosted() const { return system == host_system; }
@@ -230,13 +239,13 @@ struct Traits {
     bool free_timing;      ///< Simulated nodes work with any range of election timeouts.
     bool known_elections;  ///< Nodes use pre-votes, and the plan states their exact timeouts.
     bool ignores_duplicates;  ///< A duplicated message is known to be harmless.
-    bool needs_episodes;      ///< Faults of all classes at once would leave no room for elections.
     bool needs_namespaces;    ///< Each node has a network namespace.
     bool notes_leaders;       ///< The history may be the only record of elections.
     bool member_hooks;        ///< Hooks change the members, and a node returns with an empty disk.
     bool definite_rules;      ///< The user's rules decide which failures are definite.
     bool named_keys;          ///< Keys need not be numbers.
     bool may_halt;            ///< A node may stay up without working after a disk error.
+    bool typed_messages;      ///< The links can read the type of a message.
     ClientId first_client;
 };
 
@@ -268,10 +277,18 @@ class NamedFaultClasses {
     std::vector<const nemesis::FaultClass*> all_;
 };
 
+enum class FaultLayout : std::uint8_t {
+    narrow,    ///< All classes overlap, and each fault lasts a few election timeouts.
+    wide,      ///< All classes overlap, and lengths have a long tail.
+    episodes,  ///< See nemesis/episodes.hpp.
+};
+
 /// Fills `faults` from seed, classes and interval, and gives the cluster time to get over them.
 /// Throws Failure on an unknown class. On real processes, class `disk` flips no bits and
 /// reboots nodes after errors, and the plan gets `power_during_sync` if it needs that.
-void materialise_faults(Plan& plan, Tier tier = Tier::simulation);
+void materialise_faults(Plan& plan,
+                        Tier tier = Tier::simulation,
+                        FaultLayout layout = FaultLayout::narrow);
 
 /// Whether any fault of the plan acts on disks, a power loss included.
 [[nodiscard]] bool has_disk_faults(const Plan& plan);

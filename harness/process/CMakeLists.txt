@@ -3,6 +3,7 @@ squall_library(
   squall_harness_process WARM UNIT systems
   SOURCES cpu_waits.cpp
           fault_injector.cpp
+          first_start.cpp
           link/addresses.cpp
           link/client_connection.cpp
           link/link_queue.cpp

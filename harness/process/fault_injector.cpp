@@ -48,6 +48,7 @@ using Effect = std::map<std::string, std::int64_t>;
 Effect link_effect(const nemesis::LinkFault& fault,
                    const LinkReadings& before,
                    const LinkReadings& after) {
+    using enum nemesis::MessageRule::Effect;
     Effect effect;
     const auto add = [&](const char* name, std::uint64_t from, std::uint64_t to) {
         effect[name] += static_cast<std::int64_t>(to - from);
@@ -58,13 +59,13 @@ Effect link_effect(const nemesis::LinkFault& fault,
         if (rule.cut) {
             add("messages_cut", a.cut, b.cut);
         }
-        if (rule.drop > 0) {
+        if (rule.drop > 0 || rule.message.effect == drop) {
             add("messages_dropped", a.dropped, b.dropped);
         }
-        if (rule.delay.count() > 0 || rule.jitter.count() > 0) {
+        if (rule.delay.count() > 0 || rule.jitter.count() > 0 || rule.message.effect == hold) {
             add("messages_delayed", a.delayed, b.delayed);
         }
-        if (rule.duplicate > 0) {
+        if (rule.duplicate > 0 || rule.message.effect == duplicate) {
             add("messages_duplicated", a.duplicated, b.duplicated);
         }
         if (rule.reorder > 0) {
@@ -83,7 +84,7 @@ void FaultInjector::inject(FaultId id, const nemesis::Fault& fault, Effect effec
         surface_.report(FaultBegun{id});  // A node may stop serving long before it exits.
     }
     const auto* power = std::get_if<nemesis::PowerFault>(&fault.action);
-    if (power == nullptr) {
+    if (power == nullptr || fault.triggered) {
         take_hold(id);
         return;
     }

@@ -15,6 +15,7 @@
 #include "harness/failure.hpp"
 #include "harness/process/cpu_waits.hpp"
 #include "harness/process/fault_injector.hpp"
+#include "harness/process/first_start.hpp"
 #include "harness/process/node/clock_control.hpp"
 #include "harness/process/node/clock_support.hpp"
 #include "harness/process/node/node_disks.hpp"
@@ -28,6 +29,7 @@
 #include "harness/process/stdio/stdio_wiring.hpp"
 #include "harness/process/teardown.hpp"
 #include "harness/process/thread_times.hpp"
+#include "nemesis/trigger.hpp"
 
 namespace squall::harness::process {
 
@@ -70,7 +72,7 @@ class WiredCluster final : public ProcessCluster, private FaultSurface {
           run_directory_(options.run_directory),
           names_(plan),
           stop_requests_(options.stop_requests),
-          report_(std::move(report)),
+          report_([this](const Input& input) { first_start_.report(input); }),
           start_bound_(plan.start_bound),
           wait_interval_(plan.timing.election_max / 2),
           described_(!plan.service.empty()),
@@ -79,7 +81,11 @@ class WiredCluster final : public ProcessCluster, private FaultSurface {
           wiring_(make_wiring(plan, system, options)),
           disks_(io, plan, program_of(plan, options)),
           injector_(*this, disks_),
+          first_start_(plan, disks_, injector_, std::move(report)),
           logs_(io) {
+        if (nemesis::awaits_messages(plan.faults)) {
+            wiring_->watch_messages(report_);
+        }
         if (bends_clocks(plan)) {
             if (const auto problem = clock_problem(program_of(plan, options), options.clock_shim)) {
                 throw Failure(*problem);
@@ -115,7 +121,8 @@ class WiredCluster final : public ProcessCluster, private FaultSurface {
     }
 
     void start() override {
-        start_nodes(io_, running(), {away_, observed_, exits_.died()}, start_bound_);
+        disks_.watch_calls(report_);
+        first_start_.run(io_, running(), {away_, observed_, exits_.died()}, start_bound_);
         disks_.begin_run();
         started_ = true;
         // The run begins with what is known now.
@@ -156,7 +163,8 @@ class WiredCluster final : public ProcessCluster, private FaultSurface {
     }
 
     [[nodiscard]] std::vector<NodeExited> crashed_at_start() const override {
-        return exits_.crashed_at_start();
+        return first_start_.failures().empty() ? exits_.crashed_at_start()
+                                               : first_start_.failures();
     }
 
     [[nodiscard]] std::vector<NodeMessage> messages(Time origin) const override {
@@ -192,6 +200,9 @@ class WiredCluster final : public ProcessCluster, private FaultSurface {
     void abandon(OpId op) override { wiring_->abandon(op); }
 
     void inject(FaultId id, const nemesis::Fault& fault) override {
+        if (first_start_.inject(id)) {
+            return;
+        }
         wiring_->begin_fault(id, fault);
         if (const auto* restart = std::get_if<nemesis::RestartFault>(&fault.action)) {
             injector_.inject(id, fault, versions_.change(*restart));
@@ -204,8 +215,22 @@ class WiredCluster final : public ProcessCluster, private FaultSurface {
     }
 
     void heal(FaultId id) override {
-        wiring_->heal_fault(id);
-        injector_.heal(id);
+        if (!first_start_.heal(id)) {
+            wiring_->heal_fault(id);
+            injector_.heal(id);
+        }
+    }
+
+    void arm(FaultId id, const nemesis::Trigger& trigger) override {
+        if (!first_start_.arm(id)) {
+            wiring_->arm(id, trigger);
+            disks_.arm(id, trigger);
+        }
+    }
+
+    void disarm(FaultId id) override {
+        wiring_->disarm(id);
+        disks_.disarm(id);
     }
 
   private:
@@ -248,6 +273,7 @@ class WiredCluster final : public ProcessCluster, private FaultSurface {
 
     os::Command command(const Options& options, NodeId node, const std::string& directory) {
         os::Command command = wiring_->command(node, directory);
+        command.environment.insert(options.environment.begin(), options.environment.end());
         // A plan without clock faults runs the nodes as they are.
         if (const auto clock = clocks_.find(node); clock != clocks_.end()) {
             command.environment.merge(clock_environment(options.clock_shim, clock->second->path()));
@@ -277,7 +303,10 @@ class WiredCluster final : public ProcessCluster, private FaultSurface {
                     [this](NodeId node, NodeChange change, const std::string& how) {
                         wiring_->on_change(node, change);
                         if (change == NodeChange::died) {
-                            exits_.on_died(node, how, logs_.last_words_of(node), started_);
+                            exits_.on_died(node,
+                                           how,
+                                           logs_.last_words_of(node),
+                                           started_ || first_start_.interrupted(node));
                         }
                         injector_.on_change(node, change);
                     }};
@@ -359,6 +388,7 @@ class WiredCluster final : public ProcessCluster, private FaultSurface {
         observed_[observed.node] = observed;
         if (observed.up) {
             disks_.serves(observed.node);
+            first_start_.serves(observed.node);
         }
         if (started_) {
             report_(observed);
@@ -380,6 +410,7 @@ class WiredCluster final : public ProcessCluster, private FaultSurface {
     std::unique_ptr<Wiring> wiring_;
     NodeDisks disks_;
     FaultInjector injector_;
+    FirstStart first_start_;
     NodeLogs logs_;
     bool started_ = false;
     std::set<NodeId> away_;   ///< No members, and down until they are wanted back.

@@ -4,6 +4,7 @@
 
 #include <atomic>
 #include <functional>
+#include <map>
 #include <memory>
 #include <string>
 #include <vector>
@@ -34,6 +35,7 @@ class ProcessCluster : public Cluster {
         const std::atomic<int>* stop_requests = nullptr;  ///< Seen by `start`.
         /// What the user should know at once.
         std::function<void(const std::string&)> on_remark = [](const std::string&) {};
+        std::map<std::string, std::string> environment = {};  ///< Added to that of each node.
     };
 
     /// What the end of the nodes has shown.

@@ -104,6 +104,8 @@ void RealTimeDriver::carry_out(const RunAction& action) {
                    [this](const Abandon& abandon) { cluster_->abandon(abandon.op); },
                    [this](const Inject& inject) { cluster_->inject(inject.id, inject.fault); },
                    [this](const Heal& heal) { cluster_->heal(heal.id); },
+                   [this](const Arm& arm) { cluster_->arm(arm.id, arm.trigger); },
+                   [this](const Disarm& disarm) { cluster_->disarm(disarm.id); },
                    [this](const Finish&) { finished_ = true; }},
         action);
 }

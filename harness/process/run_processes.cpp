@@ -206,7 +206,8 @@ RunRecord run_processes(const Plan& plan, const ProcessOptions& options) {
              .clock_shim = options.clock_shim.empty() ? default_clock_shim() : options.clock_shim,
              .show_logs = options.show_logs,
              .stop_requests = options.stop_requests,
-             .on_remark = options.on_remark},
+             .on_remark = options.on_remark,
+             .environment = options.environment},
             [&driver](const Input& input) { driver.enqueue(input); });
         // The run boundary: whatever the harness could not do makes the run void.
         try {

@@ -4,6 +4,7 @@
 
 #include <atomic>
 #include <functional>
+#include <map>
 #include <string>
 #include <vector>
 
@@ -40,6 +41,7 @@ struct ProcessOptions {
     bool until_violation = false;
     /// Only a violation of the check of this name ends it; empty: any.
     std::string until_check = {};
+    std::map<std::string, std::string> environment = {};  ///< Added to that of each node.
 };
 
 /// The record's trace checks are over the trace files. A harness failure after the start makes the

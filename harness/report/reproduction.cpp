@@ -17,6 +17,9 @@ std::string shrunk_plan(const Results& results) {
     smaller.directory =
         results.directory.empty() ? "shrunk" : fmt::format("{}/shrunk", results.directory);
     smaller.plan_given = true;
+    const Shrinkage measured = results.shrunk_to.value_or(Shrinkage{});
+    smaller.reproduction =
+        Reproduction{.check = "", .failed = measured.failed, .runs = measured.runs};
     return reproduce_command(smaller);
 }
 
@@ -148,7 +151,7 @@ std::string reproduction_words(const Results& results) {
                              measured.check,
                              measured.failed,
                              measured.runs,
-                             results.shrunk_from || measured.runs_before > 0
+                             results.shrunk_from || measured.runs_before > 0 || results.plan.swarm
                                  ? "this plan"
                                  : "the operations and faults of this run at their recorded times");
         if (measured.runs_before > 0) {

@@ -2,6 +2,8 @@
 
 #include <nlohmann/json.hpp>
 
+#include "harness/report/words.hpp"
+
 namespace squall::harness::report {
 namespace {
 
@@ -133,6 +135,19 @@ Json shrinkage_json(const Shrinkage& shrinkage) {
 
 }  // namespace
 
+namespace {
+
+void add_replay(const Results& results, Json& json) {
+    if (!results.node_binary.empty()) {
+        json["node_binary"] = results.node_binary;
+    }
+    if (const std::vector<std::string> flags = replay_flags(results); !flags.empty()) {
+        json["replay_flags"] = flags;
+    }
+}
+
+}  // namespace
+
 std::string results_json(const Results& results) {
     Json by_function = Json::object();
     for (const auto& [function, counts] : results.by_function) {
@@ -190,6 +205,7 @@ std::string results_json(const Results& results) {
     if (results.plan_given) {
         json["plan_given"] = true;
     }
+    add_replay(results, json);
     if (results.reproduction) {
         json["reproduction"] = {{"check", results.reproduction->check},
                                 {"failed", results.reproduction->failed},

@@ -279,6 +279,7 @@ Results results_from_json(const std::string& text, const std::string& name, Plan
         }
         results.remarks = json.value("remarks", std::vector<std::string>());
         results.arguments = json.value("arguments", std::vector<std::string>());
+        results.node_binary = json.value("node_binary", "");
         results.plan_given = json.value("plan_given", false);
         results.ended_at_violation = json.value("ended_at_violation", false);
         if (const auto interrupted = json.find("interrupted"); interrupted != json.end()) {

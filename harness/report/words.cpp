@@ -141,6 +141,30 @@ std::string after_headline(const Results& results) {
     return end == std::string::npos ? "" : sentence.substr(end + 1);
 }
 
+std::vector<std::string> repeat_arguments(std::uint64_t failed, std::uint64_t runs) {
+    // Laplace's rule of succession allows for the uncertainty of a rate from few runs.
+    constexpr double miss_max = 0.005;
+    constexpr std::uint64_t repeats_max = 400;
+    const std::uint64_t passed = runs - std::min(runs, failed);
+    constexpr std::uint64_t step = 20;  // Rounding up leaves a margin for a different load.
+    std::uint64_t repeats = 0;
+    for (double miss = 1; repeats < repeats_max && (miss > miss_max || repeats % step != 0);
+         ++repeats) {
+        miss *= static_cast<double>(passed + repeats + 1) / static_cast<double>(runs + repeats + 2);
+    }
+    return {"--repeat", std::to_string(repeats), "--until-failure"};
+}
+
+std::vector<std::string> replay_flags(const Results& results) {
+    const bool searched = results.plan.swarm && results.plan_given;
+    if (results.command != "run" || results.verdict != RunVerdict::invalid ||
+        (!searched && !results.reproduction)) {
+        return {};
+    }
+    const Reproduction measured = results.reproduction.value_or(Reproduction{});
+    return repeat_arguments(measured.failed, measured.runs);
+}
+
 std::string reproduce_command(const Results& results) {
     const Plan& plan = results.plan;
     if (plan.system == state_machine_system && !plan.program.empty()) {
@@ -155,13 +179,17 @@ std::string reproduce_command(const Results& results) {
                            fmt::join(plan.ignored_checks, ","));
     }
     const std::string kept = results.directory.empty() ? "" : results.directory + "/";
-    const bool stored = results.arguments.empty() || results.plan_given;
+    std::vector<std::string> words = replay_flags(results);
+    if (!words.empty() || results.arguments.empty() || results.plan_given) {
+        words.insert(words.begin(), {"--plan", kept + "plan.json"});
+    } else {
+        words = results.arguments;
+    }
+    if (!results.node_binary.empty()) {
+        words.insert(std::ranges::find(words, "--"), {"--node-binary", results.node_binary});
+    }
     return fmt::format(
-        "{} {}{}",
-        as_shell_word(results.squall),
-        results.command,
-        as_shell_words(stored ? std::vector<std::string>{"--plan", kept + "plan.json"}
-                              : results.arguments));
+        "{} {}{}", as_shell_word(results.squall), results.command, as_shell_words(words));
 }
 
 const char* verdict_word(const checker::Check& check) {

@@ -42,6 +42,13 @@ inline constexpr std::string_view state_machine_system = "state-machine";
 /// defaults and the seed; of a plan from a file, or a shrunk one, the plan where it is kept.
 [[nodiscard]] std::string reproduce_command(const Results& results);
 
+/// Returns the flags that repeat a plan often enough to fail again, given that it `failed` in that
+/// many of its `runs`. Both are 0 without a measurement.
+[[nodiscard]] std::vector<std::string> repeat_arguments(std::uint64_t failed, std::uint64_t runs);
+
+/// Returns those flags for a real failure that was searched or measured, and otherwise none.
+[[nodiscard]] std::vector<std::string> replay_flags(const Results& results);
+
 /// "etcd (etcd Version: 3.4.23)", in one line.
 [[nodiscard]] std::string tested_words(const Tested& tested);
 

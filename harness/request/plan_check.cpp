@@ -12,6 +12,7 @@
 #include "harness/suggestion.hpp"
 #include "history/text_input.hpp"
 #include "nemesis/message.hpp"
+#include "nemesis/trigger.hpp"
 #include "workloads/workload.hpp"
 
 namespace squall::harness::request {
@@ -61,7 +62,7 @@ Abilities needs_of(const nemesis::PlannedFault& fault) {
     const Abilities of_class =
         fault.action ? Abilities() : nemesis::find_fault_class(fault.name)->needs().abilities;
     Abilities needs;
-    needs.set(Ability::simulation, has_message_rule(fault));
+    needs.set(Ability::messages, has_message_rule(fault) || nemesis::awaits_messages({&fault, 1}));
     needs.set(Ability::processes,
               of_class.has(Ability::processes) || restart != nullptr || truncates_files(fault));
     needs.set(Ability::previous_version,
@@ -73,6 +74,11 @@ Abilities needs_of(const nemesis::PlannedFault& fault) {
 }
 
 void require_entry(const nemesis::PlannedFault& fault, const systems::Profile& profile) {
+    if (fault.action && nemesis::follows_event(fault)) {
+        nemesis::PlannedFault unresolved = fault;
+        unresolved.action.reset();
+        require_entry(unresolved, profile);
+    }
     std::string why = profile.obstacle(needs_of(fault));
     if (const auto* hook =
             fault.action ? std::get_if<nemesis::HookFault>(&*fault.action) : nullptr) {

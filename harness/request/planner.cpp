@@ -5,10 +5,13 @@
 
 #include <fmt/ranges.h>
 
+#include "harness/plan/crash_points.hpp"
 #include "harness/plan/limits.hpp"
 #include "harness/plan/swarm.hpp"
+#include "harness/plan/triggers.hpp"
 #include "harness/request/plan_check.hpp"
 #include "history/random.hpp"
+#include "nemesis/episodes.hpp"
 #include "nemesis/restart.hpp"
 
 namespace squall::harness::request {
@@ -106,6 +109,7 @@ void Planner::choose_faults() {
     if (request_.find("time-limit") == nullptr) {
         common_.time_limit = usual_time_limit(common_);
     }
+    choose_pace();
     choose_audit(common_);
     if (common_.strict_names) {
         Plan sample = common_;
@@ -115,6 +119,41 @@ void Planner::choose_faults() {
         }
         at_place("--strict-names", [&] { require_name_rules(sample, request_.tier, *machine_); });
     }
+}
+
+void Planner::choose_pace() {
+    if (request_.tier != Tier::processes || request_.has("swarm") ||
+        layout_of(common_) != FaultLayout::episodes) {
+        return;
+    }
+    // A run with many classes has time for few episodes of each, unless elections are fast.
+    const Plan usual;
+    if (traits_of(common_).raft_node && common_.fault_classes.size() > 3 &&
+        common_.upgrade_from.empty() && common_.timing == usual.timing &&
+        common_.nodes <= usual.nodes && common_.rate > 0 && common_.rate <= usual.rate) {
+        using std::chrono::milliseconds;
+        common_.timing = {milliseconds(20), milliseconds(100), milliseconds(200)};
+        // A follower that was away then catches up in many steps.
+        common_.limits = NodeLimits{.max_inflight = 4, .max_append_bytes = 1024};
+    }
+    if (request_.find("interval") == nullptr) {
+        common_.fault_interval = nemesis::usual_episode_interval(common_.timing.election_max);
+    }
+}
+
+FaultLayout Planner::layout_of(const Plan& plan) const {
+    const Duration timeout = plan.timing.election_max;
+    // A simulation can afford overlapping faults, unless the user asks for long ones. Two nodes
+    // cannot, because any fault of a node or a link stops them.
+    const Duration usual = Plan().fault_interval;
+    const bool slow =
+        plan.fault_interval > usual || (plan.fault_interval == usual && request_.has("interval"));
+    // The operator's procedures span the run, and bring their own network faults.
+    return (request_.tier == Tier::processes || slow || plan.nodes == 2) &&
+                   std::ranges::count(plan.fault_classes, "operator") == 0 &&
+                   nemesis::fits_episodes(plan.fault_classes.size(), plan.time_limit, timeout)
+               ? FaultLayout::episodes
+               : FaultLayout::wide;
 }
 
 void Planner::leave_out_clocks() {
@@ -165,6 +204,7 @@ Plan Planner::swarm(std::uint64_t seed) const {
 }
 
 void Planner::vary(Plan& plan) const {
+    systems::find_system(plan.system)->sample_settings(plan, request_.list("set"), *machine_);
     const history::Stream stream(plan.seed, "varied");
     std::uint64_t purpose = 0;
     const auto one_of = [&](std::initializer_list<double> values) {
@@ -214,11 +254,17 @@ void Planner::draw_faults(Plan& plan) const {
     plan.heal_quorum_only =
         heal == "quorum" || (heal == "drawn" && survives(plan, "heal-quorum") &&
                              !plan.fault_classes.empty() && draw_heal_quorum_only(plan.seed));
-    materialise_faults(plan, request_.tier);
+    materialise_faults(plan, request_.tier, layout_of(plan));
     // This shape of the class member cuts the leader's links.
     std::erase_if(plan.faults, [&plan](const nemesis::PlannedFault& fault) {
         return plan.loopback && fault.name == "member" && fault.shape == "unheard";
     });
+    if (plan.episode_gap > Duration{}) {
+        add_triggers(plan);
+    }
+    add_crash_points(plan, request_.tier);
+    plan.clients_back_off = true;
+    plan.mix_period = plan.faults.empty() ? Duration{} : 4 * plan.timing.election_max;
     plan.retry_faults = !plan.fault_classes.empty();
     plan.faults_wait = plan.retry_faults && request_.tier == Tier::processes;
     const bool own = abilities_.has(Ability::own_raft);

@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "harness/request/resolve.hpp"
+#include "harness/search/features.hpp"
 
 namespace squall::harness::request {
 
@@ -19,6 +20,13 @@ class Planner {
     /// Returns a stored plan as it is, whatever the seed.
     [[nodiscard]] Plan plan(std::uint64_t seed) const;
 
+    /// Returns the seed's short plan for a search on real processes. Given options stay fixed. The
+    /// first call may probe the machine, and must come before any concurrent one.
+    /// `newest` and `required` are as for search::short_plan.
+    [[nodiscard]] Plan searched(std::uint64_t seed,
+                                bool newest = true,
+                                const search::FeatureSet& required = {}) const;
+
     /// Returns the arguments that give that plan on any machine, or nothing if they would depend on
     /// a file or a program that may change.
     [[nodiscard]] std::vector<std::string> arguments(std::uint64_t seed) const;
@@ -31,9 +39,11 @@ class Planner {
   private:
     void read_stored(const std::string& file);
     void choose_faults();
+    void choose_pace();
     void leave_out_clocks();
     void choose_audit(Plan& plan) const;
     void vary(Plan& plan) const;
+    [[nodiscard]] FaultLayout layout_of(const Plan& plan) const;
     void draw_faults(Plan& plan) const;
     [[nodiscard]] Plan swarm(std::uint64_t seed) const;
 

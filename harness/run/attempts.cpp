@@ -87,8 +87,11 @@ Attempts::Step Attempts::next(NodeId hint, std::string_view why, NodeId answered
     if (invocation_.pinned || attempts_ >= static_cast<int>(nodes_) + spare_attempts) {
         return refuse(why, answered);
     }
-    const bool usable = hint >= 1 && hint <= nodes_ && hint != asked_;
-    return send(usable ? hint : asked_ % nodes_ + 1);
+    const bool usable = hint >= 1 && hint <= nodes_ && hint != asked_ &&
+                        (invocation_.avoided & node_bit(hint)) == 0;
+    const NodeId node =
+        usable ? hint : first_allowed(asked_ % nodes_ + 1, nodes_, invocation_.avoided);
+    return node == 0 ? Step(refuse(why, answered)) : send(node);
 }
 
 Attempts::Step Attempts::doubtful(NodeId hint, std::string_view why, NodeId answered) {

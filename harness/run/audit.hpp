@@ -26,6 +26,9 @@ class Audit {
     /// The main phase begins.
     void start();
 
+    /// These nodes get no write-once keys for now.
+    void shield(NodeMask nodes) { operations_.shield(nodes); }
+
     /// All faults are healed, and the recovery bound begins.
     void healed();
 

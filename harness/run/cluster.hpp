@@ -16,6 +16,22 @@ namespace squall::harness {
 /// One client operation in flight. Unique in a run, from 1.
 using OpId = std::uint64_t;
 
+using NodeMask = std::uint32_t;
+
+[[nodiscard]] constexpr NodeMask node_bit(NodeId node) {
+    return NodeMask{1} << node;
+}
+
+/// Returns the first node that is not `avoided`, in cyclic order from `node`, or 0.
+[[nodiscard]] constexpr NodeId first_allowed(NodeId node, NodeId nodes, NodeMask avoided) {
+    for (NodeId tried = 0; tried < nodes; ++tried, node = node % nodes + 1) {
+        if ((avoided & node_bit(node)) == 0) {
+            return node;
+        }
+    }
+    return 0;
+}
+
 struct Invocation {
     OpId op = 0;
     ClientId client = 0;
@@ -28,6 +44,7 @@ struct Invocation {
     bool anywhere = false;  ///< Nodes that do not lead may serve it, too.
     Duration timeout{};     ///< A client whose response takes longer sends no further request.
     bool pinned = false;    ///< No other node is asked.
+    NodeMask avoided = 0;   ///< No retry goes to these nodes.
 };
 
 class Cluster {
@@ -44,6 +61,13 @@ class Cluster {
 
     virtual void inject(FaultId id, const nemesis::Fault& fault) = 0;
     virtual void heal(FaultId id) = 0;
+
+    /// Reports the first event that matches as `Triggered`, and then holds what the node does next
+    /// until `disarm`. A cluster without such events ignores the call, and the fault is skipped.
+    virtual void arm(FaultId /*id*/, const nemesis::Trigger& /*trigger*/) {}
+
+    /// Follows each `arm` once: when the trigger has expired, or its faults have begun.
+    virtual void disarm(FaultId /*id*/) {}
 };
 
 }  // namespace squall::harness

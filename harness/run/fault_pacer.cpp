@@ -6,6 +6,7 @@
 #include <string>
 #include <utility>
 
+#include "harness/plan/crash_points.hpp"
 #include "history/random.hpp"
 #include "nemesis/restart.hpp"
 
@@ -27,29 +28,45 @@ constexpr Duration touching = std::chrono::microseconds(500);
 
 FaultPacer::FaultPacer(const Plan& plan, const ServingMeter& serving)
     : serving_(serving),
+      episodes_(plan.episode_gap > Duration{}),
+      // Other systems may halt after a disk error or refuse a change of members.
+      patient_(episodes_ &&
+               !(traits_of(plan).may_halt && (has_disk_faults(plan) || changes_members(plan))) &&
+               plan.upgrade_from.empty()),
       wait_max_(std::min(wait_election_timeouts * plan.timing.election_max, plan.time_limit / 4)),
       last_start_(plan.time_limit - plan.timing.election_max) {
-    if (!plan.faults_wait) {
+    if (!plan.faults_wait || plan.probes_failover) {
         return;
     }
     const history::Stream stream(plan.seed, "fault-waits");
     const bool procedures = std::ranges::count(plan.fault_classes, "operator") > 0;
     std::map<std::string, std::size_t> latest;  // Index of each class's latest injection.
     for (const nemesis::PlannedFault& fault : plan.faults) {
+        if (fault.when && !episodes_ && !injections_.empty() &&
+            fault.at <= injections_.back().end) {
+            injections_.back().entries.push_back(fault);  // That injection provokes its event.
+            continue;
+        }
         // The faults that accompany a procedure or a mistake are drawn with their action.
         std::string name =
             procedures && fault.action && fault.name != "catch-up" ? "operator" : fault.name;
-        if (name == nemesis::upgrade_fault) {
+        if (name == nemesis::upgrade_fault || interrupts_first_start(fault)) {
             name += std::to_string(fault.id);  // Each step has a lane, so that none is dropped.
+        } else if (episodes_) {
+            name.clear();
         }
         const auto [place, first] = latest.try_emplace(name, injections_.size());
-        if (first || fault.at > injections_[place->second].end + touching) {
+        if (first ||
+            fault.at > injections_[place->second].end + std::max(touching, plan.episode_gap)) {
+            if (episodes_ && !first) {
+                injections_[place->second].end = fault.at;  // A delay must not shorten the rest.
+            }
             const std::size_t lane = first ? latest.size() - 1 : injections_[place->second].lane;
             place->second = injections_.size();
-            injections_.push_back(
-                {.lane = lane,
-                 .begin = fault.at,
-                 .waits = first || stream.below(overlapping_one_in, fault.id, 0) != 0});
+            injections_.push_back({.lane = lane,
+                                   .begin = fault.at,
+                                   .waits = first || episodes_ ||
+                                            stream.below(overlapping_one_in, fault.id, 0) != 0});
         }
         Injection& injection = injections_[place->second];
         injection.end = std::max(injection.end, fault.at + fault.duration);
@@ -58,36 +75,46 @@ FaultPacer::FaultPacer(const Plan& plan, const ServingMeter& serving)
     lanes_.resize(latest.size());
 }
 
-std::vector<nemesis::PlannedFault> FaultPacer::release(Time now) {
+std::vector<nemesis::PlannedFault> FaultPacer::release(Time now, bool healed, bool aimed) {
     now_ = now;
+    healed_ = healed;
+    aimed_ = aimed;
     for (; next_ < injections_.size() && injections_[next_].begin <= now; ++next_) {
         // A class keeps one pending injection, so that no backlog builds up. Compound ones are
         // rare, and take precedence.
-        std::optional<Injection>& pending = lanes_[injections_[next_].lane].pending;
-        if (!pending || pending->entries.size() < injections_[next_].entries.size()) {
-            pending = std::move(injections_[next_]);
+        std::deque<Injection>& pending = lanes_[injections_[next_].lane].pending;
+        if (pending.empty() || episodes_) {
+            pending.push_back(std::move(injections_[next_]));
+        } else if (pending.front().entries.size() < injections_[next_].entries.size()) {
+            pending.front() = std::move(injections_[next_]);
         }
     }
     std::vector<nemesis::PlannedFault> entries;
     for (Lane& lane : lanes_) {
-        if (!lane.pending ||
-            !may_begin(*lane.pending, std::max(lane.pending->begin, lane.busy_until), now)) {
+        if (lane.pending.empty()) {
+            continue;
+        }
+        Injection& next = lane.pending.front();
+        if (!may_begin(next, std::max(next.begin, lane.busy_until), now)) {
             continue;
         }
         // The founders of a cluster follow from faults at exactly time 0.
-        const Duration delay = lane.pending->begin == Time{} ? Time{} : now - lane.pending->begin;
-        for (nemesis::PlannedFault& entry : lane.pending->entries) {
+        const Duration delay = next.begin == Time{} ? Time{} : now - next.begin;
+        for (nemesis::PlannedFault& entry : next.entries) {
             entry.at += delay;
             entries.push_back(std::move(entry));
         }
-        lane.busy_until = lane.pending->end + delay;
-        lane.pending.reset();
+        lane.busy_until = next.end + delay;
+        lane.pending.pop_front();
         released_ = now;
     }
     return entries;
 }
 
 Time FaultPacer::deadline(Time since) const {
+    if (patient_ && serving_.latest() && (!healed_ || serving_.latest() <= since)) {
+        return Time::max();
+    }
     return since < last_start_ ? std::min(since + wait_max_, last_start_) : since + wait_max_;
 }
 
@@ -97,6 +124,10 @@ bool FaultPacer::may_begin(const Injection& injection, Time since, Time now) con
     }
     if (injection.begin == Time{} || now >= deadline(since)) {
         return true;
+    }
+    if (episodes_ && !(healed_ && aimed_) &&
+        injection.entries.front().name != nemesis::upgrade_fault) {
+        return false;
     }
     if (!injection.waits) {
         return serving_.share(now) >= serving_share_to_overlap;
@@ -113,8 +144,8 @@ void FaultPacer::clear() {
 std::optional<Time> FaultPacer::next_due() const {
     Time due = next_ < injections_.size() ? injections_[next_].begin : Time::max();
     for (const Lane& lane : lanes_) {
-        if (lane.pending) {
-            const Time since = std::max(lane.pending->begin, lane.busy_until);
+        if (!lane.pending.empty()) {
+            const Time since = std::max(lane.pending.front().begin, lane.busy_until);
             due = std::min(due, since > now_ ? since : deadline(since));
         }
     }

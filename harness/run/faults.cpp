@@ -12,6 +12,7 @@
 #include "nemesis/fault_class.hpp"
 #include "nemesis/replacement.hpp"
 #include "nemesis/targets.hpp"
+#include "nemesis/trigger.hpp"
 
 namespace squall::harness {
 
@@ -28,7 +29,8 @@ FaultBook::FaultBook(const Plan& plan,
         schedule_ = plan.faults;
     }
     for (const PlannedFault& planned : plan.faults) {
-        if (!planned.action && nemesis::find_fault_class(planned.name) == nullptr) {
+        if ((!planned.action || nemesis::follows_event(planned)) &&
+            nemesis::find_fault_class(planned.name) == nullptr) {
             throw Failure("unknown fault class '" + planned.name + "'");
         }
     }
@@ -36,7 +38,9 @@ FaultBook::FaultBook(const Plan& plan,
 
 void FaultBook::run_due() {
     if (plan_.faults_wait) {
-        for (PlannedFault& planned : pacer_.release(output_.now())) {
+        // The first write after an election can precede the status that names the leader.
+        const bool aimed = !watch_.roles_told() || watch_.likely_leader(down()) != 0;
+        for (PlannedFault& planned : pacer_.release(output_.now(), open_.empty(), aimed)) {
             const auto pending = schedule_.begin() + static_cast<std::ptrdiff_t>(next_);
             const auto place = std::ranges::upper_bound(
                 pending, schedule_.end(), planned.at, {}, &PlannedFault::at);
@@ -46,7 +50,20 @@ void FaultBook::run_due() {
     // Injections before healings: of two faults on one node that touch in time, the second takes
     // over without the node coming back in between.
     while (next_ < schedule_.size() && schedule_[next_].at <= output_.now()) {
-        inject(schedule_[next_++]);
+        const PlannedFault& planned = schedule_[next_++];
+        if (planned.when) {
+            waiting_.arm(planned);
+        } else {
+            inject(planned);
+        }
+    }
+    for (WaitingFaults::Entry& entry : waiting_.take_due(output_.now())) {
+        if (entry.cause.empty()) {
+            skip(entry.planned,
+                 "no matching " + nemesis::describe(*entry.planned.when) + " came in time");
+        } else {
+            inject(std::move(entry.planned), std::move(entry.cause));
+        }
     }
     for (auto& [id, open] : open_) {
         if (!open.healing && !for_ever_.contains(id) && open.heal_at <= output_.now()) {
@@ -58,6 +75,9 @@ void FaultBook::run_due() {
 void FaultBook::heal_all() {
     next_ = schedule_.size();
     pacer_.clear();
+    for (const WaitingFaults::Entry& entry : waiting_.take_due(Time::max())) {
+        skip(entry.planned, "the main phase ended while it waited");
+    }
     for (auto& [id, open] : open_) {
         if (!open.healing && !for_ever_.contains(id)) {
             heal(id, open);
@@ -137,6 +157,7 @@ void FaultBook::begun(FaultId id) {
     open.begun_at = output_.now();
     open.heal_at = output_.now() + open.planned.duration;
     record(open, FaultPhase::begin);
+    waiting_.disarm(id);
 
     if (for_ever_.contains(id) || open.fault.name == failover_fault ||
         open.fault.name == revival_fault) {
@@ -150,6 +171,10 @@ void FaultBook::begun(FaultId id) {
     // A replay waits for a held fsync again.
     if (plan_.power_during_sync && std::holds_alternative<nemesis::PowerFault>(open.fault.action)) {
         real.at = open.injected_at;
+    }
+    // A replay waits for the event again.
+    if (real.when) {
+        real.at = open.planned.at;
     }
     real.nodes = open.fault.targets;
     real.action = open.fault.action;
@@ -167,8 +192,9 @@ void FaultBook::ended(const FaultEnded& report) {
     }
     Open& open = found->second;
     if (open.begun) {
-        // The cut that accompanies a change of members does not show that a service made one.
-        if ((open.fault.name == "catch-up" ||
+        // The cut that accompanies corruption or a change of members does not show that either
+        // happened.
+        if ((open.fault.name == "catch-up" || open.fault.name == "corrupt" ||
              (traits_of(plan_).member_hooks && open.fault.name == "member")) &&
             std::holds_alternative<nemesis::LinkFault>(open.fault.action)) {
             open.hit_serving = false;
@@ -205,6 +231,7 @@ std::string FaultBook::open_in_words() const {
 
 std::optional<Time> FaultBook::next_due() const {
     Time due = plan_.faults_wait ? pacer_.next_due().value_or(Time::max()) : Time::max();
+    due = std::min(due, waiting_.next_due());
     if (next_ < schedule_.size()) {
         due = std::min(due, schedule_[next_].at);
     }
@@ -277,21 +304,30 @@ void FaultBook::take_over(PlannedFault& planned) {
     }
 }
 
-void FaultBook::inject(PlannedFault planned) {
+void FaultBook::skip(const PlannedFault& planned, std::string reason) {
+    Open open;
+    open.planned = planned;
+    open.fault.name = planned.name;
+    open.fault.detail = output_.names().in(std::move(reason));
+    record(open, FaultPhase::skipped);
+    waiting_.disarm(planned.id);
+}
+
+void FaultBook::inject(PlannedFault planned, std::string cause) {
     if (planned.continues) {
         take_over(planned);
     }
     std::optional<Fault> fault = resolve(planned);
     latest_targets_[planned.name] = fault ? fault->targets : std::vector<NodeId>{};
-    Open open;
-    open.planned = planned;
     if (!fault) {
-        open.fault.name = planned.name;
-        open.fault.detail = "no target for '" + planned.shape + "' now";
-        record(open, FaultPhase::skipped);
+        skip(planned, "no target for '" + planned.shape + "' now");
         return;
     }
+    Open open;
+    open.planned = planned;
+    open.cause = output_.names().in(std::move(cause));
     open.fault = std::move(*fault);
+    open.fault.triggered = planned.when.has_value();
     open.fault.detail = output_.names().in(std::move(open.fault.detail));
     open.injected_at = output_.now();
     open.heal_at = output_.now() + planned.duration;
@@ -319,7 +355,7 @@ void FaultBook::inject(PlannedFault planned) {
 
 void FaultBook::heal(FaultId id, Open& open) {
     open.healing = true;
-    if (const auto real = realised_.find(id); real != realised_.end()) {
+    if (const auto real = realised_.find(id); real != realised_.end() && !real->second.when) {
         real->second.duration = output_.now() - open.begun_at;
     }
     output_.push(Heal{id});
@@ -331,7 +367,7 @@ void FaultBook::record(const Open& open, FaultPhase phase, const FaultEnded& mea
     event.fault = history::FaultRecord{open.planned.id,
                                        open.fault.name,
                                        phase,
-                                       open.fault.detail,
+                                       open.fault.detail + open.cause,
                                        open.targets,
                                        measured.effect,
                                        measured.lost};

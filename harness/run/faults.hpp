@@ -11,6 +11,7 @@
 
 #include "harness/run/fault_pacer.hpp"
 #include "harness/run/output.hpp"
+#include "harness/run/waiting_faults.hpp"
 #include "harness/run/watch.hpp"
 #include "nemesis/active_faults.hpp"
 
@@ -62,6 +63,8 @@ class FaultBook {
 
     [[nodiscard]] bool undisturbed() const { return latest_targets_.empty(); }
 
+    void triggered(const Triggered& event) { waiting_.triggered(event); }
+
     void begun(FaultId id);
     void ended(const FaultEnded& report);
 
@@ -73,6 +76,8 @@ class FaultBook {
     [[nodiscard]] std::string open_in_words() const;
 
     [[nodiscard]] std::optional<Time> next_due() const;
+
+    [[nodiscard]] const nemesis::ActiveFaults& active() const { return active_; }
 
     /// What is in force, in words.
     [[nodiscard]] std::vector<std::string> active_details() const;
@@ -97,11 +102,13 @@ class FaultBook {
         Time heal_at{};
         bool healing = false;
         bool hit_serving = false;
+        std::string cause;  ///< Of a triggered fault; continues its detail in the history.
     };
 
     [[nodiscard]] std::optional<nemesis::Fault> resolve(const nemesis::PlannedFault& planned) const;
     [[nodiscard]] FaultId unused_id() const;
-    void inject(nemesis::PlannedFault planned);
+    void inject(nemesis::PlannedFault planned, std::string cause = {});
+    void skip(const nemesis::PlannedFault& planned, std::string reason);
     /// Gives the entry the nodes of the one before it, and ends that one.
     void take_over(nemesis::PlannedFault& planned);
     void inject_for_ever(const std::string& detail, NodeId node, nemesis::Action action);
@@ -114,6 +121,7 @@ class FaultBook {
     ClusterWatch& watch_;
     const ServingMeter& serving_;
     FaultPacer pacer_;
+    WaitingFaults waiting_{output_};
     std::vector<nemesis::PlannedFault> schedule_;  ///< The plan's entries, then the retries.
     std::size_t next_ = 0;                         ///< Index into schedule_.
     std::set<std::string> effective_;              ///< Classes.

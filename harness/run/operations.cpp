@@ -4,6 +4,7 @@
 
 #include "checker/coverage.hpp"
 #include "harness/plan/client_slots.hpp"
+#include "harness/run/serving.hpp"
 
 namespace squall::harness {
 
@@ -30,7 +31,7 @@ bool keeps_client(const workloads::Request& request) {
 Operations::Operations(const Plan& plan, RunOutput& output, bool audit)
     : timeout_(plan.operation_timeout),
       late_bound_(plan.late_bound),
-      slots_(static_cast<ClientId>(plan.concurrency)),
+      slots_(static_cast<ClientId>(slot_count(plan))),
       anywhere_(plan.followers_serve),
       audit_(audit),
       output_(output),
@@ -71,6 +72,7 @@ void Operations::invoke(
     event.key = request.key;
     event.value = request.value;
     event.final_read = owner.final_reader;
+    const NodeMask avoided = shielded_ != 0 && is_write(event) ? shielded_ : 0;
     output_.record(std::move(event), audit_);
 
     const OpId op = next_op_++;
@@ -78,8 +80,8 @@ void Operations::invoke(
         session.done + (workloads::is_mutation(request.function) ? 1U : 0U);
     const Duration wait =
         late_bound_ > Duration{} && keeps_client(request) ? timeout_ + late_bound_ : timeout_;
-    output_.push(
-        Invoke{Invocation{op, session.client, sequence, node, request, anywhere_, wait, pinned}});
+    output_.push(Invoke{
+        Invocation{op, session.client, sequence, node, request, anywhere_, wait, pinned, avoided}});
     open_.try_emplace(open_.end(),
                       op,
                       owner,

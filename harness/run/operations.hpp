@@ -58,6 +58,11 @@ class Operations {
                 workloads::Request request,
                 bool pinned = false);
 
+    /// Later writes are not retried at these nodes.
+    void shield(NodeMask nodes) { shielded_ = nodes; }
+
+    [[nodiscard]] NodeMask shielded() const { return shielded_; }
+
     /// Nothing when the operation is not open (any more).
     [[nodiscard]] std::optional<Completed> complete(OpId op, const Answer& answer);
 
@@ -105,6 +110,7 @@ class Operations {
     Duration late_bound_;
     Time late_limit_ = Time::max();
     ClientId slots_;
+    NodeMask shielded_ = 0;
     bool anywhere_;
     bool audit_;
     RunOutput& output_;

@@ -9,6 +9,7 @@
 #include "harness/run/clients.hpp"
 #include "harness/run/convergence.hpp"
 #include "harness/run/early_end.hpp"
+#include "harness/run/failover_probe.hpp"
 #include "harness/run/fault_retries.hpp"
 #include "harness/run/faults.hpp"
 #include "harness/run/final_reads.hpp"
@@ -47,7 +48,7 @@ class Run::Impl {
           output_(NodeNames(plan)),
           watch_(plan.nodes),
           operations_(plan_, output_),
-          clients_(plan_, *generator_, operations_),
+          clients_(plan_, *generator_, operations_, mix_),
           faults_(plan_, output_, watch_, serving_),
           retries_(plan_, faults_),
           finals_(plan_, output_, operations_),
@@ -113,6 +114,7 @@ class Run::Impl {
         plan.faults = faults_.realised();
         plan.retry_faults = false;  // The retries are among its faults.
         plan.faults_wait = false;   // They have the times at which they began.
+        plan.probes_failover = false;
         if (phase_ > Phase::main) {
             plan.time_limit =
                 retries_.deadline() ? main_ended_ : std::min(plan.time_limit, main_ended_);
@@ -153,8 +155,15 @@ class Run::Impl {
                         }
                     }
                 },
-                [this](const FaultBegun& begun) { faults_.begun(begun.id); },
-                [this](const FaultEnded& ended) { faults_.ended(ended); },
+                [this](const FaultBegun& begun) {
+                    faults_.begun(begun.id);
+                    probe_.begun(output_.now());
+                },
+                [this](const FaultEnded& ended) {
+                    faults_.ended(ended);
+                    probe_.ended(output_.now());
+                },
+                [this](const Triggered& event) { faults_.triggered(event); },
                 [this](const Observed& seen) { observe(seen); },
                 [this](const NodeExited& exited) { lost_.exited_by_itself(exited); },
                 [this](const StopRequested& stop) { stop_early(stop); },
@@ -194,6 +203,9 @@ class Run::Impl {
         if (plan_.leader_by_writes && !ended.late && ended.event.type == history::EventType::ok &&
             workloads::is_mutation(ended.request.function)) {
             watch_.served_write(ended.event.node);
+        }
+        if (phase_ == Phase::main) {
+            probe_.see(output_.now(), ended);
         }
         if (!ended.owner.final_reader) {
             if (!ended.late) {
@@ -243,7 +255,10 @@ class Run::Impl {
         while (changed) {
             changed = next_phase();
             faults_.run_due();
-            clients_.run_due(output_.now());
+            mix_.advance(output_.now(), faults_.active());
+            operations_.shield(mix_.shielded());
+            audit_.shield(mix_.shielded());
+            clients_.run_due(output_.now(), !faults_.active().active().empty());
             finals_.run_due();
             if (phase_ == Phase::final_reads && finals_.done() && !convergence_.started()) {
                 convergence_.start(output_.now(), finals_.probe());
@@ -265,7 +280,7 @@ class Run::Impl {
         }
         switch (phase_) {
             case Phase::main:
-                if (stop_ || violated_ || clients_.finished() ||
+                if (stop_ || violated_ || clients_.finished() || probe_.done() ||
                     (now >= plan_.time_limit &&
                      !retries_.continue_main_phase(
                          now, operations_.succeeded(), operations_.answered()))) {
@@ -313,6 +328,7 @@ class Run::Impl {
     void begin_heal() {
         main_ended_ = output_.now();
         enter(Phase::heal);
+        mix_.stop();
         // Without write-once keys, the workload's own writes have to show the recovery.
         awaits_write_ = plan_.audit && !audit_.writes() && !plan_.operations && !violated_ &&
                         !workloads::uses(plan_.workload, workloads::Interface::locks);
@@ -403,6 +419,7 @@ class Run::Impl {
     ClusterWatch watch_;
     ServingMeter serving_;
     Operations operations_;
+    Mix mix_{plan_};
     Clients clients_;
     FaultBook faults_;
     FaultRetries retries_;
@@ -411,6 +428,7 @@ class Run::Impl {
     Convergence convergence_;
     Phase phase_ = Phase::before;
     PhaseTimes times_{plan_};
+    FailoverProbe probe_{plan_, faults_};
     Time main_ended_{};
     bool stop_ = false;
     bool violated_ = false;

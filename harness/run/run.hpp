@@ -110,6 +110,8 @@ struct StopRequested {
 /// reads. harness/run/early_end.hpp reads that out of the history.
 struct ViolationFound {};
 
+using nemesis::Triggered;
+
 using Input = std::variant<Wake,
                            Replied,
                            FaultBegun,
@@ -117,7 +119,8 @@ using Input = std::variant<Wake,
                            Observed,
                            NodeExited,
                            StopRequested,
-                           ViolationFound>;
+                           ViolationFound,
+                           Triggered>;
 
 // ---- actions, to be carried out in order
 
@@ -144,10 +147,19 @@ struct Heal {
     FaultId id = 0;
 };
 
+struct Arm {
+    FaultId id = 0;
+    nemesis::Trigger trigger;
+};
+
+struct Disarm {
+    FaultId id = 0;
+};
+
 /// Nothing more will come; everything is healed.
 struct Finish {};
 
-using RunAction = std::variant<Record, Invoke, Abandon, Inject, Heal, Finish>;
+using RunAction = std::variant<Record, Invoke, Abandon, Inject, Heal, Finish, Arm, Disarm>;
 
 /// For the progress line.
 struct Progress {

@@ -118,7 +118,7 @@ void WriteOnceKeys::run_due(Time now) {
             continue;
         }
         writer.due = remaining_ ? now : now + period();
-        if (form_ == Form::none) {
+        if (form_ == Form::none || first_allowed(1, plan_.nodes, operations_.shielded()) == 0) {
             continue;
         }
         if (remaining_) {
@@ -128,6 +128,7 @@ void WriteOnceKeys::run_due(Time now) {
             !watch_.gone(index % plan_.nodes + 1)) {
             writer.node = index % plan_.nodes + 1;
         }
+        writer.node = first_allowed(writer.node, plan_.nodes, operations_.shielded());
         writer.writing = count();
         fallback_.push_back(needs_fallback_name());
         operations_.invoke(Owner{false, index}, writer.session, writer.node, write_of(count()));

@@ -2,6 +2,7 @@ squall_library(squall_harness_search WARM UNIT runs SOURCES
   bursts.cpp
   features.cpp
   implied_traces.cpp
+  long_faults.cpp
   search.cpp
   short_plan.cpp
   states.cpp

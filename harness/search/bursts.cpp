@@ -62,10 +62,17 @@ constexpr std::array<std::string_view, 13> own_message_types{"vote_request",
 /// Those before it occur in every configuration.
 constexpr std::size_t first_follower_type = 9;
 
+/// TCP never duplicates a message, so a real program may rely on that.
+bool may_duplicate(const Plan& plan, const Scope& scope) {
+    return scope.real_time ? traits_of(plan).ignores_duplicates || scope.allows("duplicate")
+                           : survives(plan, "duplicate");
+}
+
 class BurstWriter {
   public:
-    BurstWriter(const Burst& burst, Plan& plan)
+    BurstWriter(const Burst& burst, Plan& plan, const Scope& scope)
         : plan_(plan),
+          scope_(scope),
           draws_(burst.draw, "burst"),
           at_(burst.at),
           focus_(burst.focus),
@@ -81,7 +88,12 @@ class BurstWriter {
         PlannedFault fault = timed();
         fault.name = to_string(kind);
         using enum Feature;
-        if (kind == disk && rot_ && draws_.percent(40)) {
+        if (kind == other) {
+            fault.name = draws_.one_of(scope_.other_classes());
+            add_injection(fault);
+            return;
+        }
+        if (kind == disk && rot_ && !scope_.real_time && draws_.percent(40)) {
             fault.shape = "bit-flip";
             fault.nodes = {plan_.nodes};
         } else if (FeatureSet{packet, ramp, clock, disk}.has(kind)) {
@@ -120,6 +132,9 @@ class BurstWriter {
                          : length < 4 ? draws_.share(timeout, 15, 100)
                                       : draws_.share(timeout, 100, 300);
         fault.draw = draws_.bits();
+        // Some timers of a system, such as leases and back-offs, are much longer than its
+        // elections.
+        fault.duration *= Draws(fault.draw, "burst/tail").percent(5) ? 4 : 1;
         return fault;
     }
 
@@ -162,11 +177,11 @@ class BurstWriter {
     }
 
     void shape_message(PlannedFault& fault) {
-        const bool copies = survives(plan_, "duplicate");
+        const bool copies = may_duplicate(plan_, scope_);
         fault.shape = draws_.percent(50)             ? "hold"
                       : copies && draws_.percent(50) ? "duplicate"
                                                      : "drop";
-        if (traits_of(plan_).own_core && draws_.percent(85)) {
+        if (has_own_settings(plan_) && draws_.percent(85)) {
             const auto types = message_types();
             fault.shape += fmt::format(
                 ":{}",
@@ -177,8 +192,7 @@ class BurstWriter {
     }
 
     void shape_request(Feature kind, PlannedFault& fault) {
-        const bool procedure = kind == Feature::priorities || kind == Feature::procedures;
-        fault.name = procedure ? "operator" : kind == Feature::transfer ? "transfer" : "member";
+        fault.name = class_of(kind);
         fault.shape = kind == Feature::transfer     ? "follower"
                       : kind == Feature::learners   ? "demote"
                       : kind == Feature::priorities ? "priority"
@@ -193,24 +207,26 @@ class BurstWriter {
     /// Adds the first injection of the class's own schedule, which may have several steps.
     void add_injection(const PlannedFault& timing) {
         const Duration timeout = plan_.timing.election_max;
+        const Duration length = std::max(5 * timeout, plan_.time_limit - timing.at);
         // The delays of overlapping ramps add up, beyond the time that recovery is given.
         if (timing.name == "ramp" && std::ranges::any_of(plan_.faults, [&](const auto& other) {
                 return other.name == timing.name && other.at + other.duration > timing.at;
             })) {
             return;
         }
+        const NamedFaultClasses named(plan_, {timing.name});
         std::vector<PlannedFault> steps =
-            nemesis::find_fault_class(timing.name)
-                ->schedule({.seed = timing.draw,
-                            .nodes = plan_.nodes,
-                            .length = 5 * timeout,
-                            .interval = 40 * timeout,
-                            .election_timeout = timeout,
-                            .duplicates = survives(plan_, "duplicate"),
-                            .rot = false,
-                            .proven = true,
-                            .episode = true,
-                            .reboot_after_errors = true});
+            named.all().front()->schedule({.seed = timing.draw,
+                                           .nodes = plan_.nodes,
+                                           .length = length,
+                                           .interval = 8 * length,
+                                           .election_timeout = timeout,
+                                           .duplicates = may_duplicate(plan_, scope_),
+                                           .rot = false,
+                                           .proven = true,
+                                           .episode = true,
+                                           .reboot_after_errors = true,
+                                           .wide = true});
         const Duration shift = steps.empty() ? Duration{} : timing.at - steps.front().at;
         for (PlannedFault& step : steps) {
             step.at += shift;
@@ -219,6 +235,7 @@ class BurstWriter {
     }
 
     Plan& plan_;
+    const Scope& scope_;
     Draws draws_;
     Time at_;
     NodeId focus_;
@@ -229,11 +246,24 @@ class BurstWriter {
 
 }  // namespace
 
-void add_burst(const Burst& burst, Plan& plan) {
-    BurstWriter writer(burst, plan);
+void add_burst(const Burst& burst, Plan& plan, const Scope& scope) {
+    BurstWriter writer(burst, plan, scope);
     for (const Feature kind : burst.kinds) {
         writer.add(kind);
     }
+}
+
+std::vector<std::string> usable_classes(const Plan& plan, const Scope& scope) {
+    std::vector<std::string> classes;
+    for (const Feature feature : possible_features(plan, scope).all()) {
+        if (is_fault(feature) && feature != Feature::other) {
+            classes.emplace_back(class_of(feature));
+        }
+    }
+    if (may_duplicate(plan, scope)) {
+        classes.emplace_back("duplicate");
+    }
+    return classes;
 }
 
 void tidy_faults(Plan& plan) {

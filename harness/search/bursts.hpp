@@ -23,10 +23,13 @@ struct Burst {
 };
 
 /// Appends the burst's faults to the plan. Call `tidy_faults` afterwards.
-void add_burst(const Burst& burst, Plan& plan);
+void add_burst(const Burst& burst, Plan& plan, const Scope& scope = {});
 
 /// Sorts the faults, and cuts them off at the time limit.
 void tidy_faults(Plan& plan);
+
+/// Returns the classes of the possible faults, and "duplicate" if messages may be copied.
+[[nodiscard]] std::vector<std::string> usable_classes(const Plan& plan, const Scope& scope);
 
 /// The message types of raft-node. For a host, a fault takes the type of the next message.
 [[nodiscard]] std::span<const std::string_view> message_types();

@@ -14,7 +14,7 @@ namespace {
 constexpr std::array<std::string_view, feature_count> feature_names{
     "snapshots", "leases",     "follower-reads", "forwarding", "small-limits", "learners", "joint",
     "transfer",  "priorities", "procedures",     "mistakes",   "partition",    "kill",     "pause",
-    "packet",    "ramp",       "clock",          "disk",       "power",        "message"};
+    "packet",    "ramp",       "clock",          "disk",       "power",        "message",  "other"};
 
 bool host_offers(const Plan& plan, Feature feature) {
     if (feature == Feature::learners || feature == Feature::joint) {
@@ -79,16 +79,45 @@ FeatureSet member_features() {
             mistakes};
 }
 
+std::string_view class_of(Feature feature) {
+    using enum Feature;
+    return FeatureSet{learners, joint}.has(feature)                    ? "member"
+           : FeatureSet{priorities, procedures, mistakes}.has(feature) ? "operator"
+                                                                       : to_string(feature);
+}
+
+bool Scope::allows(std::string_view fault_class) const {
+    return !classes || std::ranges::count(*classes, fault_class) > 0;
+}
+
+std::vector<std::string> Scope::other_classes() const {
+    std::vector<std::string> names = classes.value_or(std::vector<std::string>{});
+    for (std::size_t i = 0; i < feature_count; ++i) {
+        std::erase(names, class_of(static_cast<Feature>(i)));
+    }
+    return names;
+}
+
+bool has_own_settings(const Plan& plan) {
+    const Traits traits = traits_of(plan);
+    return traits.own_core && traits.raft_node;
+}
+
 FeatureSet possible_features(const Plan& plan, const Scope& scope) {
     using enum Feature;
     FeatureSet possible;
     for (std::size_t i = 0; i < feature_count; ++i) {
         const auto feature = static_cast<Feature>(i);
-        possible.set(feature, traits_of(plan).own_core || host_offers(plan, feature));
+        possible.set(feature,
+                     !traits_of(plan).own_core ? host_offers(plan, feature)
+                     : is_fault(feature)       ? scope.allows(class_of(feature))
+                                               : has_own_settings(plan));
     }
+    possible.set(other, !scope.other_classes().empty());
     if (!scope.newest) {
-        possible =
-            possible.without({small_limits, priorities, procedures, mistakes, power, message});
+        possible = possible.without({small_limits, priorities, procedures, mistakes});
+        // On real processes, the running version injects these faults.
+        possible = scope.real_time ? possible : possible.without({power, message});
     }
     return possible;
 }

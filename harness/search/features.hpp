@@ -5,6 +5,7 @@
 #include <array>
 #include <bitset>
 #include <cstdint>
+#include <functional>
 #include <optional>
 #include <span>
 #include <string>
@@ -40,9 +41,10 @@ enum class Feature : std::uint8_t {
     clock,
     disk,
     power,
-    message
+    message,
+    other  ///< Any class of Scope::classes that has no feature of its own.
 };
-inline constexpr std::size_t feature_count = static_cast<std::size_t>(Feature::message) + 1;
+inline constexpr std::size_t feature_count = static_cast<std::size_t>(Feature::other) + 1;
 
 class FeatureSet {
   public:
@@ -77,8 +79,26 @@ class FeatureSet {
 
 /// The limits of whatever runs the plans.
 struct Scope {
-    bool newest = true;  ///< If false, plans must suit the simulator of an earlier version.
+    bool newest = true;      ///< If false, plans must suit the simulator of an earlier version.
+    bool real_time = false;  ///< The plans run on real processes.
+    /// The fault classes that may be drawn. Empty optional: those of raft-node or of the host.
+    std::optional<std::vector<std::string>> classes{};
+    /// Restores the values that the user has fixed. It is called after each group of draws, and
+    /// before any fault is drawn.
+    std::function<void(Plan&)> fix = [](Plan&) {};
+    bool triggers = true;  ///< False only to measure the gain of triggers on messages.
+
+    [[nodiscard]] bool allows(std::string_view fault_class) const;
+
+    /// Returns the classes for which Feature::other stands.
+    [[nodiscard]] std::vector<std::string> other_classes() const;
 };
+
+/// Returns whether the plan's timing, limits and leases configure the nodes.
+[[nodiscard]] bool has_own_settings(const Plan& plan);
+
+/// Returns the fault class of a feature for which `is_fault` holds, except Feature::other.
+[[nodiscard]] std::string_view class_of(Feature feature);
 
 /// Returns the features that the system of `plan` supports within the scope.
 [[nodiscard]] FeatureSet possible_features(const Plan& plan, const Scope& scope);

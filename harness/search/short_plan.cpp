@@ -7,10 +7,14 @@
 
 #include <fmt/format.h>
 
+#include "harness/plan/crash_points.hpp"
 #include "harness/plan/draws.hpp"
 #include "harness/plan/swarm_limits.hpp"
+#include "harness/plan/triggers.hpp"
 #include "harness/search/bursts.hpp"
+#include "harness/search/long_faults.hpp"
 #include "nemesis/member_words.hpp"
+#include "nemesis/topology.hpp"
 #include "workloads/workload.hpp"
 
 namespace squall::harness::search {
@@ -39,22 +43,30 @@ FeatureSet draw_features(Draws& draws, const FeatureSet& possible, const Feature
     return features;
 }
 
-void draw_size(Draws& draws, Plan& plan) {
+void draw_size(Draws& draws, const Scope& scope, Plan& plan) {
     plan.nodes = draws.one_of(small_clusters);
+    scope.fix(plan);
     NodeTiming& timing = plan.timing;
-    if (traits_of(plan).free_timing) {
+    if (has_own_settings(plan)) {
+        // A busy machine delays real processes by tens of milliseconds.
+        timing.heartbeat = scope.real_time ? draws.time(40, 60) : timing.heartbeat;
         // Long timeouts make small errors in time larger than a round trip, at no cost in events.
-        timing.heartbeat *= draws.percent(25) ? 3 : 1;
+        timing.heartbeat *= !scope.real_time && draws.percent(25) ? 3 : 1;
         timing.election_min = timing.heartbeat * static_cast<int>(draws.between(3, 4));
         timing.election_max = draws.share(timing.election_min, 110, draws.percent(50) ? 125 : 200);
     }
     plan.recovery_bound = std::max(plan.recovery_bound, recovery_timeouts * timing.election_max);
-    plan.time_limit = draws.share(timing.election_max, 600, 1400);
+    // Starting and verifying a real cluster costs as much as a simulated plan's whole length.
+    plan.time_limit = draws.share(timing.election_max, 600, 1400) * (scope.real_time ? 2 : 1);
     plan.rate =
         std::ceil(draws.one_of(operations_per_timeout) / history::to_seconds(timing.election_max));
+    // Another system shows its bugs mostly in responses, and its start costs more than they do.
+    if (scope.real_time && !has_own_settings(plan)) {
+        plan.rate = std::max(plan.rate, std::min(3 * plan.rate, 30.0));
+    }
     plan.concurrency = static_cast<std::uint32_t>(draws.between(3, 8));
     plan.pinned_clients = 0;
-    if (draws.percent(40)) {
+    if (draws.percent(scope.real_time ? 70 : 40)) {
         plan.concurrency = std::max(plan.concurrency, 2 * plan.nodes);
         plan.pinned_clients = plan.nodes;
     }
@@ -78,11 +90,35 @@ void draw_settings(Draws& draws, const FeatureSet& features, Plan& plan) {
                              .max_inflight = plan.limits->max_inflight,
                              .max_append_bytes = plan.limits->max_append_bytes,
                              .snapshot_chunk_bytes = draws.one_of(std::array{64U, 256U, 4096U})};
-    if (plan.snapshot_time != Duration{}) {
-        plan.snapshot_time = usual_snapshot_time(plan);
+}
+
+/// Either many clients contend for one key, or the log is sent and compacted in the smallest steps.
+void draw_extremes(Draws& draws, Plan& plan) {
+    if (draws.percent(50)) {
+        plan.keys = 1;
+        plan.pinned_clients = 3 * plan.nodes;
+        plan.concurrency = 4 * plan.nodes;
+        plan.rate = std::ceil(operations_per_timeout.back() /
+                              history::to_seconds(plan.timing.election_max));
+    } else if (plan.limits) {
+        plan.limits->max_append_bytes = 1;
+        plan.snapshot_interval = draws.percent(50) ? draws.between(2, 4) : plan.snapshot_interval;
     }
-    if (features.has(Feature::small_limits)) {
-        draw_small_limits(plan, false, 3);
+}
+
+void draw_clients(const Scope& scope, Plan& plan) {
+    Draws draws(plan.seed, "search/clients");
+    if ((scope.newest || scope.real_time) && draws.percent(40)) {
+        plan.mix_period = draws.share(plan.timing.election_max, 200, 600);
+    }
+    plan.clients_back_off = scope.real_time;
+    // The queues of a real node fill only under load. Other systems may not carry this rate.
+    if (scope.real_time && has_own_settings(plan) && draws.percent(8)) {
+        plan.rate = static_cast<double>(draws.between(200, 600));
+        plan.concurrency = static_cast<std::uint32_t>(draws.between(15, 30));
+        plan.keys = plan.concurrency / 4;
+        plan.snapshot_interval *= 4;
+        plan.time_limit /= 2;
     }
 }
 
@@ -127,86 +163,107 @@ void add_bootstrap(Draws& draws, Plan& plan) {
                            .detail = nemesis::describe(joining)});
 }
 
+/// On loopback a round trip takes microseconds, so faults would seldom meet a message in flight,
+/// and candidates would seldom compete.
+void add_latency(Draws& draws, Plan& plan) {
+    const Duration delay = draws.share(plan.timing.election_min, 1, 10);
+    std::vector<NodeId> all(plan.nodes);
+    std::iota(all.begin(), all.end(), NodeId{1});
+    nemesis::LinkFault links;
+    for (const nemesis::Link& link : nemesis::one_way(all, all)) {
+        links.rules[link] = {.delay = delay, .jitter = delay};
+    }
+    plan.faults.push_back({.id = plan.faults.size() + 1,
+                           .name = "packet",
+                           .shape = "delay",
+                           .duration = plan.time_limit,
+                           .nodes = all,
+                           .action = std::move(links),
+                           .detail = fmt::format("delay all messages by {:.0f} to {:.0f} ms",
+                                                 1000 * history::to_seconds(delay),
+                                                 2000 * history::to_seconds(delay))});
+}
+
+/// The choices that all faults of a plan share.
+struct Mixture {
+    std::vector<Feature> faults;  ///< Repeated entries are likelier.
+    bool rot = false;             ///< See Burst.
+    bool dense = false;
+};
+
 /// A burst may repeat the previous one, which then meets the state that it has caused.
-void draw_bursts(Draws& draws, const std::vector<Feature>& faults, bool rot, Plan& plan) {
+void draw_bursts(Draws& draws, const Mixture& mixture, const Scope& scope, Plan& plan) {
     const Duration timeout = plan.timing.election_max;
+    // A longer plan needs pauses, or its faults pile up until no leader is ever elected.
+    const std::uint64_t gap_max = scope.real_time && !mixture.dense ? 350 : 220;
     std::vector<Feature> kinds;
     Burst burst;
-    for (Time at = draws.share(timeout, 110, 250); at + timeout < plan.time_limit;
-         at += draws.share(timeout, 30, 220)) {
-        if (kinds.empty() || draws.percent(70)) {
-            kinds.resize(draws.between(1, 3));
-            std::ranges::generate(kinds, [&] { return draws.one_of(faults); });
+    // A given time limit may be shorter than an election.
+    for (Time at = std::min(draws.share(timeout, 110, 250), plan.time_limit / 2);
+         kinds.empty() || at + timeout < plan.time_limit;
+         at += draws.share(timeout, 30, gap_max)) {
+        if (kinds.empty() || draws.percent(mixture.dense ? 30 : 70)) {
+            kinds.resize(draws.between(1, mixture.dense ? 2 : 3));
+            std::ranges::generate(kinds, [&] { return draws.one_of(mixture.faults); });
             burst = {.at = burst.at,
                      .focus = burst.focus,
                      .kinds = kinds,
                      .draw = draws.bits(),
-                     .rot = rot};
+                     .rot = mixture.rot};
         }
         if (burst.at == Time{} || draws.percent(50)) {
             burst.focus = static_cast<NodeId>(draws.between(1, plan.nodes));
         }
         burst.at = at;
-        add_burst(burst, plan);
+        add_burst(burst, plan, scope);
     }
 }
 
-/// A liveness bug shows only if its fault outlasts the availability bound.
-void draw_lasting_fault(Draws& draws, const std::vector<Feature>& faults, Plan& plan) {
+/// A ramp needs an undisturbed leader for several election timeouts, and steady requests at every
+/// node, so some real plans have nothing else. Returns whether this is one.
+bool draw_only_ramps(const FeatureSet& possible, const Scope& scope, Plan& plan) {
+    Draws draws(plan.seed, "search/ramps");
+    // If the messages are opaque, no other fault makes responses outlive their term.
+    if (!scope.real_time || !possible.has(Feature::ramp) ||
+        !draws.percent(possible.has(Feature::message) ? 3 : 20)) {
+        return false;
+    }
     const Duration timeout = plan.timing.election_max;
-    // An operator reacts to a lasting fault, mostly to a dead machine, and not always correctly.
-    const bool reacts = std::ranges::count(faults, Feature::mistakes) > 0;
-    const std::array kinds{reacts && draws.percent(70) ? Feature::kill : draws.one_of(faults)};
-    const Time at = draws.share(timeout, 150, 250);
-    const auto focus = static_cast<NodeId>(draws.between(1, plan.nodes));
-    add_burst({.at = at, .focus = focus, .kinds = kinds, .draw = draws.bits()}, plan);
-    plan.time_limit = at + 27 * timeout + 2 * plan.operation_timeout;
-    plan.rate = std::min(plan.rate, std::ceil(3 / history::to_seconds(timeout)));
-    std::erase_if(plan.faults,
-                  [](const auto& fault) { return fault.name == "disk" && fault.continues; });
-    // These two derive their delays from the duration, and a delay must not outlast the recovery.
-    if (!plan.faults.empty() && !FeatureSet{Feature::message, Feature::ramp}.has(kinds.front())) {
-        plan.faults.back().duration = 2 * plan.time_limit;
-    }
-    if (reacts) {
-        const std::vector reaction(draws.between(1, 2), Feature::mistakes);
-        add_burst({.at = at + 4 * timeout,
-                   .focus = static_cast<NodeId>(draws.between(1, plan.nodes)),
-                   .kinds = reaction,
-                   .draw = draws.bits()},
-                  plan);
-        plan.time_limit += 6 * timeout;
-    }
+    plan.rate = std::ceil(operations_per_timeout.back() / history::to_seconds(timeout));
+    plan.pinned_clients = plan.nodes;
+    plan.concurrency = 2 * plan.nodes;
+    scope.fix(plan);
+    plan.faults = nemesis::find_fault_class("ramp")->schedule({.seed = draws.bits(),
+                                                               .nodes = plan.nodes,
+                                                               .length = plan.time_limit,
+                                                               .interval = 2 * timeout,
+                                                               .election_timeout = timeout,
+                                                               .proven = true,
+                                                               .wide = true});
+    return true;
 }
 
-}  // namespace
-
-Plan short_plan(Plan plan, const Scope& scope, const FeatureSet& required) {
-    Draws draws(plan.seed, "search/short");
-    const FeatureSet possible = possible_features(plan, scope);
-    FeatureSet features = draw_features(draws, possible, required);
-    const workloads::Workload* workload = workloads::find_workload(plan.workload);
-    // Members serve no transactions before all of them were up together, which may never be. Some
-    // other clusters keep their members too, because independent draws rarely leave that case.
-    if ((traits_of(plan).own_core && workload != nullptr && workload->needs_newest_level()) ||
-        (required == FeatureSet() && draws.percent(10))) {
-        features = features.without(member_features());
-    }
-    plan.faults.clear();
-    draw_size(draws, plan);
-    draw_settings(draws, features, plan);
-    if (scope.newest && traits_of(plan).own_core) {
-        draw_extra_checks(plan);
-    }
-    if (features.has(Feature::leases) && features.has(Feature::clock)) {
-        features.set(Feature::clock, false);
-        add_bounded_drift(static_cast<NodeId>(draws.between(1, plan.nodes)), plan);
-    }
-    if (features.has(Feature::procedures) && draws.percent(50)) {
-        add_bootstrap(draws, plan);
-    }
+std::vector<Feature> faults_among(const FeatureSet& features) {
     std::vector<Feature> faults = features.all();
     std::erase_if(faults, [](Feature feature) { return !is_fault(feature); });
+    return faults;
+}
+
+/// Replaces the faults among the features by one or two. Each has the same chance, so that a dense
+/// plan explores the classes that are rare elsewhere.
+FeatureSet with_few_faults(Draws& draws, FeatureSet features, const FeatureSet& possible) {
+    const std::vector<Feature> faults = faults_among(possible);
+    for (const Feature fault : faults) {
+        features.set(fault, false);
+    }
+    for (std::uint64_t left = draws.between(1, 2); left > 0 && !faults.empty(); --left) {
+        features.set(draws.one_of(faults));
+    }
+    return features;
+}
+
+Mixture mix_faults(const FeatureSet& features, const FeatureSet& possible, bool dense) {
+    std::vector<Feature> faults = faults_among(features);
     // There are many procedures, so they get more shares.
     faults.insert(faults.end(), features.has(Feature::procedures) ? 2 : 0, Feature::procedures);
     faults.insert(faults.end(), features.has(Feature::mistakes) ? 2 : 0, Feature::mistakes);
@@ -214,13 +271,107 @@ Plan short_plan(Plan plan, const Scope& scope, const FeatureSet& required) {
     if (possible.has(Feature::partition) && (faults.empty() || features.has(Feature::partition))) {
         faults.push_back(Feature::partition);
     }
-    if (!faults.empty() && plan.faults.empty() &&
-        draws.percent(features.has(Feature::mistakes) ? 20 : 6)) {
-        draw_lasting_fault(draws, faults, plan);
-    } else if (!faults.empty()) {
-        draw_bursts(draws, faults, features == features.without(member_features()), plan);
+    return {.faults = std::move(faults),
+            .rot = features == features.without(member_features()),
+            .dense = dense};
+}
+
+/// Removes the features that the drawn size and workload exclude.
+FeatureSet fitting_features(Draws& draws, const Scope& scope, const Plan& plan, bool free) {
+    const FeatureSet possible = possible_features(plan, scope);
+    const FeatureSet fixed_members = possible.without(member_features());
+    const workloads::Workload* workload = workloads::find_workload(plan.workload);
+    // Members serve no transactions before all of them were up together, which may never be. Some
+    // other clusters keep their members too, because independent draws rarely leave that case.
+    const bool fixed =
+        plan.nodes < 3 ||
+        (has_own_settings(plan) && workload != nullptr && workload->needs_newest_level()) ||
+        (free && draws.percent(10));
+    // The user may have asked for nothing but changes of members.
+    const bool essential = faults_among(fixed_members).empty() && !faults_among(possible).empty();
+    return fixed && !essential ? fixed_members : possible;
+}
+
+void draw_faults(Draws& draws,
+                 FeatureSet features,
+                 const FeatureSet& possible,
+                 bool dense,
+                 const Scope& scope,
+                 Plan& plan) {
+    if (features.has(Feature::leases) && features.has(Feature::clock)) {
+        features.set(Feature::clock, false);
+        add_bounded_drift(static_cast<NodeId>(draws.between(1, plan.nodes)), plan);
+    }
+    if (scope.real_time && features.has(Feature::procedures) && scope.allows("partition") &&
+        scope.allows("packet") && draws.percent(50)) {
+        draw_procedures(draws, plan);
+        return;
+    }
+    if (features.has(Feature::procedures) && draws.percent(50)) {
+        add_bootstrap(draws, plan);
+    }
+    const Mixture mixture = mix_faults(features, possible, dense);
+    if (mixture.faults.empty()) {
+        return;
+    }
+    // A real search has no swarm plans, which give the simulator most of its long faults.
+    const bool often =
+        features.has(Feature::mistakes) || (scope.real_time && has_own_settings(plan));
+    if (plan.faults.empty() && draws.percent(often ? 20 : 6)) {
+        draw_lasting_fault(draws, mixture.faults, possible, scope, plan);
+        return;
+    }
+    if (scope.real_time && possible.has(Feature::packet) && draws.percent(60)) {
+        add_latency(draws, plan);
+    }
+    draw_bursts(draws, mixture, scope, plan);
+}
+
+}  // namespace
+
+Plan short_plan(Plan plan, const Scope& scope, const FeatureSet& required) {
+    Draws draws(plan.seed, "search/short");
+    plan.faults.clear();
+    draw_size(draws, scope, plan);
+    const bool free = required == FeatureSet();
+    const FeatureSet possible = fitting_features(draws, scope, plan, free);
+    FeatureSet features = draw_features(draws, possible, required);
+    const bool dense = free && draws.percent(scope.real_time ? 25 : 10);
+    if (dense || (faults_among(features).empty() && !possible.has(Feature::partition))) {
+        features = with_few_faults(draws, features, possible);
+    }
+    draw_settings(draws, features, plan);
+    draw_clients(scope, plan);
+    if (dense) {
+        draw_extremes(draws, plan);
+    }
+    scope.fix(plan);
+    const bool only_ramps = free && draw_only_ramps(possible, scope, plan);
+    if (plan.snapshot_time != Duration{}) {
+        plan.snapshot_time = usual_snapshot_time(plan);
+    }
+    if (plan.limits && features.has(Feature::small_limits)) {
+        draw_small_limits(plan, scope.real_time, 3);
+    }
+    if (scope.newest && !scope.real_time && has_own_settings(plan)) {
+        draw_extra_checks(plan);
+    }
+    if (!only_ramps) {
+        draw_faults(draws, features, possible, dense, scope, plan);
     }
     tidy_faults(plan);
+    // The simulator of an earlier version knows no triggers.
+    if (scope.newest || scope.real_time) {
+        if (scope.triggers && !only_ramps) {
+            add_triggers(plan, usable_classes(plan, scope));
+        }
+        // Mounting only for a kill would slow down twice as many real runs.
+        add_crash_points(plan, scope.real_time ? Tier::processes : Tier::simulation);
+    }
+    if (scope.real_time) {
+        plan.ordered_journal = plan.power_during_sync = has_disk_faults(plan);
+        observe_fully(plan);
+    }
     return plan;
 }
 

@@ -203,6 +203,7 @@ class Reader {
     void read_node(TomlFields node) {
         const KnownNames known = names_of_a_node(described_);
         described_.command = read_command(node, "command", known);
+        node.read("crash_in_first_start", described_.crash_in_first_start);
         if (node.has("join")) {
             described_.join = read_command(node, "join", known);
         }

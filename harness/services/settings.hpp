@@ -2,6 +2,7 @@
 // user may change without touching the file.
 #pragma once
 
+#include <cstdint>
 #include <span>
 #include <string>
 #include <vector>
@@ -22,5 +23,14 @@ void fill_settings(TomlNode& document, const std::string& name);
 /// The choices that `with_settings` recorded in the text, each as NAME=VALUE.
 [[nodiscard]] std::vector<std::string> chosen_settings(const std::string& text,
                                                        const std::string& name);
+
+/// Returns NAME=VALUE for each setting that has a `sample` and no recorded choice.
+[[nodiscard]] std::vector<std::string> draw_settings(const std::string& text,
+                                                     const std::string& name,
+                                                     std::uint64_t seed);
+
+/// Those of `chosen_settings` that have a `sample`. The others may be secrets.
+[[nodiscard]] std::vector<std::string> sampled_settings(const std::string& text,
+                                                        const std::string& name);
 
 }  // namespace squall::harness::services

@@ -4,7 +4,8 @@ squall_library(squall_harness_shrink COLD UNIT experiments SOURCES
   ddmin.cpp
   fault_edits.cpp
   fault_joins.cpp
-  observed_run.cpp
+  last_burst.cpp
+          observed_run.cpp
   pairs.cpp
   passes.cpp
   plan_edits.cpp

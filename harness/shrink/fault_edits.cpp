@@ -12,6 +12,7 @@
 #include "nemesis/message.hpp"
 #include "nemesis/restart.hpp"
 #include "nemesis/targets.hpp"
+#include "nemesis/trigger.hpp"
 #include "nemesis/user_fault.hpp"
 
 namespace squall::harness::shrink {
@@ -272,7 +273,13 @@ bool hits_nobody(const Action& action) {
 
 std::vector<PlannedFault> simpler(const PlannedFault& fault) {
     std::vector<PlannedFault> faults;
-    if (fault.action) {
+    if (fault.when && fault.when->skip > 0) {
+        faults.emplace_back(fault).when->skip = 0;
+    }
+    if (fault.when && fault.when->delay > Duration::zero()) {
+        faults.emplace_back(fault).when->delay = {};
+    }
+    if (fault.action && !nemesis::follows_event(fault)) {
         for (Action& action : simpler_actions(*fault.action)) {
             PlannedFault changed = fault;
             changed.nodes = targets_of(action, fault.nodes);

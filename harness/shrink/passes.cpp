@@ -9,6 +9,7 @@
 #include "harness/shrink/ddmin.hpp"
 #include "harness/shrink/fault_edits.hpp"
 #include "harness/shrink/plan_edits.hpp"
+#include "nemesis/trigger.hpp"
 
 namespace squall::harness::shrink {
 namespace {
@@ -135,7 +136,7 @@ std::vector<std::vector<std::size_t>> groups_of(const std::vector<PlannedOperati
 Time last_start(const Plan& plan) {
     Time last{};
     for (const nemesis::PlannedFault& fault : plan.faults) {
-        last = std::max(last, fault.at);
+        last = std::max(last, nemesis::without_trigger(fault).at);
     }
     if (plan.operations && !plan.operations->empty()) {
         last = std::max(last, plan.operations->back().at);
@@ -229,6 +230,26 @@ std::unique_ptr<Pass> shorter_gaps(const Plan& plan) {
 
 std::unique_ptr<Pass> simpler_faults() {
     return std::make_unique<SimplerFaults>();
+}
+
+std::unique_ptr<Pass> timed_faults(const Plan& plan) {
+    std::vector<Trial> all;
+    for (const nemesis::PlannedFault& fault : plan.faults) {
+        // At the very time of the event, a timed fault comes before it.
+        for (const Duration shift : {Duration(1), Duration(0)}) {
+            all.emplace_back([id = fault.id, shift](Plan best) -> std::optional<Plan> {
+                const auto entry = std::ranges::find(best.faults, id, &nemesis::PlannedFault::id);
+                if (entry == best.faults.end() || !entry->when || !entry->action) {
+                    return std::nullopt;
+                }
+                *entry = nemesis::without_trigger(*entry);
+                entry->at += shift;
+                std::ranges::stable_sort(best.faults, {}, &nemesis::PlannedFault::at);
+                return best;
+            });
+        }
+    }
+    return trials(std::move(all), Repeat::no);
 }
 
 std::unique_ptr<Pass> simpler_configuration() {

@@ -60,6 +60,9 @@ enum class Together : std::uint8_t { key, client, one };
 /// Fault by fault: fewer targets, plainer rules, shorter.
 [[nodiscard]] std::unique_ptr<Pass> simpler_faults();
 
+/// Replaces each trigger by the time at which it fired.
+[[nodiscard]] std::unique_ptr<Pass> timed_faults(const Plan& plan);
+
 /// Limits and options that are the usual ones where that still fails, and small ones else.
 [[nodiscard]] std::unique_ptr<Pass> simpler_configuration();
 

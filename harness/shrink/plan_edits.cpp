@@ -8,6 +8,7 @@
 #include "harness/overloaded.hpp"
 #include "harness/shrink/fault_edits.hpp"
 #include "nemesis/fault_class.hpp"
+#include "nemesis/trigger.hpp"
 
 namespace squall::harness::shrink {
 namespace {
@@ -78,6 +79,15 @@ class Renumbering {
 /// The fault on a cluster without the node; nothing when it had no other target.
 std::optional<PlannedFault> renumbered(const PlannedFault& fault, const Renumbering& renumber) {
     PlannedFault rest = fault;
+    if (rest.when) {
+        rest.when->node = renumber(rest.when->node);
+    }
+    if (nemesis::follows_event(fault)) {
+        // The event may now come from another node.
+        rest.nodes.clear();
+        rest.action.reset();
+        return rest;
+    }
     rest.nodes = renumber(fault.nodes);
     if (rest.nodes.empty() && !fault.nodes.empty()) {
         return std::nullopt;

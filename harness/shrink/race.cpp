@@ -11,14 +11,24 @@ Race::Race(const std::vector<Rate>& known, const Bar& bar) : bar_(bar) {
 }
 
 bool Race::has_won(const Entry& entry) const {
-    return entry.rate.failed >= bar_.failures;
+    return bar_.failures > 0 && entry.rate.failed >= bar_.failures;
 }
 
 bool Race::has_lost(const Entry& entry) const {
+    if (bar_.failures == 0) {
+        return entry.rate.runs >= bar_.runs;
+    }
     return !has_won(entry) && entry.rate.runs - entry.rate.failed > holds_allowed();
 }
 
 std::optional<std::size_t> Race::next() const {
+    if (bar_.failures == 0) {
+        const auto started = [](const Entry& entry) { return entry.rate.runs + entry.under_way; };
+        const auto least = std::ranges::min_element(entries_, {}, started);
+        return least != entries_.end() && started(*least) < bar_.runs
+                   ? std::optional(static_cast<std::size_t>(least - entries_.begin()))
+                   : std::nullopt;
+    }
     for (std::size_t i = 0; i < entries_.size(); ++i) {
         const Entry& entry = entries_[i];
         if (has_won(entry)) {

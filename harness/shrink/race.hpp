@@ -19,7 +19,7 @@ struct Rate {
 /// high one refuses some that fail often enough.
 struct Bar {
     std::uint64_t runs = 4;
-    std::uint64_t failures = 3;
+    std::uint64_t failures = 3;  ///< 0: no plan wins, and all get their `runs` in turn.
 };
 
 class Race {

@@ -7,6 +7,8 @@
 #include <fmt/format.h>
 
 #include "harness/shrink/bites.hpp"
+#include "harness/shrink/last_burst.hpp"
+#include "harness/shrink/plan_edits.hpp"
 #include "harness/shrink/sketches.hpp"
 
 namespace squall::harness::shrink {
@@ -33,6 +35,10 @@ unsigned load_of(const Plan& plan) {
     return plan.operations ? 1 : 2;
 }
 
+double failing_share(const Rate& rate) {
+    return rate.runs == 0 ? 0 : static_cast<double>(rate.failed) / static_cast<double>(rate.runs);
+}
+
 /// Clearly in most runs: who runs it again three times will see it.
 bool is_reliable(const Rate& rate) {
     return rate.runs > 0 && 10 * rate.failed >= 7 * rate.runs;
@@ -42,10 +48,16 @@ bool is_reliable(const Rate& rate) {
 
 Search::Search(ObservedRun run, SearchOptions options)
     : run_(std::move(run)),
+      searched_(is_searched(run_.plan)),
       options_(std::move(options)),
       accepted_{{.plan = up_to(run_.plan, run_.violation), .found = {}, .measured = {}}},
       capacity_(2 * std::max(1U, options_.cores)) {
-    begin(Stage::again, {accepted_.front().plan}, again_bar);
+    if (searched_) {
+        accepted_.front().plan = run_.plan;
+        survey(again_bar.runs);
+    } else {
+        begin(Stage::again, {accepted_.front().plan}, again_bar);
+    }
 }
 
 std::optional<NextRun> Search::next(Duration now) {
@@ -113,6 +125,10 @@ bool Search::waits_for(std::uint64_t number) const {
 
 Rate Search::rate() const {
     const Accepted& best = accepted_[chosen_];
+    if (searched_ && chosen_ == surveyed_) {
+        // A rare failure may miss all fresh runs, and no bar has selected the earlier ones.
+        return {best.found.failed + best.measured.failed, best.found.runs + best.measured.runs};
+    }
     return best.measured.runs > 0 ? best.measured : best.found;
 }
 
@@ -136,7 +152,7 @@ void Search::measure(std::size_t accepted) {
 void Search::advance() {
     switch (stage_) {
         case Stage::again:
-            return after_again();
+            return searched_ ? after_survey() : after_again();
         case Stage::sketches:
             return after_sketches();
         case Stage::bites:
@@ -146,6 +162,36 @@ void Search::advance() {
         case Stage::over:
             return;
     }
+}
+
+void Search::survey(std::uint64_t runs) {
+    std::vector<Plan> plans{run_.plan};
+    if (auto bursts = last_burst_repeated(run_)) {
+        plans.push_back(std::move(*bursts));
+    }
+    if (!run_.faults.empty()) {
+        Plan realised = run_.plan;
+        realised.faults = run_.faults;
+        plans.push_back(cut_at(realised, realised.time_limit));
+    }
+    begin(Stage::again, std::move(plans), {.runs = runs, .failures = 0});
+}
+
+void Search::after_survey() {
+    original_ = race_.rate(0);
+    accepted_.front().found = original_;
+    std::vector<Plan> plans = sketches(run_);
+    if (auto burst = last_burst(run_); burst && burst->faults.size() < run_.plan.faults.size()) {
+        plans.push_back(std::move(*burst));
+    }
+    if (Plan cut = up_to(run_.plan, run_.violation); cut.time_limit < run_.plan.time_limit) {
+        plans.push_back(std::move(cut));
+    }
+    if (const std::size_t leading = race_.leading().value_or(0); leading > 0) {
+        accept(leading);
+        surveyed_ = chosen_;
+    }
+    return asked_again_ ? stop() : begin(Stage::sketches, std::move(plans), sketch_bar);
 }
 
 void Search::after_again() {
@@ -165,7 +211,9 @@ void Search::after_sketches() {
         accept(*winner);
         return bite();
     }
-    if (const auto leading = race_.leading()) {
+    const double needed = searched_ ? failing_share(rate()) : 0;
+    if (const auto leading = race_.leading();
+        leading && failing_share(race_.rate(*leading)) >= needed) {
         const Plan plan = plans_in_race_[*leading];
         accept(*leading);
         if (!strengthened_ && strengthen(plan, Stage::sketches)) {
@@ -177,6 +225,9 @@ void Search::after_sketches() {
         return bite();
     }
     asked_again_ = true;
+    if (searched_) {
+        return survey(any_bar.runs);
+    }
     begin(Stage::again, {accepted_.front().plan}, any_bar);
     race_ = Race({original_}, any_bar);
 }
@@ -192,7 +243,12 @@ void Search::after_bites() {
 
 void Search::after_measuring() {
     const Accepted& result = accepted_[measured_];
-    if (result.measured.failed == 0 && result.measured.runs > 0 && measured_ > 0) {
+    if (searched_ && measured_ > surveyed_ && result.measured.runs > 0 &&
+        2 * failing_share(result.measured) < failing_share(accepted_[surveyed_].found)) {
+        chosen_ = measured_ - 1;
+        return measure(chosen_);
+    }
+    if (result.measured.failed == 0 && result.measured.runs > 0 && measured_ > surveyed_) {
         return measure(measured_ - 1);  // It was accepted for failures that were luck.
     }
     const Rate before = accepted_[chosen_].measured;
@@ -237,7 +293,8 @@ void Search::accept(std::size_t entry) {
     Accepted accepted{.plan = plans_in_race_[entry], .found = race_.rate(entry), .measured = {}};
     if (const std::optional<ObservedRun>& seen = seen_[entry]) {
         run_ = *seen;
-        if (!accepted.plan.operations) {
+        // Later bursts of a searched plan are further chances to fail.
+        if (!accepted.plan.operations && !searched_) {
             accepted.plan = up_to(accepted.plan, run_.violation);
         }
     }
@@ -268,7 +325,8 @@ bool Search::fits(const Plan& plan) const {
         return now_ < options_.budget;  // The first run comes in any case.
     }
     if (stage_ == Stage::again && !asked_again_) {
-        return end <= options_.budget / 3;  // Sketches may tell more than another run.
+        return end <=
+               options_.budget / (searched_ ? 2 : 3);  // Sketches may tell more than another run.
     }
     const bool last = stage_ == Stage::again || stage_ == Stage::measure;
     return end + (last ? Duration{} : measuring_takes(plan)) <= options_.budget;
@@ -282,7 +340,9 @@ Duration Search::expected(const Plan& plan) const {
 Duration Search::measuring_takes(const Plan& plan) const {
     const std::uint64_t side_by_side = std::max(1U, capacity_ / load_of(plan));
     const std::uint64_t rounds = (options_.confirm_runs + side_by_side - 1) / side_by_side;
-    return std::min<Duration>(rounds * expected(plan), options_.budget / 3);
+    // Searched plans start one after another, as the machine admits them.
+    return std::min<Duration>((searched_ ? rounds + 1 : rounds) * expected(plan),
+                              options_.budget / 3);
 }
 
 unsigned Search::load() const {

@@ -7,6 +7,9 @@
 //   bites      the largest parts first are left out of what failed so far
 //   measure    how often the result fails is counted in fresh runs, within the budget
 //
+// A plan of `run --search` is short already, so its rate matters more than its size. Its first
+// stage compares variants, and a smaller plan must fail at least half as often as the best of them.
+//
 // Pure: time is passed in, and equal answers lead to equal questions.
 #pragma once
 
@@ -46,6 +49,11 @@ struct RunResult {
     Duration took{};       ///< With its start and its end.
     std::optional<ObservedRun> seen = {};  ///< If it failed.
 };
+
+/// Whether it is a short plan of the search, of which many can run at once.
+[[nodiscard]] inline bool is_searched(const Plan& plan) {
+    return plan.swarm && !plan.operations;
+}
 
 class Search {
   public:
@@ -104,6 +112,8 @@ class Search {
     void measure(std::size_t accepted);
     void advance();
     void after_again();
+    void survey(std::uint64_t runs);
+    void after_survey();
     void after_sketches();
     void after_bites();
     void after_measuring();
@@ -120,6 +130,7 @@ class Search {
     [[nodiscard]] std::uint64_t race_under_way() const;
 
     ObservedRun run_;
+    bool searched_;
     SearchOptions options_;
     Duration now_{};
     Stage stage_ = Stage::again;
@@ -134,6 +145,7 @@ class Search {
     std::vector<Accepted> accepted_;
     std::size_t chosen_ = 0;
     std::size_t measured_ = 0;  ///< The accepted plan that is being measured.
+    std::size_t surveyed_ = 0;  ///< The accepted plan that was the best variant.
     bool strengthened_ = false;
     bool asked_again_ = false;
 

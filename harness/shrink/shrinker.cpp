@@ -27,7 +27,7 @@ Plan listed(const ObservedRun& run) {
         const auto planned =
             std::ranges::find(run.plan.faults, real.id, &nemesis::PlannedFault::id);
         const bool keeps_role = planned != run.plan.faults.end() && planned->shape == "leader" &&
-                                !planned->action && planned->nodes.empty();
+                                !planned->action && planned->nodes.empty() && !real.when;
         plan.faults.push_back(keeps_role ? *planned : real);
         plan.faults.back().at = real.at;
         plan.faults.back().duration = real.duration;
@@ -124,12 +124,14 @@ std::unique_ptr<Pass> Shrinker::make_pass() const {
         case 10:
             return shorter_run();
         case 11:
-            return shorter_gaps(best());
+            return timed_faults(best());
         case 12:
-            return simpler_faults();
+            return shorter_gaps(best());
         case 13:
-            return pairs ? without_two_faults(best()) : trials({}, Repeat::no);
+            return simpler_faults();
         case 14:
+            return pairs ? without_two_faults(best()) : trials({}, Repeat::no);
+        case 15:
             return pairs ? without_two_operations(best()) : trials({}, Repeat::no);
         default:
             return nullptr;

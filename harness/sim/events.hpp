@@ -85,6 +85,14 @@ struct PowerFails {
     std::uint64_t incarnation = 0;
 };
 
+/// A disk call begins. Only plans with triggers on disks have this event.
+struct DiskCalled {
+    NodeId node = 0;
+    std::uint64_t incarnation = 0;
+    nemesis::TriggerEvent event = nemesis::TriggerEvent::start;
+    std::string file;
+};
+
 struct NodesPolled {};
 
 /// The operator checks whether the cluster has the members that it should have.
@@ -100,6 +108,7 @@ using Happening = std::variant<MessageArrives,
                                SnapshotEncoded,
                                NodeStarts,
                                PowerFails,
+                               DiskCalled,
                                NodesPolled,
                                MembersWatched>;
 

@@ -3,6 +3,9 @@
 #include <functional>
 #include <variant>
 
+#include "raft/membership.hpp"
+#include "raft/settings.hpp"
+
 namespace squall::harness::sim {
 namespace {
 
@@ -83,6 +86,25 @@ struct Translation {
 
 }  // namespace
 
+std::string_view message_kind(const raft::Message& message) {
+    if (const auto* request = std::get_if<raft::VoteRequest>(&message)) {
+        return request->pre_vote ? "vote_request pre_vote=true" : "vote_request pre_vote=false";
+    }
+    if (const auto* vote = std::get_if<raft::VoteReply>(&message)) {
+        return !vote->granted   ? "vote_reply granted=false"
+               : vote->pre_vote ? "vote_reply granted=true pre_vote=true"
+                                : "vote_reply granted=true pre_vote=false";
+    }
+    if (const auto* append = std::get_if<raft::AppendReply>(&message)) {
+        return append->success ? "append_reply success=true" : "append_reply success=false";
+    }
+    if (const auto* snapshot = std::get_if<raft::SnapshotReply>(&message)) {
+        return snapshot->installed ? "snapshot_reply installed=true"
+                                   : "snapshot_reply installed=false";
+    }
+    return raft::name_of(message);
+}
+
 void translate(const raft::Envelope& envelope, checker::rules::Message& to) {
     to.from = envelope.from;
     to.to = envelope.to;
@@ -101,6 +123,12 @@ checker::rules::Message neutral_message(const raft::Envelope& envelope, bool wit
         append != nullptr && with_entries) {
         for (const raft::Entry& entry : append->entries) {
             message.entries.push_back({entry.term, std::hash<std::string>{}(entry.data)});
+            if (entry.kind == raft::EntryKind::configuration) {
+                const auto members =
+                    raft::decode_membership(entry.data).value_or(raft::Membership());
+                message.entries.back().lease =
+                    std::chrono::milliseconds(value_of(members.settings, raft::Setting::lease_ms));
+            }
         }
     }
     return message;

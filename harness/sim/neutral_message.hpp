@@ -13,4 +13,7 @@ namespace squall::harness::sim {
 /// The same without entries, into a default-constructed message.
 void translate(const raft::Envelope& envelope, checker::rules::Message& to);
 
+/// Returns the kind for triggers (nemesis/armed_triggers.hpp), in static storage.
+[[nodiscard]] std::string_view message_kind(const raft::Message& message);
+
 }  // namespace squall::harness::sim

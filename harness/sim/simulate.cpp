@@ -130,6 +130,10 @@ class Driver {
 
     void carry_out(Heal&& action) { cluster_->heal(action.id); }
 
+    void carry_out(Arm&& action) { cluster_->arm(action.id, action.trigger); }
+
+    void carry_out(Disarm&& action) { cluster_->disarm(action.id); }
+
     void carry_out(Finish&&) { finished_ = true; }
 
     SimulationOptions options_;

@@ -4,6 +4,7 @@
 
 #include "harness/run/server_ids.hpp"
 #include "harness/sim/client_requests.hpp"
+#include "harness/sim/neutral_message.hpp"
 #include "harness/sim/virtual_cluster.hpp"
 
 namespace squall::harness::sim {
@@ -138,7 +139,16 @@ void VirtualCluster::send(raft::Envelope&& envelope) {
         }
         keep_response(envelope);
     }
-    transmit(std::move(envelope), target == VirtualPeers::Target::stray);
+    const bool to_stray = target == VirtualPeers::Target::stray;
+    if (!awaits_messages_) {
+        transmit(std::move(envelope), to_stray);
+        return;
+    }
+    const nemesis::Link link{.from = node_of(envelope.from), .to = node_of(envelope.to)};
+    const std::string_view kind = message_kind(envelope.message);
+    send_after_faults(link, kind, [this, held = std::move(envelope), to_stray]() mutable {
+        transmit(std::move(held), to_stray);
+    });
 }
 
 void VirtualCluster::transmit(raft::Envelope&& envelope, bool to_stray) {

@@ -26,6 +26,7 @@ void VirtualCluster::start_node(NodeId id) {
         return;
     }
     rules_.started(owner.node.server(), owner.node.incarnation(), owner.node.found());
+    announce_calls(owner);
     start_network(owner);
     // The first step tells what recovery found.
     static_cast<void>(owner.node.offer<raft::server::TickInput>());

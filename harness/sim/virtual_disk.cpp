@@ -27,11 +27,11 @@ bool is_sync(Kind kind) {
 
 class VirtualDisk::OpenFile final : public raft::storage::File {
   public:
-    OpenFile(VirtualDisk& disk, std::unique_ptr<raft::storage::File> file)
-        : disk_(disk), file_(std::move(file)) {}
+    OpenFile(VirtualDisk& disk, std::unique_ptr<raft::storage::File> file, std::string name)
+        : disk_(disk), file_(std::move(file)), name_(std::move(name)) {}
 
     void write(std::uint64_t offset, std::string_view bytes) override {
-        disk_.call(Kind::write, offset + bytes.size() > file_->size());
+        disk_.call(Kind::write, offset + bytes.size() > file_->size(), name_);
         file_->write(offset, bytes);
     }
 
@@ -41,7 +41,7 @@ class VirtualDisk::OpenFile final : public raft::storage::File {
 
     void allocate(std::uint64_t size) override {
         if (size > file_->size()) {
-            disk_.call(Kind::allocate, true);
+            disk_.call(Kind::allocate, true, name_);
             file_->allocate(size);
         }
     }
@@ -49,7 +49,7 @@ class VirtualDisk::OpenFile final : public raft::storage::File {
     std::uint64_t size() override { return file_->size(); }
 
     void sync_data() override {
-        disk_.call(Kind::sync, false);
+        disk_.call(Kind::sync, false, name_);
         if (disk_.happens(disk_.rule_.sync_error)) {
             ++disk_.counters_.sync_errors;
             disk_.calls_.back().failed = true;
@@ -61,6 +61,7 @@ class VirtualDisk::OpenFile final : public raft::storage::File {
   private:
     VirtualDisk& disk_;
     std::unique_ptr<raft::storage::File> file_;
+    std::string name_;
 };
 
 VirtualDisk::VirtualDisk(std::uint64_t seed, NodeId node) : stream_(seed, "disk"), node_(node) {
@@ -71,18 +72,18 @@ VirtualDisk::VirtualDisk(std::uint64_t seed, NodeId node) : stream_(seed, "disk"
 
 std::unique_ptr<raft::storage::File> VirtualDisk::open(const std::string& name, bool create) {
     if (create) {
-        call(Kind::directory_change, true);
+        call(Kind::directory_change, true, name);
     }
-    return std::make_unique<OpenFile>(*this, disk_.open(name, create));
+    return std::make_unique<OpenFile>(*this, disk_.open(name, create), name);
 }
 
 void VirtualDisk::rename(const std::string& from, const std::string& to) {
-    call(Kind::directory_change, false);
+    call(Kind::rename, false, to);
     disk_.rename(from, to);
 }
 
 void VirtualDisk::remove(const std::string& name) {
-    call(Kind::directory_change, false);
+    call(Kind::directory_change, false, name);
     disk_.remove(name);
 }
 
@@ -92,12 +93,12 @@ std::vector<std::string> VirtualDisk::list() {
 
 void VirtualDisk::sync_directory() {
     // After a failure, nothing is lost and nothing is promised.
-    perform(Kind::directory_sync, false);
+    perform(Kind::directory_sync, false, ".");
     disk_.sync_directory();
 }
 
-void VirtualDisk::perform(Kind kind, bool needs_room) {
-    call(kind, needs_room);
+void VirtualDisk::perform(Kind kind, bool needs_room, std::string_view file) {
+    call(kind, needs_room, file);
     if (is_sync(kind) && happens(rule_.sync_error)) {
         ++counters_.sync_errors;
         fail(kind == Kind::sync ? "fsync: input/output error"
@@ -219,10 +220,13 @@ void VirtualDisk::flip_a_bit() {
 
 // ---- one call
 
-void VirtualDisk::call(Kind kind, bool needs_room) {
+void VirtualDisk::call(Kind kind, bool needs_room, std::string_view file) {
     const bool sync = is_sync(kind);
     DiskCall& made = calls_.emplace_back();
     made.kind = kind;
+    if (names_calls_) {
+        made.file = kind == Kind::directory_sync ? "." : file;
+    }
     made.start = idle_at_;
     made.took = usual_duration(kind);
     if (sync && rule_.sync_delay > Duration::zero()) {

@@ -26,7 +26,14 @@ using history::Time;
 using nemesis::DiskCounters;
 
 struct DiskCall {
-    enum class Kind : std::uint8_t { write, allocate, sync, directory_change, directory_sync };
+    enum class Kind : std::uint8_t {
+        write,
+        allocate,
+        sync,
+        directory_change,
+        directory_sync,
+        rename
+    };
 
     Kind kind = Kind::write;
     Time start{};
@@ -34,6 +41,7 @@ struct DiskCall {
     Duration delay{};  ///< The part of `took` that a fault added.
     Time end{};        ///< The end of time while it is stuck.
     bool failed = false;
+    std::string file{};  ///< Only after `name_calls`. For a rename, the new name.
 };
 
 /// Files with another crash model than MemoryDisk. They use a VirtualDisk only for time and faults.
@@ -70,7 +78,7 @@ class VirtualDisk final : public raft::storage::Disk {
     void hold(DiskContents& contents) { contents_ = &contents; }
 
     /// Accounts for one call of those contents. Throws DiskError as the rule says.
-    void perform(DiskCall::Kind kind, bool needs_room);
+    void perform(DiskCall::Kind kind, bool needs_room, std::string_view file);
 
     // ---- for the node
 
@@ -83,6 +91,9 @@ class VirtualDisk final : public raft::storage::Disk {
 
     /// The calls since `begin`.
     [[nodiscard]] const std::vector<DiskCall>& calls() const { return calls_; }
+
+    /// Only triggers need DiskCall::file, which costs an allocation.
+    void name_calls() { names_calls_ = true; }
 
     enum class Crash : std::uint8_t { process, power };
 
@@ -116,7 +127,7 @@ class VirtualDisk final : public raft::storage::Disk {
     enum Draw : std::uint64_t { latency, fault, crash_choice, flip, draws };
 
     /// Takes note of a call and its time; throws what a rule says, as the call would.
-    void call(DiskCall::Kind kind, bool needs_room);
+    void call(DiskCall::Kind kind, bool needs_room, std::string_view file);
     [[nodiscard]] Duration usual_duration(DiskCall::Kind kind);
     [[noreturn]] void fail(const char* what);
     [[nodiscard]] std::uint64_t draw(Draw what);
@@ -131,6 +142,7 @@ class VirtualDisk final : public raft::storage::Disk {
     Time idle_at_{};
     std::vector<DiskCall> calls_;
     DiskCounters counters_;
+    bool names_calls_ = false;
 };
 
 }  // namespace squall::harness::sim

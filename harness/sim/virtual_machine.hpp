@@ -74,6 +74,8 @@ class VirtualMachine {
 
     [[nodiscard]] const VirtualDisk& disk() const { return disk_; }
 
+    void name_disk_calls() { disk_.name_calls(); }
+
     void flip_a_bit() { disk_.flip_a_bit(); }
 
   protected:

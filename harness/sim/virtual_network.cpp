@@ -60,7 +60,7 @@ VirtualNetwork::Deliveries VirtualNetwork::send_under_rule(
         return deliveries;
     }
     nemesis::Fate fate = nemesis::decide_fate(state.rule, fates_, link, state.sent);
-    apply_message_rule(state, type, fate);
+    state.filter.apply(type, fate);
     if (fate.dropped) {
         ++counters.dropped;
         return deliveries;
@@ -81,25 +81,6 @@ VirtualNetwork::Deliveries VirtualNetwork::send_under_rule(
     return deliveries;
 }
 
-void VirtualNetwork::apply_message_rule(State& state, std::string_view type, nemesis::Fate& fate) {
-    using Effect = nemesis::MessageRule::Effect;
-    const nemesis::MessageRule& rule = state.rule.message;
-    const bool matches = state.matched_type ? !rule.once && type == *state.matched_type
-                                            : rule.type.empty() || type == rule.type;
-    if (rule.effect == Effect::none || !matches) {
-        return;
-    }
-    state.matched_type = type;
-    if (rule.effect == Effect::drop) {
-        fate.dropped = true;
-    } else if (rule.effect == Effect::duplicate) {
-        fate.copy_after = rule.delay;
-    } else {
-        fate.held_back = true;
-        fate.delay += rule.delay;
-    }
-}
-
 bool VirtualNetwork::arrives(Link link, std::uint64_t era) {
     State& state = links_[index(link)];
     if (era != state.era) {
@@ -118,9 +99,7 @@ void VirtualNetwork::set_rule(Link link, const LinkRule& rule, bool counts) {
         state.in_flight = 0;
         ++state.era;
     }
-    if (rule.message != state.rule.message) {
-        state.matched_type.reset();
-    }
+    state.filter.set_rule(rule.message);
     state.rule = rule;
     state.faulty = rule != LinkRule{};
 }

@@ -78,7 +78,7 @@ class VirtualNetwork {
         std::uint64_t sent = 0;
         history::Time last_arrival{};
         LinkCounters counters;
-        std::optional<std::string> matched_type;  ///< Set at the message rule's first match.
+        nemesis::MessageFilter filter;
     };
 
     [[nodiscard]] std::size_t index(nemesis::Link link) const;
@@ -88,7 +88,6 @@ class VirtualNetwork {
                                              history::Duration latency,
                                              bool counts,
                                              std::string_view type);
-    static void apply_message_rule(State& state, std::string_view type, nemesis::Fate& fate);
 
     history::Stream latencies_;
     history::Stream fates_;

@@ -5,8 +5,10 @@
 
 #include <fmt/format.h>
 
+#include "harness/plan/crash_points.hpp"
 #include "harness/run/server_ids.hpp"
 #include "harness/sim/between.hpp"
+#include "nemesis/trigger.hpp"
 
 namespace squall::harness::sim {
 
@@ -30,12 +32,17 @@ VirtualWorld::VirtualWorld(const Plan& plan,
       messages_(messages),
       network_(plan.seed, plan.nodes),
       members_book_(plan, nemesis::ReplacementId::fresh, std::move(address_of)),
+      awaits_messages_(nemesis::awaits_messages(plan.faults)),
       client_stream_(plan.seed, "client-links"),
       start_stream_(plan.seed, "starts"),
-      power_stream_(plan.seed, "power") {}
+      power_stream_(plan.seed, "power"),
+      watches_disks_(std::ranges::any_of(plan.faults, awaits_disk)) {}
 
 void VirtualWorld::add(Seat& added, VirtualMachine& machine) {
     added.machine = &machine;
+    if (watches_disks_) {
+        machine.name_disk_calls();
+    }
     seats_.push_back(&added);
     order_start(added, between(start_stream_.bits(machine.id(), 0), {}, first_start_max));
 }

@@ -7,6 +7,7 @@
 
 #include <chrono>
 #include <cstdint>
+#include <functional>
 #include <optional>
 #include <span>
 #include <string>
@@ -24,6 +25,7 @@
 #include "harness/sim/virtual_machine.hpp"
 #include "harness/sim/virtual_network.hpp"
 #include "nemesis/active_faults.hpp"
+#include "nemesis/armed_triggers.hpp"
 
 namespace squall::harness::sim {
 
@@ -36,6 +38,8 @@ class VirtualWorld : public Cluster {
   public:
     void inject(FaultId id, const nemesis::Fault& fault) final;
     void heal(FaultId id) final;
+    void arm(FaultId id, const nemesis::Trigger& trigger) final;
+    void disarm(FaultId id) final;
 
     /// There is always a next event, because nodes are polled forever.
     [[nodiscard]] Time next_event() const { return events_.next_time(); }
@@ -114,6 +118,7 @@ class VirtualWorld : public Cluster {
     void on(NodeFree&& event);
     void on(NodeStarts&& event);
     void on(PowerFails&& event);
+    void on(DiskCalled&& event);
     void on(NodesPolled&& event);
 
     virtual void start_node(NodeId id) = 0;
@@ -147,11 +152,20 @@ class VirtualWorld : public Cluster {
     /// lets the time of many elections pass.
     [[nodiscard]] checker::Check await_answers(const Plan& plan, std::span<const NodeId> without);
 
+    /// Reports the triggers that the event fires, and returns whether there are any.
+    bool happened(const nemesis::NodeEvent& event);
+
+    /// Calls `send` now, or after the faults that the sender has triggered, at the same instant.
+    void send_after_faults(nemesis::Link link, std::string_view kind, std::function<void()> send);
+
     void set_timer(Seat& owner);
     /// Schedules a step for the time at which the node stops being busy.
     void await_free(Seat& owner, Time busy_until);
     /// Schedules the end of a write that has just begun, and a power loss that waits for it.
     void write_began(Seat& owner, std::optional<Time> end);
+    /// Queues the events of the disk calls that the node has just made.
+    void announce_calls(const Seat& owner);
+
     void kill(Seat& owner);
     /// The node ended by itself, and stays down.
     void crashed(Seat& owner, std::string how, std::string last_words, bool by_fault = false);
@@ -175,7 +189,8 @@ class VirtualWorld : public Cluster {
     std::vector<Input> inputs_;
     std::uint64_t core_steps_ = 0;
     MembersBook members_book_;
-    raft::Term latest_led_ = 0;  ///< The latest term that ever had a leader.
+    raft::Term latest_led_ = 0;     ///< The latest term that ever had a leader.
+    bool awaits_messages_ = false;  ///< Otherwise, no message needs `send_after_faults`.
 
   private:
     /// How long a power loss may wait for a write.
@@ -189,7 +204,7 @@ class VirtualWorld : public Cluster {
     void tell(Seat& owner);
 
     /// Returns the running nodes that the fault hit.
-    [[nodiscard]] std::vector<NodeId> take_hold(const nemesis::Action& action);
+    [[nodiscard]] std::vector<NodeId> take_hold(const nemesis::Fault& fault);
     void let_go(const nemesis::Action& action);
     /// Gives the links, clocks or disks that the fault touches the rules of all active faults.
     void refresh_rules(const nemesis::Action& action);
@@ -199,8 +214,11 @@ class VirtualWorld : public Cluster {
     history::Stream client_stream_;
     history::Stream start_stream_;
     history::Stream power_stream_;
+    bool watches_disks_;
     std::vector<Seat*> seats_;
     FaultLedger ledger_;
+    nemesis::ArmedTriggers triggers_;
+    std::vector<std::pair<NodeId, std::function<void()>>> held_messages_;
 };
 
 }  // namespace squall::harness::sim

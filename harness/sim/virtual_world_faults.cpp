@@ -14,13 +14,14 @@ void VirtualWorld::inject(FaultId id, const nemesis::Fault& fault) {
     }
     faults_changed();
     FaultLedger::Readings before = read(fault.action);
-    const std::vector<NodeId> hit = take_hold(fault.action);
+    const std::vector<NodeId> hit = take_hold(fault);
     ledger_.begin(now_, id, fault, hit, network_, std::move(before));
     inputs_.emplace_back(FaultBegun{id});
     refresh_rules(fault.action);
 }
 
-std::vector<NodeId> VirtualWorld::take_hold(const nemesis::Action& action) {
+std::vector<NodeId> VirtualWorld::take_hold(const nemesis::Fault& fault) {
+    const nemesis::Action& action = fault.action;
     std::vector<NodeId> hit;
     if (const auto* killed = std::get_if<nemesis::KillFault>(&action)) {
         for (const NodeId id : killed->nodes) {
@@ -34,7 +35,11 @@ std::vector<NodeId> VirtualWorld::take_hold(const nemesis::Action& action) {
             if (seat(id).machine->up()) {
                 hit.push_back(id);
             }
-            cut_power_soon(seat(id), off->bit_flips);
+            if (fault.triggered) {
+                cut_power(seat(id), off->bit_flips);
+            } else {
+                cut_power_soon(seat(id), off->bit_flips);
+            }
         }
     } else if (const auto* paused = std::get_if<nemesis::PauseFault>(&action)) {
         for (const NodeId id : paused->nodes) {
@@ -65,6 +70,38 @@ void VirtualWorld::heal(FaultId id) {
     faults_changed();
     let_go(action);
     inputs_.emplace_back(FaultEnded{id, std::move(effect)});
+}
+
+void VirtualWorld::arm(FaultId id, const nemesis::Trigger& trigger) {
+    triggers_.arm(id, trigger);
+}
+
+void VirtualWorld::disarm(FaultId id) {
+    triggers_.disarm(id);
+    for (auto& [sender, send] : std::exchange(held_messages_, {})) {
+        if (triggers_.holds(sender)) {
+            held_messages_.emplace_back(sender, std::move(send));
+        } else {
+            send();
+        }
+    }
+}
+
+bool VirtualWorld::happened(const nemesis::NodeEvent& event) {
+    const std::vector<Triggered> fired = triggers_.see(now_, event);
+    inputs_.insert(inputs_.end(), fired.begin(), fired.end());
+    return !fired.empty();
+}
+
+void VirtualWorld::send_after_faults(nemesis::Link link,
+                                     std::string_view kind,
+                                     std::function<void()> send) {
+    happened({.node = link.from, .receiver = link.to, .kind = kind});
+    if (triggers_.holds(link.from)) {
+        held_messages_.emplace_back(link.from, std::move(send));
+    } else {
+        send();
+    }
 }
 
 void VirtualWorld::let_go(const nemesis::Action& action) {

@@ -17,7 +17,37 @@ constexpr Duration restart_max = std::chrono::milliseconds(100);
 void VirtualWorld::on(NodeStarts&& event) {
     const Seat& owner = seat(event.node);
     if (event.order == owner.start_order && !owner.machine->up() && !owner.broken) {
+        triggers_.started(event.node);
         start_node(event.node);
+    }
+}
+
+/// The disk executes a batch of calls at once, and a crash takes back those that have not begun. So
+/// a fault at a call's start precedes its effect, as on a mounted disk that holds the call.
+void VirtualWorld::announce_calls(const Seat& owner) {
+    using Event = nemesis::TriggerEvent;
+    using Call = DiskCall::Kind;
+    if (!watches_disks_) {
+        return;
+    }
+    for (const DiskCall& call : owner.machine->disk().calls()) {
+        const Event event = call.kind == Call::write    ? Event::write
+                            : call.kind == Call::rename ? Event::rename
+                            : call.kind == Call::sync || call.kind == Call::directory_sync
+                                ? Event::fsync
+                                : Event::start;
+        if (call.start != Time::max()) {
+            events_.push(
+                call.start,
+                DiskCalled{owner.machine->id(), owner.machine->incarnation(), event, call.file});
+        }
+    }
+}
+
+void VirtualWorld::on(DiskCalled&& event) {
+    const VirtualMachine& machine = *seat(event.node).machine;
+    if (machine.up() && machine.incarnation() == event.incarnation) {
+        happened({.event = event.event, .node = event.node, .kind = event.file});
     }
 }
 
@@ -29,6 +59,9 @@ void VirtualWorld::await_free(Seat& owner, Time busy_until) {
 }
 
 void VirtualWorld::write_began(Seat& owner, std::optional<Time> end) {
+    if (end) {
+        announce_calls(owner);
+    }
     await_disk(owner, end);
     if (end && owner.power_cut_due) {
         const std::uint64_t bits = power_stream_.bits(owner.machine->id(), ++owner.power_cuts);

@@ -35,17 +35,24 @@ std::set<std::string> parts_of(const std::string& joined) {
 
 /// Whether the attempts lack only coverage, and supply it together.
 bool covered_together(const Cell& cell, const std::vector<store::AttemptRow>& attempts) {
+    const bool real_search = cell.search && cell.tier == Tier::processes;
     SweepCoverage total;
+    std::uint64_t valid_runs = 0;
     for (const store::AttemptRow& attempt : attempts) {
         const store::Measured& measured = attempt.measured;
-        if (attempt.verdict == "unknown" && measured.undecided == 0) {
+        if (attempt.verdict == "unknown" && measured.undecided == 0 && !real_search) {
             return false;  // An older store does not say why.
         }
         total.runs += attempt.seeds;
+        valid_runs += attempt.verdict == "valid" ? attempt.seeds : 0;
         total.unknown += measured.undecided;
         total.uncovered += measured.hollow;
         total.ok_operations += attempt.ok_operations;
         total.effective.merge(parts_of(measured.effective));
+    }
+    if (real_search) {
+        // The store lacks the figures by which a search judges its coverage.
+        return total.unknown == total.uncovered && 2 * valid_runs > total.runs;
     }
     // A cell on real processes has few runs, so they may share the operations that one needs.
     const std::uint64_t runs = cell.tier == Tier::simulation ? total.runs : 1;
@@ -79,7 +86,7 @@ NextStep next_step(const Cell& cell,
         seeds += attempt.seeds;
         next_seed = attempt.first_seed + std::max<std::uint64_t>(attempt.seeds, 1);
         failures += attempt.verdict == "invalid" ? 1U : 0U;
-        if (cell.tier == Tier::processes) {
+        if (!cell.sweeps()) {
             longest_s = std::max(longest_s, static_cast<double>(attempt.duration_ms) / 1000);
         }
         if (worse_verdict(verdict, attempt.verdict) != verdict) {
@@ -89,7 +96,7 @@ NextStep next_step(const Cell& cell,
     }
     if (voids > 0 && voids <= limits.void_retries) {
         return Again{next_seed,
-                     std::max(left_s, cell.tier == Tier::simulation ? 1.0 : 0.0),
+                     std::max(left_s, cell.sweeps() ? 1.0 : 0.0),
                      cell.seeds_max == 0 ? 0 : cell.seeds_max - seeds};
     }
     const bool first = verdict.empty();

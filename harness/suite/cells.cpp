@@ -48,6 +48,8 @@ class Expander {
             Request asked = Request{.tier = tier}.add(program.request).add(matrix.request);
             if (!program.missing.empty()) {
                 leave_out(fmt::format("{}/{}", to_string(tier), system), program.missing);
+            } else if (matrix.search && tier == Tier::processes) {
+                add_searches(matrix, program, asked.erase("swarm"));
             } else if (asked.has("swarm")) {
                 add_swarm(matrix, program, asked);
             } else {
@@ -78,13 +80,84 @@ class Expander {
         add(matrix, std::move(cell));
     }
 
+    /// The search chooses whatever the matrix leaves open.
+    void add_searches(const Matrix& matrix, const Program& program, const Request& common) {
+        for (const std::string& workload : matrix.workloads) {
+            for (const Profile& profile : matrix.profiles) {
+                Request asked = Request(common).add(profile.request);
+                if (!workload.empty()) {
+                    asked.add("workload", workload, Rank::file);
+                }
+                if (matrix.nodes.empty()) {
+                    add_search(matrix, program, profile, asked);
+                }
+                for (const std::uint32_t nodes : matrix.nodes) {
+                    add_search(matrix,
+                               program,
+                               profile,
+                               asked.add("nodes", std::to_string(nodes), Rank::file));
+                }
+            }
+        }
+    }
+
+    void add_search(const Matrix& matrix,
+                    const Program& program,
+                    const Profile& profile,
+                    Request asked) {
+        const request::Given* nodes = asked.find(asked.has("node-count") ? "node-count" : "nodes");
+        std::vector<std::string> parts{"process",
+                                       program.name == Plan().system ? "" : program.name,
+                                       "search",
+                                       request::workload_named(asked.text("workload")),
+                                       name_of(profile) == "all" ? "" : name_of(profile),
+                                       nodes == nullptr ? "" : fmt::format("n{}", nodes->whole()),
+                                       asked.text("bug")};
+        std::erase(parts, "");
+        Cell cell{.name = fmt::format("{}", fmt::join(parts, "/")),
+                  .tier = Tier::processes,
+                  .swarm = true,
+                  .like = {},
+                  .request = asked.add("workload", program.plan.workload, Rank::preset),
+                  .search = true};
+        if (const std::string why = set_plan(cell, program, Configuration()); !why.empty()) {
+            leave_out(cell.name, why);
+            return;
+        }
+        // The command gets options instead of the plan, so they must omit the impossible classes
+        // too.
+        cell.request = request::admit(cell.request, cell.like, context_.machine);
+        const std::vector<std::string>& classes = cell.like.fault_classes;
+        std::vector<std::string> words = request::fault_words(asked.text("faults"));
+        if (std::erase_if(words, [&](const std::string& word) {
+                return nemesis::find_fault_class(word) != nullptr &&
+                       std::ranges::count(classes, word) == 0;
+            }) > 0) {
+            cell.request.add("faults", fmt::format("{}", fmt::join(words, ",")));
+        }
+        if (std::ranges::count(classes, "upgrade") == 0) {
+            cell.request.erase("upgrade-from").erase("rollback");
+        }
+        if (!asked.has("time-limit")) {
+            constexpr int usual_timeouts = 20;
+            cell.run_s = history::to_seconds(usual_timeouts * cell.like.timing.election_max) +
+                         around_a_run_s;
+        }
+        add(matrix, std::move(cell));
+    }
+
+    [[nodiscard]] std::string name_of(const Profile& profile) const {
+        if (!context_.flags.has("faults")) {
+            return profile.name;
+        }
+        std::string faults = context_.flags.text("faults");
+        std::ranges::replace(faults, ',', '+');
+        return faults;
+    }
+
     void add_points(const Matrix& matrix, const Program& program, const Request& common) {
         for (const Profile& profile : matrix.profiles) {
-            std::string faults =
-                context_.flags.has("faults") ? context_.flags.text("faults") : profile.name;
-            if (context_.flags.has("faults")) {
-                std::ranges::replace(faults, ',', '+');
-            }
+            const std::string faults = name_of(profile);
             for (const std::uint32_t nodes : matrix.nodes) {
                 for (const Configuration& configuration : matrix.configurations) {
                     Request asked = Request(common).add(profile.request).add(configuration.request);
@@ -212,7 +285,7 @@ class Expander {
                             file_name_,
                             cell.name));
         }
-        if (!cell.swarm && !context_.machine.first_exit_codes()) {
+        if ((!cell.swarm || cell.tier == Tier::processes) && !context_.machine.first_exit_codes()) {
             check(cell);
         }
         cell.weight = matrix.weight;

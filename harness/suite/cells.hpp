@@ -14,7 +14,7 @@
 namespace squall::harness::suite {
 
 struct Cell {
-    /// tier/system/workload/profile/nN/configuration, or sim/swarm.
+    /// tier/system/workload/profile/nN/configuration, sim/swarm, or tier/search.
     std::string name;
     Tier tier = Tier::simulation;
     bool swarm = false;
@@ -24,7 +24,10 @@ struct Cell {
     double run_s = 1;             ///< How long one run takes, about: of a simulated one, nothing.
     std::uint64_t seeds_max = 0;  ///< 0: as many as fit.
 
-    bool search = false;  ///< The swarm is guided.
+    bool search = false;  ///< The command gets --search.
+
+    /// Returns whether an attempt runs many seeds, for a given time.
+    [[nodiscard]] bool sweeps() const { return tier == Tier::simulation || search; }
 };
 
 /// A combination that cannot be, or that was not wanted.

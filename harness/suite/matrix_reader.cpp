@@ -187,7 +187,7 @@ Matrix MatrixReader::read_matrix(TomlFields& fields) {
     return matrix;
 }
 
-void MatrixReader::read_swarm(TomlFields& fields, Matrix& matrix) const {
+void MatrixReader::read_swarm(TomlFields& fields, Matrix& matrix) {
     std::string bug;
     fields.read("bug", bug);
     matrix.request.add("swarm", "", request::Rank::file, "a swarm");
@@ -195,9 +195,18 @@ void MatrixReader::read_swarm(TomlFields& fields, Matrix& matrix) const {
         matrix.request.add("bug", bug, request::Rank::file, fields.place("bug"));
     }
     read_systems(fields, matrix);
-    if (matrix.tiers != std::vector{Tier::simulation}) {
+    if (!matrix.search && matrix.tiers != std::vector{Tier::simulation}) {
         fields.fail("tiers", "a swarm is always simulated; name only the tier sim");
     }
+    // The simulator's search chooses these itself.
+    if (matrix.tiers == std::vector{Tier::processes}) {
+        if (fields.has("configurations")) {
+            fields.fail("configurations", "a search chooses its own; remove this key");
+        }
+        read_dimensions(fields, matrix);
+    }
+    otherwise(matrix.workloads, std::string());
+    otherwise(matrix.profiles, Profile{.name = "all"});
 }
 
 void MatrixReader::read_systems(TomlFields& fields, Matrix& matrix) const {
@@ -213,9 +222,13 @@ void MatrixReader::read_systems(TomlFields& fields, Matrix& matrix) const {
                                     printable(name.text),
                                     suggestion(name.text, known)));
         }
-        if (matrix.request.has("swarm") &&
+        if (matrix.request.has("swarm") && std::ranges::count(matrix.tiers, Tier::simulation) > 0 &&
             !systems::find_system(program->plan.system)->abilities().has(Ability::simulation)) {
-            fields.fail(name, "a swarm is for raft-node, or for a program that is a host");
+            fields.fail(
+                name,
+                std::string("a swarm is for raft-node, or for a program that is a host") +
+                    (matrix.search ? R"(; to search on real processes, set tiers = ["process"])"
+                                   : ""));
         }
         matrix.systems.push_back(name.text);
     }
@@ -272,7 +285,9 @@ void MatrixReader::read_dimensions(TomlFields& fields, Matrix& matrix) {
     otherwise(matrix.configurations, configurations_.at("default"));
     fields.read_whole_list(
         "nodes", matrix.nodes, std::uint32_t{1}, harness::limits::nodes_max, limits::list_max);
-    otherwise(matrix.nodes, std::uint32_t{5});
+    if (!matrix.search) {
+        otherwise(matrix.nodes, std::uint32_t{5});
+    }
 }
 
 }  // namespace squall::harness::suite

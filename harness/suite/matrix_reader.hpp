@@ -32,7 +32,7 @@ class MatrixReader {
     void read_systems(TomlFields& fields, Matrix& matrix) const;
 
     void read_dimensions(TomlFields& fields, Matrix& matrix);
-    void read_swarm(TomlFields& fields, Matrix& matrix) const;
+    void read_swarm(TomlFields& fields, Matrix& matrix);
     void require_faults(const std::string& place, const std::string& text) const;
 
     TomlFields& root_;

@@ -62,7 +62,7 @@ struct Matrix {
     std::vector<Profile> profiles;
     std::vector<std::uint32_t> nodes;
     std::vector<Configuration> configurations;
-    bool search = false;  ///< The swarm is guided, as by `sim --search`.
+    bool search = false;  ///< As by `sim --search` or `run --search`.
     double weight = 1;
     std::uint64_t seeds = 0;  ///< At most; 0: as many as fit.
 };

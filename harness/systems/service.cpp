@@ -7,6 +7,7 @@
 
 #include "harness/failure.hpp"
 #include "harness/services/offers.hpp"
+#include "harness/services/settings.hpp"
 #include "harness/systems/profile.hpp"
 
 namespace squall::harness::systems {
@@ -55,6 +56,40 @@ class Service final : public System {
         plan.user_faults = defined.user_faults;
         plan.hook_time = defined.hook_time;
         plan.leader_pattern = defined.leader_pattern;
+    }
+
+    void sample_settings(Plan& plan,
+                         const std::vector<std::string>& fixed,
+                         const Machine& machine) const override {
+        const std::string text = services::with_settings(plan.service, plan.service_file, fixed);
+        std::vector<std::string> settings =
+            services::draw_settings(text, plan.service_file, plan.seed);
+        if (settings.empty()) {
+            return;
+        }
+        settings.insert(settings.end(), fixed.begin(), fixed.end());
+        Plan before = plan;
+        Plan after = plan;
+        machine.apply_definition(before, {});
+        machine.apply_definition(after, settings);
+        // A service's other timers, such as those of its connections, do not shrink with a sampled
+        // election timeout. So it keeps the time to recover that a run with the default gets.
+        constexpr int timeouts_to_recover = 16;
+        after.recovery_bound =
+            std::max(after.recovery_bound, timeouts_to_recover * before.timing.election_max);
+        const auto follow = [&](auto... fields) {
+            ((plan.*fields = plan.*fields == before.*fields ? after.*fields : plan.*fields), ...);
+        };
+        follow(&Plan::service,
+               &Plan::program,
+               &Plan::upgrade_from,
+               &Plan::hook_time,
+               &Plan::leader_pattern,
+               &Plan::timing,
+               &Plan::operation_timeout,
+               &Plan::start_bound,
+               &Plan::recovery_bound);
+        plan.user_faults = after.user_faults;
     }
 
     void refine(Profile& profile) const override {

@@ -94,6 +94,13 @@ class System {
                            const std::vector<std::string>& /*settings*/,
                            const Machine& /*machine*/) const {}
 
+    /// Draws values for the system's settings from the plan's seed, except for the `fixed` ones,
+    /// each
+    /// NAME=VALUE. Timeouts that options have not changed follow the values. Throws UsageError.
+    virtual void sample_settings(Plan& /*plan*/,
+                                 const std::vector<std::string>& /*fixed*/,
+                                 const Machine& /*machine*/) const {}
+
     /// Returns the offer of a system that declares one when it starts, or null.
     [[nodiscard]] virtual const HostOffer* offer(const Plan& /*plan*/,
                                                  const Machine& /*machine*/) const {

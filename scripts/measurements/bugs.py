@@ -4,7 +4,7 @@ import math
 import sys
 from statistics import median
 
-from .runner import Run, Squall, checks, parallel, row
+from .runner import Run, Squall, checks, parallel, read_json, row
 
 # Checks of client histories, of progress or of crashes find these in the simulator (docs/results.md). Requests on
 # standard input have no session and no lease, so bugs of these are left out.
@@ -53,12 +53,13 @@ def black_box(*bugs: str, limit: int = 300, run: int = 40, jobs: int = 3, seed: 
         row(*cells)
 
 
-def default_run(squall: str, *bugs: str, sim: bool = False, seed: int = 1, jobs: int = 3) -> None:
+def default_run(squall: str, *bugs: str, sim: bool = False, once: bool = False, seed: int = 1, jobs: int = 3) -> None:
     """Which bugs the default flags detect: docs/data/zoo-run.csv, or with --sim zoo-default.csv.
 
     Each bug gets consecutive seeds, 1,000 after those of the previous bug, until a run is invalid. A real run ends at
     its first violation, which does not change its plan. Bugs of transactions, queues and locks need operations that
-    the default workload lacks. They are left out unless named, and then run with their own workload.
+    the default workload lacks. They are left out unless named, and then run with their own workload. --once allows
+    one run per bug.
     """
     program = Squall(squall)
     names = bugs or [bug for bug in program.bugs() if bug.partition("-")[0] not in WORKLOADS]
@@ -67,7 +68,7 @@ def default_run(squall: str, *bugs: str, sim: bool = False, seed: int = 1, jobs:
 
     def detect(index: int) -> str:
         bug, first, seconds = names[index], seed + 1000 * index, 0.0
-        for number in range(most):
+        for number in range(1 if once else most):
             run = program(f"{words} {WORKLOADS.get(bug.split('-')[0], '')}", bug=bug, seed=first + number, out="run")
             seconds += run.seconds
             if run.code == 1:
@@ -77,8 +78,27 @@ def default_run(squall: str, *bugs: str, sim: bool = False, seed: int = 1, jobs:
         return f"{bug},not detected,,"
 
     print("bug,detected by,runs,seconds")
+    at_once = 0
     for line in parallel(detect, range(len(names)), jobs):
         print(line)
+        at_once += line.split(",")[2] == "1"
+    print(f"the first run detected {at_once} of {len(names)} bugs", file=sys.stderr)
+
+
+def serving(*, squall: str = "", seed: int = 1, seeds: int = 10, jobs: int = 1) -> None:
+    """How much the correct cluster serves in a default run."""
+    def measure(number: int) -> list[int]:
+        results = read_json((run := program("run", seed=number, out="run").expect(0)).out / "results.json")
+        basis, operations = results["basis"], results["operations"]["main"]
+        return [100 * basis["windows_with_writes"] // basis["windows"], operations["ok"], operations["fail"],
+                basis["leader_changes"], round(run.seconds)]
+
+    program = Squall(squall)
+    print("| seed | % of windows with writes | ok | fail | leader changes | seconds |\n|---|---|---|---|---|---|")
+    rows = list(parallel(measure, range(seed, seed + seeds), jobs))
+    for number, cells in enumerate(rows, seed):
+        row(number, *cells)
+    row("median", *map(median, zip(*rows, strict=True)))
 
 
 def tries(squall: Squall, bug: str, first_seed: int, *flags: object) -> list[float]:

@@ -73,3 +73,21 @@ def policies(*names: str, budget: str = "60s", pairs: int = 2000, seed: int = 1)
             wrong.append(patch.stem)
     if wrong:
         raise SystemExit(f"wrong verdicts: {', '.join(wrong)}")
+
+
+def real_patches(*names: str, budget: str = "2m", seed: int = 1) -> None:
+    """The verdicts and real runs of `squall compare` on patches to raft/runtime and raft/net.
+
+    Names are patterns, such as 'bad-real-0[12]'; the default is all. $SQUALL: a built squall.
+    """
+    folder = ROOT / "tests/harness/compare/patches"
+    patches = [patch for name in names or ["*-real-*"] for patch in sorted(folder.glob(f"{name}.patch"))]
+    require(patches, f"no such patch in {folder}")
+    squall = Squall(os.getenv("SQUALL"))
+    for patch in patches:
+        run = squall("compare --base HEAD --shrink-budget 1ms", patch=patch, budget=budget, seed=seed,
+                     out=scratch() / patch.stem, cwd=ROOT).expect(0, 1, 2)
+        found = read_json(run.out / "compare.json")
+        runs = sum(each["pairs"] + each["patch_only"] for each in found["pairs"] if each["tier"] == "processes")
+        print(f"{patch.stem}: {found['verdict']}; {runs} conclusive real runs of the patch in "
+              f"{found['timings']['compare_s']:.0f} s", *found["reasons"], sep="\n  ", flush=True)

@@ -249,3 +249,18 @@ def upgrade(old_raft_node: Path, runs: int = 3) -> int:
         print(run.stdout or run.stderr, end="")
         failed |= run.code != 0
     return failed
+
+
+def stale_etcd(*, first_seed: int = 1, searches: int = 10, runs: int = 5) -> None:
+    """How often searches and single runs with ramps detect the stale read of etcd 3.4.23."""
+    squall = Squall()
+    provide("etcd")
+    single = "--nodes 3 --faults ramp --time-limit 70 --rate 40 --write-once-rate 0 --until-violation"
+    for name, count, words in (("search", searches, "--search --for 3m --no-shrink"), ("ramp", runs, single)):
+        found = 0
+        for seed in range(first_seed, first_seed + 1000 * count, 1000):
+            run = squall(f"run --system etcd {words}", seed=seed, out="run")
+            failed = runner.checks(run.out) if run.code == 1 else []
+            found += bool({"linearizable", "claimed-order"} & set(failed))
+            runner.row(name, seed, f"{run.seconds:.0f} s", failed, run.keep(f"{name}-{seed}") if run.code else "")
+        print(f"{name}: {found} of {count}")

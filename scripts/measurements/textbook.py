@@ -38,24 +38,26 @@ def correct(squall: Squall, dialect: str, seed: int, simulated: int, real: int) 
     return not failures
 
 
-def broken(squall: Squall, bug: str, dialect: str, expected: str, seed: int) -> bool:
-    run = squall("sim --no-shrink --search --for 1m", "--", dialect, bug, bin=BIN / "textbook-raft", seed=seed,
-                 out="run").expect(0, 1, 2)
+def broken(squall: Squall, bug: str, dialect: str, expected: str, seed: int, processes: bool) -> tuple[bool, bool]:
+    """Returns whether the bug was detected, and whether an expected check was the cause."""
+    words = "run --no-shrink --search --for 3m" if processes else "sim --no-shrink --search --for 1m"
+    run = squall(words, "--", dialect, bug, bin=BIN / "textbook-raft", seed=seed, out="run").expect(0, 1, 2)
     cause = run.find(r"^INVALID: ([\w-]+)")
     checks = read_json(run.out / "results.json")["checks"] if cause else []
     rule = next((check.get("rule", "") for check in checks if check["name"] == cause), "")
     right = cause in expected.split(", ")
     row(bug, dialect, "expected" if right else "other" if cause else "missed", cause, rule, f"{run.seconds:.0f} s",
         f"{run.cpu:.1f} CPU-s")
-    return right
+    return bool(cause), right
 
 
 def textbook(part: Literal["dialects", "bugs"], *names: str, seed: int = 1, simulated: int = 2000,
-             real: int = 5) -> int:
+             real: int = 5, processes: bool = False) -> int:
     """Raft's rules on a textbook Raft without traces or a mapping.
 
     dialects [NAME...]   the rules checked in each dialect; a false positive is kept and gives exit code 1
-    bugs [NAME...]       a minute of search for each bug, and the check and rule named as its cause
+    bugs [NAME...]       a minute of search for each bug, and the check and rule named as its cause;
+                         with --processes, three minutes of `run --search`
     """
     text = TABLES.read_text()
     bugs = {bug: rest for bug, *rest in re.findall(r"^\| `(\S+)` \| `(\S+)` \|.*\| (.*) \|$", text, re.MULTILINE)}
@@ -64,6 +66,7 @@ def textbook(part: Literal["dialects", "bugs"], *names: str, seed: int = 1, simu
     squall, chosen = Squall(targets="textbook-raft"), names or known
     if part == "dialects":
         return sum(correct(squall, name, seed, simulated, real) for name in chosen) < len(chosen)
-    right = sum(broken(squall, name, bugs[name][0], bugs[name][1], seed) for name in chosen)
-    print(f"{right} of {len(chosen)} with an expected check as the cause")
+    outcomes = [broken(squall, name, bugs[name][0], bugs[name][1], seed, processes) for name in chosen]
+    detected, right = map(sum, zip(*outcomes, strict=True))
+    print(f"{detected} of {len(chosen)} detected, {right} with an expected check as the cause")
     return 0

@@ -114,6 +114,19 @@ TEST(MessageRules, AStickyFollowerWaits) {
                 {.features = {.stickiness = true}});
 }
 
+TEST(MessageRules, APromisedLeaseOutlivesARestart) {
+    expect_rule("lease-promise", [](Wire& w, bool bug) {
+        w.respond(w.append(1, 2, 1, {1, 1}, {{1, 9, milliseconds(100)}}));
+        for (int i = 0; i < 2; ++i) {
+            w.now += milliseconds(1);
+            w.respond(w.append(1, 2, 1, {1, 2}, {}, 2));
+        }
+        w.rules.started(2);
+        w.now += milliseconds(bug ? 80 : 100);
+        w.send({.kind = Kind::vote_request, .from = 2, .to = 3, .pre_vote = true, .term = 2});
+    });
+}
+
 TEST(MessageRules, ATransferNeedsARequest) {
     expect_rule(
         "transfer-requested",
@@ -122,6 +135,19 @@ TEST(MessageRules, ATransferNeedsARequest) {
             w.send({.kind = Kind::vote_request, .from = 2, .to = 3, .transfer = true, .term = 2});
         },
         {.features = {.stickiness = true}});
+}
+
+TEST(MessageRules, ATransferEndsWithItsTerm) {
+    const auto script = [](Wire& w, bool bug) {
+        w.send({.kind = Kind::transfer, .from = 1, .to = 2, .term = 1});
+        if (bug) {
+            w.append(2, 3, 2, {1, 1});
+        }
+        w.send({.kind = Kind::vote_request, .from = 2, .to = 3, .transfer = true, .term = 3});
+    };
+    expect_rule("transfer-requested",
+                script,
+                {.members = Members::unknown, .features = {.stickiness = true}});
 }
 
 TEST(MessageRules, ALeaderKeepsItsEntries) {

@@ -40,6 +40,25 @@ TEST(Configurations, VotersChangeOneByOneOrJointly) {
               "");
 }
 
+TEST(Configurations, ASnapshotKeepsTheMembersOfItsLog) {
+    const auto holds_with = [](const std::vector<NodeId>& voters) {
+        TraceChecker checker;
+        checker.require_strict_conventions();
+        const auto add = [&checker](std::uint64_t incarnation, TraceBody body) {
+            return checker.add({.node = 1, .incarnation = incarnation, .body = std::move(body)});
+        };
+        add(1, TraceInit{});
+        add(1, TraceAppend{1, {1}});
+        add(1, TraceConfiguration{1, {1, 2}, {}, {}});
+        add(1, TraceSnapshot{false, 1, 1, 7});
+        add(2, TraceInit{1, 0, 1, 1, 1, 1, 7});
+        return add(2, TraceConfiguration{0, voters, {}, {}});
+    };
+
+    EXPECT_TRUE(holds_with({1, 2}));
+    EXPECT_FALSE(holds_with({1, 2, 3}));
+}
+
 TEST(Configurations, ALeaderWaitsForAnEntryOfItsOwnTerm) {
     TracedCluster cluster = three();
     cluster.add(1, TraceRole{"follower", 2, 2}).add(1, leads(3, 1)).add(1, TraceAppend{2, {3, 3}});

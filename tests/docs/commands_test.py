@@ -79,6 +79,10 @@ def shorten(command):
     name = subcommand(command)
     ends_early = "--until-violation" in command or (name == "suite" and ".toml" in command)
     flags = {} if ends_early else dict(LIMITS.get(name, {}))
+    if name == "run" and "--search" in command:
+        # Two drawn plans could miss their faults, and etcd has a real bug that a search may find.
+        flags |= {"--seeds": "2", "--jobs": "2", "--faults": "none", "--rate": "100",
+                  "--time-limit": "5" if re.search("--(bin|system) ", command) else "1"}
     if name in ("run", "sim", "suite", "compare") and not re.search(r"--(seed|plan) ", command):
         flags["--seed"] = "1"
     own, separator, program = command.partition(" -- ")

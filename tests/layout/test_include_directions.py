@@ -47,7 +47,8 @@ MAY_INCLUDE = {
     # Of the Raft only the names of its switchable bugs.
     "harness/systems": PLANNED | {"harness/services", "raft/zoo"},
     "harness/dialect": JUDGED | {"checker/rules", "harness/run", "harness/toml"},
-    "harness/request": RUN | {"harness/dialect", "harness/maelstrom", "harness/services", "harness/systems"},
+    "harness/request": RUN | {"harness/dialect", "harness/maelstrom", "harness/search",
+                              "harness/services", "harness/systems"},
     "harness/maelstrom": JUDGED | {"harness/run"},
     "harness/os": {"harness"},
     "harness/disk": {"history", "nemesis"},

@@ -1,6 +1,7 @@
 #include "nemesis/episodes.hpp"
 
 #include <algorithm>
+#include <array>
 #include <map>
 #include <set>
 #include <string>
@@ -20,6 +21,7 @@ ScheduleParameters episode_parameters(std::uint64_t seed, Duration length) {
     parameters.length = length;
     parameters.interval = seconds(3);
     parameters.election_timeout = milliseconds(600);
+    parameters.wide = true;
     return parameters;
 }
 
@@ -31,57 +33,77 @@ std::vector<const FaultClass*> six_classes() {
     return classes;
 }
 
-RC_GTEST_PROP(Episodes, HaveTwoClassesAtMostAndLeaveNoneOut, (std::uint64_t seed)) {
-    const auto count = *rc::gen::inRange<std::size_t>(3, 20);
-    const Duration episode = seconds(8);
+struct SeenEpisode {
+    Time begin{};
+    Time end{};
+    std::set<std::string> classes{};
+};
 
-    const auto faults =
-        make_episodes(six_classes(), episode_parameters(seed, episode * static_cast<int>(count)));
-
-    std::map<Duration::rep, std::set<std::string>> together;
-    std::map<std::string, std::string> first;
-    for (std::size_t i = 0; i < faults.size(); ++i) {
-        const PlannedFault& fault = faults[i];
-        RC_ASSERT(fault.id == i + 1);
-        RC_ASSERT((i == 0 || faults[i - 1].at <= fault.at));
-        together[fault.at / episode].insert(fault.name);
-        RC_ASSERT(fault.at + fault.duration <= (fault.at / episode + 1) * episode);
-        first.emplace(fault.name, fault.shape);
+std::vector<SeenEpisode> episodes_in(const std::vector<PlannedFault>& faults) {
+    std::vector<SeenEpisode> episodes;
+    for (const PlannedFault& fault : faults) {
+        if (episodes.empty() || fault.at > episodes.back().end + episode_gap(milliseconds(600))) {
+            episodes.push_back({.begin = fault.at});
+        }
+        episodes.back().end = std::max(episodes.back().end, fault.at + fault.duration);
+        episodes.back().classes.insert(fault.name);
     }
-    RC_ASSERT(together.size() == count);
-    for (const auto& [number, names] : together) {
-        RC_ASSERT(names.size() <= 2U);
-    }
-    RC_ASSERT(first.size() == 6U);
-    for (const auto& [name, shape] : first) {
-        // Kills go on with a subset restart, which cannot miss.
-        RC_ASSERT(shape != "leader" || name == "kill");
-        RC_ASSERT(!shape.starts_with("jump-"));
-    }
+    return episodes;
 }
 
-// It is the longest of all, and no other kill convicts nodes that forget their vote.
+RC_GTEST_PROP(Episodes, HaveThreeClassesAtMostAndLeaveNoneOut, (std::uint64_t seed)) {
+    ScheduleParameters given = episode_parameters(seed, seconds(*rc::gen::inRange(9, 90)));
+    given.interval = milliseconds(*rc::gen::element(100, 750, 3000, 60'000));
+    RC_ASSERT(fits_episodes(6, given.length, given.election_timeout));
+
+    std::set<std::string> seen;
+    for (const SeenEpisode& episode : episodes_in(make_episodes(six_classes(), given))) {
+        RC_ASSERT(episode.classes.size() <= 3U);
+        RC_ASSERT(episode.end <= given.length);
+        seen.insert(episode.classes.begin(), episode.classes.end());
+    }
+    RC_ASSERT(seen.size() == 6U);
+}
+
+// It is the longest of all, and no other kill detects nodes that forget their vote.
 RC_GTEST_PROP(Episodes, LeaveRoomForASubsetRestart, (std::uint64_t seed)) {
     ScheduleParameters given = episode_parameters(seed, seconds(300));
-    given.election_timeout = milliseconds(*rc::gen::inRange(100, 5000));
+    given.election_timeout = milliseconds(*rc::gen::inRange(100, 1000));
 
     const auto faults = make_episodes(six_classes(), given);
 
     RC_ASSERT(std::ranges::count(faults, "subset-restart", &PlannedFault::shape) > 0);
 }
 
-TEST(Episodes, ShortRunsHaveAllClassesTogether) {
-    const ScheduleParameters given = episode_parameters(5, seconds(20));
-
-    const auto faults = make_episodes(six_classes(), given);
-    const auto usual = make_schedule(six_classes(), given);
-
-    ASSERT_EQ(faults.size(), usual.size());
-    for (std::size_t i = 0; i < faults.size(); ++i) {
-        EXPECT_EQ(faults[i].name, usual[i].name);
-        EXPECT_EQ(faults[i].at, usual[i].at);
-        EXPECT_EQ(faults[i].draw, usual[i].draw);
+TEST(Episodes, AGivenIntervalPutsHalfOfTheRunUnderFaults) {
+    for (const int interval : {2, 5, 10, 30}) {
+        Duration faulty{};
+        for (std::uint64_t seed = 1; seed <= 20; ++seed) {
+            ScheduleParameters given = episode_parameters(seed, seconds(60));
+            given.interval = seconds(interval);
+            for (const auto& fault :
+                 make_episodes(std::array{find_fault_class("partition")}, given)) {
+                faulty += fault.duration;
+            }
+        }
+        EXPECT_NEAR(history::to_seconds(faulty) / 20, 30, 7) << interval;
     }
+}
+
+TEST(Episodes, OnlyWideSchedulesHaveLongFaultsAndTheseSpareAMajority) {
+    ScheduleParameters given = episode_parameters(1, seconds(2000));
+    const auto longest = [&given](std::string_view shape) {
+        Duration most{};
+        for (const PlannedFault& fault : find_fault_class("pause")->schedule(given)) {
+            most = fault.shape == shape ? std::max(most, fault.duration) : most;
+        }
+        return most / given.election_timeout;
+    };
+
+    EXPECT_GE(longest("leader"), 10);
+    EXPECT_LE(longest("majority"), 3);
+    given.wide = false;
+    EXPECT_LE(longest("leader"), 3);
 }
 
 }  // namespace

@@ -1,4 +1,5 @@
 #include <algorithm>
+#include <set>
 #include <vector>
 
 #include <gtest/gtest.h>
@@ -74,6 +75,40 @@ TEST(Ramp, AllStairsOfAnInjectionHaveTheSameNode) {
     for (std::size_t i = 0; i < faults.size(); ++i) {
         EXPECT_EQ(faults[i].draw, i % 6 + 1);
         EXPECT_EQ(faults[i].nodes, faults[i - i % 6].nodes);
+    }
+}
+
+TEST(Ramp, AWideOneHoldsItsDelayAndThenCutsForAsLong) {
+    ScheduleParameters parameters = a_minute(3);
+    parameters.wide = true;
+    const FaultClass& ramp = *find_fault_class("ramp");
+    const auto steps = ramp.schedule(parameters);
+    std::set<Duration::rep> slopes;
+    Duration before{};
+
+    for (std::size_t i = 0; i < steps.size(); ++i) {
+        const auto links = rules(ramp.resolve(steps[i], {{1, 2, 3, 4, 5}, 3, {}}).value());
+        const Duration delay = std::max(links.begin()->second.delay, links.rbegin()->second.delay);
+        const bool last = i + 1 == steps.size() || !steps[i + 1].continues;
+        EXPECT_EQ(links.size(), last ? 8U : 4U);
+        EXPECT_LE(steps[i].at + steps[i].duration, parameters.length);
+        if (last) {
+            EXPECT_TRUE(steps[i].shape.ends_with(":0:cut"));
+            EXPECT_GE(steps[i].duration, before);
+            EXPECT_GE(steps[i - 1].duration, before / 5);
+        } else if (!steps[i].continues) {
+            slopes.insert(10 * delay / steps[i].duration);
+        }
+        before = delay;
+    }
+
+    EXPECT_GT(slopes.size(), 2U);
+}
+
+TEST(Ramp, AMalformedShapeIsSkipped) {
+    for (const char* shape : {"leader:", "leader:cut", "from:-1", "from:9999999", "up:5", ":cut"}) {
+        EXPECT_FALSE(find_fault_class("ramp")->resolve({.shape = shape, .nodes = {1}}, three))
+            << shape;
     }
 }
 

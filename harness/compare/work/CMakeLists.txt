@@ -5,14 +5,15 @@ squall_library(
           confirm.cpp
           counter_file.cpp
           course.cpp
-          cpu_gate.cpp
           faults.cpp
           instrument.cpp
           judged.cpp
           options.cpp
           patch_file.cpp
           processes.cpp
+          real_plans.cpp
           runner.cpp
+          sampled_sides.cpp
           scratch.cpp
           session.cpp
           shrink.cpp

@@ -10,6 +10,8 @@
 #include <fmt/chrono.h>
 #include <fmt/format.h>
 
+#include "harness/campaign/admission.hpp"
+#include "harness/campaign/sweep.hpp"
 #include "harness/compare/bisection.hpp"
 #include "harness/compare/pair_plans.hpp"
 #include "harness/compare/work/scratch.hpp"
@@ -119,10 +121,11 @@ class Search {
         require_built(bad);
         std::uint64_t failed = 0;
         std::uint64_t runs = 0;
-        while (failed < enough && runs < options_.runs) {
+        repeat(bad, options_.runs, [&](TrialVerdict verdict) {
             ++runs;
-            failed += run(bad, runs) == TrialVerdict::failed ? 1U : 0U;
-        }
+            failed += verdict == TrialVerdict::failed ? 1U : 0U;
+            return failed < enough && runs < options_.runs;
+        });
         const auto needed = clean_runs_needed(failed, runs);
         if (!needed) {
             print_out(
@@ -162,43 +165,84 @@ class Search {
             return Bisection::Commit::untestable;
         }
         std::uint64_t clean = 0;
-        for (std::uint64_t runs = 1; clean < clean_runs_; ++runs) {
-            const TrialVerdict verdict = run(commit, runs);
-            if (verdict == TrialVerdict::failed) {
-                print_out("bad   {}: failed in run {}\n", commit.words(), runs);
-                return Bisection::Commit::bad;
-            }
+        std::uint64_t runs = 0;
+        bool failed = false;
+        repeat(commit, clean_runs_, [&](TrialVerdict verdict) {
+            ++runs;
+            failed = verdict == TrialVerdict::failed;
             clean += verdict == TrialVerdict::passed ? 1U : 0U;
-            if (runs - clean >= clean + inconclusive_lead) {
-                print_out("?     {}: {} of {} runs were inconclusive: {}\n",
-                          commit.words(),
-                          runs - clean,
-                          runs,
-                          doubt_);
-                return Bisection::Commit::untestable;
-            }
+            return !failed && clean < clean_runs_ && runs - clean < clean + inconclusive_lead;
+        });
+        if (failed) {
+            print_out("bad   {}: failed in run {}\n", commit.words(), runs);
+            return Bisection::Commit::bad;
+        }
+        if (clean < clean_runs_) {
+            print_out("?     {}: {} of {} runs were inconclusive: {}\n",
+                      commit.words(),
+                      runs - clean,
+                      runs,
+                      doubt_);
+            return Bisection::Commit::untestable;
         }
         print_out("good  {}: {} clean runs\n", commit.words(), clean_runs_);
         return Bisection::Commit::good;
     }
 
-    /// `number` counts the runs of this commit from 1.
-    TrialVerdict run(const Commit& commit, std::uint64_t number) {
-        if (!plan_.hosted()) {
-            return run(commit, plan_);
+    /// Runs the plan until `more` returns false, which takes about `expected` runs. Verdicts arrive
+    /// in the order of the starts, because failing runs end sooner and would inflate the rate.
+    void repeat(const Commit& commit,
+                std::uint64_t expected,
+                const std::function<bool(TrialVerdict)>& more) {
+        if (plan_.hosted()) {
+            std::uint64_t number = 1;
+            while (more(simulate(commit, number))) {
+                ++number;
+            }
+            return;
         }
+        // Other plans may depend on having the machine to themselves.
+        const unsigned usual = plan_.swarm ? campaign::clusters_max() : 1;
+        const auto jobs = static_cast<unsigned>(
+            std::min<std::uint64_t>(options_.jobs > 0 ? options_.jobs : usual, expected));
+        std::atomic<int> abandoned = 0;
+        const auto trial_options = campaign::until_violation(check_, subject_.out, &abandoned);
+        const campaign::SweepJob job = [&](std::uint64_t) -> campaign::SweepStep {
+            return [&,
+                    trial = std::make_shared<campaign::Trial>(
+                        subject_.executor.run(plan_, trial_options))] {
+                if (stop_requests_ > 0 || !more(take(commit, *trial))) {
+                    abandoned = 2;
+                }
+                return abandoned == 0;
+            };
+        };
+        campaign::sweep({.threads = jobs,
+                         .ahead = jobs,
+                         .stop_requests = &abandoned,
+                         .waiting = [&] { abandoned = stop_requests_ > 0 ? 2 : 0; },
+                         .paced = jobs > 1},
+                        job);
+        if (stop_requests_ > 0) {
+            throw os::Interrupted();
+        }
+    }
+
+    /// `number` counts the runs of this commit from 1.
+    TrialVerdict simulate(const Commit& commit, std::uint64_t number) {
         // Any change of a host may shift its messages enough to hide the failure from one plan.
         try {
-            return run(commit, number == 1 ? plan_ : neighbour(plan_, number));
+            campaign::Trial trial = subject_.executor.run(
+                number == 1 ? plan_ : neighbour(plan_, number),
+                campaign::until_violation(check_, subject_.out, &stop_requests_));
+            return take(commit, trial);
         } catch (const Failure& failure) {
             doubt_ = failure.what();
             return TrialVerdict::inconclusive;
         }
     }
 
-    TrialVerdict run(const Commit& commit, const Plan& plan) {
-        campaign::Trial trial = subject_.executor.run(
-            plan, campaign::until_violation(check_, subject_.out, &stop_requests_));
+    TrialVerdict take(const Commit& commit, campaign::Trial& trial) {
         if (stop_requests_ > 0) {
             throw os::Interrupted();
         }

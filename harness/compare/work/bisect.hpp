@@ -20,6 +20,7 @@ struct BisectOptions {
     std::string check;  ///< That must fail; empty: the first one that fails in the bad commit.
     std::string out;
     std::uint64_t runs = 20;  ///< At most, to see the failure in the bad commit.
+    unsigned jobs = 0;        ///< The maximum number of real clusters in parallel; 0: the default.
 };
 
 /// The commits under test, from the good one to the bad one.

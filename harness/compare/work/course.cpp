@@ -11,20 +11,22 @@
 
 #include <fmt/format.h>
 
+#include "harness/campaign/admission.hpp"
 #include "harness/compare/pair_plans.hpp"
 #include "harness/compare/real_programs.hpp"
-#include "harness/compare/work/cpu_gate.hpp"
 #include "harness/compare/work/faults.hpp"
 #include "harness/compare/work/processes.hpp"
+#include "harness/compare/work/real_plans.hpp"
+#include "harness/compare/work/sampled_sides.hpp"
 #include "harness/compare/work/simulated.hpp"
 #include "harness/experiment/election_time.hpp"
 #include "harness/experiment/read_files.hpp"
 #include "harness/experiment/this_machine.hpp"
 #include "harness/failure.hpp"
-#include "harness/plan/swarm.hpp"
 #include "harness/process/run_processes.hpp"
 #include "harness/remark.hpp"
 #include "harness/report/words.hpp"
+#include "harness/request/plan_check.hpp"
 
 namespace squall::harness::compare::work {
 namespace {
@@ -36,16 +38,11 @@ constexpr double real_share_usual = 0.2;
 constexpr double real_share_not_simulated = 0.9;
 /// Of the time for simulations, before real processes get theirs.
 constexpr double first_share = 0.5;
-/// Length of a run on real processes, at least and at most; and how many of them a budget is to
-/// have room for, if it is that large.
-constexpr auto real_length_min = std::chrono::seconds(4);
-constexpr auto real_length_max = std::chrono::seconds(10);
-constexpr double real_runs = 12;
 
 /// Starting the nodes, healing, the audit and judging.
 constexpr auto around_a_run = std::chrono::seconds(4);
 constexpr std::uint64_t base_every = 4;
-constexpr const char* swarm_mix = "general";
+constexpr std::uint64_t overtime_pairs = 8;
 
 /// Both sides get the same faults at the same times.
 Plan with_fixed_times(Plan plan) {
@@ -56,6 +53,7 @@ Plan with_fixed_times(Plan plan) {
 
 /// Real processes often need several runs to repeat a failure.
 constexpr int replays_max = 5;
+constexpr std::uint64_t searched_replays_max = 100;
 
 class Comparing {
   public:
@@ -94,9 +92,7 @@ class Comparing {
                             : only_real                ? real_share_not_simulated
                                                        : real_share_usual;
         const double simulation = 1 - real;
-        if (!sides_.like && (!simulated || only_real)) {
-            warn_of_small_budget(real, {.run_time = real_length() + around_a_run / 2});
-        }
+        decisive_share_ = !simulated || only_real ? real : 0;
         if (simulated) {
             simulations->go(until(simulation * first_share));
         }
@@ -154,6 +150,20 @@ class Comparing {
                 "the plan cannot be replayed in the simulator, because it could not be built for "
                 "both sides; see the notes");
         }
+        replay_on_processes(plan);
+    }
+
+    void replay_on_processes(const Plan& plan) {
+        if (plan.swarm && !plan.faults.empty()) {
+            // The faults of a search meet a narrow window only in some runs.
+            const auto same = [&plan](const std::string&, std::uint64_t) { return plan; };
+            base_.prepare(plan);
+            session_.pairs_max = options_.max_pairs.value_or(searched_replays_max);
+            session_.obstacle_to_pass = "a replay cannot pass a patch; compare without --plan";
+            RealPairs(session_, {base_, patch_}, same, pace(until(1), same))
+                .go(until(1), [](std::uint64_t) { return "as given"; });
+            return;
+        }
         RealPairs pairs(session_, {base_, patch_}, nullptr);
         int runs = 0;
         do {
@@ -168,11 +178,27 @@ class Comparing {
         }
     }
 
-    [[nodiscard]] Duration real_length() const {
-        return std::clamp<Duration>(
-            history::from_seconds(session_.found.budget_seconds / real_runs),
-            real_length_min,
-            real_length_max);
+    [[nodiscard]] RealPacing pace(Clock::time_point end, const RealPairs::PlanOf& plan_of) {
+        constexpr std::uint64_t samples = 8;
+        Duration total{};
+        for (std::uint64_t seed = 0; seed < samples; ++seed) {
+            total += plan_of(node_profile, seed).time_limit;
+        }
+        session_.clusters_max = options_.jobs_given ? options_.jobs : campaign::clusters_max();
+        RealPacing pacing{.clusters_max = session_.clusters_max,
+                          .base_every = base_every,
+                          .run_time = total / static_cast<int>(samples) + around_a_run};
+        if (decisive_share_ > 0) {
+            warn_of_small_budget(decisive_share_, pacing);
+        }
+        if (options_.has(Ability::own_raft)) {
+            // The share of real processes may be shorter than one pair.
+            pacing.run_time = std::clamp<Duration>((end - Clock::now()) / 4, {}, pacing.run_time);
+            pacing.overtime_pairs = overtime_pairs;
+        } else {
+            session_.run_time = pacing.run_time;
+        }
+        return pacing;
     }
 
     /// `share`: of the budget, for real processes.
@@ -185,13 +211,27 @@ class Comparing {
         if (share * session_.found.budget_seconds < needed) {
             remark(
                 "squall: note: this budget can show a regression, but is too small for a pass, "
-                "which takes {} plans on real processes{}\n",
+                "which takes {} plans on real processes; use at least --budget {:.0f}s\n",
                 compare::real_runs_min,
-                share > 0 ? fmt::format("; use at least --budget {:.0f}s", needed / share) : "");
+                needed / share);
         }
     }
 
-    void described_processes(Clock::time_point end, request::Planner planner) {
+    void described_processes(Clock::time_point end, request::Request asked) {
+        // The search times its faults itself.
+        const bool searches = asked.has("swarm") && !asked.has("interval");
+        if (searches && !asked.has("time-limit")) {
+            // The preset length would prevent the calibration.
+            asked.erase("time-limit");
+        }
+        systems::Machine machine = experiment::this_machine();
+        if (!sides_.sampled) {
+            // Only the user's own settings reach the definition.
+            machine.apply_definition = [given = asked.list("set")](Plan& plan, const auto&) {
+                experiment::this_machine().apply_definition(plan, given);
+            };
+        }
+        request::Planner planner(asked, machine);
         base_.prepare(planner.common());
         std::optional<experiment::FailedCalibration> failed;
         session_.measured =
@@ -203,65 +243,29 @@ class Comparing {
         if (planner.common().loopback) {
             session_.found.remarks.emplace_back(process::loopback_remark);
         }
-        const bool own = options_.has(Ability::own_raft);
         const auto plan_of = [&](const std::string&, std::uint64_t seed) {
-            return with_fixed_times(planner.plan(seed));
+            return with_fixed_times(searches ? planner.searched(seed) : planner.plan(seed));
         };
-        RealPacing pacing{.run_time = plan_of({}, 0).time_limit + around_a_run};
-        if (!own) {
-            pacing.clusters_max =
-                options_.jobs_given ? options_.jobs : std::min(4 * usable_cpus(), 64U);
-            pacing.base_every = base_every;
-            session_.clusters_max = pacing.clusters_max;
-            session_.run_time = pacing.run_time;
+        const char* name = asked.has("swarm") ? "varied" : described_profile;
+        RealPairs pairs(session_, {base_, patch_}, plan_of, pace(end, plan_of));
+        pairs.go(end, [name](std::uint64_t) { return std::string(name); });
+        if (searches) {
+            session_.obstacle_to_pass = pairs.coverage_gap(
+                planner.common().fault_classes, request::fault_words(asked.text("faults")));
         }
-        if (!options_.simulates()) {
-            warn_of_small_budget(1, pacing);
-        }
-        pacing.run_time = own ? Duration{} : pacing.run_time;
-        const char* name = planner.request().has("swarm") ? "varied" : described_profile;
-        RealPairs(session_, {base_, patch_}, plan_of, pacing).go(end, [name](std::uint64_t) {
-            return std::string(name);
-        });
-    }
-
-    [[nodiscard]] Plan api_plan(const std::string& program, std::uint64_t seed) const {
-        constexpr std::array faults{"partition", "kill", "power"};
-        request::Request asked = options_.plan;  // It has at most --ignore-check.
-        asked.add("bin", sides_.base.examples.at(program)).add("nodes", "3").add("rate", "200");
-        asked.add("workload", program == "election_service" ? "election" : "lin-kv");
-        asked.add("faults",
-                  options_.faults.empty() ? faults[seed % faults.size()] : options_.faults);
-        asked.add("interval", "1.5").add("time-limit", "6");
-        return with_fixed_times(request::Planner(asked, experiment::this_machine()).plan(seed));
     }
 
     void processes(Clock::time_point end) {
         if (const auto& planner = sides_.planner) {
-            described_processes(end, *planner);
+            described_processes(end, planner->request());
             return;
         }
-        RealPairs pairs(session_, {base_, patch_}, [this](auto& mix, auto seed) {
-            if (mix != swarm_mix) {
-                return api_plan(mix, seed);
-            }
-            // The nodes may be those of an earlier version.
-            Plan plan = swarm_plan(seed, {.real_time = true, .newest = false});
-            plan.time_limit = real_length();
-            plan.ignored_checks = session_.ignored_checks;
-            // Two plans in three.
-            if (!session_.fault_classes && seed % 3 != 0 &&
-                compare::needs_disk_faults(session_.found.changes)) {
-                add_disk_faults(plan);
-            }
-            keep_to_faults(session_.fault_classes, true, plan);
-            std::erase_if(plan.faults, [&](const nemesis::PlannedFault& fault) {
-                return fault.at + fault.duration > plan.time_limit;
-            });
-            plan.power_during_sync = has_disk_faults(plan);
-            return plan;
-        });
-        // Pairs run one at a time, so the results of all earlier ones are known.
+        const RealPlans plans(options_,
+                              session_,
+                              sides_,
+                              std::min(node_version(sides_.real_base.node_binary),
+                                       node_version(sides_.real_patch.node_binary)));
+        RealPairs pairs(session_, {base_, patch_}, plans, pace(end, plans));
         pairs.go(end, [this](std::uint64_t number) {
             const compare::Comparison& found = session_.found;
             const std::string program = compare::next_api_program(sides_.api_programs,
@@ -269,15 +273,17 @@ class Comparing {
                                                                   found.decider,
                                                                   !found.coverage.gaps().empty(),
                                                                   number);
-            return program.empty() ? std::string(swarm_mix) : program;
+            return program.empty() ? std::string(node_profile) : program;
         });
     }
 
     const CompareOptions& options_;
     CompareSession& session_;
     const ComparedSides& sides_;
-    campaign::Processes base_{sides_.real_base};
-    campaign::Processes patch_{sides_.real_patch};
+    SideProcesses base_{sides_, false};
+    SideProcesses patch_{sides_, true};
+    /// The share of the budget for real processes if a pass depends on them, and otherwise 0.
+    double decisive_share_ = 0;
 };
 
 }  // namespace

@@ -40,16 +40,4 @@ void keep_to_faults(const std::optional<std::vector<std::string>>& classes, bool
     plan.fault_classes = std::move(required);
 }
 
-void add_disk_faults(Plan& plan) {
-    // One other class is kept, so that a short run has room for the disk faults.
-    std::vector<std::string> classes{"power", "disk"};
-    if (!plan.fault_classes.empty() &&
-        std::ranges::count(classes, plan.fault_classes.front()) == 0) {
-        classes.push_back(plan.fault_classes.front());
-    }
-    keep_to_faults(classes, true, plan);
-    std::erase_if(plan.fault_classes,
-                  [&](const std::string& name) { return std::ranges::count(classes, name) == 0; });
-}
-
 }  // namespace squall::harness::compare::work

@@ -17,8 +17,4 @@ namespace squall::harness::compare::work {
 /// Draws the plan's faults anew, of these classes only. `real`: on real processes.
 void keep_to_faults(const std::optional<std::vector<std::string>>& classes, bool real, Plan& plan);
 
-/// Draws the faults of a plan for real processes anew, with the disk faults that this machine
-/// allows.
-void add_disk_faults(Plan& plan);
-
 }  // namespace squall::harness::compare::work

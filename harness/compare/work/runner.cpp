@@ -190,9 +190,26 @@ void CompareRunner::launch() {
     knows_ignored_checks_ = json.value("ignored_checks", false);
     knows_mistakes_ = json.value("mistakes", false);
     knows_queues_ = json.value("queues", false);
+    knows_triggers_ = json.value("triggers", false);
 }
 
 Plan CompareRunner::without_unknown_faults(Plan plan) const {
+    if (!knows_triggers_) {
+        plan.clients_back_off = false;
+        plan.mix_period = plan.episode_gap = {};
+        // Wide ramps and some triggered faults have no earlier form.
+        std::erase_if(plan.faults, [](const nemesis::PlannedFault& fault) {
+            return (fault.name == "ramp" && fault.shape.find(':') != std::string::npos) ||
+                   (fault.when &&
+                    (fault.at == Time{} || fault.shape == "deaf" || fault.shape == "mute"));
+        });
+        if (std::ranges::count(plan.faults, "ramp", &nemesis::PlannedFault::name) == 0) {
+            std::erase(plan.fault_classes, "ramp");
+        }
+        for (nemesis::PlannedFault& fault : plan.faults) {
+            fault.when.reset();
+        }
+    }
     if (!knows_mistakes_) {
         plan.streamed_snapshots = false;
         std::erase(plan.fault_classes, "catch-up");

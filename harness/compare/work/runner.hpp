@@ -46,7 +46,7 @@ class CompareRunner {
     /// Returns whether it accepts every plan of a search.
     [[nodiscard]] bool knows_search() const { return knows_search_; }
 
-    /// Returns the plan without the mistakes, catch-up faults and streams that it would reject.
+    /// Returns the plan without the faults and settings that it would reject.
     [[nodiscard]] Plan without_unknown_faults(Plan plan) const;
 
   private:
@@ -66,6 +66,7 @@ class CompareRunner {
     bool knows_search_ = false;
     bool knows_extra_checks_ = false;
     bool knows_ignored_checks_ = false;
+    bool knows_triggers_ = false;  ///< And wide faults, episodes, backoff and the varying mix.
     bool knows_mistakes_ = false;  ///< And the class `catch-up`, and streamed snapshots.
 };
 

@@ -20,7 +20,7 @@ constexpr std::size_t kept_max = 8;
 void CompareSession::add_pair(const compare::PairOutcome& pair,
                               const compare::RunCoverage& coverage) {
     found.decider.add(pair);
-    if (pair.base.judged && pair.patch.judged) {
+    if (pair.patch.judged && (pair.base.judged || pair.base_run == BaseRun::none)) {
         found.coverage.add(pair.tier, coverage);
     }
 }

@@ -42,10 +42,9 @@ struct CompareSession {
     Duration run_time{};                ///< Of one run of the user's system; zero for raft-node.
     std::string obstacle_to_pass = {};  ///< Why "no difference" would mean too little.
     unsigned clusters_max = 1;          ///< Of real processes, in parallel.
-    /// Of the patch's real nodes, which then run one cluster at a time; null: not measured.
-    std::unique_ptr<CounterFile> real_counters = {};
-    std::uint64_t pairs_max = UINT64_MAX;          ///< In each tier.
-    std::vector<std::string> ignored_checks = {};  ///< For the plans that no planner makes.
+    std::shared_ptr<const compare::ProbeMap> probes = {};  ///< Of the patch; null: not measured.
+    std::uint64_t pairs_max = UINT64_MAX;                  ///< In each tier.
+    std::vector<std::string> ignored_checks = {};          ///< For the plans that no planner makes.
 
     [[nodiscard]] bool over(Clock::time_point until) const {
         return stop_requests > 0 || found.decider.settled() || Clock::now() >= until;

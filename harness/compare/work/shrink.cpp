@@ -6,6 +6,7 @@
 #include "harness/campaign/shrink_run.hpp"
 #include "harness/campaign/sweep.hpp"
 #include "harness/compare/work/judged.hpp"
+#include "harness/compare/work/sampled_sides.hpp"
 #include "harness/experiment/read_files.hpp"
 #include "harness/os/tool.hpp"
 #include "harness/remark.hpp"
@@ -57,7 +58,10 @@ void run_on_base(const CompareSession& session,
             return true;
         };
     };
-    campaign::sweep({.count = confirm_runs_of_each, .threads = session.clusters_max}, job);
+    campaign::sweep({.count = confirm_runs_of_each,
+                     .threads = session.clusters_max,
+                     .paced = session.clusters_max > 1},
+                    job);
 }
 
 /// What convicts the patch comes first.
@@ -147,8 +151,8 @@ void shrink_failures(CompareSession& session,
             const auto patch = sides.simulator(true, log, session.stop_requests);
             shrink_tier(session, {*base, *patch}, until);
         }
-        campaign::Processes base(sides.real_base);
-        campaign::Processes patch(sides.real_patch);
+        SideProcesses base(sides, false);
+        SideProcesses patch(sides, true);
         shrink_tier(session, {base, patch}, until);
     } catch (const os::Interrupted&) {
         session.found.interrupted = true;

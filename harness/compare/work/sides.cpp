@@ -37,9 +37,7 @@ void start_coverage(compare::PatchSites sites, ComparedSides& sides, CompareSess
     sides.probes = std::make_shared<const compare::ProbeMap>(
         std::move(sites), sides.patch.probes, sides.patch.not_instrumented);
     session.found.coverage = compare::Coverage(sides.probes);
-    session.real_counters = std::make_unique<CounterFile>(sides.probes);
-    // Real nodes inherit the variable. Each simulator overrides it with a file of its own.
-    ::setenv(compare::counters_variable, session.real_counters->path().c_str(), 1);
+    session.probes = sides.probes;
 }
 
 }  // namespace

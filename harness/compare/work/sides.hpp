@@ -24,6 +24,8 @@ struct ComparedSides {
     std::shared_ptr<const compare::ProbeMap> probes;  ///< Of the patch; null: not measured.
     std::vector<std::string> api_programs;  ///< Names of the example services that both sides have.
 
+    bool sampled = false;  ///< See share_samples.
+
     /// Both have a simulator.
     [[nodiscard]] bool simulated() const {
         return base_host || (!base.simulator.empty() && !patch.simulator.empty());

@@ -1,4 +1,4 @@
-// A safety violation that only the patch has shown, examined by the runs that follow it. Unlike
+// A failure that only the patch has shown, examined by the runs that follow it. Unlike
 // `confirm` it runs nothing itself, so all clusters keep working in parallel.
 #pragma once
 
@@ -12,8 +12,11 @@ namespace squall::harness::compare::work {
 
 class Suspicion {
   public:
-    explicit Suspicion(std::string check)
-        : found_{.check = std::move(check), .tier = Tier::processes} {}
+    /// `alpha` is the error rate of the test for a liveness failure.
+    Suspicion(std::string check, double alpha)
+        : found_{.check = std::move(check), .tier = Tier::processes, .alpha_around = alpha} {}
+
+    [[nodiscard]] bool of_liveness() const { return kind_of(found_.check) == FindingKind::service; }
 
     [[nodiscard]] const Confirmation& found() const { return found_; }
 
@@ -23,8 +26,14 @@ class Suspicion {
         found_.base_failed += base == TrialVerdict::failed ? 1U : 0U;
     }
 
-    void add(BaseRun pairing, TrialVerdict base, TrialVerdict patch) {
-        add_first(base);
+    /// `repeat`: the plan was chosen because the patch had failed it.
+    void add(BaseRun pairing, bool repeat, TrialVerdict base, TrialVerdict patch) {
+        if (of_liveness() && repeat && pairing == BaseRun::planned &&
+            base != TrialVerdict::inconclusive && patch != TrialVerdict::inconclusive) {
+            add_around(found_, patch == TrialVerdict::failed, base == TrialVerdict::failed);
+        } else {
+            add_first(base);
+        }
         // A failure of the patch alone is no repeat, because the base had no equal chance.
         const bool failed = patch == TrialVerdict::failed;
         if (patch == TrialVerdict::passed || (failed && pairing == BaseRun::planned)) {
@@ -37,6 +46,12 @@ class Suspicion {
     /// have been the base's with probability 1/2.
     [[nodiscard]] bool settled() const {
         constexpr std::uint64_t enough = 3;
+        constexpr std::uint64_t pairs_max = 40;
+        if (of_liveness()) {
+            // Until the base fails too, the patch cannot pass, so there is no reason to give up.
+            return convicts(found_.around, found_.alpha_around) ||
+                   (found_.base_failed > 0 && !worth_going_on(found_, enough, pairs_max));
+        }
         return found_.base_failed > 0 ||
                (found_.patch_again >= enough && found_.base_runs >= enough);
     }

@@ -7,6 +7,7 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include "harness/compare/work/sampled_sides.hpp"
 #include "harness/compare/work/sides.hpp"
 #include "harness/compare/work/user_checkout.hpp"
 #include "harness/experiment/output_file.hpp"
@@ -218,6 +219,7 @@ ComparedSides user_sides(const CompareOptions& options,
     ComparedSides sides;
     sides.real_base = user_side(options, base, scratch, session, sides);
     sides.real_patch = user_side(options, patch, scratch, session, sides);
+    sides.sampled = share_samples(options, sides);
     if (options.simulates_programs() && sides.like) {
         start_hosts(options, *sides.like, sides);
         if (const std::string type = lost_trace(*sides.like, sides); !type.empty()) {

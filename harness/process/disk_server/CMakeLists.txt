@@ -8,7 +8,7 @@ endif()
 
 add_executable(squall-disk disk_server.cpp fuse_mount.cpp fuse_operations.cpp main.cpp)
 target_include_directories(squall-disk SYSTEM PRIVATE ${FUSE3_INCLUDE_DIR})
-target_link_libraries(squall-disk PRIVATE squall_harness_volume ${FUSE3_LIBRARY})
+target_link_libraries(squall-disk PRIVATE squall_harness_volume squall_nemesis ${FUSE3_LIBRARY})
 squall_optimize(squall-disk WARM)
 set_target_properties(squall-disk PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/bin)
 if(SQUALL_INSTALL)

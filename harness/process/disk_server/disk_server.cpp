@@ -8,6 +8,7 @@
 #include <fstream>
 #include <poll.h>
 #include <sys/socket.h>
+#include <unistd.h>
 #include <utility>
 
 #include "harness/process/disk_server/fuse_operations.hpp"
@@ -17,6 +18,9 @@ namespace squall::harness::process::disk_server {
 namespace {
 
 using volume::Command;
+
+/// A server has one node, and does not know its number.
+constexpr history::NodeId own_node = 1;
 
 constexpr history::Duration kill_check_interval = std::chrono::milliseconds(5);
 
@@ -96,7 +100,7 @@ void DiskServer::run(int controller) {
             {{controller, POLLIN, 0}, {mount_ ? mount_->fd() : -1, POLLIN, 0}}};
         ::ppoll(sources.data(), sources.size(), syncs_.empty() ? nullptr : &timeout, nullptr);
         if (sources[1].revents != 0) {
-            mount_->serve();
+            mount_->serve([this](const FuseCall& call) { return holds(call); });
         }
         if (sources[0].revents != 0 && !respond(controller)) {
             return;
@@ -111,7 +115,53 @@ void DiskServer::run(int controller) {
     }
 }
 
+/// Reports the triggers that the call fires. A sync passes, because the device holds it.
+bool DiskServer::holds(const FuseCall& call) {
+    if (!watches_calls_ || node_killed_) {
+        return false;
+    }
+    if (!triggers_.holds(own_node)) {
+        const volume::InodeTable& inodes = volume_->inodes();
+        std::string file = call.name.empty()
+                               ? inodes.path_of(call.inode)
+                               : inodes.path_of(volume::Entry{call.inode, std::string(call.name)});
+        file = file.empty() ? "." : file;
+        for (const auto& fired : triggers_.see(
+                 monotonic_now(), {.event = call.event, .node = own_node, .kind = file})) {
+            volume::FiredPacket packet{.fault = fired.id};
+            file.copy(packet.file.data(), packet.file.size() - 1);
+            send_packet(STDOUT_FILENO, packet);
+            device_.hold_syncs(true);
+        }
+    }
+    return triggers_.holds(own_node) && call.event != nemesis::TriggerEvent::fsync;
+}
+
+void DiskServer::control_holds(const volume::Request& request) {
+    if (request.command == Command::arm) {
+        const volume::CallTrigger& call = request.trigger;
+        triggers_.arm(request.fault,
+                      {.event = call.event,
+                       .kind = call.file.data(),
+                       .quiet = call.quiet,
+                       .skip = call.skip});
+    } else if (request.command == Command::disarm) {
+        triggers_.disarm(request.fault);
+    } else if (request.command == Command::release) {
+        triggers_ = {};
+    }
+    device_.hold_syncs(awaits_power_cut_ || triggers_.holds(own_node));
+    if (mount_ && (node_killed_ || !triggers_.holds(own_node))) {
+        drops_changes_ = node_killed_;
+        mount_->serve_held();
+        drops_changes_ = false;
+    }
+}
+
 void DiskServer::admit_change(bool needs_room) {
+    if (drops_changes_) {
+        volume::throw_error(EIO, "killed");
+    }
     using Refusal = disk::FaultyDevice::Refusal;
     in_use_ = in_use_ || node_serves_;
     if (const Refusal refusal = device_.change(monotonic_now(), needs_room);
@@ -211,6 +261,7 @@ bool DiskServer::respond(int controller) {
     }
     volume::LossReport report;
     execute(request, response, report);
+    control_holds(request);
     response.counters.bytes_lost = static_cast<std::int64_t>(report.bytes);
     response.counters.directory_changes_lost = static_cast<std::int64_t>(report.directory_changes);
     response.losses = static_cast<std::uint32_t>(report.files.size());
@@ -226,6 +277,11 @@ void DiskServer::execute(const volume::Request& request,
                          volume::LossReport& report) {
     switch (request.command) {
         case Command::read:
+        case Command::arm:
+        case Command::disarm:
+            break;
+        case Command::watch_calls:
+            watches_calls_ = true;
             break;
         case Command::start_node:
             // The new process must not read data that a failed sync left only in the cache.
@@ -235,6 +291,7 @@ void DiskServer::execute(const volume::Request& request,
             }
             mount();
             device_.forget_errors();
+            triggers_.started(own_node);
             node_serves_ = false;
             node_killed_ = false;
             break;
@@ -249,11 +306,11 @@ void DiskServer::execute(const volume::Request& request,
             device_.set_rule(request.rule);
             break;
         case Command::hold_syncs:
-            device_.hold_syncs(true);
+            awaits_power_cut_ = true;
             break;
         case Command::release:
             device_.set_rule({});
-            device_.hold_syncs(false);
+            awaits_power_cut_ = false;
             break;
         case Command::write_back:
         case Command::sync_all:
@@ -281,7 +338,7 @@ void DiskServer::cut_power(const volume::Request& request,
                            volume::Response& response,
                            volume::LossReport& report) {
     unmount();
-    device_.hold_syncs(false);
+    awaits_power_cut_ = false;
     writeback_durable_until_ = {};
     volume::LossReport lost;
     if (volume_) {
@@ -296,7 +353,8 @@ void DiskServer::cut_power(const volume::Request& request,
         if (corrupt(options_.directory,
                     flips ? volume::Damage::bit_flip : volume::Damage::truncation,
                     stream.bits(0, i),
-                    report)) {
+                    report,
+                    request.any_file)) {
             ++(flips ? response.counters.bits_flipped : response.files_truncated);
         }
     }

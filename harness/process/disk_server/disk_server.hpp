@@ -11,6 +11,7 @@
 #include "harness/process/disk_server/fuse_mount.hpp"
 #include "harness/process/volume/protocol.hpp"
 #include "harness/process/volume/volume.hpp"
+#include "nemesis/armed_triggers.hpp"
 
 namespace squall::harness::process::disk_server {
 
@@ -65,6 +66,8 @@ class DiskServer {
 
     void mount();
     void unmount();
+    [[nodiscard]] bool holds(const FuseCall& call);
+    void control_holds(const volume::Request& request);
     void end_syncs();
     void abandon_syncs(bool all);
     [[nodiscard]] bool respond(int controller);
@@ -83,6 +86,10 @@ class DiskServer {
     std::uint64_t latest_sync_ = 0;
     std::uint64_t latest_handle_ = 0;
     volume::LossReport failed_syncs_;
+    nemesis::ArmedTriggers triggers_;
+    bool watches_calls_ = false;
+    bool awaits_power_cut_ = false;
+    bool drops_changes_ = false;  ///< Only while the held calls of a killed process are answered.
     bool node_serves_ = false;
     bool in_use_ = false;
     bool node_killed_ = false;

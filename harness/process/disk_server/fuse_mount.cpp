@@ -5,6 +5,7 @@
 #include <cstdlib>
 #include <fcntl.h>
 #include <linux/fuse.h>
+#include <optional>
 #include <sched.h>
 #include <stdexcept>
 #include <sys/mount.h>
@@ -32,6 +33,45 @@ void pass_tmpfile_as_create(fuse_in_header& header) {
     constexpr std::uint32_t tmpfile_opcode = 51;  // Headers before Linux 6.1 lack it.
     if (header.opcode == tmpfile_opcode) {
         header.opcode = FUSE_CREATE;
+    }
+}
+
+/// The kernel puts the arguments after the header, and ends each name with a zero.
+std::optional<FuseCall> call_of(const fuse_in_header& header) {
+    using Event = nemesis::TriggerEvent;
+    const void* arguments = &header + 1;
+    const auto name_at = [arguments](std::size_t offset) {
+        return std::string_view(static_cast<const char*>(arguments) + offset);
+    };
+    const auto renaming = [&](std::size_t size) {
+        return FuseCall{.event = Event::rename,
+                        .inode = static_cast<const fuse_rename_in*>(arguments)->newdir,
+                        .name = name_at(size + name_at(size).size() + 1)};
+    };
+    switch (header.opcode) {
+        case FUSE_WRITE:
+            return FuseCall{.event = Event::write, .inode = header.nodeid};
+        case FUSE_FSYNC:
+        case FUSE_FSYNCDIR:
+            return FuseCall{.event = Event::fsync, .inode = header.nodeid};
+        case FUSE_RENAME:
+            return renaming(sizeof(fuse_rename_in));
+        case FUSE_RENAME2:
+            return renaming(sizeof(fuse_rename2_in));
+        case FUSE_CREATE:
+            return FuseCall{.inode = header.nodeid, .name = name_at(sizeof(fuse_create_in))};
+        case FUSE_MKDIR:
+            return FuseCall{.inode = header.nodeid, .name = name_at(sizeof(fuse_mkdir_in))};
+        case FUSE_UNLINK:
+        case FUSE_RMDIR:
+        case FUSE_SYMLINK:
+            return FuseCall{.inode = header.nodeid, .name = name_at(0)};
+        case FUSE_LINK:
+        case FUSE_SETATTR:
+        case FUSE_FALLOCATE:
+            return FuseCall{.inode = header.nodeid};
+        default:
+            return std::nullopt;
     }
 }
 
@@ -79,12 +119,25 @@ FuseMount::~FuseMount() {
     std::free(std::exchange(buffer_.mem, nullptr));
 }
 
-void FuseMount::serve() {
+void FuseMount::serve_held() {
+    for (std::string& request : std::exchange(held_, {})) {
+        const fuse_buf buffer{.size = request.size(), .mem = request.data()};
+        fuse_session_process_buf(session_, &buffer);
+    }
+}
+
+void FuseMount::serve(const std::function<bool(const FuseCall&)>& holds) {
     const int size = fuse_session_receive_buf(session_, &buffer_);
     if (size > 0) {
         // Splicing is off, so every request is in memory.
-        pass_tmpfile_as_create(*static_cast<fuse_in_header*>(buffer_.mem));
-        fuse_session_process_buf(session_, &buffer_);
+        auto& header = *static_cast<fuse_in_header*>(buffer_.mem);
+        pass_tmpfile_as_create(header);
+        if (const auto call = call_of(header); call && holds(*call)) {
+            held_.emplace_back(static_cast<const char*>(buffer_.mem),
+                               static_cast<std::size_t>(size));
+        } else {
+            fuse_session_process_buf(session_, &buffer_);
+        }
     } else if (size != -EAGAIN && size != -EINTR) {
         throw std::runtime_error("the volume was unmounted from outside");
     }

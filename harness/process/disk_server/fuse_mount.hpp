@@ -1,16 +1,28 @@
 // One FUSE mount and its connection to the kernel.
 #pragma once
 
+#include <functional>
 #include <string>
+#include <string_view>
+#include <vector>
 
 #define FUSE_USE_VERSION 35
 #include <fuse3/fuse_lowlevel.h>
+
+#include "nemesis/fault.hpp"
 
 namespace squall::harness::process::disk_server {
 
 /// Moves this process into a mount namespace of its own, and first into a user namespace if it
 /// lacks the right. Throws std::system_error.
 void enter_private_mounts();
+
+/// A request that changes or syncs something.
+struct FuseCall {
+    nemesis::TriggerEvent event = nemesis::TriggerEvent::start;  ///< `start`: of no other kind.
+    fuse_ino_t inode = 0;
+    std::string_view name{};  ///< An entry of the directory `inode`; for a rename, the new one.
+};
 
 class FuseMount {
   public:
@@ -30,11 +42,16 @@ class FuseMount {
     [[nodiscard]] int fd() const { return fuse_session_fd(session_); }
 
     /// Serves one request, if there is one. Throws std::runtime_error when the connection is lost.
-    void serve();
+    /// A call for which `holds` returns true has no effect and no response until `serve_held`.
+    void serve(const std::function<bool(const FuseCall&)>& holds);
+
+    void serve_held();
 
   private:
     fuse_session* session_ = nullptr;
     fuse_buf buffer_{};
+    std::vector<std::string>
+        held_;  ///< Bounded, since callers wait and the kernel limits writeback.
 };
 
 }  // namespace squall::harness::process::disk_server

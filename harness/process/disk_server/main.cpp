@@ -1,5 +1,5 @@
 // squall-disk namespace|fusermount serve DIRECTORY SEED ext4|strict ordered|unordered
-//   Serves the directory. Standard input is the controller's socket.
+//   Serves the directory. Standard input and output are the controller's sockets.
 // squall-disk namespace|fusermount probe [PARENT]
 //   Exits with 0 if it can mount in this way: with fusermount, in PARENT or the temporary
 //   directory.

@@ -19,13 +19,40 @@ void tell_end(const LinkQueue::OnEnd& on_end, Fate fate) {
 
 }  // namespace
 
-void LinkQueue::arrive(std::string_view frame, Instant now, const OnEnd& on_end) {
+void LinkQueue::arrive(std::string_view frame,
+                       Instant now,
+                       const OnEnd& on_end,
+                       std::string_view kind) {
     if (!hello_passed_) {
         hello_passed_ = true;
         due_bytes_.append(frame);
         due_sizes_.push_back(frame.size());
         return;
     }
+    if (LinkTriggers* triggers = state_.triggers) {
+        for (const nemesis::Triggered& fired : triggers->armed.see(
+                 now.time_since_epoch(),
+                 {.node = state_.link.from, .receiver = state_.link.to, .kind = kind})) {
+            triggers->report(fired);
+        }
+    }
+    const std::string_view type = nemesis::type_of_kind(kind);
+    if (sender_held() || !held_.empty()) {
+        held_bytes_ += frame.size();
+        held_.push_back({std::string(frame), std::string(type), on_end});
+    } else {
+        apply_rule(frame, type, now, on_end);
+    }
+}
+
+bool LinkQueue::sender_held() const {
+    return state_.triggers != nullptr && state_.triggers->armed.holds(state_.link.from);
+}
+
+void LinkQueue::apply_rule(std::string_view frame,
+                           std::string_view type,
+                           Instant now,
+                           const OnEnd& on_end) {
     const std::uint64_t ordinal = state_.messages++;
     const std::uint64_t number = next_number_++;
     if (state_.rule.cut) {
@@ -33,8 +60,11 @@ void LinkQueue::arrive(std::string_view frame, Instant now, const OnEnd& on_end)
         tell_end(on_end, Fate::cut);
         return;
     }
-    const nemesis::Fate fate =
-        nemesis::decide_fate(state_.rule, state_.stream, state_.link, ordinal);
+    nemesis::Fate fate = nemesis::decide_fate(state_.rule, state_.stream, state_.link, ordinal);
+    // A full queue would stop the other types too, and look like a flood.
+    if (waiting_bytes_ < waiting_bytes_max / 2) {
+        state_.filter.apply(type, fate);
+    }
     if (fate.dropped) {
         count_lost(state_.counters.dropped, 1);
         tell_end(on_end, Fate::dropped);
@@ -60,6 +90,12 @@ void LinkQueue::arrive(std::string_view frame, Instant now, const OnEnd& on_end)
 }
 
 void LinkQueue::advance(Instant now) {
+    if (!held_.empty() && !sender_held()) {
+        held_bytes_ = 0;
+        for (const Held& held : std::exchange(held_, {})) {
+            apply_rule(held.frame, held.type, now, held.on_end);
+        }
+    }
     while (something_due(now) && due_bytes_.size() < due_bytes_max) {
         const Message message = std::move(waiting_.begin()->second);
         waiting_.erase(waiting_.begin());
@@ -113,7 +149,7 @@ std::optional<LinkQueue::Instant> LinkQueue::next_due() const {
 }
 
 bool LinkQueue::full() const {
-    return due_bytes_.size() >= due_bytes_max || waiting_bytes_ >= waiting_bytes_max;
+    return due_bytes_.size() >= due_bytes_max || waiting_bytes_ + held_bytes_ >= waiting_bytes_max;
 }
 
 bool LinkQueue::something_due(Instant now) const {

@@ -16,7 +16,9 @@
 
 #include "harness/run/node_message.hpp"
 #include "history/random.hpp"
+#include "nemesis/armed_triggers.hpp"
 #include "nemesis/fault.hpp"
+#include "nemesis/link_fate.hpp"
 
 namespace squall::harness::process {
 
@@ -30,6 +32,12 @@ struct LinkCounters {
     std::uint64_t reordered = 0;  ///< Delivered after a message that was sent later.
 };
 
+/// The triggers that all links of a cluster share. Belongs to the thread of the links.
+struct LinkTriggers {
+    std::function<void(const nemesis::Triggered&)> report;
+    nemesis::ArmedTriggers armed{};
+};
+
 /// What all connections of one directed link share.
 struct LinkState {
     nemesis::Link link;
@@ -38,6 +46,18 @@ struct LinkState {
     bool receiver_running = true;
     LinkCounters counters;
     std::uint64_t messages = 0;  ///< Arrived so far.
+    nemesis::MessageFilter filter{};
+    LinkTriggers* triggers = nullptr;  ///< Null if no fault of the plan waits for a message.
+
+    void set_rule(const nemesis::LinkRule& next) {
+        rule = next;
+        filter.set_rule(next.message);
+    }
+
+    /// Returns whether `LinkQueue::arrive` uses the kind of a message, which is costly to find.
+    [[nodiscard]] bool needs_kinds() const {
+        return triggers != nullptr || rule.message.effect != nemesis::MessageRule::Effect::none;
+    }
 };
 
 class LinkQueue {
@@ -55,8 +75,13 @@ class LinkQueue {
     using OnEnd = std::function<void(Fate)>;
 
     /// A whole frame arrives. A hello passes whatever the rule says; it must be taken out before
-    /// the rule can change.
-    void arrive(std::string_view frame, Instant now, const OnEnd& on_end = {});
+    /// the rule can change. While the sender has fired a trigger, its frames are held, and they
+    /// meet
+    /// the rule that is in force at the first `advance` after the disarming.
+    void arrive(std::string_view frame,
+                Instant now,
+                const OnEnd& on_end = {},
+                std::string_view kind = {});
 
     /// Moves on what is due.
     void advance(Instant now);
@@ -73,7 +98,9 @@ class LinkQueue {
     /// When `advance` has something to do next.
     [[nodiscard]] std::optional<Instant> next_due() const;
 
-    [[nodiscard]] bool empty() const { return waiting_.empty() && due_bytes_.empty(); }
+    [[nodiscard]] bool empty() const {
+        return held_.empty() && waiting_.empty() && due_bytes_.empty();
+    }
 
     [[nodiscard]] bool full() const;
 
@@ -85,6 +112,17 @@ class LinkQueue {
         OnEnd on_end;
     };
 
+    struct Held {
+        std::string frame;
+        std::string type;
+        OnEnd on_end;
+    };
+
+    [[nodiscard]] bool sender_held() const;
+    void apply_rule(std::string_view frame,
+                    std::string_view type,
+                    Instant now,
+                    const OnEnd& on_end);
     [[nodiscard]] bool something_due(Instant now) const;
     void wait(Instant due, Message message);
     void deliver(std::string_view frame, std::uint64_t number, bool copy, const OnEnd& on_end);
@@ -100,6 +138,9 @@ class LinkQueue {
     std::map<std::pair<Instant, std::uint64_t>, Message> waiting_;
     std::uint64_t next_waiting_ = 0;
     std::size_t waiting_bytes_ = 0;
+
+    std::vector<Held> held_;
+    std::size_t held_bytes_ = 0;
     std::string due_bytes_;
     std::vector<std::size_t> due_sizes_;  ///< Of the messages in them, copies and hellos too.
     std::uint64_t due_messages_ = 0;

@@ -65,6 +65,24 @@ history::Duration LinkThread::take_lag() {
     return history::Duration(lag_.exchange(0));
 }
 
+void LinkThread::watch(std::function<void(const nemesis::Triggered&)> report) {
+    triggers_.report = [this, report = std::move(report)](const nemesis::Triggered& event) {
+        asio::post(controller_, [report, event] { report(event); });
+    };
+    asio::post(io_, [this] { links_->watch(triggers_); });
+}
+
+void LinkThread::arm(nemesis::FaultId id, const nemesis::Trigger& trigger) {
+    asio::post(io_, [this, id, trigger] { triggers_.armed.arm(id, trigger); });
+}
+
+void LinkThread::disarm(nemesis::FaultId id) {
+    asio::post(io_, [this, id] {
+        triggers_.armed.disarm(id);
+        links_->release();
+    });
+}
+
 void LinkThread::set_running(history::NodeId node, bool running) {
     asio::post(io_, [this, node, running] { links_->set_running(node, running); });
 }

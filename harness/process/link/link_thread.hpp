@@ -36,6 +36,11 @@ class LinkThread {
 
     void set_running(history::NodeId node, bool running);
 
+    /// Enables triggers. `report` is called on the controller.
+    void watch(std::function<void(const nemesis::Triggered&)> report);
+    void arm(nemesis::FaultId id, const nemesis::Trigger& trigger);
+    void disarm(nemesis::FaultId id);
+
     /// How late the thread's own timers were at worst, since this was last asked. From any thread.
     [[nodiscard]] history::Duration take_lag();
 
@@ -47,6 +52,7 @@ class LinkThread {
     boost::asio::io_context io_{1};
     boost::asio::executor_work_guard<boost::asio::io_context::executor_type> work_{
         io_.get_executor()};
+    LinkTriggers triggers_;
     std::unique_ptr<Links> links_;
     boost::asio::steady_timer tick_{io_};
     std::atomic<history::Duration::rep> lag_{0};

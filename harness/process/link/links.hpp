@@ -23,6 +23,16 @@ class Links {
 
     virtual void set_rule(nemesis::Link link, const nemesis::LinkRule& rule) = 0;
 
+    /// Shows every message to the triggers, which must outlive the links.
+    void watch(LinkTriggers& triggers) {
+        for (LinkState* state : states_) {
+            state->triggers = &triggers;
+        }
+    }
+
+    /// A trigger was disarmed, so held messages may move on.
+    virtual void release() {}
+
     /// Does the node run, neither killed nor paused? True at first. A message that is cut on its
     /// way to a node that is down or paused is not counted: that node's own fault, not the cut,
     /// keeps it from being heard. Nothing need be said of senders: those that do not run send

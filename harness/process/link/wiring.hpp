@@ -100,6 +100,9 @@ class Wiring {
     /// A new life of a node is about to be spawned by this command.
     virtual void spawning(NodeId /*node*/, os::Command& /*command*/) {}
 
+    /// Whether a node recovers from a crash in its first start by running the same command again.
+    [[nodiscard]] virtual bool repeats_first_start() const { return true; }
+
     /// May another node start after this one? Asked again after everything that happens.
     [[nodiscard]] virtual bool admits_next(NodeId /*latest*/) { return true; }
 
@@ -136,6 +139,14 @@ class Wiring {
     /// Reads all links, then puts the rules in force, then calls back, later.
     virtual void apply_links(std::map<nemesis::Link, nemesis::LinkRule> rules,
                              std::function<void(LinkReadings)> done) = 0;
+
+    /// Enables triggers on messages, where the wiring can read them. Call it before nodes start.
+    virtual void watch_messages(const std::function<void(const Triggered&)>& /*report*/) {}
+
+    /// As in Cluster.
+    virtual void arm(FaultId /*id*/, const nemesis::Trigger& /*trigger*/) {}
+
+    virtual void disarm(FaultId /*id*/) {}
 
     /// How late its own threads were at worst, since this was last asked.
     [[nodiscard]] virtual Duration take_lag() { return {}; }

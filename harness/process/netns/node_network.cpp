@@ -37,6 +37,12 @@ constexpr unsigned clients_host = 250;
 /// bounded, so that a cluster can be judged soon after it was healed.
 constexpr const char* retransmission_limit = "/proc/sys/net/ipv4/tcp_rto_max_ms";
 constexpr int retransmission_ms = 1000;
+/// BBR, the default on some machines, nearly stops for a round trip every ten seconds, which turns
+/// a long delay into a cut. Every kernel has Reno.
+constexpr const char* congestion_control = "/proc/sys/net/ipv4/tcp_congestion_control";
+/// The defaults of these keep congestion windows small, with the same effect.
+constexpr const char* shrinks_when_idle = "/proc/sys/net/ipv4/tcp_slow_start_after_idle";
+constexpr const char* forgets_losses = "/proc/sys/net/ipv4/tcp_no_metrics_save";
 constexpr const char* no_ipv6 = "/proc/sys/net/ipv6/conf/default/disable_ipv6";
 
 [[nodiscard]] unsigned last_byte(history::NodeId member) {
@@ -205,6 +211,9 @@ NodeNetwork::Member NodeNetwork::make_member(history::NodeId member,
             configure(socket.number(), member);
             introduce_all(socket.number(), member, nodes);
             std::ofstream(retransmission_limit) << retransmission_ms;
+            std::ofstream(congestion_control) << "reno";
+            std::ofstream(shrinks_when_idle) << 0;
+            std::ofstream(forgets_losses) << 1;
         }
         require(::setns(switch_space.number(), CLONE_NEWNET) == 0, "enter a network namespace");
         switch_on(control_socket().number(), far_end.c_str());

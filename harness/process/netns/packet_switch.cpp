@@ -25,6 +25,19 @@ constexpr int frames_in_a_row = 64;
 
 }  // namespace
 
+bool is_bare_acknowledgement(std::string_view frame) {
+    const auto byte = [frame](std::size_t at) -> std::size_t {
+        return at < frame.size() ? static_cast<unsigned char>(frame[at]) : 0U;
+    };
+    const auto word = [&byte](std::size_t at) { return byte(at) << 8U | byte(at + 1); };
+    // The offsets are those of RFC 791 and RFC 9293.
+    constexpr std::size_t ip = 14;
+    const std::size_t tcp = ip + 4 * (byte(ip) & 0x0FU);
+    const std::size_t data = tcp + 4 * (byte(tcp + 12) >> 4U);
+    const bool is_tcp = word(ip - 2) == 0x0800 && byte(ip + 9) == 6;
+    return is_tcp && byte(tcp + 13) == 0x10 && data == ip + word(ip + 2);
+}
+
 /// One direction between two nodes.
 struct PacketSwitch::Lane {
     Lane(asio::io_context& io, nemesis::Link link, std::uint64_t seed)
@@ -114,9 +127,17 @@ void PacketSwitch::receive(history::NodeId from, std::string_view frame) {
         return;
     }
     const auto lane = lanes_.find({from, *to});
-    // A full queue loses packets, like any switch.
-    if (lane != lanes_.end() && !lane->second->queue.full()) {
-        lane->second->queue.arrive(frame, Clock::now());
+    if (lane == lanes_.end()) {
+        return;
+    }
+    const nemesis::LinkRule& rule = lane->second->state.rule;
+    LinkQueue& queue = lane->second->queue;
+    // Late acknowledgements would stall the opposite direction, which the fault does not name.
+    if ((rule.delay.count() > 0 || queue.next_due()) && !rule.cut && rule.drop == 0 &&
+        is_bare_acknowledgement(frame)) {
+        write(*to, frame);
+    } else if (!queue.full()) {  // A full queue loses packets, like any switch.
+        queue.arrive(frame, Clock::now());
         forward(*lane->second);
     }
 }

@@ -39,4 +39,7 @@ class PacketSwitch final : public Links {
     std::vector<std::unique_ptr<Port>> ports_;
 };
 
+/// Returns whether the Ethernet frame is a TCP segment without data whose only flag is ACK.
+[[nodiscard]] bool is_bare_acknowledgement(std::string_view frame);
+
 }  // namespace squall::harness::process

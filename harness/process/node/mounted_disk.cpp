@@ -16,6 +16,7 @@
 #include <unistd.h>
 #include <utility>
 
+#include <boost/asio/posix/stream_descriptor.hpp>
 #include <fmt/format.h>
 
 #include "harness/failure.hpp"
@@ -124,6 +125,13 @@ const FuseAccess& fuse_access() {
     return access;
 }
 
+std::array<int, 2> packet_sockets() {
+    std::array<int, 2> ends{};
+    volume::checked(::socketpair(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC, 0, ends.data()),
+                    "socketpair");
+    return ends;
+}
+
 class MountedDisk final : public NodeDisk {
   public:
     MountedDisk(boost::asio::io_context& io,
@@ -131,12 +139,14 @@ class MountedDisk final : public NodeDisk {
                 std::uint64_t seed,
                 disk::Rules rules)
         : directory_(directory),
+          events_(io),
           watcher_({SYS_sync, SYS_syncfs}, 0, [this] { try_to(volume::Command::sync_all); }) {
-        std::array<int, 2> ends{};
-        volume::checked(::socketpair(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC, 0, ends.data()),
-                        "socketpair");
+        const std::array<int, 2> ends = packet_sockets();
         socket_ = os::Descriptor(ends[0]);
         const os::Descriptor servers_end(ends[1]);
+        const std::array<int, 2> event_ends = packet_sockets();
+        const os::Descriptor servers_events(event_ends[1]);
+        events_.assign(event_ends[0]);
         server_ = std::make_unique<os::Child>(
             io,
             os::Command{.program = own_library("squall-disk"),
@@ -147,7 +157,8 @@ class MountedDisk final : public NodeDisk {
                                       rules.strict_names ? "strict" : "ext4",
                                       rules.ordered_journal ? "ordered" : "unordered"},
                         .log_file = log_.path(),
-                        .input = servers_end.number()},
+                        .input = servers_end.number(),
+                        .output = servers_events.number()},
             [this](int /*status*/) { fail(); });
     }
 
@@ -195,11 +206,27 @@ class MountedDisk final : public NodeDisk {
         return response;
     }
 
+    void watch_calls(const OnFired& on_fired) override {
+        ask({.command = volume::Command::watch_calls});
+        await_fired(on_fired);
+    }
+
     [[nodiscard]] bool may_miss_syncs() const override { return watcher_.blind(); }
 
     [[nodiscard]] std::optional<pid_t> server() const override { return server_->id(); }
 
   private:
+    void await_fired(const OnFired& on_fired) {
+        events_.async_read_some(
+            boost::asio::buffer(&fired_, sizeof(fired_)),
+            [this, on_fired](const boost::system::error_code& error, std::size_t /*size*/) {
+                if (!error) {
+                    on_fired(fired_);
+                    await_fired(on_fired);
+                }
+            });
+    }
+
     /// The exit of a failed server makes the run void, so nothing is lost here.
     void try_to(volume::Command command) noexcept {
         try {
@@ -254,6 +281,8 @@ class MountedDisk final : public NodeDisk {
     }
 
     const std::string directory_;
+    boost::asio::posix::stream_descriptor events_;
+    volume::FiredPacket fired_;
     MemoryLog log_;
     std::mutex mutex_;  ///< The watcher's thread makes requests too.
     os::Descriptor socket_;

@@ -3,6 +3,7 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <optional>
 #include <sys/types.h>
 #include <vector>
@@ -28,6 +29,11 @@ class NodeDisk {
 
     /// `cut_power` and `eject` require that the node is down.
     virtual DiskResponse ask(const volume::Request& request) = 0;
+
+    using OnFired = std::function<void(const volume::FiredPacket&)>;
+
+    /// Calls back from the io_context for each trigger that fires. Only a mounted disk has any.
+    virtual void watch_calls(const OnFired& /*on_fired*/) {}
 
     /// Whether the kernel refused to report sync calls (os::SyncWatcher).
     [[nodiscard]] virtual bool may_miss_syncs() const = 0;

@@ -15,6 +15,7 @@
 
 #include "harness/failure.hpp"
 #include "harness/os/timer.hpp"
+#include "harness/plan/crash_points.hpp"
 #include "harness/process/node/mounted_disk.hpp"
 #include "harness/process/node/preload.hpp"
 #include "harness/process/node/preloaded_disk.hpp"
@@ -64,7 +65,8 @@ const char* invisible_syncs(bool mounted) {
 NodeDisks::NodeDisks(boost::asio::io_context& io, const Plan& plan, std::string program)
     : io_(io),
       plan_(plan),
-      needed_(has_disk_faults(plan)),
+      needed_(has_disk_faults(plan) ||
+              (std::ranges::any_of(plan.faults, awaits_disk) && obstacle_to_fuse().empty())),
       program_(std::move(program)),
       trusts_syncs_(user_trusts_syncs() || runs_only_raft_node(plan)),
       mounted_(needed_) {}
@@ -134,8 +136,51 @@ DiskResponse NodeDisks::ask(NodeId node, const volume::Request& request) {
     return response;
 }
 
+void NodeDisks::watch_calls(const std::function<void(const nemesis::Triggered&)>& on_triggered) {
+    if (std::ranges::none_of(plan_.faults, awaits_disk)) {
+        return;
+    }
+    for (const auto& entry : disks_) {
+        entry.second.device->watch_calls(
+            [this, on_triggered, node = entry.first](const volume::FiredPacket& fired) {
+                const auto armed = armed_.find(fired.fault);
+                if (armed != armed_.end() && !std::exchange(armed->second, true)) {
+                    on_triggered({.id = fired.fault,
+                                  .node = node,
+                                  .kind = history::visible_line(fired.file.data())});
+                }
+            });
+    }
+}
+
+void NodeDisks::arm(FaultId id, const nemesis::Trigger& trigger) {
+    if (trigger.event == nemesis::TriggerEvent::message) {
+        return;
+    }
+    volume::CallTrigger call{.event = trigger.event, .quiet = trigger.quiet, .skip = trigger.skip};
+    trigger.kind.copy(call.file.data(), call.file.size() - 1);
+    armed_[id] = false;
+    for (const auto& [node, disk] : disks_) {
+        if (trigger.node == 0 || trigger.node == node) {
+            ask(node, {.command = DiskCommand::arm, .fault = id, .trigger = call});
+        }
+    }
+}
+
+void NodeDisks::disarm(FaultId id) {
+    if (armed_.erase(id) > 0) {
+        for (const auto& [node, disk] : disks_) {
+            ask(node, {.command = DiskCommand::disarm, .fault = id});
+        }
+    }
+}
+
 void NodeDisks::attach(NodeId node, os::Command& command) {
     if (needed_) {
+        if (!std::exchange(disks_.at(node).attached, true)) {
+            // The node is not responsible for the files of a `prepare` hook.
+            ask(node, {.command = DiskCommand::write_back});
+        }
         disks_.at(node).device->attach(command);
         disks_.at(node).starting = true;
     }
@@ -217,6 +262,10 @@ std::vector<std::string> NodeDisks::remarks(bool node_failed) const {
                         "entries{} or delay fsync, because FUSE is unavailable: {}",
                         plan_.ordered_journal ? ", undo truncations" : "",
                         obstacle_));
+    }
+    if (!mounted_ && std::ranges::any_of(plan_.faults, awaits_disk)) {
+        remarks.emplace_back(
+            "faults that wait for a disk call were skipped, because they need FUSE");
     }
     if (mounted_ && node_failed && !runs_only_raft_node(plan_)) {
         remarks.emplace_back(
@@ -305,9 +354,10 @@ DiskResponse NodeDisks::cut_power(NodeId node, FaultId id, const nemesis::PowerF
                                 {.command = DiskCommand::cut_power,
                                  .bits = history::Stream(plan_.seed, "power").bits(node, id),
                                  .bit_flips = fault.bit_flips,
-                                 .truncations = fault.truncations});
+                                 .truncations = fault.truncations,
+                                 .any_file = fault.any_file});
     Disk& disk = disks_.at(node);
-    disk.lost_power = true;
+    disk.lost_power = disk.lost_power || !disk.starting;
     disk.overflowed = disk.overflowed || response.overflowed;
     disk.in_use = response.in_use;
     disk.corrupted =

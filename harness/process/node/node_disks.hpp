@@ -27,6 +27,15 @@ class NodeDisks final : public DiskSurface {
     /// `directory` is the node's, and contains `data`.
     void add(NodeId node, const std::string& directory);
 
+    /// Call it once, after the last `add`, if triggers are to be armed.
+    void watch_calls(const std::function<void(const nemesis::Triggered&)>& on_triggered);
+
+    /// From the trigger's event until `disarm`, the node's changes and syncs are held; after a
+    /// kill, they never take effect. Triggers on messages, and disks that are not mounted, are
+    /// ignored.
+    void arm(FaultId id, const nemesis::Trigger& trigger);
+    void disarm(FaultId id);
+
     /// Call it before each start of the node.
     void attach(NodeId node, os::Command& command);
 
@@ -74,9 +83,10 @@ class NodeDisks final : public DiskSurface {
   private:
     struct Disk {
         std::unique_ptr<NodeDisk> device;
+        bool attached = false;
         bool starting = false;
         bool corrupted = false;
-        bool lost_power = false;
+        bool lost_power = false;  ///< After a startup.
         bool overflowed = false;
         bool in_use = false;
     };
@@ -109,6 +119,7 @@ class NodeDisks final : public DiskSurface {
     std::set<std::string> missing_;  ///< The reasons for `missing_capabilities`.
     std::map<NodeId, Disk> disks_;
     std::list<Hold> holds_;
+    std::map<FaultId, bool> armed_;  ///< True once it has fired.
 };
 
 }  // namespace squall::harness::process

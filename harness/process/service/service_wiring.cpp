@@ -8,6 +8,7 @@
 
 #include <boost/asio/io_context.hpp>
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include "harness/failure.hpp"
 #include "harness/node_names.hpp"
@@ -31,6 +32,7 @@
 #include "harness/process/service/user_faults.hpp"
 #include "harness/services/launch.hpp"
 #include "harness/services/offers.hpp"
+#include "harness/services/settings.hpp"
 
 namespace squall::harness::process {
 
@@ -237,6 +239,11 @@ class ServiceWiring final : public Wiring {
 
     [[nodiscard]] std::vector<checker::Check> checks() const override { return logs_.checks(); }
 
+    /// A join or a setup step that was interrupted may not be repeatable.
+    [[nodiscard]] bool repeats_first_start() const override {
+        return service_.crash_in_first_start && service_.join.empty() && service_.setup.empty();
+    }
+
     [[nodiscard]] bool admits_next(NodeId latest) override { return start_.has_joined(latest); }
 
     [[nodiscard]] std::string awaits() override {
@@ -284,7 +291,12 @@ class ServiceWiring final : public Wiring {
     [[nodiscard]] Duration take_lag() override { return links_.take_lag(); }
 
     [[nodiscard]] std::vector<std::string> remarks(Time /*origin*/) const override {
-        return hooks_.remarks();
+        std::vector<std::string> sentences = hooks_.remarks();
+        if (const auto settings = services::sampled_settings(plan_.service, plan_.service_file);
+            !settings.empty()) {
+            sentences.push_back(fmt::format("the settings were {}", fmt::join(settings, ", ")));
+        }
+        return sentences;
     }
 
   private:

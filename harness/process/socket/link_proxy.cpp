@@ -132,8 +132,10 @@ class LinkProxy::Connection : public std::enable_shared_from_this<Connection> {
         lane_->forget(this);
     }
 
-    void cut() {
-        queue_.cut();
+    void follow_rule() {
+        if (lane_->state.rule.cut) {
+            queue_.cut();
+        }
         pump();
     }
 
@@ -169,11 +171,12 @@ class LinkProxy::Connection : public std::enable_shared_from_this<Connection> {
                 close();
                 return;
             }
+            const std::string_view payload = frame.substr(frame_header_bytes);
             if (std::exchange(awaits_hello_, false) || sockets_->feed == nullptr) {
                 queue_.arrive(frame, now);
-            } else if (const auto on_end = sockets_->feed->sent(
-                           sender_, receiver_, frame.substr(frame_header_bytes))) {
-                queue_.arrive(frame, now, on_end);
+            } else if (const auto on_end = sockets_->feed->sent(sender_, receiver_, payload)) {
+                queue_.arrive(
+                    frame, now, on_end, lane_->state.needs_kinds() ? payload_kind(payload) : "");
             }
             rest.remove_prefix(frame.size());
         }
@@ -343,12 +346,10 @@ void LinkProxy::Lane::stop() {
 }
 
 void LinkProxy::Lane::set_rule(const nemesis::LinkRule& rule) {
-    state.rule = rule;
-    if (rule.cut) {
-        const auto open = connections_;  // One that ends with its queue leaves the list.
-        for (const auto& connection : open) {
-            connection->cut();
-        }
+    state.set_rule(rule);
+    const auto open = connections_;  // One that ends with its queue leaves the list.
+    for (const auto& connection : open) {
+        connection->follow_rule();
     }
 }
 
@@ -381,6 +382,12 @@ LinkProxy::~LinkProxy() {
     }
     for (const auto& [link, lane] : lanes_) {
         lane->stop();
+    }
+}
+
+void LinkProxy::release() {
+    for (const auto& [link, lane] : lanes_) {
+        lane->set_rule(lane->state.rule);
     }
 }
 

@@ -44,6 +44,7 @@ class LinkProxy final : public Links {
     ~LinkProxy() override;
 
     void set_rule(nemesis::Link link, const nemesis::LinkRule& rule) override;
+    void release() override;
 
   private:
     class Lane;

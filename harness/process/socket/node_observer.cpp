@@ -190,4 +190,9 @@ void NodeObserver::read_trace(Process& process) {
     }
 }
 
+std::string_view payload_kind(std::string_view payload) {
+    const std::optional<raft::Envelope> envelope = raft::decode(payload, 0, 0);
+    return envelope ? sim::message_kind(envelope->message) : "";
+}
+
 }  // namespace squall::harness::process

@@ -123,4 +123,7 @@ class NodeObserver {
     bool suspended_ = false;
 };
 
+/// Returns the kind of a message for triggers and message rules; empty if it cannot be decoded.
+[[nodiscard]] std::string_view payload_kind(std::string_view payload);
+
 }  // namespace squall::harness::process

@@ -192,6 +192,14 @@ class SocketWiring final : public Wiring {
         links_.apply(std::move(rules), std::move(done));
     }
 
+    void watch_messages(const std::function<void(const Triggered&)>& report) override {
+        links_.watch(report);
+    }
+
+    void arm(FaultId id, const nemesis::Trigger& trigger) override { links_.arm(id, trigger); }
+
+    void disarm(FaultId id) override { links_.disarm(id); }
+
     [[nodiscard]] Duration take_lag() override { return links_.take_lag(); }
 
     [[nodiscard]] std::vector<checker::Check> checks() const override {

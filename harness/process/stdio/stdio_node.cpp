@@ -43,6 +43,10 @@ StdioNode::StdioNode(NodeId node,
 void StdioNode::spawning(boost::asio::io_context& io,
                          StdioPipes::Events events,
                          os::Command& command) {
+    events.line = [this, pass = std::move(events.line)](std::string_view line) {
+        took_part_ = true;
+        pass(line);
+    };
     pipes_ = std::make_unique<StdioPipes>(io, StdioPipes::Limits{}, std::move(events));
     command.input = pipes_->node_input();
     command.output = pipes_->node_output();
@@ -50,7 +54,7 @@ void StdioNode::spawning(boost::asio::io_context& io,
 
 bool StdioNode::restarts_empty() const {
     std::error_code unreadable;
-    return init_id_ > 0 && (std::filesystem::is_empty(data_directory_, unreadable) || unreadable);
+    return took_part_ && (std::filesystem::is_empty(data_directory_, unreadable) || unreadable);
 }
 
 void StdioNode::started(bool joins) {

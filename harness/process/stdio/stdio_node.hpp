@@ -31,7 +31,7 @@ class StdioNode {
     /// A new life is about to begin.
     void spawning(boost::asio::io_context& io, StdioPipes::Events events, os::Command& command);
 
-    /// Whether an earlier process has left no files to the next one.
+    /// Whether an earlier process has written a message, and has left no files to the next one.
     [[nodiscard]] bool restarts_empty() const;
 
     /// It has begun: sends `init`. `joins`: it replaces a removed member.
@@ -104,6 +104,7 @@ class StdioNode {
     LogTail log_;
     LeaderClaims claims_;
     std::unique_ptr<StdioPipes> pipes_;
+    bool took_part_ = false;
     std::uint64_t init_id_ = 0;  ///< Of the latest life.
     bool initialised_ = false;
     /// What peers sent before this node answered `init`, until it gets that: when it answers, or a

@@ -191,7 +191,7 @@ class StdioWiring final : public Wiring {
         }
         for (const auto& [link, rule] : rules) {
             Lane& lane = lanes_.at(link);
-            lane.state.rule = nemesis::combine(standing(), rule);
+            lane.state.set_rule(nemesis::combine(standing(), rule));
             if (rule.cut) {
                 lane.queue.cut();
             }
@@ -199,6 +199,22 @@ class StdioWiring final : public Wiring {
         asio::post(io_, [done = std::move(done), readings = std::move(readings)]() mutable {
             done(std::move(readings));
         });
+    }
+
+    void watch_messages(const std::function<void(const Triggered&)>& report) override {
+        triggers_.report = report;
+        for (auto& [link, lane] : lanes_) {
+            lane.state.triggers = &triggers_;
+        }
+    }
+
+    void arm(FaultId id, const nemesis::Trigger& trigger) override {
+        triggers_.armed.arm(id, trigger);
+    }
+
+    void disarm(FaultId id) override {
+        triggers_.armed.disarm(id);
+        forward_all();
     }
 
     [[nodiscard]] std::vector<checker::Check> checks() const override {
@@ -337,7 +353,10 @@ class StdioWiring final : public Wiring {
         }
         const Clock::time_point now = Clock::now();
         lane.queue.arrive(
-            message, now, observer_.carry(lane.state.link, type, message, nodes_.at(to)));
+            message,
+            now,
+            observer_.carry(lane.state.link, type, message, nodes_.at(to)),
+            lane.state.needs_kinds() ? nemesis::json_message_kind(type, message) : "");
         forward(lane, now);
         arm_lane_timer();
     }
@@ -374,12 +393,16 @@ class StdioWiring final : public Wiring {
         lane_due_ = due;
         os::call_at(lane_timer_, *due, [this] {
             lane_due_.reset();
-            const Clock::time_point now = Clock::now();
-            for (auto& [link, lane] : lanes_) {
-                forward(lane, now);
-            }
-            arm_lane_timer();
+            forward_all();
         });
+    }
+
+    void forward_all() {
+        const Clock::time_point now = Clock::now();
+        for (auto& [link, lane] : lanes_) {
+            forward(lane, now);
+        }
+        arm_lane_timer();
     }
 
     /// Carries a request to its node, or from node to node until one takes it or none is left.
@@ -467,6 +490,7 @@ class StdioWiring final : public Wiring {
     const NodeNames names_;
     maelstrom::Exchange exchange_;
     maelstrom::BreachLog breaches_;
+    LinkTriggers triggers_;
     std::map<Link, Lane> lanes_;
     StdioObserver observer_{plan_};
     ServiceLink services_;

@@ -2,12 +2,17 @@
 
 #include <fcntl.h>
 #include <filesystem>
+#include <iterator>
 #include <map>
 #include <unistd.h>
 
 namespace squall::harness::process::volume {
 
-bool corrupt(const std::string& directory, Damage damage, std::uint64_t bits, LossReport& report) {
+bool corrupt(const std::string& directory,
+             Damage damage,
+             std::uint64_t bits,
+             LossReport& report,
+             bool any_file) {
     std::map<std::string, std::uint64_t> used;  // Ordered, so that `bits` alone decides.
     std::uint64_t total = 0;
     for (const auto& entry : std::filesystem::recursive_directory_iterator(directory)) {
@@ -19,8 +24,13 @@ bool corrupt(const std::string& directory, Damage damage, std::uint64_t bits, Lo
     if (total == 0) {
         return false;
     }
+    std::erase_if(used, [](const auto& entry) { return entry.second == 0; });
     std::uint64_t at = (bits >> 3U) % total;
     auto chosen = used.begin();
+    if (any_file) {
+        std::advance(chosen, static_cast<std::ptrdiff_t>((bits >> 3U) % used.size()));
+        at = (bits >> 3U) / used.size() % chosen->second;
+    }
     for (; at >= chosen->second; ++chosen) {
         at -= chosen->second;
     }

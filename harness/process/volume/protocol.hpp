@@ -1,6 +1,7 @@
 // The messages between the controller and squall-disk, one for each packet of a SOCK_SEQPACKET
 // socket. Both come from the same build, so the structs travel as they are. Every request gets one
-// Response, followed by one packet for each lost file.
+// Response, followed by one packet for each lost file. A second socket carries a FiredPacket for
+// each trigger that fires.
 #pragma once
 
 #include <array>
@@ -19,12 +20,28 @@ enum class Command : std::uint8_t {
     node_serves,   ///< The node has finished its startup.
     set_rule,      ///< With `rule`.
     hold_syncs,    ///< Until the next power loss.
-    release,       ///< Ends the rule and the hold.
+    watch_calls,   ///< Triggers will be armed, and need to know which files were quiet.
+    arm,           ///< With `fault` and `trigger`. From its event on, changes and syncs are held.
+    disarm,        ///< With `fault`.
+    release,       ///< Ends the rule and all holds.
     write_back,    ///< Everything so far is durable.
     sync_all,      ///< The node called sync or syncfs.
     failed_syncs,  ///< Lists the data that failed syncs did not write, since the previous request.
-    cut_power,     ///< Unmounts. With `bits`, `bit_flips` and `truncations`.
+    cut_power,     ///< Unmounts. With `bits`, `bit_flips`, `truncations` and `any_file`.
     eject          ///< Unmounts, and leaves the files as they are.
+};
+
+/// The part of a nemesis::Trigger that selects a call.
+struct CallTrigger {
+    nemesis::TriggerEvent event = nemesis::TriggerEvent::write;
+    std::array<char, 256> file{};
+    history::Duration quiet{};
+    std::uint32_t skip = 0;
+};
+
+struct FiredPacket {
+    nemesis::FaultId fault = 0;
+    std::array<char, 256> file{};
 };
 
 struct Request {
@@ -33,6 +50,9 @@ struct Request {
     std::uint64_t bits = 0;
     std::uint32_t bit_flips = 0;
     std::uint32_t truncations = 0;
+    bool any_file = false;
+    nemesis::FaultId fault = 0;
+    CallTrigger trigger{};
 };
 
 struct Response {

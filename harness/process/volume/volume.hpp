@@ -29,6 +29,8 @@ class Volume {
 
     [[nodiscard]] Inode& inode(InodeId id) { return inodes_.at(id); }
 
+    [[nodiscard]] const InodeTable& inodes() const { return inodes_; }
+
     [[nodiscard]] const disk::Journal& journal() const { return journal_; }
 
     /// Whether one of the limits above has made anything durable.

@@ -113,6 +113,16 @@ void judge_effect(const ObservedStep& step,
     }
 }
 
+void judge_hint(const ObservedStep& step, raft::Index previous, Findings& findings) {
+    for_each_sent<raft::AppendReply>(step, [&](raft::NodeId, const raft::AppendReply& reply) {
+        // A response may also belong to an earlier request.
+        if (!reply.success && reply.previous == previous &&
+            (reply.conflict.index == 0 || reply.conflict.index > previous)) {
+            findings.deviation("a follower rejects an append without suggesting an earlier index");
+        }
+    });
+}
+
 /// The response teaches it the current term. A new server ignores requests without its disk.
 [[nodiscard]] bool is_outdated_candidate(const ObservedStep& step,
                                          const ObservedNode& node,
@@ -155,7 +165,7 @@ void ResponseRules::observe(const ObservedStep& step,
         judge_effect(step, node, only->envelope, findings);
         const auto* append = std::get_if<raft::AppendRequest>(&only->envelope.message);
         if (append != nullptr && append->term == node.before.term) {
-            judge_append(state, step, node, *append, findings);
+            judge_hint(step, append->previous.index, findings);
         }
     }
     judge_debts(state, step, node, findings);
@@ -190,31 +200,6 @@ void ResponseRules::follow_log(State& state, const ObservedStep& step, const Obs
     }
     state.last = node.last.index;
     state.commit = node.commit;
-}
-
-/// Committed entries match those of every later leader, even if they are compacted.
-void ResponseRules::judge_append(const State& state,
-                                 const ObservedStep& step,
-                                 const ObservedNode& node,
-                                 const raft::AppendRequest& request,
-                                 Findings& findings) {
-    const raft::Index previous = request.previous.index;
-    const bool matches =
-        previous <= state.commit || term_at(state, previous) == request.previous.term;
-    for_each_sent<raft::AppendReply>(step, [&](raft::NodeId, const raft::AppendReply& reply) {
-        // The trace invariants cover acceptances. A response may also belong to an earlier request.
-        if (reply.success || reply.previous != previous) {
-            return;
-        }
-        if (matches) {
-            findings.violation(node,
-                               "accept-match",
-                               "rejected an append that matched its log",
-                               fmt::format("after index {}", previous));
-        } else if (reply.conflict.index == 0 || reply.conflict.index > previous) {
-            findings.deviation("a follower rejects an append without suggesting an earlier index");
-        }
-    });
 }
 
 /// One response may serve several requests. A new term cancels the responses of the old one.

@@ -29,11 +29,6 @@ class ResponseRules {
 
     [[nodiscard]] static std::optional<raft::Term> term_at(const State& state, raft::Index index);
     static void follow_log(State& state, const ObservedStep& step, const ObservedNode& node);
-    static void judge_append(const State& state,
-                             const ObservedStep& step,
-                             const ObservedNode& node,
-                             const raft::AppendRequest& request,
-                             Findings& findings);
     static void judge_debts(State& state,
                             const ObservedStep& step,
                             const ObservedNode& node,

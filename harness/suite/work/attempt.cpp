@@ -74,7 +74,10 @@ std::string why_void(const std::string& run, const std::string& log) {
 void read_files(const AttemptOrder& order, store::AttemptEnd& end) {
     const std::string run = order.directory + "/run";
     const std::string sweep = order.directory + "/sweep.json";
-    if (order.cell.tier == Tier::simulation) {
+    // A real search that was killed leaves its violation, but no summary.
+    const bool summarised = order.cell.tier == Tier::simulation ||
+                            (order.cell.search && (end.verdict != "invalid" || exists(sweep)));
+    if (summarised) {
         const suite::SweepSummary summary = suite::sweep_from_json(os::content_of(sweep), sweep);
         end.seeds = summary.seeds;
         end.ok_operations = summary.ok_operations;
@@ -88,7 +91,9 @@ void read_files(const AttemptOrder& order, store::AttemptEnd& end) {
         }
     }
     if (!exists(run + "/results.json")) {
-        if (end.verdict != "valid") {
+        if (end.verdict == "unknown" && order.cell.search) {
+            end.reason = "the runs of the search lack coverage together; see output.log";
+        } else if (end.verdict != "valid") {
             throw Failure("the run left no results");
         }
         return;
@@ -96,7 +101,7 @@ void read_files(const AttemptOrder& order, store::AttemptEnd& end) {
     const Results results =
         experiment::read_results(run + "/results.json", experiment::read_plan(run + "/plan.json"));
     end.reason += results.reasons.empty() ? "" : results.reasons.front();
-    if (order.cell.tier == Tier::processes) {
+    if (!summarised) {
         end.seeds = 1;
         end.ok_operations = results.operations.ok;
         const std::vector<history::Event> events = experiment::read_history(run + "/history.jsonl");
@@ -112,7 +117,7 @@ void read_files(const AttemptOrder& order, store::AttemptEnd& end) {
 bool left_violation(const AttemptOrder& order, bool is_void) {
     const std::string run = order.directory + "/run";
     const bool judgeable = order.cell.tier == Tier::processes || exists(run + "/results.json");
-    if (is_void && judgeable && experiment::recover_violation(run)) {
+    if (is_void && judgeable && recover_attempt(order.cell, order.directory)) {
         return true;
     }
     const fs::path calibration = fs::path(order.directory).replace_filename("calibration");
@@ -126,6 +131,25 @@ bool left_violation(const AttemptOrder& order, bool is_void) {
 }
 
 }  // namespace
+
+bool recover_attempt(const Cell& cell, const std::string& directory) {
+    const std::string run = directory + "/run";
+    if (experiment::recover_violation(run)) {
+        return true;
+    }
+    // A search runs each plan in a subdirectory.
+    std::error_code missing;
+    for (const fs::directory_entry& entry : fs::directory_iterator(run, missing)) {
+        if (cell.search && experiment::recover_violation(entry.path())) {
+            fs::rename(entry.path(), run + "-failed");
+            fs::remove_all(run);
+            fs::rename(run + "-failed", run);
+            experiment::recover_violation(run);  // The report names its directory.
+            return true;
+        }
+    }
+    return false;
+}
 
 void prepare_attempt(const AttemptOrder& order) {
     std::error_code error;
@@ -153,17 +177,20 @@ std::vector<std::string> arguments_of(const AttemptOrder& order) {
                     .add("heal", cell.request.text("heal"));
     }
     add({"--out", order.directory + "/run"});
-    if (!simulated) {
+    if (!cell.sweeps()) {
         // It is the violation that a failure is named after, whatever else a whole run would show.
         // No other one may end the run, or the same failure would get another name.
         if (!order.whole_runs) {
             add({"--until-check", "linearizable"});
         }
     } else {
-        add({"--jobs",
-             "1",
-             "--for",
-             fmt::format("{:.3f}s", order.what.for_s),
+        // The last plans of a real search end after its deadline.
+        const double tail_s = simulated ? 0 : std::min(cell.run_s, order.what.for_s / 2);
+        if (simulated) {
+            add({"--jobs", "1"});
+        }
+        add({"--for",
+             fmt::format("{:.3f}s", order.what.for_s - tail_s),
              "--sweep-summary",
              order.directory + "/sweep.json"});
         if (order.what.seeds_max > 0) {
@@ -182,7 +209,8 @@ std::vector<std::string> arguments_of(const AttemptOrder& order) {
 
 std::chrono::milliseconds timeout_of(const AttemptOrder& order, double cell_timeout_s) {
     constexpr double slack_s = 60;
-    const double needed = order.cell.tier == Tier::simulation ? order.what.for_s : order.cell.run_s;
+    const double needed = (order.cell.sweeps() ? order.what.for_s : 0) +
+                          (order.cell.tier == Tier::processes ? order.cell.run_s : 0);
     const double limit = cell_timeout_s > 0 ? cell_timeout_s : 3 * needed + slack_s;
     return std::chrono::milliseconds(static_cast<std::int64_t>(limit * 1000));
 }

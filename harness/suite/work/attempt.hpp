@@ -42,4 +42,8 @@ struct AttemptExit {
 /// Everything below a directory, in bytes; 0 when there is none.
 [[nodiscard]] std::uint64_t bytes_in(const std::string& directory);
 
+/// Returns whether an unfinished attempt on real processes left a violation, and if so, makes
+/// `directory`/run its report.
+[[nodiscard]] bool recover_attempt(const suite::Cell& cell, const std::string& directory);
+
 }  // namespace squall::harness::suite::work

@@ -13,6 +13,7 @@
 #include "harness/experiment/run_directory.hpp"
 #include "harness/experiment/stored_verdict.hpp"
 #include "harness/judge/results.hpp"
+#include "harness/report/words.hpp"
 #include "harness/shell_word.hpp"
 #include "harness/triage/evidence.hpp"
 
@@ -78,6 +79,7 @@ store::NewFailure failure_of(const std::string& directory, std::span<const std::
                                   as_shell_word(experiment::called_as()),
                                   run.results.command,
                                   as_shell_word(told_by + "/plan.json"));
+    failure.command += as_shell_words(report::replay_flags(run.results));
     constexpr double simulated_seconds_per_second = 500;
     failure.cost_s = run.results.command == "sim"
                          ? history::to_seconds(run.results.elapsed) / simulated_seconds_per_second

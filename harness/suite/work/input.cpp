@@ -159,10 +159,10 @@ void measure_elections(std::vector<suite::Cell>& cells,
         }
         if (is_there(file)) {
             request::at_place(file + " (delete it to measure again)", [&] {
-                request::apply_options(
-                    request::measured_options(cell.request, cell.like, os::content_of(file)),
-                    experiment::this_machine(),
-                    cell.like);
+                const request::Request measured =
+                    request::measured_options(cell.request, cell.like, os::content_of(file));
+                request::apply_options(measured, experiment::this_machine(), cell.like);
+                cell.request.add(measured);  // A search gets options instead of the plan.
             });
         }
     }

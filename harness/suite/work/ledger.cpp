@@ -11,7 +11,6 @@
 
 #include <fmt/format.h>
 
-#include "harness/experiment/partial_run.hpp"
 #include "harness/failure.hpp"
 #include "harness/suite/work/attempt.hpp"
 #include "harness/suite/work/owner.hpp"
@@ -159,7 +158,7 @@ void SuiteLedger::clear_lost_attempts() {
             std::ranges::find(views_, attempt.cell, &View::row) - views_.begin());
         // A simulation repeats its violation, but real processes may not.
         if (cells_.at(cell).tier == Tier::processes && pending(cell) &&
-            experiment::recover_violation(directory + "/run")) {
+            recover_attempt(cells_[cell], directory)) {
             const Begun begun = begin(cell, attempt.first_seed);
             std::filesystem::rename(directory, begun.directory);
             const AttemptExit killed{.wait_status = SIGKILL, .at = unix_ms()};

@@ -14,8 +14,10 @@
 namespace squall::harness::suite::work {
 namespace {
 
-double seconds_of(const store::AttemptEnd& ended) {
-    return static_cast<double>(ended.duration_ms) / 1000;
+/// Returns the length of the failing run.
+double seconds_of(const suite::Cell& cell, const store::AttemptEnd& ended) {
+    return cell.sweeps() ? ended.failures.front().cost_s
+                         : static_cast<double>(ended.duration_ms) / 1000;
 }
 
 }  // namespace
@@ -51,7 +53,7 @@ bool SuiteShrinker::takes(const suite::Cell& cell,
     }
     // Simulated runs take seconds to shrink, which every suite has for every cell.
     const std::string tried = (simulated ? cell.name + "\n" : "") + failure.whole_signature;
-    const suite::FailureToShrink facts{.run_s = simulated ? 0 : seconds_of(ended),
+    const suite::FailureToShrink facts{.run_s = simulated ? 0 : seconds_of(cell, ended),
                                        .group_was_had = group || had_.contains(tried),
                                        .suite_ends = suite_ends && !simulated};
     const std::string obstacle = suite::why_not_shrunk(
@@ -68,8 +70,8 @@ ShrinkOrder SuiteShrinker::order(const suite::Cell& cell,
                                  const std::string& directory,
                                  const store::AttemptEnd& ended) const {
     const bool simulated = cell.tier == Tier::simulation;
-    const double needed =
-        suite::shrinking_needs_s({.run_s = simulated ? 0 : seconds_of(ended)}, budget_s(cell));
+    const double needed = suite::shrinking_needs_s(
+        {.run_s = simulated ? 0 : seconds_of(cell, ended)}, budget_s(cell));
     constexpr double slack_s = 60;
     return {
         .arguments = {"shrink",

@@ -17,7 +17,7 @@ using compare::work::BisectCommits;
 /// Bisects commits that are written as letters: c is correct, l loses writes, s does so in every
 /// third run, r refuses requests, f is correct but refuses them in every other run, v does not
 /// start, and x does not build. Returns the output.
-std::string bisect_letters(const std::string& letters) {
+std::string bisect_letters(const std::string& letters, unsigned jobs = 1) {
     char built = 0;
     Scripted executor([&](const Plan&, int runs) {
         if (built == 'l' || (built == 's' && runs % 3 == 0)) {
@@ -39,7 +39,7 @@ std::string bisect_letters(const std::string& letters) {
     }
     ::testing::internal::CaptureStdout();
     try {
-        const int code = compare::work::bisect_commits({}, Plan(), subject, 0);
+        const int code = compare::work::bisect_commits({.jobs = jobs}, Plan(), subject, 0);
         print_out("exit {}", code);
     } catch (const UsageError& error) {
         print_out("{}", error.what());
@@ -68,6 +68,13 @@ TEST(ScriptedBisect, NeverCallsACommitGoodWhoseRunsAreInconclusive) {
 TEST(ScriptedBisect, ListsASkippedCommitThatMayBeTheCause) {
     expect_in(bisect_letters("ccrll"),
               "first bad commit: 3 l\n  or one that could not be tested: 2 r");
+}
+
+TEST(ScriptedBisect, CountsOnlyTheNeededRunsInParallel) {
+    const std::string output = bisect_letters("cl", 3);
+
+    expect_in(output, "failed in 3 of 3 runs");
+    expect_in(output, "good  0 c: 4 clean runs");
 }
 
 TEST(ScriptedBisect, ToleratesSomeInconclusiveRuns) {

@@ -3,8 +3,14 @@
 
 #include <gtest/gtest.h>
 
+#include "checker/coverage.hpp"
 #include "harness/compare/work/processes.hpp"
+#include "harness/compare/work/real_plans.hpp"
+#include "harness/compare/work/sampled_sides.hpp"
 #include "harness/compare/work/shrink.hpp"
+#include "harness/os/files.hpp"
+#include "harness/services/description.hpp"
+#include "harness/services/settings.hpp"
 #include "tests/harness/campaign/scripted.hpp"
 
 namespace squall::harness::campaign {
@@ -99,6 +105,131 @@ TEST_F(ScriptedCompare, OneRepeatDoesNotEndTheSearchForTheSameBugInTheBase) {
     sample(seldom, broken, 5);
 
     EXPECT_NE(session.found.decider.decision().verdict, compare::Verdict::introduces_failures);
+}
+
+TEST_F(ScriptedCompare, RepeatsARareLivenessFailureUntilTheTestDecides) {
+    Scripted stalls([&](const Plan& plan, int) {
+        return plan.seed == session.seed_of(compare::work::ComparePhase::real, 2)
+                   ? Behaviour::refuses_requests
+                   : Behaviour::correct;
+    });
+
+    sample(correct, stalls, 30);
+    EXPECT_EQ(session.found.decider.decision().verdict, compare::Verdict::introduces_failures);
+
+    session.found.decider = compare::Decider();
+    sample(stalls, stalls, stalls.runs + 30);
+    EXPECT_EQ(session.found.decider.decision().verdict, compare::Verdict::no_difference);
+}
+
+TEST_F(ScriptedCompare, AFailureThatNeverRecursDoesNotHideAnother) {
+    Scripted patch([](const Plan&, int runs) {
+        return runs == 0  ? Behaviour::crashes
+               : runs < 4 ? Behaviour::correct
+                          : Behaviour::loses_writes;
+    });
+
+    sample(correct, patch, 10);
+
+    EXPECT_TRUE(session.found.decider.convicted_by("linearizable"));
+    EXPECT_FALSE(session.found.decider.convicted_by("no-crash"));
+}
+
+TEST_F(ScriptedCompare, ConfirmsAViolationOfTheLastPlanInOvertime) {
+    session.pairs_max = 1;
+    const auto plan_of = [](const std::string&, std::uint64_t) { return plan_with_kills(); };
+
+    compare::work::RealPairs(
+        session, {correct, broken}, plan_of, {.base_every = 4, .overtime_pairs = 8})
+        .go(std::chrono::steady_clock::time_point::max(), [](std::uint64_t) { return ""; });
+
+    EXPECT_EQ(broken.runs, 4);
+    EXPECT_TRUE(session.found.decider.convicted_by("linearizable"));
+}
+
+TEST_F(ScriptedCompare, RunsOfThePatchAloneCountOnlyIfTheyReachTheChange) {
+    ASSERT_EQ(verdict_after(1, correct, correct), compare::Verdict::could_not_tell);
+    for (const bool reached : {false, true}) {
+        for (int i = 0; i < 9; ++i) {
+            session.add_pair({.tier = Tier::processes,
+                              .patch = {.judged = true},
+                              .base_run = compare::BaseRun::none,
+                              .reached = reached},
+                             {});
+        }
+
+        EXPECT_EQ(session.found.decider.decision().verdict == compare::Verdict::no_difference,
+                  reached);
+    }
+}
+
+TEST_F(ScriptedCompare, ShortPlansNeedCoverageTogether) {
+    struct Serving final : Executor {
+        Trial run(const Plan& plan, const TrialOptions& options) override {
+            Trial trial = Scripted(Behaviour::correct).run(plan, options);
+            trial.results().operations.ok = ok;
+            trial.results().plan.faults_wait = true;
+            trial.results().faults["kill"].effect[std::string(checker::while_serving)] = 1;
+            return trial;
+        }
+
+        [[nodiscard]] bool deterministic() const override { return false; }
+
+        std::uint64_t ok = 0;
+    } patch;
+
+    compare::work::RealPairs pairs(session, {correct, patch}, nullptr);
+    for (int i = 0; i < 10; ++i) {
+        pairs.go_once(plan_with_kills());
+    }
+    EXPECT_NE(pairs.coverage_gap({"kill"}, {"kill"}), "");
+
+    patch.ok = 100;
+    pairs.go_once(plan_with_kills());
+
+    EXPECT_EQ(pairs.coverage_gap({"kill"}, {"kill"}), "");
+    EXPECT_EQ(pairs.coverage_gap({"kill", "pause"}, {"all"}), "");
+    EXPECT_NE(pairs.coverage_gap({"kill", "pause"}, {"all", "pause"}), "");
+}
+
+TEST(SampledSides, FollowThePlanUnlessASampleWouldHideTheirDifference) {
+    Plan like;
+    like.service_file = SQUALL_SOURCE_DIR "/harness/systems/etcd.toml";
+    like.service = os::content_of(like.service_file);
+    like.program = services::definition_of(like).value().command;
+    const auto with = [&](const std::string& setting) {
+        return services::with_settings(like.service, like.service_file, std::vector{setting});
+    };
+    compare::work::CompareOptions options;
+    options.kind = systems::find_system("service");
+    compare::work::ComparedSides sides;
+    sides.like = like;
+    sides.real_patch = {.program = like.program, .service = with("serializable=true")};
+    Plan plan = like;
+    plan.service = with("snapshot_count=77");
+
+    const NodeProgram side = compare::work::with_samples(sides.real_patch, like, plan);
+
+    EXPECT_EQ(std::ranges::count(side.program, "77"), 1);
+    EXPECT_EQ(services::chosen_settings(side.service, "").size(), 2U);
+    EXPECT_TRUE(share_samples(options, sides));
+    sides.real_patch.service = plan.service;
+    EXPECT_FALSE(share_samples(options, sides));
+}
+
+TEST_F(ScriptedCompare, PlansForTheFirstReleaseUseOnlyItsFeatures) {
+    using enum compare::work::NodeVersion;
+    for (const auto version : {fixed_members, newest}) {
+        const compare::work::RealPlans plans({}, session, {}, version);
+        bool needs_more = false;
+        for (std::uint64_t seed = 1; seed <= 50; ++seed) {
+            const Plan plan = plans(compare::work::node_profile, seed);
+            needs_more =
+                needs_more || needs_members(plan) || needs_newest_level(plan) || plan.keep_level_1;
+        }
+
+        EXPECT_EQ(needs_more, version == newest);
+    }
 }
 
 TEST_F(ScriptedCompare, DetectsAFailureThatRepeatsAndShrinksIt) {

@@ -4,6 +4,8 @@
 
 #include <gtest/gtest.h>
 
+#include "harness/sim/simulate.hpp"
+
 namespace squall::harness::experiment {
 namespace {
 
@@ -60,9 +62,10 @@ TEST(ElectionTime, IsTheLongestOfThreeTakeovers) {
     story.write(milliseconds(1900), milliseconds(1950), 2).resume(seconds(2), 1);
     story.pause(seconds(3), 2).write(milliseconds(3100), milliseconds(3700), 3);
     story.resume(seconds(4), 2).write(milliseconds(4100), milliseconds(4900), 1);
+    story.pause(seconds(5), 3);
     EXPECT_EQ(story.measured(), std::nullopt);
 
-    story.pause(seconds(5), 3).write(milliseconds(5100), milliseconds(5500), 1);
+    story.write(milliseconds(5100), milliseconds(5500), 1);
 
     EXPECT_EQ(story.measured(), milliseconds(700));
 }
@@ -80,25 +83,29 @@ TEST(ElectionTime, WhatWasAskedBeforeThePauseOrIsAnsweredByThePausedNodeTellsNot
     EXPECT_EQ(story.measured(), milliseconds(400));
 }
 
-TEST(ElectionTime, ItsPlanPausesWhoeverServesWrites) {
+/// The plan of the measurement does not know the nodes' timeout.
+RunRecord simulated_calibration(std::uint32_t nodes, Duration timeout) {
     Plan plan;
-    plan.program = {"node"};
-    plan.nodes = 3;
+    plan.nodes = nodes;
     plan.seed = 9;
-    plan.fault_classes = {"partition", "kill"};
-    materialise_faults(plan);
+    plan = election_time_plan(plan);
+    plan.timing = timing_for(timeout);
+    return sim::simulate(plan).record;
+}
 
-    const Plan trial = election_time_plan(plan, seconds(1));
+TEST(ElectionTime, PausesLastAsLongAsTheFailoversTake) {
+    for (const Duration timeout : {milliseconds(300), milliseconds(12'000)}) {
+        const RunRecord record = simulated_calibration(3, timeout);
 
-    ASSERT_EQ(trial.faults.size(), 3U);
-    for (const nemesis::PlannedFault& fault : trial.faults) {
-        EXPECT_EQ(fault.name, "pause");
-        EXPECT_EQ(fault.shape, "leader");
-        EXPECT_LT(fault.at + fault.duration, trial.time_limit);
+        const Duration measured = election_time(record.events).value_or(Duration{});
+        EXPECT_GT(measured, timeout / 3);
+        EXPECT_LT(measured, 2 * timeout);
+        EXPECT_LT(record.realised.time_limit, 10 * timeout);
     }
-    EXPECT_TRUE(trial.leader_by_writes);
-    EXPECT_EQ(trial.pinned_clients, 3U);
-    EXPECT_LT(trial.time_limit, seconds(6));
+}
+
+TEST(ElectionTime, AClusterThatCannotFailOverHasNone) {
+    EXPECT_EQ(election_time(simulated_calibration(2, milliseconds(300)).events), std::nullopt);
 }
 
 }  // namespace

@@ -132,7 +132,7 @@ TEST_F(Help, ZshGetsCommandsAndFlags) {
     expect_word(told, "--nodes[Number of nodes, or their names, such as n1,n2,n3]:value:");
     expect_word(told, "--system[");
     expect_word(told, ":value:(raft-node maelstrom host consul etcd nomad rabbitmq");
-    EXPECT_EQ(told.find("--sweep-summary["), std::string::npos) << "that is a flag of sim";
+    EXPECT_EQ(told.find("--confirm["), std::string::npos) << "that is a flag of shrink";
 }
 
 TEST_F(Help, WhatWasProbablyMeantIsSaid) {

@@ -192,6 +192,32 @@ TEST(Dialect, TheTermBeforeTheFirstEntryIsIgnoredUnlessTheIndexIsClamped) {
     EXPECT_EQ(result(0, "{'term':1,'op':{'key':7}}", 0), "not checked");
 }
 
+TEST(Dialect, ALongFirstBatchDoesNotHideAClampedIndex) {
+    for (const bool clamped : {false, true}) {
+        Talk talk;
+        talk.elect(1, 1, 0);
+        std::string batch = talk.speech().append;
+        talk.say(1, 2, batch.insert(batch.find("$E") + 2, ",{'term':1,'op':{'key':7}}"));
+        for (int previous = clamped ? 1 : 2; previous < Talk::entries; ++previous) {
+            talk.append(previous, 0);
+        }
+
+        EXPECT_EQ(talk.result(), clamped ? "not checked" : "");
+    }
+}
+
+TEST(Dialect, ADelayedFirstAppendDoesNotTurnACountIntoAPrematureCommit) {
+    for (const bool no_op : {false, true}) {
+        Talk talk({.entry = no_op ? "{'term':1,'op':null}" : Speech().entry});
+        talk.elect(1, 1, 0);
+        for (int previous = 0; previous < Talk::entries; ++previous) {
+            talk.append(previous, previous + 1);
+        }
+
+        EXPECT_EQ(talk.result(), no_op ? "commit-quorum" : "");
+    }
+}
+
 TEST(Dialect, ALeaderOfTermZeroNeedsNoVotes) {
     const std::map<int, std::string> results{{4, "vote-up-to-date"}, {5, ""}, {6, "not checked"}};
     for (const auto& [last, result] : results) {

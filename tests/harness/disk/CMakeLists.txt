@@ -10,7 +10,7 @@ squall_test(
 add_dependencies(harness_process_tests squall_node_support)
 
 foreach(case IN ITEMS Power HeldSync Errors Names Databases Fallback Usage Corruption Etcd Users Leftovers Mutants
-                      Capabilities)
+                      Capabilities CrashPoints)
   add_test(NAME disk_faults.${case} COMMAND ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/disk_faults_test.py
                                             $<TARGET_FILE:squall> ${case})
   set_tests_properties(disk_faults.${case} PROPERTIES LABELS process TIMEOUT 400 COST 20 SKIP_RETURN_CODE 77)

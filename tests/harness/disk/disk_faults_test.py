@@ -229,6 +229,31 @@ class Usage(Runs):
         self.expect(0, ["--plan", "simulated/realised.json"])
 
 
+class CrashPoints(Runs):
+    def crashes(self, defect, *faults):
+        # The run lasts until its snapshots are written, however slow the machine is.
+        return self.store("compacting-" + defect, faults, time_limit_ms=300, min_ok=150, rate=600, fault_classes=[])
+
+    @staticmethod
+    def kill(at_ms, **when):
+        return {"name": "kill", "shape": "one", "at_ms": at_ms, "duration_ms": 1, "when": when}
+
+    def test_a_crash_in_the_first_start_shows_a_torn_header(self):
+        self.expect(1, self.crashes("header-in-place", self.kill(0, event="start", node=1, skip=1)),
+                    "after a crash in its first start", "the header is damaged")
+        self.assertNotIn("harness failed", self.output)
+
+    def test_a_held_write_never_takes_effect(self):
+        plan = self.store("compacting-in-place", [self.kill(1, event="write", kind="snapshot")], time_limit_ms=120_000)
+        self.expect(1, [*plan, "--until-violation"], "JSONDecodeError")
+        self.assertEqual((self.run_directory / "nodes/1/data/snapshot").read_text(), "")
+
+    def test_the_correct_store_survives_every_crash_point(self):
+        starts = [self.kill(0, event="start", node=1, skip=skip) for skip in (1, 2, 3)]
+        self.expect(0, self.crashes("correct", *starts, self.kill(1, event="rename")))
+        self.assertGreaterEqual(self.effect("kill")["nodes_killed"], 3)
+
+
 class Corruption(Runs):
     def test_raft_node_survives_flipped_bits_on_a_minority(self):
         self.expect(0, self.plan([power(1000, nodes=[3], bit_flips=50)], nodes=3))

@@ -64,6 +64,59 @@ class Log:
                     raise
 
 
+class Compacting(Log):
+    """Adds a header and snapshots. Every call is synced, so each defect shows only between two calls."""
+
+    def __init__(self, habit):
+        os.chdir(DATA)
+        self.defect = habit.removeprefix("compacting-")
+        if not os.path.exists("header"):
+            self.save("header", "h" * 9000, self.defect == "header-in-place")
+        if self.load("header") != "h" * 9000:
+            sys.exit("the header is damaged")
+        super().__init__(habit)
+        if os.path.exists("snapshot"):
+            self.values.update(json.loads(self.load("snapshot")) | self.values)
+        self.writes = 0
+        if self.values:
+            self.compact("log-first" if self.defect == "recovery-log-first" else "")
+
+    @staticmethod
+    def load(name):
+        with open(name) as file:
+            return file.read()
+
+    def save(self, name, text, in_place, before_rename=lambda: None):
+        with open(name if in_place else "new", "w") as file:
+            file.write(text)
+            file.flush()
+            os.fsync(file)
+        if not in_place:
+            before_rename()
+            os.rename("new", name)
+        sync_directory()
+
+    def clear_log(self):
+        os.ftruncate(self.file, 0)
+        self.sync()
+
+    def compact(self, defect):
+        def before_rename():
+            if defect == "removes-first" and os.path.exists("snapshot"):
+                os.remove("snapshot")
+
+        if defect == "log-first":
+            self.clear_log()
+        self.save("snapshot", json.dumps(self.values), defect == "in-place", before_rename)
+        self.clear_log()
+
+    def put(self, key, value):
+        super().put(key, value)
+        self.writes += 1
+        if self.writes % 40 == 0:
+            self.compact(self.defect)
+
+
 class Sqlite:
     def __init__(self, habit):
         self.db = sqlite3.connect(os.path.join(DATA, "kv.db"), isolation_level=None)
@@ -122,7 +175,7 @@ class Lmdb:
         self.call("txn_commit", transaction)
 
 
-STORES = {"sqlite": Sqlite, "lmdb": Lmdb}
+STORES = {"sqlite": Sqlite, "lmdb": Lmdb, "compacting": Compacting}
 
 
 def execute(store, body):

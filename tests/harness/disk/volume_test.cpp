@@ -252,6 +252,19 @@ TEST(LossReport, JoinsTheDamageOfOneFileWithinBounds) {
     EXPECT_EQ(report.files[1].file, "\\x1b0");
 }
 
+TEST(Corruption, AnyFileReachesSmallFiles) {
+    const os::ScratchDirectory scratch("");
+    std::ofstream(scratch.path() + "/empty") << "";
+    std::ofstream(scratch.path() + "/log") << std::string(5000, 'x');
+    std::ofstream(scratch.path() + "/vote") << "n1";
+    LossReport report;
+
+    ASSERT_TRUE(corrupt(scratch.path(), Damage::bit_flip, 3U << 3U, report));
+    EXPECT_EQ(os::content_of(scratch.path() + "/vote"), "n1");
+    ASSERT_TRUE(corrupt(scratch.path(), Damage::bit_flip, 3U << 3U, report, true));
+    EXPECT_EQ(os::content_of(scratch.path() + "/vote"), "n0");
+}
+
 TEST(Corruption, HitsOnlyBytesInUse) {
     const os::ScratchDirectory scratch("");
     const std::string path = scratch.path() + "/log";

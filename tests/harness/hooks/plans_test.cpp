@@ -4,7 +4,6 @@
 
 #include <gtest/gtest.h>
 
-#include "harness/compare/work/cpu_gate.hpp"
 #include "harness/experiment/this_machine.hpp"
 #include "harness/failure.hpp"
 #include "harness/request/plan_check.hpp"
@@ -87,17 +86,6 @@ TEST(VariedPlan, VariesAllButTheGivenFlags) {
 
     EXPECT_EQ(sizes, (std::set<std::uint32_t>{3, 5}));
     EXPECT_EQ(classes, std::set(like.fault_classes.begin(), like.fault_classes.end()));
-}
-
-TEST(ClusterLimit, FollowsTheLoad) {
-    using compare::work::next_cluster_limit;
-
-    EXPECT_EQ(next_cluster_limit(2, 2, 0.3, 8), 3U);
-    EXPECT_EQ(next_cluster_limit(4, 2, 0.3, 8), 4U);
-    EXPECT_EQ(next_cluster_limit(8, 8, 0.3, 8), 8U);
-    EXPECT_EQ(next_cluster_limit(6, 6, 0.8, 8), 6U);
-    EXPECT_EQ(next_cluster_limit(6, 6, 0.95, 8), 5U);
-    EXPECT_EQ(next_cluster_limit(1, 0, 1.0, 8), 1U);
 }
 
 }  // namespace

@@ -41,6 +41,24 @@ class Queue {
 
 }  // namespace
 
+TEST(LinkQueue, ATriggerHoldsMessagesUntilTheyCanMeetItsFault) {
+    Queue link({});
+    int fired = 0;
+    LinkTriggers triggers{[&fired](const nemesis::Triggered&) { ++fired; }};
+    link.state.triggers = &triggers;
+    triggers.armed.arm(1, {.kind = "b"});
+    for (const char* kind : {"a", "b", "c", "b", "d"}) {
+        link.queue.arrive(kind, link.now, {}, kind);
+    }
+    EXPECT_EQ(link.queue.take(), "a");
+
+    link.state.set_rule({.message = {nemesis::MessageRule::Effect::hold, "b", false, 1s}});
+    triggers.armed.disarm(1);
+
+    EXPECT_EQ(link.drain(), "cdbb");
+    EXPECT_EQ(fired, 1);
+}
+
 TEST(LinkQueue, HelloPassesAndIsNotCounted) {
     LinkState state{.link = {1, 2}, .stream = {5, "links"}};
     state.rule.cut = true;

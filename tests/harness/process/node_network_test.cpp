@@ -74,6 +74,25 @@ class Mailbox {
     os::Descriptor socket_;
 };
 
+TEST(PacketFrames, OnlyABareAcknowledgementEscapesDelays) {
+    const auto is_bare = [](char protocol, char length, char flags) {
+        std::string frame(14 + static_cast<std::size_t>(length), 0);
+        frame[12] = 0x08;
+        frame[14] = 0x45;
+        frame[17] = length;
+        frame[23] = protocol;
+        frame[46] = 0x70;  // The TCP header has 28 bytes.
+        frame[47] = flags;
+        return is_bare_acknowledgement(frame);
+    };
+
+    EXPECT_TRUE(is_bare(IPPROTO_TCP, 48, 0x10));
+    EXPECT_FALSE(is_bare(IPPROTO_TCP, 49, 0x10));
+    EXPECT_FALSE(is_bare(IPPROTO_TCP, 48, 0x11));
+    EXPECT_FALSE(is_bare(IPPROTO_UDP, 48, 0x10));
+    EXPECT_FALSE(is_bare_acknowledgement("short"));
+}
+
 class PrivateNetwork : public ::testing::Test {
   protected:
     void SetUp() override {

@@ -62,7 +62,8 @@ TEST(WaysAgain, AfterShrinkingWhatIsLeftComesFirstWithItsRate) {
     const std::vector<WayAgain> ways = ways_again(results);
 
     ASSERT_EQ(ways.size(), 2U);
-    EXPECT_EQ(ways[0].command, "scripts/squall run --plan runs/one/shrunk/plan.json");
+    EXPECT_EQ(ways[0].command,
+              "scripts/squall run --plan runs/one/shrunk/plan.json --repeat 20 --until-failure");
     EXPECT_EQ(ways[0].how_often, "7 of 10 runs failed again (70 %)");
     EXPECT_EQ(ways[0].page, "shrunk/report.html");
     EXPECT_EQ(ways[1].command, reproduce_command(results));
@@ -74,6 +75,13 @@ TEST(WaysAgain, AfterShrinkingWhatIsLeftComesFirstWithItsRate) {
     EXPECT_TRUE(has(reproduction_words(results), "and in 7 of 10 runs of the shrunk plan."));
     EXPECT_EQ(ways_again(cut_down("sim"))[0].how_often,
               "every time, because the simulation is deterministic");
+}
+
+TEST(WaysAgain, RarerFailuresAreRepeatedMoreOften) {
+    EXPECT_EQ(repeat_arguments(10, 10)[1], "20");
+    EXPECT_EQ(repeat_arguments(3, 10)[1], "40");
+    EXPECT_EQ(repeat_arguments(0, 0)[1], "200");
+    EXPECT_EQ(repeat_arguments(0, 30)[1], "400");
 }
 
 TEST(WaysAgain, WhatWasNotMeasuredIsNotClaimed) {

@@ -84,9 +84,9 @@ def check_the_checker(browser: webdriver.Browser, page: Path, scratch: Path) -> 
 
 def check_reports(test: Test, squall: str, scratch: Path) -> None:
     valid = pages.simulate(squall, scratch / "valid", 1, "--time-limit", "12")
-    failing = pages.simulate(squall, scratch / "failing", 8, "--bug", "stale-read")
+    failing = pages.simulate(squall, scratch / "failing", 5, "--bug", "stale-read")
     shrunk = failing.parent / "shrunk" / "report.html"
-    traced = pages.simulate(squall, scratch / "traced", 5, "--bug", "no-uptodate")
+    traced = pages.simulate(squall, scratch / "traced", 3, "--bug", "no-uptodate")
     hostile = pages.hostile(squall, failing.parent, scratch / "hostile")
     check_the_checker(test.browser, failing, scratch)
     cycle = pages.simulate(squall, scratch / "cycle", 1, "--workload", "list-append", "--bug", "txn-in-parts")

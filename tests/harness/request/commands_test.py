@@ -92,6 +92,21 @@ class Commands(unittest.TestCase):
         self.squall(1, "run --out b " + re.search(r"reproduce .* run (--swarm .*)", output)[1])
         self.assertEqual((self.folder / "a/plan.json").read_text(), (self.folder / "b/plan.json").read_text())
 
+    def test_a_search_keeps_only_its_failure_and_prints_a_replay(self):
+        search = (f"run --search --seed 1 --seeds 2 --jobs 2 --bin {EXAMPLES}/store.py --faults none --keys 1 "
+                  "--time-limit 1 --rate 400 --min-ok 200 --no-shrink --sweep-summary s.json")
+        self.assertIn("VALID: 2 runs", self.squall(0, f"{search} --nodes 1 --out a"))
+        self.assertEqual([path.name for path in self.folder.iterdir()], ["s.json"])
+
+        output = self.squall(1, f"{search} --nodes 3 --out a")
+        self.assertEqual(list(self.folder.glob("**/plan.json")), [self.folder / "a/plan.json"])
+        self.assertEqual(json.loads((self.folder / "s.json").read_text())["verdict"], "invalid")
+        self.squall(1, re.search(r"reproduce .* (run --plan .* --until-failure)", output)[1])
+
+    def test_a_search_ends_if_the_program_cannot_start(self):
+        output = self.squall(3, "run --search --for 1h --seed 1 --bin false --faults none --out a")
+        self.assertIn("ended at the start", output)
+
     def test_repeats_count_failures(self):
         plan = {"squall_plan": 1, "seed": 1, "system": "maelstrom", "program": [str(EXAMPLES / "store.py")],
                 "workload": "lin-kv", "keys": 1, "time_limit_ms": 1000, "min_ok": 200}

@@ -272,6 +272,20 @@ TEST(Request, AFlagPrecedesTheFileAndThatTheDefinition) {
     EXPECT_EQ(timeout("--operation-timeout 8"), 8);
 }
 
+TEST(Request, ASampledTimeoutSetsTheTimingUnlessAnOptionDoes) {
+    const auto timeouts = [](const std::string& flags) {
+        const Plan plan =
+            plan_from_json(Plans().of("run --seed 1 --system DIR/sampled.toml " + flags), "plan");
+        return plan.program.back() + " " +
+               std::to_string(plan.timing.election_max / std::chrono::milliseconds(1));
+    };
+
+    EXPECT_EQ(timeouts(""), "1000 2000");
+    EXPECT_EQ(timeouts("--swarm"), "150 300");
+    EXPECT_EQ(timeouts("--swarm --set election_ms=400"), "400 800");
+    EXPECT_EQ(timeouts("--swarm --election-timeout 3"), "150 3000");
+}
+
 TEST(Request, NodesMayBeNamed) {
     Plans plans;
     const std::string run = "run --bin /bin/true ";

@@ -14,6 +14,7 @@ squall_test(
           judge_test.cpp
           live_judge_test.cpp
           members_test.cpp
+          mix_test.cpp
           node_message_test.cpp
           node_names_test.cpp
           plan_test.cpp

@@ -120,6 +120,18 @@ TEST(Availability, ARefusedSessionIsAnAnswerWherePlansMakeThemFew) {
     EXPECT_EQ(refused(NodeLimits{}.max_sessions), Verdict::invalid);
 }
 
+TEST(Availability, APeriodWithoutWritesIsNoOutage) {
+    const auto with_writes_until = [](Time end) {
+        Story story;
+        story.record().plan.mix_period = seconds(3);
+        story.ask(seconds(0), end, "write").ask(seconds(8), milliseconds(8500), "write");
+        return story.serve(milliseconds(8500), "write").verdict();
+    };
+
+    EXPECT_EQ(with_writes_until(seconds(1)), Verdict::valid);
+    EXPECT_EQ(with_writes_until(seconds(8)), Verdict::invalid);
+}
+
 TEST(Availability, NotesOutsideTheFormatDoNotExcuseAnOutage) {
     for (const char* text : {"leader observed: n2, term 3", "a remark"}) {
         Story story;

@@ -83,7 +83,7 @@ class FakeCluster {
             if (result_.finished) {
                 broken("acts after Finish");
             }
-            std::visit([this](const auto& what) { carry_out(what); }, action);
+            std::visit([this](const auto& what) { this->carry_out(what); }, action);
         }
     }
 
@@ -127,6 +127,10 @@ class FakeCluster {
             queue_.emplace(soon(6, inject.id), FaultBegun{inject.id});
         }
     }
+
+    static void carry_out(const Arm& /*arm*/) {}
+
+    static void carry_out(const Disarm& /*disarm*/) {}
 
     void carry_out(const Heal& heal) {
         if (!result_.injected.contains(heal.id) || !result_.healed.emplace(heal.id, now_).second) {

@@ -66,6 +66,23 @@ TEST(FaultPacer, MostFaultsWaitForAWriteAndSomeOverlapAnOutage) {
     EXPECT_GT(10 * by_service[false], by_service[true]);
 }
 
+TEST(FaultPacer, EpisodeWaitsAsAWholeAndKeepsItsRest) {
+    Plan plan = waiting_plan({}, 1);
+    plan.episode_gap = 400ms;
+    plan.faults = {{.id = 1, .name = "kill", .at = 1s, .duration = 1s},
+                   {.id = 2, .name = "pause", .at = 2200ms, .duration = 300ms},
+                   {.id = 3, .name = "clock", .at = 3s, .duration = 1s}};
+
+    const auto released = released_faults(plan, [](Time now) { return now >= 4s; });
+
+    ASSERT_EQ(released.size(), 3U);
+    EXPECT_EQ(released[0].at, 4s);
+    EXPECT_EQ(released[1].at, 5200ms);
+    EXPECT_EQ(released[2].at, 6010ms);
+    // A cluster that stops serving is left alone, so that the final checks see it.
+    EXPECT_EQ(released_faults(plan, [](Time now) { return now < 2s; }).size(), 2U);
+}
+
 TEST(FaultPacer, WaitingFaultBeginsBeforeTheRunEnds) {
     Plan plan = waiting_plan({}, 1);
     plan.faults = {{.id = 1, .name = "kill", .shape = "all", .at = 57s, .duration = 1s}};

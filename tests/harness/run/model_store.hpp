@@ -42,6 +42,7 @@ struct StoreTraits {
     bool tells_applied = false;
     Duration promotion{};  ///< Of the member that fault 2 takes away.
     Time stop = Time::max();
+    bool deposed_reads = false;  ///< A leader that is cut off reads locally until it gets a write.
 };
 
 /// Applies each operation at once, a millisecond before its response.
@@ -116,6 +117,13 @@ class ModelStore {
             effects_[inject.id] = "write_errors";
         } else if (std::holds_alternative<nemesis::MemberFault>(inject.fault.action)) {
             effects_[inject.id] = "members_changed";
+        } else if (std::holds_alternative<nemesis::LinkFault>(inject.fault.action)) {
+            effects_[inject.id] = "messages_cut";
+            deposed_ = std::exchange(leader_, leader_ % record_.plan.nodes + 1);
+            ++term_;
+            deposed_keys_ = traits_.deposed_reads ? keys_ : decltype(keys_){};
+            traits_.writes_end = now_;
+            traits_.writes_resume = now_ + 1s;
         } else {
             effects_[inject.id] = "nodes_paused";
             paused_[inject.id] = inject.fault.targets;
@@ -139,11 +147,13 @@ class ModelStore {
             if (const auto* record = std::get_if<Record>(&action)) {
                 (record->audit ? record_.audit_events : record_.events).push_back(record->event);
             } else if (const auto* invoke = std::get_if<Invoke>(&action)) {
-                serve(invoke->invocation);
+                const Invocation& asked = invoke->invocation;
+                asked.node == deposed_ ? serve_deposed(asked) : serve(asked);
             } else if (const auto* inject = std::get_if<Inject>(&action)) {
                 begin_fault(*inject);
             } else if (const auto* heal = std::get_if<Heal>(&action)) {
                 paused_.erase(heal->id);
+                deposed_ = 0;
                 const std::string& effect = effects_.at(heal->id);
                 queue_.emplace(
                     now_ + (heal->id == 2 && effect == "members_changed" ? traits_.promotion : 0s),
@@ -164,6 +174,19 @@ class ModelStore {
         const bool behind = node != leader_ && now_ < found->second.since + traits_.lag;
         const bool halted = node == traits_.halted && found->second.since > 3s;
         return forgot || behind || halted ? history::Value() : found->second.value;
+    }
+
+    void serve_deposed(const Invocation& invocation) {
+        const auto found = deposed_keys_.find(invocation.request.key);
+        if (invocation.request.function != "read") {
+            deposed_keys_.clear();
+        } else if (found != deposed_keys_.end()) {
+            queue_.emplace(now_ + traits_.delay,
+                           Replied{invocation.op,
+                                   {.outcome = history::Outcome::ok,
+                                    .value = found->second.value,
+                                    .node = deposed_}});
+        }
     }
 
     void serve(const Invocation& invocation) {
@@ -222,6 +245,8 @@ class ModelStore {
     std::map<FaultId, std::vector<NodeId>> paused_;
     std::map<FaultId, std::string> effects_;
     NodeId leader_ = 1;
+    NodeId deposed_ = 0;
+    std::map<std::string, Stored> deposed_keys_;
     std::uint64_t term_ = 1;
     Time now_{};
     Time latest_fault_{};

@@ -177,8 +177,8 @@ TEST(PlanJson, ChecksEveryFault) {
               "plan.json: faults[1].at_ms: must not come before the entry above");
     EXPECT_EQ(with(R"({"at_ms": 5})"), "plan.json: faults[0].id: is missing");
     EXPECT_EQ(
-        with(R"({"id": 1, "when": 5})"),
-        "plan.json: faults[0].when: unknown field (misspelt, or a newer squall wrote the file)");
+        with(R"({"id": 1, "wen": 5})"),
+        "plan.json: faults[0].wen: unknown field (misspelt, or a newer squall wrote the file)");
     EXPECT_EQ(with(R"({"id": 1, "nodes": [6]})"),
               "plan.json: faults[0].nodes[0]: must be a node from 1 to 5");
     EXPECT_EQ(with(R"({"id": 1, "action": {}})"),

@@ -12,6 +12,7 @@
 #include <gtest/gtest.h>
 #include <rapidcheck/gtest.h>
 
+#include "harness/shrink/last_burst.hpp"
 #include "harness/shrink/sketches.hpp"
 #include "history/random.hpp"
 #include "tests/harness/shrink/planned.hpp"
@@ -134,6 +135,49 @@ RC_GTEST_PROP(Search, ASmallPlanIsFoundWithinTheBudget, (std::uint64_t seed)) {
     const bool found = finds_small_plan(seed, percent, seconds(*rc::gen::inRange(90, 300)));
 
     RC_ASSERT(found || percent < 100U);
+}
+
+/// Three bursts of two faults, and a violation after the second burst.
+ObservedRun searched_run() {
+    ObservedRun run = long_run();
+    run.plan.swarm = true;
+    run.plan.fault_classes.clear();
+    run.plan.time_limit = seconds(8);
+    run.plan.faults.resize(6);
+    for (nemesis::PlannedFault& each : run.plan.faults) {
+        each.at = seconds((each.id + 1) / 2 * 2);
+    }
+    run.faults = run.plan.faults;
+    run.violation = seconds(5);
+    return run;
+}
+
+TEST(LastBurst, IsRepeatedWithItsTriggersUnlessItsEffectsLast) {
+    ObservedRun run = searched_run();
+    run.plan.faults[2].when = nemesis::Trigger{.within = milliseconds(100)};
+
+    const Plan plan = last_burst_repeated(run).value();
+
+    ASSERT_EQ(plan.faults.size(), 10U);
+    EXPECT_EQ(plan.faults[0].id, 3U);
+    EXPECT_EQ(plan.faults[8].when, run.plan.faults[2].when);
+    EXPECT_LT(plan.faults[9].at + plan.faults[9].duration, plan.time_limit);
+    run.plan.faults[3].name = "corrupt";
+    EXPECT_FALSE(last_burst_repeated(run));
+}
+
+RC_GTEST_PROP(Search, ASearchedPlanYieldsToTheVariantThatFails, ()) {
+    const std::size_t needed = *rc::gen::element(2U, 6U, 10U);
+    Course course{.can_fail = [needed](const Plan& plan) {
+        return !plan.operations && plan.faults.size() == needed;
+    }};
+    Search search(searched_run(), {.budget = seconds(90), .cores = 16});
+
+    carry_out(search, course);
+
+    RC_ASSERT(course.can_fail(search.best()));
+    RC_ASSERT(search.rate().failed >= 10U);
+    RC_ASSERT(course.end <= seconds(90) + course.longest);
 }
 
 /// The failure needs one fault and the whole workload. Returns whether half of the faults went.

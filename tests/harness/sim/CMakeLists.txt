@@ -1,5 +1,6 @@
 squall_test(simulator_tests SOURCES
   answers_test.cpp
+  crash_points_test.cpp
   event_queue_test.cpp
   extra_checks_test.cpp
   invariants_test.cpp

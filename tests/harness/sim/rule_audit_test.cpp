@@ -297,6 +297,21 @@ TEST(Participation, ATermBeginsAfterAPreVoteOrATransfer) {
         "");
 }
 
+TEST(LogRules, AFollowerRejectsOnlyAnAppendThatDoesNotMatch) {
+    const auto rejects = [](raft::LogId previous) {
+        return elected()
+            .at(2)
+            .receives(1, raft::AppendRequest{1, previous, {}, 0})
+            .sends(1, raft::AppendReply{1, false, previous.index, 0, {0, 1}})
+            .step()
+            .violated();
+    };
+
+    EXPECT_EQ(rejects({1, 1}), "log-rules");
+    EXPECT_EQ(rejects({0, 0}), "log-rules");
+    EXPECT_EQ(rejects({1, 2}), "");
+}
+
 TEST(Participation, ALeaderStaysUntilItsRemovalIsCommitted) {
     const auto removed = [] {
         ScriptedCluster cluster = elected();

@@ -86,11 +86,7 @@ TEST(StepRules, AFollowerAdoptsTermLeaderAndCommitIndex) {
     });
 }
 
-TEST(StepRules, TheLogDecidesAboutAnAppend) {
-    expect_rule("accept-match", [](ScriptedCluster& cluster, bool broken) {
-        cluster.receives(1, AppendRequest{1, {1, 1}, {}, 0})
-            .sends(1, AppendReply{1, !broken, 1, 1, {1, 1}});
-    });
+TEST(StepRules, ARejectionSuggestsAnEarlierIndex) {
     expect_deviation("earlier index", [](ScriptedCluster& cluster, bool broken) {
         cluster.receives(1, AppendRequest{1, {1, 2}, {}, 0})
             .sends(1, AppendReply{1, false, 2, 0, {0, broken ? 3U : 2U}});

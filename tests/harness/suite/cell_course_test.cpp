@@ -58,6 +58,21 @@ TEST(CellCourse, GoesOnBehindTheSeedThatFailed) {
     EXPECT_EQ(again.first_seed, seed + 7);
 }
 
+TEST(CellCourse, ARealSearchContinuesWhileOnePlanFits) {
+    Cell cell = on_processes();
+    cell.search = true;
+    AttemptRow attempt = ended("valid", seed, 900);
+    attempt.duration_ms = 600'000;
+
+    EXPECT_EQ(std::get<Again>(next(cell, {attempt}, 100)).first_seed, seed + 900);
+    EXPECT_EQ(std::get<CellEnd>(next(cell, {attempt}, 5)).verdict, "valid");
+
+    AttemptRow thin = ended("unknown", seed + 900, 2);
+    thin.measured.undecided = thin.measured.hollow = 2;
+    EXPECT_EQ(std::get<CellEnd>(next(cell, {attempt, thin}, 0)).verdict, "valid");
+    EXPECT_EQ(std::get<CellEnd>(next(cell, {thin}, 0)).verdict, "unknown");
+}
+
 TEST(CellCourse, SoManyFailuresAreEnough) {
     const std::vector<AttemptRow> failures = {
         ended("invalid", seed, 7), ended("invalid", seed + 7, 1), ended("invalid", seed + 8, 1)};

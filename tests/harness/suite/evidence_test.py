@@ -47,7 +47,7 @@ def interrupt(folder, words, awaited, how=signal.SIGINT):
                           stdout=subprocess.PIPE, stderr=subprocess.STDOUT) as process:
         while process.poll() is None:
             with contextlib.suppress(FileNotFoundError):
-                if (folder / awaited).stat().st_size:
+                if any(file.stat().st_size for file in folder.glob(awaited)):
                     break
             time.sleep(0.05)
         process.send_signal(how)
@@ -105,6 +105,23 @@ def killed_suite(folder):
     interrupted_suite(folder, signal.SIGKILL)
 
 
+def searched_suite(folder):
+    words = suite(folder, ["none"], "1\nsearch = true\nmin_ok = 25")
+    assert "process/p/search/unique-ids/none/n3" in squall(folder, 1, words + " --out o")
+    assert "--until-failure" in (folder / "o/summary.json").read_text()
+    squall(folder, 0, words)
+
+
+def killed_search(folder):
+    words = suite(folder, ["none"], "300\nsearch = true") + " --out o"
+    interrupt(folder, words, "o/cells/0000/1/run/*/violation.txt", signal.SIGKILL)
+    # On a busy machine, the suite may have finished before the signal.
+    summary = folder / "o/summary.json"
+    if not summary.exists() or not read(summary)["finished"]:
+        squall(folder, 1, words)
+    assert "no-crash" in summary.read_text()
+
+
 def violation_behind_a_void_seed(folder):
     output = squall(folder, 1, RUN + " --faults none --time-limit 300 --init-timeout 120 --seeds 2 --jobs 2 --out void")
     assert "VOID" in output and read(folder / "void/2/results.json")["verdict"] == "invalid", output
@@ -122,6 +139,6 @@ def check(case):
 
 
 CASES = [calibration_of_a_run, calibration_of_seeds, calibration_of_a_suite, measurements_are_stored,
-         interrupted_suite, killed_suite, violation_behind_a_void_seed]
+         interrupted_suite, killed_suite, searched_suite, killed_search, violation_behind_a_void_seed]
 with ThreadPoolExecutor(len(CASES)) as pool:  # The cases mostly wait.
     list(pool.map(check, CASES))

@@ -251,6 +251,19 @@ TEST(Cells, PatternsReachOverSlashes) {
     EXPECT_FALSE(matches("*/n5/*", "sim/raft-node/register/all/n3/default"));
 }
 
+TEST(RealSearch, IsNamedAfterTheAxesThatTheMatrixFixes) {
+    using Names = std::vector<std::string>;
+    const std::string search = head + "[program.p]\nbin = 'p'\n[[matrix]]\nsearch = true\n";
+
+    EXPECT_EQ(names(search + "tiers = ['sim', 'process']\n"),
+              (Names{"sim/search", "process/search"}));
+    EXPECT_EQ(names(search + "tiers = 'process'\nsystems = 'p'\nworkloads = 'set'\n"
+                             "profiles = ['all', 'kill', 'member']\nnodes = 3\n"),
+              (Names{"process/p/search/set/n3", "process/p/search/set/kill/n3"}));
+    EXPECT_NE(refusal(search + "systems = 'p'\n").find("set tiers"), std::string::npos);
+    EXPECT_NE(refusal(search + "tiers = 'process'\nconfigurations = 'default'\n"), "");
+}
+
 TEST(Program, OfAServiceIsInItsDefinition) {
     EXPECT_EQ(
         refusal(head + "[program.mine]\nsystem = \"x.toml\"\nbin = \"y\"\n"),

@@ -12,6 +12,7 @@
 #include "raft/storage/memory_disk.hpp"
 #include "raft/storage/recovery.hpp"
 #include "raft/storage/segment.hpp"
+#include "raft/storage/snapshot_file.hpp"
 #include "tests/raft/storage/model.hpp"
 
 namespace squall::raft::storage {
@@ -193,6 +194,20 @@ TEST(Storage, ReceivedSnapshotFreesEvenALogThatReachedBeyondIt) {
     write(storage, snapshot_received(snapshot(3, 50, "s")));
 
     EXPECT_EQ(storage.segments(), 1U);
+}
+
+TEST(Storage, RemovesAnOvertakenSnapshotButNoneThatIsStillBeingStored) {
+    MemoryDisk disk;
+    Storage storage(disk, config());
+    const std::string unfinished = snapshot_name({1, 6}) + std::string(temporary_suffix);
+    static_cast<void>(disk.open(unfinished, true));
+    store_snapshot(disk, snapshot(1, 5, "overtaken"));
+    store_snapshot(disk, snapshot(3, 60, "next"));
+
+    write(storage, snapshot_received(snapshot(3, 50, "s")));
+
+    EXPECT_EQ(files(disk, snapshot_name({1, 5})), 0U);
+    EXPECT_EQ(files(disk, "snap-"), 3U);
 }
 
 TEST(Storage, SnapshotWithoutItsRecordNeverHappened) {

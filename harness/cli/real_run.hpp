@@ -1,0 +1,54 @@
+// The options of `squall run`, and the steps that all its modes take for one run.
+#pragma once
+
+#include <atomic>
+#include <chrono>
+#include <cstdint>
+#include <string>
+
+#include "harness/campaign/executor.hpp"
+#include "harness/experiment/election_time.hpp"
+#include "harness/request/planner.hpp"
+
+namespace squall::harness::cli {
+
+struct RunOptions {
+    request::Request plan;
+    std::uint64_t seeds = 1;
+    std::uint64_t repeat = 0;
+    bool measure_elections = false;
+    unsigned jobs = 0;  ///< 0: as many as the machine carries.
+    std::string out;
+    std::string node_binary;
+    bool log_stderr = false;
+    bool until_violation = false;
+    std::string until_check;
+    bool shrink = false;
+    bool keep_data = false;
+    std::string budget;  ///< Of shrinking. Empty: the default.
+    bool search = false;
+    bool no_shrink = false;
+    bool until_failure = false;
+    std::string time;  ///< Of a search. Empty: it runs all seeds.
+    std::string summary;
+    std::chrono::steady_clock::time_point begun = std::chrono::steady_clock::now();
+
+    /// Whether many runs look for one failure, and the other runs are not reported.
+    [[nodiscard]] bool hunts() const { return search || until_failure; }
+};
+
+/// Runs the plan in `directory`. Concurrent runs show no progress line.
+[[nodiscard]] campaign::Trial conduct(const RunOptions& options,
+                                      const request::Planner& planner,
+                                      const Plan& plan,
+                                      const std::string& directory,
+                                      const std::atomic<int>& stop_requests);
+
+/// Prints, stores and possibly shrinks the run, and returns the exit code. The verdict is printed
+/// before anything is written, because the disk may be the part that failed.
+int report_run(const RunOptions& options, campaign::Trial& trial);
+
+[[nodiscard]] campaign::Trial trial_of(experiment::FailedCalibration failed,
+                                       const std::string& directory);
+
+}  // namespace squall::harness::cli

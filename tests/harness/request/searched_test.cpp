@@ -1,0 +1,99 @@
+// The plans of a search on real processes, for each kind of system.
+#include <set>
+
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include "harness/request/plan_check.hpp"
+#include "plans.hpp"
+
+namespace squall::harness::request {
+namespace {
+
+/// Returns the plans of many seeds as `run --plan` would read them. Throws if it would refuse one.
+std::vector<Plan> searched_plans(const Request& request) {
+    Plans fixtures;  // NOLINT(misc-const-correctness): its machine appends warnings to it.
+    const Planner planner(request, fixtures.machine);
+    std::vector<Plan> plans;
+    for (std::uint64_t seed = 1; seed <= 150; ++seed) {
+        plans.push_back(plan_from_json(to_json(planner.searched(seed)), "plan.json"));
+        check_plan("plan.json", plans.back(), Tier::processes, fixtures.machine);
+    }
+    return plans;
+}
+
+std::set<std::string> classes_in(const std::vector<Plan>& plans) {
+    std::set<std::string> classes;
+    for (const Plan& plan : plans) {
+        for (const nemesis::PlannedFault& fault : plan.faults) {
+            classes.insert(fault.name);
+        }
+    }
+    return classes;
+}
+
+TEST(SearchedPlans, OurRaftGetsItsProceduresAndSettings) {
+    const std::vector<Plan> plans = searched_plans({});
+
+    EXPECT_THAT(
+        classes_in(plans),
+        ::testing::IsSupersetOf({"operator", "member", "transfer", "disk", "power", "message"}));
+    EXPECT_TRUE(
+        std::ranges::any_of(plans, [](const Plan& plan) { return plan.lease > Duration{}; }));
+}
+
+TEST(SearchedPlans, AProgramGetsNothingThatItHasNotPromised) {
+    const std::vector<Plan> plans =
+        searched_plans(Request().add("bin", "/bin/true").add("election-timeout", "0.6"));
+
+    EXPECT_THAT(classes_in(plans),
+                ::testing::ElementsAre(
+                    "clock", "kill", "message", "packet", "partition", "pause", "power", "ramp"));
+    for (const Plan& plan : plans) {
+        EXPECT_EQ(plan.timing, timing_for(std::chrono::milliseconds(600)));
+        EXPECT_FALSE(needs_members(plan));
+        EXPECT_THAT(to_json(plan), ::testing::Not(::testing::HasSubstr(R"("shape": "duplicate)")));
+    }
+}
+
+TEST(SearchedPlans, AServiceOnLoopbackKeepsItsLinks) {
+    const Request request = Request().add("system", Plans().folder + "/service.toml");
+
+    EXPECT_TRUE(std::ranges::any_of(searched_plans(request), has_link_faults));
+    EXPECT_TRUE(std::ranges::none_of(searched_plans(Request(request).add("network", "loopback")),
+                                     has_link_faults));
+}
+
+TEST(SearchedPlans, GivenOptionsStayFixed) {
+    const std::vector<Plan> plans = searched_plans(Request()
+                                                       .add("faults", "pause,restart")
+                                                       .add("rate", "77")
+                                                       .add("concurrency", "2n")
+                                                       .add("workload", "append")
+                                                       .add("time-limit", "9"));
+
+    EXPECT_THAT(classes_in(plans), ::testing::ElementsAre("pause", "restart"));
+    for (const Plan& plan : plans) {
+        EXPECT_EQ(plan.rate, 77);
+        EXPECT_EQ(plan.concurrency, 2 * plan.nodes);
+        EXPECT_EQ(plan.workload, "append");
+        EXPECT_EQ(plan.time_limit, std::chrono::seconds(9));
+    }
+}
+
+TEST(SearchedPlans, DamageComesWithoutOtherClasses) {
+    const std::vector<Plan> plans = searched_plans(Request().add("faults", "corrupt,pause"));
+
+    EXPECT_THAT(classes_in(plans), ::testing::ElementsAre("corrupt", "pause"));
+    for (const Plan& plan : plans) {
+        EXPECT_EQ(classes_in({plan}).size(), 1U);
+    }
+}
+
+TEST(SearchedPlans, SuitASingleNodeAndNoFaults) {
+    EXPECT_THAT(classes_in(searched_plans(Request().add("faults", "none"))), ::testing::IsEmpty());
+    EXPECT_TRUE(classes_in(searched_plans(Request().add("nodes", "1"))).contains("kill"));
+}
+
+}  // namespace
+}  // namespace squall::harness::request
