@@ -163,7 +163,8 @@ class Checkout:
     def follow(self, text):
         saved, commands = read_page(text)
         for name, content in saved.items():
-            short = content
+            # The verdict of a search of a few seconds would depend on the machine. Its matrix is still parsed.
+            short = content.replace("[suite]\n", '[suite]\nexclude = ["*/search"]\n')
             for key, value in SUITE_FILE_LIMITS.items():
                 short = re.sub(rf"^{key} = .*", f'{key} = "{value}"', short, flags=re.MULTILINE)
             (self.directory / name).write_text(short)
