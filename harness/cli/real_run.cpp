@@ -19,7 +19,9 @@
 #include "harness/remark.hpp"
 #include "harness/report/terminal.hpp"
 #include "harness/report/words.hpp"
+#include "harness/request/plan_check.hpp"
 #include "harness/suite/work/runs_folder.hpp"
+#include "nemesis/restart.hpp"
 
 namespace squall::harness::cli {
 namespace {
@@ -65,6 +67,23 @@ void shrink_failure(const RunOptions& options, const campaign::Trial& trial) {
 }
 
 }  // namespace
+
+std::vector<std::string> classes_to_hit(const RunOptions& options, const Plan& plan) {
+    const std::vector<std::string> words = request::fault_words(options.plan.text("faults"));
+    const auto named = [&words](const std::string& word) {
+        return std::ranges::count(words, word) > 0;
+    };
+    std::vector<std::string> required = plan.fault_classes;
+    std::erase_if(required, [&](const std::string& name) {
+        if (!options.search) {
+            return std::ranges::count(plan.faults, name, &nemesis::PlannedFault::name) == 0;
+        }
+        // The prefix of a user's class is optional in --faults.
+        return named("all") && name != nemesis::upgrade_fault && !named(name) &&
+               !named(name.substr(name.find(':') + 1));
+    });
+    return required;
+}
 
 campaign::Trial conduct(const RunOptions& options,
                         const request::Planner& planner,

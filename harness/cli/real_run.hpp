@@ -5,6 +5,7 @@
 #include <chrono>
 #include <cstdint>
 #include <string>
+#include <vector>
 
 #include "harness/campaign/executor.hpp"
 #include "harness/experiment/election_time.hpp"
@@ -36,6 +37,9 @@ struct RunOptions {
     /// Whether many runs look for one failure, and the other runs are not reported.
     [[nodiscard]] bool hunts() const { return search || until_failure; }
 };
+
+/// Returns the classes that the user named for a search, or those that a replayed plan still has.
+[[nodiscard]] std::vector<std::string> classes_to_hit(const RunOptions& options, const Plan& plan);
 
 /// Runs the plan in `directory`. Concurrent runs show no progress line.
 [[nodiscard]] campaign::Trial conduct(const RunOptions& options,

@@ -24,14 +24,14 @@
 #include "harness/judge/ignored_checks.hpp"
 #include "harness/remark.hpp"
 #include "harness/report/words.hpp"
-#include "harness/request/plan_check.hpp"
 #include "harness/suite/fault_states.hpp"
-#include "nemesis/restart.hpp"
 
 namespace squall::harness::cli {
 namespace {
 
 namespace fs = std::filesystem;
+
+constexpr auto search_overtime = std::chrono::seconds(15);
 
 void delete_run(const std::string& directory) {
     std::error_code ignored;
@@ -49,6 +49,7 @@ struct ClusterSweep {
     std::function<void()> tick = [] {};  ///< Called several times per second.
     std::atomic<int> stop = 0;           ///< The runs obey this counter instead of the user's.
     std::atomic<unsigned> running = 0;
+    std::atomic<unsigned> awaited = 0;  ///< Running plans whose faults end within the overtime.
     std::atomic<std::uint64_t> started = 0;
 
     /// Ends all runs at once, without recovery.
@@ -56,6 +57,30 @@ struct ClusterSweep {
 
     [[nodiscard]] std::string directory_for(const Plan& plan, const std::string& name) const {
         return experiment::make_run_directory(plan, root.empty() ? "" : root + "/" + name);
+    }
+
+    campaign::Trial run_one(std::uint64_t number, const std::atomic<int>& requests) {
+        const Plan plan =
+            options.search ? planner.searched(base + number) : planner.plan(base + number);
+        const std::string name = std::to_string(options.repeat > 0 ? number + 1 : plan.seed);
+        const bool fits =
+            SweepMeter::Clock::now() + plan.time_limit - search_overtime <= meter.until;
+        ++started;
+        ++running;
+        awaited += fits ? 1U : 0U;
+        campaign::Trial trial =
+            conduct(options, planner, plan, directory_for(plan, name), requests);
+        if (options.search && requests == 0 && is_set_aside(trial.results())) {
+            campaign::Trial other =
+                conduct(options, planner, plan, directory_for(plan, name + "-again"), requests);
+            if (repeat_counts(trial.results().verdict, other.results().verdict)) {
+                std::swap(trial, other);
+            }
+            delete_run(other.results().directory);
+        }
+        awaited -= fits ? 1U : 0U;
+        --running;
+        return trial;
     }
 
     /// `take` gets every run, including the abandoned ones, and must keep or delete its directory.
@@ -66,16 +91,9 @@ struct ClusterSweep {
             tick();
         };
         const auto job = [&](std::uint64_t number) {
-            const Plan plan =
-                options.search ? planner.searched(base + number) : planner.plan(base + number);
-            const std::string directory =
-                directory_for(plan, std::to_string(options.repeat > 0 ? number + 1 : plan.seed));
-            ++started;
-            ++running;
             const bool alone = options.jobs == 1 && !options.hunts();
-            auto trial = std::make_shared<campaign::Trial>(
-                conduct(options, planner, plan, directory, alone ? requests : stop));
-            --running;
+            auto trial =
+                std::make_shared<campaign::Trial>(run_one(number, alone ? requests : stop));
             return [&take, &look, trial] {
                 look();
                 take(*trial);
@@ -95,24 +113,6 @@ struct ClusterSweep {
                         job);
     }
 };
-
-/// Returns the classes that the user named for a search, or those that a replayed plan still has.
-std::vector<std::string> classes_to_hit(const RunOptions& options, const Plan& plan) {
-    const std::vector<std::string> words = request::fault_words(options.plan.text("faults"));
-    const auto named = [&words](const std::string& word) {
-        return std::ranges::count(words, word) > 0;
-    };
-    std::vector<std::string> required = plan.fault_classes;
-    std::erase_if(required, [&](const std::string& name) {
-        if (!options.search) {
-            return std::ranges::count(plan.faults, name, &nemesis::PlannedFault::name) == 0;
-        }
-        // The prefix of a user's class is optional in --faults.
-        return named("all") && name != nemesis::upgrade_fault && !named(name) &&
-               !named(name.substr(name.find(':') + 1));
-    });
-    return required;
-}
 
 class FailureHunt {
   public:
@@ -186,11 +186,10 @@ class FailureHunt {
         SweepMeter::clear();
     }
 
-    /// A run that violates liveness is the last to end, so the runs get time beyond the deadline.
+    /// A run that violates liveness is the last to end, so only plans that are too long are cut.
     void tick() {
-        constexpr auto overtime = std::chrono::seconds(15);
-        const bool late = SweepMeter::Clock::now() - overtime > sweep_.meter.until;
-        if (sweep_.stop > 0 || (late && tally_.runs() > sweep_.running)) {
+        const bool late = SweepMeter::Clock::now() - search_overtime > sweep_.meter.until;
+        if (sweep_.stop > 0 || (late && sweep_.awaited == 0 && tally_.runs() > sweep_.running)) {
             sweep_.abandon();
         }
         sweep_.meter.show(tally_.total, sweep_.running);

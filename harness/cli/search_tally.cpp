@@ -26,6 +26,17 @@ bool is_stalled(const Results& results) {
 
 }  // namespace
 
+bool is_set_aside(const Results& results) {
+    return results.verdict == RunVerdict::void_run ||
+           (results.verdict == RunVerdict::unknown && !lacks_only_coverage(results) &&
+            is_stalled(results));
+}
+
+bool repeat_counts(RunVerdict first, RunVerdict repeat) {
+    return repeat == RunVerdict::invalid ||
+           (repeat == RunVerdict::valid && first == RunVerdict::unknown);
+}
+
 SearchTally::Kind SearchTally::count(const Results& results) {
     elapsed += results.elapsed;
     if (results.verdict == RunVerdict::void_run) {
@@ -41,7 +52,7 @@ SearchTally::Kind SearchTally::count(const Results& results) {
         return Kind::void_run;
     }
     const bool unknown = results.verdict == RunVerdict::unknown;
-    if (unknown && !lacks_only_coverage(results) && is_stalled(results)) {
+    if (is_set_aside(results)) {
         ++stalled;
         return Kind::stalled;
     }

@@ -12,6 +12,14 @@
 
 namespace squall::harness::cli {
 
+/// Returns whether the run was void or stalled. Either can hide a violation, so a search repeats
+/// its plan once.
+[[nodiscard]] bool is_set_aside(const Results& results);
+
+/// Returns whether the repeat replaces the run that was set aside. A pass does not replace a void
+/// run, because the system may have caused it.
+[[nodiscard]] bool repeat_counts(RunVerdict first, RunVerdict repeat);
+
 struct SearchTally {
     /// In the order in which a run is worth keeping as the example of an unknown search.
     enum class Kind : std::uint8_t { valid, void_run, uncovered, stalled, undecided };

@@ -145,6 +145,9 @@ std::vector<std::string> repeat_arguments(std::uint64_t failed, std::uint64_t ru
     // Laplace's rule of succession allows for the uncertainty of a rate from few runs.
     constexpr double miss_max = 0.005;
     constexpr std::uint64_t repeats_max = 400;
+    // A plan with fewer runs was chosen for its failures, so the missing runs count as passes.
+    constexpr std::uint64_t sample_min = 10;
+    runs = runs == 0 ? 0 : std::max(runs, sample_min);
     const std::uint64_t passed = runs - std::min(runs, failed);
     constexpr std::uint64_t step = 20;  // Rounding up leaves a margin for a different load.
     std::uint64_t repeats = 0;
@@ -156,9 +159,8 @@ std::vector<std::string> repeat_arguments(std::uint64_t failed, std::uint64_t ru
 }
 
 std::vector<std::string> replay_flags(const Results& results) {
-    const bool searched = results.plan.swarm && results.plan_given;
     if (results.command != "run" || results.verdict != RunVerdict::invalid ||
-        (!searched && !results.reproduction)) {
+        (!results.plan_given && !results.reproduction)) {
         return {};
     }
     const Reproduction measured = results.reproduction.value_or(Reproduction{});

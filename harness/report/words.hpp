@@ -46,7 +46,7 @@ inline constexpr std::string_view state_machine_system = "state-machine";
 /// many of its `runs`. Both are 0 without a measurement.
 [[nodiscard]] std::vector<std::string> repeat_arguments(std::uint64_t failed, std::uint64_t runs);
 
-/// Returns those flags for a real failure that was searched or measured, and otherwise none.
+/// Returns those flags for a real failure of a given or measured plan, and otherwise none.
 [[nodiscard]] std::vector<std::string> replay_flags(const Results& results);
 
 /// "etcd (etcd Version: 3.4.23)", in one line.

@@ -60,6 +60,13 @@ void Planner::read_stored(const std::string& file) {
             file);
     }
     leave_out_clocks();
+    // The cell of a suite has no pace yet, and gets that of a single run.
+    if (request_.tier == Tier::processes && common_.episode_gap == Duration{} &&
+        common_.fault_interval == Plan().fault_interval &&
+        layout_of(common_) == FaultLayout::episodes) {
+        common_.fault_interval = nemesis::usual_episode_interval(common_.timing.election_max);
+        common_.episode_gap = nemesis::episode_gap(common_.timing.election_max);
+    }
     if (!common_.audit) {
         choose_audit(common_);
     }
@@ -148,8 +155,12 @@ FaultLayout Planner::layout_of(const Plan& plan) const {
     const Duration usual = Plan().fault_interval;
     const bool slow =
         plan.fault_interval > usual || (plan.fault_interval == usual && request_.has("interval"));
+    // A short interval asks for more faults than episodes of three classes can hold.
+    const bool storm =
+        plan.fault_interval < usual && plan.fault_classes.size() > 3 &&
+        (request_.has("interval") || (request_.has("like") && common_.episode_gap == Duration{}));
     // The operator's procedures span the run, and bring their own network faults.
-    return (request_.tier == Tier::processes || slow || plan.nodes == 2) &&
+    return ((request_.tier == Tier::processes && !storm) || slow || plan.nodes == 2) &&
                    std::ranges::count(plan.fault_classes, "operator") == 0 &&
                    nemesis::fits_episodes(plan.fault_classes.size(), plan.time_limit, timeout)
                ? FaultLayout::episodes

@@ -23,15 +23,21 @@ bool is_transient(const nemesis::PlannedFault& fault) {
     return std::ranges::count(names, fault.name) > 0;
 }
 
-}  // namespace
+/// Such a fault belongs to no burst, and would join all of them into one.
+bool is_background(const nemesis::PlannedFault& fault) {
+    return fault.name == "packet" && fault.shape == "delay" && fault.at == Time{};
+}
 
-std::optional<Plan> last_burst(const ObservedRun& run) {
+std::optional<Plan> bare_burst(const ObservedRun& run) {
     const Duration election = run.plan.timing.election_max;
     Plan plan = run.plan;
     plan.faults.clear();
     plan.fault_classes.clear();
     Time end{};
     for (const nemesis::PlannedFault& fault : run.plan.faults) {
+        if (is_background(fault)) {
+            continue;
+        }
         if (!fault.continues && fault.at > end) {
             if (fault.at >= run.violation.value_or(run.plan.time_limit)) {
                 break;
@@ -56,8 +62,25 @@ std::optional<Plan> last_burst(const ObservedRun& run) {
     return plan;
 }
 
+Plan with_background(Plan plan, const Plan& original) {
+    for (nemesis::PlannedFault fault : original.faults) {
+        if (is_background(fault)) {
+            fault.duration = plan.time_limit;
+            plan.faults.insert(plan.faults.begin(), std::move(fault));
+        }
+    }
+    return plan;
+}
+
+}  // namespace
+
+std::optional<Plan> last_burst(const ObservedRun& run) {
+    const std::optional<Plan> plan = bare_burst(run);
+    return plan ? std::optional(with_background(*plan, run.plan)) : std::nullopt;
+}
+
 std::optional<Plan> last_burst_repeated(const ObservedRun& run) {
-    const std::optional<Plan> once = last_burst(run);
+    const std::optional<Plan> once = bare_burst(run);
     if (!once || !std::ranges::all_of(once->faults, is_transient)) {
         return std::nullopt;
     }
@@ -68,7 +91,8 @@ std::optional<Plan> last_burst_repeated(const ObservedRun& run) {
         return std::nullopt;
     }
     Plan plan = *once;
-    const auto ids = std::ranges::max_element(plan.faults, {}, &nemesis::PlannedFault::id)->id + 1;
+    const auto ids =
+        std::ranges::max_element(run.plan.faults, {}, &nemesis::PlannedFault::id)->id + 1;
     for (std::uint32_t copy = 1; copy < copies; ++copy) {
         for (nemesis::PlannedFault fault : once->faults) {
             fault.id += copy * ids;
@@ -78,7 +102,7 @@ std::optional<Plan> last_burst_repeated(const ObservedRun& run) {
         }
         plan.time_limit += period;
     }
-    return plan;
+    return with_background(std::move(plan), run.plan);
 }
 
 }  // namespace squall::harness::shrink

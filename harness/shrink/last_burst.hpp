@@ -9,6 +9,7 @@
 namespace squall::harness::shrink {
 
 /// Returns the run's plan with only that burst, moved to the start, or nothing if there is none.
+/// The background latency stays.
 [[nodiscard]] std::optional<Plan> last_burst(const ObservedRun& run);
 
 /// As above, with two to five copies. Returns nothing if they would take much longer than the run,

@@ -13,6 +13,7 @@
 #include "harness/request/plan_check.hpp"
 #include "harness/request/resolve.hpp"
 #include "harness/tier.hpp"
+#include "nemesis/episodes.hpp"
 
 namespace squall::harness::suite {
 namespace {
@@ -217,6 +218,11 @@ class Expander {
                             file_name_,
                             configuration.name,
                             program.name));
+        }
+        if (!simulated && cell.request.has("interval") &&
+            plan.fault_interval == Plan().fault_interval) {
+            // Otherwise the planner would take this interval for the default, and shorten it.
+            plan.episode_gap = nemesis::episode_gap(plan.timing.election_max);
         }
         const systems::Profile profile(plan, cell.tier, machine);
         // As in `squall run`, the flag adds the class; the key leaves that to the profiles.

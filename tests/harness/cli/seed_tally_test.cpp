@@ -97,6 +97,16 @@ TEST(SearchVerdict, OnlyAFewRunsMayStallOrBeVoid) {
     EXPECT_EQ(search_with(20, of(void_run)).verdict(), void_run);
 }
 
+TEST(SearchVerdict, ARepeatMayConvictButDoesNotExcuseAVoidRun) {
+    using enum RunVerdict;
+    EXPECT_TRUE(is_set_aside(served_run(unknown, "progress", 1)));
+    EXPECT_FALSE(is_set_aside(served_run(unknown, "progress")));
+    EXPECT_TRUE(repeat_counts(unknown, invalid));
+    EXPECT_TRUE(repeat_counts(unknown, valid));
+    EXPECT_FALSE(repeat_counts(unknown, void_run));
+    EXPECT_FALSE(repeat_counts(void_run, valid));
+}
+
 TEST(SearchVerdict, AnUndecidedCheckIsNeverValid) {
     using enum RunVerdict;
     EXPECT_EQ(search_with(1, served_run(unknown, "linearizable", 1)).verdict(), unknown);

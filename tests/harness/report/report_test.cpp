@@ -74,7 +74,9 @@ TEST(Report, PlanFromAFileIsAskedForByItsFile) {
     EXPECT_EQ(reproduce_command(results).find("--plan"), std::string::npos);
 
     results.plan_given = true;
-    EXPECT_EQ(reproduce_command(results), "scripts/squall run --plan plan.json");
+    EXPECT_EQ(reproduce_command(results),
+              "scripts/squall run --plan plan.json --repeat 200 --until-failure");
+    results.verdict = RunVerdict::valid;
     results.directory = "runs/with space";
     EXPECT_EQ(reproduce_command(results), "scripts/squall run --plan 'runs/with space/plan.json'");
 }

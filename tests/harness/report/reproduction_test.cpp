@@ -80,6 +80,7 @@ TEST(WaysAgain, AfterShrinkingWhatIsLeftComesFirstWithItsRate) {
 TEST(WaysAgain, RarerFailuresAreRepeatedMoreOften) {
     EXPECT_EQ(repeat_arguments(10, 10)[1], "20");
     EXPECT_EQ(repeat_arguments(3, 10)[1], "40");
+    EXPECT_EQ(repeat_arguments(1, 1)[1], "140");
     EXPECT_EQ(repeat_arguments(0, 0)[1], "200");
     EXPECT_EQ(repeat_arguments(0, 30)[1], "400");
 }

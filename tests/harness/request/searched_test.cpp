@@ -32,6 +32,23 @@ std::set<std::string> classes_in(const std::vector<Plan>& plans) {
     return classes;
 }
 
+TEST(RealPace, ACellGetsShortRestsOrAStorm) {
+    Plans fixtures;
+    Plan cell = Planner(Request(), fixtures.machine).common();
+    const Duration rest = cell.fault_interval;
+    fixtures.machine.read_plan = [&cell](const std::string&) { return cell; };
+    const auto drawn = [&](const char* option, const char* value) {
+        return Planner(Request().add(option, value), fixtures.machine).plan(1);
+    };
+
+    cell.fault_interval = Plan().fault_interval;
+    EXPECT_EQ(drawn("like", "cell.json").fault_interval, rest);
+    EXPECT_GT(drawn("like", "cell.json").episode_gap, Duration{});
+    cell.fault_interval /= 2;
+    EXPECT_EQ(drawn("like", "cell.json").episode_gap, Duration{});
+    EXPECT_EQ(drawn("interval", "1.5").episode_gap, Duration{});
+}
+
 TEST(SearchedPlans, OurRaftGetsItsProceduresAndSettings) {
     const std::vector<Plan> plans = searched_plans({});
 

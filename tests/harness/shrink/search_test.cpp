@@ -166,6 +166,20 @@ TEST(LastBurst, IsRepeatedWithItsTriggersUnlessItsEffectsLast) {
     EXPECT_FALSE(last_burst_repeated(run));
 }
 
+TEST(LastBurst, IsFoundUnderBackgroundLatency) {
+    ObservedRun run = searched_run();
+    const nemesis::PlannedFault latency{
+        .id = 8, .name = "packet", .shape = "delay", .duration = run.plan.time_limit};
+    run.plan.faults.insert(run.plan.faults.begin(), latency);
+
+    const Plan plan = last_burst_repeated(run).value();
+
+    ASSERT_EQ(plan.faults.size(), 11U);
+    EXPECT_EQ(plan.faults[0].duration, plan.time_limit);
+    EXPECT_EQ(std::ranges::count(plan.faults, latency.id, &nemesis::PlannedFault::id), 1);
+    EXPECT_EQ(last_burst(run).value().faults.size(), 3U);
+}
+
 RC_GTEST_PROP(Search, ASearchedPlanYieldsToTheVariantThatFails, ()) {
     const std::size_t needed = *rc::gen::element(2U, 6U, 10U);
     Course course{.can_fail = [needed](const Plan& plan) {

@@ -11,10 +11,12 @@ from pathlib import Path
 
 SQUALL = sys.argv[1]
 # A correct id generator, except that the first node to find the file `crash` exits. With `--out void`, seed 1
-# fails to start after seed 2 has failed.
+# fails to start after seed 2 has failed. With `--out once`, only its first run fails to start.
 NODE = """
 import json, os, sys, time
 where = os.environ["SQUALL_DATA_DIR"]
+if "/once/1/" in where:
+    sys.exit(7)
 while "/void/1/" in where:
     if os.path.exists(where.replace("/void/1/", "/void/2/") + "/../../../violation.txt"):
         sys.exit(7)
@@ -122,6 +124,11 @@ def killed_search(folder):
     assert "no-crash" in summary.read_text()
 
 
+def search_repeats_a_void_run(folder):
+    output = squall(folder, 1, RUN + " --search --seeds 1 --faults none --time-limit 300 --no-shrink --out once")
+    assert "no-crash" in output and not list(folder.glob("once/1*")), output
+
+
 def violation_behind_a_void_seed(folder):
     output = squall(folder, 1, RUN + " --faults none --time-limit 300 --init-timeout 120 --seeds 2 --jobs 2 --out void")
     assert "VOID" in output and read(folder / "void/2/results.json")["verdict"] == "invalid", output
@@ -139,6 +146,7 @@ def check(case):
 
 
 CASES = [calibration_of_a_run, calibration_of_seeds, calibration_of_a_suite, measurements_are_stored,
-         interrupted_suite, killed_suite, searched_suite, killed_search, violation_behind_a_void_seed]
+         interrupted_suite, killed_suite, searched_suite, killed_search, violation_behind_a_void_seed,
+         search_repeats_a_void_run]
 with ThreadPoolExecutor(len(CASES)) as pool:  # The cases mostly wait.
     list(pool.map(check, CASES))
