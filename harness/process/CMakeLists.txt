@@ -59,6 +59,7 @@ squall_library(
           socket/careless_machines.cpp
           startup.cpp
           stdio/service_link.cpp
+          stdio/stdio_links.cpp
           stdio/stdio_members.cpp
           stdio/stdio_node.cpp
           stdio/stdio_observer.cpp

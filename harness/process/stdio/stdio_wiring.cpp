@@ -14,8 +14,8 @@
 #include "harness/maelstrom/messages.hpp"
 #include "harness/maelstrom/remarks.hpp"
 #include "harness/os/timer.hpp"
-#include "harness/process/link/link_queue.hpp"
 #include "harness/process/stdio/service_link.hpp"
+#include "harness/process/stdio/stdio_links.hpp"
 #include "harness/process/stdio/stdio_members.hpp"
 #include "harness/process/stdio/stdio_node.hpp"
 #include "harness/process/stdio/stdio_observer.hpp"
@@ -34,14 +34,6 @@ constexpr auto look_interval = std::chrono::milliseconds(50);
 /// The first election may take that long: Maelstrom's tutorial waits up to 4 s for each.
 constexpr auto silence_bound = std::chrono::seconds(10);
 
-/// One direction between two nodes.
-struct Lane {
-    Lane(Link link, std::uint64_t seed) : state{link, history::Stream(seed, "links")} {}
-
-    LinkState state;
-    LinkQueue queue{state, LinkQueue::Begins::with_a_message};
-};
-
 class StdioWiring final : public Wiring {
   public:
     StdioWiring(asio::io_context& io, const Plan& plan, const StdioOptions& options, News news)
@@ -51,8 +43,8 @@ class StdioWiring final : public Wiring {
           news_(std::move(news)),
           names_(plan),
           exchange_(names_),
+          links_(io, plan, [this](NodeId to, std::string_view lines) { deliver(to, lines); }),
           services_(io, plan, [this](NodeId to, std::string_view line) { on_response(to, line); }),
-          lane_timer_(io),
           look_timer_(io) {
         habits_.replicated = plan.workload != "unique-ids";
         if (changes_members(plan)) {
@@ -67,14 +59,6 @@ class StdioWiring final : public Wiring {
         }
         if (!plan.leader_pattern.empty()) {
             pattern_.emplace(plan.leader_pattern);
-        }
-        for (NodeId from = 1; from <= plan.nodes; ++from) {
-            for (NodeId to = 1; to <= plan.nodes; ++to) {
-                if (from != to) {
-                    const Link link{from, to};
-                    lanes_.try_emplace(link, link, plan.seed).first->second.state.rule = standing();
-                }
-            }
         }
     }
 
@@ -168,12 +152,7 @@ class StdioWiring final : public Wiring {
                 }
                 break;
         }
-        for (auto& [link, lane] : lanes_) {
-            if (link.to == node) {
-                lane.state.receiver_running =
-                    change == NodeChange::started || change == NodeChange::resumed;
-            }
-        }
+        links_.set_running(node, change == NodeChange::started || change == NodeChange::resumed);
     }
 
     void invoke(const Invocation& invocation) override { take(exchange_.invoke(invocation)); }
@@ -185,44 +164,21 @@ class StdioWiring final : public Wiring {
 
     void apply_links(std::map<Link, LinkRule> rules,
                      std::function<void(LinkReadings)> done) override {
-        LinkReadings readings;
-        for (const auto& [link, lane] : lanes_) {
-            readings.emplace(link, lane.state.counters);
-        }
-        for (const auto& [link, rule] : rules) {
-            Lane& lane = lanes_.at(link);
-            lane.state.set_rule(nemesis::combine(standing(), rule));
-            if (rule.cut) {
-                lane.queue.cut();
-            }
-        }
-        asio::post(io_, [done = std::move(done), readings = std::move(readings)]() mutable {
+        asio::post(io_, [done = std::move(done), readings = links_.apply(rules)]() mutable {
             done(std::move(readings));
         });
     }
 
     void watch_messages(const std::function<void(const Triggered&)>& report) override {
-        triggers_.report = report;
-        for (auto& [link, lane] : lanes_) {
-            lane.state.triggers = &triggers_;
-        }
+        links_.watch(report);
     }
 
-    void arm(FaultId id, const nemesis::Trigger& trigger) override {
-        triggers_.armed.arm(id, trigger);
-    }
+    void arm(FaultId id, const nemesis::Trigger& trigger) override { links_.arm(id, trigger); }
 
-    void disarm(FaultId id) override {
-        triggers_.armed.disarm(id);
-        forward_all();
-    }
+    void disarm(FaultId id) override { links_.disarm(id); }
 
     [[nodiscard]] std::vector<checker::Check> checks() const override {
-        std::uint64_t duplicated = 0;
-        for (const auto& [link, lane] : lanes_) {
-            duplicated += lane.state.counters.duplicated;
-        }
-        std::vector<checker::Check> found{breaches_.check(duplicated > 0)};
+        std::vector<checker::Check> found{breaches_.check(links_.any_duplicated())};
         if (pattern_) {
             for (const auto& [id, node] : nodes_) {
                 node.log().report_gap(id, found.front());
@@ -262,12 +218,6 @@ class StdioWiring final : public Wiring {
     void conclude(RunRecord& record) override { observer_.conclude(record); }
 
   private:
-    [[nodiscard]] LinkRule standing() const {
-        LinkRule rule;
-        rule.delay = plan_.latency;
-        return rule;
-    }
-
     void on_line(NodeId from, std::string_view line) {
         const auto read = maelstrom::read_envelope(line);
         if (const auto* problem = std::get_if<std::string>(&read)) {
@@ -346,31 +296,12 @@ class StdioWiring final : public Wiring {
             deliver(to, message);
             return;
         }
-        Lane& lane = lanes_.at({from, to});
-        if (lane.queue.full()) {
+        const Link link{from, to};
+        if (links_.full(link)) {
             breaches_.add(from, Breach::flood, {});
             return;
         }
-        const Clock::time_point now = Clock::now();
-        lane.queue.arrive(
-            message,
-            now,
-            observer_.carry(lane.state.link, type, message, nodes_.at(to)),
-            lane.state.needs_kinds() ? nemesis::json_message_kind(type, message) : "");
-        forward(lane, now);
-        arm_lane_timer();
-    }
-
-    void forward(Lane& lane, Clock::time_point now) {
-        // What is due at once may be more than the queue hands over in one go.
-        while (true) {
-            lane.queue.advance(now);
-            const std::string bytes = lane.queue.take();
-            if (bytes.empty()) {
-                return;
-            }
-            deliver(lane.state.link.to, bytes);
-        }
+        links_.send(link, type, message, observer_.carry(link, type, message, nodes_.at(to)));
     }
 
     void deliver(NodeId to, std::string_view bytes) {
@@ -379,30 +310,6 @@ class StdioWiring final : public Wiring {
         if (delivery == StdioNode::Delivery::unread && !receiver.paused()) {
             breaches_.add(to, Breach::input_unread, {});
         }
-    }
-
-    void arm_lane_timer() {
-        std::optional<Clock::time_point> due;
-        for (const auto& [link, lane] : lanes_) {
-            const auto next = lane.queue.next_due();
-            due = due && (!next || *due <= *next) ? due : next;
-        }
-        if (!due || (lane_due_ && *lane_due_ <= *due)) {
-            return;
-        }
-        lane_due_ = due;
-        os::call_at(lane_timer_, *due, [this] {
-            lane_due_.reset();
-            forward_all();
-        });
-    }
-
-    void forward_all() {
-        const Clock::time_point now = Clock::now();
-        for (auto& [link, lane] : lanes_) {
-            forward(lane, now);
-        }
-        arm_lane_timer();
     }
 
     /// Carries a request to its node, or from node to node until one takes it or none is left.
@@ -490,12 +397,9 @@ class StdioWiring final : public Wiring {
     const NodeNames names_;
     maelstrom::Exchange exchange_;
     maelstrom::BreachLog breaches_;
-    LinkTriggers triggers_;
-    std::map<Link, Lane> lanes_;
+    StdioLinks links_;
     StdioObserver observer_{plan_};
     ServiceLink services_;
-    asio::steady_timer lane_timer_;
-    std::optional<Clock::time_point> lane_due_;
     asio::steady_timer look_timer_;
     std::map<NodeId, StdioNode> nodes_;
     std::optional<StdioMembers> members_;
