@@ -78,8 +78,8 @@ Mix::Mix(const Plan& plan)
       varies_(plan.mix_period > Duration{} && plan.availability == 0 && can_only_read(plan)) {}
 
 void Mix::advance(Time now, const nemesis::ActiveFaults& faults) {
-    if (!varies_ || now >= plan_.time_limit) {
-        stop();
+    // The time limit must not matter here, because a realised plan may have a longer one.
+    if (!varies_) {
         return;
     }
     period_ = static_cast<std::uint64_t>(now / plan_.mix_period);

@@ -1,6 +1,6 @@
 // The share of writes that each node gets, which is redrawn every Plan::mix_period. A write can
 // hide a stale read, because it makes a deposed leader wait for its log, so some nodes get only
-// reads. After the main phase or its time limit, the workload's own mix applies. Part of Run; pure.
+// reads. After the main phase, the workload's own mix applies. Part of Run; pure.
 #pragma once
 
 #include <cstdint>

@@ -57,7 +57,7 @@ TEST(Mix, EveryWorkloadWithReadsFollowsIt) {
 
         for (const history::Event& event : fake_run(plan, {.fails = 1}).events) {
             mix.advance(event.time, {});
-            if (event.type == history::EventType::invoke &&
+            if (event.type == history::EventType::invoke && event.time < plan.time_limit &&
                 mix.of(event.node) == Blend::only_reads) {
                 ++only_reads;
                 EXPECT_FALSE(is_write(event)) << plan.workload;

@@ -155,6 +155,23 @@ TEST(Triggers, ARealisedPlanNamesTheKindAndReplaysExactly) {
     }
 }
 
+TEST(Triggers, ARunThatOutlastedItsTimeLimitReplaysExactly) {
+    Plan plan = plan_awaiting_a_vote({{"partition", TriggerTarget::source}});
+    plan.fault_classes = {"pause"};  // No entry has this class, so it is retried.
+    plan.retry_faults = true;
+    plan.mix_period = milliseconds(200);
+    const RunRecord record = simulate(plan).record;
+
+    ASSERT_GT(record.realised.time_limit, plan.time_limit);
+    // The note that ends the phase and the end of the last fault may change places.
+    const auto comparable = [end = record.realised.time_limit](RunRecord each) {
+        std::erase_if(each.events,
+                      [end](const history::Event& event) { return event.time >= end; });
+        return history_text(each);
+    };
+    EXPECT_EQ(comparable(simulate(record.realised).record), comparable(record));
+}
+
 TEST(Triggers, ShrinkingOffersTheTimeOfTheEvent) {
     const RunRecord record =
         simulate(plan_awaiting_a_vote({{"kill", TriggerTarget::source}})).record;
