@@ -11,6 +11,19 @@ constexpr std::uint32_t sweep_readers_per_node = 2;
 constexpr std::uint32_t sweep_readers_min = 4;
 constexpr Duration pause_after_failed_read = std::chrono::milliseconds(20);
 
+/// Each read of raft-node waits for a round of heartbeats, which concurrent reads share. Other
+/// systems may need a process per reader, a swarm plan may limit the clients, and older plans keep
+/// their histories.
+std::uint32_t sweep_readers(const Plan& plan, KeyNumber keys) {
+    constexpr KeyNumber keys_per_reader = 400;
+    constexpr std::uint32_t per_node_max = 8;
+    const std::uint32_t wanted = plan.clients_back_off && !plan.swarm && traits_of(plan).raft_node
+                                     ? keys / keys_per_reader
+                                     : 0;
+    return std::max(std::clamp(wanted, sweep_readers_per_node, per_node_max) * plan.nodes,
+                    sweep_readers_min);
+}
+
 }  // namespace
 
 ReadSweep::ReadSweep(const Plan& plan, const WriteOnceKeys& keys, Operations& operations)
@@ -24,7 +37,7 @@ void ReadSweep::start(Time now, std::vector<SweepLane> lanes, SweepOptions optio
     for (SweepLane& lane : lanes_) {
         std::ranges::reverse(lane.keys);  // Readers take them from the back.
     }
-    while (readers_.size() < std::max(sweep_readers_per_node * plan_.nodes, sweep_readers_min)) {
+    while (readers_.size() < sweep_readers(plan_, keys_.count())) {
         readers_.push_back({operations_.new_session()});
     }
     for (std::size_t index = 0; index < readers_.size() && !lanes_.empty(); ++index) {
