@@ -3,7 +3,8 @@ import re
 
 from webdriver import Browser
 
-KEYS = {"ArrowDown": "\ue015", "ArrowRight": "\ue014", "Home": "\ue011", "End": "\ue010", "Enter": "\ue007"}
+KEYS = {"ArrowUp": "\ue013", "ArrowDown": "\ue015", "ArrowRight": "\ue014", "Home": "\ue011", "End": "\ue010",
+        "Enter": "\ue007"}
 
 PICTURE = "return document.querySelector('.timeline canvas').toDataURL().length + document.querySelector('.timeline canvas').toDataURL().slice(-4000);"
 
@@ -104,9 +105,15 @@ def read_story(browser: Browser) -> list[str]:
     current = "return [...document.querySelectorAll('ol.story li')].findIndex((li) => li.matches('.current'));"
     reader.expect("the diagram has arrows", len(browser.all("svg.sequence .arrow")) > 5)
     reader.expect("the story tells of an election", "wins term" in reader.text("ol.story"))
-    reader.expect("the story ends with the violation", browser.all("ol.story li:last-child.violation.decisive"))
+    reader.expect("the story has the violation", len(browser.all("ol.story li.violation.decisive")) == 1)
+    # The story continues for 5 ms, and its times are rounded.
+    times = browser.run("""return [...document.querySelectorAll("ol.story :is(.violation, .violation ~ li) time")]
+                             .map((time) => parseFloat(time.textContent));""")
+    reader.expect("the story ends soon after the violation", times and times[-1] - times[0] < 0.0065)
     browser.type(story, KEYS["End"])
     reader.expect("End goes to the last sentence", browser.run(current) == len(sentences) - 1)
+    for _ in times[1:]:
+        browser.type(story, KEYS["ArrowUp"])
     reader.expect("a sentence shows in the diagram", browser.all(".sequence .rule.violation.current"))
     browser.type(story, KEYS["Home"])
     browser.type(story, KEYS["ArrowDown"])

@@ -84,8 +84,10 @@ def check_the_checker(browser: webdriver.Browser, page: Path, scratch: Path) -> 
 
 def check_reports(test: Test, squall: str, scratch: Path) -> None:
     valid = pages.simulate(squall, scratch / "valid", 1, "--time-limit", "12")
+    # This run must contain all that read_timeline looks for, such as an exit after a disk error.
     failing = pages.simulate(squall, scratch / "failing", 5, "--bug", "stale-read")
     shrunk = failing.parent / "shrunk" / "report.html"
+    # This run must also violate linearizability, or its page has no counterexample.
     traced = pages.simulate(squall, scratch / "traced", 3, "--bug", "no-uptodate")
     hostile = pages.hostile(squall, failing.parent, scratch / "hostile")
     check_the_checker(test.browser, failing, scratch)
@@ -107,7 +109,10 @@ def check_reports(test: Test, squall: str, scratch: Path) -> None:
             xml.etree.ElementTree.parse(picture)
             assert "(report.svg)" in (page.parent / "report.md").read_text(), name
     assert shrunk.stat().st_size < SHRUNK_BYTES_MAX, "the page of a shrunk run is large"
-    for name, page, read in (("failing-read", failing, read_timeline), ("shrunk-read", shrunk, read_story)):
+    # In this story, the node applies the missing entry just after the violation.
+    continued = pages.simulate(squall, scratch / "continued", 1, "--bug", "stale-read").parent / "shrunk/report.html"
+    for name, page, read in (("failing-read", failing, read_timeline), ("shrunk-read", shrunk, read_story),
+                             ("continued-read", continued, read_story)):
         test.browser.open(page)
         test.serves(name, read(test.browser))
     for name, page, read in (("failing-glance", failing, read_failure), ("valid-worth", valid, read_worth)):
