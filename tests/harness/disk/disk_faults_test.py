@@ -243,6 +243,17 @@ class CrashPoints(Runs):
                     "after a crash in its first start", "the header is damaged")
         self.assertNotIn("harness failed", self.output)
 
+    def test_a_service_can_decline_crashes_in_its_first_start(self):
+        systems = ROOT / "harness/systems"
+        definition = (systems / "raft-node-service.toml").read_text().replace("{folder}", str(systems))
+        for setting, crashes in (("", True), ("crash_in_first_start = false\n", False)):
+            plan = self.plan([self.kill(0, event="start", node=1, skip=1)], system="service", service_file="s.toml",
+                             service=definition.replace("[node]\n", "[node]\n" + setting), network="loopback", nodes=1,
+                             time_limit_ms=300, rate=600, audit=False, write_once_rate=0, fault_classes=[],
+                             program=[str(SQUALL.parent / "raft-node")])
+            self.expect(0, plan, env={"PATH": f"{SQUALL.parent}:{os.environ['PATH']}"})
+            self.assertEqual("kill n1, at start" in (self.run_directory / "history.jsonl").read_text(), crashes)
+
     def test_a_held_write_never_takes_effect(self):
         plan = self.store("compacting-in-place", [self.kill(1, event="write", kind="snapshot")], time_limit_ms=120_000)
         self.expect(1, [*plan, "--until-violation"], "JSONDecodeError")

@@ -82,9 +82,21 @@ class Commands(unittest.TestCase):
     def test_a_suite_measures_elections(self):
         # The store does not replicate, so it fails over at once, and its run fails and is kept.
         output = self.suite(1, f"bin = '{EXAMPLES}/store.py'", "tiers = 'process'\nnodes = 3\nprofiles = 'pause'")
+        self.assertNotIn("the measurement failed", output)
         measured = float(re.search(r"failover took at most (\S+) s", output)[1])
         plan = next(self.folder.glob("runs/suite-*/**/run/plan.json")).read_text()
         self.assertEqual(float(re.search(r'"election_max_ms": *([\d.]+)', plan)[1]), round(1000 * measured))
+
+    def test_a_failed_calibration_names_its_reason_and_the_remedy(self):
+        for program, reason in (("/bin/false", "the program could not be run"),
+                                (EXAMPLES / "store.py", 'no failover happened in .* of "pause n')):
+            command = [SQUALL, "run", "--seed", "1", "--nodes", "1", "--faults", "pause", "--bin", program]
+            with subprocess.Popen(command, cwd=self.folder, text=True, stdout=subprocess.DEVNULL,
+                                  stderr=subprocess.PIPE) as run:
+                warning = next((line for line in run.stderr if "the measurement failed" in line), "")
+                run.terminate()
+                run.communicate()
+            self.assertRegex(warning, f"warning: .* because {reason}.*; set --election-timeout")
 
     def test_the_printed_command_gives_the_same_plan(self):
         output = self.squall(1, "run --swarm --seed 1 --nodes n1,n2,n3 --time-limit 1 --faults none --keys 1 --out a",
