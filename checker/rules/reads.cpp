@@ -44,8 +44,8 @@ void check_read(Cluster& cluster,
         return;  // A leader gave it a read index, and that response was checked.
     }
     // A transfer ends the lease, because its target may be elected at once.
-    const bool leased =
-        node.lease > Duration{} && (process.transferred == 0 || process.transferred >= read.moment);
+    const bool transferred = process.transferred != 0 && process.transferred < read.moment;
+    const bool leased = node.lease > Duration{} && !transferred;
     const auto confirms = [&](NodeId voter) {
         // A follower's request acknowledges the leader.
         if (voter == node.id || (response != nullptr && voter == response->to)) {
@@ -62,6 +62,12 @@ void check_read(Cluster& cluster,
                fmt::format("although no quorum had acknowledged it as leader {}",
                            leased ? "within the lease" : "since the read arrived"),
                process.last_response);
+        // This case of a leased read can be judged without the nodes' clocks.
+        if (transferred) {
+            report(Rule::lease_after_transfer,
+                   "without a quorum, although its leadership transfer had ended the lease",
+                   process.last_response);
+        }
     }
 }
 

@@ -77,6 +77,7 @@ enum class Rule : std::uint8_t {
     persistent_log,
     read_committed,
     read_quorum,
+    lease_after_transfer,
     pre_vote,
     check_quorum,
     answer_candidates,

@@ -33,7 +33,8 @@ void RuleChecker::Parts::sent(Node& node, const Message& message) {
         voting.response_sent(node, message);
     } else if (message.kind == Kind::read_request || message.kind == Kind::read_response) {
         read_message_sent(cluster, node, message);
-    } else if (message.kind == Kind::transfer && node.process.transferred == 0) {
+    } else if (message.kind == Kind::transfer && node.process.transferred == 0 &&
+               node.led.upper_bound(message.term) == node.led.end()) {
         node.process.transferred = cluster.moment;
     }
 }
@@ -73,6 +74,7 @@ void RuleChecker::Parts::infer_from_sent(Node& node, const Message& message) {
     if (is_leader_request(message.kind)) {
         if (node.led.insert(message.term).second) {
             voting.leads(node, message.term, keep(message));
+            node.process.transferred = 0;
             node.process.stable_at = node.now;
             cluster.led_term = std::max(cluster.led_term, message.term);
         }

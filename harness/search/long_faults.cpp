@@ -64,7 +64,7 @@ void draw_lasting_fault(Draws& draws,
     plan.time_limit = at + 27 * timeout + 2 * plan.operation_timeout;
     plan.rate = std::min(plan.rate, std::ceil(3 / history::to_seconds(timeout)));
     if (const auto bound = bounded ? availability_bound(plan, {}, 2 * plan.rate) : std::nullopt) {
-        plan.time_limit = at + bound->bound + 5 * timeout;
+        plan.time_limit = at + bound->bound + 8 * timeout;
     }
     std::erase_if(plan.faults,
                   [](const auto& fault) { return fault.name == "disk" && fault.continues; });
@@ -82,13 +82,15 @@ void draw_lasting_fault(Draws& draws,
                   plan,
                   scope);
         plan.time_limit += 6 * timeout;
-    } else if (broken && possible.has(Feature::transfer) && draws.percent(40)) {
-        // The leader has not noticed the failure yet.
+    } else if (broken && possible.has(Feature::transfer) && draws.percent(75)) {
+        // Either the machine leads when it fails, or it is made the successor of a leader that has
+        // not noticed the failure yet.
+        const bool leads = draws.percent(plan.faults.back().name == "disk" ? 80 : 25);
         plan.faults.push_back({.id = 2,
                                .name = "transfer",
                                .shape = "follower",
-                               .at = at + draws.share(timeout, 0, 20),
-                               .duration = timeout,
+                               .at = leads ? at * 3 / 4 : at + draws.share(timeout, 0, 20),
+                               .duration = leads ? at / 5 : timeout,
                                .nodes = {focus}});
     }
     scope.fix(plan);
