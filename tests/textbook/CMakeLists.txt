@@ -1,4 +1,4 @@
-add_executable(textbook-raft main.cpp raft.cpp)
+add_executable(textbook-raft election.cpp main.cpp raft.cpp)
 target_link_libraries(textbook-raft PRIVATE squall_options)
 set_target_properties(textbook-raft PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${PROJECT_BINARY_DIR}/bin)
 add_dependencies(system_tests textbook-raft)

@@ -5,10 +5,6 @@ namespace {
 
 constexpr long batch_max = 16;
 
-Text boolean(bool value) {
-    return value ? "true" : "false";
-}
-
 }  // namespace
 
 std::size_t Raft::start(Text self, Text node_ids, Text file) {
@@ -24,6 +20,9 @@ std::size_t Raft::start(Text self, Text node_ids, Text file) {
         journal.vote = "null";
     } else if (has(Bug::forgets_term)) {
         journal.term = journal.at(journal.last()).term;
+    }
+    if (has(Bug::replays_whole_log)) {
+        commit_to(journal.last());
     }
     if (has(sentinel) && journal.last() == 0) {
         append("");
@@ -101,21 +100,14 @@ void Raft::respond(Text client, Text request, Text members) {
 
 bool Raft::must_sync() const {
     const bool changes_term = journal.unwritten.find(" [0,") != std::string::npos;
-    return !has(Bug::skips_sync) || role_ != Role::follower || changes_term;
+    const bool skips = (has(Bug::skips_sync) && role_ == Role::follower) ||
+                       (has(Bug::leader_skips_sync) && role_ == Role::leader);
+    return !skips || changes_term;
 }
 
 /// The node itself counts too.
 bool Raft::is_majority(long peers) const {
     return 2 * (peers + 1) > std::ssize(peers_) + 1;
-}
-
-bool Raft::is_up_to_date(const Fields& request) const {
-    if (has(Bug::longer_log_wins)) {
-        return request.last >= journal.last();
-    }
-    return std::pair(request.last_term, request.last) >=
-           std::pair(journal.at(journal.last()).term,
-                     has(Bug::ignores_log_length) ? 0 : journal.last());
 }
 
 bool Raft::responds_early(Text command) const {
@@ -140,63 +132,6 @@ void Raft::send(Text destination, Text format, Fields fields, Text source) {
     fields.self = self_;
     fields.leader = leader_;
     emit(source.empty() ? self_ : source, destination, render(dialect_, format, fields));
-}
-
-void Raft::restart_timer() {
-    election_at_ = after(options_.election_min_ms);
-    election_at_ += squall_random(&node_) % (after(options_.election_max_ms) - election_at_ + 1);
-}
-
-void Raft::follow() {
-    if (role_ == Role::leader || has(waits_in_new_term)) {
-        restart_timer();
-    }
-    role_ = Role::follower;
-    leader_.clear();
-    verified_ = 0;
-}
-
-void Raft::observe(long term) {
-    if (term > journal.term) {
-        journal.set_term(term, has(Bug::keeps_vote) ? journal.vote : "null");
-        follow();
-    }
-}
-
-void Raft::campaign(Role role) {
-    follow();
-    restart_timer();
-    role_ = role;
-    votes_ = 0;
-    if (role == Role::candidate) {
-        journal.set_term(journal.term + 1, self_);
-    }
-    for (Peer& peer : peers_) {
-        peer.granted = false;
-        send(peer.name, role == Role::candidate ? dialect_.vote : dialect_.pre_vote, {});
-    }
-    count_votes();
-}
-
-void Raft::count_votes() {
-    if (is_majority(votes_)) {
-        role_ == Role::candidate ? lead() : campaign(Role::candidate);
-    }
-}
-
-void Raft::lead() {
-    role_ = Role::leader;
-    heartbeat_at_ = 0;
-    restart_timer();
-    request_ends_.clear();
-    for (Peer& peer : peers_) {
-        peer.next = journal.last() + (has(resends_last) ? 0 : 1);
-        peer.match = has(Bug::keeps_match) ? peer.match : 0;
-        peer.stride = 1;
-    }
-    if (has(no_op)) {
-        append("");
-    }
 }
 
 void Raft::append(Text command) {
@@ -237,7 +172,8 @@ void Raft::advance_commit() {
             return;
         }
         const auto stores = [&](const Peer& peer) { return peer.match >= index; };
-        if (!is_majority(std::ranges::count_if(peers_, stores))) {
+        const long surplus = has(Bug::commits_on_minority) ? 1 : 0;
+        if (!is_majority(std::ranges::count_if(peers_, stores) + surplus)) {
             continue;
         }
         commit_to(index);
@@ -259,6 +195,11 @@ void Raft::commit_to(long index) {
             !responds_early(command)) {
             respond(field(command, "client"), command, result);
         }
+        const auto waiting = pending_.extract(commit_);
+        if (has(Bug::responds_by_index) && waiting && waiting.mapped() != command &&
+            field(waiting.mapped(), "type") == R"("write")") {
+            respond(field(waiting.mapped(), "client"), waiting.mapped(), R"("type":"write_ok")");
+        }
     }
 }
 
@@ -270,6 +211,9 @@ void Raft::on_command(Text command, bool forwarded) {
         }
     } else if (role_ == Role::leader) {
         append(command);
+        if (has(Bug::responds_by_index) || has(Bug::fails_pending)) {
+            pending_[journal.last()] = command;
+        }
         if (responds_early(command)) {
             respond(client, command, R"("type":"write_ok")");
         }
@@ -283,32 +227,6 @@ void Raft::on_command(Text command, bool forwarded) {
              dialect_.forward,
              {.op = command, .client = client},
              has(forwards_as_client) ? client : "");
-    }
-}
-
-void Raft::on_vote(const Peer& peer, const Fields& request) {
-    observe(request.term);
-    const bool is_free = journal.vote == "null" ||
-                         (journal.vote == peer.name && !has(grants_once)) || has(Bug::votes_twice);
-    const bool current = request.term == journal.term || has(Bug::grants_old_candidate);
-    const bool granted = current && is_free && is_up_to_date(request);
-    if (granted) {
-        journal.set_term(journal.term, peer.name);
-        restart_timer();
-    }
-    if (request.term == journal.term || !has(quiet)) {
-        send(peer.name, dialect_.voted, {.re = request.id, .ok = boolean(granted)});
-    }
-}
-
-void Raft::on_voted(Peer& peer, const Fields& response, Role role) {
-    observe(response.term);
-    // A pre-vote carries the term of the voter, which may lag.
-    const bool current = response.term == journal.term || role == Role::pre_candidate;
-    if (role_ == role && (current || has(Bug::counts_old_votes)) && response.ok == "true") {
-        votes_ += !peer.granted || has(Bug::counts_voter_twice) ? 1 : 0;
-        peer.granted = true;
-        count_votes();
     }
 }
 
@@ -328,10 +246,16 @@ void Raft::on_append(const Peer& peer, const Fields& request) {
     if (has(adopts_leader)) {
         journal.vote = peer.name;
     }
+    if (has(Bug::clears_vote) && journal.vote != "null") {
+        journal.set_term(journal.term, "null");
+    }
     const bool matches =
         request.prev <= journal.last() &&
         (journal.at(request.prev).term == request.prev_term || has(Bug::ignores_prev_term));
     if (!matches && !(has(Bug::unchecked_heartbeat) && entries.empty())) {
+        if (has(Bug::commits_on_rejection)) {
+            commit_to(std::min(request.commit, end));
+        }
         response.conflict = std::min(request.prev, journal.last() + 1);
         response.after_log = 1;
         return send(peer.name, rejected, response);
@@ -344,13 +268,15 @@ void Raft::on_append(const Peer& peer, const Fields& request) {
             (journal.at(index).term != term && !has(Bug::keeps_conflicts)) ||
             has(Bug::always_truncates)) {
             journal.put(index, term, entry);
+        } else if (has(Bug::appends_duplicates)) {
+            journal.put(journal.last() + 1, term, entry);
         }
     }
     verified_ = std::max(verified_, end);
     commit_to(std::min(request.commit, has(Bug::commits_past_request) ? journal.last() : end));
     if (!has(quiet) || request.prev != journal.last()) {
         response.ok = "true";
-        response.match = end;
+        response.match = has(Bug::reports_whole_log) ? journal.last() : end;
         response.after_log = journal.last() + 1;
         send(peer.name, dialect_.accepted, response);
     }
@@ -360,7 +286,8 @@ void Raft::on_appended(Peer& peer, const Fields& response) {
     if (!has(Bug::ignores_response_term)) {
         observe(response.term);
     }
-    if (role_ != Role::leader || response.term != journal.term) {
+    const bool current = response.term == journal.term || has(Bug::counts_old_acks);
+    if (role_ != Role::leader || !current) {
         return;
     }
     restart_timer();

@@ -35,7 +35,19 @@ enum class Bug {
     keeps_match,
     never_steps_back,
     responds_early,
-    executes_twice
+    executes_twice,
+    clears_vote,
+    keeps_tally,
+    stays_leader,
+    counts_old_acks,
+    appends_duplicates,
+    reports_whole_log,
+    commits_on_minority,
+    commits_on_rejection,
+    leader_skips_sync,
+    replays_whole_log,
+    responds_by_index,
+    fails_pending
 };
 
 /// In the order of `Bug`.
@@ -65,6 +77,18 @@ inline constexpr auto bug_names = std::to_array<Text>({
     "never-steps-back",
     "responds-early",
     "executes-twice",
+    "clears-vote",
+    "keeps-tally",
+    "stays-leader",
+    "counts-old-acks",
+    "appends-duplicates",
+    "reports-whole-log",
+    "commits-on-minority",
+    "commits-on-rejection",
+    "leader-skips-sync",
+    "replays-whole-log",
+    "responds-by-index",
+    "fails-pending",
 });
 
 struct Options {
@@ -138,6 +162,8 @@ class Raft {
     long votes_ = 0;                     ///< The votes of peers in this campaign.
     long verified_ = 0;                  ///< The log equals this term's leader's up to here.
     std::map<long, long> request_ends_;  ///< The last index of each pending append, by message id.
+    /// Unanswered commands by index, for `responds_by_index` and `fails_pending` only.
+    std::map<long, std::string> pending_;
     std::uint64_t election_at_ = 0, heartbeat_at_ = 0;
 };
 

@@ -66,6 +66,10 @@ inline Text field(Text object, const char* name) {
     return {value.data, value.size};
 }
 
+inline Text boolean(bool value) {
+    return value ? "true" : "false";
+}
+
 /// Anything but an integer is 0.
 inline long number(Text value) {
     const bool negative = value.starts_with('-');
