@@ -25,6 +25,7 @@ void FinalReads::start(std::vector<workloads::Request> requests, const std::vect
     for (NodeId node = 1; node <= plan_.nodes; ++node) {
         if (std::find(gone.begin(), gone.end(), node) != gone.end()) {
             note_unserved(node, "is gone");
+            gone_ |= node_bit(node);
             continue;
         }
         for (std::uint32_t share = 0; share < readers_per_node && share < requests_.size();
@@ -63,6 +64,11 @@ void FinalReads::completed(const Completed& ended) {
         reader.give_up = give_up_at();
     } else {
         next += pause_before_retry;
+        // If refusals name no leader, the nodes are tried in turn. A deposed leader that stays cut
+        // off would then hold every read of the node before it.
+        if (ended.event.error == "timeout" && !traits_of(plan_).own_core) {
+            operations_.bypass(gone_);
+        }
     }
     if (reader.next >= requests_.size()) {
         return;

@@ -58,6 +58,7 @@ class FinalReads {
     std::priority_queue<Due, std::vector<Due>, std::greater<>> due_;
     std::size_t reading_ = 0;
     Time end_{};
+    NodeMask gone_ = 0;
     bool gave_up_ = false;
     std::set<NodeId> unserved_;
 };

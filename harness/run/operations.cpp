@@ -72,7 +72,8 @@ void Operations::invoke(
     event.key = request.key;
     event.value = request.value;
     event.final_read = owner.final_reader;
-    const NodeMask avoided = shielded_ != 0 && is_write(event) ? shielded_ : 0;
+    const NodeMask avoided =
+        bypassed_ | (shielded_ != 0 && is_write(event) ? shielded_ : NodeMask{});
     output_.record(std::move(event), audit_);
 
     const OpId op = next_op_++;

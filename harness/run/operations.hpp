@@ -63,6 +63,9 @@ class Operations {
 
     [[nodiscard]] NodeMask shielded() const { return shielded_; }
 
+    /// No later operation is retried at these nodes.
+    void bypass(NodeMask nodes) { bypassed_ = nodes; }
+
     /// Nothing when the operation is not open (any more).
     [[nodiscard]] std::optional<Completed> complete(OpId op, const Answer& answer);
 
@@ -111,6 +114,7 @@ class Operations {
     Time late_limit_ = Time::max();
     ClientId slots_;
     NodeMask shielded_ = 0;
+    NodeMask bypassed_ = 0;
     bool anywhere_;
     bool audit_;
     RunOutput& output_;

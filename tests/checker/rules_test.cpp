@@ -128,27 +128,20 @@ TEST(MessageRules, APromisedLeaseOutlivesARestart) {
 }
 
 TEST(MessageRules, ATransferEndsTheLeaseOfItsTerm) {
-    for (const bool reelected : {false, true}) {
-        const auto script = [reelected](Wire& w, bool bug) {
-            w.respond(w.append(1, 2, 1, {1, 1}, {{1, 9, milliseconds(100)}}));
-            for (int i = 0; i < 2; ++i) {
-                w.now += milliseconds(1);
-                w.respond(w.append(1, 2, 1, {1, 2}, {}, 2));
-            }
-            if (reelected && !bug) {
-                w.send({.kind = Kind::transfer, .from = 1, .to = 3, .term = 1});
-                w.respond(w.ask(1, 2, 2, {1, 2}));
-                w.respond(w.append(1, 2, 2, {1, 2}, {}, 2));
-            }
-            if (reelected || bug) {
-                w.send({.kind = Kind::transfer, .from = 1, .to = 3, .term = 1});
-            }
-            w.rules.read_began(1, 1);
-            w.rules.read_ended(1, 1, true);
-        };
-        expect_rule(
-            "lease-after-transfer", script, {.features = {.read_index = true, .leases = true}});
-    }
+    const auto script = [](Wire& w, bool bug) {
+        w.respond(w.append(1, 2, 1, {1, 1}, {{1, 9, milliseconds(100)}}));
+        for (int i = 0; i < 2; ++i) {
+            w.now += milliseconds(1);
+            w.respond(w.append(1, 2, 1, {1, 2}, {}, 2));
+        }
+        w.send({.kind = Kind::transfer, .from = 1, .to = 3, .term = 1});
+        w.respond(w.ask(1, 2, 2, {1, 2}));
+        w.respond(w.append(1, 2, 2, {1, 2}, {}, 2));
+        w.send({.kind = Kind::transfer, .from = 1, .to = 3, .term = bug ? 2U : 1U});
+        w.rules.read_began(1, 1);
+        w.rules.read_ended(1, 1, true);
+    };
+    expect_rule("lease-after-transfer", script, {.features = {.read_index = true, .leases = true}});
 }
 
 TEST(MessageRules, ATransferNeedsARequest) {

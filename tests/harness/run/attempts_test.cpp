@@ -4,6 +4,7 @@
 #include <rapidcheck/gtest.h>
 
 #include "harness/failure.hpp"
+#include "harness/run/final_reads.hpp"
 
 namespace squall::harness {
 namespace {
@@ -43,6 +44,34 @@ std::string in_words(const Attempts::Step& step) {
                (answer->error.empty() ? "" : " " + answer->error);
     }
     return "send n" + std::to_string(sent_to(step));
+}
+
+/// Returns where a final read goes that n2 refuses without a hint, after timeouts and without n3.
+NodeId retry_of_final_read(const std::string& system) {
+    Plan plan;
+    plan.system = system;
+    plan.nodes = node_count;
+    RunOutput output{NodeNames(node_count)};
+    Operations operations(plan, output);
+    FinalReads reads(plan, output, operations);
+    reads.start({{"read", "0", {}}}, {3});
+    reads.run_due();
+    output.begin(plan.operation_timeout);
+    for (const Completed& ended : operations.expire()) {
+        reads.completed(ended);
+    }
+    output.begin(2 * plan.operation_timeout);
+    reads.run_due();
+    std::vector<RunAction> actions;
+    output.take(actions);
+    Attempts attempts(std::get<Invoke>(actions.back()).invocation, node_count);
+    EXPECT_EQ(sent_to(attempts.start()), 2);
+    return sent_to(attempts.on_reply(reply(Status::not_leader)));
+}
+
+TEST(Attempts, OfFinalReadsBypassUnhealedNodesUnlessRefusalsNameTheLeader) {
+    EXPECT_EQ(retry_of_final_read("maelstrom"), 1);
+    EXPECT_EQ(retry_of_final_read("raft-node"), 3);
 }
 
 TEST(Attempts, AskTheHomeNodeFirst) {
