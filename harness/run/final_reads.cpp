@@ -66,7 +66,7 @@ void FinalReads::completed(const Completed& ended) {
         next += pause_before_retry;
         // If refusals name no leader, the nodes are tried in turn. A deposed leader that stays cut
         // off would then hold every read of the node before it.
-        if (ended.event.error == "timeout" && !traits_of(plan_).own_core) {
+        if (ended.event.error == "timeout" && !traits_of(plan_).raft_node) {
             operations_.bypass(gone_);
         }
     }

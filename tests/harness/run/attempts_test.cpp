@@ -47,9 +47,9 @@ std::string in_words(const Attempts::Step& step) {
 }
 
 /// Returns where a final read goes that n2 refuses without a hint, after timeouts and without n3.
-NodeId retry_of_final_read(const std::string& system) {
+NodeId retry_of_final_read(const std::vector<std::string>& program) {
     Plan plan;
-    plan.system = system;
+    plan.program = program;
     plan.nodes = node_count;
     RunOutput output{NodeNames(node_count)};
     Operations operations(plan, output);
@@ -70,8 +70,8 @@ NodeId retry_of_final_read(const std::string& system) {
 }
 
 TEST(Attempts, OfFinalReadsBypassUnhealedNodesUnlessRefusalsNameTheLeader) {
-    EXPECT_EQ(retry_of_final_read("maelstrom"), 1);
-    EXPECT_EQ(retry_of_final_read("raft-node"), 3);
+    EXPECT_EQ(retry_of_final_read({"raft.py"}), 1);
+    EXPECT_EQ(retry_of_final_read({}), 3);
 }
 
 TEST(Attempts, AskTheHomeNodeFirst) {
