@@ -18,6 +18,7 @@ namespace squall::nemesis {
 namespace {
 
 constexpr std::size_t together_max = 3;
+constexpr std::size_t staged_one_in = 4;  ///< Episodes.
 
 // In election timeouts.
 constexpr double episode_shortest = 5;  ///< With its rest.
@@ -64,7 +65,9 @@ class EpisodeWriter {
         while (start_ + unit_ < run_.length) {
             const Duration length = scaled(run_.interval, between(0.3, 1.7));
             end_ = start_;
-            add_episode(std::min(length, time_left() / 2));
+            if (!add_staged_change()) {
+                add_episode(std::min(length, time_left() / 2));
+            }
             const Duration wanted =
                 run_.interval > usual_episode_interval(unit_) ? end_ - start_ : run_.interval;
             const Duration rest =
@@ -119,6 +122,43 @@ class EpisodeWriter {
             return false;
         }
         present_.push_back(fault_class);
+        return true;
+    }
+
+    /// Failovers hit a change of members in its middle. These episodes cover the two other cases in
+    /// turn: a change that cannot commit, and faults after a completed one. Returns whether one was
+    /// due.
+    bool add_staged_change() {
+        const FaultClass* member = one_of({"member"});
+        if (!proven_.contains(member) || one_of({"partition"}) == nullptr ||
+            time_left() < 2 * scaled(unit_, episode_usual) || turn_++ % staged_one_in != 0) {
+            return false;
+        }
+        const auto add = [this](const char* name,
+                                const char* shape,
+                                double at,
+                                double length,
+                                const Nodes& nodes = {}) {
+            append({.name = name,
+                    .shape = shape,
+                    .at = start_ + scaled(unit_, at),
+                    .duration = scaled(unit_, length),
+                    .draw = stream_.bits(0, drawn_++),
+                    .nodes = nodes});
+        };
+        const Nodes subject{static_cast<NodeId>(1 + below(run_.nodes))};
+        const std::size_t staged = turn_ / staged_one_in;
+        if (staged % 2 == 0) {
+            // A leader that returns soon has its log repaired, and a later one gets a snapshot.
+            add("partition", "leader", 0, staged % 4 == 0 ? between(7, 8) : between(1, 1.3));
+            add("member", "remove", 0.05, 0.35, subject);
+            return true;
+        }
+        add("member", staged % 4 == 1 ? "demote" : "remove", 0, 6, subject);
+        add("partition", "one", between(1.5, 2), 1.5, subject);
+        if (one_of({"kill"}) != nullptr) {
+            add("kill", "all", between(3.5, 4), 0.2);
+        }
         return true;
     }
 
@@ -256,6 +296,7 @@ class EpisodeWriter {
     Duration unit_;
     history::Stream stream_;
     std::uint64_t drawn_ = 0;
+    std::size_t turn_ = 0;  ///< Counts the episodes that could have been staged.
     std::vector<const FaultClass*> round_;
     std::set<const FaultClass*> seen_;    ///< Have had their turn in a round.
     std::set<const FaultClass*> proven_;  ///< Have been scheduled at all.

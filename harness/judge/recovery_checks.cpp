@@ -60,6 +60,17 @@ bool accuses_running_node(const RecoveryFacts& facts) {
            });
 }
 
+/// Returns the lag that may excuse a missed recovery. With fast elections, the audit's own load
+/// causes a few short stalls. They excuse nothing if the rest of the bound allows many elections.
+Duration excusing_lag(const RunRecord& record) {
+    constexpr int ample_election_timeouts = 25;
+    const Plan& plan = record.plan;
+    const Duration worst = record.lag.loop_lag_recovery_max;
+    const bool ample = plan.recovery_bound - record.lag.recovery_stalls >=
+                       ample_election_timeouts * plan.timing.election_max;
+    return ample && !checker::is_long_stall(worst, plan.recovery_bound) ? Duration{} : worst;
+}
+
 checker::Check observed_convergence(const RunRecord& record, const std::string& excuse) {
     if (!record.recovery.observed) {
         return {.name = "convergence",
@@ -88,7 +99,7 @@ std::vector<checker::Check> recovery_checks(const Evidence& evidence) {
     const Plan& plan = record.plan;
     const checker::ProgressLimits limits{.recovery_bound = plan.recovery_bound,
                                          .election_timeout = plan.timing.election_max};
-    const checker::LagFacts lag{.recovery_loop_lag_max = record.lag.loop_lag_recovery_max};
+    const checker::LagFacts lag{.recovery_loop_lag_max = excusing_lag(record)};
     const auto writes = plan.audit ? recovery_writes(record) : checker::RecoveryWrites{};
     std::vector checks{checker::progress_check(record.events, limits, lag, writes)};
     doubt_extra_time(record, checks.front());

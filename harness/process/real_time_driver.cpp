@@ -141,6 +141,7 @@ void RealTimeDriver::on_tick(Clock::time_point expected) {
     lag_.loop_lag_max = std::max(lag_.loop_lag_max, late);
     if (!phase_.empty() && phase_ != "main") {
         lag_.loop_lag_recovery_max = std::max(lag_.loop_lag_recovery_max, late);
+        lag_.recovery_stalls += late > options_.stall_min ? late : Duration{};
     }
     if (time > options_.duration_max) {
         throw Failure(fmt::format(

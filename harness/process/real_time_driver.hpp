@@ -34,6 +34,7 @@ class RealTimeDriver {
         /// Gets `origin()` before the first action.
         std::function<void(Time)> on_begin = [](Time) {};
         history::Recorder* audit = nullptr;  ///< Required for a plan with an audit.
+        Duration stall_min{};                ///< A longer lag is a stall.
     };
 
     /// All references must outlive it.

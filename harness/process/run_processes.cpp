@@ -192,7 +192,8 @@ RunRecord run_processes(const Plan& plan, const ProcessOptions& options) {
                                    });
                                },
                            .on_begin = [&links](Time origin) { links->begin(origin); },
-                           .audit = audit ? &*audit : nullptr});
+                           .audit = audit ? &*audit : nullptr,
+                           .stall_min = plan.timing.election_max / 2});
     RunRecord record;
     record.plan = plan;
     ProcessCluster::Teardown teardown;

@@ -22,6 +22,7 @@ struct LagFacts {
     Duration loop_lag_max{};
     Duration loop_lag_recovery_max{};  ///< The same, after healing.
     double cpu_steal = 0;              ///< Share of CPU time stolen by the hypervisor, 0 to 1.
+    Duration recovery_stalls{};        ///< Sum of the lags after healing that count as stalls.
 };
 
 /// Name of the wiring check that exists when the nodes need no messages to each other. Link faults

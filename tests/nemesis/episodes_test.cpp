@@ -75,6 +75,23 @@ RC_GTEST_PROP(Episodes, LeaveRoomForASubsetRestart, (std::uint64_t seed)) {
     RC_ASSERT(std::ranges::count(faults, "subset-restart", &PlannedFault::shape) > 0);
 }
 
+RC_GTEST_PROP(Episodes, PutFaultsBeforeAndAfterAChangeOfMembers, (std::uint64_t seed)) {
+    auto classes = six_classes();
+    classes.push_back(find_fault_class("member"));
+    const auto faults = make_episodes(classes, episode_parameters(seed, seconds(200)));
+    const auto encloses = [&faults](const char* outer, const char* inner) {
+        return std::ranges::any_of(faults, [&](const PlannedFault& a) {
+            return a.shape == outer && std::ranges::any_of(faults, [&](const PlannedFault& b) {
+                       return b.shape == inner && a.at < b.at &&
+                              b.at + b.duration < a.at + a.duration;
+                   });
+        });
+    };
+
+    RC_ASSERT(encloses("leader", "remove"));
+    RC_ASSERT(encloses("demote", "all"));
+}
+
 TEST(Episodes, AGivenIntervalPutsHalfOfTheRunUnderFaults) {
     for (const int interval : {2, 5, 10, 30}) {
         Duration faulty{};

@@ -15,9 +15,19 @@ namespace squall::harness::process {
 
 namespace {
 
+/// Returns whether a procedure of the operator may halve or double the timeouts.
+bool changes_timing(const Plan& plan) {
+    return std::ranges::count(plan.fault_classes, "operator") > 0 ||
+           std::ranges::any_of(plan.faults, [](const nemesis::PlannedFault& fault) {
+               const auto* member =
+                   fault.action ? std::get_if<nemesis::MemberFault>(&*fault.action) : nullptr;
+               return fault.name == "operator" ||
+                      (member != nullptr && member->procedure.timing_percent != 0);
+           });
+}
+
 checker::rules::Setup raft_node_setup(const Plan& plan) {
-    // Member faults may halve or double the timeouts (Procedure::timing_percent).
-    const int spread = changes_members(plan) ? 2 : 1;
+    const int spread = changes_timing(plan) ? 2 : 1;
     return {.voters = founders_of(plan),
             .members = checker::rules::Members::traced,
             .features = {.pre_vote = true,

@@ -137,6 +137,7 @@ TEST_F(Driving, LatenessOfTheOtherThreadsCountsAsOurs) {
 
     EXPECT_EQ(lag.loop_lag_max, 700s);
     EXPECT_EQ(lag.loop_lag_recovery_max, 700s);
+    EXPECT_GE(lag.recovery_stalls, 700s);
 }
 
 TEST_F(Driving, TimesAreMonotone) {

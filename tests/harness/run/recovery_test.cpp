@@ -240,6 +240,22 @@ TEST(HealedCluster, StallExcusesDelaysButNoHoles) {
     EXPECT_TRUE(run_fails(stalled({.offers = with_local_reads, .forgetful = 2}), "n2 has holes"));
 }
 
+TEST(HealedCluster, ShortStallsExcuseOnlyIfTheyUseUpTheBound) {
+    Plan plan = observed_plan();
+    plan.timing = {20ms, 100ms, 200ms};
+    plan.recovery_bound = 10s;
+    RunRecord record = ModelStore(plan, {.fails_over = false}).play();
+    const auto verdict = [&record](Duration worst, Duration sum) {
+        record.lag = {
+            .loop_lag_max = worst, .loop_lag_recovery_max = worst, .recovery_stalls = sum};
+        return judge(record, {}).verdict;
+    };
+
+    EXPECT_EQ(verdict(150ms, 5s), RunVerdict::invalid);
+    EXPECT_EQ(verdict(150ms, 6s), RunVerdict::unknown);
+    EXPECT_EQ(verdict(2s, 2s), RunVerdict::unknown);
+}
+
 TEST(HealedCluster, InterruptionDoesNotHideDifferingReplicas) {
     for (const Offers& offers : {with_local_reads, with_digests}) {
         EXPECT_TRUE(mentions(
