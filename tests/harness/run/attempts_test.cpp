@@ -50,6 +50,7 @@ std::string in_words(const Attempts::Step& step) {
 NodeId retry_of_final_read(const std::vector<std::string>& program) {
     Plan plan;
     plan.program = program;
+    plan.full_recovery = true;
     plan.nodes = node_count;
     RunOutput output{NodeNames(node_count)};
     Operations operations(plan, output);

@@ -251,6 +251,8 @@ TEST(HealedCluster, ShortStallsExcuseOnlyIfTheyUseUpTheBound) {
         return judge(record, {}).verdict;
     };
 
+    EXPECT_EQ(verdict(150ms, 5s), RunVerdict::unknown);
+    record.plan.service.clear();
     EXPECT_EQ(verdict(150ms, 5s), RunVerdict::invalid);
     EXPECT_EQ(verdict(150ms, 6s), RunVerdict::unknown);
     EXPECT_EQ(verdict(2s, 2s), RunVerdict::unknown);
