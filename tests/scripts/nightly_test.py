@@ -13,7 +13,7 @@ PROJECT = Path(sys.argv.pop(1))
 
 # Says that it is there, waits for a signal if it is to, and writes a summary as a suite does.
 SQUALL = """#!/usr/bin/env python3
-import os, signal, sys
+import os, signal, sys, time
 got = []
 for number in (signal.SIGINT, signal.SIGTERM, signal.SIGHUP):
     signal.signal(number, lambda number, frame: got.append(signal.Signals(number).name))
@@ -23,7 +23,7 @@ open(out + "/summary.json", "w").write("{}")
 print("args", *sys.argv[1:], flush=True)
 if os.environ.get("WAITS"):
     while not got:
-        signal.pause()
+        time.sleep(0.01)  # pause() would miss a signal that arrives just before it.
     print("got", *got, flush=True)
 sys.exit(int(os.environ.get("CODE", "0")))
 """
