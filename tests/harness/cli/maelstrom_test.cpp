@@ -9,10 +9,10 @@ namespace {
 
 class MaelstromRun : public Command {
   protected:
-    [[nodiscard]] Outcome run(const std::string& flags) const {
+    [[nodiscard]] Outcome run(const std::string& flags, int min_ok = 25) const {
         return squall(
-            "run --seed 1 --time-limit 1 --min-ok 25 --rate 100 --keys 2 --operation-timeout 10 " +
-            flags);
+            "run --seed 1 --time-limit 1 --rate 100 --keys 2 --operation-timeout 10 --min-ok " +
+            std::to_string(min_ok) + " " + flags);
     }
 
     template <typename... Words>
@@ -27,8 +27,9 @@ TEST_F(MaelstromRun, TransactionsHoldOverLinKvAndNotOverWeakServices) {
         "/transactor.py -- ";
 
     expect_exit(0, run(flags + "lin-kv"), "link faults are not tested");
-    expect_exit(1, run(flags + "seq-kv"), "INVALID: transactions");
-    expect_exit(1, run(flags + "lww-kv"), "INVALID: transactions");
+    // Few transactions expose a stale read, so a second of them may not suffice.
+    expect_exit(1, run("--until-violation " + flags + "seq-kv", 1000), "INVALID: transactions");
+    expect_exit(1, run("--until-violation " + flags + "lww-kv", 1000), "INVALID: transactions");
 }
 
 TEST_F(MaelstromRun, GrowingObjectsHoldInOneStoreAndNotInStaleReplicas) {
