@@ -5,10 +5,12 @@
 #include <optional>
 #include <set>
 #include <string>
+#include <utility>
 
 #include <fmt/format.h>
 
 #include "harness/judge/availability_bound.hpp"
+#include "harness/judge/machine_lag.hpp"
 #include "harness/judge/majorities.hpp"
 #include "harness/node_names.hpp"
 #include "harness/plan/client_slots.hpp"
@@ -74,10 +76,15 @@ class Watch {
         for (const Event& event : record_.events) {
             see(event);
             if (violation_) {
-                check.verdict = checker::Verdict::invalid;
-                check.reason = *violation_;
-                check.evidence = {silent_since_, event.index};
-                return check;
+                check.reason = *std::exchange(violation_, std::nullopt);
+                check.evidence = {violated_.event, event.index};
+                if (!machine_stalled(record_, violated_.since, event.time)) {
+                    check.verdict = checker::Verdict::invalid;
+                    return check;
+                }
+                // A later outage may have no such excuse.
+                check.verdict = checker::Verdict::unknown;
+                check.reason += ", but the machine stalled under load";
             }
             if (history::begins(event, history::RunPhase::heal)) {
                 break;
@@ -249,7 +256,7 @@ class Watch {
                 history::to_seconds(now - silence.since),
                 &silence == &silences_[1] ? "mutation" : "read",
                 history::to_seconds(allowed()));
-            silent_since_ = silence.event;
+            violated_ = silence;
         }
     }
 
@@ -293,7 +300,7 @@ class Watch {
     std::set<NodeId> gone_;      ///< For ever.
     std::uint32_t members_ = 0;  ///< Of connected majorities; 0: nothing is owed.
     std::array<Silence, 2> silences_{};
-    std::uint64_t silent_since_ = 0;
+    Silence violated_;
     Duration longest_{};
     Duration backlog_{};          ///< The time that a host may need for the entries missed so far.
     Duration catch_up_{};         ///< The backlog when the faults last changed.
@@ -350,11 +357,6 @@ checker::Check availability_check(const RunRecord& record) {
         return check;
     }
     check = Watch(record, bound->bound).run();
-    if (check.verdict == checker::Verdict::invalid &&
-        2 * record.lag.loop_lag_max > record.plan.timing.election_max) {
-        check.verdict = checker::Verdict::unknown;
-        check.reason += ", but the machine stalled under load";
-    }
     check.details.push_back(
         fmt::format("an election fails with a probability of at most {:.3f}; the probability that "
                     "electing a leader takes longer than {:.3f} s is below {:g}",

@@ -5,6 +5,8 @@
 
 #include <fmt/core.h>
 
+#include "harness/judge/machine_lag.hpp"
+
 namespace squall::harness {
 
 namespace {
@@ -69,7 +71,7 @@ std::optional<checker::Check> catch_up_check(const RunRecord& record) {
                 "n{} was not a voter {:.3f} s after it returned, although its links were only slow",
                 away.nodes.front(),
                 history::to_seconds(bound));
-            if (2 * record.lag.loop_lag_max > record.plan.timing.election_max) {
+            if (machine_stalled(record, away.at, judged_to)) {
                 check.verdict = checker::Verdict::unknown;
                 check.reason += ", but the machine stalled under load";
             }

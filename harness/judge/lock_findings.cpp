@@ -7,6 +7,7 @@
 
 #include <fmt/format.h>
 
+#include "harness/judge/machine_lag.hpp"
 #include "history/fault_rows.hpp"
 
 namespace squall::harness {
@@ -23,18 +24,19 @@ std::string described(const history::FaultRow& fault) {
                                  : std::string("on"));
 }
 
+Time time_of(std::span<const history::Event> events, std::uint64_t index) {
+    return std::ranges::lower_bound(events, index, {}, &history::Event::index)->time;
+}
+
 /// The faults that were in force at any time between two events; empty: none was.
 std::string faults_between(std::span<const history::Event> events,
                            std::uint64_t first,
                            std::uint64_t last) {
-    const auto time_of = [events](std::uint64_t index) {
-        return std::ranges::lower_bound(events, index, {}, &history::Event::index)->time;
-    };
     std::string named;
     std::size_t count = 0;
     for (const history::FaultRow& fault : history::fault_rows(events)) {
-        const bool over = fault.end && *fault.end < time_of(first);
-        if (fault.skipped || over || fault.begin > time_of(last)) {
+        const bool over = fault.end && *fault.end < time_of(events, first);
+        if (fault.skipped || over || fault.begin > time_of(events, last)) {
             continue;
         }
         if (++count <= named_max) {
@@ -60,13 +62,14 @@ std::vector<checker::Check> explained_by_run(std::vector<checker::Check> checks,
         if (!faults.empty()) {
             check.details.push_back("faults in that time: " + faults);
         }
-        if (check.name == "mutual-exclusion" &&
-            2 * record.lag.loop_lag_max > record.plan.timing.election_max) {
+        // The lease may be much older than the evidence, so every earlier stall counts.
+        const Time end = time_of(record.events, std::ranges::max(check.evidence));
+        if (check.name == "mutual-exclusion" && machine_stalled(record, Time{}, end)) {
             // A client that was kept waiting may have renewed its lock too late.
             check.verdict = checker::Verdict::unknown;
             check.reason +=
                 fmt::format(", but the machine stalled the harness or a node for {:.3f} s",
-                            history::to_seconds(record.lag.loop_lag_max));
+                            history::to_seconds(worst_lag(record, Time{}, end)));
         }
     }
     return checks;

@@ -7,6 +7,7 @@
 
 #include <fmt/format.h>
 
+#include "harness/judge/machine_lag.hpp"
 #include "history/fault_rows.hpp"
 
 namespace squall::harness {
@@ -35,6 +36,7 @@ checker::Check ok_fraction_check(const RunRecord& record) {
     });
     checker::Check check{.name = "ok-fraction", .detector = "availability"};
     std::uint64_t counted = 0;
+    Time last_counted{};
     std::uint64_t succeeded = 0;
     std::vector<std::uint64_t> first_failure;
     std::map<ClientId, const history::Event*> open;
@@ -51,6 +53,7 @@ checker::Check ok_fraction_check(const RunRecord& record) {
             continue;
         }
         ++counted;
+        last_counted = event.time;
         // A late response is checked for safety, but its client was not served.
         const bool late = record.plan.late_bound > Duration{} &&
                           event.time - invocation->time >= record.plan.operation_timeout;
@@ -70,7 +73,7 @@ checker::Check ok_fraction_check(const RunRecord& record) {
     check.verdict = checker::Verdict::invalid;
     check.evidence = first_failure;
     check.reason = fmt::format("{}, but --availability requires {:g} %", share, 100 * required);
-    if (record.lag.loop_lag_max > record.plan.operation_timeout / 2) {
+    if (worst_lag(record, Time{}, last_counted) > record.plan.operation_timeout / 2) {
         check.verdict = checker::Verdict::unknown;
         check.reason += "; the machine stalled for long enough to cause timeouts";
     }

@@ -139,6 +139,9 @@ void RealTimeDriver::on_tick(Clock::time_point expected) {
         actual - expected, options_.other_lag ? options_.other_lag() : Duration::zero());
     const Time time = actual - origin_;
     lag_.loop_lag_max = std::max(lag_.loop_lag_max, late);
+    if (constexpr auto negligible = std::chrono::milliseconds(10); late > negligible) {
+        lag_.samples.push_back({time, late});
+    }
     if (!phase_.empty() && phase_ != "main") {
         lag_.loop_lag_recovery_max = std::max(lag_.loop_lag_recovery_max, late);
         lag_.recovery_stalls += late > options_.stall_min ? late : Duration{};

@@ -3,6 +3,7 @@
 #include <cassert>
 
 #include "harness/plan/draws.hpp"
+#include "harness/plan/permanent_fault.hpp"
 #include "harness/plan/swarm.hpp"
 #include "harness/request/plan_check.hpp"
 #include "harness/request/planner.hpp"
@@ -36,6 +37,16 @@ std::vector<std::string> searched_classes(const Request& request, const systems:
 /// cluster.
 bool needs_own_schedule(const std::string& name) {
     return name == "catch-up" || name == "corrupt";
+}
+
+/// A node that sends but receives nothing can block a correct Raft forever, unless that has
+/// pre-votes and leaders that check their quorum. Programs and services promise neither.
+bool owes_service_with_quorum(const Plan& plan) {
+    bool deaf = false;
+    for (NodeId node = 1; node <= plan.nodes; ++node) {
+        deaf = deaf || permanent_fault(plan.seed, node) == PermanentFault::deaf;
+    }
+    return !deaf || traits_of(plan).raft_node;
 }
 
 /// Gives `plan` the values of `given` wherever the request has an option for them.
@@ -109,8 +120,8 @@ Plan Planner::searched(std::uint64_t seed, bool newest, const search::FeatureSet
 
     if (!request_.has("heal") || request_.text("heal") == "drawn") {
         // The minority that never heals is killed or cut off.
-        plan.heal_quorum_only =
-            draws.percent(20) && scope.allows("kill") && scope.allows("partition");
+        plan.heal_quorum_only = draws.percent(20) && scope.allows("kill") &&
+                                scope.allows("partition") && owes_service_with_quorum(plan);
     }
     if (!request_.has("write-once-rate")) {
         // Without traces, only the audit detects a lost write or a diverged replica.

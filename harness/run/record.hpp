@@ -15,6 +15,12 @@
 
 namespace squall::harness {
 
+/// A lag, with the time at which the controller noticed it.
+struct LagSample {
+    Time at{};
+    Duration lag{};
+};
+
 /// Did the machine let the harness and the nodes run? Zero in the simulator.
 struct LagFacts {
     /// Worst lateness of the controller's timers, or wait of a node's thread for a CPU within the
@@ -23,6 +29,7 @@ struct LagFacts {
     Duration loop_lag_recovery_max{};  ///< The same, after healing.
     double cpu_steal = 0;              ///< Share of CPU time stolen by the hypervisor, 0 to 1.
     Duration recovery_stalls{};        ///< Sum of the lags after healing that count as stalls.
+    std::vector<LagSample> samples{};  ///< Without negligible lags. Results do not store them.
 };
 
 /// Name of the wiring check that exists when the nodes need no messages to each other. Link faults

@@ -138,6 +138,8 @@ TEST_F(Driving, LatenessOfTheOtherThreadsCountsAsOurs) {
     EXPECT_EQ(lag.loop_lag_max, 700s);
     EXPECT_EQ(lag.loop_lag_recovery_max, 700s);
     EXPECT_GE(lag.recovery_stalls, 700s);
+    ASSERT_FALSE(lag.samples.empty());
+    EXPECT_EQ(lag.samples.back().lag, 700s);
 }
 
 TEST_F(Driving, TimesAreMonotone) {

@@ -4,6 +4,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include "harness/plan/permanent_fault.hpp"
 #include "harness/request/plan_check.hpp"
 #include "plans.hpp"
 
@@ -71,6 +72,24 @@ TEST(SearchedPlans, AProgramGetsNothingThatItHasNotPromised) {
         EXPECT_FALSE(needs_members(plan));
         EXPECT_THAT(to_json(plan), ::testing::Not(::testing::HasSubstr(R"("shape": "duplicate)")));
     }
+}
+
+TEST(SearchedPlans, OnlyOurRaftMustSurviveAPermanentlyDeafNode) {
+    const auto faults = [](const Request& request) {
+        std::set<PermanentFault> seen;
+        for (const Plan& plan : searched_plans(request)) {
+            for (NodeId node = 1; plan.heal_quorum_only && node <= plan.nodes; ++node) {
+                seen.insert(permanent_fault(plan.seed, node));
+            }
+        }
+        return seen;
+    };
+    const Request program = Request().add("bin", "/bin/true").add("election-timeout", "0.6");
+    using enum PermanentFault;
+
+    EXPECT_THAT(faults(program), ::testing::ElementsAre(down, unheard, cut_off));
+    EXPECT_THAT(faults(Request(program).add("heal", "quorum")), ::testing::Contains(deaf));
+    EXPECT_THAT(faults({}), ::testing::Contains(deaf));
 }
 
 TEST(SearchedPlans, AServiceOnLoopbackKeepsItsLinks) {

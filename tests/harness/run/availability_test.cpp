@@ -304,6 +304,20 @@ TEST(Availability, AHarnessThatWasLateBlamesNobody) {
     EXPECT_EQ(story.verdict(), Verdict::unknown);
 }
 
+TEST(Availability, OnlyAStallDuringTheOutageExcusesIt) {
+    const auto verdict = [](int stall_end, int length) {
+        Story story;
+        story.ask(seconds(1), seconds(9), "write").note(seconds(9), "phase: heal");
+        story.record().lag = {.loop_lag_max = seconds(length),
+                              .samples = {{seconds(stall_end), seconds(length)}}};
+        return story.verdict();
+    };
+
+    EXPECT_EQ(verdict(5, 1), Verdict::unknown);
+    EXPECT_EQ(verdict(14, 8), Verdict::unknown);
+    EXPECT_EQ(verdict(14, 1), Verdict::invalid);
+}
+
 /// No write succeeds from second 1 to `end`, although clients ask n2 and `other`.
 Verdict host_outage(HostElections elections,
                     const nemesis::Action& fault,
