@@ -1,5 +1,6 @@
 // Package squallhost runs Go nodes in Squall's simulator (docs/reference/lockstep.md). It needs only
-// the standard library, so copy this file into your project.
+// the standard library, so copy it into your project. This file speaks the protocol and also works
+// alone; the others add a state machine (Store), storage (Log) and traces (Tracer).
 //
 // A node must depend on nothing but its input: no goroutines, real clocks or map iteration order,
 // and no random numbers other than those of its Env.
@@ -15,6 +16,7 @@ import (
 	"runtime"
 	"runtime/debug"
 	"strconv"
+	"strings"
 	"syscall"
 	"time"
 	"unsafe"
@@ -23,11 +25,17 @@ import (
 // Never is the deadline of a node that only waits for messages.
 const Never time.Duration = -1
 
-// Node is one life of one server.
+// Node is one life of one server. See also Stopper.
 type Node interface {
 	// Step handles the messages and the timers that are due at Env.Now, and returns the next
 	// deadline. The bodies of the messages are overwritten afterwards.
 	Step(inbox []Message) (wake time.Duration)
+}
+
+// Stopper is a Node that has something to free when its life ends.
+type Stopper interface {
+	// Stop follows a kill, so its effects are discarded.
+	Stop()
 }
 
 // Hello describes a host to Squall. Empty fields get the protocol's defaults.
@@ -38,6 +46,20 @@ type Hello struct {
 	ElectionTimeoutMs int              `json:"election_timeout_ms,omitempty"`
 	Settings          map[string][]any `json:"settings,omitempty"`
 	Features          map[string]any   `json:"features,omitempty"`
+
+	SettingScopes    map[string]string `json:"setting_scopes,omitempty"` // "node" or "start".
+	SettingExcludes  []Exclusion       `json:"setting_excludes,omitempty"`
+	Stalls           []string          `json:"stalls,omitempty"`
+	Actions          []string          `json:"actions,omitempty"`
+	Procedures       bool              `json:"procedures,omitempty"`
+	Connections      bool              `json:"connections,omitempty"`
+	IndependentSyncs bool              `json:"independent_syncs,omitempty"`
+}
+
+// Exclusion names fault classes that a node with these settings need not survive.
+type Exclusion struct {
+	Settings map[string]any `json:"settings"`
+	Faults   []string       `json:"faults"`
 }
 
 // Start is what a node knows when its life begins.
@@ -59,6 +81,40 @@ type Start struct {
 type Message struct {
 	Src, Type string
 	Body      JSON
+	Conn      string // The connection that it belongs to, if any.
+}
+
+// Clone returns a copy that stays valid after the step.
+func (m Message) Clone() Message {
+	m.Body = append(JSON(nil), m.Body...)
+	return m
+}
+
+// Stall begins or ends a stall of one part of a node.
+type Stall struct {
+	Part        string
+	On          bool
+	Seed, OneIn int64
+	Max         time.Duration
+}
+
+// Stall reads a message of the type "stall".
+func (m Message) Stall() Stall {
+	b := m.Body
+	return Stall{b.Get("part").Text(), b.Get("on").Bool(), b.Get("seed").Int(), b.Get("one_in").Int(),
+		time.Duration(b.Get("max_ms").Int()) * time.Millisecond}
+}
+
+// Change asks to make a node a "voter", a "learner" or "none".
+type Change struct{ Node, To string }
+
+// Changes reads a message of the type "change_members".
+func (m Message) Changes() (changes []Change) {
+	m.Body.Get("changes").Each(func(_, change JSON) bool {
+		changes = append(changes, Change{change.Get("node").Text(), change.Get("to").Text()})
+		return true
+	})
+	return changes
 }
 
 // Env is a node's clock, randomness, network and disk. Effects happen in the order of the calls, so
@@ -67,19 +123,128 @@ type Env struct {
 	Name string
 	Now  time.Duration // On the node's monotonic clock.
 	Rand *rand.Rand
-	node Node // Nil after a panic.
-	out  *[]byte
+
+	node    Node
+	crashed bool
+	host    *host
+	held    func() // Writes an effect that may still grow, and must precede all others.
 }
+
+// Body is a message under construction. It is several times faster than Env.Send:
+//
+//	env.Body("n2", "vote").Uint("term", term).Send()
+type Body struct {
+	env  *Env
+	line []byte
+}
+
+// Body begins a message of this type.
+func (e *Env) Body(dest, kind string) *Body { return e.BodyOn("", dest, kind) }
+
+// BodyOn begins a message on a connection.
+func (e *Env) BodyOn(conn, dest, kind string) *Body {
+	e.release()
+	b := e.host.spare
+	if e.host.spare = nil; b == nil {
+		b = new(Body)
+	}
+	line := append(append(b.line[:0], `{"src":"`...), e.Name...)
+	line = append(append(line, `","dest":"`...), dest...)
+	if conn != "" {
+		line = append(append(line, `","conn":"`...), conn...)
+	}
+	line = append(append(line, `","body":{"type":"`...), kind...)
+	b.env, b.line = e, append(line, '"')
+	return b
+}
+
+func (e *Env) release() {
+	if write := e.held; write != nil {
+		e.held = nil
+		write()
+	}
+}
+
+// Send sends the message, which must not be used afterwards.
+func (b *Body) Send() {
+	b.env.release()
+	h := b.env.host
+	h.out, h.spare = append(append(h.out, b.line...), "}}\n"...), b
+}
+
+// named returns the line with the name of one more member.
+func (b *Body) named(name string) []byte {
+	line := b.line
+	if line[len(line)-1] != '{' {
+		line = append(line, ',')
+	}
+	return append(append(append(line, '"'), name...), `":`...)
+}
+
+func (b *Body) with(line []byte) *Body {
+	b.line = line
+	return b
+}
+
+// Uint adds a number.
+func (b *Body) Uint(name string, value uint64) *Body { return b.with(appendUint(b.named(name), value)) }
+
+// Int adds a number.
+func (b *Body) Int(name string, value int64) *Body {
+	return b.with(strconv.AppendInt(b.named(name), value, 10))
+}
+
+// Uints adds an array of numbers.
+func (b *Body) Uints(name string, values []uint64) *Body {
+	return b.with(appendArray(b.named(name), values, appendUint))
+}
+
+// Bool adds a Boolean.
+func (b *Body) Bool(name string, value bool) *Body {
+	return b.with(strconv.AppendBool(b.named(name), value))
+}
+
+// Text adds any string.
+func (b *Body) Text(name, value string) *Body {
+	for i := 0; i < len(value); i++ {
+		if c := value[i]; c < ' ' || c > '~' || c == '"' || c == '\\' {
+			escaped, err := json.Marshal(value)
+			check(err)
+			return b.Raw(name, escaped)
+		}
+	}
+	return b.with(append(append(append(b.named(name), '"'), value...), '"'))
+}
+
+// Base64 adds binary data.
+func (b *Body) Base64(name string, data []byte) *Body {
+	line := append(b.named(name), '"')
+	begin := len(line)
+	line = append(line, make([]byte, base64.StdEncoding.EncodedLen(len(data)))...)
+	base64.StdEncoding.Encode(line[begin:], data)
+	return b.with(append(line, '"'))
+}
+
+// Raw adds a value that is already JSON.
+func (b *Body) Raw(name string, value []byte) *Body { return b.with(append(b.named(name), value...)) }
+
+// Open adds an object, which takes all members until Close.
+func (b *Body) Open(name string) *Body { return b.with(append(b.named(name), '{')) }
+
+// Close ends the object that Open began.
+func (b *Body) Close() *Body { return b.with(append(b.line, '}')) }
 
 // Send sends a body of this type. Its other members are formatted as by fmt, each after a comma:
 //
 //	env.Send("n2", "vote", `,"term":%d`, term)
 func (e *Env) Send(dest, kind, members string, args ...any) {
-	out := append(append(*e.out, `{"src":"`...), e.Name...)
-	out = append(append(out, `","dest":"`...), dest...)
-	out = append(append(out, `","body":{"type":"`...), kind...)
-	out = fmt.Appendf(append(out, '"'), members, args...)
-	*e.out = append(out, "}}\n"...)
+	e.SendOn("", dest, kind, members, args...)
+}
+
+// SendOn is Send on a connection.
+func (e *Env) SendOn(conn, dest, kind, members string, args ...any) {
+	b := e.BodyOn(conn, dest, kind)
+	b.with(fmt.Appendf(b.line, members, args...)).Send()
 }
 
 // Request identifies a client's message, and stays valid after the step.
@@ -90,7 +255,8 @@ func (m Message) Request() Request { return Request{m.Src, string(m.Body.Get("ms
 
 // Reply answers a client. The members are as in Send, but already formatted.
 func (e *Env) Reply(to Request, kind, members string) {
-	e.Send(to.client, kind, `,"in_reply_to":%s%s`, to.id, members)
+	b := e.Body(to.client, kind)
+	b.with(append(append(b.named("in_reply_to"), to.id...), members...)).Send()
 }
 
 // Trace writes a trace event (docs/reference/trace-format.md), with members as in Send.
@@ -99,36 +265,43 @@ func (e *Env) Trace(kind, members string, args ...any) { e.Send("squall", kind, 
 // Members reports the node's membership; pending means that a change is uncommitted.
 func (e *Env) Members(voters, learners []uint64, pending bool) {
 	name := func(out []byte, id uint64) []byte { return strconv.AppendQuote(out, Name(id)) }
-	e.Send("squall", "members", `,"voters":%s,"learners":%s,"pending":%t`,
-		Array(voters, name), Array(learners, name), pending)
+	e.Body("squall", "members").Raw("voters", Array(voters, name)).Raw("learners", Array(learners, name)).
+		Bool("pending", pending).Send()
 }
 
-// Write appends to a file, and creates it if necessary.
-func (e *Env) Write(file string, data []byte) {
-	e.Send("squall", "write", `,"file":%q,"base64":"%s"`, file, base64.StdEncoding.EncodeToString(data))
+// Crash reports a panic, after which the node takes no more steps.
+func (e *Env) Crash(message string) {
+	e.Body("squall", "crashed").Text("message", message).Send()
+	e.crashed = true
 }
+
+func (e *Env) disk(kind, file string) *Body { return e.Body("squall", kind).Text("file", file) }
+
+// Write appends to a file, and creates it if necessary.
+func (e *Env) Write(file string, data []byte) { e.disk("write", file).Base64("base64", data).Send() }
 
 // Truncate shortens a file.
 func (e *Env) Truncate(file string, size int) {
-	e.Send("squall", "truncate", `,"file":%q,"size":%d`, file, size)
+	e.disk("truncate", file).Int("size", int64(size)).Send()
 }
 
 // Rename replaces the file `to`, if there is one.
-func (e *Env) Rename(file, to string) { e.Send("squall", "rename", `,"file":%q,"to":%q`, file, to) }
+func (e *Env) Rename(file, to string) { e.disk("rename", file).Text("to", to).Send() }
 
 // Remove deletes a file.
-func (e *Env) Remove(file string) { e.Send("squall", "remove", `,"file":%q`, file) }
+func (e *Env) Remove(file string) { e.disk("remove", file).Send() }
 
 // Sync makes a file's data durable before any later effect happens.
-func (e *Env) Sync(file string) { e.Send("squall", "sync", `,"file":%q`, file) }
+func (e *Env) Sync(file string) { e.disk("sync", file).Send() }
 
 // SyncAsync blocks nothing. A message `synced` with this id reports its end.
-func (e *Env) SyncAsync(file string, id uint64) {
-	e.Send("squall", "sync", `,"file":%q,"id":%d`, file, id)
-}
+func (e *Env) SyncAsync(file string, id uint64) { e.disk("sync", file).Uint("id", id).Send() }
 
 // SyncDirectory makes all names durable before any later effect happens.
-func (e *Env) SyncDirectory() { e.Send("squall", "sync_directory", "") }
+func (e *Env) SyncDirectory() { e.Body("squall", "sync_directory").Send() }
+
+// SyncDirectoryAsync is to SyncDirectory what SyncAsync is to Sync.
+func (e *Env) SyncDirectoryAsync(id uint64) { e.Body("squall", "sync_directory").Uint("id", id).Send() }
 
 // Name returns "n3" for 3.
 func Name(id uint64) string { return "n" + strconv.FormatUint(id, 10) }
@@ -143,8 +316,9 @@ func Serve(hello Hello, create func(*Env, Start) Node) {
 	// would cost more than the nodes do.
 	runtime.GOMAXPROCS(1)
 	debug.SetGCPercent(800)
-	h := host{hello: hello, create: create, nodes: map[string]*Env{}}
+	h := host{hello: hello, create: create, nodes: map[string]*Env{}, names: map[string]string{}}
 	for chunk, begin := make([]byte, 1<<16), 0; ; {
+		h.flush()
 		size := transfer(syscall.SYS_READ, 0, chunk)
 		if size == 0 {
 			return
@@ -176,43 +350,60 @@ type host struct {
 	hello   Hello
 	create  func(*Env, Start) Node
 	nodes   map[string]*Env
+	names   map[string]string // Of nodes, clients and types, so that each is allocated once.
 	inbox   []Message
-	in, out []byte // The lines of the current step.
+	in, out []byte // The lines of the current step, and those that are not yet flushed.
+	spare   *Body
 }
 
-func (h *host) handle(line JSON) {
-	var m Message
-	var dest string
+func (h *host) name(text []byte) string {
+	name, known := h.names[string(text)]
+	if !known {
+		if name = string(text); len(h.names) < 1<<12 {
+			h.names[name] = name
+		}
+	}
+	return name
+}
+
+func (h *host) parse(line JSON) (m Message, dest string) {
 	line.Each(func(name, value JSON) bool {
 		switch string(name) {
 		case "src":
-			m.Src = value.Text()
+			m.Src = h.name(unquote(value))
 		case "dest":
-			dest = value.Text()
+			dest = h.name(unquote(value))
+		case "conn":
+			m.Conn = value.Text()
 		case "body":
-			m.Type, m.Body = value.Get("type").Text(), value
+			m.Type, m.Body = h.name(unquote(value.Get("type"))), value
 		}
 		return true
 	})
+	return m, dest
+}
+
+func (h *host) handle(line JSON) {
+	m, dest := h.parse(line)
 	switch control := m.Src == "squall"; {
 	case control && m.Type == "step":
 		h.step(h.nodes[dest], time.Duration(m.Body.Get("now").Int()))
 	case control && m.Type == "start":
 		var start Start
 		check(json.Unmarshal(m.Body, &start))
-		e := &Env{Name: dest, Now: start.Now, Rand: rand.New(rand.NewSource(start.Seed)), out: &h.out}
+		h.stop(dest)
+		e := &Env{Name: dest, Now: start.Now, Rand: rand.New(rand.NewSource(start.Seed)), host: h}
 		h.nodes[dest] = e
 		e.guard(func() { e.node = h.create(e, start) })
 	case control && m.Type == "stop":
-		delete(h.nodes, dest)
+		h.stop(dest)
 	case control && m.Type == "hello":
 		text, err := json.Marshal(struct {
 			Version int `json:"version"`
 			Hello
 		}{1, h.hello})
 		check(err)
-		(&Env{Name: "host", out: &h.out}).Send("squall", "hello_ok", ",%s", text[1:len(text)-1])
-		h.flush()
+		(&Env{Name: "host", host: h}).Send("squall", "hello_ok", ",%s", text[1:len(text)-1])
 	default:
 		h.inbox = append(h.inbox, m)
 	}
@@ -220,22 +411,33 @@ func (h *host) handle(line JSON) {
 
 func (h *host) step(e *Env, now time.Duration) {
 	wake := Never
-	if e.Now = now; e.node != nil {
+	if e.Now = now; !e.crashed {
 		e.guard(func() { wake = e.node.Step(h.inbox) })
 	}
-	if wake == Never {
-		e.Send("squall", "step_ok", `,"wake":null`)
+	if done := e.Body("squall", "step_ok"); wake == Never {
+		done.Raw("wake", []byte("null")).Send()
 	} else {
-		e.Send("squall", "step_ok", `,"wake":%d`, int64(wake))
+		done.Int("wake", int64(wake)).Send()
 	}
-	h.flush()
+	h.in, h.inbox = h.in[:0], h.inbox[:0]
+}
+
+func (h *host) stop(name string) {
+	if e := h.nodes[name]; e != nil {
+		if node, stops := e.node.(Stopper); stops {
+			size := len(h.out)
+			node.Stop()
+			h.out = h.out[:size]
+		}
+		delete(h.nodes, name)
+	}
 }
 
 func (h *host) flush() {
 	for rest := h.out; len(rest) > 0; {
 		rest = rest[transfer(syscall.SYS_WRITE, 1, rest):]
 	}
-	h.in, h.out, h.inbox = h.in[:0], h.out[:0], h.inbox[:0]
+	h.out = h.out[:0]
 }
 
 // guard turns a panic into `crashed`. The stack goes to stderr, because its addresses do not repeat.
@@ -243,12 +445,27 @@ func (e *Env) guard(run func()) {
 	defer func() {
 		if cause := recover(); cause != nil {
 			fmt.Fprintf(os.Stderr, "%s: panic: %v\n%s", e.Name, cause, debug.Stack())
-			message, _ := json.Marshal(fmt.Sprint(cause))
-			e.Send("squall", "crashed", `,"message":%s`, message)
-			e.node = nil
+			e.Crash(DescribePanic(cause))
 		}
 	}()
 	run()
+}
+
+// DescribePanic returns the message for a panic that the caller is recovering from. Errors of the
+// runtime look alike, so they get the name of the function that failed.
+func DescribePanic(cause any) string {
+	if _, generic := cause.(runtime.Error); generic {
+		callers := make([]uintptr, 32)
+		frames := runtime.CallersFrames(callers[:runtime.Callers(1, callers)])
+		panicked := false
+		for frame, more := frames.Next(); more; frame, more = frames.Next() {
+			if panicked && !strings.HasPrefix(frame.Function, "runtime.") {
+				return fmt.Sprintf("%v in %s", cause, frame.Function)
+			}
+			panicked = panicked || frame.Function == "runtime.gopanic"
+		}
+	}
+	return fmt.Sprint(cause)
 }
 
 func check(err error) {
@@ -265,28 +482,57 @@ type JSON []byte
 // Each visits the members of an object, or with nil names the elements of an array, until visit
 // returns false.
 func (j JSON) Each(visit func(name, value JSON) bool) {
-	var name JSON
-	for at, begin, depth := 0, 0, 0; at < len(j); at++ {
+	at := j.skipSpace(0)
+	if at == len(j) || j[at] != '{' && j[at] != '[' {
+		return
+	}
+	for object := j[at] == '{'; j[at] != '}' && j[at] != ']'; {
+		if at = j.skipSpace(at + 1); j[at] == '}' || j[at] == ']' {
+			return
+		}
+		var name JSON
+		if object {
+			end := j.skipString(at)
+			name, at = j[at+1:end-1], j.skipSpace(j.skipSpace(end)+1)
+		}
+		end := j.skipValue(at)
+		if !visit(name, j[at:end]) {
+			return
+		}
+		at = j.skipSpace(end)
+	}
+}
+
+func (j JSON) skipSpace(at int) int {
+	for at < len(j) && j[at] <= ' ' {
+		at++
+	}
+	return at
+}
+
+func (j JSON) skipString(at int) int {
+	for at++; j[at] != '"'; at++ {
+		if j[at] == '\\' {
+			at++
+		}
+	}
+	return at + 1
+}
+
+// skipValue returns the end of a value inside an object or array.
+func (j JSON) skipValue(at int) int {
+	for depth := 0; ; at++ {
 		switch c := j[at]; {
 		case c == '"':
-			for at++; j[at] != '"'; at++ {
-				if j[at] == '\\' {
-					at++
-				}
-			}
+			at = j.skipString(at) - 1
 		case c == '{' || c == '[':
-			if depth++; depth == 1 {
-				begin = at + 1
+			depth++
+		case c == '}' || c == ']':
+			if depth--; depth < 0 {
+				return at
 			}
-		case depth > 1 && (c == '}' || c == ']'):
-			depth--
-		case depth == 1 && c == ':':
-			name, begin = unquote(bytes.TrimSpace(j[begin:at])), at+1
-		case depth == 1 && (c == ',' || c == '}' || c == ']'):
-			if value := bytes.TrimSpace(j[begin:at]); len(value) == 0 || !visit(name, value) {
-				return
-			}
-			begin = at + 1
+		case depth == 0 && (c == ',' || c <= ' '):
+			return at
 		}
 	}
 }
@@ -314,15 +560,51 @@ func unquote(j JSON) JSON {
 
 // Int returns an integer, or 0 for anything else.
 func (j JSON) Int() int64 {
-	value, _ := strconv.ParseInt(string(j), 10, 64)
+	if len(j) > 0 && j[0] == '-' {
+		return -int64(j[1:].Uint())
+	}
+	return int64(j.Uint())
+}
+
+// Uint returns an integer without a sign, or 0 for anything else.
+func (j JSON) Uint() (value uint64) {
+	for _, c := range j {
+		if c < '0' || c > '9' {
+			return 0
+		}
+		value = 10*value + uint64(c-'0')
+	}
 	return value
+}
+
+// Bool tells whether the value is true.
+func (j JSON) Bool() bool { return string(j) == "true" }
+
+// Base64 returns a copy of what Body.Base64 added.
+func (j JSON) Base64() []byte {
+	text := unquote(j)
+	data := make([]byte, base64.StdEncoding.DecodedLen(len(text)))
+	size, err := base64.StdEncoding.Decode(data, text)
+	if err != nil {
+		panic(err)
+	}
+	return data[:size]
 }
 
 // Array returns a JSON array with what `element` appends for each item.
 func Array[T any](items []T, element func([]byte, T) []byte) []byte {
-	out := append(make([]byte, 0, 64), '[')
-	for _, item := range items {
-		out = append(element(out, item), ',')
-	}
-	return append(bytes.TrimSuffix(out, []byte{','}), ']')
+	return appendArray(make([]byte, 0, 64), items, element)
 }
+
+func appendArray[T any](out []byte, items []T, element func([]byte, T) []byte) []byte {
+	out = append(out, '[')
+	for i, item := range items {
+		if i > 0 {
+			out = append(out, ',')
+		}
+		out = element(out, item)
+	}
+	return append(out, ']')
+}
+
+func appendUint(out []byte, value uint64) []byte { return strconv.AppendUint(out, value, 10) }
