@@ -1,6 +1,6 @@
 // How to add a model: this file's class would go to checker/max_register_model.cpp with a line in
 // models.cpp, and nothing else would change: the search judges any model.
-// docs/internals/extending.md shows it.
+// docs/internals/extending.md links to it.
 #include <algorithm>
 
 #include <gtest/gtest.h>
