@@ -4,6 +4,7 @@ import math
 import sys
 from statistics import median
 
+from .real_search import zoo_bugs
 from .runner import Run, Squall, checks, parallel, read_json, row
 
 # Checks of client histories, of progress or of crashes find these in the simulator (docs/results.md). Requests on
@@ -53,16 +54,18 @@ def black_box(*bugs: str, limit: int = 300, run: int = 40, jobs: int = 3, seed: 
         row(*cells)
 
 
-def default_run(squall: str, *bugs: str, sim: bool = False, once: bool = False, seed: int = 1, jobs: int = 3) -> None:
+def default_run(squall: str, *bugs: str, sim: bool = False, once: bool = False, listed: bool = False, seed: int = 1,
+                jobs: int = 3) -> None:
     """Which bugs the default flags detect: docs/data/zoo-run.csv, or with --sim zoo-default.csv.
 
     Each bug gets consecutive seeds, 1,000 after those of the previous bug, until a run is invalid. A real run ends at
     its first violation, which does not change its plan. Bugs of transactions, queues and locks need operations that
     the default workload lacks. They are left out unless named, and then run with their own workload. --once allows
-    one run per bug.
+    one run per bug. --listed takes only the bugs that zoo-run.csv already has, which keeps the totals comparable.
     """
     program = Squall(squall)
-    names = bugs or [bug for bug in program.bugs() if bug.partition("-")[0] not in WORKLOADS]
+    names = bugs or [bug for bug in (zoo_bugs(()) if listed else program.bugs())
+                     if bug.partition("-")[0] not in WORKLOADS]
     # Reports quote these numbers of runs (harness/report/worth.cpp).
     words, most = ("sim --no-shrink", 50) if sim else ("run --until-violation", 4)
 
