@@ -25,10 +25,10 @@ npm_status=harness/report/web/npm.status
 install_missing() {
   local package missing=()
   for package in "$@"; do
-    # A Node that came from elsewhere serves as well, and Debian's could be in conflict with it.
+    # A Node or Rust that came from elsewhere serves as well, and Debian's could be in conflict with it.
     case $package in
       nodejs) command -v node >/dev/null && continue ;;
-      npm) command -v npm >/dev/null && continue ;;
+      npm | cargo | rustfmt) command -v "$package" >/dev/null && continue ;;
     esac
     [ "$(dpkg-query -W -f='${db:Status-Status}' "$package" 2>/dev/null)" = installed ] || missing+=("$package")
   done
@@ -210,6 +210,29 @@ provide_clang_tidy() {
     SQUALL_CLANG_TIDY=clang-tidy-16
   fi
   export SQUALL_CLANG_TIDY
+}
+
+# provide_go: exports as SQUALL_GO a toolchain that scripts/examples/hosts/go_overlay.py supports. Debian has none.
+provide_go() {
+  local version=1.26.3
+  local directory=$squall_root/build/peers/go-nocgo-$version
+  if [ -n "${SQUALL_GO:-}" ]; then
+    return 0
+  elif [[ $(GOTOOLCHAIN=local go version 2>/dev/null) == *" go${version%.*}."* ]]; then
+    SQUALL_GO=$(command -v go)
+  elif [ -f "$directory/.complete" ] || command -v micromamba >/dev/null; then
+    fetch_peer conda-forge "go-nocgo=$version" || return
+    SQUALL_GO=$directory/bin/go
+  else
+    echo "squall: could not fetch Go $version without micromamba; install either, and put it on PATH" >&2
+    return 1
+  fi
+  export SQUALL_GO
+}
+
+# go_cache: prints the directory that keeps compiled Go packages, beside the toolchain. Fails in a read-only checkout.
+go_cache() {
+  may_build && echo "$squall_root/build/peers/go-cache"
 }
 
 # resolve_python: puts the real interpreter first in PATH. The shim of a version manager slows every start.
