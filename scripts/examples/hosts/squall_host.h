@@ -2,7 +2,8 @@
 //
 // Copy this file, fill in a squall_host and return squall_serve(&host) from main. There is no
 // global state, so any number of source files may include it. Nothing else may write to standard
-// output. A failed allocation aborts.
+// output. A failed allocation aborts. The optional squall_store.h, squall_log.h and squall_trace.h
+// add a state machine, a checksummed log and trace events.
 #ifndef SQUALL_HOST_H
 #define SQUALL_HOST_H
 
@@ -208,6 +209,8 @@ typedef struct squall_node {
     uint64_t random_;
     squall_buffer inbox_;
     struct squall_node* next_;
+    bool storage_stalled, apply_stalled;  ///< That part must make no progress.
+    unsigned long long life_, dialed_;
 } squall_node;
 
 /// The next number of this life's own generator (SplitMix64).
@@ -218,16 +221,28 @@ static inline uint64_t squall_random(squall_node* node) {
     return bits ^ bits >> 31;
 }
 
-/// Opens a line. Append further fields to the result, each after a comma, then call squall_end.
-static inline squall_buffer* squall_begin(squall_node* node, const char* dest, const char* type) {
+/// Like squall_begin, on the connection of that name, or on none if it is NULL.
+static inline squall_buffer* squall_begin_on(squall_node* node,
+                                             const char* conn,
+                                             const char* dest,
+                                             const char* type) {
     squall_puts(node->out, "{\"src\":\"");
     squall_puts(node->out, node->name);
     squall_puts(node->out, "\",\"dest\":\"");
     squall_puts(node->out, dest);
+    if (conn) {
+        squall_puts(node->out, "\",\"conn\":\"");
+        squall_puts(node->out, conn);
+    }
     squall_puts(node->out, "\",\"body\":{\"type\":\"");
     squall_puts(node->out, type);
     squall_puts(node->out, "\"");
     return node->out;
+}
+
+/// Opens a line. Append further fields to the result, each after a comma, then call squall_end.
+static inline squall_buffer* squall_begin(squall_node* node, const char* dest, const char* type) {
+    return squall_begin_on(node, NULL, dest, type);
 }
 
 static inline void squall_end(squall_node* node) {
@@ -249,7 +264,33 @@ static inline void squall_tell(squall_node* node, const char* type, const char* 
 /// Valid during the callback that receives it.
 typedef struct squall_message {
     squall_json src, type, body;
+    squall_json conn;  ///< The name of its connection, if it has one.
 } squall_message;
+
+/// One end of a connection, for squall_begin_on. It may be kept.
+typedef struct squall_connection {
+    char name[72], peer[24];
+} squall_connection;
+
+/// Dials the peer. Data may follow at once, and `connected` or `reset` reports the outcome.
+static inline squall_connection squall_connect(squall_node* node, const char* peer) {
+    squall_connection conn;
+    snprintf(conn.name, sizeof conn.name, "%s.%llu.%llu", node->name, node->life_, ++node->dialed_);
+    snprintf(conn.peer, sizeof conn.peer, "%s", peer);
+    squall_begin_on(node, conn.name, peer, "connect");
+    squall_end(node);
+    return conn;
+}
+
+/// The message must have a connection.
+static inline squall_connection squall_connection_of(const squall_message* message) {
+    squall_connection conn;
+    snprintf(
+        conn.name, sizeof conn.name, "%.*s", (int)message->conn.size - 2, message->conn.data + 1);
+    snprintf(
+        conn.peer, sizeof conn.peer, "%.*s", (int)message->src.size - 2, message->src.data + 1);
+    return conn;
+}
 
 /// What a response needs of its request. It may be kept.
 typedef struct squall_client {
@@ -305,8 +346,8 @@ typedef struct squall_host {
     const char* hello;
     /// Gets the body of `start`.
     void (*start)(squall_node* node, squall_json body);
-    /// Gets each message of a step, also `synced`, `change_members` and `transfer`. node->now is
-    /// already that of the step.
+    /// Gets each message of a step, also those from Squall, such as `synced` and `action`.
+    /// node->now is already that of the step.
     void (*receive)(squall_node* node, const squall_message* message);
     /// Follows the messages. Returns the next deadline, or SQUALL_NEVER.
     uint64_t (*step)(squall_node* node);
@@ -315,8 +356,20 @@ typedef struct squall_host {
 } squall_host;
 
 static inline squall_message squall_parse_(squall_json line) {
-    const squall_json body = squall_field(line, "body");
-    const squall_message message = {squall_field(line, "src"), squall_field(body, "type"), body};
+    squall_message message;
+    memset(&message, 0, sizeof message);
+    for (squall_json item = {NULL, 0}; squall_next(line, &item);) {
+        const squall_json name = item;
+        squall_next(line, &item);
+        if (squall_is(name, "src")) {
+            message.src = item;
+        } else if (squall_is(name, "conn")) {
+            message.conn = item;
+        } else if (squall_is(name, "body")) {
+            message.body = item;
+        }
+    }
+    message.type = squall_field(message.body, "type");
     return message;
 }
 
@@ -332,10 +385,22 @@ static inline void squall_stop_(const squall_host* host, squall_node** link) {
     }
 }
 
+static inline void squall_note_stall_(squall_node* node, squall_json stall) {
+    const squall_json part = squall_field(stall, "part");
+    if (squall_is(part, "storage")) {
+        node->storage_stalled = squall_true_at(stall, "on");
+    } else if (squall_is(part, "apply")) {
+        node->apply_stalled = squall_true_at(stall, "on");
+    }
+}
+
 static inline void squall_step_(const squall_host* host, squall_node* node) {
     for (size_t at = 0; at < node->inbox_.size;) {
         const squall_json line = {node->inbox_.data + at, strlen(node->inbox_.data + at)};
         const squall_message message = squall_parse_(line);
+        if (squall_is(message.type, "stall") && squall_is(message.src, "squall")) {
+            squall_note_stall_(node, message.body);
+        }
         host->receive(node, &message);
         at += line.size + 1;
     }
@@ -356,7 +421,7 @@ static inline void squall_handle_(const squall_host* host,
     while (*link && (*link)->id != id) {
         link = &(*link)->next_;
     }
-    squall_message message = {{NULL, 0}, {NULL, 0}, {NULL, 0}};
+    squall_message message = {{NULL, 0}, {NULL, 0}, {NULL, 0}, {NULL, 0}};
     if (squall_is(squall_field(line, "src"), "squall")) {
         message = squall_parse_(line);
     }
@@ -375,6 +440,7 @@ static inline void squall_handle_(const squall_host* host,
         node->now = squall_number_at(message.body, "now");
         node->out = out;
         node->random_ = squall_number_at(message.body, "seed");
+        node->life_ = squall_number_at(message.body, "life");
         node->next_ = *link;
         *link = node;
         host->start(node, message.body);

@@ -29,18 +29,14 @@ struct job {
     struct raft_io_snapshot_get* get;
 };
 
-static struct reader reader_of(const squall_buffer* buffer) {
-    return (struct reader){buffer->data, buffer->size};
-}
-
 /// Where that entry's record begins in disk->entries.
 static size_t offset_of(const struct disk* disk, raft_index index) {
     if (index >= disk->end) {
         return disk->entries.size;
     }
-    struct reader in = reader_of(&disk->entries), record;
+    squall_reader in = squall_reader_of(&disk->entries), record;
     for (raft_index at = disk->first; at < index; ++at) {
-        get_record(&in, &record);
+        squall_get_record(&in, &record);
     }
     return disk->entries.size - in.size;
 }
@@ -52,60 +48,40 @@ static size_t add_entry(struct disk* disk, raft_index index, const struct raft_e
         disk->first = index;
     }
     disk->end = index + 1;
-    const size_t begin = begin_record(&disk->entries);
-    put_number(&disk->entries, index);
+    const size_t begin = squall_begin_record(&disk->entries);
+    squall_put_number(&disk->entries, index);
     put_entry(&disk->entries, entry);
-    end_record(&disk->entries, begin);
+    squall_end_record(&disk->entries, begin);
     return offset;
 }
 
-static void recover_state(struct disk* disk, struct reader record) {
-    disk->term = get_number(&record);
-    disk->vote = get_number(&record);
+static void recover_state(void* node, squall_reader record) {
+    struct disk* disk = &((struct node*)node)->disk;
+    disk->term = squall_get_number(&record);
+    disk->vote = squall_get_number(&record);
 }
 
-static void recover_log(struct disk* disk, struct reader record) {
-    const struct reader whole = record;
-    const raft_index index = get_number(&record);
+static void recover_log(void* node, squall_reader record) {
+    struct disk* disk = &((struct node*)node)->disk;
+    const squall_reader whole = record;
+    const raft_index index = squall_get_number(&record);
     if (index == snapshot_mark) {
-        const size_t begin = begin_record(&disk->snapshot);
+        const size_t begin = squall_begin_record(&disk->snapshot);
         squall_put(&disk->snapshot, whole.data, whole.size);
-        end_record(&disk->snapshot, begin);
-        disk->first = disk->end = get_number(&record) + 1;
+        squall_end_record(&disk->snapshot, begin);
+        disk->first = disk->end = squall_get_number(&record) + 1;
     } else {
         const struct raft_entry entry = get_entry(&record, NULL);
         add_entry(disk, index, &entry);
     }
 }
 
-/// What follows a damaged record was never synced, and is cut off. What precedes it may be unsynced
-/// after a kill, and must be durable before the node acts on it.
-static void recover_file(struct node* node,
-                         squall_json files,
-                         const char* name,
-                         void (*recover)(struct disk*, struct reader)) {
-    const squall_json encoded = squall_field(files, name);
-    node->scratch.size = 0;
-    char* bytes = squall_reserve(&node->scratch, encoded.size);
-    const size_t size = squall_decode(encoded, bytes);
-    struct reader in = {bytes, size}, record;
-    while (get_record(&in, &record)) {
-        recover(&node->disk, record);
-    }
-    if (encoded.size == 0) {
-        squall_write(node->host, name, "", 0);
-    } else if (in.size > 0) {
-        squall_tell(node->host, "truncate", "\"file\":\"%s\",\"size\":%zu", name, size - in.size);
-    }
-    squall_sync(node->host, name, 0);
-}
-
 static struct raft_snapshot* load_snapshot(const struct disk* disk) {
-    struct reader in = reader_of(&disk->snapshot), record;
-    if (!get_record(&in, &record)) {
+    squall_reader in = squall_reader_of(&disk->snapshot), record;
+    if (!squall_get_record(&in, &record)) {
         return NULL;
     }
-    get_number(&record);
+    squall_get_number(&record);
     struct raft_snapshot* snapshot = raft_malloc(sizeof *snapshot);
     *snapshot = get_snapshot(&record);
     return snapshot;
@@ -128,10 +104,10 @@ static int load(struct raft_io* io,
     disk->next = disk->end;
     if (*count > 0) {
         *entries = raft_calloc(*count, sizeof **entries);
-        const struct raft_buffer batch = copy_bytes(reader_of(&disk->entries));
-        struct reader in = {batch.base, batch.len}, record;
-        for (size_t i = 0; get_record(&in, &record); ++i) {
-            get_number(&record);
+        const struct raft_buffer batch = copy_bytes(squall_reader_of(&disk->entries));
+        squall_reader in = {batch.base, batch.len}, record;
+        for (size_t i = 0; squall_get_record(&in, &record); ++i) {
+            squall_get_number(&record);
             (*entries)[i] = get_entry(&record, batch.base);
         }
     }
@@ -143,17 +119,17 @@ static void write_state(struct node* node, raft_term term, raft_id vote) {
     node->disk.term = term;
     node->disk.vote = vote;
     node->scratch.size = 0;
-    const size_t begin = begin_record(&node->scratch);
-    put_number(&node->scratch, term);
-    put_number(&node->scratch, vote);
-    end_record(&node->scratch, begin);
+    const size_t begin = squall_begin_record(&node->scratch);
+    squall_put_number(&node->scratch, term);
+    squall_put_number(&node->scratch, vote);
+    squall_end_record(&node->scratch, begin);
     squall_write(node->host, state_file, node->scratch.data, node->scratch.size);
     squall_sync(node->host, state_file, 0);
 }
 
 static int set_state(struct node* node, raft_term term, raft_id vote) {
     write_state(node, term, vote);
-    squall_tell(node->host, "hard_state", "\"term\":%llu,\"vote\":%llu", term, vote);
+    squall_trace_hard_state(&node->tracer, term, vote);
     return 0;
 }
 
@@ -243,7 +219,7 @@ static int snapshot_get(struct raft_io* io,
 
 bool disk_call_back(struct node* node) {
     struct job* job = node->disk.reads;
-    if (!job) {
+    if (!job || node->host->storage_stalled) {
         return false;
     }
     node->disk.reads = job->next;
@@ -271,10 +247,10 @@ static void write_entries(struct node* node) {
 /// Replaces the content of `out`.
 static void record_snapshot(squall_buffer* out, const struct raft_snapshot* snapshot) {
     out->size = 0;
-    const size_t begin = begin_record(out);
-    put_number(out, snapshot_mark);
+    const size_t begin = squall_begin_record(out);
+    squall_put_number(out, snapshot_mark);
     put_snapshot(out, snapshot);
-    end_record(out, begin);
+    squall_end_record(out, begin);
 }
 
 static void write_new_log(struct node* node, const struct job* job) {
@@ -299,7 +275,7 @@ static void write_new_log(struct node* node, const struct job* job) {
 
 void disk_flush(struct node* node) {
     const struct job* job = node->disk.jobs;
-    if (!job || node->disk.running > 0) {
+    if (!job || node->disk.running > 0 || node->host->storage_stalled) {
         return;
     }
     if (job->append) {
@@ -333,7 +309,7 @@ void disk_synced(struct node* node) {
             last = last->next;
         }
         const raft_term term = last->entries[last->count - 1].term;
-        squall_tell(node->host, "durable", "\"term\":%llu,\"index\":%llu", term, disk->end - 1);
+        squall_trace_durable(&node->tracer, (squall_position){term, disk->end - 1});
     }
     for (; disk->running > 0; --disk->running) {
         struct job* job = disk->jobs;
@@ -349,8 +325,8 @@ void disk_open(struct node* node, squall_json files) {
     if (squall_field(files, new_log_file).size > 0) {
         squall_tell(node->host, "remove", "\"file\":\"%s\"", new_log_file);
     }
-    recover_file(node, files, state_file, recover_state);
-    recover_file(node, files, log_file, recover_log);
+    squall_log_open(node->host, files, state_file, recover_state);
+    squall_log_open(node->host, files, log_file, recover_log);
     squall_sync(node->host, NULL, 0);
     node->io.load = load;
     node->io.bootstrap = bootstrap;

@@ -7,15 +7,20 @@ enum { ns_per_ms = 1000000 };
 static void describe(squall_buffer* hello, bool members) {
     squall_printf(
         hello,
-        "\"workloads\":[\"lin-kv\",\"register\",\"lin-kv-create\",\"set\",\"append\",\"counter\"],"
-        "\"traces\":[\"init\",\"hard_state\",\"role\",\"append\",\"durable\",\"commit\",\"apply\","
+        SQUALL_STORE_WORKLOADS
+        ",\"traces\":[\"init\",\"hard_state\",\"role\",\"append\",\"durable\",\"commit\",\"apply\","
         "\"snapshot\"],"
         "\"faults\":[\"partition\",\"packet\",\"ramp\",\"pause\",\"clock\",\"kill\",\"power\","
         "\"disk\",\"transfer\",\"duplicate\",\"heal-quorum\"%s],"
         "\"features\":[\"check_quorum\",\"responses\"],"
-        "\"settings\":{\"pre_vote\":[false,true],\"trailing\":[128,1,16],\"fix_own_term\":[true],"
-        "\"fix_acks\":[true],\"fix_stored\":[true],\"fix_no_leader\":[true],\"fix_backtrack\":["
-        "true]%s}",
+        "\"stalls\":[\"storage\"],\"connections\":true,\"actions\":[\"barrier\",\"snapshot\"],"
+        "\"setting_scopes\":{\"trailing\":\"start\",\"late_callbacks\":\"start\"},"
+        "\"settings\":{\"pre_vote\":[false,true],\"trailing\":[128,1,16],"
+        "\"tcp\":[false,true],\"late_callbacks\":[false,true],"
+        "\"install_timeouts\":[1,2],\"catch_up_timeouts\":[1,2],\"catch_up_rounds\":[10,1],"
+        "\"fix_barrier\":[true],\"fix_change\":[true],\"fix_own_term\":[true],"
+        "\"fix_acks\":[true],\"fix_stored\":[true],\"fix_no_leader\":[true],"
+        "\"fix_backtrack\":[true]%s}",
         members ? ",\"member\"" : "",
         workarounds_more_settings);
     squall_put(hello, "", 1);
@@ -55,17 +60,27 @@ static void forget_barrier(struct raft_barrier* barrier, int status) {
     raft_free(barrier);
 }
 
-/// libraft does not begin a term with an empty entry.
-static void begin_term(struct node* node) {
-    struct raft* raft = &node->raft;
-    if (raft->state != RAFT_LEADER || node->barrier_term == raft->current_term) {
-        return;
-    }
+/// Returns whether libraft has accepted it.
+static bool append_barrier(struct node* node) {
     struct raft_barrier* barrier = raft_malloc(sizeof *barrier);
-    if (raft_barrier(raft, barrier, forget_barrier) == 0) {
-        node->barrier_term = raft->current_term;
-    } else {
+    const bool accepted = raft_barrier(&node->raft, barrier, forget_barrier) == 0;
+    if (!accepted) {
         raft_free(barrier);
+    }
+    return accepted;
+}
+
+static void begin_term(struct node* node) {
+    const struct raft* raft = &node->raft;
+    const bool due = raft->state == RAFT_LEADER && node->barrier_term != raft->current_term;
+    if (due && node->workarounds.barrier && append_barrier(node)) {
+        node->barrier_term = raft->current_term;
+    }
+}
+
+/// Completes sends and reads. With late_callbacks, a step's messages and its tick come first.
+static void call_back(struct node* node) {
+    while (network_call_back(node) || disk_call_back(node)) {
     }
 }
 
@@ -74,7 +89,8 @@ static void settle(struct node* node) {
     complete_requests(&node->raft);
     trace_changes(node);
     begin_term(node);
-    while (network_call_back(node) || disk_call_back(node)) {
+    if (!node->late_callbacks) {
+        call_back(node);
     }
     if (node->raft.state == RAFT_UNAVAILABLE && !node->failed) {
         node->failed = true;
@@ -89,22 +105,29 @@ static void require(int status, const char* call) {
     }
 }
 
+/// Returns the fallback for 0, and for a setting that a recorded input lacks.
+static unsigned number_or(squall_json object, const char* name, unsigned fallback) {
+    const unsigned number = (unsigned)squall_number_at(object, name);
+    return number > 0 ? number : fallback;
+}
+
 static void configure(struct node* node, squall_json start) {
     struct raft* raft = &node->raft;
     const squall_json settings = squall_field(start, "settings");
-    node->election_max_ms = (unsigned)squall_number_at(start, "election_max_ms");
+    const unsigned timeout = (unsigned)squall_number_at(start, "election_max_ms");
     raft_set_heartbeat_timeout(raft, (unsigned)squall_number_at(start, "heartbeat_ms"));
     raft_set_election_timeout(raft, (unsigned)squall_number_at(start, "election_min_ms"));
-    // The defaults of 30 s and 5 s would outlast the time that Squall allows for recovery.
-    raft_set_install_snapshot_timeout(raft, node->election_max_ms);
-    raft_set_max_catch_up_round_duration(raft, node->election_max_ms);
-    const unsigned interval = (unsigned)squall_number_at(start, "snapshot_interval");
-    if (interval > 0) {
-        raft_set_snapshot_threshold(raft, interval);
-    }
+    // These count election timeouts. The defaults of 30 s and 5 s would outlast the recovery bound.
+    raft_set_install_snapshot_timeout(raft, timeout * number_or(settings, "install_timeouts", 1));
+    raft_set_max_catch_up_round_duration(raft,
+                                         timeout * number_or(settings, "catch_up_timeouts", 1));
+    raft_set_max_catch_up_rounds(raft, number_or(settings, "catch_up_rounds", 10));
+    node->snapshot_interval = number_or(start, "snapshot_interval", 1024);
+    raft_set_snapshot_threshold(raft, node->snapshot_interval);
     // To raft_io, 0 trailing entries mean a snapshot from the leader.
-    const unsigned trailing = (unsigned)squall_number_at(settings, "trailing");
-    raft_set_snapshot_trailing(raft, trailing > 0 ? trailing : 1);
+    raft_set_snapshot_trailing(raft, number_or(settings, "trailing", 1));
+    node->tcp = squall_true_at(settings, "tcp");
+    node->late_callbacks = squall_true_at(settings, "late_callbacks");
     raft_set_pre_vote(raft, squall_true_at(settings, "pre_vote"));
 #if LIBRAFT_MINOR == 22
     // The simulated disk does not report its free space.
@@ -130,7 +153,7 @@ static void start(squall_node* host, squall_json body) {
     struct node* node = host->user = calloc(1, sizeof *node);
     require(node ? 0 : RAFT_NOMEM, "calloc");
     require(host->id > 0 ? 0 : RAFT_BADID, "a node named n0");
-    node->host = host;
+    node->host = node->tracer.node = host;
     heap_use(node);
     node->io = (struct raft_io){.version = 1,
                                 .impl = node,
@@ -140,7 +163,7 @@ static void start(squall_node* host, squall_json body) {
                                 .random = random_between};
     disk_open(node, squall_field(body, "files"));
     network_open(node);
-    store_open(node);
+    store_open(node, squall_field(body, "settings"));
     require(raft_init(&node->raft, &node->io, &node->fsm, host->id, address_of(host->id).text),
             "raft_init");
     configure(node, body);
@@ -149,6 +172,15 @@ static void start(squall_node* host, squall_json body) {
     }
     require(raft_start(&node->raft), "raft_start");
     settle(node);
+}
+
+/// libraft has no call for a snapshot, so its threshold is lowered until it takes one.
+static void act(struct node* node, squall_json action) {
+    if (squall_is(action, "snapshot")) {
+        raft_set_snapshot_threshold(&node->raft, 1);
+    } else {
+        append_barrier(node);
+    }
 }
 
 static void receive(squall_node* host, const squall_message* message) {
@@ -169,6 +201,8 @@ static void receive(squall_node* host, const squall_message* message) {
         members_change(node, squall_field(message->body, "changes"));
     } else if (squall_is(message->type, "transfer")) {
         members_transfer(node, squall_number_at(message->body, "to"));
+    } else if (squall_is(message->type, "action")) {
+        act(node, squall_field(message->body, "name"));
     }
     settle(node);
 }
@@ -176,7 +210,7 @@ static void receive(squall_node* host, const squall_message* message) {
 /// The first tick that can do anything. Those before it would only cost steps.
 static raft_time next_useful_tick(const struct node* node) {
     const struct raft* raft = &node->raft;
-    if (raft->state != RAFT_FOLLOWER || raft->transfer) {
+    if (raft->state != RAFT_FOLLOWER || raft->transfer || node->work) {
         return node->next_tick;
     }
     const raft_time due =
@@ -193,6 +227,7 @@ static uint64_t step(squall_node* host) {
     if (now >= node->next_tick && !node->failed) {
         const raft_time period = node->raft.heartbeat_timeout;
         node->next_tick += ((now - node->next_tick) / period + 1) * period;
+        store_finish_work(node);
         if (workarounds_allow_tick(node)) {
             node->tick(&node->io);
             settle(node);
@@ -201,6 +236,7 @@ static uint64_t step(squall_node* host) {
     if (node->failed) {
         return SQUALL_NEVER;
     }
+    call_back(node);
     members_report(node);
     disk_flush(node);
     return next_useful_tick(node) * ns_per_ms;
@@ -210,7 +246,8 @@ static void stop(squall_node* host) {
     struct node* node = host->user;
     heap_release(node);
     disk_close(node);
-    trace_close(node);
+    squall_store_clear(&node->store);
+    squall_tracer_free(&node->tracer);
     free(node->scratch.data);
     free(node);
 }

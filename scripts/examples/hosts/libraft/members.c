@@ -28,10 +28,9 @@ static void changed(struct raft_change* request, int status) {
 
 void members_change(struct node* node, squall_json changes) {
     struct raft* raft = &node->raft;
-    // A change is safe only after the leader has committed an entry of its own term, which libraft
-    // leaves to its caller.
+    const bool early = term_at(raft, raft->commit_index) != raft->current_term;
     if (raft->state != RAFT_LEADER || is_changing(raft) ||
-        term_at(raft, raft->commit_index) != raft->current_term) {
+        (early && node->workarounds.early_change)) {
         return;
     }
     // Removals come last, so that a replacement never shrinks the cluster first.
@@ -64,38 +63,22 @@ void members_transfer(struct node* node, raft_id to) {
     }
 }
 
-static void put_names(squall_buffer* out, const struct raft_configuration* members, int role) {
-    const char* comma = "";
+/// `ids` needs room for all servers.
+static squall_numbers with_role(const struct raft_configuration* members, int role, raft_id* ids) {
+    size_t count = 0;
     for (unsigned i = 0; i < members->n; ++i) {
         if (members->servers[i].role == role) {
-            squall_printf(out, "%s\"n%llu\"", comma, members->servers[i].id);
-            comma = ",";
+            ids[count++] = members->servers[i].id;
         }
     }
+    return (squall_numbers){ids, count};
 }
 
 void members_report(struct node* node) {
-    const struct raft* raft = &node->raft;
-    const bool pending = raft->configuration_uncommitted_index != 0;
-    // This runs in every step, so it compares a form that is cheaper than the text.
-    squall_buffer* now = &node->scratch;
-    now->size = 0;
-    put_number(now, pending);
-    for (unsigned i = 0; i < raft->configuration.n; ++i) {
-        put_number(now, raft->configuration.servers[i].id);
-        put_number(now, (uint64_t)raft->configuration.servers[i].role);
-    }
-    squall_buffer* told = &node->traced.members;
-    if (now->size == told->size && memcmp(now->data, told->data, now->size) == 0) {
-        return;
-    }
-    told->size = 0;
-    squall_put(told, now->data, now->size);
-    squall_buffer* out = squall_begin(node->host, "squall", "members");
-    squall_puts(out, ",\"voters\":[");
-    put_names(out, &raft->configuration, RAFT_VOTER);
-    squall_puts(out, "],\"learners\":[");
-    put_names(out, &raft->configuration, RAFT_STANDBY);
-    squall_printf(out, "],\"pending\":%s", pending ? "true" : "false");
-    squall_end(node->host);
+    const struct raft_configuration* members = &node->raft.configuration;
+    raft_id voters[members->n + 1], learners[members->n + 1];
+    squall_trace_members(&node->tracer,
+                         with_role(members, RAFT_VOTER, voters),
+                         with_role(members, RAFT_STANDBY, learners),
+                         node->raft.configuration_uncommitted_index != 0);
 }

@@ -4,6 +4,15 @@
 struct sent {
     struct sent* next;
     struct raft_io_send* request;
+    int status;
+};
+
+/// As in the libuv backend, a server dials each peer and uses that connection only for sending.
+struct link {
+    struct link* next;
+    raft_id peer;
+    squall_connection connection;  ///< Its name is empty while there is none.
+    raft_time retry_at;
 };
 
 static const char* const names[] = {[RAFT_APPEND_ENTRIES] = "append",
@@ -26,10 +35,10 @@ static void put_data(squall_buffer* out, const squall_buffer* data) {
 }
 
 /// The result comes from raft_malloc.
-static struct reader get_data(squall_json body) {
+static squall_reader get_data(squall_json body) {
     const squall_json encoded = squall_field(body, "data");
     char* data = raft_malloc(encoded.size);
-    return (struct reader){data, squall_decode(encoded, data)};
+    return (squall_reader){data, squall_decode(encoded, data)};
 }
 
 static void encode_append(struct node* node, const struct raft_append_entries* append) {
@@ -55,7 +64,7 @@ static struct raft_append_entries decode_append(squall_json body, raft_term term
                                          .leader_commit = squall_number_at(body, "commit"),
                                          .n_entries = (unsigned)squall_number_at(body, "count")};
     if (append.n_entries > 0) {
-        struct reader in = get_data(body);
+        squall_reader in = get_data(body);
         void* batch = (void*)in.data;
         append.entries = raft_calloc(append.n_entries, sizeof *append.entries);
         for (unsigned i = 0; i < append.n_entries; ++i) {
@@ -75,7 +84,7 @@ static void encode_install(struct node* node, struct raft_install_snapshot insta
 }
 
 static struct raft_install_snapshot decode_install(squall_json body, raft_term term) {
-    struct reader in = get_data(body);
+    squall_reader in = get_data(body);
     void* data = (void*)in.data;
     const struct raft_snapshot snapshot = get_snapshot(&in);
     const struct raft_install_snapshot install = {.term = term,
@@ -146,9 +155,9 @@ static void put_standard_fields(squall_buffer* out, const struct raft_message* m
     squall_puts(out, "}");
 }
 
-static void encode(struct node* node, const struct raft_message* message) {
+static void encode(struct node* node, const char* connection, const struct raft_message* message) {
     const struct address dest = address_of(message->server_id);
-    squall_buffer* out = squall_begin(node->host, dest.text, names[message->type]);
+    squall_buffer* out = squall_begin_on(node->host, connection, dest.text, names[message->type]);
     put_standard_fields(out, message);
     switch (message->type) {
         case RAFT_APPEND_ENTRIES:
@@ -222,7 +231,39 @@ static void decode(squall_json body, struct raft_message* message) {
     }
 }
 
-/// Like a write to a socket, a send succeeds whether or not the message arrives.
+static struct link* link_to(struct node* node, raft_id peer) {
+    struct link** link = &node->links;
+    while (*link && (*link)->peer != peer) {
+        link = &(*link)->next;
+    }
+    if (!*link) {
+        *link = raft_calloc(1, sizeof **link);
+        (*link)->peer = peer;
+    }
+    return *link;
+}
+
+/// Returns the status of the send. Like a write to a socket, it can succeed without arriving.
+static int transmit(struct node* node, const struct raft_message* message) {
+    struct link* link = node->tcp ? link_to(node, message->server_id) : NULL;
+    if (link && !*link->connection.name) {
+        if (node->io.time(&node->io) < link->retry_at) {
+            return RAFT_NOCONNECTION;
+        }
+        link->connection = squall_connect(node->host, address_of(link->peer).text);
+    }
+    encode(node, link ? link->connection.name : NULL, message);
+    return 0;
+}
+
+static void note_reset(struct node* node, const squall_message* reset) {
+    struct link* link = link_to(node, squall_number(reset->src));
+    if (squall_is(reset->conn, link->connection.name)) {
+        *link->connection.name = 0;
+        link->retry_at = node->io.time(&node->io) + node->raft.heartbeat_timeout;
+    }
+}
+
 static int send_message(struct raft_io* io,
                         struct raft_io_send* request,
                         const struct raft_message* message,
@@ -230,12 +271,10 @@ static int send_message(struct raft_io* io,
     struct node* node = io->impl;
     trace_changes(node);
     struct raft_message amended = *message;
-    if (workarounds_outgoing(node, &amended)) {
-        encode(node, &amended);
-    }
+    const int status = workarounds_outgoing(node, &amended) ? transmit(node, &amended) : 0;
     request->cb = callback;
     struct sent* sent = raft_malloc(sizeof *sent);
-    *sent = (struct sent){node->sent, request};
+    *sent = (struct sent){node->sent, request, status};
     node->sent = sent;
     return 0;
 }
@@ -247,13 +286,17 @@ bool network_call_back(struct node* node) {
     }
     node->sent = sent->next;
     if (sent->request->cb) {
-        sent->request->cb(sent->request, 0);
+        sent->request->cb(sent->request, sent->status);
     }
     raft_free(sent);
     return true;
 }
 
 void network_receive(struct node* node, const squall_message* line) {
+    if (squall_is(line->type, "reset")) {
+        note_reset(node, line);
+        return;
+    }
     unsigned short type = RAFT_APPEND_ENTRIES;
     while (!squall_is(line->type, names[type])) {
         if (++type > RAFT_TIMEOUT_NOW) {

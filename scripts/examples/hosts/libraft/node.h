@@ -3,12 +3,13 @@
 #define NODE_H
 
 #include "codec.h"
-#include "squall_host.h"
+#include "squall_store.h"
+#include "squall_trace.h"
 #include "version.h"
 
 struct block;
 struct job;
-struct pair;
+struct link;
 struct sent;
 
 struct disk {
@@ -24,25 +25,10 @@ struct disk {
     struct job* reads;
 };
 
-struct store {
-    struct pair* pairs;  ///< Newest first.
-    uint64_t hash;       ///< Of all commands so far.
-};
-
-/// What the traces have said so far.
-struct traced {
-    const char* role;
-    raft_term term;
-    raft_id leader;
-    raft_index commit, applied;
-    raft_index unreported;  ///< The number of applied entries in `terms` and `hashes`.
-    squall_buffer terms, hashes;
-    squall_buffer members;
-};
-
 /// Which workarounds are on, and their state. See workarounds.c.
 struct workarounds {
-    bool own_term, acks, stored, backtrack, no_leader, vote, commit, install;
+    bool own_term, acks, stored, backtrack, no_leader, vote, commit, install, stale_index;
+    bool barrier, early_change;
     bool stale_request;  ///< The latest message from a peer was a request of an earlier term.
     raft_term verified_term;
     raft_index verified;  ///< The log is known to match that of this term's leader up to here.
@@ -59,19 +45,22 @@ struct node {
     raft_io_tick_cb tick;
     raft_io_recv_cb receive;
     raft_time next_tick;
-    unsigned election_max_ms;
+    unsigned snapshot_interval;
     raft_term heard_term;    ///< The latest in which a leader has sent something.
     raft_term barrier_term;  ///< The latest in which it led and appended a barrier.
     bool receiving;          ///< libraft is handling a peer's message.
     bool failed;
 
-    struct sent* sent;  ///< Sends whose callback is due.
+    bool tcp, late_callbacks;
+    struct link* links;
+    struct sent* sent;                ///< Sends whose callback is due.
+    struct raft_io_async_work* work;  ///< The snapshot that a thread would be encoding.
     struct raft_change change;
     struct raft_transfer transfer;
 
     struct disk disk;
-    struct store store;
-    struct traced traced;
+    squall_store store;
+    squall_tracer tracer;
     struct workarounds workarounds;
 };
 
@@ -87,7 +76,7 @@ void heap_release(struct node* node);
 /// Recovers from the `files` of `start`, and fills in the storage functions of node->io.
 void disk_open(struct node* node, squall_json files);
 void disk_synced(struct node* node);
-/// Starts the next write, unless one is under way.
+/// Starts the next write, unless one is under way or storage is stalled.
 void disk_flush(struct node* node);
 /// Runs one callback that is due. Returns false if there is none.
 bool disk_call_back(struct node* node);
@@ -103,9 +92,10 @@ bool network_call_back(struct node* node);
 
 // store.c
 
-void store_open(struct node* node);
+void store_open(struct node* node, squall_json settings);
+/// Completes an asynchronous snapshot, unless storage is stalled.
+void store_finish_work(struct node* node);
 void store_request(struct node* node, const squall_message* request);
-uint64_t store_hash_of(const struct raft_buffer* snapshot);
 
 // members.c
 
@@ -116,8 +106,6 @@ void members_report(struct node* node);
 
 // trace.c
 
-/// The leader of the current term, or 0.
-raft_id known_leader(struct node* node);
 /// Reports the recovered state before libraft acts on it. Either pointer is null if there is none.
 void trace_init(struct node* node,
                 const struct raft_snapshot* snapshot,
@@ -128,7 +116,6 @@ void trace_append(struct node* node, raft_index first, const struct raft_entry* 
 /// Notes that the entries up to `index` are applied and have led to the store's present hash.
 void trace_applied(struct node* node, raft_index index);
 void trace_snapshot(struct node* node, const struct raft_snapshot* snapshot, bool installed);
-void trace_close(struct node* node);
 
 // workarounds.c
 

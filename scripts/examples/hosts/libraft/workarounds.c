@@ -1,6 +1,11 @@
 // Workarounds for bugs of libraft, without which a sweep soon ends. Each is a setting, and
 // `--set NAME=false` brings its bug back. Issue numbers are those of canonical/raft.
 //
+// Duties that libraft leaves to its caller:
+//
+// fix_barrier    A leader begins its term without an entry, so earlier ones wait for a client.
+// fix_change     A leader accepts a membership change before it has committed in its own term.
+//
 // Bugs of 0.15. With 0.22, these settings have no effect.
 //
 // fix_own_term   A leader commits entries of earlier terms by counting replicas (issue 220).
@@ -12,8 +17,7 @@
 // fix_no_leader  When a write ends, a server reports to its leader although it has none, or is a
 //                candidate by now. The libuv backend crashes on that address (issues 339, 350).
 // fix_backtrack  A leader finds the end of a follower's conflicting tail by one entry per
-// heartbeat,
-//                so a cluster that needs this follower can be unavailable for many seconds.
+//                heartbeat, so a cluster that needs it can be unavailable for many seconds.
 //
 // Bugs of 0.22:
 //
@@ -22,26 +26,39 @@
 // fix_commit     A follower lowers its commit index to the end of a request that covers only older
 //                entries. Its next snapshot can then have a lower index than its state.
 // fix_install    A follower that receives a snapshot while it writes its own dereferences null.
+// fix_index      The response to a request of an earlier term has an uninitialized index. Without
+//                this workaround, runs do not repeat.
 //
 // Membership changes have bugs without a workaround, so the host declares the fault `member` only
 // if it has the argument `--members`.
 #include "node.h"
 
-#if LIBRAFT_MINOR == 15
-
-const char workarounds_more_settings[] = "";
-
-static raft_index min(raft_index a, raft_index b) {
-    return a < b ? a : b;
+/// An input that was recorded before a switch existed lacks it.
+static bool is_on(squall_json settings, const char* name) {
+    return squall_field(settings, name).size == 0 || squall_true_at(settings, name);
 }
 
 void workarounds_open(struct node* node, squall_json settings) {
     node->workarounds =
-        (struct workarounds){.own_term = squall_true_at(settings, "fix_own_term"),
-                             .acks = squall_true_at(settings, "fix_acks"),
-                             .stored = squall_true_at(settings, "fix_stored"),
-                             .backtrack = squall_true_at(settings, "fix_backtrack"),
-                             .no_leader = squall_true_at(settings, "fix_no_leader")};
+        (struct workarounds){.barrier = is_on(settings, "fix_barrier"),
+                             .early_change = is_on(settings, "fix_change"),
+                             .own_term = is_on(settings, "fix_own_term"),
+                             .acks = is_on(settings, "fix_acks"),
+                             .stored = is_on(settings, "fix_stored"),
+                             .backtrack = is_on(settings, "fix_backtrack"),
+                             .no_leader = is_on(settings, "fix_no_leader"),
+                             .vote = LIBRAFT_MINOR == 22 && is_on(settings, "fix_vote"),
+                             .commit = is_on(settings, "fix_commit"),
+                             .install = is_on(settings, "fix_install"),
+                             .stale_index = is_on(settings, "fix_index")};
+}
+
+#if LIBRAFT_MINOR == 15
+
+const char workarounds_more_settings[] = ",\"async_snapshots\":[false,true]";
+
+static raft_index min(raft_index a, raft_index b) {
+    return a < b ? a : b;
 }
 
 static void note_match(struct workarounds* state, raft_term term, raft_index index) {
@@ -112,13 +129,7 @@ bool workarounds_allow_tick(const struct node* node) {
 #else
 
 const char workarounds_more_settings[] =
-    ",\"fix_vote\":[true],\"fix_commit\":[true],\"fix_install\":[true]";
-
-void workarounds_open(struct node* node, squall_json settings) {
-    node->workarounds = (struct workarounds){.vote = squall_true_at(settings, "fix_vote"),
-                                             .commit = squall_true_at(settings, "fix_commit"),
-                                             .install = squall_true_at(settings, "fix_install")};
-}
+    ",\"fix_vote\":[true],\"fix_commit\":[true],\"fix_install\":[true],\"fix_index\":[true]";
 
 bool workarounds_incoming(struct node* node, struct raft_message* message) {
     struct workarounds* state = &node->workarounds;
@@ -141,11 +152,9 @@ bool workarounds_incoming(struct node* node, struct raft_message* message) {
     return true;
 }
 
-/// The response to a request of an earlier term has an uninitialized index, so only its term is
-/// sent. This workaround has no setting, because runs without it would not be repeatable.
 bool workarounds_outgoing(struct node* node, struct raft_message* message) {
     if (message->type == RAFT_APPEND_ENTRIES_RESULT && node->receiving &&
-        node->workarounds.stale_request) {
+        node->workarounds.stale_request && node->workarounds.stale_index) {
         message->append_entries_result =
             (struct raft_append_entries_result){.term = node->raft.current_term};
     }
