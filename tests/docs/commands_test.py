@@ -213,8 +213,8 @@ def main():
             checkout = Checkout(scratch / name, programs)
             if compares:
                 shutil.copy(build / "bin/squall-runner", checkout.bin)
-            if name == "README":
-                # The nightly suite would install Go for its optional hosts. The guides cover those.
+            if name in ("README", "nightly"):
+                # The nightly suite would compile its optional hosts for minutes. Other tests cover those.
                 for script in checkout.directory.glob("scripts/examples/hosts/*/build"):
                     script.write_text("#!/bin/sh\nexit 1\n")
                     script.with_name("packages.txt").write_text("")

@@ -1,0 +1,124 @@
+"""The host libraries for Python, C and Rust: libraries_test.py SQUALL CASE"""
+import base64
+import json
+import re
+import shutil
+import subprocess
+import sys
+import unittest
+from pathlib import Path
+
+from hosts_test import EXAMPLES, Case
+
+HOSTS = EXAMPLES / "hosts"
+FIXTURES = Path(__file__).resolve().with_name("libraries")
+HELLO = json.dumps({
+    "faults": ["kill", "power", "disk"], "stalls": ["apply"], "settings": {"syncs": [True]},
+    "traces": ["init", "hard_state", "role", "append", "durable", "commit", "apply", "snapshot", "configuration"],
+})[1:-1]
+# Requests on one key each, with the expected error code or value.
+DIALOGUES = [
+    [("read", {}, 20), ("cas", {"from": 1, "to": 2}, 20), ("write", {"value": 1}, None),
+     ("cas", {"from": 3, "to": 4}, 22), ("cas", {"from": 1, "to": 2}, None), ("read", {}, 2), ("txn", {}, 10)],
+    [("cas", {"from": 1, "to": 'é"', "create_if_not_exists": True}, None), ("read", {}, 'é"')],
+    [("add", {"delta": 2}, None), ("add", {"delta": -5}, None), ("add", {"delta": 1}, None), ("read", {}, -2)],
+    [*[("add", {"element": each}, None) for each in (7, 8, 7)], ("read", {}, [7, 8])],
+    [*[("append", {"element": each}, None) for each in (7, 8, 7)], ("read", {}, [7, 8, 7])],
+]
+
+
+def first_step(program, files, messages):
+    """Returns the bodies that a new node writes."""
+    start = {"type": "start", "node_ids": ["n1"], "life": 1, "seed": 1, "now": 0, "settings": {"syncs": True},
+             "files": {name: base64.b64encode(data).decode() for name, data in files.items()}}
+    lines = "".join(json.dumps({"src": "c1" if "msg_id" in body else "squall", "dest": "n1", "body": body}) + "\n"
+                    for body in [start, *messages, {"type": "step", "now": 1}])
+    output = subprocess.check_output([*program, HELLO], input=lines, encoding="utf-8")
+    return [json.loads(line)["body"] for line in output.splitlines()]
+
+
+class Library(Case):
+    def assert_conforms(self, *program):
+        """The program is one of libraries/single.*."""
+        self.assert_responses(program)
+        self.assert_recovery(program)
+        flags = "sim --seed 1 --nodes 1 --time-limit 4 --rate 40 --interval 1 --strict-names --no-shrink --faults"
+        host = ["--bin", program[0], "--", *program[1:], HELLO]
+        self.squall(0, f"{flags} power,disk,kill --seeds 5 --jobs 1 -w append", *host)
+        self.squall(1, f"{flags} power --seeds 20 --jobs 1 --set syncs=false", *host)
+        self.squall(0, f"{flags} stall", *host)
+        self.assertIn('"code":11', self.read("nodes/1/output.jsonl"))
+
+    def assert_responses(self, program):
+        requests = [{"type": kind, "key": key, "msg_id": 1, **fields}
+                    for key, dialogue in enumerate(DIALOGUES) for kind, fields, _ in dialogue]
+        bodies = first_step(program, {}, requests)
+        self.assertEqual([body.get("code", body.get("value")) for body in bodies if "in_reply_to" in body],
+                         [expected for dialogue in DIALOGUES for _, _, expected in dialogue])
+        for unchanged in ("role", "hard_state", "configuration", "members"):
+            self.assertEqual([body["type"] for body in bodies].count(unchanged), 1, unchanged)
+
+    def assert_recovery(self, program):
+        record = b"".join(base64.b64decode(body["base64"]) for body in first_step(program, {}, [])
+                          if (body["type"], body.get("file")) == ("write", "log"))
+        for tail in (record[:5], record[:-1], record[:-1] + b"\0" + record, bytes(32)):
+            effects = {body["type"]: body for body in first_step(program, {"log": record + tail}, [])}
+            self.assertEqual((effects["truncate"]["size"], effects["init"]["last_index"]), (len(record), 1))
+
+
+class PythonLibrary(Library):
+    def test_conforms(self):
+        self.assert_conforms(sys.executable, FIXTURES / "single.py")
+
+
+class CLibrary(Library):
+    def test_conforms_and_is_also_cpp(self):
+        strict = ["-Wall", "-Wextra", "-Wpedantic", "-Wconversion", "-Wshadow", "-Werror", f"-I{HOSTS}"]
+        subprocess.run(["g++", "-std=c++17", *strict, "-fsyntax-only", "-x", "c++", *HOSTS.glob("*.h")], check=True)
+        subprocess.run(["gcc", "-std=c11", *strict, "-o", self.folder / "single", FIXTURES / "single.c"], check=True)
+        self.assert_conforms(self.folder / "single")
+
+
+class RustLibrary(Library):
+    def test_a_copy_outside_the_checkout(self):
+        """One test, because compiling takes most of the time. It does not optimize, for the same reason."""
+        if not shutil.which("cargo") or not list(Path("/usr/share/cargo/registry").glob("tokio-1.*")):
+            self.skipTest("the packages in tokio-raft/packages.txt are not installed")
+        for name in ("squall-host", "tokio-raft"):
+            shutil.copytree(HOSTS / name, self.folder / name, ignore=shutil.ignore_patterns("target", "Cargo.lock"))
+        project = self.folder / "tokio-raft"
+        shutil.copytree(FIXTURES, project / "src/bin")
+        self.environment.pop("RUSTFLAGS", None)
+        self.environment.update(CARGO_PROFILE_RELEASE_OPT_LEVEL="0", CARGO_TARGET_DIR=str(self.folder / "target"))
+        subprocess.run(["cargo", "build", "--release", "--offline"], cwd=project, env=self.environment, check=True)
+        self.assert_conforms(self.folder / "target/release/single")
+        self.assert_tasks_repeat_stall_and_crash()
+        self.assertLessEqual(len((project / "src/main.rs").read_text().splitlines()), 150)
+        self.assert_the_race_is_found()
+
+    def assert_tasks_repeat_stall_and_crash(self):
+        flags = "sim --seed 1 --bin target/release/relay --time-limit 3 --interval 1 --set tick_ms=50 --no-shrink"
+        self.squall(0, f"{flags} --nodes 2 --rate 40 --faults packet,stall")
+        self.assert_replays_alone([self.folder / "target/release/relay"], 1)
+        self.assertGreater(len(set(re.findall(r'"order":\[.*?\]', self.read("nodes/1/output.jsonl")))), 1)
+        self.squall(1, f"{flags} --nodes 1 --rate 300 --faults stall --set defect=window --seeds 30 --jobs 1")
+        self.assertEqual(self.checks("invalid"), {"linearizable"})
+        self.assertIn("no such term", self.squall(1, f"{flags} --nodes 1 --faults none --set defect=panic"))
+        self.assertIn("no-crash", self.checks("invalid"))
+        self.squall(2, f"{flags} --nodes 1 --rate 40 --faults none --set defect=clock")
+        self.assertEqual(self.checks("unknown"), {"determinism"})
+
+    def assert_the_race_is_found(self):
+        flags = "sim --seed 1 --bin target/release/tokio-raft --search --jobs 1"
+        self.squall(1, f"{flags} --seeds 200 --set vote_race=true --shrink-budget 1s")
+        self.assertIn("vote-once", self.checks("invalid", "shrunk/"))
+        history, plan = self.read("shrunk/history.jsonl"), self.read("shrunk/plan.json")
+        (self.folder / "race.json").write_text(plan)
+        self.squall(1, "sim --plan race.json --no-shrink")
+        self.assertEqual(self.read("history.jsonl"), history)
+        self.squall(0, f"{flags} --seeds 3")
+
+
+if __name__ == "__main__":
+    result = unittest.main(argv=[sys.argv[0], sys.argv[2]], exit=False).result
+    sys.exit(1 if not result.wasSuccessful() else 77 if result.skipped else 0)
