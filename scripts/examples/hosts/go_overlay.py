@@ -74,8 +74,9 @@ def seed(go: Overlay) -> None:
         go.edit(name, r"(?<!func )\bruntime_rand\(\)", "simruntime.SimRand()")
     # Seeding the global generator would replace the nodes' own ones.
     go.edit("math/rand/rand.go", r"^func Seed\(.*", r"\g<0> return;")
-    go.import_runtime("crypto/internal/sysrand/rand.go")
-    go.begin("crypto/internal/sysrand/rand.go", "Read", "for i := range b { b[i] = byte(simruntime.SimRand()) }; return")
+    entropy = "crypto/internal/sysrand/rand.go"
+    go.import_runtime(entropy)
+    go.begin(entropy, "Read", "for i := range b { b[i] = byte(simruntime.SimRand()) }; return")
 
 
 def forget_history(go: Overlay) -> None:
