@@ -33,6 +33,7 @@ squall_library(
           plan/crash_points.cpp
           plan/faults_read.cpp
           plan/faults_write.cpp
+          plan/host_settings.cpp
           plan/json.cpp
           plan/json_fields.cpp
           plan/operations.cpp

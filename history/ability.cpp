@@ -14,6 +14,7 @@ constexpr auto ability_nouns = std::to_array<AbilityNoun>({
     {Ability::simulation, "the simulator (squall sim)"},
     {Ability::processes, "real processes (squall run)"},
     {Ability::own_raft, "Squall's own Raft (raft-node)"},
+    {Ability::procedures, "Squall's own Raft (raft-node) or a host with procedures"},
     {Ability::program, "your own program (--system maelstrom), host or service"},
     {Ability::command, "a program (--system maelstrom) or a host"},
     {Ability::definition, "a service definition (--system FILE.toml)"},
@@ -32,6 +33,8 @@ constexpr auto ability_nouns = std::to_array<AbilityNoun>({
     {Ability::positions, "log positions in responses"},
     {Ability::state_machine, "a state machine under squall::testing"},
     {Ability::messages, "peer messages that Squall can decode"},
+    {Ability::stalls, "a host with parts that can stall"},
+    {Ability::actions, "a host with actions"},
 });
 static_assert(std::ranges::is_sorted(ability_nouns) &&
               static_cast<std::size_t>(ability_nouns.back().first) + 1 == ability_nouns.size());

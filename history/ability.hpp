@@ -14,6 +14,7 @@ enum class Ability : std::uint8_t {
     simulation,
     processes,
     own_raft,
+    procedures,
     program,
     command,
     definition,
@@ -32,6 +33,8 @@ enum class Ability : std::uint8_t {
     positions,
     state_machine,
     messages,
+    stalls,
+    actions,
 };
 
 class Abilities {

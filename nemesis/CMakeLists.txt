@@ -8,6 +8,7 @@ squall_library(
           disk.cpp
           disk_effect.cpp
           episodes.cpp
+          host_faults.cpp
           jitter.cpp
           kill.cpp
           link_fate.cpp

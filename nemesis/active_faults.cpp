@@ -91,6 +91,21 @@ bool ActiveFaults::paused(NodeId node) const {
     return any_holds<PauseFault>(active_, node);
 }
 
+bool ActiveFaults::off_schedule(NodeId node) const {
+    return any_holds<StallFault>(active_, node) || any_holds<CallFault>(active_, node);
+}
+
+std::optional<StallFault> ActiveFaults::stall(NodeId node, NodePart part) const {
+    std::optional<StallFault> found;
+    for (const auto& [id, fault] : active_) {
+        const auto* each = std::get_if<StallFault>(&fault.action);
+        if (each != nullptr && each->part == part && holds(each->nodes, node)) {
+            found = *each;
+        }
+    }
+    return found;
+}
+
 LinkRule ActiveFaults::rule(Link link) const {
     return combined_rule<LinkFault, LinkRule>(active_, link);
 }

@@ -24,6 +24,12 @@ class ActiveFaults {
     [[nodiscard]] bool killed(NodeId node) const;
     [[nodiscard]] bool paused(NodeId node) const;
 
+    /// Returns whether a stall or an operator's call may make the node act late or early.
+    [[nodiscard]] bool off_schedule(NodeId node) const;
+
+    /// Of overlapping stalls of one part, the one with the highest id applies.
+    [[nodiscard]] std::optional<StallFault> stall(NodeId node, NodePart part) const;
+
     /// The combined rule; the default rule when nothing is active on the link.
     [[nodiscard]] LinkRule rule(Link link) const;
 

@@ -205,6 +205,31 @@ struct HookFault {
     friend bool operator==(const HookFault&, const HookFault&) = default;
 };
 
+enum class NodePart : std::uint8_t { threads, storage, apply };
+
+/// In files, shapes and messages, in the order of the enumerators.
+inline constexpr std::array<std::string_view, 3> node_part_names{"threads", "storage", "apply"};
+
+/// One part of hosted nodes is held up until healed, while the rest keeps running.
+struct StallFault {
+    std::vector<NodeId> nodes;
+    NodePart part = NodePart::threads;
+    std::uint32_t seed = 0;
+    /// A thread sleeps at one scheduling point in `one_in`, for up to `max_ms`.
+    std::uint32_t one_in = 60;
+    std::uint32_t max_ms = 800;
+    friend bool operator==(const StallFault&, const StallFault&) = default;
+};
+
+/// An operator calls one of the actions that a host declares.
+struct CallFault {
+    std::vector<NodeId> nodes;
+    std::string name;
+    std::uint32_t seed = 0;
+    Duration period{};  ///< The call is repeated until healed. 0: it is made once.
+    friend bool operator==(const CallFault&, const CallFault&) = default;
+};
+
 using Action = std::variant<LinkFault,
                             KillFault,
                             PauseFault,
@@ -213,7 +238,9 @@ using Action = std::variant<LinkFault,
                             PowerFault,
                             MemberFault,
                             RestartFault,
-                            HookFault>;
+                            HookFault,
+                            StallFault,
+                            CallFault>;
 
 /// A fault with everything decided: what a cluster is asked to inject.
 struct Fault {

@@ -44,6 +44,9 @@ struct ScheduleParameters {
     Time last_start = Time::max();
     /// Faults that can last for any time, and leave a majority running, last at least until then.
     Time held{};
+    /// The faults that a host declares, with variants such as "stall:apply". Empty for other
+    /// systems.
+    std::span<const std::string> declared{};
 };
 
 using history::Abilities;

@@ -29,6 +29,7 @@ constexpr std::array<std::string_view, 10> operator_shapes{"replace",
                                                            "priority",
                                                            "settings",
                                                            "absent-joiner"};
+constexpr std::array<std::string_view, 2> host_operator_shapes{"replace", "alone"};
 constexpr DurationRange procedure_duration{1, 3};
 constexpr DurationRange bootstrap_duration{1.5, 5};
 
@@ -120,6 +121,10 @@ std::vector<PlannedFault> disturbances_of(const PlannedFault& procedure,
             {.cut = true},
             "cut off");
     }
+    std::erase_if(faults, [&parameters](const PlannedFault& fault) {
+        return !parameters.declared.empty() &&
+               std::ranges::count(parameters.declared, fault.name) == 0;
+    });
     return faults;
 }
 
@@ -145,7 +150,9 @@ class Operator final : public BuiltInClass {
             timetable.advance(std::max(first.duration - timetable.start(), Duration::zero()));
         }
         while (all.size() > 1 && !timetable.over()) {
-            const std::string_view shape = timetable.shape(operator_shapes);
+            const std::string_view shape = parameters.declared.empty()
+                                               ? timetable.shape(operator_shapes)
+                                               : timetable.shape(host_operator_shapes);
             PlannedFault planned = entry_at(
                 timetable, 0, name(), shape, timetable.duration(shape, procedure_duration));
             // Node 1 has the longest past, and repeated procedures on one node interact.
@@ -160,7 +167,7 @@ class Operator final : public BuiltInClass {
             }
             timetable.advance(planned.duration);
         }
-        if (parameters.mistakes && all.size() > 1) {
+        if (parameters.mistakes && parameters.declared.empty() && all.size() > 1) {
             std::ranges::copy(schedule_mistakes(parameters), std::back_inserter(faults));
         }
         std::ranges::stable_sort(faults, {}, &PlannedFault::at);
@@ -194,7 +201,7 @@ const FaultClass& operator_class() {
                        "wipes and moves nodes, adds one that never starts, and changes priorities "
                        "and settings; also makes mistakes: starts old, foreign and damaged "
                        "directories, and sends arbitrary requests",
-        .needs = {.abilities = {Ability::own_raft, Ability::members}, .nodes = 3},
+        .needs = {.abilities = {Ability::procedures, Ability::members}, .nodes = 3},
         .only_when_asked = true,
     });
     return instance;

@@ -8,6 +8,7 @@
 
 namespace squall::nemesis {
 
+const FaultClass& action_class();
 const FaultClass& catch_up_class();
 const FaultClass& clock_class();
 const FaultClass& corrupt_class();
@@ -23,28 +24,17 @@ const FaultClass& pause_class();
 const FaultClass& power_class();
 const FaultClass& ramp_class();
 const FaultClass& restart_class();
+const FaultClass& stall_class();
 const FaultClass& transfer_class();
 const FaultClass& upgrade_class();
 
 std::span<const FaultClass* const> fault_classes() {
     static const std::array classes{
-        &partition_class(),
-        &kill_class(),
-        &pause_class(),
-        &packet_class(),
-        &ramp_class(),
-        &clock_class(),
-        &disk_class(),
-        &member_class(),
-        &transfer_class(),
-        &duplicate_class(),
-        &power_class(),
-        &operator_class(),
-        &corrupt_class(),
-        &restart_class(),
-        &upgrade_class(),
-        &message_class(),
-        &catch_up_class(),
+        &partition_class(), &kill_class(),      &pause_class(),   &packet_class(),
+        &ramp_class(),      &clock_class(),     &disk_class(),    &member_class(),
+        &transfer_class(),  &duplicate_class(), &power_class(),   &operator_class(),
+        &corrupt_class(),   &restart_class(),   &upgrade_class(), &message_class(),
+        &catch_up_class(),  &stall_class(),     &action_class(),
     };
     return classes;
 }

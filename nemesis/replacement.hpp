@@ -9,4 +9,7 @@ namespace squall::nemesis {
 /// had in mind for it. Other faults stay as they are.
 [[nodiscard]] Fault with_empty_disks(Fault fault);
 
+/// Removes the steps that the lock-step protocol cannot express, such as addresses and priorities.
+[[nodiscard]] Fault without_procedure(Fault fault);
+
 }  // namespace squall::nemesis

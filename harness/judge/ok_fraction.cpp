@@ -32,7 +32,8 @@ bool met_stopped_node(const history::Event& invocation,
 checker::Check ok_fraction_check(const RunRecord& record) {
     std::vector<history::FaultRow> stops = history::fault_rows(record.events);
     std::erase_if(stops, [](const history::FaultRow& fault) {
-        return fault.skipped || (fault.name != "pause" && !fault.takes_down());
+        return fault.skipped ||
+               (fault.name != "pause" && fault.name != "stall" && !fault.takes_down());
     });
     checker::Check check{.name = "ok-fraction", .detector = "availability"};
     std::uint64_t counted = 0;

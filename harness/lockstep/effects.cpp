@@ -8,6 +8,7 @@
 #include <nlohmann/json.hpp>
 
 #include "checker/trace/body.hpp"
+#include "harness/dialect/body.hpp"
 #include "harness/lockstep/host.hpp"
 #include "harness/lockstep/line_scan.hpp"
 #include "harness/maelstrom/messages.hpp"
@@ -258,7 +259,27 @@ Effect read_checked(std::string_view line,
     return PeerMessage{to, std::move(envelope.type), std::string(line)};
 }
 
+std::string connection_in(std::string_view line) {
+    const std::string_view json = dialect::value_at(line, "conn");
+    if (json.empty() || json == "null") {
+        return {};
+    }
+    const std::string_view name = json.substr(1, json.size() - 2);
+    if (!json.starts_with('"') || !is_plain_name(name)) {
+        throw Malformed{"conn", fmt::format("is a string that {}", plain_name_rule)};
+    }
+    return std::string(name);
+}
+
 }  // namespace
+
+bool is_plain_name(std::string_view name) {
+    constexpr std::size_t name_bytes_max = 64;
+    return !name.empty() && name.size() <= name_bytes_max && std::ranges::all_of(name, [](char c) {
+        return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') ||
+               c == '.' || c == '_' || c == '-';
+    });
+}
 
 void use_node_ids(checker::TraceBody& event) {
     rename_servers(event, [](const char* /*field*/, ServerId server) { return node_of(server); });
@@ -276,7 +297,12 @@ Effect read_effect(std::string_view line,
                    const HostOffer& offer) {
     try {
         std::optional<Effect> usual = read_usual(line, name, nodes, offer);
-        return usual ? std::move(*usual) : read_checked(line, name, nodes, offer);
+        Effect effect = usual ? std::move(*usual) : read_checked(line, name, nodes, offer);
+        if (auto* message = std::get_if<PeerMessage>(&effect);
+            message != nullptr && offer.connections) {
+            message->connection = connection_in(line);
+        }
+        return effect;
     } catch (const Malformed& malformed) {
         throw HostFailure{.problem = fmt::format("wrote a bad line ({}{}{}): {}",
                                                  malformed.field,

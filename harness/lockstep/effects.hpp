@@ -31,6 +31,7 @@ struct PeerMessage {
     ServerId to = 0;
     std::string type;
     std::string line;
+    std::string connection{};  ///< Empty for a message that travels alone.
 };
 
 struct ClientResponse {
@@ -79,6 +80,10 @@ using Effect = std::variant<PeerMessage,
                                  std::string_view name,
                                  std::uint32_t nodes,
                                  const HostOffer& offer);
+
+/// Returns whether it can name a connection or an action. Such a name needs no escapes in JSON.
+[[nodiscard]] bool is_plain_name(std::string_view name);
+inline constexpr const char* plain_name_rule = "must have 1 to 64 letters, digits, '.', '_' or '-'";
 
 /// Replaces the server ids in an event by node ids, which stored traces use.
 void use_node_ids(checker::TraceBody& event);

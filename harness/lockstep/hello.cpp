@@ -7,6 +7,7 @@
 #include <nlohmann/json.hpp>
 
 #include "harness/lockstep/effects.hpp"
+#include "harness/plan/host_settings.hpp"
 #include "harness/suggestion.hpp"
 #include "history/text_input.hpp"
 
@@ -47,7 +48,8 @@ void require_known(std::string_view field,
     }
 }
 
-/// Leaves `names` unchanged if the field is absent.
+/// Leaves `names` unchanged if the field is absent. If nothing is `known`, the host chooses the
+/// names.
 void read_names(const nlohmann::json& body,
                 const char* field,
                 std::span<const std::string_view> known,
@@ -63,7 +65,11 @@ void read_names(const nlohmann::json& body,
     names.clear();
     for (const nlohmann::json& entry : *found) {
         const auto& name = entry.get_ref<const std::string&>();
-        require_known(field, name, known);
+        if (!known.empty()) {
+            require_known(field, name, known);
+        } else if (!is_plain_name(name)) {
+            reject(field, fmt::format("each name {}", plain_name_rule));
+        }
         if (std::ranges::find(names, name) == names.end()) {
             names.push_back(name);
         }
@@ -82,6 +88,87 @@ void read_settings(const nlohmann::json& settings, HostOffer& offer) {
         for (const nlohmann::json& value : values) {
             offer.settings[name].push_back(value.dump());
         }
+    }
+}
+
+/// Returns the members of an object whose names are declared settings, as JSON text.
+HostSettings read_by_setting(const std::string& field,
+                             const nlohmann::json& object,
+                             const HostOffer& offer) {
+    if (!object.is_object()) {
+        reject(field, "must be an object with names of settings");
+    }
+    HostSettings values;
+    for (const auto& [name, value] : object.items()) {
+        if (!offer.settings.contains(name)) {
+            reject(field, fmt::format(R"(declare "{}" under settings)", history::printable(name)));
+        }
+        values[name] = value.dump();
+    }
+    return values;
+}
+
+bool read_switch(const nlohmann::json& body, const char* field) {
+    const nlohmann::json value = body.value(field, nlohmann::json(false));
+    if (!value.is_boolean()) {
+        reject(field, "must be true or false");
+    }
+    return value == true;
+}
+
+/// These faults have fields of their own, because an older Squall refuses unknown names in
+/// `faults`.
+void read_further_faults(const nlohmann::json& body, HostOffer& offer) {
+    const auto add_variants =
+        [&](const char* field, const char* name, std::span<const std::string_view> known) {
+            std::vector<std::string> variants;
+            read_names(body, field, known, variants);
+            if (!variants.empty()) {
+                offer.faults.emplace_back(name);
+            }
+            for (const std::string& variant : variants) {
+                offer.faults.push_back(fmt::format("{}:{}", name, variant));
+            }
+        };
+    add_variants("stalls", "stall", nemesis::node_part_names);
+    add_variants("actions", "action", {});
+    if (read_switch(body, "procedures")) {
+        if (std::ranges::count(offer.faults, "member") == 0) {
+            reject("procedures", R"(needs "member" among the faults)");
+        }
+        offer.faults.emplace_back("operator");
+    }
+    if (read_switch(body, "independent_syncs")) {
+        offer.faults.emplace_back(independent_syncs);
+    }
+}
+
+void read_scopes(const nlohmann::json& scopes, HostOffer& offer) {
+    for (const auto& [name, scope] : read_by_setting("setting_scopes", scopes, offer)) {
+        if (scope != R"("node")" && scope != R"("start")") {
+            reject("setting_scopes." + history::printable(name), R"(must be "node" or "start")");
+        }
+        offer.scopes[name] = scope == R"("node")" ? SettingScope::node : SettingScope::start;
+    }
+}
+
+/// The settings and faults must have been read.
+void read_exclusions(const nlohmann::json& list, HostOffer& offer) {
+    if (!list.is_array() ||
+        !std::ranges::all_of(list, [](const auto& each) { return each.contains("settings"); })) {
+        reject("setting_excludes", "must be a list of objects with settings and faults");
+    }
+    std::vector<std::string_view> known(declarable_faults.begin(), declarable_faults.end());
+    known.emplace_back("message");
+    std::ranges::copy_if(offer.faults, std::back_inserter(known), [](const std::string& name) {
+        return std::ranges::count(declarable_faults, name) == 0;
+    });
+    for (const nlohmann::json& entry : list) {
+        SettingExclusion& added = offer.exclusions.emplace_back();
+        added.settings = read_by_setting("setting_excludes.settings", entry["settings"], offer);
+        constexpr const char* field = "setting_excludes.faults";
+        read_names(
+            {{field, entry.value("faults", nlohmann::json::array())}}, field, known, added.faults);
     }
 }
 
@@ -104,15 +191,8 @@ void read_features(const nlohmann::json& body, HostOffer& offer) {
         if (condition != false) {
             offer.features.try_emplace(name);
         }
-        if (condition.is_boolean()) {
-            continue;
-        }
-        for (const auto& [setting, value] : condition.items()) {
-            if (!offer.settings.contains(setting)) {
-                reject("features." + name,
-                       fmt::format(R"(declare "{}" under settings)", history::printable(setting)));
-            }
-            offer.features[name][setting] = value.dump();
+        if (condition.is_object()) {
+            offer.features[name] = read_by_setting("features." + name, condition, offer);
         }
     }
 }
@@ -160,13 +240,22 @@ HostOffer read_offer(std::string_view hello_ok, std::span<const std::string_view
         read_settings(*settings, offer);
     }
     read_features(body, offer);
+    read_further_faults(body, offer);
+    read_scopes(body.value("setting_scopes", nlohmann::json::object()), offer);
+    read_exclusions(body.value("setting_excludes", nlohmann::json::array()), offer);
+    offer.connections = read_switch(body, "connections");
     return offer;
 }
 
 bool has_feature(const HostOffer& offer, const Plan& plan, std::string_view feature) {
+    // If only some nodes have leases, neither kind of read is promised.
+    if (const auto leases = offer.features.find("leases");
+        feature == "read_index" && leases != offer.features.end() &&
+        ever_set(plan, leases->second) && !always_set(plan, leases->second)) {
+        return false;
+    }
     const auto found = offer.features.find(feature);
-    return found != offer.features.end() &&
-           std::ranges::includes(plan.host_settings, found->second);
+    return found != offer.features.end() && always_set(plan, found->second);
 }
 
 }  // namespace squall::harness::lockstep

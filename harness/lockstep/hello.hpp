@@ -18,7 +18,7 @@ inline constexpr std::string_view hello_line =
 [[nodiscard]] HostOffer read_offer(std::string_view hello_ok,
                                    std::span<const std::string_view> workloads);
 
-/// Returns whether the host declares the feature for the plan's settings.
+/// Returns whether the host declares the feature for the settings of all nodes and starts.
 [[nodiscard]] bool has_feature(const HostOffer& offer, const Plan& plan, std::string_view feature);
 
 }  // namespace squall::harness::lockstep

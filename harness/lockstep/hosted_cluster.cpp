@@ -13,10 +13,7 @@ namespace squall::harness::lockstep {
 namespace {
 
 constexpr std::size_t network_bytes_max = std::size_t{256} << 20U;
-/// The memory of a queued message, beside its line.
-constexpr std::size_t message_overhead = 256;
 constexpr std::size_t trace_bytes_max = std::size_t{1} << 30U;
-constexpr std::size_t type_bytes_max = 40;
 
 /// A correct Raft sends a few messages per operation, heartbeat and node.
 bool is_storm(std::uint64_t messages, std::uint64_t operations, Time now) {
@@ -38,10 +35,16 @@ HostedCluster::HostedCluster(const Plan& plan,
       session_(session),
       observer_(plan, rule_setup()),
       held_(observer_.wants_reads() ? &observer_.rules() : nullptr),
+      connections_(plan,
+                   {now_, network_, events_, messages, [this](NodeId id) { return peer(id); }}),
       members_stream_(plan.seed, "members"),
       exchange_(NodeNames(plan.nodes), true) {
+    require_declared_faults();
+    const bool reorders_syncs = plan.host_survives(independent_syncs) &&
+                                std::ranges::count(session.offer.faults, independent_syncs) > 0;
     for (NodeId id = 1; id <= plan.nodes; ++id) {
-        Member& added = members_.emplace_back(plan, id, session.offer.traces.contains("role"));
+        Member& added =
+            members_.emplace_back(plan, id, session.offer.traces.contains("role"), reorders_syncs);
         add(added, added.node);
     }
     start_polling(plan);
@@ -57,6 +60,9 @@ void HostedCluster::start_node(NodeId id) {
     owner.traced = 0;
     owner.previewed = 0;
     owner.node.start(now_);
+    connections_.node_started(id);
+    owner.stalls = {};
+    tell_stalls(owner);
     if (faults_.paused(id)) {
         owner.node.pause();
     }
@@ -76,21 +82,10 @@ void HostedCluster::node_resumed(NodeId id) {
 
 void HostedCluster::node_ended(NodeId id) {
     stop(member(id));
+    connections_.node_ended(id, member(id).unpowered);
     held_.forget(member(id).node.server());
     for (maelstrom::Exchange::Step& lost : exchange_.node_ended(id)) {
         carry_out(std::move(lost), client_latency(++client_messages_, true));
-    }
-}
-
-void HostedCluster::faults_changed() {
-    for (Member& each : members_) {
-        const NodeId id = each.node.id();
-        // A library that counts ticks also loses time while it is paused or waits for its disk.
-        const bool late = faults_.clock(id) != nemesis::ClockRule{} || faults_.paused(id) ||
-                          faults_.disk(id) != nemesis::DiskRule{};
-        if (std::exchange(each.timers_late, late) != late) {
-            observer_.rules().clock_fault(each.node.server(), late);
-        }
     }
 }
 
@@ -127,6 +122,9 @@ bool HostedCluster::advance_once(Member& owner) {
         return true;
     }
     std::optional<Effect> effect = node.next_effect();
+    if (const std::optional<Time> due = node.release_syncs(now_)) {
+        events_.push(*due, sim::HostAlarm{sim::HostAlarm::Kind::sync, node.id()});
+    }
     write_began(owner, node.begin_write(now_));
     if (effect) {
         preview_traces(owner, *effect);
@@ -196,7 +194,7 @@ void HostedCluster::receive(const Unsent& sent) {
     if (trace_bytes_ > trace_bytes_max) {
         throw HostFailure{.problem = "has traced more than 1 GiB in one run"};
     }
-    if (bytes_in_flight_ + node.waiting_bytes() > network_bytes_max) {
+    if (bytes_in_flight_ + connections_.bytes() + node.waiting_bytes() > network_bytes_max) {
         throw HostFailure{.problem = "has more than 256 MiB of messages and writes waiting"};
     }
 }
@@ -257,82 +255,6 @@ void HostedCluster::trace(HostedNode& node, checker::TraceBody&& event) {
     traces_.add(node.id(), node.incarnation(), now_, std::move(event));
 }
 
-void HostedCluster::transmit(Member& sender, PeerMessage&& message) {
-    const nemesis::Link link{.from = sender.node.id(), .to = node_of(message.to)};
-    ++traffic_.messages;
-    traffic_.payload_bytes += message.line.size();
-    const dialect::Decoded decoded =
-        observer_.sent(sender.node.server(), message.to, message.line, now_);
-    if (plan_.leader_by_messages) {
-        const dialect::Standing standing = observer_.standing(sender.node.server());
-        sender.node.infer_role(standing.role, standing.term);
-    }
-    if (!awaits_messages_ || link.from == link.to) {
-        enter_link(link, message, decoded);
-        return;
-    }
-    const std::string kind = nemesis::json_message_kind(message.type, message.line);
-    send_after_faults(link, kind, [this, link, held = std::move(message), decoded] {
-        enter_link(link, held, decoded);
-    });
-}
-
-void HostedCluster::enter_link(nemesis::Link link,
-                               const PeerMessage& message,
-                               const dialect::Decoded& decoded) {
-    const auto log = [&](Fate fate, bool copy) {
-        NodeMessage logged{
-            .fate = fate,
-            .from = link.from,
-            .to = link.to,
-            .name = message.type.empty() ? "message" : message.type.substr(0, type_bytes_max),
-            .copy = copy};
-        dialect::annotate(logged, decoded);
-        return messages_.add(now_, std::move(logged));
-    };
-    const auto sent = network_.send(now_, link, member(link.to).node.running(), message.type);
-    const auto deliveries = sent.all();
-    if (deliveries.empty()) {
-        log(network_.cut(link) ? Fate::cut : Fate::dropped, false);
-    }
-    for (const auto& delivery : deliveries) {
-        const bool copy = &delivery != &deliveries.back();
-        bytes_in_flight_ += message.line.size() + message_overhead;
-        events_.push(delivery.at,
-                     sim::LineArrives{.link = link,
-                                      .era = delivery.era,
-                                      .addressee = message.to,
-                                      .line = message.line,
-                                      .logged = log(Fate::under_way, copy),
-                                      .decoded = decoded});
-    }
-}
-
-void HostedCluster::on(sim::LineArrives&& event) {
-    if (event.link.to == 0) {
-        result_arrives(event);
-        return;
-    }
-    if (event.link.from == 0) {
-        request_arrives(std::move(event));
-        return;
-    }
-    bytes_in_flight_ -= event.line.size() + message_overhead;
-    Member& receiver = member(event.link.to);
-    const bool arrives = network_.arrives(event.link, event.era);
-    const bool listens = receiver.node.up() && receiver.node.server() == event.addressee;
-    messages_.ended(now_,
-                    event.logged,
-                    !arrives  ? Fate::cut
-                    : listens ? Fate::arrived
-                              : Fate::nobody);
-    if (arrives && listens) {
-        observer_.delivered(event.decoded);
-        receiver.node.offer(std::move(event.line));
-        advance(receiver);
-    }
-}
-
 void HostedCluster::on(sim::WriteEnds&& event) {
     Member& owner = member(event.node);
     // A write that was sped up leaves its former event behind.
@@ -350,6 +272,20 @@ void HostedCluster::on(sim::WriteEnds&& event) {
     owner.power_cut_due = owner.power_cut_due.value_or(0);
     if (owner.node.running()) {
         die_of_disk(owner);
+    }
+}
+
+void HostedCluster::on(sim::HostAlarm&& event) {
+    switch (event.kind) {
+        case sim::HostAlarm::Kind::retransmission:
+            connections_.retransmit(event.subject);
+            break;
+        case sim::HostAlarm::Kind::sync:
+            advance(member(static_cast<NodeId>(event.subject)));
+            break;
+        case sim::HostAlarm::Kind::call:
+            make_calls(event.subject);
+            break;
     }
 }
 

@@ -5,6 +5,7 @@
 // Invariant: the host's input depends only on the plan and on its earlier output.
 #pragma once
 
+#include <array>
 #include <cstdint>
 #include <deque>
 #include <map>
@@ -14,6 +15,7 @@
 #include <vector>
 
 #include "harness/dialect/observer.hpp"
+#include "harness/lockstep/connections.hpp"
 #include "harness/lockstep/held_requests.hpp"
 #include "harness/lockstep/host.hpp"
 #include "harness/lockstep/hosted_node.hpp"
@@ -51,13 +53,16 @@ class HostedCluster final : public sim::VirtualWorld {
 
   private:
     struct Member : Seat {
-        Member(const Plan& plan, NodeId id, bool traces_roles) : node(plan, id, traces_roles) {}
+        Member(const Plan& plan, NodeId id, bool traces_roles, bool reorders_syncs)
+            : node(plan, id, traces_roles, reorders_syncs) {}
 
         HostedNode node;
         bool in_host = false;       ///< The host has started this life.
         bool timers_late = false;   ///< As last told to the rules.
         std::uint64_t traced = 0;   ///< Events of this life that the rules have seen.
         std::size_t previewed = 0;  ///< Waiting effects whose events they have seen.
+        /// By part, as last told to this life.
+        std::array<std::optional<nemesis::StallFault>, nemesis::node_part_names.size()> stalls{};
     };
 
     /// Input that the host has yet to get.
@@ -70,6 +75,8 @@ class HostedCluster final : public sim::VirtualWorld {
     };
 
     void on(sim::LineArrives&& event) override;
+    void on(sim::SegmentArrives&& event) override;
+    void on(sim::HostAlarm&& event) override;
     void on(sim::WriteEnds&& event) override;
     void on(sim::MembersWatched&& event) override;
     using VirtualWorld::on;
@@ -96,10 +103,21 @@ class HostedCluster final : public sim::VirtualWorld {
     void enter_link(nemesis::Link link,
                     const PeerMessage& message,
                     const dialect::Decoded& decoded);
+    void enter_connection(HostedNode& sender,
+                          PeerMessage&& message,
+                          const dialect::Decoded& decoded);
+    [[nodiscard]] Connections::Peer peer(NodeId id);
     void preview_traces(Member& owner, const Effect& next);
     void trace(HostedNode& node, checker::TraceBody&& event);
     void stop(Member& owner);
     void host_failed(Member& owner, const HostFailure& failure);
+
+    // Faults.
+    /// Throws Failure if the plan was made for a host that declared more.
+    void require_declared_faults() const;
+    /// Queues a line for each stall that has begun or ended, and returns whether there was any.
+    bool tell_stalls(Member& owner);
+    void make_calls(FaultId id);
 
     // Clients.
     /// `delay` is the latency of the response that led to the step.
@@ -135,6 +153,8 @@ class HostedCluster final : public sim::VirtualWorld {
     HostSession& session_;
     dialect::Observer observer_;
     HeldRequests held_;
+    Connections connections_;
+    std::map<FaultId, std::uint64_t> calls_made_;
     std::deque<Member> members_;
     std::vector<Unsent> unsent_;
     history::Stream members_stream_;

@@ -77,8 +77,13 @@ void HostedCluster::excuse_untraced(checker::Check& check) const {
             return;
         }
     }
-    if (check.name == "term-growth" && !pre_votes_) {
+    if (check.name != "term-growth") {
+        return;
+    }
+    if (!pre_votes_) {
         leave_unjudged(check, "the nodes use no pre-vote");
+    } else if (session_.offer.features.contains("pre_vote") && !declares("pre_vote")) {
+        leave_unjudged(check, "the settings do not give every node a pre-vote");
     }
 }
 

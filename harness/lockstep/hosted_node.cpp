@@ -10,6 +10,7 @@
 #include <nlohmann/json.hpp>
 
 #include "harness/lockstep/host.hpp"
+#include "harness/plan/host_settings.hpp"
 #include "harness/sim/between.hpp"
 
 namespace squall::harness::lockstep {
@@ -25,6 +26,7 @@ constexpr Duration long_step_max = std::chrono::milliseconds(3);
 constexpr std::uint64_t short_steps_every = 5;  ///< In one of so many runs.
 constexpr std::size_t inbox_lines_max = 20'000;
 constexpr std::size_t inbox_bytes_max = std::size_t{64} << 20U;
+constexpr std::size_t slow_syncs_max = 64;
 constexpr std::uint32_t overdue_max = 1000;
 /// JavaScript has exact integers of only 53 bits.
 constexpr unsigned unused_seed_bits = 11;
@@ -47,12 +49,21 @@ bool is_asynchronous(const DiskOperation& operation) {
     return operation.is_sync() && operation.number.has_value();
 }
 
+bool must_follow(const DiskOperation& later, const DiskOperation& sync) {
+    using Kind = DiskOperation::Kind;
+    if (sync.kind == Kind::sync_directory) {
+        return later.kind == Kind::rename || later.kind == Kind::remove || later.kind == sync.kind;
+    }
+    return later.file == sync.file || (later.kind == Kind::rename && later.text == sync.file);
+}
+
 }  // namespace
 
-HostedNode::HostedNode(const Plan& plan, NodeId id, bool traces_roles)
+HostedNode::HostedNode(const Plan& plan, NodeId id, bool traces_roles, bool reorders_syncs)
     : VirtualMachine(plan.seed, id),
       plan_(plan),
       traces_roles_(traces_roles),
+      reorders_syncs_(reorders_syncs),
       stream_(plan.seed, "hosted-node"),
       step_max_(stream_.below(short_steps_every, 0, 0) == 0 ? short_step_max : long_step_max),
       server_(id),
@@ -72,22 +83,19 @@ void HostedNode::start(Time now) {
     } else if (!journaled_) {
         journaled_.emplace(disk_, plan_.strict_names, plan_.seed + server_);
     }
-    std::vector<std::string> founders(plan_.nodes);
-    for (NodeId node = 1; node <= plan_.nodes; ++node) {
-        founders[node - 1] = fmt::format(R"("n{}")", node);
-    }
+    const std::vector<NodeId> founders = founders_of(plan_);
     std::string settings;
-    for (const auto& [setting, value] : plan_.host_settings) {
+    for (const auto& [setting, value] : settings_at_start(plan_, id_, incarnation_)) {
         settings += fmt::format(
             "{}{}:{}", settings.empty() ? "" : ",", nlohmann::json(setting).dump(), value);
     }
     life_.start_line =
         line_from_squall(fmt::format(
-            R"("type":"start","node_ids":[{}],"join":{},"life":{},"seed":{},"now":{},)"
+            R"("type":"start","node_ids":["n{}"],"join":{},"life":{},"seed":{},"now":{},)"
             R"("heartbeat_ms":{},"election_min_ms":{},"election_max_ms":{},"snapshot_interval":{},)"
             R"("settings":{{{}}},"files":{})",
-            fmt::join(founders, ","),
-            server_ != id_,
+            fmt::join(founders, R"(","n)"),
+            std::ranges::count(founders, server_) == 0,
             incarnation_,
             stream_.bits(id_ * node_draws + life_seed, incarnation_) >> unused_seed_bits,
             read_clock(now).count(),
@@ -132,9 +140,13 @@ bool HostedNode::has_room() const {
 
 void HostedNode::offer(std::string line) {
     if (has_room()) {
-        life_.waiting_bytes += line.size();
-        life_.inbox.push_back(std::move(line));
+        deliver(std::move(line));
     }
+}
+
+void HostedNode::deliver(std::string line) {
+    life_.waiting_bytes += line.size();
+    life_.inbox.push_back(std::move(line));
 }
 
 std::string HostedNode::begin_step(Time now) {
@@ -189,13 +201,14 @@ std::optional<Effect> HostedNode::next_effect() {
         return !effects.empty() && std::holds_alternative<DiskOperation>(effects.front());
     };
     while (!life_.blocked && disk_is_next()) {
-        Write& write = life_.writes.emplace_back();
+        Write write;
         while (disk_is_next() && (write.empty() || !write.back().is_sync())) {
             write.push_back(std::get<DiskOperation>(std::move(effects.front())));
             life_.waiting_bytes += write.back().text.size();
             effects.pop_front();
         }
         life_.blocked = !is_asynchronous(write.back());
+        queue(std::move(write));
     }
     if (life_.blocked || effects.empty()) {
         return std::nullopt;
@@ -203,6 +216,56 @@ std::optional<Effect> HostedNode::next_effect() {
     std::optional<Effect> effect(std::move(effects.front()));
     effects.pop_front();
     return effect;
+}
+
+void HostedNode::queue(Write write) {
+    // Operations on one file keep their order, so that a sync never covers a later write.
+    std::erase_if(life_.slow_syncs, [&](const SlowSync& slow) {
+        const bool needed = std::ranges::any_of(write, [&slow](const DiskOperation& later) {
+            return must_follow(later, slow.operation);
+        });
+        if (needed) {
+            life_.writes.push_back({slow.operation});
+        }
+        return needed;
+    });
+    if (reorders_syncs_ && is_asynchronous(write.back()) &&
+        life_.slow_syncs.size() < slow_syncs_max) {
+        if (const Duration delay = draw_sync_delay(); delay > Duration{}) {
+            life_.slow_syncs.push_back({std::move(write.back()), delay});
+            write.pop_back();
+        }
+    }
+    if (!write.empty()) {
+        life_.writes.push_back(std::move(write));
+    }
+}
+
+/// Even the rare long delays are too short to cause an election, because this is no fault.
+Duration HostedNode::draw_sync_delay() {
+    constexpr Duration usual_max = std::chrono::milliseconds(4);
+    constexpr Duration rare_max = std::chrono::milliseconds(50);
+    const std::uint64_t bits = history::Stream(plan_.seed, "slow-syncs").bits(id_, ++syncs_);
+    const Duration longest =
+        std::min(bits % 16 == 0 ? rare_max : usual_max, plan_.timing.election_min / 10);
+    return bits % 2 == 0 ? sim::between(bits, {}, longest) : Duration{};
+}
+
+std::optional<Time> HostedNode::release_syncs(Time now) {
+    Time next = Time::max();
+    for (auto slow = life_.slow_syncs.begin(); slow != life_.slow_syncs.end();) {
+        const Time due = slow->due.value_or(now + slow->delay);
+        if (due <= now) {
+            life_.writes.push_back({std::move(slow->operation)});
+            slow = life_.slow_syncs.erase(slow);
+        } else {
+            next = std::min(next, due);
+            slow->due = due;
+            ++slow;
+        }
+    }
+    const bool changed = std::exchange(life_.sync_alarm, next) != next;
+    return changed && next != Time::max() ? std::optional(next) : std::nullopt;
 }
 
 std::optional<Time> HostedNode::begin_write(Time now) {
@@ -228,10 +291,8 @@ void HostedNode::end_write() {
         return;
     }
     if (const DiskOperation& last = life_.writes.front().back(); is_asynchronous(last)) {
-        // Not through `offer`: a completion is never lost.
-        life_.inbox.push_back(
+        deliver(
             line_from_squall(fmt::format(R"("type":"synced","id":{})", last.number.value_or(0))));
-        life_.waiting_bytes += life_.inbox.back().size();
     }
     life_.writes.pop_front();
     life_.writing = false;

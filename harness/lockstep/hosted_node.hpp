@@ -21,7 +21,7 @@ namespace squall::harness::lockstep {
 class HostedNode final : public sim::VirtualMachine {
   public:
     /// `plan` must outlive it.
-    HostedNode(const Plan& plan, NodeId id, bool traces_roles);
+    HostedNode(const Plan& plan, NodeId id, bool traces_roles, bool reorders_syncs = false);
 
     /// Only when not up.
     void start(Time now);
@@ -41,6 +41,9 @@ class HostedNode final : public sim::VirtualMachine {
 
     /// Queues a line without its newline. As in a real process, it is lost if the buffers are full.
     void offer(std::string line);
+
+    /// Queues a line that is never lost.
+    void deliver(std::string line);
 
     [[nodiscard]] bool has_room() const;
 
@@ -74,6 +77,10 @@ class HostedNode final : public sim::VirtualMachine {
 
     [[nodiscard]] const std::deque<Effect>& later_effects() const { return life_.effects; }
 
+    /// Queues the independent syncs whose delay has passed. Returns the time for the next call, if
+    /// that has changed.
+    [[nodiscard]] std::optional<Time> release_syncs(Time now);
+
     /// Hands the next operations to an idle disk, and returns their end. Throws HostFailure.
     [[nodiscard]] std::optional<Time> begin_write(Time now);
     /// The operations have finished, or the node is doomed.
@@ -99,6 +106,13 @@ class HostedNode final : public sim::VirtualMachine {
     /// Consecutive disk operations, up to the first sync.
     using Write = std::vector<DiskOperation>;
 
+    /// An asynchronous sync that operations on other files may overtake. It saves nothing yet.
+    struct SlowSync {
+        DiskOperation operation;
+        Duration delay{};
+        std::optional<Time> due{};
+    };
+
     /// The state that a kill destroys.
     struct Life {
         std::unique_ptr<HostedFiles> files;
@@ -114,6 +128,8 @@ class HostedNode final : public sim::VirtualMachine {
         std::uint32_t overdue = 0;  ///< Consecutive steps whose `wake` had already passed.
         std::deque<Effect> effects;
         std::deque<Write> writes;
+        std::vector<SlowSync> slow_syncs;  ///< At most one for each file.
+        Time sync_alarm{};
         bool writing = false;  ///< The first of `writes` is on the disk.
         bool blocked = false;  ///< Until the last of `writes` has finished.
         std::string write_error;
@@ -128,9 +144,13 @@ class HostedNode final : public sim::VirtualMachine {
     }
 
     void forget() override;
+    void queue(Write write);
+    [[nodiscard]] Duration draw_sync_delay();
 
     const Plan& plan_;
     bool traces_roles_;
+    bool reorders_syncs_;
+    std::uint64_t syncs_ = 0;
     history::Stream stream_;
     Duration step_max_;
     ServerId server_;

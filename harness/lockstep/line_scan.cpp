@@ -172,6 +172,9 @@ bool ScannedLine::scan(std::string_view line) {
         if (name == "body") {
             return !std::exchange(has_body, true) && scanner.object(in_body);
         }
+        if (std::string_view connection; name == "conn") {
+            return scanner.plain(connection);
+        }
         return name == "src" ? scanner.plain(src) : name == "dest" && scanner.plain(dest);
     };
     return scanner.object(in_message) && scanner.at_end() && !src.empty() && !dest.empty() &&

@@ -179,11 +179,17 @@ class FaultReader {
         if (const Json* hook = fields.find("hook")) {
             actions.emplace_back(read_hook(*hook, path + ".hook"));
         }
+        if (const Json* stall = fields.find("stall")) {
+            actions.emplace_back(read_stall({*stall, file_, path + ".stall"}));
+        }
+        if (const Json* call = fields.find("call")) {
+            actions.emplace_back(read_call({*call, file_, path + ".call"}));
+        }
         fields.finish();
         if (actions.size() != 1) {
             fields.fail("links",
                         "there must be one of links, kill, pause, clocks, disks, power_loss, "
-                        "members, restart and hook");
+                        "members, restart, hook, stall and call");
         }
         return actions.front();
     }
@@ -354,6 +360,29 @@ class FaultReader {
         nemesis::HookFault fault;
         fault.nodes = read_targets(fields);
         fields.read("name", fault.name);
+        fields.finish();
+        return fault;
+    }
+
+    nemesis::StallFault read_stall(JsonFields fields) {
+        nemesis::StallFault fault;
+        fault.nodes = read_targets(fields);
+        fault.part =
+            read_enumerator<nemesis::NodePart>(fields, "part", nemesis::node_part_names, "");
+        fields.read_unsigned("seed", fault.seed, 0, UINT32_MAX);
+        fields.read_unsigned("one_in", fault.one_in, 1, INT32_MAX);
+        fields.read_unsigned("max_ms", fault.max_ms, 1, INT32_MAX);
+        fields.finish();
+        return fault;
+    }
+
+    nemesis::CallFault read_call(JsonFields fields) {
+        nemesis::CallFault fault;
+        fault.nodes = read_targets(fields);
+        fields.read("name", fault.name);
+        fields.read_unsigned("seed", fault.seed, 0, UINT32_MAX);
+        fields.read_ms(
+            "period_ms", fault.period, std::chrono::milliseconds(1), limits::duration_max);
         fields.finish();
         return fault;
     }

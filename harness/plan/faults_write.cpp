@@ -5,6 +5,7 @@
 
 #include "harness/plan/faults_json.hpp"
 #include "harness/plan/json_fields.hpp"
+#include "nemesis/host_faults.hpp"
 #include "nemesis/message.hpp"
 
 namespace squall::harness {
@@ -134,6 +135,19 @@ Json write_action(const nemesis::Action& action) {
     }
     if (const auto* hook = std::get_if<nemesis::HookFault>(&action)) {
         return {{"hook", Json{{"nodes", hook->nodes}, {"name", hook->name}}}};
+    }
+    if (const auto* stall = std::get_if<nemesis::StallFault>(&action)) {
+        return {{"stall",
+                 Json{{"nodes", stall->nodes},
+                      {"part", to_string(stall->part)},
+                      {"seed", stall->seed},
+                      {"one_in", stall->one_in},
+                      {"max_ms", stall->max_ms}}}};
+    }
+    if (const auto* call = std::get_if<nemesis::CallFault>(&action)) {
+        Json json{{"nodes", call->nodes}, {"name", call->name}, {"seed", call->seed}};
+        write_if_set(json, "period_ms", JsonFields::to_ms(call->period));
+        return {{"call", json}};
     }
     return {{"pause", std::get<PauseFault>(action).nodes}};
 }

@@ -2,6 +2,7 @@
 // host stay within them.
 #pragma once
 
+#include <cstdint>
 #include <map>
 #include <optional>
 #include <set>
@@ -12,15 +13,30 @@
 
 namespace squall::harness {
 
+/// How long a setting keeps its value, if not for the whole cluster and run.
+enum class SettingScope : std::uint8_t { node, start };
+
+struct SettingExclusion {
+    std::map<std::string, std::string> settings;  ///< Values as JSON text.
+    std::vector<std::string> faults;              ///< Empty: the settings exclude each other.
+};
+
+/// In `faults`, so that a plan records it.
+inline constexpr const char* independent_syncs = "independent-syncs";
+
 struct HostOffer {
     std::vector<std::string> workloads{"lin-kv"};  ///< Never empty; the usual one is first.
     std::set<std::string, std::less<>> traces;
+    /// Includes what other fields enable, such as "stall" and its variant "stall:apply".
     std::vector<std::string> faults{"partition", "packet", "ramp", "pause", "clock", "kill"};
     std::optional<history::Duration> election_timeout;  ///< Empty: it uses the plan's timing.
     /// The values of each setting as JSON text. There is at least one, and the default is first.
     std::map<std::string, std::vector<std::string>> settings;
     /// Each declared feature, with the values of settings that it requires, as JSON text.
     std::map<std::string, std::map<std::string, std::string>, std::less<>> features{};
+    std::map<std::string, SettingScope> scopes{};
+    std::vector<SettingExclusion> exclusions{};
+    bool connections = false;
 };
 
 }  // namespace squall::harness

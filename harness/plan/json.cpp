@@ -77,6 +77,17 @@ void add_host_fields(const Plan& plan, Json& json) {
     for (const auto& [name, value] : plan.host_settings) {
         json["host_settings"][name] = Json::parse(value);
     }
+    for (const auto& [name, nodes] : plan.host_node_settings) {
+        for (const std::vector<std::string>& starts : nodes) {
+            Json& list = json["host_node_settings"][name].emplace_back(Json::array());
+            for (const std::string& value : starts) {
+                list.push_back(Json::parse(value));
+            }
+        }
+    }
+    for (const auto& [name, value] : plan.host_defaults) {
+        json["host_defaults"][name] = Json::parse(value);
+    }
 }
 
 // ---- reading
@@ -314,14 +325,38 @@ class PlanReader {
 
     void read_host() {
         read_strings(fields_, "host_faults", plan_.host_faults);
-        if (const Json* settings = fields_.find("host_settings")) {
-            if (!settings->is_object()) {
-                fields_.fail("host_settings", "must be an object of names and values");
+        plan_.host_settings = read_values("host_settings");
+        plan_.host_defaults = read_values("host_defaults");
+        const auto is_list = [](const Json& json) { return json.is_array() && !json.empty(); };
+        for (const auto& [name, text] : read_values("host_node_settings")) {
+            const Json nodes = Json::parse(text);
+            if (!plan_.host_settings.contains(name) || !is_list(nodes) ||
+                !std::all_of(nodes.begin(), nodes.end(), is_list)) {
+                fields_.fail("host_node_settings",
+                             "must map names of host_settings to values by node and start, such as "
+                             "[[1, 2], [3]]");
             }
-            for (const auto& [name, value] : settings->items()) {
-                plan_.host_settings[name] = value.dump();
+            for (const Json& starts : nodes) {
+                std::vector<std::string>& values = plan_.host_node_settings[name].emplace_back();
+                for (const Json& value : starts) {
+                    values.push_back(value.dump());
+                }
             }
         }
+    }
+
+    /// Returns the members of an optional object as JSON text.
+    std::map<std::string, std::string> read_values(const char* field) {
+        std::map<std::string, std::string> values;
+        if (const Json* object = fields_.find(field)) {
+            if (!object->is_object()) {
+                fields_.fail(field, "must be an object of names and values");
+            }
+            for (const auto& [name, value] : object->items()) {
+                values[name] = value.dump();
+            }
+        }
+        return values;
     }
 
     void read_deleted() {

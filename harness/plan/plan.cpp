@@ -123,6 +123,7 @@ void materialise_faults(Plan& plan, Tier tier, FaultLayout layout) {
     parameters.reboot_after_errors = tier == Tier::processes;
     plan.recovery_bound = std::max(plan.recovery_bound, time_to_get_over_faults(plan));
     parameters.mistakes = traits.raft_node && !upgrades;  // Earlier releases do not survive them.
+    parameters.declared = plan.host_faults;
     parameters.wide = layout != FaultLayout::narrow;
     const bool episodes = layout == FaultLayout::episodes;
     plan.episode_gap = episodes ? nemesis::episode_gap(plan.timing.election_max) : Duration{};

@@ -85,6 +85,10 @@ struct Plan {
     /// the values of its settings as JSON text.
     std::vector<std::string> host_faults;
     std::map<std::string, std::string> host_settings;
+    /// Values in place of those of `host_settings`, by node and then by start. Both lists repeat.
+    std::map<std::string, std::vector<std::vector<std::string>>> host_node_settings{};
+    /// The defaults to which shrinking may reset sampled settings.
+    std::map<std::string, std::string> host_defaults{};
     /// The description of a service (docs/reference/services.md) with the name of its file; for
     /// system "service".
     std::string service;

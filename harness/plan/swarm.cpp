@@ -12,6 +12,7 @@
 #include <fmt/format.h>
 
 #include "harness/plan/draws.hpp"
+#include "harness/plan/host_settings.hpp"
 #include "harness/plan/swarm_limits.hpp"
 #include "history/random.hpp"
 #include "nemesis/fault_class.hpp"
@@ -121,7 +122,7 @@ std::vector<const nemesis::FaultClass*> draw_classes(Draws& draws,
     }
     if (plan.hosted()) {
         // Few hosts of a real Raft model failing disks, so power loss is a class of its own.
-        left.emplace_back("power");
+        left.insert(left.end(), {"power", "stall", "action"});
         std::erase_if(left, [&plan](std::string_view name) { return !plan.host_survives(name); });
     }
     // Long faults of several kinds together leave nobody who could be wrong.
@@ -223,7 +224,8 @@ void draw_faults(Draws& draws, const SwarmOptions& options, Plan& plan) {
                                     .interval = plan.fault_interval,
                                     .election_timeout = plan.timing.election_max * stretch,
                                     .duplicates = survives(plan, "duplicate"),
-                                    .rot = survives(plan, "bit-flip")});
+                                    .rot = survives(plan, "bit-flip"),
+                                    .declared = plan.host_faults});
     choose_favourites(draws, plan.faults);
 }
 
@@ -288,7 +290,8 @@ void add_member_class(Plan& plan, std::string_view name, Duration interval, Draw
                                     .interval = interval,
                                     .election_timeout = plan.timing.election_max,
                                     .first_id = last + 1,
-                                    .mistakes = Draws(plan.seed, "swarm/mistakes").percent(50)});
+                                    .mistakes = Draws(plan.seed, "swarm/mistakes").percent(50),
+                                    .declared = plan.host_faults});
     if (favourites != nullptr) {
         choose_favourites(*favourites, changes);
     }
@@ -420,22 +423,17 @@ void ask_for_queues_and_locks(Plan& plan) {
 }
 
 /// Replaces the parts of a plan that only raft-node understands, and keeps to the host's offer.
-void fit_to_host(const HostOffer& host, Plan& plan) {
-    Draws draws(plan.seed, "swarm/host");
-    const auto any_of = [&draws](const std::vector<std::string>& values) {
-        return values[draws.between(0, values.size() - 1)];
-    };
-    plan.workload = draws.percent(50) ? host.workloads.front() : any_of(host.workloads);
+void fit_to_host(const HostOffer& host, Draws& draws, Plan& plan) {
     plan.operations_per_key = std::min(
         plan.operations_per_key, workloads::find_workload(plan.workload)->operations_per_key_max());
-    for (const auto& [name, values] : host.settings) {
-        plan.host_settings[name] = any_of(values);
-    }
     if (plan.nodes >= 3 && draws.percent(30)) {
         const std::string_view name = draws.percent(30) ? "transfer" : "member";
         if (plan.host_survives(name)) {
             add_member_class(plan, name, draws.time(300, 2000), &draws);
         }
+    }
+    if (plan.host_survives("operator")) {
+        add_operator(plan);
     }
     std::erase_if(plan.faults,
                   [&plan](const auto& fault) { return !plan.host_survives(fault.name); });
@@ -452,6 +450,29 @@ void fit_to_host(const HostOffer& host, Plan& plan) {
     plan.recovery_bound = std::max(plan.recovery_bound, 16 * plan.timing.election_max);
 }
 
+void draw_basics(const SwarmOptions& options, Plan& plan) {
+    Draws draws(plan.seed);
+    draw_nodes(draws, options, plan);
+    draw_load(draws, plan);
+    draw_faults(draws, options, plan);
+    plan.heal_quorum_only = draws.percent(30);
+}
+
+/// The settings come first, because they may exclude faults.
+void draw_for_host(const HostOffer& host, const SwarmOptions& options, Plan& plan) {
+    Draws draws(plan.seed, "swarm/host");
+    const std::string workload =
+        draws.percent(50) ? host.workloads.front() : draws.one_of(host.workloads);
+    plan.system = host_system;
+    sample_host_settings(host, options.fixed_settings, draws, plan);
+    plan.host_faults = allowed_faults(host, plan);
+    draw_basics(options, plan);
+    plan.workload = workload;
+    fit_to_host(host, draws, plan);
+    observe_fully(plan);
+    pin_clients(plan);
+}
+
 }  // namespace
 
 Plan swarm_plan(std::uint64_t seed, const SwarmOptions& options) {
@@ -459,20 +480,10 @@ Plan swarm_plan(std::uint64_t seed, const SwarmOptions& options) {
     plan.seed = seed;
     plan.swarm = true;
     if (options.host != nullptr) {
-        plan.system = host_system;
-        plan.host_faults = options.host->faults;
-    }
-    Draws draws(seed);
-    draw_nodes(draws, options, plan);
-    draw_load(draws, plan);
-    draw_faults(draws, options, plan);
-    plan.heal_quorum_only = draws.percent(30);
-    if (options.host != nullptr) {
-        fit_to_host(*options.host, plan);
-        observe_fully(plan);
-        pin_clients(plan);
+        draw_for_host(*options.host, options, plan);
         return plan;
     }
+    draw_basics(options, plan);
     add_member_faults(plan);
     if (options.newest) {
         add_operator(plan);

@@ -20,6 +20,8 @@ struct SwarmOptions {
     const HostOffer* host = nullptr;
     /// Replaces the drawn timing, for a host that has its own.
     std::optional<NodeTiming> timing = std::nullopt;
+    /// Settings of the host that are not sampled, as JSON text.
+    std::map<std::string, std::string> fixed_settings{};
 };
 
 /// Everything about a run of the key-value store but the bug. Names only faults that the nodes of

@@ -11,6 +11,7 @@
 #include "harness/judge/workload_checks.hpp"
 #include "harness/suggestion.hpp"
 #include "history/text_input.hpp"
+#include "nemesis/host_faults.hpp"
 #include "nemesis/message.hpp"
 #include "nemesis/trigger.hpp"
 #include "workloads/workload.hpp"
@@ -31,15 +32,22 @@ bool changes_membership(const std::string& name) {
     return entry != nullptr && entry->needs().changes_members();
 }
 
-bool is_procedure(const nemesis::PlannedFault& fault) {
+/// Hosts have no addresses, priorities or replicated settings, and cannot be wiped.
+Abilities procedure_needs(const nemesis::PlannedFault& fault) {
     using nemesis::MemberWay;
-    if (!fault.action) {
-        return fault.name == "operator";
+    Abilities needs;
+    const auto* member = fault.action ? std::get_if<nemesis::MemberFault>(&*fault.action) : nullptr;
+    if (member != nullptr) {
+        needs.set(Ability::procedures, member->way == MemberWay::joining);
+        needs.set(Ability::own_raft,
+                  member->procedure != nemesis::Procedure{} || member->way == MemberWay::voter ||
+                      member->way == MemberWay::wiped);
+    } else if (!fault.action && fault.name == "operator") {
+        const bool general =
+            fault.shape == "bootstrap" || fault.shape == "alone" || fault.shape == "replace";
+        needs.set(general ? Ability::procedures : Ability::own_raft, true);
     }
-    const auto* member = std::get_if<nemesis::MemberFault>(&*fault.action);
-    return member != nullptr &&
-           (member->procedure != nemesis::Procedure{} || member->way == MemberWay::voter ||
-            member->way == MemberWay::wiped || member->way == MemberWay::joining);
+    return needs;
 }
 
 bool is_link_fault(const nemesis::PlannedFault& fault) {
@@ -61,14 +69,16 @@ Abilities needs_of(const nemesis::PlannedFault& fault) {
         fault.action ? std::get_if<nemesis::RestartFault>(&*fault.action) : nullptr;
     const Abilities of_class =
         fault.action ? Abilities() : nemesis::find_fault_class(fault.name)->needs().abilities;
-    Abilities needs;
+    Abilities needs = procedure_needs(fault);
     needs.set(Ability::messages, has_message_rule(fault) || nemesis::awaits_messages({&fault, 1}));
     needs.set(Ability::processes,
               of_class.has(Ability::processes) || restart != nullptr || truncates_files(fault));
     needs.set(Ability::previous_version,
               of_class.has(Ability::previous_version) ||
                   (restart != nullptr && restart->version != nemesis::NodeVersion::unchanged));
-    needs.set(Ability::own_raft, is_procedure(fault));
+    const std::string declaration = nemesis::required_declaration(fault);
+    needs.set(Ability::stalls, declaration.starts_with("stall:"));
+    needs.set(Ability::actions, declaration.starts_with("action:"));
     needs.set(Ability::links, is_link_fault(fault));
     return needs;
 }
@@ -84,6 +94,12 @@ void require_entry(const nemesis::PlannedFault& fault, const systems::Profile& p
             fault.action ? std::get_if<nemesis::HookFault>(&*fault.action) : nullptr) {
         const auto* own = profile.find_fault(std::string(nemesis::user_prefix) + hook->name);
         why = own == nullptr ? "its hook is not among user_faults" : profile.obstacle(*own);
+    }
+    if (const std::string needed = nemesis::required_declaration(fault);
+        why.empty() && !needed.empty() && !profile.plan.host_survives(needed)) {
+        why = fmt::format(
+            R"(host_faults lacks "{}"; a shape names targets and a declared variant, as in leader:apply)",
+            printable(needed));
     }
     if (why.empty() && profile.tier == Tier::processes && needs_fuse(fault)) {
         why = profile.machine.obstacle_to_fuse();

@@ -10,6 +10,7 @@
 #include "harness/plan/swarm.hpp"
 #include "harness/plan/triggers.hpp"
 #include "harness/request/plan_check.hpp"
+#include "harness/systems/host.hpp"
 #include "history/random.hpp"
 #include "nemesis/episodes.hpp"
 #include "nemesis/restart.hpp"
@@ -204,10 +205,12 @@ Plan Planner::plan(std::uint64_t seed) const {
 Plan Planner::swarm(std::uint64_t seed) const {
     const bool timed =
         (offer_ != nullptr && offer_->election_timeout) || request_.has("election-timeout");
-    Plan plan = swarm_plan(seed,
-                           {.real_time = request_.tier == Tier::processes,
-                            .host = offer_,
-                            .timing = timed ? std::optional(common_.timing) : std::nullopt});
+    Plan plan =
+        swarm_plan(seed,
+                   {.real_time = request_.tier == Tier::processes,
+                    .host = offer_,
+                    .timing = timed ? std::optional(common_.timing) : std::nullopt,
+                    .fixed_settings = systems::read_host_settings(request_.list("set"), common_)});
     plan.program = common_.program;
     systems::find_system(plan.system)->configure(plan, false, request_.list("set"), *machine_);
     apply_options(request_, *machine_, plan);

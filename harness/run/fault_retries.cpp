@@ -55,7 +55,8 @@ std::vector<nemesis::PlannedFault> retry_schedule(const Plan& plan,
          .election_timeout = plan.timing.election_max,
          .duplicates = traits_of(plan).ignores_duplicates,
          .rot = false,
-         .episode = true});
+         .episode = true,
+         .declared = plan.host_faults});
 }
 
 }  // namespace

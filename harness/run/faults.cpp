@@ -8,7 +8,7 @@
 #include "checker/coverage.hpp"
 #include "harness/failure.hpp"
 #include "harness/plan/limits.hpp"
-#include "history/random.hpp"
+#include "harness/plan/permanent_fault.hpp"
 #include "nemesis/fault_class.hpp"
 #include "nemesis/replacement.hpp"
 #include "nemesis/targets.hpp"
@@ -100,24 +100,25 @@ std::vector<std::string> FaultBook::classes_without_effect() const {
 }
 
 void FaultBook::break_for_ever(const std::vector<NodeId>& nodes) {
-    const history::Stream stream(plan_.seed, "for-ever");
     for (const NodeId node : nodes) {
-        const std::uint64_t way = stream.below(4, node, 0);
-        if (way == 0) {
+        const PermanentFault way = permanent_fault(plan_.seed, node);
+        if (way == PermanentFault::down) {
             inject_for_ever(
                 fmt::format("n{} down for ever", node), node, nemesis::KillFault{{node}});
             continue;
         }
         nemesis::LinkFault links;
         for (NodeId other = 1; other <= plan_.nodes; ++other) {
-            if (other != node && way != 1) {
+            if (other != node && way != PermanentFault::deaf) {
                 links.rules[{.from = node, .to = other}].cut = true;
             }
-            if (other != node && way != 2) {
+            if (other != node && way != PermanentFault::unheard) {
                 links.rules[{.from = other, .to = node}].cut = true;
             }
         }
-        const char* words = way == 1 ? "deaf" : way == 2 ? "not heard" : "cut off";
+        const char* words = way == PermanentFault::deaf      ? "deaf"
+                            : way == PermanentFault::unheard ? "not heard"
+                                                             : "cut off";
         inject_for_ever(fmt::format("n{} {} for ever", node, words), node, std::move(links));
     }
 }
@@ -288,6 +289,8 @@ std::optional<Fault> FaultBook::resolve(const PlannedFault& planned) const {
     std::optional<Fault> fault = nemesis::find_fault_class(planned.name)->resolve(planned, view);
     if (fault && traits_of(plan_).member_hooks) {
         fault = nemesis::with_empty_disks(std::move(*fault));
+    } else if (fault && !traits_of(plan_).own_core) {
+        fault = nemesis::without_procedure(std::move(*fault));
     }
     return fault;
 }

@@ -8,6 +8,7 @@
 
 #include "harness/plan/draws.hpp"
 #include "nemesis/fault_class.hpp"
+#include "nemesis/host_faults.hpp"
 #include "nemesis/mistake.hpp"
 #include "nemesis/topology.hpp"
 
@@ -109,6 +110,8 @@ class BurstWriter {
             shape_partition(fault);
         } else if (FeatureSet{kill, pause, power}.has(kind)) {
             shape_process(fault);
+        } else if (kind == stall || kind == action) {
+            shape_variant(fault);
         } else if (kind == message) {
             shape_message(fault);
         } else {
@@ -163,13 +166,25 @@ class BurstWriter {
         fault.shape = one_way ? "one-way" : fault.shape == "focus" ? "one" : fault.shape;
     }
 
-    void shape_process(PlannedFault& fault) {
+    void shape_targets(PlannedFault& fault) {
         fault.shape = draws_.one_of(process_shapes);
         if (fault.shape == "focus" || fault.shape == "others") {
             const bool alone = fault.shape == "focus";
             fault.nodes = alone ? nemesis::Nodes{focus_} : nemesis::others(all_, {focus_});
             fault.shape = alone ? "one" : "majority";
         }
+    }
+
+    void shape_variant(PlannedFault& fault) {
+        shape_targets(fault);
+        fault.shape += ':';
+        fault.shape += draws_.one_of(nemesis::declared_variants(plan_.host_faults, fault.name));
+        // A stall does harm mostly through the faults that come while it lasts.
+        fault.duration *= fault.name == "stall" && draws_.percent(40) ? 3 : 1;
+    }
+
+    void shape_process(PlannedFault& fault) {
+        shape_targets(fault);
         // A node that returns at once meets the state that it left.
         if (fault.name != "pause" && draws_.percent(30)) {
             fault.duration = draws_.time(5, 50);
@@ -197,6 +212,7 @@ class BurstWriter {
                       : kind == Feature::learners   ? "demote"
                       : kind == Feature::priorities ? "priority"
                       : kind == Feature::joint      ? draws_.one_of(joint_shapes)
+                      : !traits_of(plan_).own_core  ? "alone"
                                                     : draws_.one_of(procedure_shapes);
         const bool group = fault.shape == "shrink" || fault.shape == "alone";
         if (!group && fault.shape != "leader" && draws_.percent(70)) {
@@ -226,7 +242,8 @@ class BurstWriter {
                                            .proven = true,
                                            .episode = true,
                                            .reboot_after_errors = true,
-                                           .wide = true});
+                                           .wide = true,
+                                           .declared = plan_.host_faults});
         const Duration shift = steps.empty() ? Duration{} : timing.at - steps.front().at;
         for (PlannedFault& step : steps) {
             step.at += shift;

@@ -12,13 +12,15 @@ namespace squall::harness::search {
 namespace {
 
 constexpr std::array<std::string_view, feature_count> feature_names{
-    "snapshots", "leases",     "follower-reads", "forwarding", "small-limits", "learners", "joint",
-    "transfer",  "priorities", "procedures",     "mistakes",   "partition",    "kill",     "pause",
-    "packet",    "ramp",       "clock",          "disk",       "power",        "message",  "other"};
+    "snapshots", "leases",   "follower-reads", "forwarding", "small-limits", "learners",
+    "joint",     "transfer", "priorities",     "procedures", "mistakes",     "partition",
+    "kill",      "pause",    "packet",         "ramp",       "clock",        "disk",
+    "power",     "message",  "stall",          "action",     "other"};
 
 bool host_offers(const Plan& plan, Feature feature) {
-    if (feature == Feature::learners || feature == Feature::joint) {
-        return plan.host_survives("member");
+    if (feature == Feature::learners || feature == Feature::joint ||
+        feature == Feature::procedures) {
+        return plan.host_survives(class_of(feature));
     }
     return feature == Feature::snapshots ||
            plan.host_survives(feature == Feature::message ? "packet" : to_string(feature));
@@ -112,6 +114,9 @@ FeatureSet possible_features(const Plan& plan, const Scope& scope) {
                      !traits_of(plan).own_core ? host_offers(plan, feature)
                      : is_fault(feature)       ? scope.allows(class_of(feature))
                                                : has_own_settings(plan));
+    }
+    for (const Feature declared : {stall, action}) {
+        possible.set(declared, plan.host_survives(to_string(declared)));
     }
     possible.set(other, !scope.other_classes().empty());
     if (!scope.newest) {

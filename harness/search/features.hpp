@@ -42,6 +42,8 @@ enum class Feature : std::uint8_t {
     disk,
     power,
     message,
+    stall,
+    action,
     other  ///< Any class of Scope::classes that has no feature of its own.
 };
 inline constexpr std::size_t feature_count = static_cast<std::size_t>(Feature::other) + 1;

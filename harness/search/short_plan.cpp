@@ -29,10 +29,10 @@ constexpr int recovery_timeouts = 16;
 /// In percent. Partitions and kills end most terms, which nearly every bug needs.
 std::uint64_t chance_of(Feature feature) {
     using enum Feature;
-    return feature == partition                                                ? 85
-           : FeatureSet{kill, snapshots, leases, joint, learners}.has(feature) ? 40
-           : FeatureSet{priorities, ramp, clock}.has(feature)                  ? 10
-                                                                               : 20;
+    return feature == partition                                                               ? 85
+           : FeatureSet{kill, snapshots, leases, joint, learners, stall, action}.has(feature) ? 40
+           : FeatureSet{priorities, ramp, clock}.has(feature)                                 ? 10
+                                                                                              : 20;
 }
 
 FeatureSet draw_features(Draws& draws, const FeatureSet& possible, const FeatureSet& required) {
@@ -103,6 +103,9 @@ void draw_extremes(Draws& draws, Plan& plan) {
     } else if (plan.limits) {
         plan.limits->max_append_bytes = 1;
         plan.snapshot_interval = draws.percent(50) ? draws.between(2, 4) : plan.snapshot_interval;
+    } else if (!traits_of(plan).own_core) {
+        plan.snapshot_interval = draws.between(2, 6);
+        plan.time_limit *= 2;
     }
 }
 
@@ -220,18 +223,22 @@ void draw_bursts(Draws& draws, const Mixture& mixture, const Scope& scope, Plan&
 }
 
 /// A ramp needs an undisturbed leader for several election timeouts, and steady requests at every
-/// node, so some real plans have nothing else. Returns whether this is one.
+/// node, so some real or hosted plans have nothing else. Returns whether this is one.
 bool draw_only_ramps(const FeatureSet& possible, const Scope& scope, Plan& plan) {
     Draws draws(plan.seed, "search/ramps");
     // If the messages are opaque, no other fault makes responses outlive their term.
-    if (!scope.real_time || !possible.has(Feature::ramp) ||
-        !draws.percent(possible.has(Feature::message) ? 3 : 20)) {
+    const bool host = !traits_of(plan).own_core;
+    if (!(scope.real_time || host) || !possible.has(Feature::ramp) ||
+        !draws.percent(host                             ? 6
+                       : possible.has(Feature::message) ? 3
+                                                        : 20)) {
         return false;
     }
     const Duration timeout = plan.timing.election_max;
     plan.rate = std::ceil(operations_per_timeout.back() / history::to_seconds(timeout));
-    plan.pinned_clients = plan.nodes;
-    plan.concurrency = 2 * plan.nodes;
+    plan.pinned_clients = plan.nodes * (host ? 4 : 1);
+    plan.concurrency = plan.pinned_clients + plan.nodes;
+    plan.time_limit *= host ? 2 : 1;
     scope.fix(plan);
     plan.faults = nemesis::find_fault_class("ramp")->schedule({.seed = draws.bits(),
                                                                .nodes = plan.nodes,
@@ -239,7 +246,8 @@ bool draw_only_ramps(const FeatureSet& possible, const Scope& scope, Plan& plan)
                                                                .interval = 2 * timeout,
                                                                .election_timeout = timeout,
                                                                .proven = true,
-                                                               .wide = true});
+                                                               .wide = true,
+                                                               .declared = plan.host_faults});
     return true;
 }
 
@@ -336,7 +344,8 @@ Plan short_plan(Plan plan, const Scope& scope, const FeatureSet& required) {
     const bool free = required == FeatureSet();
     const FeatureSet possible = fitting_features(draws, scope, plan, free);
     FeatureSet features = draw_features(draws, possible, required);
-    const bool dense = free && draws.percent(scope.real_time ? 25 : 10);
+    const bool dense =
+        free && draws.percent(scope.real_time || !traits_of(plan).own_core ? 25 : 10);
     if (dense || (faults_among(features).empty() && !possible.has(Feature::partition))) {
         features = with_few_faults(draws, features, possible);
     }

@@ -4,6 +4,8 @@
 #include <array>
 #include <utility>
 
+#include "harness/plan/host_settings.hpp"
+
 namespace squall::harness::shrink {
 namespace {
 
@@ -21,6 +23,8 @@ Edit edit(Change change) {
         const bool same = changed.snapshot_interval == plan.snapshot_interval &&
                           changed.limits == plan.limits && changed.audit == plan.audit &&
                           changed.streamed_snapshots == plan.streamed_snapshots &&
+                          changed.host_settings == plan.host_settings &&
+                          changed.host_node_settings == plan.host_node_settings &&
                           changed.keep_level_1 == plan.keep_level_1 &&
                           changed.heal_quorum_only == plan.heal_quorum_only;
         return same ? std::nullopt : std::optional<Plan>(std::move(changed));
@@ -70,6 +74,30 @@ std::vector<Edit> usual_configuration() {
             limit(&NodeLimits::compaction_margin, usual.compaction_margin),
             edit([](Plan& plan) { plan.keep_level_1 = false; }),
             edit([](Plan& plan) { plan.snapshot_interval = no_snapshots; })};
+}
+
+std::vector<Edit> usual_host_settings(const Plan& sampled) {
+    std::vector<Edit> edits;
+    const auto fix = [&edits](const HostSettings& values) {
+        edits.push_back(edit([values](Plan& plan) { fix_host_settings(values, plan); }));
+    };
+    if (sampled.host_defaults.size() > 1) {
+        fix(sampled.host_defaults);
+    }
+    for (const auto& usual : sampled.host_defaults) {
+        fix({usual});
+    }
+    for (const auto& varied : sampled.host_node_settings) {
+        edits.push_back(
+            edit([name = varied.first](Plan& plan) { plan.host_node_settings.erase(name); }));
+        edits.push_back(edit([name = varied.first](Plan& plan) {
+            if (plan.host_node_settings.contains(name)) {
+                std::ranges::for_each(plan.host_node_settings.at(name),
+                                      [](auto& starts) { starts.resize(1); });
+            }
+        }));
+    }
+    return edits;
 }
 
 std::vector<Edit> less_room() {

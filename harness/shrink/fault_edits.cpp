@@ -8,6 +8,7 @@
 #include <fmt/format.h>
 
 #include "harness/overloaded.hpp"
+#include "nemesis/host_faults.hpp"
 #include "nemesis/member_words.hpp"
 #include "nemesis/message.hpp"
 #include "nemesis/restart.hpp"
@@ -145,11 +146,21 @@ std::vector<Action> fewer_rules(const Fault& fault) {
     return actions;
 }
 
+std::vector<Action> fewer_calls(nemesis::CallFault fault) {
+    std::vector<Action> actions = fewer_nodes(fault);
+    if (std::exchange(fault.period, {}) != Duration{}) {
+        actions.emplace_back(std::move(fault));
+    }
+    return actions;
+}
+
 std::vector<Action> simpler_actions(const Action& action) {
     return std::visit(
         [](const auto& fault) {
             if constexpr (requires { fault.rules; }) {
                 return fewer_rules(fault);
+            } else if constexpr (requires { fault.period; }) {
+                return fewer_calls(fault);
             } else {
                 return fewer_nodes(fault);
             }

@@ -10,9 +10,10 @@ namespace squall::harness::shrink {
 namespace {
 
 bool is_transient(const nemesis::PlannedFault& fault) {
-    constexpr std::array<std::string_view, 10> names{"kill",
+    constexpr std::array<std::string_view, 11> names{"kill",
                                                      "restart",
                                                      "pause",
+                                                     "stall",
                                                      "power",
                                                      "partition",
                                                      "packet",

@@ -252,11 +252,10 @@ std::unique_ptr<Pass> timed_faults(const Plan& plan) {
     return trials(std::move(all), Repeat::no);
 }
 
-std::unique_ptr<Pass> simpler_configuration() {
+std::unique_ptr<Pass> simpler_configuration(const Plan& plan) {
     std::vector<Trial> all = usual_configuration();
-    for (Edit& edit : less_room()) {
-        all.push_back(std::move(edit));
-    }
+    std::ranges::move(usual_host_settings(plan), std::back_inserter(all));
+    std::ranges::move(less_room(), std::back_inserter(all));
     return trials(std::move(all), Repeat::no);
 }
 

@@ -64,7 +64,7 @@ enum class Together : std::uint8_t { key, client, one };
 [[nodiscard]] std::unique_ptr<Pass> timed_faults(const Plan& plan);
 
 /// Limits and options that are the usual ones where that still fails, and small ones else.
-[[nodiscard]] std::unique_ptr<Pass> simpler_configuration();
+[[nodiscard]] std::unique_ptr<Pass> simpler_configuration(const Plan& plan);
 
 /// Plain writes instead of conditional ones, and no more clients and keys than are used.
 [[nodiscard]] std::unique_ptr<Pass> simpler_operations(const Plan& plan);

@@ -161,6 +161,14 @@ std::optional<Plan> without_node(const Plan& plan, NodeId node) {
     const Renumbering renumber(node);
     Plan smaller = plan;
     smaller.nodes = plan.nodes - 1;
+    for (auto& [name, nodes] : smaller.host_node_settings) {
+        const auto former = std::exchange(nodes, {});
+        for (NodeId kept = 1; kept <= plan.nodes; ++kept) {
+            if (kept != node) {
+                nodes.push_back(former[(kept - 1) % former.size()]);
+            }
+        }
+    }
     smaller.faults.clear();
     for (const PlannedFault& fault : plan.faults) {
         if (auto rest = renumbered(fault, renumber)) {

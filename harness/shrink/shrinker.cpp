@@ -104,7 +104,7 @@ std::unique_ptr<Pass> Shrinker::make_pass() const {
         case 0:
             return shorter_run();
         case 1:
-            return simpler_configuration();
+            return simpler_configuration(best());
         case 2:
             return fewer_operations(best(), Together::key);
         case 3:
@@ -148,7 +148,7 @@ std::unique_ptr<Pass> Shrinker::make_redrawn_pass() const {
         case 0:
             return draw(fewer_faults(best()));
         case 1:
-            return draw(simpler_configuration());
+            return draw(simpler_configuration(best()));
         case 2:
             return draw(fewer_operations(best(), Together::client));
         case 3:

@@ -54,6 +54,21 @@ struct LineArrives {
     std::shared_ptr<const checker::rules::Message> decoded{};
 };
 
+/// One transmission of a message on a connection between hosted nodes.
+struct SegmentArrives {
+    std::uint64_t stream = 0;
+    std::uint64_t number = 0;
+    nemesis::Link link;
+    std::uint64_t era = 0;
+};
+
+/// A timer of a hosted cluster.
+struct HostAlarm {
+    enum class Kind : std::uint8_t { retransmission, sync, call };
+    Kind kind = Kind::retransmission;
+    std::uint64_t subject = 0;  ///< The stream, the node or the fault.
+};
+
 struct TimerFires {
     NodeId node = 0;
     std::uint64_t timer = 0;
@@ -102,6 +117,8 @@ using Happening = std::variant<MessageArrives,
                                RequestArrives,
                                ResultArrives,
                                LineArrives,
+                               SegmentArrives,
+                               HostAlarm,
                                TimerFires,
                                NodeFree,
                                WriteEnds,

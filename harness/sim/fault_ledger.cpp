@@ -127,6 +127,12 @@ FaultLedger::Effect FaultLedger::end(Time now,
     if (const auto* disks = std::get_if<nemesis::DiskFault>(&entry.action)) {
         return disk_effect(*disks, entry.readings, after);
     }
+    if (std::holds_alternative<nemesis::StallFault>(entry.action)) {
+        return {{"nodes_stalled", entry.hits}};
+    }
+    if (std::holds_alternative<nemesis::CallFault>(entry.action)) {
+        return {{"nodes_called", entry.hits}};
+    }
     for (const auto& [node, since] : entry.held_since) {
         entry.held += now - since;
     }

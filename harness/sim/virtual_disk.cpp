@@ -222,6 +222,7 @@ void VirtualDisk::flip_a_bit() {
 
 void VirtualDisk::call(Kind kind, bool needs_room, std::string_view file) {
     const bool sync = is_sync(kind);
+    syncs_ += sync ? 1U : 0U;
     DiskCall& made = calls_.emplace_back();
     made.kind = kind;
     if (names_calls_) {

@@ -121,6 +121,9 @@ class VirtualDisk final : public raft::storage::Disk {
 
     [[nodiscard]] const DiskCounters& counters() const { return counters_; }
 
+    /// The syncs of files and of the directory that were requested so far.
+    [[nodiscard]] std::uint64_t syncs() const { return syncs_; }
+
   private:
     class OpenFile;
 
@@ -142,6 +145,7 @@ class VirtualDisk final : public raft::storage::Disk {
     Time idle_at_{};
     std::vector<DiskCall> calls_;
     DiskCounters counters_;
+    std::uint64_t syncs_ = 0;
     bool names_calls_ = false;
 };
 

@@ -55,6 +55,15 @@ class VirtualWorld : public Cluster {
     /// The messages between nodes so far.
     [[nodiscard]] const Traffic& traffic() const { return traffic_; }
 
+    /// The syncs of all nodes so far.
+    [[nodiscard]] std::uint64_t syncs() const {
+        std::uint64_t sum = 0;
+        for (const Seat* each : seats_) {
+            sum += each->machine->disk().syncs();
+        }
+        return sum;
+    }
+
     /// Batches of input that nodes have handled, over all lives.
     [[nodiscard]] std::uint64_t core_steps() const { return core_steps_; }
 
@@ -83,7 +92,8 @@ class VirtualWorld : public Cluster {
         Time timer_at = Time::max();  ///< Of the timer that counts; max: none is set.
         std::uint64_t timer = 0;
         bool free_awaited = false;
-        bool broken = false;  ///< Refused to start or crashed; stays down.
+        bool broken = false;     ///< Refused to start or crashed; stays down.
+        bool unpowered = false;  ///< From a power loss until the next start.
         std::uint64_t start_order = 0;
         std::uint64_t power_cuts = 0;
         std::optional<std::uint32_t> power_cut_due;  ///< In its next write; the bits to flip.
@@ -109,6 +119,10 @@ class VirtualWorld : public Cluster {
     virtual void on(ResultArrives&& /*event*/) {}
 
     virtual void on(LineArrives&& /*event*/) {}
+
+    virtual void on(SegmentArrives&& /*event*/) {}
+
+    virtual void on(HostAlarm&& /*event*/) {}
 
     virtual void on(SnapshotEncoded&& /*event*/) {}
 

@@ -1,4 +1,6 @@
 // Injects and heals the faults of a simulated cluster.
+#include <algorithm>
+#include <iterator>
 #include <utility>
 
 #include "harness/sim/virtual_world.hpp"
@@ -18,11 +20,15 @@ void VirtualWorld::inject(FaultId id, const nemesis::Fault& fault) {
     ledger_.begin(now_, id, fault, hit, network_, std::move(before));
     inputs_.emplace_back(FaultBegun{id});
     refresh_rules(fault.action);
+    if (std::holds_alternative<nemesis::CallFault>(fault.action)) {
+        on(HostAlarm{HostAlarm::Kind::call, id});
+    }
 }
 
 std::vector<NodeId> VirtualWorld::take_hold(const nemesis::Fault& fault) {
     const nemesis::Action& action = fault.action;
     std::vector<NodeId> hit;
+    const auto runs = [this](NodeId id) { return seat(id).machine->running(); };
     if (const auto* killed = std::get_if<nemesis::KillFault>(&action)) {
         for (const NodeId id : killed->nodes) {
             if (seat(id).machine->up()) {
@@ -50,6 +56,10 @@ std::vector<NodeId> VirtualWorld::take_hold(const nemesis::Fault& fault) {
                 tell_changes(target);
             }
         }
+    } else if (const auto* stall = std::get_if<nemesis::StallFault>(&action)) {
+        std::ranges::copy_if(stall->nodes, std::back_inserter(hit), runs);
+    } else if (const auto* call = std::get_if<nemesis::CallFault>(&action)) {
+        std::ranges::copy_if(call->nodes, std::back_inserter(hit), runs);
     }
     return hit;
 }

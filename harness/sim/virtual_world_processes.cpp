@@ -15,8 +15,9 @@ constexpr Duration restart_max = std::chrono::milliseconds(100);
 }  // namespace
 
 void VirtualWorld::on(NodeStarts&& event) {
-    const Seat& owner = seat(event.node);
+    Seat& owner = seat(event.node);
     if (event.order == owner.start_order && !owner.machine->up() && !owner.broken) {
+        owner.unpowered = false;
         triggers_.started(event.node);
         start_node(event.node);
     }
@@ -133,6 +134,7 @@ void VirtualWorld::kill(Seat& owner) {
     owner.machine->kill(now_);
     if (const auto bit_flips = std::exchange(owner.power_cut_due, std::nullopt)) {
         owner.machine->lose_power(now_);
+        owner.unpowered = true;
         for (std::uint32_t i = 0; i < *bit_flips; ++i) {
             owner.machine->flip_a_bit();
         }

@@ -6,6 +6,7 @@
 #include <nlohmann/json.hpp>
 
 #include "harness/failure.hpp"
+#include "harness/plan/host_settings.hpp"
 #include "harness/suggestion.hpp"
 #include "harness/systems/maelstrom.hpp"
 #include "harness/systems/profile.hpp"
@@ -49,7 +50,10 @@ class LockstepHost final : public System {
         return {{Ability::members, "declare the fault member in hello_ok"},
                 {Ability::transfers, "declare the fault transfer in hello_ok"},
                 {Ability::delays, "declare the fault packet in hello_ok"},
-                {Ability::traces, "declare `traces` in hello_ok and send these events"}};
+                {Ability::traces, "declare `traces` in hello_ok and send these events"},
+                {Ability::procedures, "declare `procedures` in hello_ok"},
+                {Ability::stalls, "declare `stalls` in hello_ok"},
+                {Ability::actions, "declare `actions` in hello_ok"}};
     }
 
     void configure(Plan& plan,
@@ -58,7 +62,6 @@ class LockstepHost final : public System {
                    const Machine& machine) const override {
         if (is_new) {
             const HostOffer& offer = machine.ask_host(plan);
-            plan.host_faults = offer.faults;
             plan.workload = offer.workloads.front();
             plan.timing =
                 offer.election_timeout ? timing_for(*offer.election_timeout) : NodeTiming();
@@ -66,8 +69,9 @@ class LockstepHost final : public System {
                 plan.host_settings[name] = values.front();
             }
         }
-        for (auto& [name, value] : read_host_settings(settings, plan)) {
-            plan.host_settings[name] = std::move(value);
+        fix_host_settings(read_host_settings(settings, plan), plan);
+        if (is_new) {
+            plan.host_faults = allowed_faults(machine.ask_host(plan), plan);
         }
     }
 
@@ -75,11 +79,15 @@ class LockstepHost final : public System {
         profile.abilities.set(Ability::members, profile.plan.host_survives("member"));
         profile.abilities.set(Ability::transfers, profile.plan.host_survives("transfer"));
         profile.abilities.set(Ability::delays, profile.plan.host_survives("packet"));
+        profile.abilities.set(Ability::procedures, profile.plan.host_survives("operator"));
+        profile.abilities.set(Ability::stalls, profile.plan.host_survives("stall"));
+        profile.abilities.set(Ability::actions, profile.plan.host_survives("action"));
     }
 
     [[nodiscard]] bool is_usual(const nemesis::FaultClass& fault,
                                 const Profile& profile) const override {
-        return fault.name() != "duplicate" && profile.plan.host_survives(fault.name());
+        return fault.name() != "duplicate" && fault.name() != "operator" &&
+               profile.plan.host_survives(fault.name());
     }
 
     [[nodiscard]] const HostOffer* offer(const Plan& plan, const Machine& machine) const override {

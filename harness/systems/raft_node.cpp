@@ -310,6 +310,7 @@ class RaftNode : public SocketSystem {
         return {simulation,
                 processes,
                 own_raft,
+                procedures,
                 snapshots,
                 members,
                 transfers,

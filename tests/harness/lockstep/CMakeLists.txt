@@ -1,10 +1,20 @@
 squall_test(
   run_unit_tests
-  SOURCES lines_test.cpp node_test.cpp plans_test.cpp transcript_test.cpp
-  DEPS squall_harness_lockstep nlohmann_json::nlohmann_json)
+  SOURCES connections_test.cpp lines_test.cpp node_test.cpp plans_test.cpp transcript_test.cpp
+  DEPS squall_harness_lockstep squall_harness_search nlohmann_json::nlohmann_json)
 
 foreach(case IN ITEMS Misbehaviour Determinism Store ExampleRaft Campaigns EtcdRaft Libraft PySyncObj)
   add_test(NAME hosts.${case} COMMAND ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/hosts_test.py
+                                      $<TARGET_FILE:squall> ${case})
+  set_tests_properties(hosts.${case} PROPERTIES LABELS sim TIMEOUT 900 COST 20 SKIP_RETURN_CODE 77)
+endforeach()
+
+add_test(NAME hosts.Extensions COMMAND ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/extensions_test.py
+                                       $<TARGET_FILE:squall>)
+set_tests_properties(hosts.Extensions PROPERTIES LABELS sim TIMEOUT 900 COST 8)
+
+foreach(case IN ITEMS PythonLibrary CLibrary RustLibrary)
+  add_test(NAME hosts.${case} COMMAND ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/libraries_test.py
                                       $<TARGET_FILE:squall> ${case})
   set_tests_properties(hosts.${case} PROPERTIES LABELS sim TIMEOUT 900 COST 20 SKIP_RETURN_CODE 77)
 endforeach()

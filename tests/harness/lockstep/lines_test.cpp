@@ -101,6 +101,8 @@ TEST(Hello, AFeatureMayDependOnSettings) {
     EXPECT_FALSE(has_feature(offer, plan, "leases"));
     plan.host_settings["a"] = "2";
     EXPECT_TRUE(has_feature(offer, plan, "leases"));
+    plan.host_node_settings["a"] = {{"2"}, {"2", "1"}};
+    EXPECT_FALSE(has_feature(offer, plan, "leases"));
 }
 
 TEST(Hello, ABadOfferNamesItsField) {
@@ -115,6 +117,14 @@ TEST(Hello, ABadOfferNamesItsField) {
         {R"("version":1,"features":{"leases":1})", "features.leases: must be"},
         {R"("version":1,"features":{"leases":{"a":1}})", "under settings"},
         {R"("version":1,"settings":{"a":[]})", "settings.a: must be a list"},
+        {R"("version":1,"stalls":["aply"])", "apply"},
+        {R"("version":1,"actions":["a:b"])", "actions: each name"},
+        {R"("version":1,"connections":1)", "true or false"},
+        {R"("version":1,"procedures":true)", "member"},
+        {R"("version":1,"setting_scopes":{"a":"node"})", "under settings"},
+        {R"("version":1,"settings":{"a":[1]},"setting_scopes":{"a":1})", "start"},
+        {R"("version":1,"setting_excludes":[1])", "list of objects"},
+        {R"("version":1,"setting_excludes":[{"settings":{},"faults":["paus"]}])", "pause"},
         {R"("version":1,"election_timeout_ms":0.3)", "from 50"}};
     constexpr std::array<std::string_view, 1> workloads{"lin-kv"};
 

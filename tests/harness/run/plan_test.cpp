@@ -183,10 +183,10 @@ TEST(PlanJson, ChecksEveryFault) {
               "plan.json: faults[0].nodes[0]: must be a node from 1 to 5");
     EXPECT_EQ(with(R"({"id": 1, "action": {}})"),
               "plan.json: faults[0].action.links: there must be one of links, kill, pause, clocks, "
-              "disks, power_loss, members, restart and hook");
+              "disks, power_loss, members, restart, hook, stall and call");
     EXPECT_EQ(with(R"({"id": 1, "action": {"kill": [1], "pause": [2]}})"),
               "plan.json: faults[0].action.links: there must be one of links, kill, pause, clocks, "
-              "disks, power_loss, members, restart and hook");
+              "disks, power_loss, members, restart, hook, stall and call");
     EXPECT_EQ(with(R"({"id": 1, "action": {"links": [{"from": 1, "to": 1}]}})"),
               "plan.json: faults[0].action.links[0].to: a link joins two different nodes");
     EXPECT_EQ(with(R"({"id": 1, "action": {"links": [{"from": 1, "to": 2, "drop": 1.5}]}})"),

@@ -146,7 +146,7 @@ TEST(Configuration, GoesBackToTheUsualWhereThatFails) {
     plan.snapshot_interval = 40;
     plan.heal_quorum_only = true;
 
-    const auto pass = simpler_configuration();
+    const auto pass = simpler_configuration(plan);
     const Found found = go(*pass, plan, [](const Plan& candidate) {
         expect_readable(candidate);
         return true;
@@ -162,7 +162,7 @@ TEST(Configuration, LeavesLittleRoomWhereRoomMatters) {
     plan.limits = NodeLimits{.segment_bytes = 16384, .max_inflight = 4, .max_append_bytes = 512};
     plan.snapshot_interval = 40;
 
-    const auto pass = simpler_configuration();
+    const auto pass = simpler_configuration(plan);
     const Found found = go(*pass, plan, [](const Plan& candidate) {
         return candidate.limits && candidate.limits->max_inflight <= 4 &&
                candidate.snapshot_interval <= 40 && candidate.snapshot_interval >= 3;
