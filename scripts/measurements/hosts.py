@@ -8,7 +8,7 @@ from typing import Literal
 from .runner import ROOT, Run, Squall, checks, provide, read_json, same_files, scratch
 
 EXAMPLES = ROOT / "scripts/examples"
-HOSTS = {"libraft": ["--system", "libraft"], "etcd-raft": ["--system", "etcd-raft"],
+HOSTS = {"libraft": ["--system", "libraft"], "etcd-raft": ["--system", "etcd-raft", "--set", "workarounds=true"],
          "raft.py": ["--bin", str(EXAMPLES / "raft.py")]}
 ELECTIONS = {"vote-once", "election-safety", "durable-hard-state"}
 LOST_ENTRIES = {"leader-completeness", "commit-certificate", "applied-hash"}

@@ -1,99 +1,121 @@
-// Serving clients: mutations go through the log, and reads use ReadIndex.
+// Serving mutations, which go through the log.
 
 package main
 
 import (
 	"encoding/binary"
+	"time"
 
-	"../squallhost"
-	"go.etcd.io/etcd/raft"
+	pb "go.etcd.io/etcd/raft/raftpb"
+	"squallhost"
 )
 
-// clients holds the requests that wait for a response, oldest first.
-type clients struct {
-	proposals []proposal
-	reads     []read
-	rounds    uint64 // The number of ReadIndex calls.
+// serial identifies a proposal or a round of reads in the whole cluster. Those of a node increase,
+// also across restarts.
+type serial uint64
+
+const serialSize = 8
+
+func firstSerial(id uint64, life int) serial { return serial(id<<40 | uint64(life)<<26) }
+func (s serial) origin() uint64              { return uint64(s >> 40) }
+func (s serial) bytes() []byte               { return binary.LittleEndian.AppendUint64(nil, uint64(s)) }
+
+// readSerial returns 0 for no data.
+func readSerial(data []byte) serial {
+	if len(data) < serialSize {
+		return 0
+	}
+	return serial(binary.LittleEndian.Uint64(data))
+}
+
+type proposals struct {
+	last    serial
+	entries []pb.Entry // Not yet proposed.
+	fresh   []proposal // The clients of these entries.
+	waiting []proposal // Oldest first.
 }
 
 type proposal struct {
 	request squallhost.Request
+	serial  serial
 	term    uint64
+	expires time.Duration
 }
 
-type read struct {
-	request squallhost.Request
-	key     string
-	term    uint64
-	round   uint64 // The first ReadIndex call after its arrival.
-	index   uint64 // What must be applied first; 0 until a quorum has confirmed the round.
+// expiry returns when to give up on a request that is forwarded now, and may get lost.
+func (n *node) expiry() time.Duration {
+	return n.env.Now + 4*time.Duration(n.ticker.electionTicks)*n.ticker.interval
 }
 
-func (n *node) reply(to squallhost.Request, r response) { n.env.Reply(to, r.kind, r.members) }
+func (n *node) serveMutation(m squallhost.Message) {
+	if !squallhost.Mutates(m.Type) {
+		n.env.Respond(m.Request(), squallhost.Unsupported)
+		return
+	}
+	p := &n.proposals
+	var command []byte
+	if p.last++; n.settings.Forwarding {
+		command = p.last.bytes()
+	}
+	p.entries = append(p.entries, pb.Entry{Data: append(command, m.Body...)})
+	p.fresh = append(p.fresh, proposal{request: m.Request(), serial: p.last, expires: n.expiry()})
+	if !n.settings.BatchProposals {
+		n.propose()
+	}
+}
 
-func (n *node) serve(m squallhost.Message) {
-	c, request, term := &n.clients, m.Request(), n.raft.BasicStatus().Term
+// propose submits the collected entries. The library has to refuse them if it cannot serve.
+func (n *node) propose() {
+	p := &n.proposals
+	var accepted bool
 	switch {
-	case !n.leads() || n.inheritedChangePending():
-		n.reply(request, unavailable)
-	case m.Type == "read":
-		c.reads = append(c.reads, read{request, string(m.Body.Get("key")), term, c.rounds + 1, 0})
-	case m.Type != "write" && m.Type != "cas" && m.Type != "append" && m.Type != "add":
-		n.reply(request, unsupported)
-	case n.raft.Propose(append([]byte(nil), m.Body...)) != nil:
-		// Without forwarding, a dropped proposal has entered no log.
-		n.reply(request, unavailable)
+	case len(p.entries) == 0 || n.mayBeLeaving():
+	case len(p.entries) == 1:
+		accepted = n.raft.Propose(p.entries[0].Data) == nil
 	default:
-		c.proposals = append(c.proposals, proposal{request, term})
+		entries := append([]pb.Entry(nil), p.entries...)
+		accepted = n.raft.Step(pb.Message{Type: pb.MsgProp, From: n.id, Entries: entries}) == nil
 	}
-}
-
-// answerProposals is called for each applied entry, with an empty response if it was no command.
-// Entries need no ids, because the commands of a term are its leader's proposals in order.
-func (n *node) answerProposals(term uint64, r response) {
-	c := &n.clients
-	// Terms never decrease along the log, so these can no longer commit.
-	for ; len(c.proposals) > 0 && c.proposals[0].term < term; c.proposals = c.proposals[1:] {
-		n.reply(c.proposals[0].request, unavailable)
-	}
-	if len(c.proposals) > 0 && c.proposals[0].term == term && r != (response{}) {
-		n.reply(c.proposals[0].request, r)
-		c.proposals = c.proposals[1:]
-	}
-}
-
-// requestReadIndex starts one round for all reads that have none.
-func (n *node) requestReadIndex() {
-	c := &n.clients
-	if len(c.reads) > 0 && c.reads[len(c.reads)-1].round > c.rounds {
-		c.rounds++
-		n.raft.ReadIndex(binary.LittleEndian.AppendUint64(nil, c.rounds))
-	}
-}
-
-func (c *clients) confirm(states []raft.ReadState) {
-	for _, state := range states {
-		round := binary.LittleEndian.Uint64(state.RequestCtx)
-		for i := range c.reads {
-			if c.reads[i].round == round {
-				c.reads[i].index = state.Index
-			}
+	for _, each := range p.fresh {
+		if each.term = n.raft.BasicStatus().Term; accepted {
+			p.waiting = append(p.waiting, each)
+		} else {
+			n.env.Respond(each.request, squallhost.Unavailable)
 		}
 	}
+	p.entries, p.fresh = p.entries[:0], p.fresh[:0]
 }
 
-func (n *node) answerReads() {
-	waiting := n.clients.reads[:0]
-	for _, r := range n.clients.reads {
-		switch {
-		case r.index != 0 && r.index <= n.applied:
-			n.reply(r.request, n.store.read(r.key))
-		case !n.leads() || r.term != n.raft.BasicStatus().Term:
-			// The library forgets its rounds when it stops leading.
-			n.reply(r.request, unavailable)
-		default:
-			waiting = append(waiting, r)
-		}
+// answerProposals is called for each applied entry. Without forwarding, entries need no serials,
+// because the commands of a term are its leader's proposals in order.
+func (n *node) answerProposals(r result) {
+	if n.settings.Forwarding && r.serial.origin() != n.id {
+		return
 	}
-	n.clients.reads = waiting
+	for len(n.proposals.waiting) > 0 {
+		oldest := n.proposals.waiting[0]
+		wanted, reached := oldest.term, r.term
+		if n.settings.Forwarding {
+			wanted, reached = uint64(oldest.serial), uint64(r.serial)
+		}
+		if wanted == reached && r.response != (squallhost.Response{}) {
+			n.answerOldest(r.response)
+		}
+		if wanted >= reached {
+			return
+		}
+		// Neither terms nor executed serials ever decrease, so it can no longer take effect.
+		n.answerOldest(squallhost.Unavailable)
+	}
+}
+
+func (n *node) answerOldest(response squallhost.Response) {
+	n.env.Respond(n.proposals.waiting[0].request, response)
+	n.proposals.waiting = n.proposals.waiting[1:]
+}
+
+func (n *node) expireProposals() {
+	for n.settings.Forwarding && len(n.proposals.waiting) > 0 && n.proposals.waiting[0].expires < n.env.Now {
+		n.answerOldest(squallhost.Indefinite)
+	}
 }

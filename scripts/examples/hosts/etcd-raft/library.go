@@ -3,68 +3,81 @@
 package main
 
 import (
-	"fmt"
 	"log"
-	"math/rand"
 	"os"
-	"sync"
-	_ "unsafe" // For go:linkname.
+	"reflect"
 
 	"go.etcd.io/etcd/raft"
 	pb "go.etcd.io/etcd/raft/raftpb"
 )
 
-// The library draws election timeouts from a private generator that it seeds with the time. The
-// layout must match its lockedRand.
-//
-//go:linkname globalRand go.etcd.io/etcd/raft.globalRand
-var globalRand *struct {
-	mu   sync.Mutex
-	rand *rand.Rand
+// option returns a field that only newer versions of the library have.
+func option(config *raft.Config, name string) reflect.Value {
+	return reflect.ValueOf(config).Elem().FieldByName(name)
 }
 
-// lendRand must precede calls to the library whenever another node may have run.
-func (n *node) lendRand() { globalRand.rand = n.env.Rand }
+func offerNewerOptions() {
+	if option(&raft.Config{}, "MaxInflightBytes").IsValid() {
+		choices["max_inflight_bytes"] = []any{0, 256, 4096}
+	}
+	if option(&raft.Config{}, "StepDownOnRemoval").IsValid() {
+		choices["step_down_on_removal"] = []any{false, true}
+	}
+}
 
 // startRaft creates a follower from the storage and what has been applied.
 func (n *node) startRaft() {
 	config := raft.Config{
 		ID:                        n.id,
-		HeartbeatTick:             1,
+		HeartbeatTick:             n.settings.HeartbeatTicks,
 		ElectionTick:              n.ticker.electionTicks,
-		Storage:                   appliedStorage{n.log.MemoryStorage, n.members},
+		Storage:                   appliedStorage{n.log.MemoryStorage, n},
 		Applied:                   n.applied,
 		MaxSizePerMsg:             n.settings.MaxSizePerMsg,
+		MaxCommittedSizePerReady:  n.settings.MaxCommitted,
 		MaxUncommittedEntriesSize: n.settings.MaxUncommitted,
 		MaxInflightMsgs:           n.settings.MaxInflight,
 		CheckQuorum:               n.settings.CheckQuorum,
-		PreVote:                   n.settings.PreVote,
-		DisableProposalForwarding: true,
+		PreVote:                   n.settings.PreVote == true || n.settings.PreVote == "mixed" && n.env.Rand.Intn(2) == 0,
+		DisableProposalForwarding: !n.settings.Forwarding,
 	}
-	switch n.settings.ReadOnly {
-	case "safe":
-	case "lease":
+	if n.settings.ReadOnly == "lease" {
 		// The library has no leases without CheckQuorum.
 		config.ReadOnlyOption, config.CheckQuorum = raft.ReadOnlyLeaseBased, true
-	default:
-		panic(fmt.Sprintf("read_only is %q, not safe or lease", n.settings.ReadOnly))
+	}
+	if field := option(&config, "MaxInflightBytes"); field.IsValid() && n.settings.MaxInflightBytes >= config.MaxSizePerMsg {
+		field.SetUint(n.settings.MaxInflightBytes)
+	}
+	if field := option(&config, "StepDownOnRemoval"); field.IsValid() {
+		field.SetBool(n.settings.StepDownOnRemoval)
 	}
 	logger := &raft.DefaultLogger{Logger: log.New(os.Stderr, n.env.Name+" ", 0)}
 	if config.Logger = (quietLogger{logger}); n.settings.Verbose {
 		config.Logger = logger
 	}
 	n.raft = checked(raft.NewRawNode(&config))
+	n.traceRole(n.role())
 }
 
 // appliedStorage gives the library the membership as of Config.Applied instead of the snapshot's.
 type appliedStorage struct {
 	*raft.MemoryStorage
-	members pb.ConfState
+	node *node
 }
 
 func (s appliedStorage) InitialState() (pb.HardState, pb.ConfState, error) {
 	state, _, err := s.MemoryStorage.InitialState()
-	return state, s.members, err
+	return state, s.node.members, err
+}
+
+func (s appliedStorage) Snapshot() (pb.Snapshot, error) { return s.node.offeredSnapshot() }
+
+// snapshotOf returns the snapshot of a MsgSnap, which is a pointer since 3.6.
+func snapshotOf(m *pb.Message) *pb.Snapshot {
+	if pointer, newer := any(&m.Snapshot).(**pb.Snapshot); newer {
+		return *pointer
+	}
+	return any(&m.Snapshot).(*pb.Snapshot)
 }
 
 // quietLogger saves the time to format routine messages.

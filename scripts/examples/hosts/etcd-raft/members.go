@@ -1,56 +1,81 @@
-// Membership changes, one node at a time as in etcd, and leadership transfers.
+// Membership changes.
 
 package main
 
 import (
-	"encoding/json"
-
-	"../squallhost"
 	"go.etcd.io/etcd/raft"
 	pb "go.etcd.io/etcd/raft/raftpb"
 	"go.etcd.io/etcd/raft/tracker"
+	"squallhost"
 )
 
-type change struct{ Node, To string }
-
-// operate handles a request of Squall's operator. It is repeated, so whatever is not possible now
-// can be ignored.
-func (n *node) operate(m squallhost.Message) {
-	// The decisions below read the stored log and the applied membership.
-	n.drain()
-	if !n.leads() {
-		return
-	}
-	switch m.Type {
-	case "transfer":
-		n.raft.TransferLeader(squallhost.ID(m.Body.Get("to").Text()))
-	case "change_members":
-		var changes []change
-		must(json.Unmarshal(m.Body.Get("changes"), &changes))
-		if !n.changePending() {
-			n.changeMembers(changes)
-		}
-	}
+// transitions has the values of the setting `joint`, except for "off": one node at a time.
+var transitions = map[string]pb.ConfChangeTransition{
+	"auto":     pb.ConfChangeTransitionAuto,
+	"implicit": pb.ConfChangeTransitionJointImplicit,
+	"explicit": pb.ConfChangeTransitionJointExplicit,
 }
 
-// changeMembers begins the first change that is possible. A leader leaves its own demotion or
-// removal to a successor.
-func (n *node) changeMembers(changes []change) {
+func (n *node) mayChange() bool {
+	return n.leads() && (!n.changePending() || n.settings.EagerChanges && !n.mayBeLeaving())
+}
+
+// changeMembers begins the changes that are possible, or the first of them.
+func (n *node) changeMembers(changes []squallhost.Change) {
 	progress := n.raft.Status().Progress
+	var steps []pb.ConfChangeSingle
 	leaves := false
 	for _, c := range changes {
 		id := squallhost.ID(c.Node)
-		if id == n.id {
-			leaves = c.To != "voter"
-		} else if kind, possible := n.nextChange(progress, id, c.To); possible {
-			// A dropped proposal is requested again.
-			_ = n.raft.ProposeConfChange(pb.ConfChange{Type: kind, NodeID: id})
-			return
+		if kind, possible := n.nextChange(progress, id, c.To); id == n.id && c.To != "voter" &&
+			(n.fix.removedLeader || !n.settings.SelfRemoval) {
+			leaves = true
+		} else if step := (pb.ConfChangeSingle{Type: kind, NodeID: id}); possible && n.keepsVoter(append(steps, step)) {
+			steps = append(steps, step)
 		}
 	}
-	if !leaves {
-		return
+	switch transition, joint := transitions[n.settings.Joint]; {
+	case len(steps) > 0 && joint:
+		change := pb.ConfChangeV2{Transition: transition, Changes: steps}
+		if leavesItself, _ := change.EnterJoint(); leavesItself && n.fix.autoLeave {
+			change.Transition = pb.ConfChangeTransitionJointExplicit
+		}
+		n.proposeChange(change)
+	case len(steps) > 0:
+		n.proposeChange(pb.ConfChange{Type: steps[0].Type, NodeID: steps[0].NodeID})
+	case leaves:
+		n.handOver(progress)
 	}
+}
+
+// keepsVoter tells whether the steps leave a voter, which the application must ensure.
+func (n *node) keepsVoter(steps []pb.ConfChangeSingle) bool {
+	voters := len(n.members.Voters)
+	for _, step := range steps {
+		if step.Type == pb.ConfChangeAddNode {
+			voters++
+		} else if contains(n.members.Voters, step.NodeID) {
+			voters--
+		}
+	}
+	return voters > 0
+}
+
+// proposeChange ignores a refusal, because the change is requested again.
+func (n *node) proposeChange(change pb.ConfChangeI) {
+	n.proposedChange = n.raft.ProposeConfChange(change) == nil || n.proposedChange
+}
+
+// leaveJoint ends a joint configuration that the library does not leave by itself.
+func (n *node) leaveJoint() {
+	if len(n.members.VotersOutgoing) > 0 && !n.members.AutoLeave && n.leads() &&
+		(!n.changeUnapplied() || n.mayChange()) {
+		n.proposeChange(pb.ConfChangeV2{})
+	}
+}
+
+// handOver leaves the leader's own demotion or removal to a successor.
+func (n *node) handOver(progress map[uint64]tracker.Progress) {
 	successor := raft.None
 	for _, id := range n.members.Voters {
 		if id != n.id && progress[id].Match > progress[successor].Match {
@@ -62,13 +87,14 @@ func (n *node) changeMembers(changes []change) {
 	}
 }
 
-// nextChange returns the step that brings a node closer to the place `to`. A new voter first
-// catches up as a learner, so that commits do not have to wait for it.
+// nextChange returns the step that brings a node closer to the place `to`.
 func (n *node) nextChange(progress map[uint64]tracker.Progress, id uint64, to string) (pb.ConfChangeType, bool) {
 	known, member := progress[id]
 	switch {
 	case to == "none":
 		return pb.ConfChangeRemoveNode, member
+	case to == "voter" && n.settings.DirectVoters:
+		return pb.ConfChangeAddNode, !member || known.IsLearner
 	case to == "learner" || !member:
 		return pb.ConfChangeAddLearnerNode, !known.IsLearner
 	default:
@@ -77,48 +103,43 @@ func (n *node) nextChange(progress map[uint64]tracker.Progress, id uint64, to st
 }
 
 func (n *node) applyConfChange(entry *pb.Entry) {
-	var c pb.ConfChange
-	must(c.Unmarshal(entry.Data))
-	n.setMembers(*n.raft.ApplyConfChange(c))
-	n.traceConfiguration(entry.Index)
-}
-
-func (n *node) setMembers(members pb.ConfState) {
-	n.members, n.traced.members = members, false
-}
-
-// resignIfRemoved restarts the library on a leader that is no longer a voter. It would otherwise
-// keep its followers from electing another, and etcd stops such a server too.
-func (n *node) resignIfRemoved() {
-	if !n.leads() {
-		return
+	var change interface {
+		pb.ConfChangeI
+		Unmarshal([]byte) error
+	} = &pb.ConfChange{}
+	if entry.Type == pb.EntryConfChangeV2 {
+		change = &pb.ConfChangeV2{}
 	}
-	for _, id := range n.members.Voters {
-		if id == n.id {
-			return
-		}
-	}
-	n.startRaft()
-	n.traceRole()
+	must(change.Unmarshal(entry.Data))
+	n.priorCommit = n.raft.BasicStatus().Commit
+	n.members = *n.raft.ApplyConfChange(change)
+	// A new member rejects any snapshot whose membership lacks it.
+	n.snapshotWanted = n.snapshotWanted || n.fix.newMember && n.sendsStoredSnapshots()
 }
 
-// changePending tells whether the membership may change without another proposal. A new leader
-// cannot rule that out, because a predecessor's entry may still replace its own.
-func (n *node) changePending() bool {
-	return n.isNewLeader() || hasConfChange(n.log.after(n.applied))
-}
+// changePending tells whether the membership may change without another request.
+func (n *node) changePending() bool { return len(n.members.VotersOutgoing) > 0 || n.changeUnapplied() }
 
-// inheritedChangePending tells whether a leader may be about to apply its own removal. Its log must
-// not grow then: the last other voter may need its vote, and could not get it with a shorter log.
-func (n *node) inheritedChangePending() bool {
-	return n.isNewLeader() && hasConfChange(n.log.after(n.applied))
+// changeUnapplied is true for a new leader too, because a predecessor's entry may still replace its own.
+func (n *node) changeUnapplied() bool {
+	return n.proposedChange || n.isNewLeader() || hasConfChange(n.log.after(n.applied)) ||
+		n.batch != nil && hasConfChange(n.batch.Entries)
 }
 
 func (n *node) isNewLeader() bool { return n.leads() && n.appliedTerm < n.raft.BasicStatus().Term }
 
 func hasConfChange(entries []pb.Entry) bool {
 	for i := range entries {
-		if entries[i].Type == pb.EntryConfChange {
+		if entries[i].Type != pb.EntryNormal {
+			return true
+		}
+	}
+	return false
+}
+
+func contains(ids []uint64, id uint64) bool {
+	for _, each := range ids {
+		if each == id {
 			return true
 		}
 	}

@@ -4,78 +4,92 @@
 package main
 
 import (
-	"encoding/base64"
-	"encoding/binary"
-	"fmt"
 	"hash/crc32"
+	"strconv"
 
-	"../squallhost"
 	pb "go.etcd.io/etcd/raft/raftpb"
+	"squallhost"
 )
 
-// standardFields returns the members of the object `raft`, except for the term.
-func standardFields(m *pb.Message) []byte {
-	out := make([]byte, 0, 128)
+// describe adds the members of the object `raft`, except for the term.
+func describe(b *squallhost.Body, m *pb.Message) {
 	switch m.Type {
 	case pb.MsgVote, pb.MsgPreVote:
-		return fmt.Appendf(out, `"kind":"vote_request","pre_vote":%t,"transfer":%t,"log_index":%d,"log_term":%d`,
-			m.Type == pb.MsgPreVote, len(m.Context) > 0, m.Index, m.LogTerm)
+		b.Text("kind", "vote_request").Bool("pre_vote", m.Type == pb.MsgPreVote).Bool("transfer", len(m.Context) > 0).
+			Uint("log_index", m.Index).Uint("log_term", m.LogTerm)
 	case pb.MsgVoteResp, pb.MsgPreVoteResp:
-		return fmt.Appendf(out, `"kind":"vote_response","pre_vote":%t,"granted":%t`,
-			m.Type == pb.MsgPreVoteResp, !m.Reject)
+		b.Text("kind", "vote_response").Bool("pre_vote", m.Type == pb.MsgPreVoteResp).Bool("granted", !m.Reject)
 	case pb.MsgApp:
-		return fmt.Appendf(out, `"kind":"append_request","log_index":%d,"log_term":%d,"commit":%d,"entries":%s`,
-			m.Index, m.LogTerm, m.Commit, squallhost.Array(m.Entries, standardEntry))
+		b.Text("kind", "append_request").Uint("log_index", m.Index).Uint("log_term", m.LogTerm).
+			Uint("commit", m.Commit).Raw("entries", squallhost.Array(m.Entries, standardEntry))
 	case pb.MsgAppResp:
 		// A response without an index only tells a deposed leader the new term.
-		if m.Reject || m.Index == 0 {
-			return append(out, `"kind":"append_response"`...)
+		if b.Text("kind", "append_response"); !m.Reject && m.Index != 0 {
+			b.Bool("granted", true).Uint("index", m.Index)
 		}
-		return fmt.Appendf(out, `"kind":"append_response","granted":true,"index":%d`, m.Index)
 	case pb.MsgHeartbeat:
-		return fmt.Appendf(out, `"kind":"heartbeat","commit":%d,"token":%d`, m.Commit, readRound(m))
+		b.Text("kind", "heartbeat").Uint("commit", m.Commit).Uint("token", token(m.Context))
 	case pb.MsgHeartbeatResp:
-		return fmt.Appendf(out, `"kind":"heartbeat_response","granted":true,"token":%d`, readRound(m))
+		b.Text("kind", "heartbeat_response").Bool("granted", true).Uint("token", token(m.Context))
+	case pb.MsgReadIndex:
+		b.Text("kind", "read_request").Uint("token", token(m.Entries[0].Data))
+	case pb.MsgReadIndexResp:
+		b.Text("kind", "read_response").Bool("granted", true).Uint("index", m.Index).
+			Uint("token", token(m.Entries[0].Data))
 	case pb.MsgSnap:
-		return fmt.Appendf(out, `"kind":"snapshot","log_index":%d,"log_term":%d`,
-			m.Snapshot.Metadata.Index, m.Snapshot.Metadata.Term)
+		last := &snapshotOf(m).Metadata
+		b.Text("kind", "snapshot").Uint("log_index", last.Index).Uint("log_term", last.Term)
 	case pb.MsgTimeoutNow:
-		return append(out, `"kind":"transfer"`...)
+		b.Text("kind", "transfer")
 	default:
-		return append(out, `"kind":"other"`...)
+		b.Text("kind", "other")
 	}
 }
 
 func standardEntry(out []byte, entry pb.Entry) []byte {
-	return fmt.Appendf(out, `{"term":%d,"data":%d}`, entry.Term, crc32.ChecksumIEEE(entry.Data))
+	out = strconv.AppendUint(append(out, `{"term":`...), entry.Term, 10)
+	out = strconv.AppendUint(append(out, `,"data":`...), uint64(crc32.ChecksumIEEE(entry.Data)), 10)
+	return append(out, '}')
 }
 
-// readRound returns the ReadIndex call that a heartbeat confirms, or 0.
-func readRound(m *pb.Message) uint64 {
-	if len(m.Context) < 8 {
-		return 0
-	}
-	return binary.LittleEndian.Uint64(m.Context)
-}
+func token(context []byte) uint64 { return uint64(readSerial(context)) }
 
 func (n *node) send(m *pb.Message) {
-	n.env.Send(squallhost.Name(m.To), m.Type.String(), `,"term":%d,"raft":{%s,"term":%d},"pb":"%s"`,
-		m.Term, standardFields(m), m.Term, base64.StdEncoding.EncodeToString(checked(m.Marshal())))
+	if m.Type == pb.MsgSnap {
+		*snapshotOf(m) = n.sentSnapshot(*snapshotOf(m))
+	}
+	// Forwarded requests have no term.
+	term := m.Term
+	if term == 0 {
+		term = n.tracedRole.term
+	}
+	body := n.env.Body(squallhost.Name(m.To), m.Type.String()).Uint("term", term)
+	describe(body.Open("raft"), m)
+	body.Uint("term", term).Close().Base64("pb", checked(m.Marshal())).Send()
 	if m.Type == pb.MsgSnap {
 		n.watchTransfer(m.To)
+	} else if n.settings.Unreachable > 0 && n.env.Rand.Intn(n.settings.Unreachable) == 0 {
+		// A send that times out may still arrive.
+		n.raft.ReportUnreachable(m.To)
 	}
 }
 
 func (n *node) receive(message squallhost.Message) {
 	var m pb.Message
-	must(m.Unmarshal(checked(base64.StdEncoding.DecodeString(message.Body.Get("pb").Text()))))
+	must(m.Unmarshal(message.Body.Get("pb").Base64()))
 	term := n.raft.BasicStatus().Term
 	if m.Term > term {
 		// A new leader could replace entries that were acknowledged but are not yet traced.
 		n.drain()
 	}
-	// The only errors are for responses from nodes that are no longer members.
+	if n.withholds(&m) {
+		return
+	}
+	// The only errors are for dropped proposals, and responses from nodes that are no longer members.
 	_ = n.raft.Step(m)
+	if m.Type == pb.MsgSnap {
+		n.receivedSnapshot = n.raft.BasicStatus().Commit
+	}
 	if m.Term >= term && (m.Type == pb.MsgApp || m.Type == pb.MsgHeartbeat || m.Type == pb.MsgSnap) {
 		n.ticker.silent = 0
 	}

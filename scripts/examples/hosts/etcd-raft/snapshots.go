@@ -5,37 +5,75 @@ package main
 import (
 	"go.etcd.io/etcd/raft"
 	pb "go.etcd.io/etcd/raft/raftpb"
+	"squallhost"
 )
 
-func (n *node) snapshotDue() bool {
-	return n.applied-checked(n.log.Snapshot()).Metadata.Index >= n.snapshotInterval
+// snapshotIfDue is called between batches, when the library knows what has been applied.
+func (n *node) snapshotIfDue() {
+	behind := n.applied - checked(n.log.Snapshot()).Metadata.Index
+	if behind == 0 || behind < n.snapshotInterval && !n.snapshotWanted || n.storageStall != running {
+		return
+	}
+	n.snapshotWanted = false
+	checked(n.log.CreateSnapshot(n.applied, &n.members, n.store.Encode()))
+	n.log.rewrite()
+	n.tracer.Snapshot(false, n.lastApplied(), n.store.Hash)
+	n.compact(n.settings.CompactionMargin)
 }
 
-func (n *node) takeSnapshot() {
-	checked(n.log.CreateSnapshot(n.applied, &n.members, n.store.encode()))
-	n.log.rewrite()
-	n.traceSnapshot(false)
-	if margin := n.settings.CompactionMargin; n.applied >= checked(n.log.FirstIndex())+margin {
-		must(n.log.Compact(n.applied - margin))
+// compact discards the entries that the snapshot covers, except for a margin.
+func (n *node) compact(margin uint64) {
+	if covered := checked(n.log.Snapshot()).Metadata.Index; covered >= checked(n.log.FirstIndex())+margin {
+		must(n.log.Compact(covered - margin))
 	}
 }
 
+func (n *node) freshSnapshot() pb.Snapshot {
+	return pb.Snapshot{Data: n.store.Encode(),
+		Metadata: pb.SnapshotMetadata{ConfState: n.members, Index: n.applied, Term: n.appliedTerm}}
+}
+
+// offeredSnapshot answers the library. One that is made on demand is not always ready.
+func (n *node) offeredSnapshot() (pb.Snapshot, error) {
+	if n.settings.Snapshots == "stored" || n.settings.Snapshots == "newer" {
+		return n.log.Snapshot()
+	}
+	if n.applyStall != running || n.env.Rand.Intn(4) == 0 {
+		return pb.Snapshot{}, raft.ErrSnapshotTemporarilyUnavailable
+	}
+	return n.freshSnapshot(), nil
+}
+
+// sentSnapshot returns what the follower gets. A transport that moves snapshots out of band may
+// send another one than the library asked for.
+func (n *node) sentSnapshot(requested pb.Snapshot) pb.Snapshot {
+	switch n.settings.Snapshots {
+	case "newer":
+		return n.freshSnapshot()
+	case "older":
+		return checked(n.log.Snapshot())
+	}
+	return requested
+}
+
+func (n *node) sendsStoredSnapshots() bool {
+	return n.settings.Snapshots == "stored" || n.settings.Snapshots == "older"
+}
+
 func (n *node) restore(snapshot pb.Snapshot) {
-	n.store = decodeStore(snapshot.Data)
-	n.setMembers(snapshot.Metadata.ConfState)
+	n.store, n.members = squallhost.DecodeStore(snapshot.Data), snapshot.Metadata.ConfState
 	n.applied, n.appliedTerm = snapshot.Metadata.Index, snapshot.Metadata.Term
 }
 
 // install continues from a leader's snapshot, which must be durable.
 func (n *node) install(snapshot pb.Snapshot) {
 	n.restore(snapshot)
-	n.traceSnapshot(true)
-	n.traceConfiguration(n.applied)
+	n.tracer.Snapshot(true, n.lastApplied(), n.store.Hash)
+	n.traceConfiguration()
 	// The snapshot does not tell which of them took effect.
-	for _, p := range n.clients.proposals {
-		n.reply(p.request, indefinite)
+	for len(n.proposals.waiting) > 0 {
+		n.answerOldest(squallhost.Indefinite)
 	}
-	n.clients.proposals = nil
 }
 
 // snapshotTransfer is the latest snapshot sent to a follower. The library sends that follower no
@@ -46,6 +84,10 @@ type snapshotTransfer struct {
 }
 
 func (n *node) watchTransfer(to uint64) {
+	if n.settings.ReportSent {
+		n.raft.ReportSnapshot(to, raft.SnapshotFinish)
+		return
+	}
 	for i := range n.transfers {
 		if n.transfers[i].to == to {
 			n.transfers[i].ticksLeft = n.ticker.electionTicks

@@ -1,48 +1,33 @@
 package main
 
 import (
-	"encoding/binary"
-	"hash/crc32"
 	"math"
 
-	"../squallhost"
 	"go.etcd.io/etcd/raft"
 	pb "go.etcd.io/etcd/raft/raftpb"
+	"squallhost"
 )
 
-const (
-	walFile     = "wal"
-	nextWALFile = "wal.next"
-	headerSize  = 8
-)
+const walFile = "wal"
 
 // wal is the library's storage with a copy in one file of records. The first record has the
 // snapshot, and each later one the hard state and entries of one Ready.
 //
-// A record is a checksum, a length and that many bytes of protocol buffers, each after its length.
-// It survives whole or not at all, so a commit index never gets ahead of the entries or lags behind
-// the one that came with them.
+// A record survives whole or not at all, so a commit index never gets ahead of the entries or lags
+// behind the one that came with them.
 type wal struct {
 	*raft.MemoryStorage
-	env *squallhost.Env
+	env  *squallhost.Env
+	file *squallhost.Log
 }
 
 // openWAL reads the files of an earlier life. The caller must call rewrite before it relies on the
 // result or saves anything: after a kill or a failed sync, data can be readable but not durable.
 func openWAL(env *squallhost.Env, files map[string][]byte) wal {
-	w := wal{raft.NewMemoryStorage(), env}
-	if _, found := files[nextWALFile]; found {
-		env.Remove(nextWALFile)
-	}
-	// A bad record was never synced, so neither was anything after it.
-	for data, first := files[walFile], true; len(data) >= headerSize; first = false {
-		end := headerSize + int(binary.LittleEndian.Uint32(data[4:]))
-		// The checksum covers the length, so that zeros are no valid record.
-		if end > len(data) || crc32.ChecksumIEEE(data[4:end]) != binary.LittleEndian.Uint32(data) {
-			break
-		}
-		w.replay(data[headerSize:end], first)
-		data = data[end:]
+	file, records := squallhost.RecoverLog(env, files, walFile)
+	w := wal{raft.NewMemoryStorage(), env, file}
+	for i, record := range records {
+		w.replay(record, i == 0)
 	}
 	return w
 }
@@ -52,12 +37,12 @@ func (w wal) replay(record []byte, hasSnapshot bool) {
 	var state pb.HardState
 	var entries []pb.Entry
 	if hasSnapshot {
-		must(snapshot.Unmarshal(takeField(&record)))
+		must(snapshot.Unmarshal(squallhost.TakeField(&record)))
 	}
-	must(state.Unmarshal(takeField(&record)))
+	must(state.Unmarshal(squallhost.TakeField(&record)))
 	for len(record) > 0 {
 		var entry pb.Entry
-		must(entry.Unmarshal(takeField(&record)))
+		must(entry.Unmarshal(squallhost.TakeField(&record)))
 		entries = append(entries, entry)
 	}
 	w.remember(snapshot, state, entries)
@@ -76,24 +61,25 @@ func (w wal) remember(snapshot pb.Snapshot, state pb.HardState, entries []pb.Ent
 
 // save stores a Ready, durably if it has a snapshot or if sync is set. Otherwise it has no entries,
 // and its commit index can wait for the next record.
-func (w wal) save(ready *raft.Ready, sync bool) {
+func (w wal) save(ready *raft.Ready, sync, async bool) stage {
 	w.remember(ready.Snapshot, ready.HardState, ready.Entries)
 	if !raft.IsEmptySnap(ready.Snapshot) {
 		w.rewrite()
 	} else if sync {
-		w.env.Write(walFile, encodeRecord(nil, w.hardState(), ready.Entries))
-		w.env.Sync(walFile)
+		w.file.Append(encodeRecord(nil, w.hardState(), ready.Entries))
+		if async {
+			w.env.SyncAsync(walFile, 1)
+			return syncing
+		}
+		w.file.Sync()
 	}
+	return saved
 }
 
 // rewrite atomically and durably replaces the file with the snapshot and what follows it.
 func (w wal) rewrite() {
 	snapshot := checked(w.Snapshot())
-	record := encodeRecord(&snapshot, w.hardState(), w.after(snapshot.Metadata.Index))
-	w.env.Write(nextWALFile, record)
-	w.env.Sync(nextWALFile)
-	w.env.Rename(nextWALFile, walFile)
-	w.env.SyncDirectory()
+	w.file.Replace(encodeRecord(&snapshot, w.hardState(), w.after(snapshot.Metadata.Index)))
 }
 
 func (w wal) hardState() pb.HardState {
@@ -102,8 +88,13 @@ func (w wal) hardState() pb.HardState {
 }
 
 // after returns the entries above index, which must not be compacted.
-func (w wal) after(index uint64) []pb.Entry {
-	last := checked(w.LastIndex())
+func (w wal) after(index uint64) []pb.Entry { return w.between(index, math.MaxUint64) }
+
+// between is like after, but ends at `last`.
+func (w wal) between(index, last uint64) []pb.Entry {
+	if stored := checked(w.LastIndex()); stored < last {
+		last = stored
+	}
 	if index >= last {
 		return nil
 	}
@@ -111,28 +102,13 @@ func (w wal) after(index uint64) []pb.Entry {
 }
 
 func encodeRecord(snapshot *pb.Snapshot, state pb.HardState, entries []pb.Entry) []byte {
-	record := make([]byte, headerSize, 256)
+	record := make([]byte, 0, 256)
 	if snapshot != nil {
-		record = appendField(record, checked(snapshot.Marshal()))
+		record = squallhost.AppendField(record, checked(snapshot.Marshal()))
 	}
-	record = appendField(record, checked(state.Marshal()))
+	record = squallhost.AppendField(record, checked(state.Marshal()))
 	for i := range entries {
-		record = appendField(record, checked(entries[i].Marshal()))
+		record = squallhost.AppendField(record, checked(entries[i].Marshal()))
 	}
-	binary.LittleEndian.PutUint32(record[4:], uint32(len(record)-headerSize))
-	binary.LittleEndian.PutUint32(record, crc32.ChecksumIEEE(record[4:]))
 	return record
-}
-
-func appendField[T string | []byte](out []byte, field T) []byte {
-	return append(binary.AppendUvarint(out, uint64(len(field))), field...)
-}
-
-// takeField removes from data what appendField added, and returns it.
-func takeField(data *[]byte) []byte {
-	size, begin := binary.Uvarint(*data)
-	end := begin + int(size)
-	field := (*data)[begin:end]
-	*data = (*data)[end:]
-	return field
 }
