@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <cassert>
+#include <limits>
 #include <utility>
 #include <variant>
 
@@ -53,7 +54,10 @@ void RuleChecker::Parts::delivered(Node& node, const Message& message) {
     } else if (message.kind == Kind::vote_response) {
         voting.response_delivered(node, message);
     } else if (message.kind == Kind::transfer) {
-        node.process.transfer_term = std::max(node.process.transfer_term, message.term + 1);
+        // Without a term, the target cannot tell that a request is outdated.
+        const Term allowed =
+            message.term == 0 ? std::numeric_limits<Term>::max() : message.term + 1;
+        node.process.transfer_term = std::max(node.process.transfer_term, allowed);
     } else if (message.kind == Kind::read_response) {
         node.process.read_confirmed = cluster.moment;
     }

@@ -7,6 +7,20 @@
 
 namespace squall::checker::rules {
 
+namespace {
+
+/// A node may campaign while its removal is uncommitted, and then has no vote for itself (§4.2.2).
+bool always_votes(const Cluster& cluster, const Node& node) {
+    const auto includes = [&node](const TraceConfiguration& members) {
+        return std::ranges::count(members.voters, node.id) > 0;
+    };
+    return cluster.setup.members == Members::fixed ||
+           (cluster.findings.has(Evidence::members) &&
+            std::ranges::all_of(cluster.configurations, includes));
+}
+
+}  // namespace
+
 void Voting::request_sent(Node& node, const Message& request) {
     const Claim claim = keep(request);
     // A pre-vote changes no term, so even a response without a token may state the voter's own.
@@ -205,7 +219,7 @@ void Voting::response_sent(Node& node, const Message& response) {
         // A candidate may send requests while it syncs its own vote, and lose that vote in a crash.
         // So only a campaign of this process counts.
         if (const auto own = node.process.campaigns.find(term);
-            own != node.process.campaigns.end()) {
+            own != node.process.campaigns.end() && always_votes(cluster_, node)) {
             voted(node, {term, node.id}, own->second);
         }
         voted(node, {term, response.to}, claim);

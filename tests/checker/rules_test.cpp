@@ -49,6 +49,15 @@ TEST(MessageRules, ACandidateMayLoseItsOwnVoteInACrash) {
     });
 }
 
+TEST(MessageRules, ARemovedCandidateHasNotVotedForItself) {
+    const auto script = [](Wire& w, bool bug) {
+        w.trace(3, TraceConfiguration{1, {1, bug ? 3U : 2U}, {}, {}});
+        w.ask(3, 1, 2);
+        w.respond(w.ask(2, 3, 2, {1, 1}));
+    };
+    expect_rule("one-vote", script, {.members = Members::traced});
+}
+
 TEST(MessageRules, ATermHasOneLeaderWhateverTheMembers) {
     expect_rule("one-leader",
                 [](Wire& w, bool bug) { w.append(3, 2, bug ? 1 : 2, {}); },
@@ -160,6 +169,17 @@ TEST(MessageRules, ATransferEndsWithItsTerm) {
         if (bug) {
             w.append(2, 3, 2, {1, 1});
         }
+        w.send({.kind = Kind::vote_request, .from = 2, .to = 3, .transfer = true, .term = 3});
+    };
+    expect_rule("transfer-requested",
+                script,
+                {.members = Members::unknown, .features = {.stickiness = true}});
+}
+
+TEST(MessageRules, ATransferWithoutATermMayArriveLate) {
+    const auto script = [](Wire& w, bool bug) {
+        w.append(2, 3, 2, {1, 1});
+        w.send({.kind = Kind::transfer, .from = 1, .to = 2, .term = bug ? 1U : 0U});
         w.send({.kind = Kind::vote_request, .from = 2, .to = 3, .transfer = true, .term = 3});
     };
     expect_rule("transfer-requested",
