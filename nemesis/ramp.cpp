@@ -121,8 +121,11 @@ Time add_wide_ramp(const Timetable& timetable,
     };
     const std::string_view shape = timetable.shape(wide_ramp_shapes);
     const bool at_leader = shape == leader_shape;
+    // A leader with a short lease, or with one request in flight, survives only a gentle slope.
+    // That takes too long on real processes.
+    const bool gentle = !parameters.declared.empty() && between(4, 0, 1) < 0.5;
     // Both are multiples of the final delay.
-    const double rise = between(0, 0.45, 1);
+    const double rise = gentle ? between(0, 1, 5) : between(0, 0.45, 1);
     const double hold = between(1, 0.2, 1);
     // A leader's old responses must outlast an election and a write. Longer delays are rare,
     // because they take much time, and many systems give up the connection.
