@@ -46,6 +46,10 @@ std::vector<nemesis::PlannedFault> retry_schedule(const Plan& plan,
                                                   const std::vector<std::string>& missing,
                                                   std::uint32_t round) {
     const Duration length = retry_length * plan.timing.election_max;
+    // Stored plans retry the older classes in the same way for every system.
+    const bool declared = std::ranges::any_of(missing, [](const std::string& name) {
+        return name == "stall" || name == "action" || name == "operator";
+    });
     return nemesis::make_schedule(
         NamedFaultClasses(plan, missing).all(),
         {.seed = history::Stream(plan.seed, "fault-retries").bits(round, 0),
@@ -56,7 +60,7 @@ std::vector<nemesis::PlannedFault> retry_schedule(const Plan& plan,
          .duplicates = traits_of(plan).ignores_duplicates,
          .rot = false,
          .episode = true,
-         .declared = plan.host_faults});
+         .declared = declared ? plan.host_faults : std::span<const std::string>()});
 }
 
 }  // namespace

@@ -107,4 +107,5 @@ for received in map(json.loads, sys.stdin):
         emit(node, "squall", {"type": "step_ok", "wake": None})
     elif what != "stop":
         nodes[node].receive(received)
-    sys.stdout.flush()
+    if what in ("hello", "step"):
+        sys.stdout.flush()
