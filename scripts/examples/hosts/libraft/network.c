@@ -113,7 +113,8 @@ static void put_flag(squall_buffer* out, const char* name, bool value) {
 }
 
 /// Repeats the message for Squall's rules (docs/reference/messages.md).
-static void put_standard_fields(squall_buffer* out, const struct raft_message* message) {
+static void put_standard_fields(struct node* node, const struct raft_message* message) {
+    squall_buffer* out = node->host->out;
     const struct raft_append_entries* append = &message->append_entries;
     const struct raft_append_entries_result* result = &message->append_entries_result;
     const struct raft_request_vote* vote = &message->request_vote;
@@ -129,7 +130,8 @@ static void put_standard_fields(squall_buffer* out, const struct raft_message* m
             break;
         case RAFT_APPEND_ENTRIES_RESULT:
             put_kind(out, "append_response", result->term);
-            if (result->rejected == 0 && result->last_log_index > 0) {
+            // A rejection of index 0 has the same fields as a success.
+            if (result->rejected == 0 && !node->rejects_zero && result->last_log_index > 0) {
                 squall_printf(out, ",\"granted\":true,\"index\":%llu", result->last_log_index);
             }
             break;
@@ -158,7 +160,7 @@ static void put_standard_fields(squall_buffer* out, const struct raft_message* m
 static void encode(struct node* node, const char* connection, const struct raft_message* message) {
     const struct address dest = address_of(message->server_id);
     squall_buffer* out = squall_begin_on(node->host, connection, dest.text, names[message->type]);
-    put_standard_fields(out, message);
+    put_standard_fields(node, message);
     switch (message->type) {
         case RAFT_APPEND_ENTRIES:
             encode_append(node, &message->append_entries);
@@ -315,9 +317,12 @@ void network_receive(struct node* node, const squall_message* line) {
     if (!workarounds_incoming(node, &message)) {
         return;
     }
+    const struct raft_append_entries* append = &message.append_entries;
+    node->rejects_zero = type == RAFT_APPEND_ENTRIES && append->prev_log_index == 0 &&
+                         append->term < node->raft.current_term && sender != known_leader(node);
     node->receiving = true;
     node->receive(&node->io, &message);
-    node->receiving = false;
+    node->receiving = node->rejects_zero = false;
 }
 
 void network_open(struct node* node) {

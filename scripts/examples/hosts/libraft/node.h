@@ -27,8 +27,8 @@ struct disk {
 
 /// Which workarounds are on, and their state. See workarounds.c.
 struct workarounds {
-    bool own_term, acks, stored, backtrack, no_leader, vote, commit, install, stale_index;
-    bool barrier, early_change;
+    bool own_term, acks, stored, backtrack, no_leader, vote, commit, install, stale_index, reject;
+    bool barrier, early_change, ahead, first, pre_vote;
     bool stale_request;  ///< The latest message from a peer was a request of an earlier term.
     raft_term verified_term;
     raft_index verified;  ///< The log is known to match that of this term's leader up to here.
@@ -49,6 +49,7 @@ struct node {
     raft_term heard_term;    ///< The latest in which a leader has sent something.
     raft_term barrier_term;  ///< The latest in which it led and appended a barrier.
     bool receiving;          ///< libraft is handling a peer's message.
+    bool rejects_zero;       ///< That message is a former leader's, and starts after index 0.
     bool failed;
 
     bool tcp, late_callbacks;
@@ -106,6 +107,8 @@ void members_report(struct node* node);
 
 // trace.c
 
+/// The leader of the current term, or 0.
+raft_id known_leader(struct node* node);
 /// Reports the recovered state before libraft acts on it. Either pointer is null if there is none.
 void trace_init(struct node* node,
                 const struct raft_snapshot* snapshot,

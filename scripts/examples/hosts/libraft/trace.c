@@ -1,8 +1,7 @@
 // Trace events (docs/reference/trace-format.md), read from the public fields of struct raft.
 #include "node.h"
 
-/// Returns the leader of the current term, or 0.
-static raft_id known_leader(struct node* node) {
+raft_id known_leader(struct node* node) {
     const struct raft* raft = &node->raft;
     if (raft->state == RAFT_LEADER) {
         return raft->id;

@@ -13,6 +13,10 @@ raft_term term_at(const struct raft* raft, raft_index index) {
     return index == log->snapshot.last_index ? log->snapshot.last_term : 0;
 }
 
+raft_index snapshot_index(const struct raft* raft) {
+    return raft->log.snapshot.last_index;
+}
+
 raft_index match_at(const struct raft* raft, unsigned position) {
     assert(raft->state == RAFT_LEADER);
     return raft->leader_state.progress[position].match_index;
@@ -45,6 +49,10 @@ raft_term term_at(const struct raft* raft, raft_index index) {
         }
     }
     return index == trail->snapshot.index ? trail->snapshot.term : 0;
+}
+
+raft_index snapshot_index(const struct raft* raft) {
+    return raft->trail.snapshot.index;
 }
 
 raft_index match_at(const struct raft* raft, unsigned position) {

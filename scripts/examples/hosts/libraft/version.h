@@ -26,6 +26,8 @@ enum {
 
 /// 0 if the log does not hold that entry.
 raft_term term_at(const struct raft* raft, raft_index index);
+/// The last index of the latest snapshot, or 0.
+raft_index snapshot_index(const struct raft* raft);
 /// A leader's match index for the server at this position of the configuration.
 raft_index match_at(const struct raft* raft, unsigned position);
 /// Whether a leader has a membership request in flight.

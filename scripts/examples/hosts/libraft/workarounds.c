@@ -1,10 +1,14 @@
 // Workarounds for bugs of libraft, without which a sweep soon ends. Each is a setting, and
 // `--set NAME=false` brings its bug back. Issue numbers are those of canonical/raft.
 //
-// Duties that libraft leaves to its caller:
+// Both versions:
 //
 // fix_barrier    A leader begins its term without an entry, so earlier ones wait for a client.
 // fix_change     A leader accepts a membership change before it has committed in its own term.
+// fix_ahead      A follower acknowledges a snapshot older than its log, but rejects the entries
+//                that follow it. This repeats until the leader takes another snapshot.
+// fix_first      A follower accepts entries from index 1 although it has compacted them, and then
+//                shuts down or crashes.
 //
 // Bugs of 0.15. With 0.22, these settings have no effect.
 //
@@ -18,6 +22,8 @@
 //                candidate by now. The libuv backend crashes on that address (issues 339, 350).
 // fix_backtrack  A leader finds the end of a follower's conflicting tail by one entry per
 //                heartbeat, so a cluster that needs it can be unavailable for many seconds.
+// fix_pre_vote   A refused pre-vote echoes the request's term. A node with the best log but an old
+//                term never learns the current one, so no election succeeds.
 //
 // Bugs of 0.22:
 //
@@ -26,6 +32,8 @@
 // fix_commit     A follower lowers its commit index to the end of a request that covers only older
 //                entries. Its next snapshot can then have a lower index than its state.
 // fix_install    A follower that receives a snapshot while it writes its own dereferences null.
+// fix_reject     An overtaken rejection moves a probing leader below its match index, which fails
+//                an assertion.
 // fix_index      The response to a request of an earlier term has an uninitialized index. Without
 //                this workaround, runs do not repeat.
 //
@@ -42,6 +50,9 @@ void workarounds_open(struct node* node, squall_json settings) {
     node->workarounds =
         (struct workarounds){.barrier = is_on(settings, "fix_barrier"),
                              .early_change = is_on(settings, "fix_change"),
+                             .ahead = is_on(settings, "fix_ahead"),
+                             .first = is_on(settings, "fix_first"),
+                             .pre_vote = is_on(settings, "fix_pre_vote"),
                              .own_term = is_on(settings, "fix_own_term"),
                              .acks = is_on(settings, "fix_acks"),
                              .stored = is_on(settings, "fix_stored"),
@@ -50,12 +61,34 @@ void workarounds_open(struct node* node, squall_json settings) {
                              .vote = LIBRAFT_MINOR == 22 && is_on(settings, "fix_vote"),
                              .commit = is_on(settings, "fix_commit"),
                              .install = is_on(settings, "fix_install"),
+                             .reject = is_on(settings, "fix_reject"),
                              .stale_index = is_on(settings, "fix_index")};
+}
+
+/// Makes the follower acknowledge its own snapshot, which is committed and so matches the leader.
+static void skip_compacted(const struct node* node, struct raft_message* message) {
+    const struct raft* raft = &node->raft;
+    const raft_index own = snapshot_index(raft);
+    struct raft_install_snapshot* install = &message->install_snapshot;
+    struct raft_append_entries* append = &message->append_entries;
+    if (message->type == RAFT_INSTALL_SNAPSHOT && node->workarounds.ahead &&
+        install->last_index < own && term_at(raft, install->last_index) == 0) {
+        install->last_index = own;
+        install->last_term = term_at(raft, own);
+    } else if (message->type == RAFT_APPEND_ENTRIES && node->workarounds.first &&
+               append->prev_log_index == 0 && append->n_entries > 0 && own > 0 &&
+               term_at(raft, 1) == 0) {
+        raft_free(append->entries[0].batch);
+        raft_free(append->entries);
+        *append = (struct raft_append_entries){
+            .term = append->term, .prev_log_index = own, .prev_log_term = term_at(raft, own)};
+    }
 }
 
 #if LIBRAFT_MINOR == 15
 
-const char workarounds_more_settings[] = ",\"async_snapshots\":[false,true]";
+const char workarounds_more_settings[] =
+    ",\"async_snapshots\":[false,true],\"fix_pre_vote\":[true]";
 
 static raft_index min(raft_index a, raft_index b) {
     return a < b ? a : b;
@@ -80,6 +113,7 @@ static void discount_earlier_terms(const struct raft* raft,
 
 bool workarounds_incoming(struct node* node, struct raft_message* message) {
     struct workarounds* state = &node->workarounds;
+    skip_compacted(node, message);
     if (message->type == RAFT_APPEND_ENTRIES) {
         const struct raft_append_entries* append = &message->append_entries;
         if (term_at(&node->raft, append->prev_log_index) == append->prev_log_term) {
@@ -95,6 +129,10 @@ bool workarounds_incoming(struct node* node, struct raft_message* message) {
 
 bool workarounds_outgoing(struct node* node, struct raft_message* message) {
     const struct workarounds* state = &node->workarounds;
+    if (message->type == RAFT_REQUEST_VOTE_RESULT && state->pre_vote &&
+        message->request_vote_result.term < node->raft.current_term) {
+        message->request_vote_result.term = node->raft.current_term;
+    }
     if (message->type != RAFT_APPEND_ENTRIES_RESULT) {
         return true;
     }
@@ -129,12 +167,14 @@ bool workarounds_allow_tick(const struct node* node) {
 #else
 
 const char workarounds_more_settings[] =
-    ",\"fix_vote\":[true],\"fix_commit\":[true],\"fix_install\":[true],\"fix_index\":[true]";
+    ",\"fix_vote\":[true],\"fix_commit\":[true],\"fix_install\":[true],\"fix_index\":[true],"
+    "\"fix_reject\":[true]";
 
 bool workarounds_incoming(struct node* node, struct raft_message* message) {
     struct workarounds* state = &node->workarounds;
     const struct raft* raft = &node->raft;
     state->stale_request = false;
+    skip_compacted(node, message);
     if (message->type == RAFT_APPEND_ENTRIES) {
         struct raft_append_entries* append = &message->append_entries;
         state->stale_request = append->term < raft->current_term;
@@ -147,6 +187,16 @@ bool workarounds_incoming(struct node* node, struct raft_message* message) {
             raft_configuration_close(&message->install_snapshot.conf);
             raft_free(message->install_snapshot.data.base);
             return false;
+        }
+    } else if (message->type == RAFT_APPEND_ENTRIES_RESULT && state->reject) {
+        struct raft_append_entries_result* result = &message->append_entries_result;
+        raft_index match = 0;
+        if (raft->state == RAFT_LEADER && result->term == raft->current_term) {
+            raft_match_index(raft, message->server_id, &match);
+        }
+        if (result->rejected >= match && result->last_log_index < match) {
+            result->last_log_index = match;
+            return result->rejected > match;
         }
     }
     return true;

@@ -4,7 +4,9 @@
 //! `spawn_blocking`, `tokio::net`, `tokio::fs` and the clocks of `std::time` do not repeat.
 
 #[cfg(not(any(tokio_unstable, doc)))]
-compile_error!("seeding tokio needs RUSTFLAGS=\"--cfg tokio_unstable\"; see docs/reference/rust.md");
+compile_error!(
+    "seeding tokio needs RUSTFLAGS=\"--cfg tokio_unstable\"; see docs/reference/rust.md"
+);
 
 mod connection;
 mod schedule;
