@@ -2,16 +2,19 @@
 import shutil
 import sys
 from operator import attrgetter
+from pathlib import Path
 from statistics import mean, median
 from typing import Literal
 
-from .runner import ROOT, Run, Squall, checks, provide, read_json, same_files, scratch
+from .runner import ROOT, Run, Squall, checks, provide, read_json, require, same_files, scratch
 
 EXAMPLES = ROOT / "scripts/examples"
 HOSTS = {"libraft": ["--system", "libraft"], "etcd-raft": ["--system", "etcd-raft", "--set", "workarounds=true"],
          "raft.py": ["--bin", str(EXAMPLES / "raft.py")]}
 ELECTIONS = {"vote-once", "election-safety", "durable-hard-state"}
 LOST_ENTRIES = {"leader-completeness", "commit-certificate", "applied-hash"}
+HASHICORP_DEFECTS = {"decreasing term": "had been durable", "stuck transfer": "stuck transfer",
+                     "snapshot loop": "installs snapshots repeatedly", "stale read": "linearizable: read behind"}
 # Name: text in raft.py, its replacement, and the checks that name the right cause.
 BUGS = {
     "votes-twice": ("granted &= self.vote in (None, src)", "pass", ELECTIONS),
@@ -73,16 +76,60 @@ def bugs(squall: Squall, seed: str) -> None:
                   f"{failure['shrunk'] or 'not shrunk'}; {failure['cause']}")
 
 
-def hosts(part: Literal["speed", "repeat", "bugs"], argument: str = "") -> None:
+def hashicorp_search(squall: Squall, seed: str) -> None:
+    run = squall("sim --system hashicorp-raft --search --keep-going --for 10m --no-shrink", seed=seed, out="run")
+    result = read_json(run.expect(0, 1).out / "groups.json")
+    print(f"{result['failed']} of {result['runs']} plans failed in {run.cpu:.0f} CPU-seconds")
+    found = set()
+    for group in result["groups"]:
+        print(f"{group['failures']:5} from run {group['first_run']}: {group['signature']}")
+        outputs = (run.out / Path(group["directory"]).name).glob("nodes/*/output.jsonl")
+        # A transfer that ends refuses only a few requests.
+        stuck = sum(path.read_text().count("transfer in progress") for path in outputs) > 1000
+        evidence = f"{group['signature']} {group['reason']}" + " stuck transfer" * stuck
+        found |= {name for name, words in HASHICORP_DEFECTS.items() if words in evidence}
+    print(f"found {len(found)} of {len(HASHICORP_DEFECTS)}: {', '.join(sorted(found))}; see {run.keep('hashicorp')}")
+
+
+def hashicorp_repeat(squall: Squall, seeds: int) -> None:
+    same = 0
+    for seed in range(1, seeds + 1):
+        first = squall("sim --system hashicorp-raft --swarm --no-shrink", seed=seed, out="run").expect(0, 1, 2)
+        second = squall("sim --no-shrink", plan=first.out / "plan.json", out="run")
+        same += same_files(first.out.rglob("*.jsonl"), first.out, second.out)
+        print(f"{same} of {seed} repeat byte for byte", end="\n" if seed == seeds else "\r", flush=True)
+
+
+def hashicorp_speed(squall: Squall, seeds: int) -> None:
+    provide("etcd-raft")
+    for mode, count in (("--swarm", seeds), ("--search", 3 * seeds)):
+        ours, etcd = (squall(f"sim {mode} --keep-going --no-shrink --jobs 1", *flags, seed=1, seeds=count)
+                      for flags in (["--system", "hashicorp-raft"], HOSTS["etcd-raft"]))
+        own, other = (run.number(r"speed: (\d+) simulated") for run in (ours, etcd))
+        print(f"{mode}: {own} simulated seconds per CPU-second, {own / other:.2f} of etcd-raft's {other}; "
+              f"{etcd.cpu / ours.cpu:.2f} of its plans per CPU-second")
+
+
+def hosts(part: Literal["speed", "repeat", "bugs", "hashicorp-search", "hashicorp-repeat", "hashicorp-speed"],
+          argument: str = "") -> None:
     """Other Rafts in the simulator.
 
     speed [REFERENCE]   swarm speed of each host, relative to this squall program's own Raft
     repeat              1000 seeds of each host, and 50 of them again in new processes
     bugs [SEED]         compare on raft.py with each of ten textbook bugs
+    hashicorp-search [SEED]    the failure groups of ten minutes on hashicorp/raft, and four known defects among them
+    hashicorp-repeat [SEEDS]   100 seeds of that host, and again in new processes
+    hashicorp-speed [SEEDS]    its speed relative to etcd-raft
     """
     if part == "bugs":
         return bugs(Squall(targets="squall-runner"), argument or "1")
     squall = Squall()
+    if part.startswith("hashicorp"):
+        provide("hashicorp-raft")
+        if part == "hashicorp-search":
+            return hashicorp_search(squall, argument or "1")
+        require(not argument or argument.isdecimal(), "SEEDS must be a number")
+        return (hashicorp_repeat if part == "hashicorp-repeat" else hashicorp_speed)(squall, int(argument or 100))
     for name in HOSTS:
         provide(name)
     return speed(squall, Squall(argument)) if part == "speed" else repeat(squall)

@@ -18,7 +18,7 @@ var actions = map[string]func(*node, *instance){
 	"snapshot":      func(_ *node, r *instance) { r.Snapshot() },
 	"barrier":       func(n *node, r *instance) { r.Barrier(n.enqueueLimit()) },
 	"verify":        func(_ *node, r *instance) { r.VerifyLeader() },
-	"step-down":     func(_ *node, r *instance) { r.LeadershipTransfer() },
+	"step-down":     (*node).stepDown,
 	"stats":         func(_ *node, r *instance) { r.Stats() },
 	"close-streams": func(_ *node, r *instance) { r.transport.CloseStreams() },
 	"fail-append":   func(n *node, _ *instance) { n.logs.failNext = n.settings.StoreErrors },
@@ -47,7 +47,9 @@ func (n *node) operate(r *instance, m squallhost.Message) {
 		}
 	case "transfer":
 		to := m.Body.Get("to").Text()
-		r.LeadershipTransferToServer(raft.ServerID(to), raft.ServerAddress(to))
+		if voters, _ := split(r.latest.Servers); !n.settings.FixTarget || slices.Contains(voters, squallhost.ID(to)) {
+			r.LeadershipTransferToServer(raft.ServerID(to), raft.ServerAddress(to))
+		}
 	case "change_members":
 		if r.changing > 0 {
 			return
@@ -60,6 +62,13 @@ func (n *node) operate(r *instance, m squallhost.Message) {
 		for _, change := range changes {
 			go n.changeMember(r, change)
 		}
+	}
+}
+
+// stepDown lets the library choose a successor.
+func (n *node) stepDown(r *instance) {
+	if _, learners := split(r.latest.Servers); !n.settings.FixTarget || len(learners) == 0 {
+		r.LeadershipTransfer()
 	}
 }
 

@@ -16,8 +16,8 @@ import (
 // backs off for up to 10 s whatever its timeouts, and Squall's bounds must allow for that.
 const timeout = 500 * time.Millisecond
 
-// settings are the choices of one life. Each has its values, the default first, and perhaps a scope
-// and the name of an option that only some versions of the library have.
+// settings are the choices of one life. Each has its values: the default first, and likelier ones
+// repeated. It may have a scope, and need an option that only some versions of the library have.
 type settings struct {
 	// Options of Config.
 	TrailingLogs     uint64 `json:"trailing_logs" values:"[10240,0,2,20]"`
@@ -33,7 +33,7 @@ type settings struct {
 	PreVote          bool   `json:"pre_vote" values:"[true,false]" needs:"PreVoteDisabled"`
 
 	// The transport. On the fast path, heartbeats bypass the library's main loop.
-	FastPath    bool `json:"fast_path" values:"[false,true]"`
+	FastPath    bool `json:"fast_path" values:"[false,false,false,true]"`
 	Pipeline    bool `json:"pipeline" values:"[true,false]" scope:"start"`
 	MaxPool     int  `json:"max_pool" values:"[3,1]" scope:"start"`
 	RPCMs       int  `json:"rpc_ms" values:"[2000,500,4000]"`
@@ -45,16 +45,20 @@ type settings struct {
 	Monotonic   bool   `json:"monotonic" values:"[false,true]" scope:"node" needs:"MaxRPCsInFlight"`
 	Retain      int    `json:"retain" values:"[2,1]" scope:"start"` // Snapshots.
 	Machine     string `json:"machine" values:"[\"plain\",\"batching\",\"configurations\"]" scope:"start"`
-	StoreErrors bool   `json:"store_errors" values:"[false,true]"` // Actions can make a write fail.
+	StoreErrors bool   `json:"store_errors" values:"[false,false,true]"` // Actions can make a write fail.
 
 	// The application's calls.
-	Reads       string `json:"reads" values:"[\"barrier\",\"verify\",\"log\"]"`
+	Reads       string `json:"reads" values:"[\"barrier\",\"verify\",\"verify\",\"log\"]"`
 	AskFirst    bool   `json:"ask_first" values:"[true,false]" scope:"start"` // State precedes Apply.
 	EnqueueMs   int    `json:"enqueue_ms" values:"[0,5,1000]" scope:"start"`  // 0 is unlimited.
 	Bootstrap   string `json:"bootstrap" values:"[\"resumable\",\"before\",\"live\"]"`
 	Changes     string `json:"changes" values:"[\"serial\",\"conditional\",\"concurrent\"]"`
 	ViaNonvoter bool   `json:"via_nonvoter" values:"[true,false]"`
-	FixShutdown bool   `json:"fix_shutdown" values:"[true]"` // See await.
+
+	// Workarounds.
+	FixDeposed  bool `json:"fix_deposed" values:"[true,true,true,false]"`  // See isOutdated.
+	FixTarget   bool `json:"fix_target" values:"[true,true,true,false]"`   // No transfers to nonvoters.
+	FixShutdown bool `json:"fix_shutdown" values:"[true,true,true,false]"` // See await.
 
 	StrictReads bool `json:"strict_reads" values:"[false]"` // `read-quorum` applies to VerifyLeader.
 	Verbose     bool `json:"verbose" values:"[false]"`      // The library logs to stderr.

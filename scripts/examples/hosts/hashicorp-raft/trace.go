@@ -13,6 +13,7 @@ import (
 // traced is what Squall has been told in this life, which may span several instances.
 type traced struct {
 	term, commit, applied uint64
+	snapshot              uint64 // The index of the one that was last restored.
 	leader, leaderTerm    uint64 // The last leader whose request the node accepted.
 
 	members          []raft.Server
@@ -31,7 +32,8 @@ func (n *node) traceInit() {
 	if n.logs.last > last.Index {
 		last = position(n.logs.entries[n.logs.last])
 	}
-	n.traced = traced{term: n.votes.term(), commit: snapshot.last.Index, applied: snapshot.last.Index}
+	index := snapshot.last.Index
+	n.traced = traced{term: n.votes.term(), commit: index, applied: index, snapshot: index}
 	n.tracer.Init(n.votes.term(), n.votes.vote(), snapshot.last, last, snapshot.store.Hash)
 }
 
@@ -70,10 +72,14 @@ func (n *node) traceState() {
 func (n *node) traceRole(r *instance) {
 	// A live bootstrap stores its term and its entry before it adopts that term.
 	term := max(*r.term, min(n.traced.term, 1))
+	// A learner may campaign until it knows that its demotion is committed. Squall does not know that
+	// a new instance has forgotten the commit index.
+	excused := *r.commit < n.traced.membersIndex && n.traced.membersIndex <= n.traced.commit &&
+		slices.Contains(n.traced.learners, squallhost.ID(n.Name))
 	switch state := r.State(); {
 	case state == raft.Leader:
 		n.tracer.Role("leader", term, squallhost.ID(n.Name))
-	case state == raft.Candidate:
+	case state == raft.Candidate && !excused:
 		n.tracer.Role("candidate", term, 0)
 	case term == n.traced.leaderTerm:
 		n.tracer.Role("follower", term, n.traced.leader)
@@ -174,6 +180,13 @@ func (n *node) traceAppend(entries []*raft.Log) {
 		// By now, a leader's tally must have adopted the last configuration.
 		n.traceMembers(n.current)
 	}
+	// A delayed request can store entries that a snapshot has replaced, which changes nothing.
+	for len(entries) > 0 && entries[0].Index <= n.traced.snapshot {
+		entries = entries[1:]
+	}
+	if len(entries) == 0 {
+		return
+	}
 	terms := make([]uint64, len(entries))
 	for i, entry := range entries {
 		terms[i] = entry.Term
@@ -201,5 +214,6 @@ func (n *node) traceInstall(m *machine, s state) {
 	n.traceState()
 	t := &n.traced
 	n.tracer.Snapshot(!n.replays(m, s.last.Index), s.last, s.store.Hash)
-	t.applied, t.commit, t.membersIndex = max(t.applied, s.last.Index), max(t.commit, s.last.Index), 0
+	t.snapshot, t.membersIndex = s.last.Index, 0
+	t.applied, t.commit = max(t.applied, t.snapshot), max(t.commit, t.snapshot)
 }

@@ -13,7 +13,7 @@ import (
 // transport can decline the two features that the Transport interface makes optional.
 type transport struct {
 	*raft.NetworkTransport
-	settings *settings
+	node *node
 }
 
 func newTransport(n *node) *transport {
@@ -21,17 +21,17 @@ func newTransport(n *node) *transport {
 	config := &raft.NetworkTransportConfig{Stream: &streams{n, make(chan struct{})}, Logger: n.logger,
 		MaxPool: s.MaxPool, Timeout: milliseconds(s.RPCMs)}
 	setOption(config, "MaxRPCsInFlight", s.MaxInFlight)
-	return &transport{raft.NewNetworkTransportWithConfig(config), s}
+	return &transport{raft.NewNetworkTransportWithConfig(config), n}
 }
 
 func (t *transport) SetHeartbeatHandler(handle func(raft.RPC)) {
-	if t.settings.FastPath {
+	if t.node.settings.FastPath {
 		t.NetworkTransport.SetHeartbeatHandler(handle)
 	}
 }
 
 func (t *transport) AppendEntriesPipeline(id raft.ServerID, to raft.ServerAddress) (raft.AppendPipeline, error) {
-	if !t.settings.Pipeline {
+	if !t.node.settings.Pipeline {
 		return nil, raft.ErrPipelineReplicationNotSupported
 	}
 	return t.NetworkTransport.AppendEntriesPipeline(id, to)

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"hash/crc32"
 
+	"github.com/hashicorp/raft"
 	"squallhost"
 	"squallhost/sim"
 )
@@ -102,9 +103,18 @@ func (w *wire) Write(data []byte) (int, error) {
 	if w.partial.skip(2) == nil {
 		return len(data), nil
 	}
+	if w.Dialed && w.node.settings.FixDeposed && w.isOutdated(decodeRequest(w.partial)) {
+		return 0, raft.ErrLeadershipLost
+	}
 	_, err := w.Conn.Write(w.partial)
 	w.partial = w.partial[:0]
 	return len(data), err
+}
+
+// isOutdated recognizes replication that has outlived its leader's term. It would send a later log
+// and commit index under that term.
+func (w *wire) isOutdated(r rpc) bool {
+	return (r.kind == appendEntries || r.kind == installSnapshot) && r.term < w.node.votes.term()
 }
 
 func observe(conn *sim.Conn, data []byte) {
@@ -136,9 +146,6 @@ func (w *wire) commonFields(kind string, term uint64) []byte {
 }
 
 func (w *wire) labelRequest(r rpc) (kind, members string) {
-	if r.kind == timeoutNow {
-		r.term = w.node.traced.term
-	}
 	out := w.commonFields(r.kind.request, r.term)
 	if r.kind != heartbeat && r.kind != timeoutNow {
 		out = fmt.Appendf(out, `,"log_index":%d,"log_term":%d`, r.log.Index, r.log.Term)
