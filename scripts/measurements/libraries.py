@@ -1,0 +1,113 @@
+"""Bugs from the history of the Go libraries, put back into a copy of Debian 12's version.
+
+library_bugs/SYSTEM.toml has `library`, its import path, and a table for each bug, harmless patch or fix. Each has
+`what` and `edits`. An edit replaces the only match of the regular expression `find` in `file`, or in its function
+`within`, with `put`, where \\g<0> is the match.
+"""
+import re
+import shutil
+import tomllib
+from pathlib import Path
+from typing import Any, Literal
+
+from .runner import ROOT, Run, Squall, checks, provide, read_json, require, require_among, row, scratch
+
+System = Literal["etcd-raft", "hashicorp-raft"]
+
+
+def edited(text: str, edit: dict[str, str], place: str) -> str:
+    begin, end = 0, len(text)
+    if within := edit.get("within"):
+        functions = list(re.finditer(rf"(?ms)^func (\([^)]*\) )?{re.escape(within)}\(.*?^}}", text))
+        require(len(functions) == 1, f"{place}: {len(functions)} functions are named {within}")
+        begin, end = functions[0].span()
+    part, matches = re.subn(edit["find"], edit["put"], text[begin:end])
+    require(matches == 1, f"{place}: '{edit['find']}' matches {matches} times; it must match once")
+    return text[:begin] + part + text[end:]
+
+
+class Library:
+    """A git repository with a copy of a library, whose working tree has one patch at a time."""
+
+    def __init__(self, system: str, data: Path | None) -> None:
+        self.system, self.file = system, data or Path(__file__).with_name("library_bugs") / f"{system}.toml"
+        require(self.file.is_file(), f"there is no file {self.file}")
+        self.data = tomllib.loads(self.file.read_text())
+        provide(system)
+        source = Path("/usr/share/gocode/src", self.data["library"])
+        require(source.is_dir(), f"{source} is missing; install the packages of the host {system}")
+        self.root = shutil.copytree(source, scratch() / "library")
+        for words in ("init", "add .", "-c user.name=measure -c user.email=measure@localhost commit -m base"):
+            self.git(words)
+
+    def git(self, words: str) -> str:
+        return Run("git", *words.split(), cwd=self.root).expect(0).stdout
+
+    def patches(self, kind: str) -> dict[str, Any]:
+        return dict(self.data.get(kind, {}))
+
+    def apply(self, kind: str, name: str) -> None:
+        self.git("checkout .")
+        for edit in self.data[kind][name]["edits"]:
+            file, place = self.root / edit["file"], f"{self.file}: {kind}.{name}: {edit['file']}"
+            require(file.is_file(), f"{place}: the library has no such file")
+            file.write_text(edited(file.read_text(), edit, place))
+
+    def host(self) -> Path:
+        program = scratch() / "host"
+        script = ROOT / "scripts/examples/hosts" / self.system / "build"
+        Run("env", f"SQUALL_LIBRARY={self.root}", script, program).expect(0)
+        return program
+
+
+def library_bugs(system: System, *names: str, by: Literal["compare", "search"] = "compare", budget: str = "2m",
+                 seed: int = 1, jobs: int = 2, flags: str = "", data: Path | None = None) -> int:
+    """Whether Squall reports real bugs of etcd's and HashiCorp's raft, and passes harmless patches.
+
+    Names select from scripts/measurements/library_bugs/SYSTEM.toml, or from --data; the default is all.
+    --flags go to squall. A search also stops at the defects of the unpatched library unless they exclude those,
+    as --flags='--set workarounds=true' does for etcd-raft. Results are kept in runs/. A false positive exits with 1.
+    """
+    squall, library = Squall(targets="squall-runner"), Library(system, data)
+    kinds = {name: kind for kind in ("bug", "harmless") for name in library.patches(kind)}
+    require_among(names, kinds)
+    for name in names or kinds:
+        library.apply(kinds[name], name)  # A bad edit fails before the first long run.
+    reported: dict[str, list[bool]] = {"bug": [], "harmless": []}
+    for name in names or kinds:
+        library.apply(kinds[name], name)
+        out, common = scratch() / "out", f"--seed {seed} --jobs {jobs} {flags}"
+        if by == "compare":
+            patch = out.with_name("change.patch")
+            patch.write_text(library.git("diff"))
+            run = squall(f"compare --base HEAD --shrink-budget 1ms {common}", system=system, patch=patch,
+                         budget=budget, out=out, cwd=library.root).expect(0, 1, 2)
+            found = read_json(out / "compare.json")
+            result = ": ".join([found["verdict"], *found["reasons"][:1]])
+        else:
+            run = squall(f"sim --search --no-shrink --for {budget} {common}", bin=library.host(), out=out)
+            result = run.expect(0, 1, 2).find(r"^(?:VALID|INVALID|UNKNOWN).*")
+        reported[kinds[name]].append(run.code == 1)
+        row(name, kinds[name], "reported" if run.code == 1 else "not reported", f"{run.seconds:.0f} s", result,
+            run.keep(f"{system}-{name}"))
+    for kind, results in reported.items():
+        print(f"{kind}: {sum(results)} of {len(results)} reported")
+    return int(any(reported["harmless"]))
+
+
+def library_fixes(system: System, search: Path, *, data: Path | None = None) -> None:
+    """Which fixes of a library repair the failures in the directory of `squall sim --search --keep-going`.
+
+    A fix can also hide a failure by changing the schedule, so confirm each cause in the report.
+    """
+    plans = sorted(search.absolute().glob("[0-9]*/plan.json"), key=lambda plan: int(plan.parent.name))
+    require(plans, f"{search} has no groups of failures")
+    squall, library = Squall(), Library(system, data)
+    hosts = {}
+    for name in library.patches("fix"):
+        library.apply("fix", name)
+        hosts[name] = library.host()
+    for plan in plans:
+        repairs = [name for name, host in hosts.items()
+                   if squall("sim --no-shrink", plan=plan, bin=host).expect(0, 1, 2).code != 1]
+        row(plan.parent.name, ", ".join(checks(plan.parent)), ", ".join(repairs) or "no single fix")
