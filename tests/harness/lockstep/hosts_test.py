@@ -231,11 +231,11 @@ class Campaigns(Case):
 
 
 class Shipped(Case):
-    def provide(self, name):
+    def provide(self, name, *flags):
         """Builds the host as scripts/squall does, but runs the program under test."""
         self.environment["SQUALL_BIN_DIR"] = str(Path(SQUALL).parent)
         done = subprocess.run([ROOT / "scripts/squall", "sim", "--system", name, "--swarm", "--seed", "1", "--seeds",
-                               "25"], cwd=self.folder, env=self.environment, text=True, capture_output=True,
+                               "25", *flags], cwd=self.folder, env=self.environment, text=True, capture_output=True,
                               check=False)
         if re.search("could not install|no sudo|found no supported", done.stderr):
             self.skipTest(done.stderr)
@@ -247,16 +247,30 @@ class Shipped(Case):
 
 class EtcdRaft(Shipped):
     def test_snapshots_members_and_lease_reads(self):
-        self.provide("etcd-raft")
+        self.provide("etcd-raft", "--set", "workarounds=true")
+        subprocess.run(["bash", "-c", '. "$0"; GOCACHE=${GOCACHE:-$(go_cache)} go test -trimpath -vet=off .',
+                        ROOT / "scripts/setup.sh"], cwd=EXAMPLES / "hosts/squallhost", check=True)
         self.squall(0, "sim --seed 1 --system etcd-raft --faults member,transfer,kill --rate 50 --snapshot-interval 20")
         faults = json.loads(self.read("results.json"))["faults"]
         self.assertGreater(faults["member"]["effect"]["members_changed"], 0)
         self.assertGreater(faults["transfer"]["effect"]["leaders_changed"], 0)
         self.assertTrue(any('"installed":true' in self.read(f"nodes/{node}/output.jsonl") for node in range(1, 6)))
         self.assert_replays_alone([ROOT / "build/hosts/etcd-raft-host"], 2)
-        self.squall(1, "sim --seed 1 --system etcd-raft --swarm --seeds 300 --set read_only=lease --no-shrink")
+        self.squall(1, "sim --seed 1 --system etcd-raft --nodes 3 --faults partition,pause --interval 1 --rate 60 "
+                       "--keys 1 --time-limit 10 --seeds 100 --set read_only=lease --no-shrink")
         self.assertEqual(self.checks("invalid"), {"linearizable"})
         self.assert_edits_are_detected()
+        self.assert_defects_return_without_their_workarounds()
+
+    def assert_defects_return_without_their_workarounds(self):
+        for switch, flags, check in [
+                ("fix_auto_leave", "--nodes 3 --faults member --set joint=implicit --set async_sync=true", "no-crash"),
+                ("fix_single_voter", "--nodes 1 --faults disk --set apply_early=true", "applied-hash")]:
+            with self.subTest(switch):
+                run = f"--system etcd-raft --time-limit 4 --interval 0.5 --rate 200 --no-shrink --jobs 1 {flags}"
+                self.squall(1, f"sim {run} --seed 1 --seeds 30 --set {switch}=false")
+                self.assertIn(check, self.checks("invalid"))
+                self.squall(0, f"sim {run} --seed {json.loads(self.read('plan.json'))['seed']}")
 
     def edited(self, code, edit, flags):
         """Runs the host with a sed script on its output."""
@@ -266,7 +280,7 @@ class EtcdRaft(Shipped):
     def assert_edits_are_detected(self):
         small = "--nodes 3 --time-limit 4 --rate 30 --interval 1 --faults"
         silent = '/"in_reply_to":5[,}]/d'
-        untraced = r'1{s/"traces":[^]]*\],//;s/"member","transfer",//}'
+        untraced = r'1{s/"traces":[^]]*\],//;s/"member","transfer",//;s/,"procedures":true//}'
         self.edited(0, silent + ';1s/"responses":true/"responses":false/', f"{small} none")
         late_traces = '/"type":"durable"/{h;d};/"type":"(step_ok|write|commit|append)"/{x;/./p;z;x}'
         self.edited(0, late_traces, f"{small} power")
@@ -274,11 +288,11 @@ class EtcdRaft(Shipped):
                 (silent, "none", "unanswered"),
                 ('/"type":"sync","file":"wal"/d', "power", "durable-acknowledgement"),
                 (untraced + ';/MsgVoteResp/s/"granted":true/"granted":false/', "none", "vote-rules"),
-                ('1s/"lease"/"other"/', "none --set read_only=lease", "read-rules")]:
+                ('1s/"lease"/"other"/g', "none --set read_only=lease", "read-rules")]:
             with self.subTest(check):
                 self.edited(1, edit, f"{small} {faults}")
                 self.assertIn(check, self.checks("invalid"))
-        states = re.search(r"(\d+) abstract states", self.edited(0, untraced, "--search --seeds 6"))
+        states = re.search(r"(\d+) abstract states", self.edited(0, untraced, "--search --seeds 6 --set workarounds=true"))
         self.assertGreater(int(states[1]), 10)
 
 

@@ -63,13 +63,19 @@ func (n *node) keepsVoter(steps []pb.ConfChangeSingle) bool {
 
 // proposeChange ignores a refusal, because the change is requested again.
 func (n *node) proposeChange(change pb.ConfChangeI) {
-	n.proposedChange = n.raft.ProposeConfChange(change) == nil || n.proposedChange
+	times := 1
+	// Each refused copy becomes an empty entry, so bursts must not follow each other.
+	if n.settings.EagerChanges && !n.changeUnapplied() {
+		times += n.env.Rand.Intn(8)
+	}
+	for ; times > 0; times-- {
+		n.proposedChange = n.raft.ProposeConfChange(change) == nil || n.proposedChange
+	}
 }
 
 // leaveJoint ends a joint configuration that the library does not leave by itself.
 func (n *node) leaveJoint() {
-	if len(n.members.VotersOutgoing) > 0 && !n.members.AutoLeave && n.leads() &&
-		(!n.changeUnapplied() || n.mayChange()) {
+	if len(n.members.VotersOutgoing) > 0 && !n.members.AutoLeave && n.leads() && !n.changeUnapplied() {
 		n.proposeChange(pb.ConfChangeV2{})
 	}
 }

@@ -42,9 +42,10 @@ type node struct {
 	snapshotWanted bool
 	windows        map[uint64][]uint64 // See watchWindows.
 
-	tracer      *squallhost.Tracer
-	tracedRole  role
-	priorCommit uint64 // The commit index when the membership last changed.
+	tracer        *squallhost.Tracer
+	tracedRole    role
+	tracedEntries []pb.Entry // Of the latest batch that had any.
+	priorCommit   uint64     // The commit index when the membership last changed.
 }
 
 func newNode(env *squallhost.Env, start squallhost.Start) squallhost.Node {

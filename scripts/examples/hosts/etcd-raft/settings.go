@@ -69,7 +69,7 @@ var choices = map[string][]any{
 	"direct_voters":        {false, false, true},
 	"self_removal":         {false, false, false, true},
 	"compaction_margin":    {20, 0, 3, 100},
-	"snapshots":            {"stored", "fresh", "newer", "older"},
+	"snapshots":            {"stored", "fresh", "newer", "older", "eager"},
 	"report_sent":          {false, true},
 	"unreachable":          {0, 0, 10, 100},
 }
@@ -99,7 +99,7 @@ var exclusions = []squallhost.Exclusion{
 	{Settings: map[string]any{"direct_voters": true}, Faults: []string{"heal-quorum"}},
 	// The lease has no expiry: it lasts until the leader notices that it is deposed.
 	{Settings: map[string]any{"read_only": "lease"}, Faults: []string{"partition", "packet", "ramp", "message",
-		"pause", "clock", "disk", "stall", "member", "transfer", "action", "operator"}},
+		"pause", "clock", "disk", "stall", "member", "transfer", "action"}},
 }
 
 // readSettings supplies the defaults that a recorded input may lack, and refuses unknown words.

@@ -10,6 +10,10 @@ import (
 
 // snapshotIfDue is called between batches, when the library knows what has been applied.
 func (n *node) snapshotIfDue() {
+	// With snapshots on demand, the log need not keep any applied entry.
+	if n.settings.Snapshots == "eager" && n.applied >= checked(n.log.FirstIndex()) {
+		must(n.log.Compact(n.applied))
+	}
 	behind := n.applied - checked(n.log.Snapshot()).Metadata.Index
 	if behind == 0 || behind < n.snapshotInterval && !n.snapshotWanted || n.storageStall != running {
 		return

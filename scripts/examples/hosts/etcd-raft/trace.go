@@ -55,11 +55,18 @@ func (n *node) traceAppend(b *batch) {
 		return
 	}
 	b.appended = true
-	terms := make([]uint64, 0, 16)
-	for i := range b.Entries {
-		terms = append(terms, b.Entries[i].Term)
+	// If the end of a batch was replaced before Advance, the library offers its beginning again.
+	entries := b.Entries
+	for old := n.tracedEntries; n.lagged && len(old) > 1 && len(entries) > 1 &&
+		old[0].Index == entries[0].Index && old[0].Term == entries[0].Term; {
+		old, entries = old[1:], entries[1:]
 	}
-	n.tracer.Append(b.Entries[0].Index, terms...)
+	n.tracedEntries = b.Entries
+	terms := make([]uint64, 0, 16)
+	for i := range entries {
+		terms = append(terms, entries[i].Term)
+	}
+	n.tracer.Append(entries[0].Index, terms...)
 }
 
 // traceSaved must precede applying a change, while the voters are still those that committed it.
