@@ -96,6 +96,7 @@ type logStore struct {
 	entries     map[uint64]*raft.Log // An installed snapshot can leave a gap.
 	first, last uint64               // Both are 0 without entries.
 	failNext    bool
+	failures    int
 }
 
 func (s *logStore) insert(entry *raft.Log) {
@@ -146,6 +147,7 @@ func (s *logStore) StoreLogs(entries []*raft.Log) error {
 		return nil
 	case s.failNext && entries[0].Index > 1:
 		s.failNext = false
+		s.failures++
 		return errDiskFull
 	case s.IsMonotonic() && s.last > 0 && entries[0].Index != s.last+1:
 		return fmt.Errorf("entry %d cannot follow entry %d", entries[0].Index, s.last)

@@ -28,6 +28,9 @@ var (
 	rpcKinds = []*rpcKind{appendEntries, requestVote, installSnapshot, timeoutNow, requestPreVote}
 )
 
+// harmless describes a message that the rules ignore.
+const harmless = `,"raft":{"kind":"other"}`
+
 // rpc has the fields of all requests and responses, and of an entry.
 type rpc struct {
 	kind              *rpcKind
@@ -37,6 +40,7 @@ type rpc struct {
 	count             int // Of the entries.
 	data              []byte
 	granted, transfer bool
+	failures          int // Of the receiver's log store, before this request.
 }
 
 func decodeFields(fields packed) (r rpc) {
@@ -120,6 +124,7 @@ func (w *wire) isOutdated(r rpc) bool {
 func observe(conn *sim.Conn, data []byte) {
 	if w := conn.State.(*wire); !w.Dialed && !w.streaming {
 		request := decodeRequest(data)
+		request.failures = w.node.logs.failures
 		w.unanswered, w.streaming = append(w.unanswered, request), request.kind == installSnapshot
 	}
 }
@@ -127,7 +132,7 @@ func observe(conn *sim.Conn, data []byte) {
 func label(conn *sim.Conn, data []byte) (kind, members string) {
 	w := conn.State.(*wire)
 	if w.Dialed && w.streaming {
-		return "SnapshotData", `,"raft":{"kind":"other"}`
+		return "SnapshotData", harmless
 	}
 	w.token++
 	if w.Dialed {
@@ -169,6 +174,10 @@ func (w *wire) labelRequest(r rpc) (kind, members string) {
 }
 
 func (w *wire) labelResponse(request, r rpc) (kind, members string) {
+	// Squall does not know of the failed write, and would take this for a rejection of the position.
+	if request.count > 0 && !r.granted && request.failures != w.node.logs.failures {
+		return request.kind.name + "Response", harmless
+	}
 	out := w.commonFields(request.kind.response, r.term)
 	if r.granted {
 		out = append(out, `,"granted":true`...)
