@@ -57,7 +57,7 @@ def read_page(text):
     commands = []
     for language, block in fence.findall(text):
         if language != "sh":
-            assert language in ("cmake", "cpp", "edn", "json", "python", "text", "toml", "yaml"), \
+            assert language in ("cmake", "cpp", "edn", "go", "json", "python", "text", "toml", "yaml"), \
                 f"use ```sh, not ```{language}"
             continue
         for line in block.replace("\\\n", "").splitlines():

@@ -18,3 +18,14 @@ foreach(case IN ITEMS PythonLibrary CLibrary RustLibrary)
                                       $<TARGET_FILE:squall> ${case})
   set_tests_properties(hosts.${case} PROPERTIES LABELS sim TIMEOUT 900 COST 20 SKIP_RETURN_CODE 77)
 endforeach()
+
+# With an empty cache, each of these would compile Go's standard library, so they take turns.
+foreach(case IN ITEMS Runtime Guide Build)
+  add_test(NAME hosts.Go${case} COMMAND ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/goroutines_test.py
+                                        $<TARGET_FILE:squall> ${case})
+  set_tests_properties(hosts.Go${case} PROPERTIES LABELS sim TIMEOUT 900 COST 8 SKIP_RETURN_CODE 77 RESOURCE_LOCK go)
+endforeach()
+
+add_test(NAME hosts.HashicorpRaft COMMAND ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/hashicorp_test.py
+                                          $<TARGET_FILE:squall>)
+set_tests_properties(hosts.HashicorpRaft PROPERTIES LABELS sim TIMEOUT 900 COST 8 SKIP_RETURN_CODE 77)
