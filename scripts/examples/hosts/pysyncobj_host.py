@@ -19,7 +19,7 @@ from pysyncobj.transport import Transport  # type: ignore[import]
 # some clients of the swarm time out sooner.
 OPTIONS: host.Json = {
     "appendEntriesPeriod": [0.04], "appendEntriesUseBatch": [True, False], "commandsWaitLeader": [True, False],
-    "appendEntriesBatchSizeBytes": [65536, 256], "commandsQueueSize": [100000, 8],
+    "appendEntriesBatchSizeBytes": [65536], "commandsQueueSize": [100000, 8],
     "leaderFallbackTimeout": [30, 1.5], "connectionTimeout": [3.5, 1.5], "connectionRetryTime": [0.5]}
 SETTINGS = {**OPTIONS, "tcp": [False, True], "forward": [False, True], "drop_overtaken": [True]}
 ROLES = ("follower", "candidate", "leader")

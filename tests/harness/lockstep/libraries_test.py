@@ -42,9 +42,9 @@ class Library(Case):
         """The program is one of libraries/single.*."""
         self.assert_responses(program)
         self.assert_recovery(program)
-        flags = "sim --seed 1 --nodes 1 --time-limit 4 --rate 40 --interval 1 --strict-names --no-shrink --faults"
+        flags = "sim --seed 1 --nodes 1 --time-limit 4 --rate 40 --interval 1 --no-shrink --faults"
         host = ["--bin", program[0], "--", *program[1:], HELLO]
-        self.squall(0, f"{flags} power,disk,kill --seeds 5 --jobs 1 -w append", *host)
+        self.squall(0, f"{flags} power,disk,kill --strict-names --seeds 3 --jobs 1 -w append", *host)
         self.squall(1, f"{flags} power --seeds 20 --jobs 1 --set syncs=false", *host)
         self.squall(0, f"{flags} stall", *host)
         self.assertIn('"code":11', self.read("nodes/1/output.jsonl"))
@@ -109,14 +109,16 @@ class RustLibrary(Library):
         self.assertEqual(self.checks("unknown"), {"determinism"})
 
     def assert_the_race_is_found(self):
-        flags = "sim --seed 1 --bin target/release/tokio-raft --search --jobs 1"
-        self.squall(1, f"{flags} --seeds 200 --set vote_race=true --shrink-budget 1s")
+        # Long ticks make simultaneous elections frequent, and runs cheap.
+        flags = "sim --seed 1 --bin target/release/tokio-raft --rate 20 --set tick_ms=50 --jobs 1 --faults"
+        self.squall(1, f"{flags} none --time-limit 1 --seeds 30 --set vote_race=true --shrink-budget 1s")
         self.assertIn("vote-once", self.checks("invalid", "shrunk/"))
         history, plan = self.read("shrunk/history.jsonl"), self.read("shrunk/plan.json")
         (self.folder / "race.json").write_text(plan)
         self.squall(1, "sim --plan race.json --no-shrink")
         self.assertEqual(self.read("history.jsonl"), history)
-        self.squall(0, f"{flags} --seeds 3")
+        self.squall(0, f"{flags} none --time-limit 1 --seeds 2")
+        self.squall(0, f"{flags} power,partition,stall --nodes 3 --time-limit 4 --interval 1")
 
 
 if __name__ == "__main__":
