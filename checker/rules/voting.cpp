@@ -256,14 +256,15 @@ void Voting::response_delivered(Node& node, const Message& response) {
         return;
     }
     auto& ballots = response.pre_vote ? node.pre_votes : node.votes;
-    ballots.emplace(response.term, response.from);
     // etcd counts a pre-vote that arrives after its term has begun for the next term. That costs
-    // one term at most, and the voter is reachable.
+    // one term at most, and the voter is reachable. After a quorum, the term may be unsaved.
     if (response.pre_vote && !cluster_.setup.steps &&
-        response.term <=
-            std::max({node.process.term.term, node.durable_vote.term, node.newest_term})) {
+        (response.term <=
+             std::max({node.process.term.term, node.durable_vote.term, node.newest_term}) ||
+         cluster_.has_votes(node, ballots, response.term))) {
         ballots.emplace(response.term + 1, response.from);
     }
+    ballots.emplace(response.term, response.from);
     // The response may carry the voter's former term, or none.
     if (const auto request =
             requests_.find({node.id, response.from, response.pre_vote, response.token.value_or(0)});

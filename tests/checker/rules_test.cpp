@@ -353,6 +353,17 @@ TEST(MessageRules, ALatePreVoteMayCountForTheNextTerm) {
     expect_rule("pre-vote", script, {.features = {.pre_vote = true}});
 }
 
+TEST(MessageRules, APreVoteIsAlsoLateWhileItsTermIsBeingSaved) {
+    const auto script = [](Wire& w, bool bug) {
+        const Message slow = w.ask(2, 1, 2, {1, 1}, true);
+        w.respond(w.ask(2, 3, 2, {1, 1}, true));
+        w.respond(slow, !bug);
+        w.ask(2, 3, 2, {1, 1});
+        w.ask(2, 3, 3, {1, 1});
+    };
+    expect_rule("pre-vote", script, {.features = {.pre_vote = true}});
+}
+
 TEST(MessageRules, APauseDoesNotCountAgainstALeader) {
     expect_rule("check-quorum",
                 [](Wire& w, bool bug) {
