@@ -8,12 +8,15 @@
 #include <utility>
 
 #include "harness/experiment/called_as.hpp"
+#include "harness/experiment/run_directory.hpp"
 #include "harness/experiment/tested_system.hpp"
 #include "harness/experiment/version.hpp"
 #include "harness/failure.hpp"
 #include "harness/judge/judge.hpp"
 #include "harness/os/user_namespace.hpp"
+#include "harness/plan/host_settings.hpp"
 #include "harness/remark.hpp"
+#include "harness/sim/trace_files.hpp"
 
 namespace squall::harness::campaign {
 
@@ -47,6 +50,23 @@ std::vector<checker::TraceRecord> Trial::traces() const {
     return simulated != nullptr
                ? simulated->traces
                : experiment::load_node_traces(directory_, NodeNames(record().plan)).records;
+}
+
+std::vector<triage::Symptom> Trial::symptoms() const {
+    if (results().verdict != RunVerdict::invalid) {
+        return {};
+    }
+    if (const sim::Simulation* simulated = simulation()) {
+        std::vector<checker::TraceRecord> records = simulated->traces;
+        sim::sort_traces(records);
+        return triage::symptoms_of(results(), record().events, records, simulated->messages);
+    }
+    const auto nodes = experiment::load_node_traces(directory_, NodeNames(record().plan));
+    return triage::symptoms_of(results(), record().events, nodes.records, nodes.messages);
+}
+
+bool Trial::shows(const std::string& group) const {
+    return std::ranges::count(symptoms(), group, &triage::Symptom::group) > 0;
 }
 
 void Trial::explain() {
@@ -113,12 +133,13 @@ Trial Simulator::run(const Plan& plan, const TrialOptions& options) {
     if (plan.hosted()) {
         done = hosts_.run(host_.applied_to(plan),
                           judging,
-                          options.traces ? experiment::SelfCheck::always : options.self_check);
+                          options.traces ? experiment::SelfCheck::always : options.self_check,
+                          options.process.environment);
     } else {
         done.simulation = sim::simulate(plan,
                                         {.keep_traces = options.traces || options.records,
                                          .assertions_off = assertions_off_,
-                                         .keep_messages = options.traces});
+                                         .keep_messages = options.traces || options.messages});
         done.results = judge(done.simulation.record, judging);
     }
     Trial trial(std::move(done));
@@ -135,9 +156,7 @@ Plan NodeProgram::applied_to(Plan plan) const {
         const auto found = program_paths.find(path.substr(path.rfind('/') + 1));
         path = found == program_paths.end() ? path : found->second;
     }
-    for (const auto& [name, value] : host_settings) {
-        plan.host_settings[name] = value;
-    }
+    fix_host_settings(host_settings, plan);
     if (!service.empty()) {
         plan.service = service;
         plan.service_file = service_file;

@@ -13,6 +13,7 @@
 #include "harness/experiment/simulated_run.hpp"
 #include "harness/judge/trial_verdict.hpp"
 #include "harness/os/files.hpp"
+#include "harness/triage/symptom.hpp"
 
 namespace squall::harness::campaign {
 
@@ -38,6 +39,12 @@ class Trial {
     /// Returns the nodes' traces. A simulation has them only with TrialOptions::traces.
     [[nodiscard]] std::vector<checker::TraceRecord> traces() const;
 
+    /// Returns nothing unless the run is invalid. A simulation needs its traces and messages.
+    [[nodiscard]] std::vector<triage::Symptom> symptoms() const;
+
+    /// Returns whether one of the symptoms has this group.
+    [[nodiscard]] bool shows(const std::string& group) const;
+
     /// Names the cause of a simulated failure, which needs the traces. Other trials have theirs.
     void explain();
 
@@ -60,7 +67,8 @@ struct TrialOptions {
     bool traces = false;  ///< A simulation keeps traces and messages, which reports need.
     experiment::ProcessRunOptions process = {};
     experiment::SelfCheck self_check = experiment::SelfCheck::first_run;  ///< Of a host.
-    bool records = false;  ///< A simulation keeps trace records in the order of their times.
+    bool records = false;   ///< A simulation keeps trace records in the order of their times.
+    bool messages = false;  ///< With `records`, it also keeps messages.
 };
 
 /// Returns options for a trial that may end as soon as `check` is violated; empty means any check.

@@ -51,6 +51,11 @@ struct ShrinkTask {
         return options.stop_requests != nullptr && *options.stop_requests > 0;
     }
 
+    [[nodiscard]] bool fails(const Trial& trial) const {
+        return trial.verdict(run.check) == TrialVerdict::failed &&
+               (options.group.empty() || trial.shows(options.group));
+    }
+
     void show(const std::string& state, const Plan& best) {
         if (live && Clock::now() - shown >= look_interval) {
             shown = Clock::now();
@@ -68,7 +73,8 @@ Shrunk shrink_exactly(ShrinkTask& task) {
     shrink::SessionOptions session;
     session.shrinker.attempts_max = task.options.attempts_max;
     session.run = [&](const Plan& plan) {
-        return task.executor.run(plan, {}).verdict(task.run.check) == TrialVerdict::failed;
+        const bool grouped = !task.options.group.empty();
+        return task.fails(task.executor.run(plan, {.records = grouped, .messages = grouped}));
     };
     session.stop = [&](const Plan& best) {
         task.show(fmt::format("shrinking, {} plans tried", tried++), best);
@@ -238,8 +244,7 @@ class RepeatedShrinking {
             stop = !task_.interrupted() && search_.waits_for(next.number) ? 0 : 2;
         };
         Trial trial = task_.executor.run(next.plan, options);
-        RunResult result{.failed = trial.verdict(check) == TrialVerdict::failed,
-                         .took = task_.elapsed() - begun};
+        RunResult result{.failed = task_.fails(trial), .took = task_.elapsed() - begun};
         result.is_void = !result.failed && trial.results().verdict == RunVerdict::void_run;
         if (result.failed) {
             const RunRecord& record = trial.record();

@@ -29,6 +29,8 @@ struct ShrinkOptions {
     const std::atomic<int>* stop_requests = nullptr;
     bool quiet = false;  ///< Print neither progress nor a summary.
     unsigned jobs = 0;   ///< Parallel runs of a searched plan. 0: as many as the machine carries.
+    /// If set, smaller plans must stay in this group, so that one defect cannot turn into another.
+    std::string group = {};
 };
 
 /// If the failure was reproduced, the existing `directory` receives plan.json and, if there is one,

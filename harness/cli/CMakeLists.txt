@@ -13,6 +13,7 @@ squall_library(
           help_command.cpp
           help_format.cpp
           help_tables.cpp
+          keep_going.cpp
           list_command.cpp
           maelstrom_flags.cpp
           man_page.cpp

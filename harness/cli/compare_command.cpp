@@ -15,6 +15,7 @@
 #include <fmt/ranges.h>
 
 #include "harness/cli/compare_flags.hpp"
+#include "harness/cli/keep_going.hpp"
 #include "harness/cli/stop_signals.hpp"
 #include "harness/compare/work/course.hpp"
 #include "harness/compare/work/faults.hpp"
@@ -174,6 +175,7 @@ int compare_sides(const compare::work::CompareOptions& options,
         }
         session.found.decision = session.found.decider.decision(
             cut_short(session, fingerprint_of(options, sides).change_since(judged.text())));
+        session.order_failures();
         if (!session.ignored_checks.empty()) {
             session.found.decision.reasons.push_back(
                 fmt::format("ignored: {}", fmt::join(session.ignored_checks, ", ")));
@@ -201,6 +203,7 @@ int run(compare::work::CompareOptions options) {
     compare::work::check_compare_options(options);
     const std::vector<std::string> ignored_checks = read_ignored(options.plan.list("ignore-check"));
     std::optional<std::vector<std::string>> fault_classes = compare::work::chosen_faults(options);
+    const triage::Excuse excuse = read_excuses(options.quarantine);
     const std::atomic<int>& stop_requests = watch_stop_signals();
     os::live_under_a_reaper();
     std::string directory = new_directory(options.out);
@@ -209,13 +212,15 @@ int run(compare::work::CompareOptions options) {
                                           .directory = std::move(directory),
                                           .stop_requests = stop_requests};
     session.fault_classes = std::move(fault_classes);
+    session.excuse = excuse;
     session.ignored_checks = ignored_checks;
     session.found.version = experiment::version();
     session.found.seed = options.seed.value_or(experiment::fresh_seed());
     session.found.command = compare::work::compare_command_line(options, session.found.seed);
     session.found.budget_seconds =
         std::chrono::duration<double>(experiment::read_budget("--budget", options.budget)).count();
-    session.found.decider = compare::Decider({.alpha = options.alpha});
+    session.found.decider =
+        compare::Decider({.alpha = options.alpha, .allowed_losses = options.allowed_losses});
     try {
         return compare_sides(options, session);
     } catch (const UsageError&) {
@@ -247,6 +252,16 @@ void add_compare_command(CLI::App& app, Command* chosen) {
         "compare", "Compare a patch with its base: does it introduce or fix failures?");
     auto options = std::make_shared<compare::work::CompareOptions>();
     add_compare_options(*command, *options);
+    command
+        ->add_option("--allow-loss",
+                     options->allowed_losses,
+                     "What the patch removes on purpose: transfers, membership-changes, "
+                     "follower-reads or follower-writes")
+        ->delimiter(',')
+        ->allow_extra_args(false);
+    command->add_option("--quarantine",
+                        options->quarantine,
+                        "Known failures, which count only if they become more frequent");
     command->callback([chosen, options] { *chosen = [options] { return run(*options); }; });
 }
 

@@ -91,7 +91,7 @@ constexpr std::array command_helps{
 
 /// The titles are the placeholders.
 constexpr std::array placeholders{
-    FlagGroup{"FILE", "plan node-binary sweep-summary html store file"},
+    FlagGroup{"FILE", "plan node-binary sweep-summary html store file quarantine"},
     FlagGroup{"DIRECTORY", "out"},
     FlagGroup{"DURATION", "budget shrink-budget for limit time"},
     FlagGroup{"COMMAND", "build base-cmd patch-cmd"},
@@ -113,14 +113,14 @@ constexpr FlagGroup workload_flags{"Workload", ""};
 constexpr FlagGroup fault_flags{"Faults", "faults"};
 constexpr FlagGroup plan_flags{"Plans and seeds", "seed seeds repeat for search plan pair"};
 
-constexpr std::array run_groups{
-    system_flags,
-    workload_flags,
-    fault_flags,
-    plan_flags,
-    FlagGroup{"Failures",
-              "until-violation until-check until-failure shrink no-shrink shrink-budget"},
-    FlagGroup{"Output", "out sweep-summary log-stderr keep-data"}};
+constexpr std::array run_groups{system_flags,
+                                workload_flags,
+                                fault_flags,
+                                plan_flags,
+                                FlagGroup{"Failures",
+                                          "until-violation until-check until-failure keep-going "
+                                          "quarantine shrink no-shrink shrink-budget"},
+                                FlagGroup{"Output", "out sweep-summary log-stderr keep-data"}};
 constexpr std::array compare_groups{
     FlagGroup{"Base and patch", "base patch build base-cmd patch-cmd base-set patch-set"},
     system_flags,

@@ -131,7 +131,9 @@ campaign::Trial conduct(const RunOptions& options,
                     line.say(seed + to_text(finding, NodeNames(plan)));
                 }
             },
-        .until_violation = quiet || options.until_violation || !options.until_check.empty(),
+        // A known violation must not end a run before a rarer one.
+        .until_violation = (quiet && options.groups == nullptr) || options.until_violation ||
+                           !options.until_check.empty(),
         .until_check = options.until_check};
     campaign::Trial trial = campaign::Processes({.node_binary = options.node_binary})
                                 .run(plan, {.directory = directory, .process = process});

@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "harness/campaign/executor.hpp"
+#include "harness/cli/keep_going.hpp"
 #include "harness/experiment/election_time.hpp"
 #include "harness/request/planner.hpp"
 
@@ -32,6 +33,8 @@ struct RunOptions {
     bool until_failure = false;
     std::string time;  ///< Of a search. Empty: it runs all seeds.
     std::string summary;
+    KeepGoingFlags keep_going;
+    KeepGoing* groups = nullptr;  ///< If set, it takes the invalid runs, and the sweep continues.
     std::chrono::steady_clock::time_point begun = std::chrono::steady_clock::now();
 
     /// Whether many runs look for one failure, and the other runs are not reported.

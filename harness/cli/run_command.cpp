@@ -44,10 +44,34 @@ void settle_options(RunOptions& options, bool seeds_given) {
         }
         static_cast<void>(experiment::read_budget("--shrink-budget", options.budget));
     }
+    static_cast<void>(read_excuses(options.keep_going.quarantine));
     options.seeds = std::max(options.seeds, options.repeat);
     if (!options.hunts() && (options.seeds == 1 || options.jobs == 0)) {
         options.jobs = 1;
     }
+}
+
+int run_past_failures(RunOptions options,
+                      const request::Planner& planner,
+                      std::uint64_t base,
+                      std::optional<experiment::FailedCalibration> calibration) {
+    campaign::Processes processes({.node_binary = options.node_binary});
+    KeepGoing groups(options.keep_going, options.out, processes);
+    options.groups = &groups;
+    options.out = groups.other_runs();
+    if (calibration) {
+        const std::string directory = calibration->directory;
+        campaign::Trial trial = trial_of(std::move(*calibration), directory);
+        groups.add_failure(trial);
+    }
+    const campaign::ShrinkOptions shrinking{
+        .budget = experiment::read_budget("--shrink-budget",
+                                          options.budget.empty() ? "1m" : options.budget),
+        .stop_requests = &watch_stop_signals(),
+        .jobs = options.search ? options.jobs : 0};
+    const int code = options.search ? hunt_failure(options, planner, base, std::nullopt)
+                                    : run_seeds(options, planner, base, std::nullopt);
+    return groups.conclude(code, options.shrink ? std::optional(shrinking) : std::nullopt);
 }
 
 int run(RunOptions options, bool seeds_given) {
@@ -58,8 +82,8 @@ int run(RunOptions options, bool seeds_given) {
         // The first plan probes the machine, which needs a process without threads.
         static_cast<void>(planner.searched(base));
     }
-    const bool single =
-        options.seeds == 1 && options.repeat == 0 && !options.search && !options.measure_elections;
+    const bool single = options.seeds == 1 && options.repeat == 0 && !options.search &&
+                        !options.measure_elections && !options.keep_going.on();
     if (!single) {
         experiment::require_new_directory(options.out);
     }
@@ -77,10 +101,15 @@ int run(RunOptions options, bool seeds_given) {
         }
         return 0;
     }
-    experiment::calibrate(
-        planner, {.stop_requests = &stop_requests, .until_violation = options.search}, failed);
+    experiment::calibrate(planner,
+                          {.stop_requests = &stop_requests,
+                           .until_violation = options.search && !options.keep_going.on()},
+                          failed);
     if (!single) {
         campaign::Processes().prepare(planner.common());
+        if (options.keep_going.on()) {
+            return run_past_failures(options, planner, base, std::move(failed));
+        }
         if (options.hunts()) {
             return hunt_failure(options, planner, base, std::move(failed));
         }
@@ -126,6 +155,7 @@ void add_search_flags(CLI::App& command, RunOptions& options) {
                   options.until_failure,
                   "Run the repeats in parallel, and end at the first failure")
         ->needs("--repeat");
+    add_keep_going_flags(command, options.keep_going);
 }
 
 }  // namespace

@@ -5,6 +5,7 @@
 #include <functional>
 #include <map>
 #include <memory>
+#include <mutex>
 #include <set>
 #include <system_error>
 #include <utility>
@@ -24,6 +25,7 @@
 #include "harness/judge/ignored_checks.hpp"
 #include "harness/remark.hpp"
 #include "harness/report/words.hpp"
+#include "harness/search/avoidance.hpp"
 #include "harness/suite/fault_states.hpp"
 
 namespace squall::harness::cli {
@@ -51,6 +53,37 @@ struct ClusterSweep {
     std::atomic<unsigned> running = 0;
     std::atomic<unsigned> awaited = 0;  ///< Running plans whose faults end within the overtime.
     std::atomic<std::uint64_t> started = 0;
+    std::mutex mutex = {};  ///< Guards `avoidance`.
+    search::Avoidance avoidance = {};
+
+    [[nodiscard]] Plan searched_plan(std::uint64_t number) {
+        const std::scoped_lock lock(mutex);
+        return search::plan_avoiding(avoidance.rates(), base + number, [this](std::uint64_t seed) {
+            return planner.searched(seed);
+        });
+    }
+
+    /// With --keep-going, counts the run. Returns whether it failed; its directory is then gone.
+    bool groups_take(campaign::Trial& trial) {
+        if (options.groups == nullptr) {
+            return false;
+        }
+        const bool failed = trial.verdict() == TrialVerdict::failed;
+        if (failed) {
+            const std::string directory = trial.results().directory;
+            options.groups->add_failure(trial);
+            delete_run(directory);
+        } else {
+            options.groups->add_other(trial.results().plan);
+        }
+        const std::scoped_lock lock(mutex);
+        avoidance.add(search::ingredients_of(trial.results().plan), failed);
+        return failed;
+    }
+
+    [[nodiscard]] bool groups_failed() const {
+        return options.groups != nullptr && options.groups->failed();
+    }
 
     /// Ends all runs at once, without recovery.
     void abandon() { stop = 2; }
@@ -60,8 +93,7 @@ struct ClusterSweep {
     }
 
     campaign::Trial run_one(std::uint64_t number, const std::atomic<int>& requests) {
-        const Plan plan =
-            options.search ? planner.searched(base + number) : planner.plan(base + number);
+        const Plan plan = options.search ? searched_plan(number) : planner.plan(base + number);
         const std::string name = std::to_string(options.repeat > 0 ? number + 1 : plan.seed);
         const bool fits =
             SweepMeter::Clock::now() + plan.time_limit - search_overtime <= meter.until;
@@ -151,7 +183,8 @@ class FailureHunt {
         } else {
             run_clusters();
         }
-        const RunVerdict verdict = failed_ ? RunVerdict::invalid : tally_.verdict();
+        const RunVerdict verdict =
+            failed_ || sweep_.groups_failed() ? RunVerdict::invalid : tally_.verdict();
         suite::SweepSummary summary =
             summary_of(tally_.total, sweep_.base, tally_.elapsed, verdict);
         summary.seeds = std::max<std::uint64_t>(sweep_.started, failed_ ? 1 : 0);
@@ -165,7 +198,9 @@ class FailureHunt {
             kept_.reset();
             return exit_code(written ? verdict : RunVerdict::void_run);
         }
-        if (kept_) {
+        if (sweep_.groups_failed()) {
+            kept_.reset();
+        } else if (kept_) {
             report(*kept_);
         }
         return exit_code(verdict);
@@ -178,7 +213,7 @@ class FailureHunt {
             sweep_.run([this](campaign::Trial& trial) { take(trial); });
         } catch (const Failure&) {
             // A run that could not start must not hide the violation of another.
-            if (!failed_) {
+            if (!failed_ && !sweep_.groups_failed()) {
                 kept_.reset();
                 throw;
             }
@@ -204,6 +239,9 @@ class FailureHunt {
         const SearchTally::Kind kind = tally_.count(results);
         for (const auto& [pair, times] : suite::fault_states(trial.record().events)) {
             covered_[pair] += times;
+        }
+        if (sweep_.groups_take(trial)) {
+            return;
         }
         failed_ = failed;
         if (failed || tally_.hopeless()) {
@@ -234,6 +272,7 @@ class FailureHunt {
         print_out(
             "{}: {} of {} in {:.0f} s, {} ok operations{}{}{}{}\n",
             verdict == RunVerdict::valid     ? "VALID"
+            : verdict == RunVerdict::invalid ? "INVALID"
             : verdict == RunVerdict::unknown ? "UNKNOWN"
                                              : "VOID",
             runs,
@@ -307,6 +346,11 @@ int run_seeds(const RunOptions& options,
     const auto take = [&](campaign::Trial& trial) {
         const Results& results = trial.results();
         const bool failed = results.verdict == RunVerdict::invalid;
+        if (sweep.groups_take(trial)) {
+            ++tally.begun;
+            tally.elapsed += results.elapsed;
+            return tally.total.add(results);
+        }
         if (bad && (bad == invalid || !failed)) {
             return delete_run(results.directory);
         }
@@ -338,7 +382,7 @@ int run_seeds(const RunOptions& options,
     if (options.out.empty() && !last.empty()) {
         experiment::point_latest_at(last);
     }
-    if (!bad) {
+    if (!bad && !sweep.groups_failed()) {
         print_out("\n{}\n", tally.summary());
     }
     return bad.value_or(tally.exit_code());

@@ -58,6 +58,7 @@ SearchTally::Kind SearchTally::count(const Results& results) {
     }
     const std::uint64_t hollow = total.uncovered + total.untraced;
     total.add(results);
+    invalid += results.verdict == RunVerdict::invalid ? 1U : 0U;
     for (const nemesis::PlannedFault& fault : results.plan.faults) {
         planned.insert(fault.name);
     }
@@ -127,7 +128,7 @@ std::string SearchTally::explanation() const {
     std::string text = gap().empty() ? "" : "\n  " + gap();
     text +=
         fmt::format("\n  runs: {} valid, {} without coverage, {} stalled by the machine, {} void",
-                    total.runs - total.unknown,
+                    total.runs - total.unknown - invalid,
                     total.hollow(),
                     stalled,
                     voids);

@@ -26,6 +26,7 @@ struct SearchTally {
 
     std::vector<std::string> required = {};  ///< Fault classes that must take effect in some run.
     SweepCoverage total = {};                ///< Without the stalled and void runs.
+    std::uint64_t invalid = 0;
     std::uint64_t stalled = 0;
     std::uint64_t voids = 0;
     std::string void_reason = {};  ///< Of the first void run.

@@ -14,6 +14,7 @@
 #include "harness/campaign/sweep.hpp"
 #include "harness/cli/commands.hpp"
 #include "harness/cli/crash_signal.hpp"
+#include "harness/cli/keep_going.hpp"
 #include "harness/cli/plan_flags.hpp"
 #include "harness/cli/stop_signals.hpp"
 #include "harness/cli/sweep_progress.hpp"
@@ -48,9 +49,10 @@ struct SimOptions {
     std::string time;  ///< Empty: all seeds.
     std::string summary;
     bool search = false;
+    KeepGoingFlags keep_going;
 };
 
-/// The totals of the seeds up to the first bad one.
+/// The totals of the seeds up to the first bad one, or of all with --keep-going.
 struct Sweep {
     const std::atomic<int>& stop_requests = watch_stop_signals();
     SweepMeter meter;
@@ -68,6 +70,7 @@ struct Sweep {
     std::optional<search::Search> search;
     /// The plans of `bad` and `undecided`, which a search cannot derive from their seeds.
     std::map<std::uint64_t, Plan> kept_plans;
+    KeepGoing* groups = nullptr;  ///< If set, it takes the invalid runs, and they are not `bad`.
 };
 
 void note_result(Sweep& sweep,
@@ -89,8 +92,11 @@ void note_result(Sweep& sweep,
             sweep.kept_plans[ordinal] = results.plan;
         }
     }
-    if (results.verdict == RunVerdict::invalid || results.verdict == RunVerdict::void_run ||
-        experiment::is_unrepeatable(results)) {
+    const bool bad =
+        results.verdict == RunVerdict::invalid
+            ? sweep.groups == nullptr
+            : results.verdict == RunVerdict::void_run || experiment::is_unrepeatable(results);
+    if (bad && !sweep.bad) {
         sweep.bad = ordinal;
         sweep.kept_plans[ordinal] = results.plan;
     }
@@ -103,30 +109,35 @@ void simulate_seeds(const SimOptions& options, std::uint64_t base, Sweep& sweep)
     if (options.search) {
         sweep.search.emplace(search::SearchOptions{.seed = base, .swarm = plan_of});
     }
+    const bool grouped = sweep.groups != nullptr;
+    const campaign::TrialOptions wanted{
+        .self_check = grouped ? experiment::SelfCheck::periodic : experiment::SelfCheck::sampled,
+        .records = options.search || grouped,
+        .messages = grouped};
     const auto job = [&](std::uint64_t ordinal) {
         now_simulating(base + ordinal);
         const search::Proposal next = options.search
                                           ? sweep.search->propose(ordinal)
                                           : search::Proposal{.plan = plan_of(base + ordinal)};
-        campaign::Trial trial = simulator.run(
-            next.plan, {.self_check = experiment::SelfCheck::sampled, .records = options.search});
+        campaign::Trial trial = simulator.run(next.plan, wanted);
         auto seen = options.search ? search::observe(next.method,
                                                      trial.record(),
                                                      trial.results(),
                                                      trial.simulation()->traces,
                                                      trial.simulation()->messages)
                                    : search::Observation();
-        const bool may_be_kept =
-            trial.record().plan.hosted() && trial.results().verdict != RunVerdict::valid;
+        seen.failed = grouped && trial.verdict() == TrialVerdict::failed;
+        const bool may_be_kept = seen.failed || (trial.record().plan.hosted() &&
+                                                 trial.results().verdict != RunVerdict::valid);
         const std::uint64_t core_steps = trial.simulation()->core_steps;
         auto covered = options.summary.empty() ? suite::Coverage()
                                                : suite::fault_states(trial.record().events);
         Results results = may_be_kept ? trial.results() : std::move(trial.results());
-        auto hosted = may_be_kept ? std::make_shared<campaign::Trial>(std::move(trial)) : nullptr;
+        auto whole = may_be_kept ? std::make_shared<campaign::Trial>(std::move(trial)) : nullptr;
         return [&sweep,
                 ordinal,
                 core_steps,
-                hosted,
+                whole,
                 results = std::move(results),
                 seen = std::move(seen),
                 covered = std::move(covered)] {
@@ -134,8 +145,15 @@ void simulate_seeds(const SimOptions& options, std::uint64_t base, Sweep& sweep)
                 sweep.search->tell(seen);
             }
             note_result(sweep, ordinal, results, core_steps, covered);
-            sweep.hosted = sweep.bad ? hosted : nullptr;
-            return !sweep.bad;
+            if (sweep.bad == ordinal) {
+                sweep.hosted = whole;
+            }
+            if (seen.failed) {
+                sweep.groups->add_failure(*whole);
+            } else if (sweep.groups != nullptr) {
+                sweep.groups->add_other(results.plan);
+            }
+            return !sweep.bad || sweep.groups != nullptr;
         };
     };
     campaign::sweep(
@@ -237,36 +255,14 @@ int never_valid(int code) {
     return exit_code(RunVerdict::unknown);
 }
 
-int run(SimOptions options) {
-    constexpr unsigned jobs_max = 256;
-    std::optional<std::chrono::nanoseconds> time;
-    if (options.search) {
-        options.plan.add("swarm", "", request::Rank::flag, "--search");
-    }
-    if (options.search && !options.seeds_given && options.time.empty()) {
-        options.time = "1m";
-    }
-    if (!options.time.empty()) {
-        time = experiment::read_budget("--for", options.time);
-        options.seeds = options.seeds_given ? options.seeds : seeds_max;
-    }
-    require_range("--seeds", options.seeds, 1, seeds_max);
-    require_range("--jobs", options.jobs, 1, jobs_max);
-    static_cast<void>(experiment::read_budget("--shrink-budget", options.budget));
-    watch_for_aborts();
-    const std::uint64_t base = experiment::fresh_seed(options.plan);
-    options.planner = std::make_shared<request::Planner>(options.plan, experiment::this_machine());
-    const Plan first = options.planner->plan(base);
-    if (first.hosted()) {
-        static_cast<void>(watch_stop_signals());
-        os::live_under_a_reaper();
-    }
-    experiment::require_new_directory(options.out);
-    const bool wants_sweep = time || options.search || !options.summary.empty();
-    if ((options.seeds == 1 && !wants_sweep) || options.plan.has("plan")) {
-        return keep_one(first, options);
-    }
+/// With `groups`, the exit code covers only the runs without a violation.
+int run_sweep(const SimOptions& options,
+              const Plan& first,
+              std::optional<Duration> time,
+              KeepGoing* groups) {
+    const std::uint64_t base = first.seed;
     Sweep sweep;
+    sweep.groups = groups;
     sweep.meter.seeds = options.seeds;
     const double began = processor_seconds();
     if (time) {
@@ -278,12 +274,13 @@ int run(SimOptions options) {
     const bool undecided = !sweep.total.gap(first).empty();
     const bool failed =
         sweep.bad && (!sweep.hosted || sweep.hosted->results().verdict != RunVerdict::unknown);
+    const bool violated = groups != nullptr && groups->failed();
     const bool told = write_summary(options.summary,
                                     base,
                                     sweep,
-                                    failed      ? RunVerdict::invalid
-                                    : undecided ? RunVerdict::unknown
-                                                : RunVerdict::valid);
+                                    failed || violated ? RunVerdict::invalid
+                                    : undecided        ? RunVerdict::unknown
+                                                       : RunVerdict::valid);
     const auto keep = [&](std::uint64_t ordinal, const char* how) {
         const std::string total =
             options.seeds == seeds_max ? "" : fmt::format(" of {}", options.seeds);
@@ -307,7 +304,9 @@ int run(SimOptions options) {
         "{}: {} seeds from {}, {:.0f} simulated seconds, {} ok operations (at least {} in each); "
         "{} unknown{}{}\n  speed: {:.0f} simulated seconds and {:.0f} steps of the Raft core per "
         "second of CPU time\n",
-        sweep.total.runs > 0 && !undecided ? "VALID" : "UNKNOWN",
+        violated                             ? "INVALID"
+        : sweep.total.runs > 0 && !undecided ? "VALID"
+                                             : "UNKNOWN",
         sweep.total.runs,
         base,
         simulated,
@@ -322,13 +321,59 @@ int run(SimOptions options) {
     if (sweep.search) {
         print_out("  search: {}\n", sweep.search->summary());
     }
-    if (interrupted) {
+    if (interrupted && groups == nullptr) {
         end_by_signal();
     }
-    if (undecided) {
+    if (undecided && !violated) {
         return never_valid(keep(sweep.undecided->second, "is undecided"));
     }
     return exit_code(told ? RunVerdict::valid : RunVerdict::void_run);
+}
+
+int run(SimOptions options) {
+    constexpr unsigned jobs_max = 256;
+    std::optional<std::chrono::nanoseconds> time;
+    if (options.search) {
+        options.plan.add("swarm", "", request::Rank::flag, "--search");
+    }
+    if (options.search && !options.seeds_given && options.time.empty()) {
+        options.time = "1m";
+    }
+    if (!options.time.empty()) {
+        time = experiment::read_budget("--for", options.time);
+        options.seeds = options.seeds_given ? options.seeds : seeds_max;
+    }
+    require_range("--seeds", options.seeds, 1, seeds_max);
+    require_range("--jobs", options.jobs, 1, jobs_max);
+    const Duration budget = experiment::read_budget("--shrink-budget", options.budget);
+    watch_for_aborts();
+    const std::uint64_t base = experiment::fresh_seed(options.plan);
+    options.planner = std::make_shared<request::Planner>(options.plan, experiment::this_machine());
+    const Plan first = options.planner->plan(base);
+    if (first.hosted()) {
+        static_cast<void>(watch_stop_signals());
+        os::live_under_a_reaper();
+    }
+    experiment::require_new_directory(options.out);
+    const bool wants_sweep =
+        time || options.search || !options.summary.empty() || options.keep_going.on();
+    if ((options.seeds == 1 && !wants_sweep) || options.plan.has("plan")) {
+        return keep_one(first, options);
+    }
+    if (!options.keep_going.on()) {
+        return run_sweep(options, first, time, nullptr);
+    }
+    campaign::Simulator simulator;
+    KeepGoing groups(options.keep_going, options.out, simulator);
+    options.out = groups.other_runs();
+    const campaign::ShrinkOptions shrinking{.budget = budget,
+                                            .stop_requests = &watch_stop_signals()};
+    const int code = groups.conclude(run_sweep(options, first, time, &groups),
+                                     options.no_shrink ? std::nullopt : std::optional(shrinking));
+    if (watch_stop_signals() > 0 && !groups.failed()) {
+        end_by_signal();
+    }
+    return code;
 }
 
 }  // namespace
@@ -369,6 +414,7 @@ void add_sim_command(CLI::App& app, Command* chosen) {
     command->add_option("--out",
                         options->out,
                         "New directory for the run that is stored; default: one under runs/");
+    add_keep_going_flags(*command, options->keep_going);
     command->add_flag("--no-shrink", options->no_shrink, "Do not shrink a failing run");
     command
         ->add_option("--shrink-budget",

@@ -7,8 +7,10 @@ squall_library(squall_harness_recorded WARM UNIT runs SOURCES
 
 squall_library(squall_harness_compare COLD UNIT commands SOURCES
   bisection.cpp
+  capabilities.cpp
   change_sites.cpp
   changes.cpp
+  code_lines.cpp
   comparison_json.cpp
   comparison_junit.cpp
   comparison_markdown.cpp
@@ -17,7 +19,11 @@ squall_library(squall_harness_compare COLD UNIT commands SOURCES
   coverage.cpp
   coverage_words.cpp
   decider.cpp
+  go_counters.cpp
   graft.cpp
+  group_tally.cpp
+  line_profile.cpp
+  line_sites.cpp
   metrics.cpp
   pair_outcome.cpp
   pair_plans.cpp

@@ -51,7 +51,8 @@ struct KeptFailure {
     std::vector<std::string> story;        ///< What led to it, a sentence each, in order.
     /// The command that needs no file of this comparison; empty: there is none.
     std::string again;
-    std::string rule{};  ///< Empty if the check names none.
+    std::string rule{};   ///< Empty if the check names none.
+    std::string group{};  ///< Empty if its check alone identifies it.
 };
 
 struct MetricDifference {

@@ -26,13 +26,17 @@ Json alone(const Discordant& pairs) {
             {"log_evidence", std::isfinite(evidence) ? Json(evidence) : Json(nullptr)}};
 }
 
-Json pairs_of(const Decider& decider) {
+std::uint64_t measured_reach(const Comparison& comparison, std::uint64_t pairs) {
+    return comparison.coverage.measures_reach() ? pairs : 0;
+}
+
+Json pairs_of(const Comparison& comparison) {
     Json rows = Json::array();
-    for (const auto& [where, tally] : decider.tallies()) {
+    for (const auto& [where, tally] : comparison.decider.tallies()) {
         rows.push_back({{"tier", word_of(where.first)},
                         {"profile", where.second},
                         {"pairs", tally.pairs},
-                        {"reached", tally.reached},
+                        {"reached", measured_reach(comparison, tally.reached)},
                         {"identical", tally.identical},
                         {"undecided", tally.undecided},
                         {"patch_only", tally.patch_only},
@@ -56,6 +60,21 @@ Json confirmations_of(const Decider& decider) {
                         {"around_runs", each.around_runs},
                         {"around_patch_alone", each.around.against},
                         {"around_base_alone", each.around.opposite}});
+    }
+    return rows;
+}
+
+Json groups_of(const GroupTally& tally) {
+    Json rows = Json::array();
+    for (const auto& [name, row] : tally.rows()) {
+        if (tally.decides(name)) {
+            rows.push_back({{"signature", name},
+                            {"state", to_string(tally.state(name))},
+                            {"quarantine", row.quarantine},
+                            {"base_runs", row.base},
+                            {"patch_runs", row.patch},
+                            {"variations", row.variations.all}});
+        }
     }
     return rows;
 }
@@ -165,7 +184,7 @@ std::string to_json(const Comparison& comparison) {
         const Sight seen = decider.sight(tier);
         sight.push_back({{"tier", word_of(tier)},
                          {"pairs", seen.pairs},
-                         {"reached", seen.reached},
+                         {"reached", measured_reach(comparison, seen.reached)},
                          {"safety_rate", or_null(seen.safety)},
                          {"service_rate", or_null(seen.service)}});
     }
@@ -180,6 +199,7 @@ std::string to_json(const Comparison& comparison) {
                        {"seed", comparison.seed},
                        {"changes", std::move(changes)},
                        {"coverage", coverage_of(comparison.coverage)},
+                       {"reach_measured", comparison.coverage.measures_reach()},
                        {"not_taken", comparison.not_taken},
                        {"remarks", comparison.remarks},
                        {"targets", comparison.targets},
@@ -187,13 +207,14 @@ std::string to_json(const Comparison& comparison) {
                        {"missing_pairs", comparison.missing_pairs},
                        {"alpha", decider.options().alpha},
                        {"power", decider.options().power},
-                       {"pairs", pairs_of(decider)},
+                       {"pairs", pairs_of(comparison)},
                        {"confirmations", confirmations_of(decider)},
                        {"could_have_been_seen", std::move(sight)},
                        {"alpha_of_interval", comparison.alpha_of_interval},
                        {"metrics", metrics_of(comparison)},
                        {"deviations", deviations_of(decider)},
                        {"failures", failures_of(comparison)},
+                       {"groups", groups_of(comparison.decider.groups())},
                        {"timings",
                         {{"build_s", comparison.build_seconds},
                          {"compare_s", comparison.compare_seconds},

@@ -63,28 +63,28 @@ void table_of_pairs(const Comparison& comparison, std::string& out) {
     }
 }
 
-void table_of_metrics(const Comparison& comparison, std::string& out) {
+void table_of_metrics(const Comparison& comparison, bool significant, std::string& out) {
     std::string rows;
     for (const MetricDifference& each : comparison.metrics) {
         const std::string change = change_words(each, comparison.alpha_of_interval);
-        if (!change.empty()) {
-            rows +=
-                fmt::format("| {} | {}, {} | {} | {} | {}{} |\n",
-                            word_of(each.tier),
-                            each.metric.name,
-                            each.metric.unit,
-                            number_words(each.difference.base_mean()),
-                            number_words(each.difference.patch_mean()),
-                            change,
-                            clear(each, comparison.alpha_of_interval) ? "" : ", not significant");
+        if (!change.empty() && clear(each, comparison.alpha_of_interval) == significant) {
+            rows += fmt::format("| {} | {}, {} | {} | {} | {}{} |\n",
+                                word_of(each.tier),
+                                each.metric.name,
+                                each.metric.unit,
+                                number_words(each.difference.base_mean()),
+                                number_words(each.difference.patch_mean()),
+                                change,
+                                significant ? "" : ", not significant");
         }
     }
     if (!rows.empty()) {
         out += fmt::format(
-                   "\n### Performance and availability\n\nBoth sides ran the same plans. The "
+                   "\n### {}\n\nBoth sides ran the same plans. The "
                    "intervals have {:.0f} % confidence, no matter when the comparison stops. They "
                    "do not affect the verdict.\n\n| where | metric | base | patch | change "
                    "|\n|---|---|---|---|---|\n",
+                   significant ? "Significant changes in cost and performance" : "Other metrics",
                    100 * (1 - comparison.alpha_of_interval)) +
                rows;
     }
@@ -208,13 +208,13 @@ std::string how_it_was_compared(const Comparison& comparison) {
         "reproducible safety failure that the base does not have is conclusive without "
         "statistics.\n",
         comparison.decider.options().alpha);
-    table_of_metrics(comparison, out);
+    table_of_metrics(comparison, false, out);
     list("How plans were chosen:", comparison.targets, out);
     std::vector<std::string> changed;
     for (const ChangedFile& file : comparison.changes) {
         changed.push_back(fmt::format("{} ({} lines)", file.path, file.lines));
     }
-    list("Changed in raft/:", changed, out);
+    list("Changed files:", changed, out);
     return out;
 }
 
@@ -245,6 +245,7 @@ std::string to_markdown(const Comparison& comparison) {
     if (!built) {
         return out;
     }
+    table_of_metrics(comparison, true, out);
     if (main != nullptr) {
         tell_failure(*main, out);
     }

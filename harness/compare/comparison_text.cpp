@@ -50,6 +50,19 @@ std::string to_text(const Comparison& comparison, const std::string& directory) 
     for (const std::string& reason : comparison.decision.reasons) {
         out += fmt::format("  {}\n", reason);
     }
+    for (const MetricDifference& each : comparison.metrics) {
+        if (clear(each, comparison.alpha_of_interval)) {
+            line(out,
+                 "difference",
+                 fmt::format("{}, {}: {} -> {} {}, {}",
+                             word_of(each.tier),
+                             each.metric.name,
+                             number_words(each.difference.base_mean()),
+                             number_words(each.difference.patch_mean()),
+                             each.metric.unit,
+                             change_words(each, comparison.alpha_of_interval)));
+        }
+    }
     line(out, "base", side_words(comparison.base));
     line(out, "patch", side_words(comparison.patch));
     for (const std::string& remark : comparison.remarks) {
@@ -70,19 +83,6 @@ std::string to_text(const Comparison& comparison, const std::string& directory) 
     }
     for (const std::string& sight : sight_lines(comparison)) {
         line(out, "power", sight);
-    }
-    for (const MetricDifference& each : comparison.metrics) {
-        if (clear(each, comparison.alpha_of_interval)) {
-            line(out,
-                 "difference",
-                 fmt::format("{}, {}: {} -> {} {}, {}",
-                             word_of(each.tier),
-                             each.metric.name,
-                             number_words(each.difference.base_mean()),
-                             number_words(each.difference.patch_mean()),
-                             each.metric.unit,
-                             change_words(each, comparison.alpha_of_interval)));
-        }
     }
     constexpr std::size_t details_max = 8;
     for (const KeptFailure& failure : comparison.failures) {

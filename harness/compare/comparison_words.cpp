@@ -38,8 +38,9 @@ std::vector<std::string> sight_lines(const Comparison& comparison) {
             lines.push_back(
                 fmt::format("{}: {}{}{}; detectable with {:.0f} % probability: {}; {}",
                             word_of(tier),
-                            report::counted(sight.reached, "pair"),
-                            sight.reached < sight.pairs ? " that reached the change" : "",
+                            report::counted(sight.reached,
+                                            tier == Tier::simulation ? "independent pair" : "pair"),
+                            comparison.coverage.measures_reach() ? " that reached the change" : "",
                             tier == Tier::processes && comparison.decider.total().patch_only > 0
                                 ? " and the runs of the patch alone"
                                 : "",
@@ -53,6 +54,10 @@ std::vector<std::string> sight_lines(const Comparison& comparison) {
 
 std::vector<std::string> limits_of(const Comparison& comparison) {
     std::vector<std::string> lines = coverage_limits(comparison.coverage);
+    if (!comparison.coverage.map() && !comparison.decider.tallies().empty() &&
+        comparison.decision.verdict != Verdict::introduces_failures) {
+        lines.emplace_back("Coverage was not measured, so the changed code may never have run.");
+    }
     const Tally simulated = comparison.decider.total(Tier::simulation);
     std::vector<std::string> quiet;
     for (const auto& [where, tally] : comparison.decider.tallies()) {
@@ -78,9 +83,7 @@ std::vector<std::string> limits_of(const Comparison& comparison) {
         lines.push_back(
             fmt::format("A bug that shows in fewer than {} simulated runs{} may have been missed.",
                         rate_words(safety),
-                        comparison.coverage.map() && !comparison.coverage.map()->probes.empty()
-                            ? " that reach the change"
-                            : ""));
+                        comparison.coverage.measures_reach() ? " that reach the change" : ""));
     }
     return lines;
 }
@@ -110,8 +113,14 @@ std::string change_words(const MetricDifference& each, double alpha) {
     const PairedDifference& difference = each.difference;
     const std::optional<double> half = difference.half_width(alpha);
     const double base = std::abs(difference.base_mean());
-    if (!half || base == 0) {
+    if (!half) {
         return "";
+    }
+    if (base == 0) {
+        return fmt::format("{:+.3g} (between {:+.3g} and {:+.3g})",
+                           difference.mean(),
+                           difference.mean() - *half,
+                           difference.mean() + *half);
     }
     const auto percent = [base](double value) { return 100 * value / base; };
     return fmt::format("{:+.1f} % (between {:+.1f} % and {:+.1f} %)",

@@ -21,7 +21,7 @@ struct ChangedLine {
 };
 
 struct RunCoverage {
-    /// Some changed code ran. Also true if the patch changes no code, or is not Squall's Raft.
+    /// Some changed code ran. Also true if the patch changes no code, or nothing is measured.
     bool reached = true;
     std::vector<ChangedLine> lines = {};     ///< Changed lines of which some part ran, in order.
     std::vector<std::uint64_t> sites = {};   ///< Executions, by index into PatchSites::sites.
@@ -78,6 +78,11 @@ class Coverage {
 
     /// Null if nothing is measured.
     [[nodiscard]] const std::shared_ptr<const ProbeMap>& map() const { return map_; }
+
+    /// Whether counters show which runs reach the change. Otherwise no output may say that one did.
+    [[nodiscard]] bool measures_reach() const {
+        return map_ && map_->problem.empty() && !map_->patch.sites.empty();
+    }
 
     /// Adds a run of the patch from a pair that could be judged.
     void add(Tier tier, const RunCoverage& run);

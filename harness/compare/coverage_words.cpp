@@ -16,11 +16,6 @@ constexpr std::size_t source_bytes_max = 120;
 constexpr std::size_t branch_rows_max = 8;
 constexpr std::size_t context_lines = 2;
 
-bool has_counters(const Coverage& coverage) {
-    return coverage.map() && coverage.map()->problem.empty() &&
-           !coverage.map()->patch.sites.empty();
-}
-
 std::string patch_row(std::string_view simulated, std::string_view real, std::string_view rest) {
     return fmt::format("{:>17} {:>13} {}\n", simulated, real, rest);
 }
@@ -89,12 +84,12 @@ void annotate_file(const PatchedFile& file,
 
 std::string coverage_summary(const Comparison& comparison) {
     const Coverage& coverage = comparison.coverage;
-    if (!has_counters(coverage)) {
+    if (!coverage.measures_reach()) {
         return coverage.map() && coverage.gaps().empty() ? "the patch changes no code" : "";
     }
     const std::vector<LineCoverage> rows = coverage.lines();
-    const Sight simulated = comparison.decider.sight(Tier::simulation);
-    const Sight real = comparison.decider.sight(Tier::processes);
+    const Tally simulated = comparison.decider.total(Tier::simulation);
+    const Tally real = comparison.decider.total(Tier::processes);
     return fmt::format(
         "{} of {} changed lines ran completely; {} of {} simulated and {} of {} real pairs reached "
         "the change",
@@ -107,7 +102,7 @@ std::string coverage_summary(const Comparison& comparison) {
 }
 
 std::vector<std::string> coverage_limits(const Coverage& coverage) {
-    if (!has_counters(coverage)) {
+    if (!coverage.measures_reach()) {
         return {};
     }
     std::vector<ChangedLine> one_way;
@@ -140,7 +135,7 @@ std::vector<std::string> coverage_limits(const Coverage& coverage) {
 }
 
 std::string annotated_patch(const Coverage& coverage) {
-    if (!has_counters(coverage)) {
+    if (!coverage.measures_reach()) {
         return "";
     }
     const std::vector<LineCoverage> rows = coverage.lines();

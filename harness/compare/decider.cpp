@@ -5,6 +5,7 @@
 
 #include <fmt/format.h>
 
+#include "harness/compare/capabilities.hpp"
 #include "harness/report/words.hpp"
 
 namespace squall::harness::compare {
@@ -47,11 +48,34 @@ bool of_service(const Confirmation& each) {
 }
 
 bool proved(const Confirmation& each) {
-    return of_service(each) ? convicts(each.around, each.alpha_around)
-                            : each.patch_again > 0 && each.base_failed == 0 && each.base_runs > 0;
+    return of_service(each)
+               ? convicts(each.around, each.alpha_around)
+               : each.patch_again >= each.again_min && each.base_failed == 0 && each.base_runs > 0;
+}
+
+/// A patch may fix stale reads by making followers refuse. Such a loss is therefore judged last.
+bool of_followers(const std::string& check) {
+    const Capability* capability = find_capability(check);
+    return capability != nullptr && capability->fault.empty();
+}
+
+std::string loss_words(const Confirmation& each, const Capability& capability) {
+    return fmt::format(
+        "{}: on a healthy cluster, {} worked only on the base in {} of {} pairs, and only with the "
+        "patch in {}",
+        each.check,
+        capability.words,
+        each.around.against,
+        each.around_runs,
+        each.around.opposite);
 }
 
 std::string proof_words(const Confirmation& each) {
+    if (const Capability* capability = find_capability(each.check)) {
+        return fmt::format("{}; if that is intended, add --allow-loss {}",
+                           loss_words(each, *capability),
+                           each.check);
+    }
     if (of_service(each)) {
         return fmt::format(
             "{}: the patch failed a plan {}; among similar plans, only the patch fails {} of {}, "
@@ -136,6 +160,17 @@ bool worth_going_on(const Confirmation& so_far, std::uint64_t least, std::uint64
             log_evidence(so_far.around) > std::log(suspicious));
 }
 
+bool loss_is_open(const Confirmation& so_far) {
+    return so_far.around_runs - so_far.around.against <= 1 + so_far.around.against / 3 &&
+           !proved(so_far);
+}
+
+bool Decider::watches_loss(const std::string& capability) const {
+    const bool may_be_fix = of_followers(capability) && log_evidence(turned(total().safety)) > 1;
+    return !may_be_fix && !convicted_by(capability) &&
+           std::ranges::count(options_.allowed_losses, capability) == 0;
+}
+
 double Decider::alpha_of_next_around() const {
     return alpha_of_test() / std::exp2(1 + std::ranges::count_if(confirmations_, of_service));
 }
@@ -153,12 +188,15 @@ void Decider::add(const PairOutcome& pair) {
     for (const std::string& each : pair.patch.deviations) {
         ++deviations_[each].patch;
     }
+    groups_.add(pair);
     // What a run of the base shows, it shows whatever became of the other run.
     for (const FindingKind kind : {FindingKind::safety, FindingKind::service}) {
         const std::vector<std::string>& base = pair.base.findings(kind);
         const std::vector<std::string>& patch = pair.patch.findings(kind);
         base_failed_.insert(base.begin(), base.end());
-        patch_failed_.insert(patch.begin(), patch.end());
+        if (!pair.by_groups && !pair.patch.quarantined()) {
+            patch_failed_.insert(patch.begin(), patch.end());
+        }
     }
     if (!pair.base.judged || !pair.patch.judged) {
         ++tally.undecided;
@@ -189,6 +227,9 @@ void Decider::add(const PairOutcome& pair) {
 }
 
 std::optional<std::string> Decider::suspicious(const PairOutcome& pair) const {
+    if (pair.by_groups || pair.patch.quarantined()) {
+        return std::nullopt;
+    }
     for (const FindingKind kind : {FindingKind::safety, FindingKind::service}) {
         // Of service a first failure may have been chance.
         const std::ptrdiff_t enough = kind == FindingKind::safety ? 1 : service_looks;
@@ -212,14 +253,24 @@ void Decider::add(const Confirmation& confirmation) {
 }
 
 std::vector<std::string> Decider::proofs() const {
-    std::vector<std::string> found;
+    std::vector<std::string> found = groups_.proofs();
     for (const Confirmation& each : confirmations_) {
         // Chance may have made the base fail service, too: the test has reckoned with that.
-        if (proved(each) && (of_service(each) || !base_has(each.check))) {
+        if (proved(each) && !of_followers(each.check) &&
+            (of_service(each) || !base_has(each.check))) {
             found.push_back(proof_words(each));
         }
     }
     return found;
+}
+
+void Decider::add_follower_losses(Decision& good, Decision& bad) const {
+    const bool fix = convicts(turned(total().safety), alpha_of_test());
+    for (const Confirmation& each : confirmations_) {
+        if (of_followers(each.check) && proved(each)) {
+            (fix ? good : bad).reasons.push_back(proof_words(each));
+        }
+    }
 }
 
 /// Of a check that the patch alone failed, which is no proof yet.
@@ -231,6 +282,11 @@ std::string Decider::unsettled_words(const std::string& check) const {
             return check +
                    ": the patch failed this check, but it was inconclusive in every run of the "
                    "base";
+        }
+        if (each.check == check && !of_service(each) && each.patch_again > 0) {
+            return check +
+                   ": only the patch failed this check, but too rarely for a base with failures of "
+                   "its own; raise --budget";
         }
         failed += each.check == check ? each.around_failed : 0;
         runs += each.check == check ? each.around_runs : 0;
@@ -249,9 +305,9 @@ std::string Decider::unsettled_words(const std::string& check) const {
 
 /// What the patch failed is no difference where the base fails it as well.
 std::vector<std::string> Decider::shared_failures() const {
-    std::vector<std::string> shared;
+    std::vector<std::string> shared = groups_.notes();
     for (const std::string& check : patch_failed_) {
-        if (base_has(check)) {
+        if (base_has(check) && groups_.rows().empty()) {
             shared.push_back(check + ": the patch failed this check, and so did the base");
         }
     }
@@ -303,11 +359,19 @@ std::vector<std::string> Decider::too_few_pairs(const Tally& simulated, const Ta
 }
 
 std::vector<std::string> Decider::open_questions() const {
-    std::vector<std::string> open;
+    std::vector<std::string> open = groups_.doubts();
     for (const std::string& check : patch_failed_) {
         // What the base has, too, is for the tests.
         if (!base_has(check) && !convicted_by(check)) {
             open.push_back(unsettled_words(check));
+        }
+    }
+    for (const Confirmation& each : confirmations_) {
+        const Capability* capability = find_capability(each.check);
+        if (capability != nullptr && each.around.against > 0 &&
+            each.around_failed == each.around_runs && loss_is_open(each) &&
+            watches_loss(each.check)) {
+            open.push_back(loss_words(each, *capability) + ", which is not proof; raise --budget");
         }
     }
     for (const std::string& check : patch_unpaired_) {
@@ -346,6 +410,11 @@ std::vector<std::string> Decider::open_questions() const {
 }
 
 bool Decider::convicted_by(const std::string& check) const {
+    for (const auto& [name, row] : groups_.rows()) {
+        if (row.check == check && groups_.blames(name)) {
+            return true;
+        }
+    }
     return std::ranges::any_of(confirmations_, [&](const Confirmation& each) {
         return each.check == check && proved(each) && (of_service(each) || !base_has(check));
     });
@@ -372,6 +441,7 @@ Decision Decider::decision(const std::string& cut_short) const {
     };
     test("safety", all.safety);
     test("liveness", all.service);
+    add_follower_losses(good, bad);
     if (!bad.reasons.empty()) {
         bad.reasons.insert(bad.reasons.end(), good.reasons.begin(), good.reasons.end());
         return bad;

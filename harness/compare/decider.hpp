@@ -6,7 +6,8 @@
 // failed the same check: neither in its pairs nor around the plan in question. A *service* failure
 // is chance as well as fault, and is judged by sequential tests: one over all pairs, and one over
 // fresh pairs around the plan that failed, where a rare fault shows often. A safety failure that
-// the base has, too, is judged by the former.
+// the base has, too, is judged by the former, and by its group. Hosts are judged only by groups and
+// over all pairs.
 #pragma once
 
 #include <array>
@@ -17,6 +18,7 @@
 #include <string>
 #include <vector>
 
+#include "harness/compare/group_tally.hpp"
 #include "harness/compare/pair_outcome.hpp"
 #include "harness/compare/sequential_test.hpp"
 #include "harness/tier.hpp"
@@ -29,6 +31,7 @@ inline constexpr std::uint64_t real_runs_min = 10;
 struct DeciderOptions {
     double alpha = 0.01;  ///< Of saying wrongly that a side fails more often, over all tests.
     double power = 0.95;  ///< For what could have been seen.
+    std::vector<std::string> allowed_losses = {};  ///< Capabilities that the patch may remove.
 };
 
 /// A failure of the patch, looked into.
@@ -44,6 +47,7 @@ struct Confirmation {
     Discordant around{};  ///< Of the same runs, in pairs: the patch alone failed, the base alone.
     /// Of a service failure: the error rate that its test may have. From `alpha_of_next_around`.
     double alpha_around = 0;
+    std::uint64_t again_min = 1;  ///< The repeats that prove a safety failure.
 };
 
 /// Tells a confirmation of a pair around the plan in question.
@@ -54,6 +58,10 @@ void add_around(Confirmation& confirmation, bool patch_failed, bool base_failed)
 [[nodiscard]] bool worth_going_on(const Confirmation& so_far,
                                   std::uint64_t least,
                                   std::uint64_t most);
+
+/// Whether more pairs may prove that a capability is lost. About three in four must show the loss,
+/// so that something which only works less often is no failure.
+[[nodiscard]] bool loss_is_open(const Confirmation& so_far);
 
 struct Tally {
     std::uint64_t pairs = 0;      ///< Judged on both sides.
@@ -104,7 +112,7 @@ struct Sight {
 
 class Decider {
   public:
-    explicit Decider(const DeciderOptions& options = {}) : options_(options) {}
+    explicit Decider(DeciderOptions options = {}) : options_(std::move(options)) {}
 
     /// Whether the simulator runs all that the patch changes. If not, its pairs acquit nobody.
     void set_simulated(bool simulated) { simulated_ = simulated; }
@@ -120,8 +128,14 @@ class Decider {
 
     void add(const Confirmation& confirmation);
 
+    /// Whether a loss of this capability is neither allowed nor proven.
+    [[nodiscard]] bool watches_loss(const std::string& capability) const;
+
     /// Takes a run outside the pairs. A safety failure that only the patch has prevents a pass.
     void add_unpaired(const SideOutcome& run, bool patch) {
+        if (patch && run.quarantined()) {
+            return;
+        }
         (patch ? patch_unpaired_ : base_unpaired_).insert(run.safety.begin(), run.safety.end());
     }
 
@@ -148,6 +162,12 @@ class Decider {
         return deviations_;
     }
 
+    [[nodiscard]] GroupTally& groups() { return groups_; }
+
+    [[nodiscard]] const GroupTally& groups() const { return groups_; }
+
+    [[nodiscard]] bool base_has_failures() const { return !base_failed_.empty(); }
+
     [[nodiscard]] Sight sight(Tier tier) const;
 
     [[nodiscard]] const DeciderOptions& options() const { return options_; }
@@ -165,6 +185,7 @@ class Decider {
     }
 
     [[nodiscard]] std::vector<std::string> proofs() const;
+    void add_follower_losses(Decision& good, Decision& bad) const;
     [[nodiscard]] std::vector<std::string> open_questions() const;
     [[nodiscard]] std::vector<std::string> too_few_pairs(const Tally& simulated,
                                                          const Tally& real) const;
@@ -173,6 +194,7 @@ class Decider {
     [[nodiscard]] std::vector<std::string> shared_failures() const;
 
     DeciderOptions options_;
+    GroupTally groups_{alpha_of_test()};
     bool simulated_ = true;
     std::vector<std::string> gaps_;
     std::uint64_t patch_unfit_ = 0;  ///< Runs on processes in which only the base could be judged.

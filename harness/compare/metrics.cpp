@@ -2,9 +2,11 @@
 
 #include <algorithm>
 #include <map>
+#include <set>
 #include <utility>
 #include <vector>
 
+#include "harness/compare/capabilities.hpp"
 #include "history/notes.hpp"
 #include "history/operation.hpp"
 
@@ -68,6 +70,29 @@ double uncovered(std::vector<Interval> intervals, const Interval& phase) {
     return history::to_seconds(missing);
 }
 
+/// Counts the terms that had a candidate. Without traces, only a new leader shows an election.
+std::optional<double> elections_in(const RunRecord& record,
+                                   std::span<const checker::TraceRecord> traces) {
+    std::set<std::uint64_t> terms;
+    for (const checker::TraceRecord& event : traces) {
+        const auto* role = std::get_if<checker::TraceRole>(&event.body);
+        if (role != nullptr && (role->role == "candidate" || role->role == "leader")) {
+            terms.insert(role->term);
+        }
+    }
+    if (terms.empty() && !record.leader_changes) {
+        return std::nullopt;
+    }
+    return static_cast<double>(terms.empty() ? *record.leader_changes + 1 : terms.size());
+}
+
+std::optional<double> percent_completed(const CapabilityUse& use) {
+    if (use.attempts == 0) {
+        return std::nullopt;
+    }
+    return 100 * static_cast<double>(use.completed) / static_cast<double>(use.attempts);
+}
+
 }  // namespace
 
 Measured measure(const RunRecord& record,
@@ -104,12 +129,18 @@ Measured measure(const RunRecord& record,
         // Silence must not look like lower latency.
         measured[5] = 100 * static_cast<double>(unanswered) / static_cast<double>(asked);
     }
+    measured[7] = elections_in(record, traces);
+    measured[8] = percent_completed(transfers_in(record, traces));
+    measured[9] = percent_completed(member_changes_in(record));
     if (facts != nullptr) {
         if (served > 0) {
             measured[3] = static_cast<double>(facts->messages) / operations;
             measured[4] = static_cast<double>(facts->payload_bytes) / operations;
         }
-        measured[6] =
+        if (served > 0 && facts->syncs) {
+            measured[6] = static_cast<double>(*facts->syncs) / operations;
+        }
+        measured.back() =
             history::to_seconds(facts->processor_time) * 1e3 / history::to_seconds(record.elapsed);
     }
     return measured;

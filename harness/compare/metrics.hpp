@@ -19,13 +19,17 @@ struct Metric {
     bool more_is_better = false;
 };
 
-inline constexpr std::array<Metric, 7> metrics{{
+inline constexpr std::array<Metric, 11> metrics{{
     {"operations served", "1/s", true},
     {"latency of operations", "ms", false},
     {"time without a leader", "% of the run", false},
     {"messages between nodes", "per operation", false},
     {"payload between nodes", "bytes per operation", false},
     {"operations without a response", "% of all", false},
+    {"syncs", "per operation", false},
+    {"elections", "per run", false},
+    {"completed leadership transfers", "% of requests", true},
+    {"completed membership changes", "% of requests", true},
     {"processor time", "ms per simulated second", false},
 }};
 
@@ -37,6 +41,7 @@ struct SimulatorFacts {
     std::uint64_t messages = 0;
     std::uint64_t payload_bytes = 0;
     std::chrono::nanoseconds processor_time{};
+    std::optional<std::uint64_t> syncs = {};
 };
 
 /// Of the main phase. A leader counts from the moment at which its trace says so until it says

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "checker/catalogue.hpp"
+#include "harness/compare/capabilities.hpp"
 #include "harness/judge/trial_verdict.hpp"
 #include "harness/report/words.hpp"
 #include "harness/tier.hpp"
@@ -14,8 +15,14 @@ const char* word_of(Tier tier) {
 }
 
 FindingKind kind_of(const std::string& check) {
-    return check == never_ended || checker::is_of_service(check) ? FindingKind::service
-                                                                 : FindingKind::safety;
+    return check == never_ended || find_capability(check) != nullptr ||
+                   checker::is_of_service(check)
+               ? FindingKind::service
+               : FindingKind::safety;
+}
+
+bool SideOutcome::quarantined() const {
+    return !groups.empty() && std::ranges::count(groups, "", &FailedGroup::quarantine) == 0;
 }
 
 bool failed(const SideOutcome& side, const std::string& check) {

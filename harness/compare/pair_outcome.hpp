@@ -22,12 +22,23 @@ enum class FindingKind : std::uint8_t { safety, service };
 /// The run did not come to its end in the simulator; not a name that a check has.
 inline constexpr const char* never_ended = "run-ends";
 
+/// A failure as a search groups it (triage/symptom.hpp).
+struct FailedGroup {
+    std::string name;
+    std::string check;
+    std::string quarantine = {};  ///< The reason of its entry; empty if it has none.
+};
+
 struct SideOutcome {
     bool judged = false;                    ///< Valid or invalid; neither *unknown* nor *void*.
     std::string problem;                    ///< Why it was not; empty when it was.
     std::vector<std::string> safety;        ///< Names of the checks that are invalid.
     std::vector<std::string> service;       ///< The same.
     std::vector<std::string> deviations{};  ///< Those of all checks; they decide nothing.
+    std::vector<FailedGroup> groups{};
+
+    /// Returns whether the run failed, and only in quarantined ways.
+    [[nodiscard]] bool quarantined() const;
 
     [[nodiscard]] const std::vector<std::string>& findings(FindingKind kind) const {
         return kind == FindingKind::safety ? safety : service;
@@ -50,7 +61,9 @@ struct PairOutcome {
     SideOutcome base;
     SideOutcome patch;
     BaseRun base_run = BaseRun::planned;  ///< With `none`, the patch must have passed.
-    bool reached = true;  ///< The patch's run executed changed code; see RunCoverage.
+    bool reached = true;                  ///< False if counters show that no changed code ran.
+    /// Only GroupTally judges its failures. Our own Raft has no known defects, but hosts do.
+    bool by_groups = false;
 };
 
 }  // namespace squall::harness::compare

@@ -68,6 +68,7 @@ Json head_of(const RecordedRun& run) {
             {"exits", std::move(exits)},
             {"checks", std::move(checks)},
             {"rules", std::move(rules)},
+            {"syncs", run.syncs.value_or(0)},
             {"messages", run.traffic.messages},
             {"payload_bytes", run.traffic.payload_bytes}};
 }
@@ -115,6 +116,9 @@ void read_head(const Json& head, RecordedRun& run) {
     const Json rules = head.value("rules", Json::object());
     for (const auto& [rule, missing] : rules.items()) {
         run.record.rules.push_back({rule, missing.get<std::string>()});
+    }
+    if (head.contains("syncs")) {
+        run.syncs = head.at("syncs").get<std::uint64_t>();
     }
     run.traffic.messages = head.at("messages").get<std::uint64_t>();
     run.traffic.payload_bytes = head.at("payload_bytes").get<std::uint64_t>();

@@ -4,6 +4,7 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <span>
 #include <string>
 #include <string_view>
@@ -30,6 +31,7 @@ struct RecordedRun {
     RunRecord record;
     std::vector<checker::TraceRecord> traces;
     Traffic traffic;
+    std::optional<std::uint64_t> syncs = {};  ///< Older simulators count none.
 };
 
 [[nodiscard]] std::string encode(const RecordedRun& run);

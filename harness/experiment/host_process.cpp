@@ -56,7 +56,9 @@ class HostProcess::Process {
     std::unique_ptr<os::Child> child_;
 };
 
-HostProcess::HostProcess(std::vector<std::string> command, history::Duration patience)
+HostProcess::HostProcess(std::vector<std::string> command,
+                         history::Duration patience,
+                         std::map<std::string, std::string> environment)
     : command_(std::move(command)), patience_(patience) {
     if (os::find_program(command_.front(), ".").empty()) {
         throw Failure(fmt::format(
@@ -73,6 +75,7 @@ HostProcess::HostProcess(std::vector<std::string> command, history::Duration pat
             os::Command{.program = command_.front(),
                         .arguments = {command_.begin() + 1, command_.end()},
                         .log_file = "/dev/null",
+                        .environment = std::move(environment),
                         .input = own_reader_.number(),
                         .output = output.number(),
                         .errors = errors.number()});
@@ -100,6 +103,11 @@ HostProcess::HostProcess(std::vector<std::string> command, history::Duration pat
 HostProcess::~HostProcess() {
     to_host_ = os::Descriptor();
     process_->child().wait(wait_slice);
+}
+
+void HostProcess::finish() {
+    to_host_ = os::Descriptor();
+    process_->child().wait(std::chrono::ceil<std::chrono::milliseconds>(patience_));
 }
 
 void HostProcess::send(std::string_view lines) {

@@ -4,6 +4,7 @@
 
 #include <array>
 #include <chrono>
+#include <map>
 #include <memory>
 #include <string>
 #include <vector>
@@ -17,9 +18,14 @@ namespace squall::harness::experiment {
 class HostProcess final : public lockstep::Host {
   public:
     /// Starts and greets it. `patience` bounds each step. Throws Failure.
-    HostProcess(std::vector<std::string> command, history::Duration patience);
+    HostProcess(std::vector<std::string> command,
+                history::Duration patience,
+                std::map<std::string, std::string> environment = {});
     /// Lets the host exit by itself for a moment, so that profilers can write their files.
     ~HostProcess() override;
+
+    /// Ends the input, and gives the host the time of a step to write its coverage and exit.
+    void finish();
 
     void send(std::string_view lines) override;
     [[nodiscard]] std::string_view receive() override;

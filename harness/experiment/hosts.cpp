@@ -61,8 +61,11 @@ std::unique_ptr<HostProcess> Hosts::take(const Plan& plan) {
     return std::make_unique<HostProcess>(plan.program, plan.start_bound);
 }
 
-SimulatedRun Hosts::run(const Plan& plan, const JudgeOptions& options, SelfCheck when) {
-    SimulatedRun done = run_once(plan, options, when);
+SimulatedRun Hosts::run(const Plan& plan,
+                        const JudgeOptions& options,
+                        SelfCheck when,
+                        const std::map<std::string, std::string>& environment) {
+    SimulatedRun done = run_once(plan, options, when, environment);
     if (when != SelfCheck::sampled || done.results.verdict != RunVerdict::invalid ||
         is_unrepeatable(done.results)) {
         return done;
@@ -83,8 +86,14 @@ SimulatedRun Hosts::run(const Plan& plan, const JudgeOptions& options, SelfCheck
     return done;
 }
 
-SimulatedRun Hosts::run_once(Plan plan, const JudgeOptions& options, SelfCheck when) {
-    std::unique_ptr<HostProcess> host = take(plan);
+SimulatedRun Hosts::run_once(Plan plan,
+                             const JudgeOptions& options,
+                             SelfCheck when,
+                             const std::map<std::string, std::string>& environment) {
+    std::unique_ptr<HostProcess> host =
+        environment.empty()
+            ? take(plan)
+            : std::make_unique<HostProcess>(plan.program, plan.start_bound, environment);
     if (std::ranges::count(host->offer().workloads, plan.workload) == 0) {
         throw Failure(fmt::format("{} does not offer the workload {}, but only {}",
                                   plan.program.front(),
@@ -118,8 +127,9 @@ SimulatedRun Hosts::run_once(Plan plan, const JudgeOptions& options, SelfCheck w
     done.results = judge(record, options);
     const bool thorough = !checked_.exchange(true) || when == SelfCheck::always;
     const bool sampled =
-        done.results.verdict == RunVerdict::invalid || plan.seed % checked_every == 0;
-    if (!session.failed && (thorough || (sampled && when == SelfCheck::sampled))) {
+        (when == SelfCheck::sampled && done.results.verdict == RunVerdict::invalid) ||
+        (when != SelfCheck::first_run && plan.seed % checked_every == 0);
+    if (!session.failed && (thorough || sampled)) {
         record.wiring_checks.push_back(
             check_determinism(plan, session.transcript, thorough ? thorough_repeats : 1));
         done.results = judge(record, options);
@@ -127,8 +137,10 @@ SimulatedRun Hosts::run_once(Plan plan, const JudgeOptions& options, SelfCheck w
     if (when == SelfCheck::always || done.results.verdict != RunVerdict::valid) {
         done.simulation.files = session.transcript.files(host->hello_ok());
     }
-    // After a panic, the state that the nodes share may be damaged.
-    if (!session.failed && record.unplanned_exits.empty()) {
+    if (!session.failed && !environment.empty()) {
+        host->finish();
+    } else if (!session.failed && record.unplanned_exits.empty()) {
+        // After a panic, the state that the nodes share may be damaged.
         const std::scoped_lock lock(mutex_);
         idle_.push_back(std::move(host));
     }

@@ -3,8 +3,10 @@
 #pragma once
 
 #include <atomic>
+#include <map>
 #include <memory>
 #include <mutex>
+#include <string>
 #include <vector>
 
 #include "harness/experiment/simulated_run.hpp"
@@ -17,7 +19,8 @@ class HostProcess;
 /// When a run gets the determinism check, which takes as long as the run and a new process.
 enum class SelfCheck : std::uint8_t {
     first_run,  ///< Only the first one on these hosts, as in shrinking.
-    sampled,    ///< Also every hundredth seed and every failure.
+    periodic,   ///< Also every hundredth seed.
+    sampled,    ///< Also every failure.
     always
 };
 
@@ -27,11 +30,18 @@ class Hosts {
     ~Hosts();
 
     /// Runs and judges a hosted plan, with traces and messages. Allows concurrent calls. Throws
-    /// Failure if the host cannot be started, or does not offer what the plan needs.
-    [[nodiscard]] SimulatedRun run(const Plan& plan, const JudgeOptions& options, SelfCheck when);
+    /// Failure if the host cannot be started, or does not offer what the plan needs. With an
+    /// `environment`, the run gets a process of its own, which has ended when the call returns.
+    [[nodiscard]] SimulatedRun run(const Plan& plan,
+                                   const JudgeOptions& options,
+                                   SelfCheck when,
+                                   const std::map<std::string, std::string>& environment = {});
 
   private:
-    [[nodiscard]] SimulatedRun run_once(Plan plan, const JudgeOptions& options, SelfCheck when);
+    [[nodiscard]] SimulatedRun run_once(Plan plan,
+                                        const JudgeOptions& options,
+                                        SelfCheck when,
+                                        const std::map<std::string, std::string>& environment = {});
     [[nodiscard]] std::unique_ptr<HostProcess> take(const Plan& plan);
 
     std::mutex mutex_;  ///< Guards `idle_`.

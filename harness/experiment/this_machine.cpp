@@ -142,6 +142,12 @@ std::vector<std::string> shipped_hosts() {
     return names;
 }
 
+std::string host_build_script(const std::string& name) {
+    return std::ranges::count(shipped_hosts(), name) == 0
+               ? ""
+               : std::filesystem::absolute(folder_of_hosts() / name / "build").string();
+}
+
 std::uint64_t fresh_seed(const request::Request& request) {
     return request.has("seed") ? std::stoull(request.text("seed")) : std::random_device{}();
 }

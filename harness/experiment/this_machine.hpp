@@ -16,6 +16,9 @@ namespace squall::harness::experiment {
 /// Returns the names of the hosts that come with Squall, such as etcd-raft.
 [[nodiscard]] std::vector<std::string> shipped_hosts();
 
+/// Returns the script that builds a shipped host, or an empty string for any other name.
+[[nodiscard]] std::string host_build_script(const std::string& name);
+
 /// Returns the request's seed, or a random one that is short enough to be typed again.
 [[nodiscard]] std::uint64_t fresh_seed(const request::Request& request = {});
 

@@ -1,4 +1,5 @@
 squall_library(squall_harness_search WARM UNIT runs SOURCES
+  avoidance.cpp
   bursts.cpp
   features.cpp
   implied_traces.cpp

@@ -63,6 +63,7 @@ Observation observe(Method method,
     Observation seen;
     seen.features = exercised_features(results, traces);
     const Plan& plan = record.plan;
+    seen.ingredients = ingredients_of(plan);
     if (method != Method::swarm) {
         seen.plan = std::make_shared<const Plan>(plan);
         const Time origin = main_phase_start(record);
@@ -194,18 +195,24 @@ Proposal Search::propose(std::uint64_t number) const {
         Draws draws(seed, "search/branch");
         return {point->method, branch(*point->plan, point->moment, options_.scope, draws)};
     }
-    Plan plan = options_.swarm(seed);
+    const SkipRates& rates = skip_rates_.at(number % lag);
     if (is_swarm_turn(number)) {
-        return {Method::swarm, std::move(plan)};
+        return {Method::swarm, plan_avoiding(rates, seed, options_.swarm)};
     }
-    return {Method::short_plan, short_plan(std::move(plan), options_.scope)};
+    const auto plan_of = [this](std::uint64_t drawn) {
+        return short_plan(options_.swarm(drawn), options_.scope);
+    };
+    return {Method::short_plan, plan_avoiding(rates, seed, plan_of)};
 }
 
 void Search::tell(const Observation& seen) {
     const std::uint64_t number = told_++ + lag;
     Draws draws(options_.seed + number, "search/choice");
     pairs_.add(seen.features);
-    if (seen.plan) {
+    avoidance_.add(seen.ingredients, seen.failed);
+    skip_rates_.at(number % lag) = avoidance_.rates();
+    // A branch of a failed run would mostly repeat its failure.
+    if (seen.plan && !seen.failed) {
         rare_.add(seen.plan, seen.moments, draws);
         // A difference is a better guide than a changed line that merely ran.
         if (seen.differs && !std::exchange(differs_, true)) {

@@ -17,6 +17,7 @@
 #include "harness/plan/draws.hpp"
 #include "harness/run/node_message.hpp"
 #include "harness/run/record.hpp"
+#include "harness/search/avoidance.hpp"
 #include "harness/search/features.hpp"
 #include "harness/search/states.hpp"
 
@@ -40,6 +41,9 @@ struct Observation {
     std::vector<Moment> changes;  ///< See `mark_change`.
     bool differs = false;         ///< `changes` begin at a known difference.
     FeatureSet features;
+    std::set<std::string> ingredients;
+    /// Set by a caller that continues after failures. The search then avoids similar plans.
+    bool failed = false;
 };
 
 /// `traces` must be in the order of their times.
@@ -125,6 +129,8 @@ class Search {
     bool differs_ = false;  ///< Then `changed_` has only points at differences.
     PairCoverage pairs_;
     std::array<std::optional<Point>, lag> next_{};  ///< By plan number modulo `lag`.
+    Avoidance avoidance_;
+    std::array<SkipRates, lag> skip_rates_{};  ///< Indexed like `next_`.
     std::uint64_t told_ = 0;
 };
 

@@ -66,6 +66,7 @@ class Driver {
         simulation_.messages = messages_.take();
         simulation_.messages_sent = cluster_->traffic().messages;
         simulation_.payload_bytes = cluster_->traffic().payload_bytes;
+        simulation_.syncs = cluster_->syncs();
         return std::move(simulation_);
     }
 

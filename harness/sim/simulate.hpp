@@ -39,6 +39,7 @@ struct Simulation {
     std::uint64_t core_steps = 0;              ///< Batches of input that the Raft cores handled.
     std::uint64_t messages_sent = 0;           ///< That nodes sent one another.
     std::uint64_t payload_bytes = 0;           ///< Of the commands and snapshot chunks in them.
+    std::uint64_t syncs = 0;                   ///< Of all nodes.
     std::uint64_t digest = 0;                  ///< Of a host's output.
     /// Further files of the run's directory, by their relative paths.
     std::map<std::string, std::string> files;

@@ -336,6 +336,18 @@ std::uint64_t size_of(const std::string& what, const std::string& text) {
     return *size;
 }
 
+std::vector<Quarantine> read_quarantine_file(const std::string& text, const std::string& name) {
+    const TomlNode tree = parse_toml(text, name);
+    TomlFields root(tree, name, "");
+    SuiteFile file;
+    read_format_version(root, "squall_suite", 1);
+    read_quarantine(root, file);
+    if (root.find("matrix") == nullptr) {
+        root.finish();
+    }
+    return std::move(file.quarantine);
+}
+
 SuiteFile read_suite(const std::string& text, const std::string& name, const Context& context) {
     if (text.size() > limits::file_bytes_max) {
         throw UsageError(

@@ -120,4 +120,8 @@ struct SuiteFile {
                                    const std::string& name,
                                    const Context& context);
 
+/// Reads the entries of a suite file, or of a file that has nothing else. Throws UsageError.
+[[nodiscard]] std::vector<Quarantine> read_quarantine_file(const std::string& text,
+                                                           const std::string& name);
+
 }  // namespace squall::harness::suite

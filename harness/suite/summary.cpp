@@ -8,10 +8,10 @@
 #include <fmt/ranges.h>
 #include <nlohmann/json.hpp>
 
-#include "checker/catalogue.hpp"
 #include "harness/exit_code.hpp"
 #include "harness/suite/cell_course.hpp"
 #include "harness/triage/group_names.hpp"
+#include "harness/triage/symptom.hpp"
 
 namespace squall::harness::suite {
 namespace {
@@ -21,6 +21,7 @@ using store::AttemptState;
 using store::CellRow;
 using store::CellState;
 using store::FailureRow;
+using triage::harms_consistency;
 
 std::vector<CellLine> cell_lines(const SuitePast& past) {
     std::vector<CellLine> lines;
@@ -130,11 +131,6 @@ std::set<std::string> other_violations(const std::vector<Quarantine>& quarantine
     return checks;
 }
 
-bool harms_consistency(const std::string& check) {
-    const checker::CheckEntry* entry = checker::find_check(check);
-    return entry != nullptr && entry->severity && *entry->severity < checker::Severity::crash;
-}
-
 /// Quarantine excuses a cell's failures, but not its undecided seeds or a void last attempt.
 /// Coverage is not required, because failures end a cell early.
 void excuse_failures(const SuitePast& past, const std::string& why, CellLine& cell) {
@@ -181,9 +177,13 @@ std::string quarantine_of(const std::vector<Quarantine>& quarantine,
                           const store::NewFailure& failure,
                           const std::string& today) {
     const triage::GroupNames names = triage::names_of(failure);
+    const auto evidence = nlohmann::json::parse(failure.evidence, nullptr, false);
+    const bool grouped = evidence.contains("group") && evidence.at("group").is_string();
+    const std::string group = grouped ? evidence.at("group").get<std::string>() : names.today;
     for (const Quarantine& entry : quarantine) {
         if (applies_to(entry, cell, today) && matches(entry.check, failure.check) &&
             (matches(entry.signature, names.today) || matches(entry.signature, names.former) ||
+             matches(entry.signature, group) ||
              triage::tells_of(entry.signature, failure.check, names.today))) {
             return entry.reason;
         }

@@ -7,10 +7,12 @@ squall_library(
           group_names.cpp
           groups.cpp
           headline.cpp
+          outage.cpp
           reigns.cpp
           sentences.cpp
           service_view.cpp
           states.cpp
+          symptom.cpp
           trace_view.cpp
           unheard.cpp
           votes.cpp

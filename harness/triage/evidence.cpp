@@ -64,20 +64,6 @@ bool is_later_check(const Check& check) {
     return check.detector == "messages";
 }
 
-const Check* nearest_violation(const Results& results) {
-    const auto rank = [](const Check& check) {
-        return std::pair(is_later_check(check), checker::distance_from_cause(check.name));
-    };
-    const Check* nearest = nullptr;
-    for (const Check& check : results.checks) {
-        if (check.verdict == Verdict::invalid &&
-            (nearest == nullptr || rank(check) < rank(*nearest))) {
-            nearest = &check;
-        }
-    }
-    return nearest;
-}
-
 /// In which way the property was violated; empty where its name says all.
 std::string way_of(const Check& violation) {
     const checker::CheckEntry* entry = checker::find_check(violation.name);
@@ -103,6 +89,20 @@ std::vector<std::string> faults_of(const Plan& plan) {
 }
 
 }  // namespace
+
+const Check* nearest_violation(const Results& results) {
+    const auto rank = [](const Check& check) {
+        return std::pair(is_later_check(check), checker::distance_from_cause(check.name));
+    };
+    const Check* nearest = nullptr;
+    for (const Check& check : results.checks) {
+        if (check.verdict == Verdict::invalid &&
+            (nearest == nullptr || rank(check) < rank(*nearest))) {
+            nearest = &check;
+        }
+    }
+    return nearest;
+}
 
 std::string shape_of(const std::string& sentence) {
     constexpr std::size_t shape_max = 160;
@@ -182,14 +182,17 @@ std::string words_of_faults(const Evidence& evidence) {
     return evidence.faults.empty() ? "none" : fmt::format("{}", fmt::join(evidence.faults, "+"));
 }
 
-std::string to_json(const Evidence& evidence) {
-    return nlohmann::ordered_json{{"property", evidence.property},
-                                  {"shape", evidence.shape},
-                                  {"sentence", evidence.sentence},
-                                  {"site", evidence.site},
-                                  {"state", evidence.state},
-                                  {"faults", evidence.faults}}
-        .dump();
+std::string to_json(const Evidence& evidence, const std::string& group) {
+    nlohmann::ordered_json json{{"property", evidence.property},
+                                {"shape", evidence.shape},
+                                {"sentence", evidence.sentence},
+                                {"site", evidence.site},
+                                {"state", evidence.state},
+                                {"faults", evidence.faults}};
+    if (!group.empty()) {
+        json["group"] = group;
+    }
+    return json.dump(-1, ' ', false, nlohmann::json::error_handler_t::replace);
 }
 
 }  // namespace squall::harness::triage

@@ -39,6 +39,9 @@ struct Evidence {
     friend bool operator==(const Evidence&, const Evidence&) = default;
 };
 
+/// Returns the violated check that the evidence describes, or null if there is none.
+[[nodiscard]] const checker::Check* nearest_violation(const Results& results);
+
 /// Of a run that failed, best of a shrunk one. `records`: per node in order; may be empty.
 /// `messages`: in the order of `sent`; only of a simulated run.
 [[nodiscard]] Evidence evidence_of(const Results& results,
@@ -56,7 +59,8 @@ struct Evidence {
 /// "kill+partition", or "none".
 [[nodiscard]] std::string words_of_faults(const Evidence& evidence);
 
-[[nodiscard]] std::string to_json(const Evidence& evidence);
+/// `group` is the name that a search gives the failure; quarantine entries may use it.
+[[nodiscard]] std::string to_json(const Evidence& evidence, const std::string& group = "");
 
 /// Names, numbers and hashes replaced by what they stand for; at most the first clause.
 [[nodiscard]] std::string shape_of(const std::string& sentence);

@@ -59,7 +59,8 @@ Recording run(const std::string& text) {
         line["processor_ns"] = processor_time_ns() - begun;
         compare::RecordedRun run{.record = std::move(simulation.record),
                                  .traces = std::move(simulation.traces),
-                                 .traffic = {simulation.messages_sent, simulation.payload_bytes}};
+                                 .traffic = {simulation.messages_sent, simulation.payload_bytes},
+                                 .syncs = simulation.syncs};
         recording.bytes = compare::encode(run);
         line["digest"] = compare::digest(recording.bytes);
     } catch (const std::exception& error) {

@@ -6,8 +6,10 @@ squall_library(
           counter_file.cpp
           course.cpp
           faults.cpp
+          host_coverage.cpp
           instrument.cpp
           judged.cpp
+          losses.cpp
           options.cpp
           patch_file.cpp
           processes.cpp

@@ -53,7 +53,10 @@ void confirm(CompareSession& session,
             campaign::until_violation(check, session.directory, &session.stop_requests);
         const campaign::Trial trial = side.run(tried, options);
         session.found.decider.add_unpaired(outcome_of(trial.results()), &side == &sides.patch);
-        return verdict_of(trial.results(), needed);
+        const TrialVerdict verdict = verdict_of(trial.results(), needed);
+        const bool other =
+            verdict == TrialVerdict::failed && !pair.group.empty() && !trial.shows(pair.group);
+        return other ? TrialVerdict::inconclusive : verdict;
     };
     const auto count_base = [&found](TrialVerdict verdict) {
         found.base_runs += verdict == TrialVerdict::inconclusive ? 0U : 1U;

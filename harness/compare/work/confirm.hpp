@@ -17,6 +17,7 @@ struct SideExecutors {
 struct PairResults {
     const Results& base;
     const Results& patch;
+    std::string group = {};  ///< If set, failures of other groups are inconclusive.
 };
 
 /// Runs the pair's `plan`, or plans around it if the executors are deterministic, on both sides,

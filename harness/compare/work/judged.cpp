@@ -43,18 +43,24 @@ JudgedRun judge_simulated(CompareRunner& runner, const SimulatedHead& head, cons
     run.results = judge(
         recorded.record,
         {.budget = campaign::short_run_budget, .version = experiment::version(), .command = "sim"});
-    const compare::SimulatorFacts facts{
-        recorded.traffic.messages, recorded.traffic.payload_bytes, head.processor_time};
+    const compare::SimulatorFacts facts{recorded.traffic.messages,
+                                        recorded.traffic.payload_bytes,
+                                        head.processor_time,
+                                        recorded.syncs};
     const compare::Measured measured = compare::measure(recorded.record, recorded.traces, &facts);
     run.simulation.record = std::move(recorded.record);
     run.simulation.traces = std::move(recorded.traces);
     return {campaign::Trial(std::move(run)), measured};
 }
 
-JudgedRun run_on_host(campaign::Executor& host, const Plan& plan) {
-    campaign::Trial trial = host.run(plan, {.self_check = experiment::SelfCheck::sampled});
+JudgedRun run_on_host(campaign::Executor& host,
+                      const Plan& plan,
+                      std::map<std::string, std::string> environment = {}) {
+    campaign::Trial trial = host.run(plan,
+                                     {.process = {.environment = std::move(environment)},
+                                      .self_check = experiment::SelfCheck::periodic});
     const sim::Simulation& run = *trial.simulation();
-    const compare::SimulatorFacts facts{run.messages_sent, run.payload_bytes, {}};
+    const compare::SimulatorFacts facts{run.messages_sent, run.payload_bytes, {}, run.syncs};
     compare::Measured measured = compare::measure(run.record, run.traces, &facts);
     measured.back().reset();  // The processor time of a host is not measured per run.
     return {std::move(trial), measured};
@@ -115,7 +121,8 @@ campaign::Trial RunnerExecutor::run(const Plan& plan, const campaign::TrialOptio
 JudgedPair simulate_pair(campaign::Executor& base,
                          campaign::Executor& patch,
                          compare::PairOutcome outcome,
-                         Plan plan) {
+                         Plan plan,
+                         const HostCoverage* host_coverage) {
     auto* base_runner = dynamic_cast<RunnerExecutor*>(&base);
     auto* patch_runner = dynamic_cast<RunnerExecutor*>(&patch);
     if (base_runner != nullptr && patch_runner != nullptr) {
@@ -131,13 +138,22 @@ JudgedPair simulate_pair(campaign::Executor& base,
         return pair;
     }
     JudgedRun base_run = run_on_host(base, plan);
-    JudgedRun patch_run = run_on_host(patch, plan);
+    std::optional<ProfileDirectory> counts;
+    JudgedRun patch_run = host_coverage == nullptr
+                              ? run_on_host(patch, plan)
+                              : run_on_host(patch, plan, counts.emplace().environment());
+    RunCoverage coverage = counts ? host_coverage->of_run(*counts) : RunCoverage();
+    outcome.reached = coverage.reached;
     outcome.identical = base_run.trial.simulation()->digest == patch_run.trial.simulation()->digest;
     outcome.base = compare::outcome_of(base_run.trial.results());
     outcome.patch = compare::outcome_of(patch_run.trial.results());
     const compare::Measured measured = patch_run.measured;
-    return {
-        std::move(outcome), std::move(plan), std::move(base_run), std::move(patch_run), measured};
+    return {std::move(outcome),
+            std::move(plan),
+            std::move(base_run),
+            std::move(patch_run),
+            measured,
+            std::move(coverage)};
 }
 
 void tell(const campaign::Trial& trial, compare::KeptFailure& failure) {

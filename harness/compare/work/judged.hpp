@@ -9,6 +9,7 @@
 #include "harness/compare/pair_outcome.hpp"
 #include "harness/compare/recorded_run.hpp"
 #include "harness/compare/work/counter_file.hpp"
+#include "harness/compare/work/host_coverage.hpp"
 #include "harness/compare/work/runner.hpp"
 #include "harness/judge/results.hpp"
 
@@ -68,7 +69,8 @@ struct JudgedPair {
 [[nodiscard]] JudgedPair simulate_pair(campaign::Executor& base,
                                        campaign::Executor& patch,
                                        compare::PairOutcome outcome,
-                                       Plan plan);
+                                       Plan plan,
+                                       const HostCoverage* host_coverage = nullptr);
 
 /// Gives the failure the cause and the story of a trial, after Trial::explain.
 void tell(const campaign::Trial& trial, compare::KeptFailure& failure);

@@ -5,12 +5,14 @@
 
 #include <fmt/format.h>
 
+#include "harness/compare/capabilities.hpp"
 #include "harness/compare/pair_plans.hpp"
 #include "harness/experiment/budget.hpp"
 #include "harness/experiment/called_as.hpp"
 #include "harness/experiment/this_machine.hpp"
 #include "harness/failure.hpp"
 #include "harness/shell_word.hpp"
+#include "harness/suggestion.hpp"
 #include "history/number_text.hpp"
 #include "history/text_input.hpp"
 
@@ -23,6 +25,9 @@ void check_revisions(const CompareOptions& options) {
         throw UsageError(options.base.empty()
                              ? "--base: is missing; name the revision that the patch was made for"
                              : "--patch: is missing; name a revision or a file");
+    }
+    if (!options.library_host.empty()) {
+        return;
     }
     if (options.has(Ability::command) && !options.plan.has("bin")) {
         throw UsageError("--bin: is missing; name the program that --build makes");
@@ -76,6 +81,10 @@ CompareOptions with_system(CompareOptions options) {
             machine.warn("--system: is ignored, because --like names the system");
         }
     }
+    if (!options.commands() && !options.plan.has("bin") &&
+        !experiment::host_build_script(options.system).empty()) {
+        options.library_host = std::exchange(options.system, host_system);
+    }
     request::Request asked = options.plan;
     asked.tier = options.tier == "sim" ? Tier::simulation : Tier::processes;
     if (options.system != CompareOptions().system) {
@@ -99,6 +108,15 @@ CompareOptions with_system(CompareOptions options) {
 
 void check_compare_options(const CompareOptions& options) {
     check_sides(options);
+    for (const std::string& name : options.allowed_losses) {
+        if (find_capability(name) == nullptr) {
+            std::vector<std::string> known(capabilities.size());
+            std::ranges::transform(capabilities, known.begin(), &Capability::name);
+            throw UsageError(fmt::format(R"(--allow-loss: there is no capability "{}"{})",
+                                         history::printable(name),
+                                         suggestion(name, known)));
+        }
+    }
     for (const request::Given& value : options.plan.values) {
         if (value.option->name == "ignore-check") {
             continue;
@@ -195,11 +213,17 @@ std::string compare_command_line(const CompareOptions& options, std::uint64_t se
         add("--patch-set", setting, "");
     }
     add("--build", options.build, "");
-    add("--system", options.system, usual.system);
+    add("--system",
+        options.library_host.empty() ? options.system : options.library_host,
+        usual.system);
+    for (const std::string& name : options.allowed_losses) {
+        add("--allow-loss", name, "");
+    }
     add("--budget", options.budget, usual.budget);
     add("--max-pairs", options.max_pairs ? std::to_string(*options.max_pairs) : "", "");
     add("--tier", options.tier, usual.tier);
     add("--faults", options.faults, usual.faults);
+    add("--quarantine", options.quarantine, "");
     if (options.alpha != usual.alpha) {
         line += fmt::format(" --alpha {}", options.alpha);
     }

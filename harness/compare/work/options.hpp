@@ -20,6 +20,9 @@ struct CompareOptions {
     std::vector<std::string> patch_settings;
     std::string build;  ///< For the shell, in the root of each revision of the user's repository.
     std::string system = "raft-node";
+    /// The shipped host that is built against each revision of its library; from `with_system`.
+    std::string library_host = {};
+    std::vector<std::string> allowed_losses = {};  ///< Names of capabilities.
     std::string budget = "10m";
     std::string shrink_budget = "1m";
     std::string tier = "both";
@@ -27,6 +30,7 @@ struct CompareOptions {
     std::string plan_file;
     std::string pair;  ///< "MIX:SEED", as a comparison names one of its simulated pairs.
     std::string out;
+    std::string quarantine;
     double alpha = 0.01;
     unsigned jobs = 2;
     bool jobs_given = false;

@@ -166,10 +166,11 @@ void RealPairs::run(Runs& runs, bool paired, const std::atomic<int>& stop_reques
             options.process.environment[counters_variable] =
                 counters.emplace(session_.probes).path();
         }
-        side = compare::outcome_of(
+        const campaign::Trial& trial =
             (patch ? runs.patch : runs.base)
-                .emplace((patch ? sides_.patch : sides_.base).run(runs.plan, options))
-                .results());
+                .emplace((patch ? sides_.patch : sides_.base).run(runs.plan, options));
+        side = compare::outcome_of(trial.results());
+        side.groups = session_.groups_of(trial);
         if (counters) {
             runs.coverage = counters->take();
             runs.outcome.reached = runs.coverage.reached;
@@ -227,6 +228,9 @@ void RealPairs::take(Runs& runs) {
     keep(outcome, base, false);
     keep(outcome, patch, true);
     examine(runs, base.results(), patch.results());
+    for (const SuspectedLoss& loss : losses_.add(session_, outcome, runs.plan, base, patch)) {
+        examine_loss(session_, sides_, loss);
+    }
 }
 
 void RealPairs::examine(const Runs& runs, const Results& base, const Results& patch) {
@@ -236,6 +240,9 @@ void RealPairs::examine(const Runs& runs, const Results& base, const Results& pa
     PairOutcome unexamined = runs.outcome;
     for (Suspicion& suspicion : suspicions_) {
         const std::string& check = suspicion.found().check;
+        if (session_.found.decider.base_has_failures()) {
+            suspicion.distrust_base();
+        }
         suspicion.add(
             runs.outcome.base_run, runs.repeat, of_base(check), trial_verdict(patch, check));
         if (std::erase(unexamined.patch.safety, check) +

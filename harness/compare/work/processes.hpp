@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "harness/compare/work/confirm.hpp"
+#include "harness/compare/work/losses.hpp"
 #include "harness/compare/work/session.hpp"
 #include "harness/compare/work/suspicion.hpp"
 #include "harness/judge/sweep_coverage.hpp"
@@ -74,6 +75,7 @@ class RealPairs {
     std::atomic<bool> failure_seen_ = false;
     std::atomic<std::uint64_t> pairs_ = 0;
     std::mutex mutex_;  ///< Guards the session's findings and the members below against jobs.
+    LossWatch losses_;
     std::vector<Suspicion> suspicions_;
     /// One entry for each failure under suspicion, so that plans that fail often are repeated more.
     std::vector<Suspect> suspects_;

@@ -5,6 +5,7 @@
 
 #include <fmt/format.h>
 
+#include "harness/compare/capabilities.hpp"
 #include "harness/compare/work/judged.hpp"
 #include "harness/experiment/live_line.hpp"
 #include "harness/tier.hpp"
@@ -13,9 +14,40 @@ namespace squall::harness::compare::work {
 namespace {
 
 /// Of each side: the first of a kind is enough to look at.
-constexpr std::size_t kept_max = 8;
+constexpr std::ptrdiff_t base_kept_max = 3;
+constexpr std::ptrdiff_t patch_kept_max = 24;
 
 }  // namespace
+
+std::vector<FailedGroup> CompareSession::groups_of(const campaign::Trial& trial) const {
+    const Tier tier = trial.results().command == "sim" ? Tier::simulation : Tier::processes;
+    std::vector<triage::Symptom> symptoms = trial.symptoms();
+    if (tier == Tier::simulation && trial.results().verdict == RunVerdict::void_run) {
+        symptoms.push_back({never_ended, never_ended, {.property = never_ended}});
+    }
+    std::vector<FailedGroup> groups;
+    groups.reserve(symptoms.size());
+    for (const triage::Symptom& symptom : symptoms) {
+        groups.push_back({symptom.group, symptom.check, excuse ? excuse(tier, symptom) : ""});
+    }
+    return groups;
+}
+
+void CompareSession::order_failures() {
+    const GroupTally& tally = found.decider.groups();
+    const auto blamed = [&](const KeptFailure& each) {
+        return each.patch && (tally.blames(each.group) || find_capability(each.check) != nullptr);
+    };
+    // If only the test over all pairs has decided, any failure may be the evidence.
+    if (found.decision.verdict != compare::Verdict::introduces_failures ||
+        std::ranges::any_of(found.failures, blamed)) {
+        std::erase_if(found.failures, [&](const KeptFailure& each) {
+            return each.patch && !each.group.empty() &&
+                   tally.state(each.group) == GroupTally::State::known;
+        });
+    }
+    std::ranges::stable_partition(found.failures, blamed);
+}
 
 void CompareSession::add_pair(const compare::PairOutcome& pair,
                               const compare::RunCoverage& coverage) {
@@ -46,18 +78,32 @@ std::string CompareSession::keep(const compare::PairOutcome& pair,
                                  const Results& results,
                                  bool patch) {
     const compare::SideOutcome& side = patch ? pair.patch : pair.base;
-    const std::string check = !side.safety.empty()    ? side.safety.front()
-                              : !side.service.empty() ? side.service.front()
-                                                      : "";
+    std::string check = !side.safety.empty()    ? side.safety.front()
+                        : !side.service.empty() ? side.service.front()
+                                                : "";
+    const GroupTally& tally = found.decider.groups();
+    std::string group;
+    for (const FailedGroup& each : side.groups) {
+        if (tally.decides(each.name) && !kept.contains({patch, each.name}) &&
+            (!patch || fails_alone(side, pair.base, each.name))) {
+            group = each.name;
+            check = each.check;
+            break;
+        }
+    }
     // A failure of both sides says nothing of the patch; another pair may.
-    if (patch && compare::failed(pair.base, check)) {
+    if (group.empty() && (pair.by_groups || !patch || compare::failed(pair.base, check))) {
         return "";
     }
-    if (check.empty() || found.failures.size() >= kept_max || !kept.insert({patch, check}).second) {
+    const bool full = std::ranges::count(found.failures, patch, &KeptFailure::patch) >=
+                      (patch ? patch_kept_max : base_kept_max);
+    if (check.empty() || (full && !(patch && tally.blames(group))) ||
+        !kept.insert({patch, group.empty() ? check : group}).second) {
         return "";
     }
     compare::KeptFailure failure;
     failure.check = check;
+    failure.group = group;
     failure.tier = pair.tier;
     failure.profile = pair.profile;
     failure.seed = pair.seed;

@@ -10,6 +10,7 @@
 #include <utility>
 #include <vector>
 
+#include "harness/campaign/executor.hpp"
 #include "harness/compare/comparison.hpp"
 #include "harness/compare/metrics.hpp"
 #include "harness/compare/work/counter_file.hpp"
@@ -35,7 +36,7 @@ struct CompareSession {
     const std::atomic<int>& stop_requests;
     request::Request measured = {};  ///< Options that a repetition needs for the same plans.
     Clock::time_point begun = Clock::now();
-    std::set<std::pair<bool, std::string>> kept;  ///< (the patch's, check) of `found.failures`.
+    std::set<std::pair<bool, std::string>> kept;  ///< (the patch's, group) of `found.failures`.
     Clock::time_point shown{};
     std::optional<std::vector<std::string>> fault_classes;  ///< See compare_faults.hpp.
 
@@ -45,6 +46,7 @@ struct CompareSession {
     std::shared_ptr<const compare::ProbeMap> probes = {};  ///< Of the patch; null: not measured.
     std::uint64_t pairs_max = UINT64_MAX;                  ///< In each tier.
     std::vector<std::string> ignored_checks = {};          ///< For the plans that no planner makes.
+    triage::Excuse excuse = {};                            ///< May be empty.
 
     [[nodiscard]] bool over(Clock::time_point until) const {
         return stop_requests > 0 || found.decider.settled() || Clock::now() >= until;
@@ -59,6 +61,12 @@ struct CompareSession {
         constexpr std::uint64_t apart = 1'000'000'000;
         return found.seed + static_cast<std::uint64_t>(phase) * apart + number;
     }
+
+    /// Allows concurrent calls.
+    [[nodiscard]] std::vector<FailedGroup> groups_of(const campaign::Trial& trial) const;
+
+    /// Puts the failures that prove something first, and drops the patch's runs of known groups.
+    void order_failures();
 
     /// Tells the decider and the coverage of a pair.
     void add_pair(const compare::PairOutcome& pair, const compare::RunCoverage& coverage);

@@ -33,7 +33,8 @@ void run_on_base(const CompareSession& session,
             throw os::Interrupted();
         }
         const TrialVerdict verdict = trial.verdict(failure.check, effective_classes(shrunk));
-        const bool fails = verdict == TrialVerdict::failed;
+        const bool fails = verdict == TrialVerdict::failed &&
+                           (failure.group.empty() || trial.shows(failure.group));
         if (counts.base_failed == 0 && (fails || last)) {
             trial.keep(directory);
         }
@@ -75,8 +76,8 @@ void shrink_tier(CompareSession& session, const SideExecutors& sides, Clock::tim
                 failure.not_shrunk = "no time was left; give --shrink-budget, or raise it";
             }
             if (!failure.patch || failure.tier != tier || failure.simulator_died ||
-                failure.check == compare::never_ended || left <= Clock::duration::zero() ||
-                session.stop_requests > 0 ||
+                !failure.shrunk.empty() || failure.check == compare::never_ended ||
+                left <= Clock::duration::zero() || session.stop_requests > 0 ||
                 session.found.decider.convicted_by(failure.check) != convicting) {
                 continue;
             }
@@ -109,7 +110,8 @@ void shrink_failure(CompareSession& session,
                                                        {.budget = budget,
                                                         .confirm_runs = confirm_runs_of_each,
                                                         .stop_requests = &session.stop_requests,
-                                                        .quiet = true});
+                                                        .quiet = true,
+                                                        .group = failure.group});
     if (shrunk.confirmed.failed == 0) {
         failure.not_shrunk = "it did not fail again before the time ran out";
         return;

@@ -4,6 +4,7 @@
 #include <string>
 
 #include "harness/compare/work/build.hpp"
+#include "harness/compare/work/host_coverage.hpp"
 #include "harness/compare/work/options.hpp"
 #include "harness/compare/work/processes.hpp"
 #include "harness/compare/work/session.hpp"
@@ -18,6 +19,7 @@ struct ComparedSides {
     /// Not null if the sides are hosts.
     std::shared_ptr<campaign::Simulator> base_host;
     std::shared_ptr<campaign::Simulator> patch_host;
+    std::shared_ptr<const HostCoverage> host_coverage;  ///< Of the patch; null: not measured.
     /// For plans that come from flags: the base's system, and its plans unless one is replayed.
     std::optional<Plan> like;
     std::optional<request::Planner> planner;

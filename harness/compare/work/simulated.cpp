@@ -7,6 +7,7 @@
 #include <fmt/format.h>
 
 #include "harness/campaign/sweep.hpp"
+#include "harness/compare/pair_plans.hpp"
 #include "harness/compare/work/confirm.hpp"
 #include "harness/compare/work/faults.hpp"
 #include "harness/os/tool.hpp"
@@ -45,9 +46,10 @@ search::Observation observe_pair(search::Method method, const JudgedPair& pair) 
     if (trial.verdict() != TrialVerdict::passed ||
         pair.base.trial.verdict() != TrialVerdict::passed) {
         seen.plan = nullptr;
-    } else if (pair.patch || pair.coverage.reached) {
+    } else if (!pair.outcome.identical || !pair.coverage.lines.empty()) {
         search::mark_change(trial.record(), first_difference(pair), seen);
     }
+    seen.failed = pair.base.trial.verdict() == TrialVerdict::failed;
     return seen;
 }
 
@@ -129,14 +131,28 @@ void SimulatedPairs::go(CompareSession::Clock::time_point until) {
     }
 }
 
+JudgedPair SimulatedPairs::run_pair(campaign::Executor& base,
+                                    campaign::Executor& patch,
+                                    PairOutcome outcome,
+                                    Plan plan) const {
+    // A replay asks about one plan, which may fail with no other seed.
+    outcome.by_groups = !traits_of(plan).own_core && !replaying_;
+    JudgedPair pair =
+        simulate_pair(base, patch, std::move(outcome), std::move(plan), sides_.host_coverage.get());
+    pair.outcome.base.groups = session_.groups_of(pair.base.trial);
+    pair.outcome.patch.groups =
+        pair.patch ? session_.groups_of(pair.patch->trial) : pair.outcome.base.groups;
+    return pair;
+}
+
 SimulatedPairs::Tried SimulatedPairs::try_pair(campaign::Executor& base,
                                                campaign::Executor& patch,
                                                std::uint64_t number) const {
     if (!search_) {
         const std::uint64_t seed = session_.seed_of(ComparePhase::general, number);
-        return {simulate_pair(
-                    base, patch, {.profile = described_profile, .seed = seed}, described_(seed)),
-                {}};
+        return {
+            run_pair(base, patch, {.profile = described_profile, .seed = seed}, described_(seed)),
+            {}};
     }
     search::Proposal next = search_->propose(number);
     keep_to_faults(session_.fault_classes, false, next.plan);
@@ -146,16 +162,16 @@ SimulatedPairs::Tried SimulatedPairs::try_pair(campaign::Executor& base,
     compare::PairOutcome outcome{.profile = search::to_string(next.method),
                                  .seed = next.plan.seed,
                                  .base_run = drawn ? BaseRun::planned : BaseRun::after_patch};
-    JudgedPair pair = simulate_pair(base, patch, std::move(outcome), std::move(next.plan));
+    JudgedPair pair = run_pair(base, patch, std::move(outcome), std::move(next.plan));
     search::Observation seen = observe_pair(next.method, pair);
     return {std::move(pair), std::move(seen)};
 }
 
 void SimulatedPairs::go_once(const Plan& plan) {
+    replaying_ = true;
     const auto base = start(false);
     const auto patch = start(true);
-    JudgedPair pair =
-        simulate_pair(*base, *patch, {.profile = "as given", .seed = plan.seed}, plan);
+    JudgedPair pair = run_pair(*base, *patch, {.profile = "as given", .seed = plan.seed}, plan);
     take(pair);
 }
 
@@ -168,36 +184,102 @@ void SimulatedPairs::note_unrepeatable(const Results& results, bool patch) {
 }
 
 void SimulatedPairs::take(JudgedPair& pair) {
-    session_.add_metrics(Tier::simulation, pair.base.measured, pair.patch_measured);
+    const campaign::Trial& patched = (pair.patch ? *pair.patch : pair.base).trial;
+    // A branch repeats the start of its parent, and a failed run may end early.
+    if (pair.outcome.base_run == BaseRun::planned && patched.verdict() != TrialVerdict::failed &&
+        pair.base.trial.verdict() != TrialVerdict::failed) {
+        session_.add_metrics(Tier::simulation, pair.base.measured, pair.patch_measured);
+    }
     session_.add_pair(pair.outcome, pair.coverage);
     note_unrepeatable(pair.base.trial.results(), false);
     if (pair.patch) {
         note_unrepeatable(pair.patch->trial.results(), true);
     }
     if (const auto check = session_.found.decider.suspicious(pair.outcome)) {
-        const JudgedRun& failing = pair.patch ? *pair.patch : pair.base;
+        PairResults results{pair.base.trial.results(), patched.results()};
+        for (const triage::Symptom& symptom : patched.symptoms()) {
+            if (symptom.check == *check && !traits_of(pair.plan).own_core) {
+                results.group = symptom.group;
+            }
+        }
         // The simulators of the lanes are busy.
         const auto base = start(false);
         const auto patch = start(true);
-        confirm(session_,
-                {*base, *patch},
-                *check,
-                pair.plan,
-                {pair.base.trial.results(), failing.trial.results()});
+        confirm(session_, {*base, *patch}, *check, pair.plan, results);
     }
-    const auto keep = [&](campaign::Trial& trial, bool patch) {
-        const std::string directory = session_.keep(pair.outcome, trial.results(), patch);
-        if (!directory.empty()) {
-            trial.results().plan_given = trial.results().plan_given || search_.has_value();
-            trial.results().directory = directory;
-            trial.keep(directory);
-            tell(trial, session_.found.failures.back());
+    for (const auto& loss :
+         losses_.add(session_, pair.outcome, pair.plan, pair.base.trial, patched)) {
+        examine_loss(session_, {*start(false), *start(true)}, loss);
+    }
+    keep(pair, false);
+    keep(pair, true);
+    for (const FailedGroup& group : pair.outcome.patch.groups) {
+        if (fails_alone(pair.outcome.patch, pair.outcome.base, group.name)) {
+            vary(pair.plan, group.name);
         }
-    };
-    keep(pair.base.trial, false);
-    if (pair.patch) {
-        keep(pair.patch->trial, true);
     }
+}
+
+void SimulatedPairs::keep(JudgedPair& pair, bool patch) {
+    if (patch && !pair.patch) {
+        return;
+    }
+    campaign::Trial& trial = (patch ? *pair.patch : pair.base).trial;
+    const std::string directory = session_.keep(pair.outcome, trial.results(), patch);
+    if (directory.empty()) {
+        return;
+    }
+    KeptFailure& failure = session_.found.failures.back();
+    if (!traits_of(pair.plan).own_core && trial.verdict() == TrialVerdict::failed) {
+        // Only stored failures are worth complete logs and the determinism check.
+        campaign::Trial again = start(patch)->run(pair.plan, {.traces = true});
+        note_unrepeatable(again.results(), patch);
+        if (patch && again.shows(failure.group)) {
+            session_.found.decider.groups().add_repeat(failure.group);
+        }
+        if (again.verdict(failure.check) == TrialVerdict::failed) {
+            trial = std::move(again);
+        }
+    }
+    trial.results().plan_given = trial.results().plan_given || search_.has_value();
+    trial.results().directory = directory;
+    trial.keep(directory);
+    tell(trial, failure);
+}
+
+void SimulatedPairs::vary(const Plan& plan, const std::string& group) {
+    Decider& decider = session_.found.decider;
+    const auto wanted = [&] {
+        return decider.groups().wants_variation(group) && !decider.settled();
+    };
+    if (!wanted()) {
+        return;
+    }
+    // Branches share a seed, so the numbers continue in order to keep every variation fresh.
+    const std::uint64_t first = variations_;
+    const auto step = [&](JudgedPair& pair) {
+        ++variations_;
+        decider.groups().add_variation(group, pair.outcome);
+        keep(pair, true);
+        session_.show_progress("variations");
+        return wanted();
+    };
+    const auto make_lane = [&]() -> campaign::SweepJob {
+        return [&, base = start(false), patch = start(true)](std::uint64_t number) {
+            const Plan varied = neighbour(plan, first + number);
+            auto pair = std::make_shared<JudgedPair>(
+                run_pair(*base, *patch, {.profile = "variation", .seed = varied.seed}, varied));
+            return [&step, pair] { return step(*pair); };
+        };
+    };
+    // A failure at the end of the budget still gets examined.
+    constexpr auto overtime = std::chrono::seconds(15);
+    campaign::sweep(
+        {.threads = lanes_,
+         .ahead = lanes_,
+         .until = session_.begun + history::from_seconds(session_.found.budget_seconds) + overtime,
+         .stop_requests = &session_.stop_requests},
+        make_lane);
 }
 
 }  // namespace squall::harness::compare::work

@@ -7,6 +7,7 @@
 #include <string>
 
 #include "harness/compare/work/judged.hpp"
+#include "harness/compare/work/losses.hpp"
 #include "harness/compare/work/session.hpp"
 #include "harness/compare/work/sides.hpp"
 #include "harness/search/search.hpp"
@@ -47,14 +48,24 @@ class SimulatedPairs {
                                  std::uint64_t number) const;
     [[nodiscard]] std::shared_ptr<campaign::Executor> start(bool patch) const;
     void note_unrepeatable(const Results& results, bool patch);
+    [[nodiscard]] JudgedPair run_pair(campaign::Executor& base,
+                                      campaign::Executor& patch,
+                                      PairOutcome outcome,
+                                      Plan plan) const;
     void take(JudgedPair& pair);
+    void keep(JudgedPair& pair, bool patch);
+    /// Runs the plan with fresh seeds on both sides, while the tally wants that for the group.
+    void vary(const Plan& plan, const std::string& group);
 
     CompareSession& session_;
     const ComparedSides& sides_;
     unsigned lanes_;
     std::function<Plan(std::uint64_t)> described_;
     std::optional<search::Search> search_;
+    LossWatch losses_;
     std::uint64_t taken_ = 0;
+    std::uint64_t variations_ = 0;
+    bool replaying_ = false;
 };
 
 }  // namespace squall::harness::compare::work

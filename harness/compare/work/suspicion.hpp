@@ -2,6 +2,7 @@
 // `confirm` it runs nothing itself, so all clusters keep working in parallel.
 #pragma once
 
+#include <algorithm>
 #include <optional>
 #include <string>
 
@@ -19,6 +20,9 @@ class Suspicion {
     [[nodiscard]] bool of_liveness() const { return kind_of(found_.check) == FindingKind::service; }
 
     [[nodiscard]] const Confirmation& found() const { return found_; }
+
+    /// A base with defects probably has rare ones, too, so that a few repeats may be chance.
+    void distrust_base() { found_.again_min = 8; }
 
     /// The base's run of the plan that raised the suspicion.
     void add_first(TrialVerdict base) {
@@ -53,7 +57,8 @@ class Suspicion {
                    (found_.base_failed > 0 && !worth_going_on(found_, enough, pairs_max));
         }
         return found_.base_failed > 0 ||
-               (found_.patch_again >= enough && found_.base_runs >= enough);
+               (found_.patch_again >= std::max(enough, found_.again_min) &&
+                found_.base_runs >= enough);
     }
 
   private:

@@ -8,6 +8,7 @@
 #include <boost/algorithm/string/replace.hpp>
 #include <fmt/format.h>
 
+#include "harness/compare/changes.hpp"
 #include "harness/compare/work/patch_file.hpp"
 #include "harness/experiment/program_files.hpp"
 #include "harness/failure.hpp"
@@ -21,6 +22,15 @@ namespace {
 namespace fs = std::filesystem;
 
 constexpr std::chrono::hours commit_build_limit{2};
+
+std::vector<std::string> listed_paths(const std::string& output) {
+    std::vector<std::string> paths;
+    std::istringstream list(output);
+    for (std::string path; std::getline(list, path, '\0');) {
+        paths.push_back(path);
+    }
+    return paths;
+}
 
 }  // namespace
 
@@ -86,7 +96,7 @@ void UserCheckout::apply(const std::string& patch_file) {
     // Git applies all of a patch or nothing, so a failed attempt leaves the tree unchanged.
     const auto attempt = [this](const std::string& file, const std::string& strip) {
         return os::run_tool(
-            {.words = {"git", "-C", tree_, "apply", strip, "--", fs::absolute(file)},
+            {.words = {"git", "-C", tree_, "apply", "--index", strip, "--", fs::absolute(file)},
              .log = log_,
              .stop_requests = &stop_requests_});
     };
@@ -107,6 +117,21 @@ void UserCheckout::apply(const std::string& patch_file) {
             throw;
         }
     }
+}
+
+std::vector<std::string> UserCheckout::files() {
+    return listed_paths(git({"-C", tree_, "ls-files", "-z"}, "git ls-files"));
+}
+
+std::vector<std::string> UserCheckout::changed_since(const std::string& base) {
+    return listed_paths(
+        git({"-C", tree_, "diff-index", "--cached", "--name-only", "-z", base}, "git diff-index"));
+}
+
+std::string UserCheckout::whole_diff(const std::string& base, const std::string& path) {
+    const std::string context = fmt::format("-U{}", diff_bytes_max);
+    return git({"-C", tree_, "diff-index", "--cached", context, base, "--", ":(literal)" + path},
+               "git diff-index");
 }
 
 std::string UserCheckout::moved(const std::string& path) const {

@@ -31,6 +31,15 @@ class UserCheckout {
                                                    const std::string& command,
                                                    const std::string& patch_file = "");
 
+    /// The root of this copy.
+    [[nodiscard]] const std::string& tree() const { return tree_; }
+
+    /// These describe the revision that was built last, without the effects of its build.
+    [[nodiscard]] std::vector<std::string> files();
+    [[nodiscard]] std::vector<std::string> changed_since(const std::string& base);
+    /// The diff has the whole file as its context.
+    [[nodiscard]] std::string whole_diff(const std::string& base, const std::string& path);
+
     /// Returns the path in this copy of a file of the user's checkout; other paths as they are.
     [[nodiscard]] std::string moved(const std::string& path) const;
 

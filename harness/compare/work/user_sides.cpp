@@ -60,6 +60,23 @@ struct SideFlags {
     const std::vector<std::string>& settings;
 };
 
+/// Returns the path of a shipped host in a checkout of its library.
+std::string library_host_in(const CompareOptions& options, const UserCheckout& checkout) {
+    return fmt::format("{}/{}-host", checkout.tree(), options.library_host);
+}
+
+/// Both sides of a library get counters, so that the same toolchain builds them in the same way.
+std::string build_command(const CompareOptions& options, const UserCheckout& checkout) {
+    if (options.library_host.empty()) {
+        return options.build;
+    }
+    return fmt::format("({}) && SQUALL_LIBRARY={} SQUALL_COVER=1 {} {}",
+                       options.build.empty() ? "true" : options.build,
+                       as_shell_word(checkout.tree()),
+                       as_shell_word(experiment::host_build_script(options.library_host)),
+                       as_shell_word(library_host_in(options, checkout)));
+}
+
 /// Builds the side's revision, and makes `asked` name the program or the definition in it.
 void build_revision(const CompareOptions& options,
                     const SideFlags& side,
@@ -74,12 +91,17 @@ void build_revision(const CompareOptions& options,
              : checkout.commit(fmt::format("--{}", side.role), side.revision);
     (patch ? session.found.patch : session.found.base).commit = file ? "" : commit.id;
     remark("squall: building the {}, {}\n", side.role, side.revision);
-    if (const auto output = checkout.build(commit, options.build, file ? side.revision : "")) {
+    if (const auto output =
+            checkout.build(commit, build_command(options, checkout), file ? side.revision : "")) {
         constexpr std::size_t shown = 2000;
         experiment::write_file(fmt::format("{}/{}-build.log", session.directory, side.role),
                                *output);
         throw BuildError(fmt::format("the {}, {},", side.role, side.revision),
                          output->substr(output->size() - std::min(shown, output->size())));
+    }
+    if (!options.library_host.empty()) {
+        asked.add("bin", library_host_in(options, checkout));
+        return;
     }
     if (!options.has(Ability::definition)) {
         // A bare name may be an interpreter in PATH.
@@ -134,6 +156,28 @@ std::string lost_trace(const Plan& like, const ComparedSides& sides) {
     return "";
 }
 
+void start_host_coverage(const Plan& plan,
+                         UserCheckout& checkout,
+                         CompareSession& session,
+                         ComparedSides& sides) {
+    const auto coverage = find_host_coverage(plan, checkout, session.found.base.commit);
+    if (!coverage) {
+        remark("squall: note: the host writes no coverage; see docs/reference/compare.md\n");
+        return;
+    }
+    session.found.coverage = Coverage(coverage->map);
+    if (!coverage->map->problem.empty()) {
+        remark("squall: note: this comparison cannot pass: {}\n",
+               session.found.coverage.gaps().front());
+    }
+    for (const PatchedFile& file : coverage->map->patch.files) {
+        const auto unchanged = std::ranges::count(file.lines, ' ', &DiffLine::mark);
+        session.found.changes.push_back(
+            {file.path, {}, file.lines.size() - static_cast<std::size_t>(unchanged)});
+    }
+    sides.host_coverage = session.found.coverage.measures_reach() ? coverage : nullptr;
+}
+
 /// Returns the side's program. Sets the plan of `sides` if it has none yet.
 campaign::NodeProgram user_side(const CompareOptions& options,
                                 const SideFlags& side,
@@ -170,6 +214,9 @@ campaign::NodeProgram user_side(const CompareOptions& options,
                 sides.real_base.program == plan.program && sides.real_base.service == plan.service;
             if (!checkout->runs_own_files(flag, plan) && as_base) {
                 UserCheckout::refuse(flag, plan);
+            }
+            if (&side.revision == &options.patch && options.simulates_programs()) {
+                start_host_coverage(plan, *checkout, session, sides);
             }
         }
         program = {

@@ -15,7 +15,7 @@
 #include "harness/judge/results.hpp"
 #include "harness/report/words.hpp"
 #include "harness/shell_word.hpp"
-#include "harness/triage/evidence.hpp"
+#include "harness/triage/symptom.hpp"
 
 namespace squall::harness::suite::work {
 namespace {
@@ -35,8 +35,10 @@ ReadRun read_run(const std::string& directory, std::span<const std::string> igno
 }
 
 /// Adds the other violated checks of the whole run, because shrinking preserves only one.
-std::string with_other_violations(const triage::Evidence& evidence, const std::string& directory) {
-    auto json = nlohmann::ordered_json::parse(triage::to_json(evidence));
+std::string with_other_violations(const triage::Evidence& evidence,
+                                  const std::string& group,
+                                  const std::string& directory) {
+    auto json = nlohmann::ordered_json::parse(triage::to_json(evidence, group));
     const Results whole = experiment::read_results(directory + "/results.json",
                                                    experiment::read_plan(directory + "/plan.json"));
     for (const checker::Check& check : whole.checks) {
@@ -73,7 +75,10 @@ store::NewFailure failure_of(const std::string& directory, std::span<const std::
     failure.signature = triage::signature(evidence);
     failure.check = evidence.property;
     failure.reason = run.results.reasons.empty() ? "" : run.results.reasons.front();
-    failure.evidence = with_other_violations(evidence, directory);
+    const auto symptoms =
+        triage::symptoms_of(run.results, run.events, traces.records, traces.messages);
+    failure.evidence =
+        with_other_violations(evidence, symptoms.empty() ? "" : symptoms.front().group, directory);
     failure.faults = triage::words_of_faults(evidence);
     failure.command = fmt::format("{} {} --plan {}",
                                   as_shell_word(experiment::called_as()),

@@ -1,0 +1,229 @@
+#include "harness/cli/keep_going.hpp"
+
+#include <algorithm>
+#include <ctime>
+#include <filesystem>
+
+#include <CLI/CLI.hpp>
+#include <fmt/chrono.h>
+#include <fmt/format.h>
+
+#include "harness/campaign/group_outputs.hpp"
+#include "harness/campaign/shrink_run.hpp"
+#include "harness/cli/stop_signals.hpp"
+#include "harness/cli/sweep_progress.hpp"
+#include "harness/compare/pair_plans.hpp"
+#include "harness/experiment/called_as.hpp"
+#include "harness/experiment/read_files.hpp"
+#include "harness/experiment/run_directory.hpp"
+#include "harness/experiment/tested_system.hpp"
+#include "harness/remark.hpp"
+#include "harness/report/words.hpp"
+#include "harness/suite/mute.hpp"
+#include "harness/suite/summary.hpp"
+#include "harness/suite/work/outputs.hpp"
+
+namespace squall::harness::cli {
+namespace {
+
+void describe_example(const Results& results, campaign::FailureGroup::Example& example) {
+    example.directory = results.directory;
+    example.replay = report::reproduce_command(results);
+    for (const checker::Check& check : results.checks) {
+        if (check.name == example.symptom.check && check.verdict == checker::Verdict::invalid) {
+            example.reason = check.reason;
+        }
+    }
+}
+
+}  // namespace
+
+void add_keep_going_flags(CLI::App& command, KeepGoingFlags& flags) {
+    command
+        .add_flag(
+            "--keep-going", flags.given, "Continue after failures, and store one run of each group")
+        ->excludes("--plan");
+    command
+        .add_option("--quarantine",
+                    flags.quarantine,
+                    "Known failures, which do not count; implies --keep-going")
+        ->excludes("--plan");
+}
+
+triage::Excuse read_excuses(const std::string& path) {
+    std::vector<suite::Quarantine> entries;
+    if (!path.empty()) {
+        entries = suite::read_quarantine_file(
+            experiment::read_document(path, suite::limits::file_bytes_max), path);
+    }
+    return [entries, today = suite::work::today()](Tier tier, const triage::Symptom& symptom) {
+        store::NewFailure failure;
+        failure.signature = triage::signature(symptom.evidence);
+        failure.check = symptom.evidence.property;
+        failure.evidence = triage::to_json(symptom.evidence, symptom.group);
+        return suite::quarantine_of(
+            entries, tier == Tier::simulation ? "sim/search" : "process/search", failure, today);
+    };
+}
+
+KeepGoing::KeepGoing(const KeepGoingFlags& flags,
+                     const std::string& out,
+                     campaign::Executor& executor)
+    : excuse_(read_excuses(flags.quarantine)),
+      directory_(experiment::make_output_directory(
+          fmt::format("{:%Y%m%dT%H%M%S}-groups", fmt::gmtime(std::time(nullptr))), out)),
+      executor_(executor) {}
+
+void KeepGoing::add_failure(campaign::Trial& trial) {
+    const Results& results = trial.results();
+    const bool simulated = executor_.deterministic();
+    bool stored = false;
+    groups_.add_run(results.plan, true);
+    for (const triage::Symptom& symptom : trial.symptoms()) {
+        const std::string excuse = excuse_(simulated ? Tier::simulation : Tier::processes, symptom);
+        campaign::FailureGroup& group = groups_.add(results.plan, symptom, excuse);
+        if (group.failures == 1) {
+            SweepMeter::clear();
+            remark("squall: run {}: group {}{}: {}\n",
+                   groups_.runs(),
+                   group.number,
+                   excuse.empty() ? "" : " (quarantined)",
+                   group.name);
+        } else if (!simulated || !excuse.empty() || 2 * results.events >= group.example.events) {
+            continue;  // Only a much shorter run is worth storing, because it shrinks faster.
+        }
+        group.example = {.symptom = symptom, .events = results.events};
+        // A full disk must not hide the failures.
+        static_cast<void>(experiment::exit_after_writing(0, [&] {
+            store(group, trial, std::exchange(stored, true));
+            write(failed() ? RunVerdict::invalid : RunVerdict::unknown);
+        }));
+    }
+}
+
+void KeepGoing::store(campaign::FailureGroup& group, campaign::Trial& trial, bool stored_before) {
+    // The search saves the time for complete logs and for the determinism check.
+    std::optional<campaign::Trial> again;
+    if (executor_.deterministic()) {
+        again = executor_.run(trial.results().plan, {.traces = true});
+        const bool same = again->shows(group.example.symptom.group);
+        group.example.repeats = same && !experiment::is_unrepeatable(again->results());
+        if (!same) {
+            again.reset();
+        }
+    }
+    campaign::Trial& kept = again ? *again : trial;
+    Results& results = kept.results();
+    const std::string before =
+        std::exchange(results.directory, fmt::format("{}/{}", directory_, group.number));
+    results.plan_given = true;
+    if (!executor_.deterministic() && !results.tested) {
+        results.tested = experiment::find_tested_system(results.plan, before).tested;
+    }
+    std::error_code ignored;
+    std::filesystem::remove_all(results.directory, ignored);
+    kept.keep(results.directory);
+    if (stored_before && !executor_.deterministic()) {
+        // The run has just been moved out of another group's directory.
+        using enum std::filesystem::copy_options;
+        std::filesystem::copy(results.directory, before, recursive | copy_symlinks, ignored);
+    }
+    describe_example(results, group.example);
+}
+
+void KeepGoing::shrink_group(campaign::FailureGroup& group, campaign::ShrinkOptions options) {
+    campaign::FailureGroup::Example& example = group.example;
+    const auto end = std::chrono::steady_clock::now() + options.budget;
+    options.budget -= groups_.absent_values(group).empty() ? Duration{} : options.budget / 5;
+    options.group = example.symptom.group;
+    options.quiet = true;
+    const auto run = campaign::read_failed_run(example.directory, example.symptom.check);
+    const shrink::Shrunk shrunk = campaign::shrink_run(executor_, run.value(), options);
+    const std::string directory = example.directory + "/shrunk";
+    if (std::error_code ignored; !std::filesystem::exists(directory + "/results.json", ignored)) {
+        return;
+    }
+    Results results = experiment::read_results(directory + "/results.json", shrunk.plan);
+    results.directory = directory;
+    results.squall = experiment::called_as();
+    describe_example(results, example);
+    example.shrunk = true;
+    group.faults.clear();
+    for (const nemesis::PlannedFault& fault : shrunk.plan.faults) {
+        group.faults.insert(fault.name);
+    }
+    group.fails_with_settings_of(shrunk.plan);
+    try_settings(group, shrunk.plan, end - std::chrono::steady_clock::now());
+}
+
+void KeepGoing::try_settings(campaign::FailureGroup& group, const Plan& shrunk, Duration budget) {
+    const auto end = std::chrono::steady_clock::now() + budget;
+    // Another value may merely shift the schedule, so other seeds get a chance, too.
+    const auto fails = [&](const Plan& plan) {
+        constexpr std::uint64_t seeds = 5;
+        for (std::uint64_t number = 0; number < seeds; ++number) {
+            if (executor_.run(number == 0 ? plan : compare::neighbour(plan, number), {})
+                    .shows(group.example.symptom.group)) {
+                return true;
+            }
+        }
+        return false;
+    };
+    for (const auto& [setting, values] : groups_.absent_values(group)) {
+        for (const std::string& value : values) {
+            if (std::chrono::steady_clock::now() >= end || watch_stop_signals() > 0) {
+                return;
+            }
+            Plan plan = shrunk;
+            plan.host_settings[setting] = value;
+            plan.host_node_settings.erase(setting);
+            (fails(plan) ? group.failing : group.passing)[setting].insert(value);
+        }
+    }
+}
+
+void KeepGoing::write(RunVerdict verdict) const {
+    std::string entries;
+    for (const campaign::FailureGroup& group : groups_.all()) {
+        entries = suite::with_quarantine(
+            std::move(entries),
+            {.group = group.name, .reason = group.quarantined() ? group.excuse : "not examined"});
+    }
+    experiment::write_file(directory_ + "/groups.json", campaign::groups_json(groups_, verdict));
+    experiment::write_file(directory_ + "/junit.xml", campaign::groups_junit(groups_, verdict));
+    experiment::write_file(directory_ + "/quarantine.toml", entries);
+}
+
+int KeepGoing::conclude(int code, const std::optional<campaign::ShrinkOptions>& shrinking) {
+    constexpr std::ptrdiff_t budgets_max = 10;
+    const auto shrinks = [](const campaign::FailureGroup& group) {
+        return !group.quarantined() && group.example.repeats && !group.example.directory.empty();
+    };
+    const std::ptrdiff_t count = std::ranges::count_if(groups_.all(), shrinks);
+    for (campaign::FailureGroup& group : groups_.all()) {
+        if (!shrinking || !shrinks(group) || watch_stop_signals() > 0) {
+            continue;
+        }
+        campaign::ShrinkOptions options = *shrinking;
+        options.budget = options.budget / count * std::min(count, budgets_max);
+        remark("squall: shrinking group {} for up to {:.0f} s (--shrink-budget)\n",
+               group.number,
+               history::to_seconds(options.budget));
+        try {
+            shrink_group(group, options);
+        } catch (const std::exception& error) {
+            remark("squall: group {} is not shrunk: {}\n", group.number, error.what());
+        }
+    }
+    using enum RunVerdict;
+    const RunVerdict verdict = failed() || code == exit_code(invalid) ? invalid
+                               : code == exit_code(valid)             ? valid
+                               : code == exit_code(unknown)           ? unknown
+                                                                      : void_run;
+    print_out("{}\ngroups.json, junit.xml and quarantine.toml are in {}\n",
+              campaign::groups_table(groups_),
+              directory_);
+    return experiment::exit_after_writing(exit_code(verdict), [&] { write(verdict); });
+}
+
+}  // namespace squall::harness::cli
