@@ -14,7 +14,7 @@ HOSTS = {"libraft": ["--system", "libraft"], "etcd-raft": ["--system", "etcd-raf
 ELECTIONS = {"vote-once", "election-safety", "durable-hard-state"}
 LOST_ENTRIES = {"leader-completeness", "commit-certificate", "applied-hash"}
 HASHICORP_DEFECTS = {"decreasing term": "had been durable", "stuck transfer": "stuck transfer",
-                     "snapshot loop": "installs snapshots repeatedly", "stale read": "linearizable: read behind"}
+                     "snapshot loop": "snapshots repeatedly", "stale read": "linearizable: read behind"}
 # Name: text in raft.py, its replacement, and the checks that name the right cause.
 BUGS = {
     "votes-twice": ("granted &= self.vote in (None, src)", "pass", ELECTIONS),
