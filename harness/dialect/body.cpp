@@ -21,15 +21,25 @@ std::string_view after_filler(std::string_view text) {
     return text;
 }
 
+/// Returns the size of the text if the string does not end.
+std::size_t closing_quote(std::string_view text, std::size_t opening) {
+    for (std::size_t at = text.find('"', opening + 1); at != std::string_view::npos;
+         at = text.find('"', at + 1)) {
+        const std::size_t backslashes = at - 1 - text.find_last_not_of('\\', at - 1);
+        if (backslashes % 2 == 0) {
+            return at;
+        }
+    }
+    return text.size();
+}
+
 std::size_t length_of_value(std::string_view text) {
     std::size_t depth = 0;
     for (std::size_t at = 0; at < text.size(); ++at) {
         const char letter = text[at];
         const bool closes = letter == '}' || letter == ']';
         if (letter == '"') {
-            for (++at; at < text.size() && text[at] != '"'; ++at) {
-                at += text[at] == '\\' ? 1U : 0U;
-            }
+            at = closing_quote(text, at);
         } else if (letter == '{' || letter == '[') {
             ++depth;
         } else if (depth == 0 && (closes || is_filler(letter))) {
