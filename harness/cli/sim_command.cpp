@@ -73,6 +73,12 @@ struct Sweep {
     KeepGoing* groups = nullptr;  ///< If set, it takes the invalid runs, and they are not `bad`.
 };
 
+void print_search_coverage(const Sweep& sweep) {
+    if (sweep.search) {
+        print_out("  search: {}\n", sweep.search->summary());
+    }
+}
+
 void note_result(Sweep& sweep,
                  std::uint64_t ordinal,
                  const Results& results,
@@ -296,7 +302,9 @@ int run_sweep(const SimOptions& options,
         return keep_one(sweep.kept_plans.at(ordinal), options);
     };
     if (sweep.bad) {
-        return never_valid(keep(*sweep.bad, failed ? "failed" : "does not repeat"));
+        const int code = never_valid(keep(*sweep.bad, failed ? "failed" : "does not repeat"));
+        print_search_coverage(sweep);
+        return code;
     }
     const double simulated = std::chrono::duration<double>(sweep.simulated).count();
     const bool interrupted = sweep.stop_requests > 0;
@@ -318,9 +326,7 @@ int run_sweep(const SimOptions& options,
             sweep.total.explanation(first),
         simulated / cpu,
         static_cast<double>(sweep.core_steps) / cpu);
-    if (sweep.search) {
-        print_out("  search: {}\n", sweep.search->summary());
-    }
+    print_search_coverage(sweep);
     if (interrupted && groups == nullptr) {
         end_by_signal();
     }

@@ -118,8 +118,13 @@ GroupTally::State GroupTally::state(const std::string& group) const {
                : convicts(row.fair, doubtful_chance / tests) ? State::suspect
                                                              : State::known;
     }
+    // The base's defects never excuse a kind of violation that it lacks.
+    const bool new_violation =
+        kind_of(row.check) == FindingKind::safety && !base_checks_.contains(row.check);
     if (row.seeds.empty()) {
-        return State::rare;
+        // The base failed these plans in another way: the patch may turn a crash into data loss.
+        constexpr std::uint64_t rare_runs_max = 5;
+        return new_violation || row.patch > rare_runs_max ? State::suspect : State::rare;
     }
     constexpr std::uint64_t clean_runs_min = 100;
     const double share = patch_share(row);
@@ -131,8 +136,9 @@ GroupTally::State GroupTally::state(const std::string& group) const {
     if (evident || chance <= alpha_) {
         return State::introduced;
     }
-    return base_checks_.empty() || share < narrow_share || chance < doubtful_chance ? State::suspect
-                                                                                    : State::rare;
+    return new_violation || base_checks_.empty() || share < narrow_share || chance < doubtful_chance
+               ? State::suspect
+               : State::rare;
 }
 
 bool GroupTally::blames(const std::string& group) const {

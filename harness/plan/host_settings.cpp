@@ -94,10 +94,12 @@ void fix_host_settings(const HostSettings& fixed, Plan& plan) {
     }
 }
 
-std::vector<std::string> allowed_faults(const HostOffer& offer, const Plan& plan) {
+std::vector<std::string> allowed_faults(const HostOffer& offer,
+                                        const HostSettings& fixed,
+                                        const Plan& plan) {
     std::set<std::string> excluded;
     for (const SettingExclusion& each : offer.exclusions) {
-        if (ever_set(plan, each.settings)) {
+        if (ever_set(plan, each.settings) && !std::ranges::includes(fixed, each.settings)) {
             excluded.insert(each.faults.begin(), each.faults.end());
         }
     }

@@ -25,7 +25,10 @@ void sample_host_settings(const HostOffer& offer,
 void fix_host_settings(const HostSettings& fixed, Plan& plan);
 
 /// Returns the offered faults that the plan's settings do not exclude.
-[[nodiscard]] std::vector<std::string> allowed_faults(const HostOffer& offer, const Plan& plan);
+/// A combination that the user has fixed excludes nothing, so that its weakness can be shown.
+[[nodiscard]] std::vector<std::string> allowed_faults(const HostOffer& offer,
+                                                      const HostSettings& fixed,
+                                                      const Plan& plan);
 
 /// `life` counts the node's starts from 1.
 [[nodiscard]] HostSettings settings_at_start(const Plan& plan, NodeId node, std::uint64_t life);

@@ -465,7 +465,7 @@ void draw_for_host(const HostOffer& host, const SwarmOptions& options, Plan& pla
         draws.percent(50) ? host.workloads.front() : draws.one_of(host.workloads);
     plan.system = host_system;
     sample_host_settings(host, options.fixed_settings, draws, plan);
-    plan.host_faults = allowed_faults(host, plan);
+    plan.host_faults = allowed_faults(host, options.fixed_settings, plan);
     draw_basics(options, plan);
     plan.workload = workload;
     fit_to_host(host, draws, plan);

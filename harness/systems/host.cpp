@@ -69,9 +69,10 @@ class LockstepHost final : public System {
                 plan.host_settings[name] = values.front();
             }
         }
-        fix_host_settings(read_host_settings(settings, plan), plan);
+        const HostSettings fixed = read_host_settings(settings, plan);
+        fix_host_settings(fixed, plan);
         if (is_new) {
-            plan.host_faults = allowed_faults(machine.ask_host(plan), plan);
+            plan.host_faults = allowed_faults(machine.ask_host(plan), fixed, plan);
         }
     }
 

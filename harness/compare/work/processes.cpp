@@ -155,7 +155,8 @@ void RealPairs::run(Runs& runs, bool paired, const std::atomic<int>& stop_reques
     runs.outcome.tier = Tier::processes;
     runs.outcome.seed = runs.plan.seed;
     // Metrics need whole runs, but matter little once a sampled comparison has a failure.
-    const bool brief = pacing_.base_every > 1 && (!paired || failure_seen_);
+    // A run that ended at a quarantined violation would count towards a pass.
+    const bool brief = pacing_.base_every > 1 && (!paired || failure_seen_) && !session_.excuse;
     const auto run_side = [&](bool patch) {
         campaign::TrialOptions options{
             .parent = session_.directory,

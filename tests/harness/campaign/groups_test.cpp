@@ -140,6 +140,20 @@ TEST(KnownFailures, ABaseThatAlwaysFailsAllowsNoPassButAFixThatRevealsMoreIsNotB
     EXPECT_FALSE(tally.doubts().empty());
 }
 
+TEST(KnownFailures, AKnownCrashDoesNotExcuseANewKindOfViolation) {
+    const compare::SideOutcome crash{
+        .judged = true, .safety = {"no-crash"}, .groups = {{"panic", "no-crash"}}};
+    const compare::SideOutcome loss{
+        .judged = true, .safety = {"linearizable"}, .groups = {{"loss", "linearizable"}}};
+    for (const compare::SideOutcome& base : {crash, compare::SideOutcome{.judged = true}}) {
+        compare::GroupTally tally(0.002);
+        tally.add({.base = crash, .patch = crash, .by_groups = true});
+        tally.add({.base = base, .patch = loss, .by_groups = true});
+
+        EXPECT_EQ(tally.state("loss"), compare::GroupTally::State::suspect);
+    }
+}
+
 TEST(KnownFailures, AKnownGroupDoesNotHideAnotherCheck) {
     compare::PairOutcome pair{.by_groups = true};
     pair.base = {.judged = true, .safety = {"vote-once"}, .groups = {{"vote-once", "vote-once"}}};

@@ -32,6 +32,16 @@ TEST(HostedSwarm, UsesAllOfTheOfferAndNothingElse) {
                   "set", "lin-kv", "partition", "power", "member", "packet", "1", R"("fast")"}));
 }
 
+TEST(HostedSwarm, ASettingOfTheUserExcludesNoFault) {
+    const HostOffer offer{.faults = {"pause", "kill"},
+                          .settings = {{"a", {"2"}}},
+                          .exclusions = {{{{"a", "2"}}, {"pause"}}}};
+
+    EXPECT_FALSE(swarm_plan(1, {.host = &offer}).host_survives("pause"));
+    EXPECT_TRUE(
+        swarm_plan(1, {.host = &offer, .fixed_settings = {{"a", "2"}}}).host_survives("pause"));
+}
+
 TEST(HostedSwarm, SwarmAndSearchVarySettingsAndAvoidExclusions) {
     const HostOffer offer{
         .faults = {"pause", "member", "operator", "stall", "stall:apply", "action", "action:x"},
