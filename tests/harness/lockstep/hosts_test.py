@@ -292,7 +292,8 @@ class EtcdRaft(Shipped):
             with self.subTest(check):
                 self.edited(1, edit, f"{small} {faults}")
                 self.assertIn(check, self.checks("invalid"))
-        states = re.search(r"(\d+) abstract states", self.edited(0, untraced, "--search --seeds 6 --set workarounds=true"))
+        output = self.edited(0, untraced, "--search --seeds 6 --set workarounds=true")
+        states = re.search(r"(\d+) abstract states", output)
         self.assertGreater(int(states[1]), 10)
 
 
