@@ -212,7 +212,7 @@ int run(compare::work::CompareOptions options) {
                                           .directory = std::move(directory),
                                           .stop_requests = stop_requests};
     session.fault_classes = std::move(fault_classes);
-    session.excuse = excuse;
+    session.excuse = options.quarantine.empty() ? nullptr : excuse;
     session.ignored_checks = ignored_checks;
     session.found.version = experiment::version();
     session.found.seed = options.seed.value_or(experiment::fresh_seed());
@@ -257,6 +257,7 @@ void add_compare_command(CLI::App& app, Command* chosen) {
                      options->allowed_losses,
                      "What the patch removes on purpose: transfers, membership-changes, "
                      "follower-reads or follower-writes")
+        ->type_name("LIST")
         ->delimiter(',')
         ->allow_extra_args(false);
     command->add_option("--quarantine",

@@ -81,8 +81,12 @@ std::optional<std::string> UserCheckout::build(const Commit& commit,
                                                const std::string& command,
                                                const std::string& patch_file) {
     git({"-C", tree_, "checkout", "--quiet", "--force", "--detach", commit.id}, "git checkout");
+    content_ = commit.id;
     if (!patch_file.empty()) {
         apply(patch_file);
+        std::istringstream(git({"-C", tree_, "write-tree"}, "git write-tree")) >> content_;
+        // The user's build may look for the patch with `git diff`.
+        git({"-C", tree_, "reset", "--quiet"}, "git reset");
     }
     const os::ToolResult result =
         os::run_tool({.words = {"sh", "-c", "cd \"$0\" && " + command, tree_},
@@ -120,18 +124,19 @@ void UserCheckout::apply(const std::string& patch_file) {
 }
 
 std::vector<std::string> UserCheckout::files() {
-    return listed_paths(git({"-C", tree_, "ls-files", "-z"}, "git ls-files"));
+    return listed_paths(
+        git({"-C", tree_, "ls-tree", "-r", "--name-only", "-z", content_}, "git ls-tree"));
 }
 
 std::vector<std::string> UserCheckout::changed_since(const std::string& base) {
-    return listed_paths(
-        git({"-C", tree_, "diff-index", "--cached", "--name-only", "-z", base}, "git diff-index"));
+    return listed_paths(git({"-C", tree_, "diff-tree", "-r", "--name-only", "-z", base, content_},
+                            "git diff-tree"));
 }
 
 std::string UserCheckout::whole_diff(const std::string& base, const std::string& path) {
     const std::string context = fmt::format("-U{}", diff_bytes_max);
-    return git({"-C", tree_, "diff-index", "--cached", context, base, "--", ":(literal)" + path},
-               "git diff-index");
+    return git({"-C", tree_, "diff-tree", "-r", context, base, content_, "--", ":(literal)" + path},
+               "git diff-tree");
 }
 
 std::string UserCheckout::moved(const std::string& path) const {

@@ -61,7 +61,8 @@ class UserCheckout {
     const std::atomic<int>& stop_requests_;
     std::string root_;
     std::string tree_;
-    std::string log_;  ///< Of git and of builds.
+    std::string content_ = "HEAD";  ///< The git object that was last built, with its patch.
+    std::string log_;               ///< Of git and of builds.
 };
 
 }  // namespace squall::harness::compare::work
