@@ -5,7 +5,6 @@ enum { ns_per_ms = 1000000 };
 
 /// The feature pre_vote is not declared: a candidate repeats a failed election without one.
 static void describe(squall_buffer* hello, bool members) {
-    const char* version_fix = LIBRAFT_MINOR == 15 ? "fix_pre_vote" : "fix_reject";
     squall_printf(
         hello,
         SQUALL_STORE_WORKLOADS
@@ -21,15 +20,9 @@ static void describe(squall_buffer* hello, bool members) {
         "\"install_timeouts\":[1,2],\"catch_up_timeouts\":[1,2],\"catch_up_rounds\":[10,1],"
         "\"fix_barrier\":[true],\"fix_change\":[true],\"fix_own_term\":[true],"
         "\"fix_acks\":[true],\"fix_stored\":[true],\"fix_no_leader\":[true],"
-        "\"fix_backtrack\":[true],\"fix_ahead\":[false,true],\"fix_first\":[false,true],"
-        "\"%s\":[false,true]%s},"
-        // These are off by default for the sake of stored plans, but on in every sampled plan.
-        "\"setting_excludes\":[{\"settings\":{\"fix_ahead\":false}},"
-        "{\"settings\":{\"fix_first\":false}},{\"settings\":{\"%s\":false}}]",
+        "\"fix_backtrack\":[true],\"fix_ahead\":[true],\"fix_first\":[true]%s}",
         members ? ",\"member\"" : "",
-        version_fix,
-        workarounds_more_settings,
-        version_fix);
+        workarounds_more_settings);
     squall_put(hello, "", 1);
 }
 

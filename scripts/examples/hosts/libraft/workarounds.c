@@ -87,7 +87,8 @@ static void skip_compacted(const struct node* node, struct raft_message* message
 
 #if LIBRAFT_MINOR == 15
 
-const char workarounds_more_settings[] = ",\"async_snapshots\":[false,true]";
+const char workarounds_more_settings[] =
+    ",\"async_snapshots\":[false,true],\"fix_pre_vote\":[true]";
 
 static raft_index min(raft_index a, raft_index b) {
     return a < b ? a : b;
@@ -166,7 +167,8 @@ bool workarounds_allow_tick(const struct node* node) {
 #else
 
 const char workarounds_more_settings[] =
-    ",\"fix_vote\":[true],\"fix_commit\":[true],\"fix_install\":[true],\"fix_index\":[true]";
+    ",\"fix_vote\":[true],\"fix_commit\":[true],\"fix_install\":[true],\"fix_index\":[true],"
+    "\"fix_reject\":[true]";
 
 bool workarounds_incoming(struct node* node, struct raft_message* message) {
     struct workarounds* state = &node->workarounds;
