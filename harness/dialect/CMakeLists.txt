@@ -1,5 +1,5 @@
 squall_library(
-  squall_harness_dialect WARM
+  squall_harness_dialect
   SOURCES acknowledged_index.cpp body.cpp conventions.cpp decode.cpp deferred_rules.cpp mapping.cpp
           message_type.cpp observer.cpp recognizer.cpp validation.cpp
   DEPS squall_harness squall_harness_toml squall_checker

@@ -9,6 +9,7 @@
 
 #include "checker/trace/body.hpp"
 #include "harness/dialect/body.hpp"
+#include "harness/lockstep/frequent_effects.hpp"
 #include "harness/lockstep/host.hpp"
 #include "harness/lockstep/line_scan.hpp"
 #include "harness/maelstrom/messages.hpp"
@@ -37,11 +38,15 @@ std::string& text_field(Json& body, const char* field) {
     return found->get_ref<std::string&>();
 }
 
-std::string file_field(Json& body, const char* field) {
-    std::string& name = text_field(body, field);
+void check_file_name(const char* field, const std::string& name) {
     if (name.empty() || name.size() > file_name_max || name.find('/') != std::string::npos) {
         throw Malformed{field, "must be a file name without a slash"};
     }
+}
+
+std::string file_field(Json& body, const char* field) {
+    std::string& name = text_field(body, field);
+    check_file_name(field, name);
     return std::move(name);
 }
 
@@ -122,6 +127,11 @@ void rename_servers(checker::TraceBody& event, const Rename& rename) {
                    [&](checker::TraceHardState& state) { state.vote = rename("vote", state.vote); },
                    [&](checker::TraceRole& role) { role.leader = rename("leader", role.leader); },
                    [&](checker::TraceCommit& commit) {
+                       if (std::ranges::all_of(commit.match, [&](const auto& each) {
+                               return rename("match", each.first) == each.first;
+                           })) {
+                           return;
+                       }
                        for (const auto& [server, index] : std::exchange(commit.match, {})) {
                            commit.match[rename("match", server)] = index;
                        }
@@ -138,8 +148,7 @@ void rename_servers(checker::TraceBody& event, const Rename& rename) {
         event);
 }
 
-checker::TraceBody checked_event(const Json& body, std::uint32_t nodes) {
-    checker::TraceBody event = checker::trace_body_of(body);
+void check_event(checker::TraceBody& event, std::uint32_t nodes) {
     rename_servers(event, [nodes](const char* field, ServerId server) {
         if (node_of(server) > nodes) {
             throw Malformed{field, fmt::format("there is no node {}", server)};
@@ -151,7 +160,6 @@ checker::TraceBody checked_event(const Json& body, std::uint32_t nodes) {
         role->role != "candidate" && role->role != "pre_candidate") {
         throw Malformed{"role", "must be follower, pre_candidate, candidate or leader"};
     }
-    return event;
 }
 
 StepEnd step_end(const Json& body) {
@@ -171,7 +179,9 @@ Effect effect_for_squall(Json& body, std::uint32_t nodes, const HostOffer& offer
         return step_end(body);
     }
     if (offer.traces.contains(type)) {
-        return checked_event(body, nodes);
+        checker::TraceBody event = checker::trace_body_of(body);
+        check_event(event, nodes);
+        return event;
     }
     if (std::optional<DiskOperation> operation = disk_operation(type, body)) {
         return std::move(*operation);
@@ -201,6 +211,14 @@ std::optional<Effect> read_usual(std::string_view line,
         const auto wake = scanned.type == "step_ok" ? scanned.number("wake") : std::nullopt;
         if (wake && static_cast<double>(*wake) <= latest_wake) {
             return StepEnd{history::Time(static_cast<std::int64_t>(*wake))};
+        }
+        if (std::optional<Effect> effect = frequent_effect(scanned, offer)) {
+            if (auto* event = std::get_if<checker::TraceBody>(&*effect)) {
+                check_event(*event, nodes);
+            } else {
+                check_file_name("file", std::get<DiskOperation>(*effect).file);
+            }
+            return effect;
         }
         Json body = scanned.body();
         return effect_for_squall(body, nodes, offer);

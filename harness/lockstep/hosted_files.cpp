@@ -1,6 +1,7 @@
 #include "harness/lockstep/hosted_files.hpp"
 
 #include <algorithm>
+#include <cassert>
 #include <utility>
 
 #include <fmt/format.h>
@@ -28,6 +29,14 @@ void require_room(const DiskOperation& write, std::uint64_t bytes, std::size_t f
     }
 }
 
+void add_file_json(std::string& object, const std::string& name, std::string_view bytes) {
+    assert(object.ends_with('}'));
+    object.pop_back();
+    object.append(object.size() > 1 ? "," : "").append(nlohmann::json(name).dump());
+    // Base64 needs no escapes, and the serializer would inspect every letter.
+    object.append(":\"").append(services::to_base64(bytes)).append("\"}");
+}
+
 void refuse_missing_file(const std::string& name) {
     throw HostFailure{
         .problem = fmt::format(R"(used the file "{}", which does not exist)", quoted_line(name))};
@@ -43,11 +52,11 @@ HostedFiles::HostedFiles(raft::storage::Disk& disk, bool strict_names, bool unsy
 }
 
 std::string HostedFiles::to_json() const {
-    nlohmann::json json = nlohmann::json::object();
+    std::string json = "{}";
     for (const auto& [name, file] : files_) {
-        json[name] = services::to_base64(file->read(0, file->size()));
+        add_file_json(json, name, file->read(0, file->size()));
     }
-    return json.dump();
+    return json;
 }
 
 raft::storage::File& HostedFiles::existing(const std::string& name) {

@@ -17,6 +17,9 @@ void require_room(const DiskOperation& write, std::uint64_t bytes, std::size_t f
 /// Throws HostFailure.
 [[noreturn]] void refuse_missing_file(const std::string& name);
 
+/// Adds a file to `object`, the text of the JSON object `files` of a `start`.
+void add_file_json(std::string& object, const std::string& name, std::string_view bytes);
+
 class HostedFiles {
   public:
     /// With `strict_names`, only a sync of the directory makes names durable.

@@ -1,7 +1,6 @@
 #include "harness/lockstep/hosted_node.hpp"
 
 #include <algorithm>
-#include <iterator>
 #include <memory>
 #include <utility>
 
@@ -150,7 +149,9 @@ void HostedNode::deliver(std::string line) {
 }
 
 std::string HostedNode::begin_step(Time now) {
+    constexpr std::size_t usual_input_bytes = 500;
     std::string input = std::exchange(life_.start_line, {});
+    input.reserve(usual_input_bytes);
     for (std::size_t left = std::exchange(life_.batch_max, SIZE_MAX);
          left > 0 && !life_.inbox.empty();
          --left) {
@@ -163,11 +164,10 @@ std::string HostedNode::begin_step(Time now) {
     life_.stepping = true;
     ++life_.steps;
     life_.stepped_at = read_clock(now);
-    fmt::format_to(std::back_inserter(input),
-                   R"({{"src":"squall","dest":"{}","body":{{"type":"step","now":{}}}}})"
-                   "\n",
-                   name_,
-                   life_.stepped_at.count());
+    const fmt::format_int clock(life_.stepped_at.count());
+    input.append(R"({"src":"squall","dest":")").append(name_);
+    input.append(R"(","body":{"type":"step","now":)").append(clock.data(), clock.size());
+    input.append("}}\n");
     busy_until_ =
         now +
         sim::between(stream_.bits(id_ * node_draws + step_time, ++steps_), step_min, step_max_);

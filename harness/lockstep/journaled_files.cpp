@@ -4,10 +4,7 @@
 #include <array>
 #include <utility>
 
-#include <nlohmann/json.hpp>
-
 #include "harness/lockstep/hosted_files.hpp"
-#include "harness/services/base64.hpp"
 
 namespace squall::harness::lockstep {
 
@@ -19,11 +16,11 @@ JournaledFiles::JournaledFiles(sim::VirtualDisk& device, bool strict_names, std:
 }
 
 std::string JournaledFiles::to_json() const {
-    nlohmann::json json = nlohmann::json::object();
+    std::string json = "{}";
     for (const auto& [name, id] : names_) {
-        json[name] = services::to_base64(files_.at(id).bytes);
+        add_file_json(json, name, files_.at(id).bytes);
     }
-    return json.dump();
+    return json;
 }
 
 void JournaledFiles::execute(const DiskOperation& operation) {

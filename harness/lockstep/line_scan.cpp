@@ -12,6 +12,15 @@ namespace {
 constexpr int scan_depth_max = 6;
 constexpr std::ptrdiff_t digits_max = 19;
 
+/// The printable ASCII letters that stand for themselves in a string.
+constexpr std::array<bool, 256> ordinary = [] {
+    std::array<bool, 256> table{};
+    for (std::size_t letter = ' '; letter <= '~'; ++letter) {
+        table[letter] = letter != '"' && letter != '\\';
+    }
+    return table;
+}();
+
 /// Each method skips one element and the spaces after it, or returns false.
 class Scanner {
   public:
@@ -30,9 +39,13 @@ class Scanner {
 
     /// A string without escapes, whose content becomes `text`.
     bool plain(std::string_view& text) {
-        const bool read = value(text) && is_plain(text);
-        text = read ? text.substr(1, text.size() - 2) : text;
-        return read;
+        if (at_ == end_ || *at_ != '"') {
+            return false;
+        }
+        const char* last = after_ordinary(at_ + 1);
+        text = {at_ + 1, last};
+        at_ = last;
+        return take('"');
     }
 
     /// Calls `each(name)`, which must skip the value, for every field of an object.
@@ -88,6 +101,11 @@ class Scanner {
         }
     }
 
+    [[nodiscard]] const char* after_ordinary(const char* at) const {
+        return std::find_if(
+            at, end_, [](char letter) { return !ordinary[static_cast<unsigned char>(letter)]; });
+    }
+
     bool word(std::string_view text) {
         const bool found = std::string_view(at_, end_).starts_with(text);
         at_ += found ? text.size() : 0;
@@ -106,12 +124,12 @@ class Scanner {
     /// Printable ASCII with the short escapes.
     bool string() {
         constexpr std::string_view escaped = "\"\\/bfnrt";
-        for (const char* at = at_ + 1; at != end_ && *at >= ' ' && *at <= '~'; ++at) {
+        for (const char* at = after_ordinary(at_ + 1); at != end_; at = after_ordinary(at + 1)) {
             if (*at == '"') {
                 at_ = at + 1;
                 return true;
             }
-            if (*at == '\\' && (++at == end_ || escaped.find(*at) == std::string_view::npos)) {
+            if (*at != '\\' || ++at == end_ || escaped.find(*at) == std::string_view::npos) {
                 return false;
             }
         }
@@ -181,14 +199,18 @@ bool ScannedLine::scan(std::string_view line) {
            !type.empty();
 }
 
-std::optional<std::uint64_t> ScannedLine::number(std::string_view name) const {
+std::string_view ScannedLine::json(std::string_view name) const {
     // Of repeated names the last one counts.
     for (std::size_t i = count_; i > 0; --i) {
         if (fields_[i - 1].name == name) {
-            return unsigned_number(fields_[i - 1].json);
+            return fields_[i - 1].json;
         }
     }
-    return std::nullopt;
+    return {};
+}
+
+std::optional<std::uint64_t> ScannedLine::number(std::string_view name) const {
+    return unsigned_number(json(name));
 }
 
 nlohmann::json ScannedLine::body() const {

@@ -24,6 +24,9 @@ class ScannedLine {
     /// Returns false if the line is for the general parser.
     [[nodiscard]] bool scan(std::string_view line);
 
+    /// Returns the text of a field of the body, or "" if it is absent.
+    [[nodiscard]] std::string_view json(std::string_view name) const;
+
     /// Returns a field of the body, if it is such a number.
     [[nodiscard]] std::optional<std::uint64_t> number(std::string_view name) const;
 

@@ -66,6 +66,12 @@ void Transcript::begin_step(history::NodeId node,
                             history::Time now,
                             std::string_view input,
                             bool numbered) {
+    // Growing would copy both texts repeatedly. Pages that stay unused cost nothing.
+    constexpr std::size_t usual_bytes = std::size_t{8} << 20U;
+    if (steps_.size() == 1) {
+        input_.reserve(usual_bytes);
+        output_.reserve(usual_bytes);
+    }
     Place& latest = latest_[node];
     latest = {node, latest.number + (numbered ? 1 : 0), now};
     current_ = latest;
@@ -122,8 +128,14 @@ std::uint64_t Transcript::digest() const {
 }
 
 std::vector<std::string> Transcript::first_difference(Host& host, std::size_t steps_max) const {
-    for (std::size_t i = 1; i < steps_.size() && i <= steps_max; ++i) {
-        host.send(part(input_, &Step::input_end, i));
+    // All input is known, so many steps share a round trip.
+    constexpr std::size_t batch_steps = 64;
+    const std::size_t last = std::min(steps_.size() - 1, steps_max);
+    for (std::size_t i = 1; i <= last; ++i) {
+        const std::size_t begin = steps_[i - 1].input_end;
+        const std::size_t end =
+            i % batch_steps == 1 ? steps_[std::min(i + batch_steps - 1, last)].input_end : begin;
+        host.send(std::string_view(input_).substr(begin, end - begin));
         std::string_view expected = part(output_, &Step::output_end, i);
         for (std::size_t number = 1; !expected.empty(); ++number) {
             const std::string_view first = take_line(expected);

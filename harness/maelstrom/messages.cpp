@@ -161,43 +161,48 @@ std::string request_line(ClientId client,
                          const workloads::Request& request,
                          const NodeNames& names) {
     const auto& [function, key, value, object] = request;
-    Json body = Json::object();
-    body.get_ref<Json::object_t&>().reserve(6);
-    body["type"] = function;
-    body["msg_id"] = msg_id;
+    // A simulation writes too many requests to build a document for each.
+    std::string line = fmt::format(R"({{"src":"c{}","dest":"{}","body":{{"type":"{}","msg_id":{})",
+                                   client,
+                                   names.name(node),
+                                   function == "cas-or-create" ? "cas" : function.c_str(),
+                                   msg_id);
+    const auto add = [&line](std::string_view name, const Json& json) {
+        line.append(",\"").append(name).append("\":");
+        line += json.is_number_integer() ? std::to_string(json.get<std::int64_t>()) : json.dump();
+    };
     if (function == "read" || function == "write") {
-        body["key"] = key_of(key);
+        add("key", key_of(key));
     }
     if (function == "write") {
-        body["value"] = to_json(value);
+        add("value", to_json(value));
     } else if (function == "cas" || function == "cas-or-create") {
         const Value::List* both = value.as_list();
         if (both == nullptr || both->size() != 2) {
             throw Failure(fmt::format("{} of {}: expected [expected, new]", function, key));
         }
-        body["type"] = "cas";
-        body["key"] = key_of(key);
-        body["from"] = to_json(both->front());
-        body["to"] = to_json(both->back());
+        add("key", key_of(key));
+        add("from", to_json(both->front()));
+        add("to", to_json(both->back()));
         if (function == "cas-or-create") {
-            body["create_if_not_exists"] = true;
+            add("create_if_not_exists", true);
         }
     } else if (function == "add" || function == "append") {
-        body["key"] = key_of(key);
-        body[object == workloads::Object::counter ? "delta" : "element"] = to_json(value);
+        add("key", key_of(key));
+        add(object == workloads::Object::counter ? "delta" : "element", to_json(value));
     } else if (function == "txn") {
-        body["txn"] = to_json(value);
-        for (Json& step : body["txn"]) {
+        Json steps = to_json(value);
+        for (Json& step : steps) {
             step[1] = key_of(step[1].get<std::string>());
         }
-    } else if (function != "read" && function != "leader" && function != "echo" &&
-               function != "generate") {
+        add("txn", steps);
+    } else if (function == "echo") {
+        add("echo", to_json(value));
+    } else if (function != "read" && function != "leader" && function != "generate") {
         throw Failure(fmt::format("system maelstrom has no function '{}'", function));
     }
-    if (function == "echo") {
-        body["echo"] = to_json(value);
-    }
-    return line_of(client_name(client), names.name(node), body);
+    line += "}}\n";
+    return line;
 }
 
 NodeReply read_reply(const Envelope& envelope,

@@ -6,6 +6,7 @@
 #include "harness/lockstep/effects.hpp"
 #include "harness/lockstep/hello.hpp"
 #include "harness/lockstep/line_scan.hpp"
+#include "harness/overloaded.hpp"
 
 namespace squall::harness::lockstep {
 namespace {
@@ -75,6 +76,60 @@ TEST(HostLines, ABadLineIsQuotedWithItsField) {
     for (const auto& [line, words] : cases) {
         EXPECT_THAT(problem_with(line),
                     testing::AllOf(testing::HasSubstr(words), testing::EndsWith(line)));
+    }
+}
+
+/// Returns the fields of a frequent effect, or the word "refused".
+std::string fields_read_from(const std::string& line) {
+    const auto of_event =
+        Overloaded{[](const checker::TraceAppend& e) {
+                       return nlohmann::json{"append", e.first, e.terms};
+                   },
+                   [](const checker::TraceDurable& e) {
+                       return nlohmann::json{"durable", e.term, e.index};
+                   },
+                   [](const checker::TraceCommit& e) {
+                       return nlohmann::json{"commit", e.index, e.term, e.match};
+                   },
+                   [](const checker::TraceApply& e) {
+                       return nlohmann::json{"apply", e.first, e.terms, e.hashes, e.effects.size()};
+                   },
+                   [](const auto&) { return nlohmann::json(); }};
+    try {
+        const Effect effect =
+            read_effect(line, "n1", 3, {.traces = {"append", "durable", "commit", "apply"}});
+        if (const auto* disk = std::get_if<DiskOperation>(&effect)) {
+            return testing::PrintToString(
+                std::tuple(static_cast<int>(disk->kind), disk->file, disk->text, disk->number));
+        }
+        return std::visit(of_event, std::get<checker::TraceBody>(effect)).dump();
+    } catch (const HostFailure&) {
+        return "refused";
+    }
+}
+
+TEST(HostLines, FrequentEffectsAgreeWithTheGeneralReaderAfterEditsOfOneByte) {
+    for (const std::string fields :
+         {R"("type":"write","file":"a","base64":"YWI=","offset":10)",
+          R"("type":"sync","file":"a","id":10)",
+          R"("type":"append","first":10,"terms":[1,2])",
+          R"("type":"durable","term":10,"index":2)",
+          R"("type":"commit","index":10,"term":2,"match":{"1":5,"2":6})",
+          R"("type":"apply","first":10,"terms":[1],"hashes":["0123456789abcdef"])"}) {
+        ASSERT_NE(fields_read_from(to_squall(fields)), "refused") << fields;
+        const auto expect_agreement = [](const std::string& edited) {
+            // The scanner leaves a line with an unknown member to the general reader.
+            const std::string line = to_squall(edited);
+            EXPECT_EQ(fields_read_from(line), fields_read_from(R"({"id":1,)" + line.substr(1)))
+                << line;
+        };
+        for (std::size_t at = fields.find(','); at < fields.size(); ++at) {
+            expect_agreement(std::string(fields).erase(at, 1));
+            for (const char letter : std::string_view(R"(019a-/\" ,=)")) {
+                expect_agreement(std::string(fields).insert(at, 1, letter));
+                expect_agreement(std::string(fields).replace(at, 1, 1, letter));
+            }
+        }
     }
 }
 
