@@ -152,22 +152,34 @@ def show(label: str, rounds: list[list[float]], unit: str) -> None:
           f"(rounds: {min(ratios):.2f} to {max(ratios):.2f})")
 
 
-def sim_speed(old: str, new: str = "", rounds: int = 7) -> None:
+def replay_speed(name: str, plans: list[Path], builds: list[tuple[Squall, str]], rounds: int) -> None:
+    clocks = attrgetter("cpu", "seconds")
+    # The indices are round, plan, build and clock.
+    costs = [[[clocks(sim(squall, f"{flags} --out run --plan", plan)) for squall, flags in builds] for plan in plans]
+             for _ in range(rounds)]
+    for index, clock in enumerate(("cpu", "wall")):
+        means = [[mean(pair[side][index] for pair in pairs) for side in (0, 1)] for pairs in costs]
+        show(f"{len(plans)} {name} plans, {clock}", means, "plan")
+
+
+def sim_speed(old: str, new: str = "", rounds: int = 7, *, old_host: Path | None = None) -> None:
     """The speed of `squall sim` beside that of an older squall.
 
     The old build stores the plans. Both builds then replay them with `sim --plan`, which includes start-up, checking
     and the run directory. In the sweeps each build draws its own plans, so their work can differ. The builds alternate;
     the figures are medians over the rounds, and a ratio above 1 means that the new build is faster.
+    With --old-host, the etcd-raft host of the old build, each build simulates its own such host, with fewer plans.
     """
-    builds, clocks = [Squall(old), Squall(new)], attrgetter("cpu", "seconds")
+    hosts, share = ["", ""], 1
+    if old_host:
+        provide("etcd-raft")
+        hosts, share = [f"--bin {old_host.absolute()}", f"--bin {ROOT}/build/hosts/etcd-raft-host"], 5
+    builds = list(zip([Squall(old), Squall(new)], hosts, strict=True))
     for name, flags, seeds in (("default", "", 10), ("swarm", "--swarm", 30)):
-        stored = [sim(builds[0], f"{flags} --seed {seed} --out run") for seed in range(1, seeds + 1)]
-        # The indices are round, plan, build and clock.
-        costs = [[[clocks(sim(squall, "--out run --plan", run.out / "run/plan.json")) for squall in builds]
-                  for run in stored] for _ in range(rounds)]
-        for index, clock in enumerate(("cpu", "wall")):
-            means = [[mean(pair[side][index] for pair in pairs) for side in (0, 1)] for pairs in costs]
-            show(f"{seeds} {name} plans, {clock}", means, "plan")
-    for name, flags, seeds in (("default", "", 40), ("swarm", "--swarm", 200)):
-        sweeps = [[sweep_cost(squall, flags, seeds) for squall in builds] for _ in range(rounds)]
-        show(f"{name} sweep of {seeds} seeds, cpu", sweeps, "simulated second")
+        stored = [sim(builds[0][0], f"{flags} {hosts[0]} --seed {seed + 1} --out run") for seed in range(seeds // share)]
+        replay_speed(name, [run.out / "run/plan.json" for run in stored], builds, rounds)
+    # The swarm of a host samples other settings in each version.
+    for name, flags, seeds in (("default", "", 40), ("swarm", "--swarm", 200))[:1 if old_host else 2]:
+        sweeps = [[sweep_cost(squall, f"{flags} {host}", seeds // share) for squall, host in builds]
+                  for _ in range(rounds)]
+        show(f"{name} sweep of {seeds // share} seeds, cpu", sweeps, "simulated second")

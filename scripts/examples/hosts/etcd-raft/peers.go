@@ -4,6 +4,7 @@
 package main
 
 import (
+	"bytes"
 	"hash/crc32"
 	"strconv"
 
@@ -76,7 +77,9 @@ func (n *node) send(m *pb.Message) {
 
 func (n *node) receive(message squallhost.Message) {
 	var m pb.Message
-	must(m.Unmarshal(message.Body.Get("pb").Base64()))
+	// `pb` is the last member, and base64 has no colon.
+	last := message.Body[bytes.LastIndexByte(message.Body, ':')+1 : len(message.Body)-1]
+	must(m.Unmarshal(last.Base64()))
 	term := n.raft.BasicStatus().Term
 	if m.Term > term {
 		// A new leader could replace entries that were acknowledged but are not yet traced.

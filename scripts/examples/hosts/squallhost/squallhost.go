@@ -366,7 +366,41 @@ func (h *host) name(text []byte) string {
 	return name
 }
 
+// cutText reads a string without escapes that follows the prefix, and advances the line. It returns
+// nil if there is none.
+func cutText(line *JSON, prefix string) []byte {
+	if len(*line) < len(prefix) || string((*line)[:len(prefix)]) != prefix {
+		return nil
+	}
+	rest := (*line)[len(prefix):]
+	for end := 0; end < len(rest) && rest[end] != '\\'; end++ {
+		if rest[end] == '"' {
+			*line = rest[end+1:]
+			return rest[:end]
+		}
+	}
+	return nil
+}
+
+// parseUsual reads a line in the order in which Squall and Body write it. The body comes last, so
+// it needs no scan.
+func (h *host) parseUsual(line JSON) (m Message, dest string, usual bool) {
+	from := cutText(&line, `{"src":"`)
+	to := cutText(&line, `,"dest":"`)
+	conn := cutText(&line, `,"conn":"`)
+	rest := line
+	kind := cutText(&rest, `,"body":{"type":"`)
+	if from == nil || to == nil || kind == nil || !bytes.HasSuffix(rest, []byte("}}")) {
+		return m, "", false
+	}
+	body := line[len(`,"body":`) : len(line)-1]
+	return Message{Src: h.name(from), Type: h.name(kind), Body: body, Conn: string(conn)}, h.name(to), true
+}
+
 func (h *host) parse(line JSON) (m Message, dest string) {
+	if m, dest, usual := h.parseUsual(line); usual {
+		return m, dest
+	}
 	line.Each(func(name, value JSON) bool {
 		switch string(name) {
 		case "src":
@@ -389,8 +423,7 @@ func (h *host) handle(line JSON) {
 	case control && m.Type == "step":
 		h.step(h.nodes[dest], time.Duration(m.Body.Get("now").Int()))
 	case control && m.Type == "start":
-		var start Start
-		check(json.Unmarshal(m.Body, &start))
+		start := readStart(m.Body)
 		h.stop(dest)
 		e := &Env{Name: dest, Now: start.Now, Rand: rand.New(rand.NewSource(start.Seed)), host: h}
 		h.nodes[dest] = e
@@ -407,6 +440,31 @@ func (h *host) handle(line JSON) {
 	default:
 		h.inbox = append(h.inbox, m)
 	}
+}
+
+// readStart keeps the files, which are most of the text, from encoding/json.
+func readStart(body JSON) (start Start) {
+	start.Files = map[string][]byte{}
+	others := []byte{'{'}
+	body.Each(func(name, value JSON) bool {
+		switch string(name) {
+		case "files":
+			value.Each(func(escaped, data JSON) bool {
+				var file string
+				check(json.Unmarshal(fmt.Appendf(nil, `"%s"`, escaped), &file))
+				start.Files[file] = data.Base64()
+				return true
+			})
+		case "settings":
+			start.Settings = append(start.Settings, value...)
+		default:
+			others = fmt.Appendf(others, `"%s":%s,`, name, value)
+		}
+		return true
+	})
+	others[len(others)-1] = '}'
+	check(json.Unmarshal(others, &start))
+	return start
 }
 
 func (h *host) step(e *Env, now time.Duration) {
@@ -511,12 +569,16 @@ func (j JSON) skipSpace(at int) int {
 }
 
 func (j JSON) skipString(at int) int {
-	for at++; j[at] != '"'; at++ {
-		if j[at] == '\\' {
-			at++
+	for {
+		at += 1 + bytes.IndexByte(j[at+1:], '"')
+		backslashes := 0
+		for j[at-1-backslashes] == '\\' {
+			backslashes++
+		}
+		if backslashes%2 == 0 {
+			return at + 1
 		}
 	}
-	return at + 1
 }
 
 // skipValue returns the end of a value inside an object or array.

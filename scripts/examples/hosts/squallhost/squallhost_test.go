@@ -32,6 +32,20 @@ func TestEachReadsAnyLayout(t *testing.T) {
 	}
 }
 
+func TestLinesAreReadInAnyOrder(t *testing.T) {
+	h := host{names: map[string]string{}}
+	for _, line := range []string{
+		`{"src":"n1","dest":"n2","conn":"c","body":{"type":"t","in":{}}}`,
+		`{"src":"n1","dest":"n2","body":{"type":"t","in":{}},"conn":"c"}`,
+		`{"dest":"n2", "conn":"c", "src":"n1", "body":{"type":"t","in":{}}}`,
+	} {
+		m, dest := h.parse(JSON(line))
+		expect(t, []string{m.Src, dest, m.Conn, m.Type, string(m.Body)}, `[n1 n2 c t {"type":"t","in":{}}]`)
+	}
+	start := readStart(JSON(`{"life":2,"settings":{"a":1},"files":{"\u00e9\"":"AP8="}}`))
+	expect(t, []any{start.Life, string(start.Settings), start.Files}, `[2 {"a":1} map[é":[0 255]]]`)
+}
+
 func TestInterleavedBodiesStayWhole(t *testing.T) {
 	env := newEnv()
 	outer := env.BodyOn("n1.1.1", "n2", "outer").Open("in").Text("text", "\"\n\xff")
