@@ -91,14 +91,12 @@ std::string coverage_summary(const Comparison& comparison) {
     const Tally simulated = comparison.decider.total(Tier::simulation);
     const Tally real = comparison.decider.total(Tier::processes);
     return fmt::format(
-        "{} of {} changed lines ran completely; {} of {} simulated and {} of {} real pairs reached "
-        "the change",
+        "{} of {} changed lines ran completely; {} of {} simulated{} pairs reached the change",
         std::ranges::count(rows, LineState::ran, &LineCoverage::state),
         rows.size(),
         simulated.reached,
         simulated.pairs,
-        real.reached,
-        real.pairs);
+        real.pairs == 0 ? "" : fmt::format(" and {} of {} real", real.reached, real.pairs));
 }
 
 std::vector<std::string> coverage_limits(const Coverage& coverage) {

@@ -471,7 +471,8 @@ Sight Decider::sight(Tier tier) const {
     const Tally all = total();
     sum.reached = tier == Tier::simulation ? sum.sampled : sum.reached;
     Sight sight{tier, sum.pairs, {}, {}, sum.reached};
-    const std::uint64_t proof = tier == Tier::simulation ? 1 : 2;
+    const std::uint64_t proof =
+        std::max<std::uint64_t>(groups_.seeds_for_doubt(), tier == Tier::simulation ? 1 : 2);
     sight.safety = smallest_rate(sum.reached + sum.reached_alone, proof, options_.power);
     sight.service = smallest_rate(
         sum.sampled, convicting_pairs(alpha_of_test(), all.service.opposite), options_.power);

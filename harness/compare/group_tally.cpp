@@ -141,6 +141,15 @@ GroupTally::State GroupTally::state(const std::string& group) const {
                : State::rare;
 }
 
+std::uint64_t GroupTally::seeds_for_doubt() const {
+    Row unseen;
+    unseen.variations = pairs_;
+    const double share = patch_share(unseen);
+    return base_checks_.empty() || share < narrow_share
+               ? 1
+               : static_cast<std::uint64_t>(std::log(doubtful_chance) / std::log(share)) + 1;
+}
+
 bool GroupTally::blames(const std::string& group) const {
     return decides(group) && state(group) >= State::introduced;
 }

@@ -62,6 +62,9 @@ class GroupTally {
     [[nodiscard]] State state(const std::string& group) const;
     [[nodiscard]] bool blames(const std::string& group) const;
 
+    /// Returns the number of seeds with which a new defect must fail to prevent a pass.
+    [[nodiscard]] std::uint64_t seeds_for_doubt() const;
+
     /// Each returns sentences: why the patch fails, why it cannot pass, and what did not count.
     [[nodiscard]] std::vector<std::string> proofs() const;
     [[nodiscard]] std::vector<std::string> doubts() const;

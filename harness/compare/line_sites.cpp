@@ -32,6 +32,30 @@ bool is_import(const CodeLine& source) {
            begins_with_keyword(source.text, {"import", "from", "use", "include", "package"});
 }
 
+/// The signature of a function can mention `struct`, `interface` or `impl` too.
+bool declares_type(std::string_view text) {
+    const auto has = [names = names_in(text)](Keywords keywords) {
+        return std::ranges::find_first_of(names, keywords) != names.end();
+    };
+    if (has({"func", "fn", "def"})) {
+        return false;
+    }
+    const bool parameters = text.find('(') != text.npos && !text.starts_with("pub(");
+    return has({"class", "interface", "impl", "trait", "mod"}) ||
+           (has({"struct", "enum"}) && !parameters);
+}
+
+/// Returns whether a name now comes from another place, which changes the lines that use it.
+bool rebinds_name(const CodeLine& removed, std::span<const CodeLine> added) {
+    const std::vector<std::string_view> before = names_in(removed.text);
+    return !before.empty() && std::ranges::any_of(added, [&before](const CodeLine& each) {
+        const auto is_kept = [after = names_in(each.text)](std::string_view name) {
+            return std::ranges::count(after, name) > 0;
+        };
+        return is_kept(before.back()) && !std::ranges::all_of(before, is_kept);
+    });
+}
+
 /// Returns the name that a declaration introduces. Only Go has the type behind it without a colon.
 std::string_view introduced_name(std::string_view text, bool go) {
     auto names = names_in(text.substr(0, text.find_first_of("=:;[{<,")));
@@ -152,12 +176,8 @@ class LineSiteFinder {
         for (std::size_t head = head_of(index, indent); head != no_line;
              head = head_of(head, lines_[head].indent)) {
             const std::string& text = lines_[head].text;
-            const auto names = names_in(text);
             if (!is_import(lines_[head]) && !text.starts_with("const ") &&
-                !text.starts_with("var ") && std::ranges::none_of(names, [](auto name) {
-                    return begins_with_keyword(
-                        name, {"struct", "class", "enum", "interface", "impl", "trait", "mod"});
-                })) {
+                !text.starts_with("var ") && !declares_type(text)) {
                 return true;
             }
         }
@@ -219,7 +239,9 @@ class LineSiteFinder {
             site.evidence = stand_in(index + 1, source.indent + 1);
         }
         const bool statement = in_function(index, source.indent);
-        if (site.evidence.empty() && statement && !has_body) {
+        // The compiler may have left out a conditional statement, although its neighbours ran.
+        const bool conditional = index > 0 && lines_[index - 1].text.starts_with("#[cfg");
+        if (site.evidence.empty() && statement && !has_body && !conditional) {
             site.evidence = stand_in(index, source.indent);
         } else if (site.evidence.empty() && !statement) {
             site.kind = SiteKind::declaration;
@@ -273,6 +295,10 @@ class LineSiteFinder {
         } else if (!std::ranges::all_of(removed, is_import)) {
             patch_.unmeasured.push_back(
                 fmt::format("{}:{} (removed outside functions)", path(), first.number));
+        } else if (std::ranges::any_of(
+                       removed, [&](const CodeLine& each) { return rebinds_name(each, added); })) {
+            patch_.unmeasured.push_back(
+                fmt::format("{}:{} (replaced import)", path(), first.number));
         }
     }
 

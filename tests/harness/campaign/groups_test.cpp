@@ -121,6 +121,11 @@ TEST(KnownFailures, APatchThatOnlyShiftsSchedulesPasses) {
     }
 }
 
+TEST(KnownFailures, AFailingBaseLowersTheStatedSensitivity) {
+    EXPECT_EQ(tally_of_rates(1, {}, {}).seeds_for_doubt(), 1U);
+    EXPECT_EQ(tally_of_rates(1, {100}, {100}).seeds_for_doubt(), 6U);
+}
+
 TEST(KnownFailures, ANewOrMoreFrequentGroupFailsThePatch) {
     using enum compare::GroupTally::State;
 

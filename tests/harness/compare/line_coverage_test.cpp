@@ -92,6 +92,26 @@ TEST(LineCoverage, RequiresNothingOfCommentsImportsAndLayout) {
     EXPECT_NE(gap_of("a.go", "-x = \"//a\"\n+x = \"//b\"\n", counted), "");
 }
 
+TEST(LineCoverage, AKeywordInASignatureDoesNotMakeAFunctionAType) {
+    const std::string body = " \tif x {\n-\t\tg()\n \t}\n }\n";
+    expect_decisive("a.go", " func f(v interface{}) {\n" + body, "mode: set\na.go:2.7,3.3 0 ?");
+    for (const char* head : {" fn f(v: impl Read) {\n", " struct a *f(enum b v) {\n"}) {
+        expect_decisive(
+            "a.c", head + std::string("-  g();\n   h();\n }\n"), "SF:a.c\nDA:2,?\nend_of_record");
+    }
+}
+
+TEST(LineCoverage, ClaimsNeitherAConditionalStatementNorAReplacedImport) {
+    const std::string conditional = " fn f() {\n+  #[cfg(feature = \"x\")]\n+  g();\n   h();\n }\n";
+    EXPECT_THAT(gap_of("a.rs", conditional, "SF:a.rs\nDA:4,1\nend_of_record"),
+                HasSubstr("no code"));
+
+    const std::string counted = "SF:a.py\nDA:9,1\nend_of_record";
+    EXPECT_THAT(gap_of("a.py", "-from a import f\n+from b import f\n", counted),
+                HasSubstr("import"));
+    EXPECT_EQ(gap_of("a.py", "-from a import f\n+from a import f, g\n", counted), "");
+}
+
 TEST(LineCoverage, TellsTheLibraryFromOtherFilesOfTheSameName) {
     const std::vector<std::string> paths{"raft/log.go", "raft/node.go", "raft/store.go"};
     LineProfile profile{{"host/main.go", {}}, {"host/store.go", {}}, {"/usr/raft/log.go", {}}};
