@@ -203,7 +203,8 @@ int run(compare::work::CompareOptions options) {
     compare::work::check_compare_options(options);
     const std::vector<std::string> ignored_checks = read_ignored(options.plan.list("ignore-check"));
     std::optional<std::vector<std::string>> fault_classes = compare::work::chosen_faults(options);
-    const triage::Excuse excuse = read_excuses(options.quarantine);
+    const triage::Excuse excuse = read_excuses(
+        options.quarantine, options.library_host.empty() ? options.system : options.library_host);
     const std::atomic<int>& stop_requests = watch_stop_signals();
     os::live_under_a_reaper();
     std::string directory = new_directory(options.out);

@@ -19,6 +19,7 @@
 #include "harness/experiment/tested_system.hpp"
 #include "harness/remark.hpp"
 #include "harness/report/words.hpp"
+#include "harness/suite/cells.hpp"
 #include "harness/suite/mute.hpp"
 #include "harness/suite/summary.hpp"
 #include "harness/suite/work/outputs.hpp"
@@ -50,11 +51,33 @@ void add_keep_going_flags(CLI::App& command, KeepGoingFlags& flags) {
         ->excludes("--plan");
 }
 
-triage::Excuse read_excuses(const std::string& path) {
-    std::vector<suite::Quarantine> entries;
-    if (!path.empty()) {
-        entries = suite::read_quarantine_file(
-            experiment::read_document(path, suite::limits::file_bytes_max), path);
+std::vector<suite::Quarantine> read_entries(const std::string& path) {
+    if (path.empty()) {
+        return {};
+    }
+    return suite::read_quarantine_file(
+        experiment::read_document(path, suite::limits::file_bytes_max), path);
+}
+
+triage::Excuse read_excuses(const std::string& path, const std::string& system) {
+    std::vector<suite::Quarantine> entries = read_entries(path);
+    bool applicable = entries.empty();
+    for (suite::Quarantine& entry : entries) {
+        for (const std::string tier : {"sim/", "process/"}) {
+            // A suite may test one system under several names, such as NAME and NAME-exposed.
+            for (const char* after : {"/", "*", "-"}) {
+                if (!system.empty() && entry.cell.starts_with(tier + system + after)) {
+                    entry.cell = tier + "search";
+                }
+            }
+            applicable = applicable || suite::matches(entry.cell, tier + "search");
+        }
+    }
+    if (!applicable) {
+        remark(
+            "squall: --quarantine: no entry of {} applies, because each is for the cells of "
+            "another system; remove `cell` from those that should\n",
+            path);
     }
     return [entries, today = suite::work::today()](Tier tier, const triage::Symptom& symptom) {
         store::NewFailure failure;
@@ -67,9 +90,10 @@ triage::Excuse read_excuses(const std::string& path) {
 }
 
 KeepGoing::KeepGoing(const KeepGoingFlags& flags,
+                     const std::string& system,
                      const std::string& out,
                      campaign::Executor& executor)
-    : excuse_(read_excuses(flags.quarantine)),
+    : excuse_(read_excuses(flags.quarantine, system)),
       directory_(experiment::make_output_directory(
           fmt::format("{:%Y%m%dT%H%M%S}-groups", fmt::gmtime(std::time(nullptr))), out)),
       executor_(executor) {}
@@ -217,9 +241,16 @@ int KeepGoing::conclude(int code, const std::optional<campaign::ShrinkOptions>& 
     }
     using enum RunVerdict;
     const RunVerdict verdict = failed() || code == exit_code(invalid) ? invalid
-                               : code == exit_code(valid)             ? valid
-                               : code == exit_code(unknown)           ? unknown
-                                                                      : void_run;
+                               : code == exit_code(valid)   ? (mostly_failed() ? unknown : valid)
+                               : code == exit_code(unknown) ? unknown
+                                                            : void_run;
+    if (verdict == unknown && mostly_failed()) {
+        print_out(
+            "UNKNOWN: known failures ended {} of {} runs, and could hide a new one; avoid them "
+            "with --set, --faults or --ignore-check\n",
+            groups_.failed_runs(),
+            groups_.runs());
+    }
     print_out("{}\ngroups.json, junit.xml and quarantine.toml are in {}\n",
               campaign::groups_table(groups_),
               directory_);

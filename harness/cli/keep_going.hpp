@@ -5,10 +5,12 @@
 #include <cstdint>
 #include <optional>
 #include <string>
+#include <vector>
 
 #include "harness/campaign/failure_groups.hpp"
 #include "harness/campaign/shrink.hpp"
 #include "harness/cli/commands.hpp"
+#include "harness/suite/suite_file.hpp"
 
 namespace squall::harness::cli {
 
@@ -22,14 +24,21 @@ struct KeepGoingFlags {
 /// The command must already have --plan.
 void add_keep_going_flags(CLI::App& command, KeepGoingFlags& flags);
 
-/// Reads the file of --quarantine; an empty path excuses nothing. Throws UsageError.
-[[nodiscard]] triage::Excuse read_excuses(const std::string& path);
+/// Reads the file of --quarantine; an empty path has no entries. Throws UsageError.
+[[nodiscard]] std::vector<suite::Quarantine> read_entries(const std::string& path);
+
+/// Applies the entries for any search, and those for the cells of `system` in a suite. Warns if
+/// there are only others.
+[[nodiscard]] triage::Excuse read_excuses(const std::string& path, const std::string& system);
 
 /// Only one thread may use it.
 class KeepGoing {
   public:
     /// Creates `out`, or a directory under runs/. `executor` must outlive this object.
-    KeepGoing(const KeepGoingFlags& flags, const std::string& out, campaign::Executor& executor);
+    KeepGoing(const KeepGoingFlags& flags,
+              const std::string& system,
+              const std::string& out,
+              campaign::Executor& executor);
 
     /// Takes a run without a violation.
     void add_other(const Plan& plan) { groups_.add_run(plan, false); }
@@ -42,6 +51,11 @@ class KeepGoing {
     [[nodiscard]] int conclude(int code, const std::optional<campaign::ShrinkOptions>& shrinking);
 
     [[nodiscard]] bool failed() const { return groups_.failed(); }
+
+    /// Returns whether so many runs failed that known failures could hide any other.
+    [[nodiscard]] bool mostly_failed() const {
+        return 10 * groups_.failed_runs() > 9 * groups_.runs();
+    }
 
     /// Returns an unused path for runs that belong to no group.
     [[nodiscard]] std::string other_runs() const { return directory_ + "/other"; }

@@ -44,7 +44,7 @@ void settle_options(RunOptions& options, bool seeds_given) {
         }
         static_cast<void>(experiment::read_budget("--shrink-budget", options.budget));
     }
-    static_cast<void>(read_excuses(options.keep_going.quarantine));
+    static_cast<void>(read_entries(options.keep_going.quarantine));
     options.seeds = std::max(options.seeds, options.repeat);
     if (!options.hunts() && (options.seeds == 1 || options.jobs == 0)) {
         options.jobs = 1;
@@ -56,7 +56,7 @@ int run_past_failures(RunOptions options,
                       std::uint64_t base,
                       std::optional<experiment::FailedCalibration> calibration) {
     campaign::Processes processes({.node_binary = options.node_binary});
-    KeepGoing groups(options.keep_going, options.out, processes);
+    KeepGoing groups(options.keep_going, options.plan.text("system"), options.out, processes);
     options.groups = &groups;
     options.out = groups.other_runs();
     if (calibration) {

@@ -85,6 +85,10 @@ struct ClusterSweep {
         return options.groups != nullptr && options.groups->failed();
     }
 
+    [[nodiscard]] bool mostly_failed() const {
+        return options.groups != nullptr && options.groups->mostly_failed();
+    }
+
     /// Ends all runs at once, without recovery.
     void abandon() { stop = 2; }
 
@@ -183,8 +187,9 @@ class FailureHunt {
         } else {
             run_clusters();
         }
-        const RunVerdict verdict =
-            failed_ || sweep_.groups_failed() ? RunVerdict::invalid : tally_.verdict();
+        const RunVerdict verdict = failed_ || sweep_.groups_failed() ? RunVerdict::invalid
+                                   : sweep_.mostly_failed()          ? RunVerdict::unknown
+                                                                     : tally_.verdict();
         suite::SweepSummary summary =
             summary_of(tally_.total, sweep_.base, tally_.elapsed, verdict);
         summary.seeds = std::max<std::uint64_t>(sweep_.started, failed_ ? 1 : 0);
@@ -382,7 +387,7 @@ int run_seeds(const RunOptions& options,
     if (options.out.empty() && !last.empty()) {
         experiment::point_latest_at(last);
     }
-    if (!bad && !sweep.groups_failed()) {
+    if (!bad && !sweep.groups_failed() && !sweep.mostly_failed()) {
         print_out("\n{}\n", tally.summary());
     }
     return bad.value_or(tally.exit_code());

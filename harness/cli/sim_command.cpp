@@ -281,11 +281,12 @@ int run_sweep(const SimOptions& options,
     const bool failed =
         sweep.bad && (!sweep.hosted || sweep.hosted->results().verdict != RunVerdict::unknown);
     const bool violated = groups != nullptr && groups->failed();
+    const bool doubtful = undecided || (groups != nullptr && groups->mostly_failed());
     const bool told = write_summary(options.summary,
                                     base,
                                     sweep,
                                     failed || violated ? RunVerdict::invalid
-                                    : undecided        ? RunVerdict::unknown
+                                    : doubtful         ? RunVerdict::unknown
                                                        : RunVerdict::valid);
     const auto keep = [&](std::uint64_t ordinal, const char* how) {
         const std::string total =
@@ -312,9 +313,9 @@ int run_sweep(const SimOptions& options,
         "{}: {} seeds from {}, {:.0f} simulated seconds, {} ok operations (at least {} in each); "
         "{} unknown{}{}\n  speed: {:.0f} simulated seconds and {:.0f} steps of the Raft core per "
         "second of CPU time\n",
-        violated                             ? "INVALID"
-        : sweep.total.runs > 0 && !undecided ? "VALID"
-                                             : "UNKNOWN",
+        violated                            ? "INVALID"
+        : sweep.total.runs > 0 && !doubtful ? "VALID"
+                                            : "UNKNOWN",
         sweep.total.runs,
         base,
         simulated,
@@ -370,7 +371,7 @@ int run(SimOptions options) {
         return run_sweep(options, first, time, nullptr);
     }
     campaign::Simulator simulator;
-    KeepGoing groups(options.keep_going, options.out, simulator);
+    KeepGoing groups(options.keep_going, options.plan.text("system"), options.out, simulator);
     options.out = groups.other_runs();
     const campaign::ShrinkOptions shrinking{.budget = budget,
                                             .stop_requests = &watch_stop_signals()};

@@ -1,6 +1,7 @@
 #include "harness/request/planner.hpp"
 
 #include <algorithm>
+#include <set>
 #include <utility>
 
 #include <fmt/ranges.h>
@@ -17,6 +18,35 @@
 
 namespace squall::harness::request {
 
+namespace {
+
+/// Both are allowed, but their failures would look like defects of the host.
+void warn_of_host_settings(const HostOffer& offer,
+                           const std::map<std::string, std::string>& given,
+                           const systems::Machine& machine) {
+    for (const auto& [name, value] : given) {
+        const std::vector<std::string>& listed = offer.settings.at(name);
+        if (value.starts_with('"') && std::ranges::count(listed, value) == 0) {
+            machine.warn(fmt::format("--set: the host does not list {} for {}, only {}",
+                                     value,
+                                     name,
+                                     fmt::join(std::set(listed.begin(), listed.end()), ", ")));
+        }
+    }
+    for (const SettingExclusion& each : offer.exclusions) {
+        if (!each.faults.empty() && !each.settings.empty() &&
+            std::ranges::includes(given, each.settings)) {
+            machine.warn(fmt::format(
+                "--set: with this value of {}, the host need not survive {}; expect failures "
+                "unless --faults omits these",
+                each.settings.begin()->first,
+                fmt::join(each.faults, ", ")));
+        }
+    }
+}
+
+}  // namespace
+
 Planner::Planner(Request request, const systems::Machine& machine)
     : request_(std::move(request)), machine_(&machine) {
     if (request_.has("plan") || request_.has("like")) {
@@ -28,6 +58,10 @@ Planner::Planner(Request request, const systems::Machine& machine)
         offer_ = system.offer(common_, machine);
         drawn_ = request_.has("swarm") && (offer_ != nullptr || abilities_.has(Ability::own_raft));
         request_ = admit(request_, common_, machine, drawn_ ? "swarm" : "");
+        if (offer_ != nullptr) {
+            warn_of_host_settings(
+                *offer_, systems::read_host_settings(request_.list("set"), common_), machine);
+        }
         if (!drawn_) {
             choose_faults();
         }

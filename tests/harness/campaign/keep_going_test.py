@@ -51,6 +51,20 @@ class Short(Case):
     def test_a_correct_system_has_no_groups(self):
         self.assertEqual(self.sim(0, "out", f"{SMALL} --seeds 3", ""), [])
 
+    def test_entries_of_a_suite_apply_to_their_system_unless_all_runs_fail(self):
+        def quarantined(code, cell, defects):
+            (self.folder / "known.toml").write_text(f'[[quarantine]]\ncell = "{cell}"\nreason = "known"\n')
+            return self.squall(code, f"sim --seed 1 --seeds 4 {SMALL} --system host --no-shrink --quarantine known.toml "
+                               "--bin", HOST[0], "--", *HOST[1:], "a", defects)
+
+        self.assertIn("(quarantined)", quarantined(0, "sim/host-exposed/*", "term=50"))
+        self.assertIn("no entry of known.toml applies", quarantined(1, "sim/hostile/*", "term=50"))
+        self.assertNotIn("VALID", quarantined(2, "*", "term=100"))
+
+    def test_an_unlisted_word_causes_a_warning(self):
+        said = self.squall(0, f"sim --seed 1 {SMALL} --set cache=yes --bin", HOST[0], "--", *HOST[1:], "a")
+        self.assertIn('does not list "yes" for cache, only false, true', said)
+
     def test_a_misspelt_entry_is_refused(self):
         (self.folder / "known.toml").write_text("[[quarantin]]\n")
         self.assertIn("known.toml:1", self.squall(64, "sim --seed 1 --quarantine known.toml"))
@@ -61,8 +75,10 @@ class Short(Case):
         (self.folder / "known.toml").write_text('[[quarantine]]\ncheck = "transactions"\nreason = "known"\n')
 
         self.squall(1, f"{run} --keep-going --out out --bin", sys.executable, "--", node)
-        self.squall(0, f"{run} --quarantine known.toml --bin", sys.executable, "--", node)
+        said = self.squall(2, f"{run} --quarantine known.toml --bin", sys.executable, "--", node)
 
+        self.assertIn("known failures ended 2 of 2 runs", said)
+        self.assertNotIn("VALID", said)
         self.assertEqual(json.loads((self.folder / "out/groups.json").read_text())["failed"], 2)
 
 
