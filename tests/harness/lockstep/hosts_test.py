@@ -265,6 +265,7 @@ class EtcdRaft(Shipped):
     def assert_defects_return_without_their_workarounds(self):
         for switch, flags, check in [
                 ("fix_auto_leave", "--nodes 3 --faults member --set joint=implicit --set async_sync=true", "no-crash"),
+                ("fix_window", "--nodes 3 --faults message,packet --set max_inflight=1", "no-crash"),
                 ("fix_single_voter", "--nodes 1 --faults disk --set apply_early=true", "applied-hash")]:
             with self.subTest(switch):
                 run = f"--system etcd-raft --time-limit 4 --interval 0.5 --rate 200 --no-shrink --jobs 1 {flags}"

@@ -9,7 +9,7 @@ func main() {
 	squallhost.Serve(squallhost.Hello{
 		Workloads: squallhost.StoreWorkloads,
 		Traces: []string{"init", "hard_state", "role", "append", "durable", "commit", "apply", "snapshot",
-			"configuration", "bound"},
+			"configuration"},
 		Features: map[string]any{
 			"pre_vote":     map[string]any{"pre_vote": true},
 			"check_quorum": map[string]any{"check_quorum": true},

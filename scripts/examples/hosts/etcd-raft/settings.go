@@ -109,7 +109,7 @@ func readSettings(given []byte) (s settings, fix workarounds) {
 	squallhost.JSON(given).Each(func(name, value squallhost.JSON) bool {
 		values[string(name)] = value
 		if listed := choices[string(name)]; value[0] == '"' && listed != nil && !isListed(listed, value.Text()) {
-			panic(fmt.Sprintf("the setting %s is %s, which is not among %v", name, value, listed))
+			panic(fmt.Sprintf("the host has no value %s for the setting %s", value, name))
 		}
 		return true
 	})

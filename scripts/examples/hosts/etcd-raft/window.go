@@ -1,10 +1,15 @@
 package main
 
 import (
+	"fmt"
+
 	"go.etcd.io/etcd/raft"
 	pb "go.etcd.io/etcd/raft/raftpb"
 	"go.etcd.io/etcd/raft/tracker"
 )
+
+// windowMargin allows for a window that the library has reset between two batches.
+const windowMargin = 8
 
 // watchWindows checks MaxInflightMsgs against the messages of each Ready. A follower's window has
 // the last index of every append that was streamed to it, and neither acknowledged nor sent again.
@@ -23,7 +28,10 @@ func (n *node) watchWindows(messages []pb.Message) {
 		}
 		if window = append(window, m.Index+uint64(len(m.Entries))); len(window) > n.settings.MaxInflight {
 			window = n.unacknowledged(m.To, window)
-			n.tracer.Bound("inflight_appends", uint64(len(window)), uint64(n.settings.MaxInflight))
+		}
+		if len(window) > n.settings.MaxInflight+windowMargin {
+			panic(fmt.Sprintf("the library has %d appends in flight to n%d, but MaxInflightMsgs is %d",
+				len(window), m.To, n.settings.MaxInflight))
 		}
 		n.windows[m.To] = window
 	}

@@ -3,7 +3,6 @@
 package main
 
 import (
-	"encoding/json"
 	"errors"
 	"net"
 	"os"
@@ -45,7 +44,7 @@ type instance struct {
 
 func startNode(env *sim.Node) sim.Handler {
 	n := &node{Node: env, logger: hclog.NewNullLogger(), tracer: squallhost.NewTracer(env.Env)}
-	must(json.Unmarshal(env.Start.Settings, &n.settings))
+	n.settings = readSettings(env.Start.Settings)
 	if n.settings.Verbose {
 		n.logger = hclog.New(&hclog.LoggerOptions{Name: n.Name, Output: os.Stderr, Level: hclog.Debug})
 	}
@@ -149,7 +148,9 @@ func (n *node) restart(r *instance) {
 	r.stopping = true
 	must(r.Shutdown().Error())
 	// Only the first call of Shutdown returns a future that waits.
-	r.goroutines.Wait()
+	if n.settings.FixSecondShutdown {
+		r.goroutines.Wait()
+	}
 	must(r.transport.Close())
 	n.traceState()
 	n.current = nil

@@ -6,6 +6,8 @@ package main
 import (
 	"encoding/json"
 	"reflect"
+	"strconv"
+	"strings"
 	"time"
 
 	"github.com/hashicorp/raft"
@@ -60,6 +62,8 @@ type settings struct {
 	FixTarget   bool `json:"fix_target" values:"[true,true,true,false]"`   // No transfers to nonvoters.
 	FixShutdown bool `json:"fix_shutdown" values:"[true,true,true,false]"` // See await.
 
+	FixSecondShutdown bool `json:"fix_second_shutdown" values:"[true]"` // See restart.
+
 	StrictReads bool `json:"strict_reads" values:"[false]"` // `read-quorum` applies to VerifyLeader.
 	Verbose     bool `json:"verbose" values:"[false]"`      // The library logs to stderr.
 }
@@ -85,6 +89,21 @@ func declareSettings(hello *squallhost.Hello) {
 	hello.SettingExcludes = []squallhost.Exclusion{
 		{Settings: map[string]any{"protocol_version": 2}, Faults: []string{"member", "transfer", "operator"}},
 	}
+}
+
+// readSettings refuses an unknown word, which would otherwise select some behaviour silently.
+func readSettings(given []byte) (s settings) {
+	must(json.Unmarshal(given, &s))
+	all := reflect.ValueOf(s)
+	for i := 0; i < all.NumField(); i++ {
+		if value := all.Field(i); value.Kind() == reflect.String {
+			tag, word := all.Type().Field(i).Tag, strconv.Quote(value.String())
+			if !strings.Contains(tag.Get("values"), word) {
+				panic("the host has no value " + word + " for the setting " + tag.Get("json"))
+			}
+		}
+	}
+	return s
 }
 
 func milliseconds(count int) time.Duration { return time.Duration(count) * time.Millisecond }
