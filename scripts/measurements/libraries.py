@@ -2,7 +2,8 @@
 
 library_bugs/SYSTEM.toml has `library`, its import path, and a table for each bug, harmless patch or fix. Each has
 `what` and `edits`. An edit replaces the only match of the regular expression `find` in `file`, or in its function
-`within`, with `put`, where \\g<0> is the match.
+`within`, with `put`, where \\g<0> is the match. A bug that only wastes resources names its metric as `cost`, and counts
+as reported if compare lists that among the significant changes.
 """
 import re
 import shutil
@@ -77,6 +78,7 @@ def library_bugs(system: System, *names: str, by: Literal["compare", "search"] =
     for name in names or kinds:
         library.apply(kinds[name], name)
         out, common = scratch() / "out", f"--seed {seed} --jobs {jobs} {flags}"
+        costly = False
         if by == "compare":
             patch = out.with_name("change.patch")
             patch.write_text(library.git("diff"))
@@ -84,12 +86,15 @@ def library_bugs(system: System, *names: str, by: Literal["compare", "search"] =
                          budget=budget, out=out, cwd=library.root).expect(0, 1, 2)
             found = read_json(out / "compare.json")
             result = ": ".join([found["verdict"], *found["reasons"][:1]])
+            if cost := library.data[kinds[name]][name].get("cost"):
+                first_screen = (out / "compare.md").read_text().partition("<details>")[0]
+                costly = bool(re.search(rf"(?m)^\| simulator \| {cost}.* \| \+", first_screen))
         else:
             run = squall(f"sim --search --no-shrink --for {budget} {common}", bin=library.host(), out=out)
             result = run.expect(0, 1, 2).find(r"^(?:VALID|INVALID|UNKNOWN).*")
-        reported[kinds[name]].append(run.code == 1)
-        row(name, kinds[name], "reported" if run.code == 1 else "not reported", f"{run.seconds:.0f} s", result,
-            run.keep(f"{system}-{name}"))
+        reported[kinds[name]].append(run.code == 1 or costly)
+        outcome = "reported" if run.code == 1 else "reported as a cost" if costly else "not reported"
+        row(name, kinds[name], outcome, f"{run.seconds:.0f} s", result, run.keep(f"{system}-{name}"))
     for kind, results in reported.items():
         print(f"{kind}: {sum(results)} of {len(results)} reported")
     return int(any(reported["harmless"]))
