@@ -176,7 +176,8 @@ def sim_speed(old: str, new: str = "", rounds: int = 7, *, old_host: Path | None
         hosts, share = [f"--bin {old_host.absolute()}", f"--bin {ROOT}/build/hosts/etcd-raft-host"], 5
     builds = list(zip([Squall(old), Squall(new)], hosts, strict=True))
     for name, flags, seeds in (("default", "", 10), ("swarm", "--swarm", 30)):
-        stored = [sim(builds[0][0], f"{flags} {hosts[0]} --seed {seed + 1} --out run") for seed in range(seeds // share)]
+        stored = [sim(builds[0][0], f"{flags} {hosts[0]} --seed {seed} --out run")
+                  for seed in range(1, seeds // share + 1)]
         replay_speed(name, [run.out / "run/plan.json" for run in stored], builds, rounds)
     # The swarm of a host samples other settings in each version.
     for name, flags, seeds in (("default", "", 40), ("swarm", "--swarm", 200))[:1 if old_host else 2]:

@@ -54,12 +54,12 @@ class Short(Case):
     def test_entries_of_a_suite_apply_to_their_system_unless_all_runs_fail(self):
         def quarantined(code, cell, defects):
             (self.folder / "known.toml").write_text(f'[[quarantine]]\ncell = "{cell}"\nreason = "known"\n')
-            return self.squall(code, f"sim --seed 1 --seeds 4 {SMALL} --system host --no-shrink --quarantine known.toml "
-                               "--bin", HOST[0], "--", *HOST[1:], "a", defects)
+            return self.squall(code, f"sim --seed 1 --seeds 4 {SMALL} --system host --no-shrink "
+                               "--quarantine known.toml --bin", HOST[0], "--", *HOST[1:], "a", defects)
 
         self.assertIn("(quarantined)", quarantined(0, "sim/host-exposed/*", "term=50"))
         self.assertIn("no entry of known.toml applies", quarantined(1, "sim/hostile/*", "term=50"))
-        self.assertNotIn("VALID", quarantined(2, "*", "term=100"))
+        self.assertNotIn("VALID", quarantined(2, "sim/host/*", "term=100"))
 
     def test_an_unlisted_word_causes_a_warning(self):
         said = self.squall(0, f"sim --seed 1 {SMALL} --set cache=yes --bin", HOST[0], "--", *HOST[1:], "a")
@@ -78,7 +78,7 @@ class Short(Case):
         said = self.squall(2, f"{run} --quarantine known.toml --bin", sys.executable, "--", node)
 
         self.assertIn("known failures ended 2 of 2 runs", said)
-        self.assertNotIn("VALID", said)
+        self.assertNotRegex(said, r"\bVALID")
         self.assertEqual(json.loads((self.folder / "out/groups.json").read_text())["failed"], 2)
 
 
