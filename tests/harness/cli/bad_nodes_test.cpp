@@ -120,13 +120,15 @@ TEST_F(BadNodes, FloodOfOutputIsBoundedAndSaid) {
 
 TEST_F(BadNodes, FlippedBitInTheLogIsAFindingWithTheNodesReason) {
     // The first node that comes back to a log with records behind the flipped bytes finds them. The
-    // segment has its full size from the start, so the zeros do not count.
+    // segment has its full size from the start, so the zeros do not count. Its name depends on the
+    // number of early elections.
     const std::string script = node_script(R"sh(
-        log="$TMPDIR/../run/nodes/$2/data/wal-0000000000000003"
-        if [ -e "$log" ] && [ "$(tr -d '\0' <"$log" | wc -c)" -gt 1000 ] &&
-            mkdir "$TMPDIR/flipped"; then
-            printf flip | dd of="$log" bs=1 seek=300 conv=notrunc
-        fi
+        for log in "$TMPDIR/../run/nodes/$2/data"/wal-*; do
+            if [ -e "$log" ] && [ "$(tr -d '\0' <"$log" | wc -c)" -gt 1000 ] &&
+                mkdir "$TMPDIR/flipped"; then
+                printf flip | dd of="$log" bs=1 seek=300 conv=notrunc
+            fi
+        done
         exec "$node" "$@")sh");
 
     WrittenPlan plan(std::chrono::minutes(2));

@@ -29,7 +29,9 @@ class HostilePeer : public testing::Test {
 
     [[nodiscard]] std::uint64_t term() const { return status_of(cluster, 1)->at("term"); }
 
-    TestCluster cluster{3, {"--stall-timeout-ms", "400"}};
+    /// These messages name no disk. Soon after its election, a cluster of version 3 would refuse
+    /// them for that reason, before it looked at their content.
+    TestCluster cluster{3, {"--stall-timeout-ms", "400", "--keep-level-2"}};
 };
 
 TEST_F(HostilePeer, WhoMeansSomebodyElseIsRefused) {
