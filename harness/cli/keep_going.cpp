@@ -37,6 +37,11 @@ void describe_example(const Results& results, campaign::FailureGroup::Example& e
     }
 }
 
+/// A suite may test one system under several names, such as NAME and NAME-exposed.
+bool names_program(std::string_view cell, std::string_view prefix) {
+    return cell.starts_with(prefix) && cell.find_first_of("/*-", prefix.size()) == prefix.size();
+}
+
 }  // namespace
 
 void add_keep_going_flags(CLI::App& command, KeepGoingFlags& flags) {
@@ -64,11 +69,8 @@ triage::Excuse read_excuses(const std::string& path, const std::string& system) 
     bool applicable = entries.empty();
     for (suite::Quarantine& entry : entries) {
         for (const std::string tier : {"sim/", "process/"}) {
-            // A suite may test one system under several names, such as NAME and NAME-exposed.
-            for (const char* after : {"/", "*", "-"}) {
-                if (!system.empty() && entry.cell.starts_with(tier + system + after)) {
-                    entry.cell = tier + "search";
-                }
+            if (!system.empty() && names_program(entry.cell, tier + system)) {
+                entry.cell = tier + "search";
             }
             applicable = applicable || suite::matches(entry.cell, tier + "search");
         }
