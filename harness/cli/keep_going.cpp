@@ -37,9 +37,12 @@ void describe_example(const Results& results, campaign::FailureGroup::Example& e
     }
 }
 
-/// A suite may test one system under several names, such as NAME and NAME-exposed.
+/// A suite may test one system under several names, such as NAME and NAME-exposed. An entry for
+/// only some of its workloads or profiles must not excuse a whole search.
 bool names_program(std::string_view cell, std::string_view prefix) {
-    return cell.starts_with(prefix) && cell.find_first_of("/*-", prefix.size()) == prefix.size();
+    const std::string_view rest = cell.substr(std::min(cell.find('/', prefix.size()), cell.size()));
+    return cell.starts_with(prefix) && cell.find_first_of("/*-", prefix.size()) == prefix.size() &&
+           (rest.empty() || rest == "/*" || rest == "/search");
 }
 
 }  // namespace

@@ -59,6 +59,7 @@ class Short(Case):
 
         self.assertIn("(quarantined)", quarantined(0, "sim/host-exposed/*", "term=50"))
         self.assertIn("no entry of known.toml applies", quarantined(1, "sim/hostile/*", "term=50"))
+        self.assertIn("no entry of known.toml applies", quarantined(1, "sim/host/set/disk/*", "term=50"))
         self.assertNotIn("VALID", quarantined(2, "sim/host/*", "term=100"))
 
     def test_an_unlisted_word_causes_a_warning(self):
