@@ -91,8 +91,8 @@ class Runs(unittest.TestCase):
                                     **fields})
 
     @staticmethod
-    def drawn(habit, faults, *flags):
-        return ["--bin", STORE, "--nodes", "1", "--faults", faults, "--interval", "1", "--time-limit", "5",
+    def drawn(habit, faults, *flags, seconds="5"):
+        return ["--bin", STORE, "--nodes", "1", "--faults", faults, "--interval", "1", "--time-limit", seconds,
                 "--rate", "400", "--election-timeout", "0.3", "--seed", "3", *flags, "--", habit]
 
     def effect(self, name):
@@ -113,7 +113,9 @@ class Power(Runs):
 
 class HeldSync(Runs):
     def test_a_response_before_the_sync_is_detected(self):
-        self.expect(1, self.drawn("responds-before-sync", "power", "--until-violation"))
+        # An interrupted sync may keep its write, or a later write may hide the loss. So the run has room for many
+        # faults, and its few keys are read soon after each.
+        self.expect(1, self.drawn("responds-before-sync", "power", "--until-violation", "--keys", "2", seconds="40"))
         # The lost write may be one of the workload or one of the audit.
         self.assertRegex(self.output, "had lost power|Acknowledged writes were lost")
 
