@@ -14,6 +14,9 @@ squall_library(
           former_words.cpp
           growing.cpp
           key_orders.cpp
+          key_value.cpp
+          key_value_access.cpp
+          key_value_search.cpp
           linearizability.cpp
           locks.cpp
           progress.cpp
@@ -97,7 +100,8 @@ squall_library(
           zones/zones.cpp
   DEPS squall_history Threads::Threads
   THIRD_PARTY fmt::fmt nlohmann_json::nlohmann_json
-  INSTALL checker INTERNAL trace/body.hpp rules/cluster.hpp rules/findings.hpp rules/participation.hpp rules/parts.hpp
+  INSTALL checker INTERNAL key_value_access.hpp key_value_search.hpp
+          trace/body.hpp rules/cluster.hpp rules/findings.hpp rules/participation.hpp rules/parts.hpp
           rules/leases.hpp rules/promises.hpp rules/reads.hpp rules/replication.hpp rules/requests.hpp rules/voting.hpp)
 
 add_subdirectory(transactions)

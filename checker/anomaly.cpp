@@ -63,6 +63,7 @@ constexpr std::array anomaly_rows{
     Row{Anomaly::impossible_term, "impossible-term", "log entry with an impossible term"},
     Row{Anomaly::overlapping_changes, "overlapping-changes", "two membership changes in flight"},
     Row{Anomaly::learner_campaigned, "learner-campaigned", "a learner campaigned"},
+    Row{Anomaly::non_atomic, "non-atomic", "non-atomic access to several keys"},
 };
 
 const Row& row_of(Anomaly anomaly) {

@@ -45,6 +45,8 @@ enum class Anomaly : std::uint8_t {
     impossible_term,      ///< Of a log entry.
     overlapping_changes,  ///< Of the membership.
     learner_campaigned,
+    // Operations on several keys.
+    non_atomic,  ///< Each key alone is linearizable.
 };
 
 /// "stale-read": for files.

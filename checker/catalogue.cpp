@@ -98,7 +98,8 @@ constexpr std::array check_entries{
         .meaning = "Every operation must appear to take effect at one moment between its "
                    "invocation and its response. For example, a read must see every write that "
                    "was acknowledged before the read began, or a later one.",
-        .severity = lost_write, .live = true, .condition = "a workload that has a model"},
+        .severity = lost_write, .live = true,
+        .condition = "a workload that has a model, or key-value"},
     CheckEntry{.name = "transactions", .kind = safety,
         .meaning = "Every transaction must appear to take effect at one moment between its "
                    "invocation and its response, with all of its reads and writes.",
@@ -129,12 +130,13 @@ constexpr std::array check_entries{
     CheckEntry{.name = "watch", .kind = safety,
         .meaning = "Clients that watch a key see every change of it once, in order and without "
                    "gaps.",
-        .severity = stale_read, .workloads = {"watch"},
+        .severity = stale_read, .workloads = {"watch", "key-value"},
         .headline = "a watch contradicts the writes or another watch"},
     CheckEntry{.name = "claimed-order", .kind = safety,
         .meaning = "Responses report the log position of their operation. These positions must be "
                    "consistent with a single log and with the real-time order of operations.",
-        .severity = lost_write, .needs = {positions}, .condition = "a workload that has a model"},
+        .severity = lost_write, .needs = {positions},
+        .condition = "a workload that has a model, or key-value"},
     CheckEntry{.name = "durability", .kind = safety,
         .meaning = "Every acknowledged write to a write-once key, set or list appears exactly "
                    "once in all later reads, and nothing else does.",

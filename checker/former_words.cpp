@@ -59,6 +59,7 @@ struct Rewording {
 /// Phrases in the reasons of checks that differ from those of a release. Longer ones come first.
 constexpr std::array rewordings{
     Rewording{"(incarnation ", "(life "},
+    Rewording{" stopped responding: in ", " ended by itself: in "},
     Rewording{"five election timeouts without", "two election timeouts without"},
     Rewording{"no client had dequeued", "nobody had taken"},
     Rewording{"operations invoked after healing", "operations asked after healing"},

@@ -183,6 +183,9 @@ bool by_another_hand(const CrashFinding& finding) {
 }
 
 std::string reason_of(const CrashFinding& finding) {
+    if (is_hang(finding.how)) {
+        return fmt::format("n{} stopped responding: {}", finding.node, finding.how);
+    }
     if (!by_another_hand(finding)) {
         return fmt::format("n{} ended by itself: {}", finding.node, finding.how);
     }
@@ -296,6 +299,10 @@ bool ended_on_request(std::string_view how) {
     return how == "exit code 0" || how == "exit code 143" || how == "exit code 130" ||
            how == "exit code 129" || how.starts_with("signal 15 ") ||
            how.starts_with("signal 2 ") || how.starts_with("signal 1 ");
+}
+
+bool is_hang(std::string_view how) {
+    return how.find("the host did not finish its response") != std::string_view::npos;
 }
 
 Check crash_check(std::span<const CrashFinding> findings) {

@@ -77,4 +77,7 @@ struct CrashFinding {
 /// of the node's: *unknown*.
 [[nodiscard]] Check crash_check(std::span<const CrashFinding> findings);
 
+/// Returns whether an exit's description or a check's reason tells of a host that hung.
+[[nodiscard]] bool is_hang(std::string_view how);
+
 }  // namespace squall::checker

@@ -79,7 +79,7 @@ class Key {
     /// Takes the operations in the order of their invocations.
     void add(const Operation& operation) {
         if (operation.outcome == Outcome::fail || operation.applied == false ||
-            operation.function == "read") {
+            operation.function == "read" || operation.function == "range") {
             return;
         }
         if (operation.function == "watch") {

@@ -56,11 +56,13 @@ squall_library(
           run/faults_after_healing.cpp
           run/final_reads.cpp
           run/leader_tour.cpp
+          run/log_line.cpp
           run/lost_nodes.cpp
           run/members.cpp
           run/mistakes.cpp
           run/node_message.cpp
           run/operations.cpp
+          run/quotes.cpp
           run/read_sweep.cpp
           run/receptions.cpp
           run/recovery.cpp

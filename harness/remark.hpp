@@ -5,6 +5,7 @@
 // is made visible (history/visible_text.hpp); data for programs goes through `write_out` as it is.
 #pragma once
 
+#include <string>
 #include <string_view>
 #include <utility>
 
@@ -14,17 +15,20 @@
 
 namespace squall::harness {
 
+/// Makes the text visible, and defuses the commands that CI services read from a job's output.
+[[nodiscard]] std::string harmless(std::string_view text);
+
 void write_remark(std::string_view text) noexcept;
 void write_out(std::string_view text) noexcept;
 
 template <typename... Arguments>
 void remark(fmt::format_string<Arguments...> format, Arguments&&... arguments) {
-    write_remark(history::visible(fmt::format(format, std::forward<Arguments>(arguments)...)));
+    write_remark(harmless(fmt::format(format, std::forward<Arguments>(arguments)...)));
 }
 
 template <typename... Arguments>
 void print_out(fmt::format_string<Arguments...> format, Arguments&&... arguments) {
-    write_out(history::visible(fmt::format(format, std::forward<Arguments>(arguments)...)));
+    write_out(harmless(fmt::format(format, std::forward<Arguments>(arguments)...)));
 }
 
 }  // namespace squall::harness

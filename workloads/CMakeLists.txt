@@ -2,6 +2,7 @@ squall_library(
   squall_workloads WARM UNIT faults
   SOURCES election.cpp
           growing.cpp
+          key_value.cpp
           lock.cpp
           queue.cpp
           register.cpp

@@ -11,6 +11,7 @@ const Workload& bank_workload();
 const Workload& counter_workload();
 const Workload& election_workload();
 const Workload& fenced_lock_workload();
+const Workload& key_value_workload();
 const Workload& lin_kv_create_workload();
 const Workload& lin_kv_workload();
 const Workload& list_append_workload();
@@ -25,7 +26,7 @@ const Workload& unordered_queue_workload();
 const Workload& watch_workload();
 
 std::span<const Workload* const> workloads() {
-    static const std::array<const Workload*, 17> all{
+    static const std::array<const Workload*, 18> all{
         &register_workload(),
         &append_workload(),
         &set_workload(),
@@ -43,6 +44,7 @@ std::span<const Workload* const> workloads() {
         &lock_workload(),
         &fenced_lock_workload(),
         &watch_workload(),
+        &key_value_workload(),
     };
     return all;
 }
@@ -62,7 +64,8 @@ bool uses(std::string_view workload, Interface interface) {
 
 bool is_mutation(std::string_view function) {
     return function != "read" && function != "leader" && function != "echo" &&
-           function != "watch" && function != "local-read" && function != "digest";
+           function != "watch" && function != "local-read" && function != "digest" &&
+           function != "range";
 }
 
 bool may_be_refused(std::string_view function) {

@@ -29,7 +29,8 @@ enum class Interface : std::uint8_t {
     transactions,
     queues,
     locks,
-    watches
+    watches,
+    ranges  ///< Deletes and range reads.
 };
 
 /// What a client asks of a node.

@@ -77,6 +77,12 @@ void Trial::explain() {
     }
 }
 
+void Trial::identify(const std::string& directory) {
+    if (!results().tested && (simulation() == nullptr || record().plan.hosted())) {
+        results().tested = experiment::find_tested_system(record().plan, directory).tested;
+    }
+}
+
 void Trial::keep(const std::string& directory) {
     std::error_code error;
     auto* simulated = std::get_if<experiment::SimulatedRun>(&run_);
@@ -107,14 +113,12 @@ void Trial::keep(const std::string& directory) {
         throw Failure("cannot create the directory " + directory + ": " + error.message());
     }
     directory_ = directory;
+    identify(directory);
     if (simulated == nullptr) {
         experiment::write_process_run(directory, std::get<experiment::ProcessRun>(run_));
         return;
     }
     explain();
-    if (record().plan.hosted() && !simulated->results.tested) {
-        simulated->results.tested = experiment::find_tested_system(record().plan, directory).tested;
-    }
     experiment::write_simulated_run(directory, *simulated);
 }
 

@@ -48,6 +48,9 @@ class Trial {
     /// Names the cause of a simulated failure, which needs the traces. Other trials have theirs.
     void explain();
 
+    /// Finds the tested version, unless the results have it. `directory` takes a temporary file.
+    void identify(const std::string& directory);
+
     /// Makes `directory` a complete run directory with reports. A run on real processes that ran
     /// elsewhere replaces its content; one that ran in a subdirectory moves up. Throws Failure.
     void keep(const std::string& directory);

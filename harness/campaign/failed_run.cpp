@@ -12,6 +12,7 @@
 #include "harness/failure.hpp"
 #include "harness/judge/ignored_checks.hpp"
 #include "harness/request/plan_check.hpp"
+#include "harness/shrink/size.hpp"
 #include "history/text_input.hpp"
 
 namespace squall::harness::campaign {
@@ -78,6 +79,7 @@ std::optional<FailedRun> failed_run(const std::string& directory,
     run.observed.served = shrink::served_since(events);
     run.observed.faults = realised.faults;
     run.observed.violation = shrink::violation_time(results, run.check, events);
+    run.size = shrink::size_of(realised, run.observed.operations.size());
     return run;
 }
 

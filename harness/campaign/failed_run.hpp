@@ -17,6 +17,7 @@ struct FailedRun {
     std::string check;    ///< The one that every smaller plan has to fail, too.
     shrink::ObservedRun observed;
     std::string node_binary = {};  ///< As in Results.
+    RunSize size = {};             ///< As it really ran, which may be less than its plan.
 };
 
 /// A run that is at hand. `check` empty: the rule on messages that is the cause, or else the first

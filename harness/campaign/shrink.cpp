@@ -146,7 +146,8 @@ class RepeatedShrinking {
                       .confirmed = search_.rate(),
                       .complete = search_.complete(),
                       .attempts = search_.plans(),
-                      .runs = search_.runs()};
+                      .runs = search_.runs(),
+                      .same_runs = search_.rate_is_original()};
         if (shrunk.reproduced()) {
             keep_result(shrunk);
         }

@@ -8,6 +8,7 @@
 #include "harness/campaign/shrink_record.hpp"
 #include "harness/campaign/shrink_summary.hpp"
 #include "harness/experiment/called_as.hpp"
+#include "harness/experiment/cause.hpp"
 #include "harness/experiment/read_files.hpp"
 #include "harness/experiment/stopwatch.hpp"
 #include "harness/failure.hpp"
@@ -41,6 +42,7 @@ class ShrinkWork {
     const ShrinkOptions& options_;
     std::string directory_ = run_.directory + "/shrunk";
     std::string work_ = directory_ + ".new";
+    RunSize after_;
     std::chrono::steady_clock::time_point begun_ = std::chrono::steady_clock::now();
 };
 
@@ -53,7 +55,12 @@ Shrunk ShrinkWork::go(Executor& executor) {
     }
     // Without a run that failed again, there is only the plan.
     std::error_code ignored;
+    after_ = shrink::size_of(shrunk.plan, shrunk.operations.value_or(run_.size.operations));
     if (fs::exists(work_ + "/results.json", ignored)) {
+        if (!executor.deterministic()) {
+            after_ =
+                shrink::size_of(experiment::read_plan(work_ + "/realised.json"), after_.operations);
+        }
         note(shrunk);
         publish();
         record_shrinkage(run_.directory, measured(shrunk), shrinkage(shrunk));
@@ -106,8 +113,11 @@ void ShrinkWork::note(const Shrunk& shrunk) const {
     results.reproduction = Reproduction{.check = run_.check,
                                         .failed = shrunk.confirmed.failed,
                                         .runs = shrunk.confirmed.runs,
-                                        .failed_before = shrunk.base.failed,
-                                        .runs_before = shrunk.base.runs};
+                                        .failed_before = shrunk.same_runs ? 0 : shrunk.base.failed,
+                                        .runs_before = shrunk.same_runs ? 0 : shrunk.base.runs};
+    if (shrunk.complete) {
+        experiment::name_necessary_faults(results);
+    }
     experiment::write_reports(work_,
                               results,
                               experiment::read_history(work_ + "/history.jsonl"),
@@ -115,9 +125,8 @@ void ShrinkWork::note(const Shrunk& shrunk) const {
 }
 
 Shrinkage ShrinkWork::shrinkage(const Shrunk& shrunk) const {
-    return {.before = shrink::size_of(run_.observed.plan, run_.observed.operations.size()),
-            .after = shrink::size_of(shrunk.plan,
-                                     shrunk.operations.value_or(run_.observed.operations.size())),
+    return {.before = run_.size,
+            .after = after_,
             .complete = shrunk.complete,
             .failed = shrunk.confirmed.failed,
             .runs = shrunk.confirmed.runs};
@@ -172,6 +181,9 @@ bool ShrinkWork::keep_earlier() const {
 
 /// How often the run itself failed when what happened in it was run again.
 Reproduction ShrinkWork::measured(const Shrunk& shrunk) const {
+    if (shrunk.same_runs && shrunk.reproduced()) {
+        return {.check = run_.check};  // Those runs were of the shrunk plan.
+    }
     const bool tried = shrunk.base.runs > 0;
     return {.check = run_.check,
             .failed = shrunk.base.failed,

@@ -56,14 +56,16 @@ void print_shrunk(const Results& told, const shrink::Shrunk& shrunk, double seco
     // Where chance is part of it, both rates are worth knowing.
     print_out("  reproduces  {}{}\n",
               ways.front().how_often,
-              told.command == "sim"
+              told.command == "sim" || shrunk.same_runs
                   ? ""
                   : fmt::format("; of the run before shrinking, {}", ways.back().how_often));
     print_out("  replay      {}\n", ways.front().command);
     if (std::error_code ignored; std::filesystem::exists(directory + "/report.html", ignored)) {
         print_out("  report      {}/report.html\n", directory);
+        print_out("  next        {}\n", report::next_command(told));
+    } else {
+        print_out("  kept in     {}\n", directory);
     }
-    print_out("  kept in     {}\n", directory);
 }
 
 }  // namespace squall::harness::campaign

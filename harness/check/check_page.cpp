@@ -42,8 +42,10 @@ std::vector<OperationId> shown(const history::CompactHistory& history,
     const std::optional<OperationId> first = first_evidence(history, check);
     std::vector<OperationId> same_key;
     std::size_t place = 0;
+    const bool several_keys = check.detector == "key-value";
     for (OperationId id = 0; id < history.operations.size(); ++id) {
-        if (!first || history.operations[id].key == history.operations[*first].key) {
+        if (!first || several_keys ||
+            history.operations[id].key == history.operations[*first].key) {
             place = first && id <= *first ? same_key.size() : place;
             same_key.push_back(id);
         }

@@ -16,9 +16,10 @@ namespace {
 
 /// Explanations name times, which a compact history lacks, so Squall's own files are read again.
 std::vector<history::Operation> operations_in(const history::formats::Imported& imported,
-                                              const std::string& file) {
+                                              const std::string& file,
+                                              bool with_times) {
     std::error_code ignored;
-    if (imported.format == history::formats::Format::jsonl && !imported.compressed &&
+    if (with_times && imported.format == history::formats::Format::jsonl && !imported.compressed &&
         std::filesystem::is_regular_file(file, ignored) && !file.starts_with("/dev/")) {
         const history::Loaded loaded = history::load_file(file);
         if (!loaded.error) {
@@ -45,9 +46,12 @@ std::optional<WorkloadJudge> judge_of_workload(const std::string& name) {
 checker::Check check_workload(const WorkloadJudge& judge,
                               const history::formats::Imported& imported,
                               CheckedFile& checked) {
-    const std::vector<history::Operation> operations = operations_in(imported, checked.file);
+    const std::vector<history::Operation> operations =
+        operations_in(imported, checked.file, judge.detector != "key-value");
     std::vector<checker::Check> checks = judge.run(operations);
-    const bool idle = std::ranges::all_of(checks, &checker::Check::idle);
+    const bool idle = std::ranges::all_of(checks, [](const checker::Check& check) {
+        return check.idle || check.name == "claimed-order";
+    });
     checked.ignore(checks);
     checker::Check worst = *std::ranges::max_element(checks, {}, &checker::Check::verdict);
     for (const checker::Check& check : checks) {

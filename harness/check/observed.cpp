@@ -19,6 +19,9 @@ bool is_used_by(std::string_view workload, std::string_view function, bool has_r
     if (workload == "bank") {
         return function == "txn" || function == "transfer" || (function == "read" && has_result);
     }
+    if (workload == "key-value") {
+        return true;
+    }
     if (workload == "watch") {
         return function != "read";
     }

@@ -16,7 +16,6 @@
 #include "harness/experiment/called_as.hpp"
 #include "harness/experiment/read_files.hpp"
 #include "harness/experiment/run_directory.hpp"
-#include "harness/experiment/tested_system.hpp"
 #include "harness/remark.hpp"
 #include "harness/report/words.hpp"
 #include "harness/suite/cells.hpp"
@@ -146,9 +145,6 @@ void KeepGoing::store(campaign::FailureGroup& group, campaign::Trial& trial, boo
     const std::string before =
         std::exchange(results.directory, fmt::format("{}/{}", directory_, group.number));
     results.plan_given = true;
-    if (!executor_.deterministic() && !results.tested) {
-        results.tested = experiment::find_tested_system(results.plan, before).tested;
-    }
     std::error_code ignored;
     std::filesystem::remove_all(results.directory, ignored);
     kept.keep(results.directory);

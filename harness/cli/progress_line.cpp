@@ -16,16 +16,17 @@ constexpr Duration plain_interval = std::chrono::seconds(5);
 }  // namespace
 
 std::string progress_text(Time now, const Progress& progress, double rate, const NodeNames& names) {
-    std::string text =
-        fmt::format("{:6.1f} s  {:<6} {:>6} ops {:>5.0f}/s  ok {} fail {} info {}  leader {}",
-                    history::to_seconds(now),
-                    progress.phase,
-                    progress.invoked,
-                    rate,
-                    progress.ok,
-                    progress.fail,
-                    progress.info,
-                    progress.leader == 0 ? "?" : names.name(progress.leader));
+    std::string text = fmt::format("{:6.1f} s  {:<6} {:>6} ops {:>5.0f}/s ",
+                                   history::to_seconds(now),
+                                   progress.phase,
+                                   progress.invoked,
+                                   rate);
+    for (const auto& [outcome, count] : {std::pair{"ok", progress.ok},
+                                         std::pair{"fail", progress.fail},
+                                         std::pair{"info", progress.info}}) {
+        text += count == 0 ? "" : fmt::format(" {} {}", outcome, count);
+    }
+    text += "  leader " + (progress.leader == 0 ? "?" : names.name(progress.leader));
     if (progress.remaining.count() > 0) {
         text += fmt::format("  {:.0f} s left", history::to_seconds(progress.remaining));
     }

@@ -153,7 +153,7 @@ int report_run(const RunOptions& options, campaign::Trial& trial) {
     const Results& results = trial.results();
     const std::string& directory = results.directory;
     if (options.seeds == 1 || results.verdict != RunVerdict::valid) {
-        print_out("{}", report::terminal_summary(results, directory));
+        print_out("{}", report::terminal_summary(results, directory, options.shrink));
     }
     const int code = experiment::exit_after_writing(exit_code(results.verdict), [&] {
         trial.keep(directory);

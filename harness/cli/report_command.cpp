@@ -8,6 +8,7 @@
 
 #include "harness/cli/commands.hpp"
 #include "harness/cli/plan_flags.hpp"
+#include "harness/experiment/bundle.hpp"
 #include "harness/experiment/cause.hpp"
 #include "harness/experiment/partial_run.hpp"
 #include "harness/experiment/read_files.hpp"
@@ -15,16 +16,46 @@
 #include "harness/experiment/stored_verdict.hpp"
 #include "harness/failure.hpp"
 #include "harness/judge/judge.hpp"
+#include "harness/os/reaper.hpp"
 #include "harness/remark.hpp"
 #include "harness/report/terminal.hpp"
+#include "harness/shell_word.hpp"
 
 namespace squall::harness::cli {
 namespace {
 
 namespace fs = std::filesystem;
 
-int run(const std::string& directory, const std::vector<std::string>& excluded) {
+struct ReportOptions {
+    std::string directory;
+    std::vector<std::string> excluded;
+    bool bundle = false;
+    std::string archive;
+};
+
+int pack(const Results& results, const ReportOptions& options) {
+    const std::string archive =
+        options.archive.empty() ? experiment::without_latest(options.directory) + "/bundle.tar.gz"
+                                : options.archive;
+    const std::string contents = experiment::write_bundle(results, archive);
+    print_out("{} has the run {}:\n{}", archive, results.directory, contents);
+    print_out(
+        "Read the files before you publish them: only secrets of the usual forms are removed.\n"
+        "To replay: tar xf {} && squall-bundle/replay\n",
+        as_shell_word(archive));
+    return exit_code(results.verdict);
+}
+
+int run(const ReportOptions& options) {
     std::error_code ignored;
+    const bool packs = options.bundle;
+    if (packs) {
+        os::live_under_a_reaper();
+    }
+    const std::string directory =
+        packs && fs::exists(options.directory + "/shrunk/results.json", ignored)
+            ? options.directory + "/shrunk"
+            : options.directory;
     if (!fs::exists(directory + "/plan.json", ignored)) {
         throw UsageError(
             directory +
@@ -42,9 +73,13 @@ int run(const std::string& directory, const std::vector<std::string>& excluded) 
                           ? experiment::read_results(results_path, plan)
                           : experiment::judge_remains(directory, plan, events, traces);
     results.directory = experiment::without_latest(directory);
-    experiment::exclude_from_verdict(excluded, results);
+    experiment::exclude_from_verdict(options.excluded, results);
     if (!results.cause) {
         experiment::name_cause(results, events, traces.records, traces.messages);
+    }
+    experiment::quote_logs(results, events, traces);
+    if (packs) {
+        return pack(results, options);
     }
     experiment::write_pages(directory, results, events, traces);
     print_out("{}", report::terminal_summary(results, directory));
@@ -56,12 +91,20 @@ int run(const std::string& directory, const std::vector<std::string>& excluded) 
 void add_report_command(CLI::App& app, Command* chosen) {
     CLI::App* command = app.add_subcommand(
         "report", "Write the reports of a run again: report.html, report.md and junit.xml");
-    auto directory = std::make_shared<std::string>();
-    command->add_option("directory", *directory, "Directory of a run, such as runs/latest")
+    auto options = std::make_shared<ReportOptions>();
+    command->add_option("directory", options->directory, "Directory of a run, such as runs/latest")
         ->required();
-    auto excluded = std::make_shared<std::vector<std::string>>();
-    add_ignore_flag(*command, *excluded);
-    command->callback([=] { *chosen = [=] { return run(*directory, *excluded); }; });
+    command->add_flag("--bundle",
+                      options->bundle,
+                      "Pack the run, or its shrunk version, for a bug report: issue text, reports, "
+                      "logs, and the files for a replay");
+    command
+        ->add_option(
+            "--out", options->archive, "The bundle's file; default: DIRECTORY/bundle.tar.gz")
+        ->type_name("FILE")
+        ->needs("--bundle");
+    add_ignore_flag(*command, options->excluded);
+    command->callback([=] { *chosen = [=] { return run(*options); }; });
 }
 
 }  // namespace squall::harness::cli

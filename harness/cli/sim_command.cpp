@@ -184,7 +184,12 @@ int keep_trial(campaign::Simulator& simulator, campaign::Trial& trial, const Sim
     const int without_directory = experiment::exit_after_writing(
         judged, [&] { results.directory = experiment::make_run_directory(plan, options.out); });
     const std::string& directory = results.directory;
-    print_out("{}", report::terminal_summary(results, directory));
+    const bool shrinks =
+        !options.no_shrink && !plan.operations && results.verdict == RunVerdict::invalid;
+    if (!directory.empty()) {
+        trial.identify(directory);
+    }
+    print_out("{}", report::terminal_summary(results, directory, shrinks));
     if (directory.empty()) {
         return without_directory;
     }
@@ -196,8 +201,7 @@ int keep_trial(campaign::Simulator& simulator, campaign::Trial& trial, const Sim
             suite::work::list_run(directory);
         }
     });
-    const bool shrunk_before = plan.operations.has_value();
-    if (!kept || options.no_shrink || shrunk_before || results.verdict != RunVerdict::invalid) {
+    if (!kept || !shrinks) {
         return code;
     }
     if (experiment::is_unrepeatable(results)) {

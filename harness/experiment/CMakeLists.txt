@@ -11,6 +11,8 @@ squall_library(
   squall_harness_experiment COLD UNIT experiments
   SOURCES called_as.cpp
           budget.cpp
+          bundle.cpp
+          bundle_files.cpp
           cause.cpp
           election_time.cpp
           fingerprint.cpp
@@ -18,6 +20,7 @@ squall_library(
           host_process.cpp
           hosts.cpp
           live_line.cpp
+          node_log.cpp
           output_file.cpp
           partial_run.cpp
           process_run.cpp

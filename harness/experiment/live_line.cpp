@@ -4,6 +4,7 @@
 #include <unistd.h>
 
 #include "harness/remark.hpp"
+#include "history/utf8.hpp"
 #include "history/visible_text.hpp"
 
 namespace squall::harness::experiment {
@@ -37,11 +38,10 @@ std::string fitted(std::string text, std::size_t width) {
         text.erase(gap, 1);
     }
     constexpr std::size_t dots = 3;
-    if (text.size() > width) {
-        text.resize(width > dots ? width - dots : width);
-        text += width > dots ? "..." : "";
-    }
-    return text;
+    // No character is wider than its bytes are many.
+    return text.size() <= width ? text
+           : width > dots       ? history::utf8::shortened(text, width - dots, "...")
+                                : history::utf8::shortened(text, width, "");
 }
 
 }  // namespace squall::harness::experiment

@@ -111,9 +111,10 @@ ProcessRun run_on_processes(const Plan& plan,
     process::run_user_checker(directory, options.stop_requests, run.record);
     run.results = judge(run.record, {.version = version(), .command = "run"});
     run.results.squall = called_as();
-    if (run.results.verdict == RunVerdict::invalid) {
+    if (run.results.verdict == RunVerdict::invalid || run.results.verdict == RunVerdict::unknown) {
         run.traces = load_node_traces(directory, NodeNames(run.record.plan));
         name_cause(run.results, run.record.events, run.traces->records);
+        quote_logs(run.results, run.record.events, *run.traces);
     }
     return run;
 }

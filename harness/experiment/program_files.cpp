@@ -69,7 +69,9 @@ class FileCollector {
         std::size_t followed = 0;
         while (followed < files_.size()) {
             const fs::path script = files_[followed++];  // The list grows meanwhile.
-            follow(script);
+            if (!is_version_shim(script)) {
+                follow(script);
+            }
         }
         return std::move(files_);
     }
@@ -200,6 +202,10 @@ std::vector<std::string> node_words(const Plan& plan) {
         }
     }
     return words;
+}
+
+bool is_version_shim(const fs::path& file) {
+    return file.parent_path().filename() == "shims";
 }
 
 std::vector<fs::path> program_files(const Plan& plan) {

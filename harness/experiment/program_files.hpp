@@ -13,6 +13,9 @@ namespace squall::harness::experiment {
 /// arguments, environment and configuration files, with placeholders expanded for every node.
 [[nodiscard]] std::vector<std::string> node_words(const Plan& plan);
 
+/// Returns whether the file stands for an installed interpreter, as with pyenv, rbenv and asdf.
+[[nodiscard]] bool is_version_shim(const std::filesystem::path& file);
+
 /// Returns the files that those words name, also behind an interpreter, after `=` or inside `sh
 /// -c`, and the code that those scripts name or import from their directory. For a service, the
 /// files of its client program and its hooks follow.

@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <cerrno>
-#include <charconv>
 #include <cstdio>
 #include <ctime>
 #include <filesystem>
@@ -17,6 +16,7 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include "harness/experiment/node_log.hpp"
 #include "harness/experiment/output_file.hpp"
 #include "harness/failure.hpp"
 #include "harness/process/process_cluster.hpp"
@@ -26,6 +26,7 @@
 #include "harness/report/junit.hpp"
 #include "harness/report/markdown.hpp"
 #include "harness/report/message_sequence.hpp"
+#include "harness/report/own_words.hpp"
 #include "harness/report/results_json.hpp"
 #include "harness/report/story.hpp"
 #include "history/text_input.hpp"
@@ -166,45 +167,18 @@ void write_file(const std::string& path, const std::string& content) {
     }
 }
 
-namespace {
-
-/// A node that floods its log must not fill our memory.
-constexpr std::size_t log_line_bytes_max = std::size_t{64} << 10U;
-constexpr std::size_t log_lines_max = 100'000;
-
-/// Lines of the form "t=8790.492247 n1 follower ...": seconds of CLOCK_MONOTONIC.
-void load_log(const std::string& path, NodeId node, std::vector<report::LogLine>& logs) {
-    std::ifstream file(path, std::ios::binary);
-    history::LineReader reader(file, log_line_bytes_max);
-    for (std::size_t i = 0; i < log_lines_max; ++i) {
-        const history::LineReader::Got got = reader.next();
-        if (got != history::LineReader::Got::line &&
-            got != history::LineReader::Got::unterminated) {
-            return;
-        }
-        const std::string_view line = reader.line();
-        double seconds = 0;
-        const char* end = line.data() + line.size();
-        if (line.starts_with("t=") &&
-            std::from_chars(line.data() + 2, end, seconds).ec == std::errc{} && seconds > 0 &&
-            seconds < 1e9) {
-            const auto at = line.find(' ');
-            logs.push_back({node,
-                            static_cast<std::int64_t>(seconds * 1e9),
-                            std::string(line.substr(at == line.npos ? line.size() : at + 1))});
-        }
-    }
-}
-
-}  // namespace
-
 NodeTraces load_node_traces(const std::string& directory, const NodeNames& names) {
     NodeTraces traces;
     const process::TraceNumbers numbers(directory, names);
     for (NodeId node = 1; node <= names.nodes(); ++node) {
         const std::string log = process::node_directory(directory, names, node) + "/log";
         if (history::obstacle_to_reading(log).empty()) {
-            load_log(log, node, traces.logs);
+            std::ifstream file(log, std::ios::binary);
+            std::ifstream times;
+            if (history::obstacle_to_reading(log + "-times").empty()) {
+                times.open(log + "-times");
+            }
+            read_node_log(file, times, node, traces.logs);
         }
         const std::string path = process::node_directory(directory, names, node) + "/trace";
         std::error_code ignored;
@@ -272,6 +246,16 @@ void write_pages_of(const std::string& directory,
 }
 
 }  // namespace
+
+void quote_logs(Results& results,
+                std::span<const history::Event> events,
+                const NodeTraces& traces) {
+    const bool dated = results.command == "sim" || results.monotonic_origin.count() != 0;
+    if (results.verdict != RunVerdict::valid && results.log_excerpts.empty() && dated) {
+        results.log_excerpts =
+            report::select_log_excerpts(results, material_of(results, events, traces));
+    }
+}
 
 void write_pages(const std::string& directory,
                  const Results& results,

@@ -46,7 +46,7 @@ void write_file(const std::string& path, const std::string& content);
 /// What the nodes of a run traced and logged.
 struct NodeTraces {
     std::vector<checker::TraceRecord> records;  ///< Per node by incarnation and sequence.
-    std::vector<report::LogLine> logs;          ///< Those that begin with their time.
+    std::vector<report::LogLine> logs;          ///< See read_node_log.
     std::vector<NodeMessage> messages;          ///< Of a simulated run.
     std::string problem;                        ///< Not empty: why there are none, or not all.
     std::vector<std::string> unreadable;        ///< Of the problems those of files that are there.
@@ -55,6 +55,9 @@ struct NodeTraces {
 /// The trace and log files under nodes/ and messages.jsonl, of a damaged trace what stands before
 /// the damage. Never throws: reports do without what cannot be read.
 [[nodiscard]] NodeTraces load_node_traces(const std::string& directory, const NodeNames& names);
+
+/// Fills `results.log_excerpts`, unless the run is valid or has them. Follows `name_cause`.
+void quote_logs(Results& results, std::span<const history::Event> events, const NodeTraces& traces);
 
 /// report.html, report.md and junit.xml. Each takes the place of an earlier one in one step.
 void write_pages(const std::string& directory,

@@ -1,12 +1,15 @@
 #include "harness/experiment/simulated_run.hpp"
 
 #include <filesystem>
+#include <sstream>
 
 #include "harness/experiment/cause.hpp"
 #include "harness/experiment/guessed_mapping.hpp"
+#include "harness/experiment/node_log.hpp"
 #include "harness/experiment/output_file.hpp"
 #include "harness/experiment/run_directory.hpp"
 #include "harness/failure.hpp"
+#include "harness/report/own_words.hpp"
 #include "harness/sim/trace_files.hpp"
 #include "history/jsonl.hpp"
 
@@ -37,12 +40,40 @@ void write_lines(const std::string& path,
     }
 }
 
+std::vector<report::LogLine> simulated_logs(const SimulatedRun& run) {
+    std::vector<report::LogLine> lines;
+    for (NodeId node = 1; node <= run.results.plan.nodes; ++node) {
+        const auto file = run.simulation.files.find("nodes/" + std::to_string(node) + "/log");
+        if (file != run.simulation.files.end()) {
+            std::istringstream log(file->second);
+            std::istringstream no_times;
+            read_node_log(log, no_times, node, lines);
+        }
+    }
+    return lines;
+}
+
+report::Material simulated_material(const SimulatedRun& run,
+                                    std::span<const report::LogLine> logs) {
+    return {.events = run.simulation.record.events,
+            .traces = run.simulation.traces,
+            .logs = logs,
+            .messages = run.simulation.messages,
+            .no_traces = "",
+            .names = NodeNames(run.results.plan)};
+}
+
 }  // namespace
 
 void name_cause(SimulatedRun& run) {
     sim::sort_traces(run.simulation.traces);
     name_cause(
         run.results, run.simulation.record.events, run.simulation.traces, run.simulation.messages);
+    if (run.results.verdict != RunVerdict::valid) {
+        const std::vector<report::LogLine> logs = simulated_logs(run);
+        run.results.log_excerpts =
+            report::select_log_excerpts(run.results, simulated_material(run, logs));
+    }
 }
 
 void write_simulated_run(const std::string& directory, const SimulatedRun& run) {
@@ -73,14 +104,8 @@ void write_simulated_run(const std::string& directory, const SimulatedRun& run) 
                 [&run](const NodeMessage& message) {
                     return to_line(message, &message == run.simulation.messages.data());
                 });
-    write_reports(directory,
-                  run.results,
-                  {.events = record.events,
-                   .traces = run.simulation.traces,
-                   .logs = {},
-                   .messages = run.simulation.messages,
-                   .no_traces = "",
-                   .names = NodeNames(run.results.plan)});
+    const std::vector<report::LogLine> logs = simulated_logs(run);
+    write_reports(directory, run.results, simulated_material(run, logs));
 }
 
 }  // namespace squall::harness::experiment

@@ -3,7 +3,9 @@
 #include <algorithm>
 #include <filesystem>
 #include <sstream>
+#include <stdexcept>
 #include <system_error>
+#include <utility>
 #include <vector>
 
 #include <fmt/format.h>
@@ -11,13 +13,17 @@
 
 #include "harness/experiment/fingerprint.hpp"
 #include "harness/experiment/program_files.hpp"
+#include "harness/experiment/this_machine.hpp"
 #include "harness/failure.hpp"
 #include "harness/os/find_program.hpp"
 #include "harness/os/tool.hpp"
 #include "harness/services/description.hpp"
 #include "harness/services/launch.hpp"
+#include "harness/services/secrets.hpp"
+#include "harness/services/settings.hpp"
 #include "history/text_input.hpp"
 #include "history/visible_text.hpp"
+#include "nemesis/restart.hpp"
 
 namespace squall::harness::experiment {
 namespace {
@@ -153,6 +159,68 @@ exit "$({ { "$0" "$@" 2>&1 4>&-; echo $? >&4; } | head -c 1000000 >&3; } 4>&1)")
                        commit);
 }
 
+/// Runs a service's version command on the previous program, or else hashes its files.
+[[nodiscard]] std::string previous_version(const Plan& plan,
+                                           std::vector<std::string> command,
+                                           const std::string& directory) {
+    if (plan.upgrade_from.empty() ||
+        std::ranges::count(plan.faults, nemesis::upgrade_fault, &nemesis::PlannedFault::name) ==
+            0) {
+        return {};
+    }
+    if (!command.empty() && plan.upgrade_from.size() == 1 &&
+        fs::path(command.front()).filename() == fs::path(plan.program.front()).filename()) {
+        command.front() = plan.upgrade_from.front();
+        try {
+            const os::ToolResult said = run_bounded(command, directory);
+            if (std::string line = version_line(said.output); said.code == 0 && !line.empty()) {
+                return line;
+            }
+        } catch (const Failure& failure) {
+            return failure.what();
+        }
+    }
+    Plan previous = plan;
+    previous.program = std::exchange(previous.upgrade_from, {});
+    std::string hashes = fmt::format("{}", fmt::join(previous.program, " "));
+    for (const fs::path& file : program_files(previous)) {
+        hashes += hash_of_file(file);
+    }
+    return fmt::format(
+        "{}, hash {}", fs::path(previous.program.front()).filename().string(), hash_text(hashes));
+}
+
+[[nodiscard]] std::vector<std::string> settings_of(const Plan& plan, bool service) {
+    services::Names values(plan.host_settings.begin(), plan.host_settings.end());
+    for (const auto& [name, by_node] : plan.host_node_settings) {
+        std::vector<std::string> nodes;
+        nodes.reserve(by_node.size());
+        for (const std::vector<std::string>& by_start : by_node) {
+            nodes.push_back(fmt::format("{}", fmt::join(by_start, " then ")));
+        }
+        values[name] = fmt::format("{} (by node)", fmt::join(nodes, "/"));
+    }
+    if (service) {
+        values = services::setting_values(plan.service, plan.service_file);
+    }
+    const services::Secrets secrets(plan);
+    std::vector<std::string> settings;
+    settings.reserve(values.size());
+    for (const auto& [name, value] : values) {
+        const std::string quoted = "value = \"" + value + "\"";
+        settings.push_back(name + "=" + (secrets.hidden_in(quoted) == quoted ? value : "(hidden)"));
+    }
+    return settings;
+}
+
+[[nodiscard]] std::string library_of(const Plan& plan) {
+    try {
+        return plan.hosted() ? this_machine().ask_host(plan).library : "";
+    } catch (const std::runtime_error&) {
+        return {};  // The run reports a host that does not start.
+    }
+}
+
 }  // namespace
 
 std::string version_line(const std::string& output) {
@@ -197,6 +265,10 @@ TestedSystem find_tested_system(const Plan& plan, const std::string& directory) 
     if (tested.version.empty()) {
         tested.version = version_by_files(plan, service.has_value(), files, directory);
     }
+    tested.previous =
+        previous_version(plan, service ? command : std::vector<std::string>(), directory);
+    tested.library = library_of(plan);
+    tested.settings = settings_of(plan, service.has_value());
     return {tested.version.empty() ? std::nullopt : std::optional(std::move(tested)),
             std::move(problem)};
 }

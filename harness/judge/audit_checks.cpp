@@ -5,6 +5,7 @@
 #include <map>
 #include <set>
 #include <string>
+#include <string_view>
 #include <utility>
 
 #include <fmt/format.h>
@@ -12,7 +13,9 @@
 
 #include "harness/judge/definite_rules.hpp"
 #include "harness/judge/element_fates.hpp"
+#include "harness/node_names.hpp"
 #include "harness/run/serving.hpp"
+#include "history/fault_rows.hpp"
 #include "history/notes.hpp"
 #include "history/number_text.hpp"
 #include "history/text_input.hpp"
@@ -27,7 +30,7 @@ using checker::Check;
 using checker::Verdict;
 using history::to_seconds;
 
-constexpr std::size_t elements_listed_max = 100;
+constexpr std::size_t elements_listed_max = 5;
 constexpr std::size_t faults_shown_max = 3;
 
 std::string element_name(const ElementFate& element) {
@@ -39,16 +42,89 @@ void sort_by_time(std::vector<ElementFate>& elements) {
     std::ranges::stable_sort(elements, {}, &ElementFate::present);
 }
 
-/// Adds a line for each element, up to a limit.
+/// Adds a line for each of a few elements. Many become ranges of time, with examples. `elements`
+/// are sorted by time, and `what` completes "12 writes ...".
 template <typename Words>
-void list_elements(const std::vector<ElementFate>& elements, Words words, Check& check) {
-    for (std::size_t i = 0; i < std::min(elements.size(), elements_listed_max); ++i) {
-        check.details.push_back(words(elements[i]));
+void list_elements(const std::vector<ElementFate>& elements,
+                   const std::string& what,
+                   Words words,
+                   Check& check) {
+    constexpr Duration gap = std::chrono::seconds(1);
+    const bool many = elements.size() > elements_listed_max;
+    for (std::size_t begin = 0, ranges = 1; many && begin < elements.size(); ++ranges) {
+        std::size_t end = begin + 1;
+        while (end < elements.size() && (ranges == elements_listed_max ||
+                                         elements[end].present - elements[end - 1].present < gap)) {
+            ++end;
+        }
+        check.details.push_back(fmt::format("{} {}, known to exist from {:.3f} s to {:.3f} s",
+                                            history::counted(end - begin, "write"),
+                                            what,
+                                            to_seconds(elements[begin].present),
+                                            to_seconds(elements[end - 1].present)));
+        begin = end;
     }
-    if (elements.size() > elements_listed_max) {
-        check.details.push_back(
-            fmt::format("and {} more, in audit.jsonl", elements.size() - elements_listed_max));
+    for (std::size_t i = 0; i < (many ? 1 : elements.size()); ++i) {
+        check.details.push_back(words(elements[i]) + (many ? "; audit.jsonl has the others" : ""));
     }
+}
+
+/// Names the node that acknowledged most of the lost writes while a partition separated it. Returns
+/// nothing if there is none.
+std::string source_of_losses(const RunRecord& record, const ElementFates& fates) {
+    std::set<std::string_view> lost_keys;
+    for (const ElementFate& element : fates.lost) {
+        lost_keys.insert(element.key);
+    }
+    std::vector<history::Operation> writes = history::pair(record.audit_events).operations;
+    std::erase_if(writes, [&lost_keys](const history::Operation& write) {
+        return write.function != "write" || write.outcome != history::Outcome::ok ||
+               !lost_keys.contains(write.key);
+    });
+    for (const history::FaultRow& fault : history::fault_rows(record.events)) {
+        if (fault.skipped || fault.name != "partition") {
+            continue;
+        }
+        for (const history::FaultTarget& target : fault.targets) {
+            const auto during = std::ranges::count_if(writes, [&](const history::Operation& write) {
+                return write.node == target.node && write.invoked_at >= fault.begin &&
+                       write.completed_at <= fault.end.value_or(Time::max());
+            });
+            if (2 * static_cast<std::size_t>(during) > fates.lost.size()) {
+                return NodeNames(record.plan)
+                    .in(fmt::format("writes were lost that n{} had acknowledged during \"{}\"",
+                                    target.node,
+                                    fault.detail));
+            }
+        }
+    }
+    return {};
+}
+
+/// Names the fault that ends the losses: it took nodes down after the last lost write, and before
+/// any later write that survived. Returns nothing if there is none.
+std::string end_of_losses(const RunRecord& record, const ElementFates& fates) {
+    const Time last = fates.lost.back().present;
+    Time next = last + 2 * record.plan.timing.election_max;
+    for (const Time acknowledged : fates.verified_at) {
+        next = acknowledged > last ? std::min(next, acknowledged) : next;
+    }
+    for (const history::FaultRow& fault : history::fault_rows(record.events)) {
+        // A response may still be on its way when its node goes down.
+        constexpr Duration in_flight = std::chrono::milliseconds(20);
+        if (!fault.skipped && fault.takes_down() && fault.begin >= last - in_flight &&
+            fault.begin <= next) {
+            return NodeNames(record.plan)
+                .in(fmt::format("acknowledged writes were lost, the last one just before \"{}\"",
+                                fault.detail));
+        }
+    }
+    return {};
+}
+
+std::string headline_of_losses(const RunRecord& record, const ElementFates& fates) {
+    const std::string source = source_of_losses(record, fates);
+    return source.empty() ? end_of_losses(record, fates) : source;
 }
 
 /// Evidence refers to the main history, which lacks the audit's operations. It is therefore the
@@ -150,7 +226,7 @@ Check durability_check(const RunRecord& record, ElementFates& fates) {
         }
         sort_by_time(kind.elements);
         counts.push_back(fmt::format("{} {}", kind.elements.size(), kind.name));
-        list_elements(kind.elements, kind.words, check);
+        list_elements(kind.elements, kind.name, kind.words, check);
         if (!check.anomaly) {
             const ElementFate& first = kind.elements.front();
             check.anomaly =
@@ -161,6 +237,7 @@ Check durability_check(const RunRecord& record, ElementFates& fates) {
     }
     if (check.anomaly) {
         check.verdict = Verdict::invalid;
+        check.headline = fates.lost.empty() ? "" : headline_of_losses(record, fates);
         check.reason = fmt::format("{} with {}; {}",
                                    fmt::join(counts, ", "),
                                    history::counted(fates.acknowledged, "acknowledged write"),
@@ -213,6 +290,7 @@ void report_missing(const RunRecord& record, ElementFates& fates, Check& check) 
             fmt::format("n{} lacks {}", node, history::counted(elements.size(), "write")));
         list_elements(
             elements,
+            fmt::format("missing on n{}", node),
             [](const ElementFate& element) {
                 return fmt::format("{} existed at {:.3f} s, but n{} lacked it at {:.3f} s",
                                    element_name(element),
@@ -233,6 +311,10 @@ void report_missing(const RunRecord& record, ElementFates& fates, Check& check) 
     for (const auto& [node, elements] : fates.missing_locally) {
         const bool skipped = elements.front().present < fates.newest_locally[node];
         holes = holes || skipped;
+        if (node == check.node) {
+            check.headline = skipped ? "{} skipped writes: its replica holds later ones"
+                                     : "{} stayed behind: its replica lacks the latest writes";
+        }
         check.reason += skipped ? fmt::format("; n{} has holes: it holds later writes", node)
                                 : fmt::format("; n{} is behind: it holds no later write", node);
     }

@@ -96,6 +96,10 @@ std::vector<Check> watches(const Evidence& evidence) {
     return without_model(evidence, "watch");
 }
 
+std::vector<Check> key_values(const Evidence& evidence) {
+    return without_model(evidence, "key-value");
+}
+
 std::vector<Check> transactions(const Evidence& evidence) {
     return without_model(evidence, "transactions");
 }
@@ -212,6 +216,9 @@ constexpr std::array registry{
     Detector{"bank", "checks that transfers between accounts never change their total", bank},
     Detector{"unique-ids", "checks that no unique id is given out twice", unique_ids},
     Detector{"watch", "checks that watchers of a key see every change once, in order", watches},
+    Detector{"key-value",
+             "checks that writes, deletes and range reads of several keys are linearizable",
+             key_values},
     Detector{"audit",
              "checks that acknowledged writes can be read back at the end, and that replicas agree",
              audited},
@@ -413,6 +420,7 @@ Results judge(const RunRecord& record, const JudgeOptions& options) {
     results.plan = record.plan;
     results.events = record.events.size();
     results.lag = record.lag;
+    results.error_responses = record.error_responses;
     results.elapsed = record.elapsed;
     results.monotonic_origin = record.monotonic_origin;
     results.ended_at_violation = !complete && ended_at_violation(record.events);

@@ -9,6 +9,7 @@
 #include "harness/judge/audit_checks.hpp"
 #include "harness/node_names.hpp"
 #include "harness/run/serving.hpp"
+#include "history/fault_rows.hpp"
 #include "history/notes.hpp"
 #include "nemesis/targets.hpp"
 
@@ -74,6 +75,16 @@ Duration excusing_lag(const RunRecord& record) {
     return ample && !checker::is_long_stall(worst, plan.recovery_bound) ? Duration{} : worst;
 }
 
+/// A linearizable store may have one fixed primary, as many Maelstrom programs do. It owes a
+/// failover only if it reports leaders, or if the user tests it with faults that stop nodes.
+bool promises_failover(const RunRecord& record) {
+    return record.leader_changes.has_value() || record.host_elections.has_value() ||
+           std::ranges::any_of(history::fault_rows(record.events),
+                               [](const history::FaultRow& fault) {
+                                   return fault.name == "pause" || fault.takes_down();
+                               });
+}
+
 checker::Check observed_convergence(const RunRecord& record, const std::string& excuse) {
     if (!record.recovery.observed) {
         return {.name = "convergence",
@@ -86,6 +97,12 @@ checker::Check observed_convergence(const RunRecord& record, const std::string& 
     if (check.verdict == checker::Verdict::invalid && !excuse.empty()) {
         check.verdict = checker::Verdict::unknown;
         check.reason += ", but " + excuse;
+    }
+    if (check.verdict == checker::Verdict::invalid &&
+        check.anomaly == checker::Anomaly::nobody_served && !promises_failover(record)) {
+        check.verdict = checker::Verdict::unknown;
+        check.reason +=
+            ", but the system may have no elections; --faults pause makes a failover required";
     }
     for (const history::Event& event : record.events) {
         if (history::begins(event, history::RunPhase::final_reads)) {

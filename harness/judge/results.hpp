@@ -64,6 +64,7 @@ struct Shrinkage {
 struct Headline {
     std::string sentence;
     Severity severity = Severity::lost_write;
+    std::string check = {};  ///< The violated check that it states; empty in older results.
 };
 
 /// What was tested, where that is not Squall's own.
@@ -71,6 +72,9 @@ struct Tested {
     std::string name;
     std::string
         version;  ///< A line that its build tells from others: a number, a commit or a hash.
+    std::string previous = {};               ///< The version from which the nodes were upgraded.
+    std::string library = {};                ///< The library in a host, with its version.
+    std::vector<std::string> settings = {};  ///< NAME=VALUE, without secrets.
 };
 
 struct Results {
@@ -90,6 +94,8 @@ struct Results {
     std::string node_binary;  ///< The value of --node-binary, which the plan does not record.
     /// Where the run is kept; empty: nobody said. Not part of results.json.
     std::string directory;
+    /// In a bundle, the script that replaces all other commands. Not part of results.json.
+    std::string replay_script;
     std::optional<Reproduction> reproduction;
     /// This run was cut down; what is left of it is kept in shrunk/ within its directory.
     std::optional<Shrinkage> shrunk_to;
@@ -103,7 +109,9 @@ struct Results {
     /// What whoever reads the results should know of the run and its nodes, a sentence each. No
     /// findings.
     std::vector<std::string> remarks;
-    OperationCounts operations;  ///< Of the main phase.
+    std::vector<NodeQuote> log_excerpts;     ///< Warnings and errors around the finding.
+    std::vector<NodeQuote> error_responses;  ///< The most frequent ones of each node.
+    OperationCounts operations;              ///< Of the main phase.
     OperationCounts final_reads;
     std::map<std::string, OperationCounts> by_function;  ///< Of the main phase.
     std::map<std::string, FaultSummary> faults;

@@ -5,6 +5,7 @@
 
 #include "checker/bank.hpp"
 #include "checker/election.hpp"
+#include "checker/key_value.hpp"
 #include "checker/locks.hpp"
 #include "checker/transactions/run_check.hpp"
 #include "checker/unique_ids.hpp"
@@ -32,7 +33,18 @@ struct Entry {
     bool by_key = false;
 };
 
+std::vector<Check> key_value_and_watches(OperationSpan operations) {
+    std::vector<Check> checks = checker::key_value_checks(operations);
+    if (std::ranges::any_of(operations, [](const history::Operation& operation) {
+            return operation.function == "watch" && operation.outcome == history::Outcome::ok;
+        })) {
+        checks.push_back(checker::watch_check(operations));
+    }
+    return checks;
+}
+
 constexpr std::array judges{
+    Entry{"key-value", "key-value", key_value_and_watches},
     Entry{"election",
           "election",
           [](OperationSpan operations) { return std::vector{checker::election_check(operations)}; },

@@ -244,6 +244,9 @@ HostOffer read_offer(std::string_view hello_ok, std::span<const std::string_view
     read_scopes(body.value("setting_scopes", nlohmann::json::object()), offer);
     read_exclusions(body.value("setting_excludes", nlohmann::json::array()), offer);
     offer.connections = read_switch(body, "connections");
+    if (const auto library = body.find("library"); library != body.end() && library->is_string()) {
+        offer.library = library->get<std::string>();
+    }
     return offer;
 }
 

@@ -80,7 +80,28 @@ NodeReply unexpected() {
     return {.status = NodeReply::Status::unknown, .error = std::string(unexpected_reply_error)};
 }
 
-NodeReply read_error(std::int64_t code, const workloads::Request& request) {
+/// Returns the field `text` of an error. Simulations have too many errors to parse each line.
+std::string error_text(std::string_view line) {
+    constexpr std::string_view field = "\"text\"";
+    const std::size_t name = line.find(field);
+    const std::size_t begin =
+        name == line.npos ? name : line.find_first_not_of(" \t:", name + field.size());
+    if (begin == line.npos || line[begin] != '"') {
+        return {};
+    }
+    std::size_t end = begin + 1;
+    while (end < line.size() && line[end] != '"') {
+        end += line[end] == '\\' ? 2U : 1U;
+    }
+    const std::string_view text = line.substr(begin + 1, end - begin - 1);
+    if (text.find('\\') == text.npos) {
+        return std::string(text);
+    }
+    const auto decoded = nlohmann::json::parse(line.substr(begin, end + 1 - begin), nullptr, false);
+    return decoded.is_string() ? decoded.get<std::string>() : std::string(text);
+}
+
+NodeReply read_error(std::int64_t code, std::string_view line, const workloads::Request& request) {
     const ErrorCode error = find_error(code);
     NodeReply reply;
     constexpr int key_does_not_exist = 20;
@@ -89,6 +110,10 @@ NodeReply read_error(std::int64_t code, const workloads::Request& request) {
     }
     reply.status = error.status;
     reply.error = error.slug;
+    reply.text = error_text(line);
+    if (reply.text.empty()) {
+        reply.text = error.slug;
+    }
     return reply;
 }
 
@@ -209,7 +234,7 @@ NodeReply read_reply(const Envelope& envelope,
                      std::string_view line,
                      const workloads::Request& request) {
     if (envelope.type == "error" && envelope.code) {
-        return read_error(*envelope.code, request);
+        return read_error(*envelope.code, line, request);
     }
     const std::string& asked = request.function;
     const bool bare = asked == "write" || asked == "cas" || asked == "add" || asked == "append";
@@ -228,7 +253,7 @@ NodeReply read_reply(std::string_view line, const workloads::Request& request) {
         // indefinite.
         const auto code = body->find("code");
         const bool numbered = code != body->end() && code->is_number_integer();
-        return read_error(numbered ? code->get<std::int64_t>() : -1, request);
+        return read_error(numbered ? code->get<std::int64_t>() : -1, line, request);
     }
     const std::string asked = request.function == "cas-or-create" ? "cas" : request.function;
     if (type != asked + "_ok") {

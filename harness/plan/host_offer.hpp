@@ -37,6 +37,7 @@ struct HostOffer {
     std::map<std::string, SettingScope> scopes{};
     std::vector<SettingExclusion> exclusions{};
     bool connections = false;
+    std::string library{};  ///< Its name and version, for reports.
 };
 
 }  // namespace squall::harness

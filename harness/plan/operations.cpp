@@ -28,24 +28,14 @@ struct Function {
     std::size_t arguments;
 };
 
-constexpr std::array known_functions{Function{"read", 0},
-                                     Function{"local-read", 0},
-                                     Function{"digest", 0},
-                                     Function{"leader", 0},
-                                     Function{"echo", 0},
-                                     Function{"write", 1},
-                                     Function{"apply", 1},
-                                     Function{"append", 1},
-                                     Function{"enqueue", 1},
-                                     Function{"dequeue", 0},
-                                     Function{"generate", 0},
-                                     Function{"add", 1},
-                                     Function{"acquire", 1},
-                                     Function{"release", 1},
-                                     Function{"txn", 1},
-                                     Function{"watch", 2},
-                                     Function{"cas", 2},
-                                     Function{"cas-or-create", 2}};
+constexpr std::array known_functions{
+    Function{"read", 0},    Function{"local-read", 0},   Function{"digest", 0},
+    Function{"leader", 0},  Function{"echo", 0},         Function{"write", 1},
+    Function{"apply", 1},   Function{"append", 1},       Function{"enqueue", 1},
+    Function{"dequeue", 0}, Function{"generate", 0},     Function{"add", 1},
+    Function{"acquire", 1}, Function{"release", 1},      Function{"txn", 1},
+    Function{"watch", 2},   Function{"delete", 0},       Function{"range", 1},
+    Function{"cas", 2},     Function{"cas-or-create", 2}};
 
 Json write_value(const Value& value) {
     if (const auto* number = value.as_int()) {
@@ -96,7 +86,7 @@ class OperationReader {
         if (known == known_functions.end()) {
             fields_.fail("function",
                          "must be read, write, cas, cas-or-create, append, add, enqueue, dequeue, "
-                         "generate, acquire, release, watch, txn, leader or echo");
+                         "generate, acquire, release, watch, delete, range, txn, leader or echo");
         }
         if (known->arguments == 0 && !json.is_null()) {
             fields_.fail("value", fmt::format("must be null or absent, for a {}", function));

@@ -240,6 +240,7 @@ RunRecord run_processes(const Plan& plan, const ProcessOptions& options) {
     record.audit_events = audit ? audit->take_events() : std::vector<history::Event>();
     record.replicas = run.replicas();
     record.recovery = run.recovery();
+    record.error_responses = run.error_responses();
     record.leader_changes = run.leader_changes();
     follower.end(record);
     std::ranges::copy(run.unplanned_exits(), std::back_inserter(record.unplanned_exits));

@@ -16,6 +16,7 @@ squall_library(
           markdown.cpp
           markdown_text.cpp
           message_sequence.cpp
+          own_words.cpp
           page_cycle.cpp
           page_data.cpp
           page_frame.cpp

@@ -22,7 +22,7 @@ std::string verified_words(const Results& results, const Basis& basis) {
                        basis.writes_verified,
                        basis.writes_acknowledged,
                        collections ? " and collections" : "",
-                       basis.exposure
+                       basis.exposure && basis.exposure->writes_verified > 0
                            ? fmt::format("; {} made under faults", basis.exposure->writes_verified)
                            : "");
 }
@@ -59,9 +59,13 @@ std::string exposure_words(const Exposure& exposure) {
 std::string timeout_words(const Plan& plan, const Timeouts& timeouts) {
     const std::string abandoned =
         counted(timeouts.unanswered, "request") + " given up without a response";
-    return plan.late_bound == Duration{}
-               ? abandoned + "; later responses are not in the history"
-               : fmt::format("{} checked; {}", counted(timeouts.late, "late response"), abandoned);
+    if (plan.late_bound == Duration{}) {
+        return abandoned + "; later responses are not in the history";
+    }
+    const std::string late = counted(timeouts.late, "late response") + " checked";
+    return timeouts.late == 0         ? abandoned
+           : timeouts.unanswered == 0 ? late
+                                      : late + "; " + abandoned;
 }
 
 std::string replica_words(const Plan& plan, const Basis& basis) {

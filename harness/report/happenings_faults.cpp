@@ -15,8 +15,8 @@ namespace {
 
 /// Whether nodes were down, or did not hear one another.
 bool separates(const history::FaultRow& fault, bool takes_down) {
-    return takes_down || fault.name == "partition" || fault.effect.contains("messages_cut") ||
-           fault.detail.starts_with("cut");
+    return takes_down || fault.name == "partition" || fault.name == "pause" ||
+           fault.effect.contains("messages_cut") || fault.detail.starts_with("cut");
 }
 
 }  // namespace

@@ -43,13 +43,16 @@ std::string call_words(const Operation& operation) {
     if (operation.function == "cas") {
         return fmt::format("cas {} on {}", argument, key);
     }
+    if (operation.function == "range") {
+        return fmt::format("range from {} to {}", key, argument);
+    }
     return operation.argument == history::Value{}
                ? fmt::format("{} {}", operation.function, key)
                : fmt::format("{} {} to {}", operation.function, argument, key);
 }
 
 bool reads(const Operation& operation) {
-    return operation.function == "read";
+    return operation.function == "read" || operation.function == "range";
 }
 
 class Teller {

@@ -62,6 +62,12 @@ std::vector<std::pair<std::string, std::string>> properties_of(const Results& re
         all.emplace_back("cause", shortened(results.cause->sentence, message_bytes_max));
         all.emplace_back("severity", name_of(results.cause->severity));
     }
+    if (results.tested) {
+        all.emplace_back("tested", tested_words(*results.tested));
+    }
+    if (const std::string settings = settings_words(results); !settings.empty()) {
+        all.emplace_back("settings", shortened(settings, message_bytes_max));
+    }
     for (const BasisRow& row : basis_rows(results)) {
         std::string name = "basis_" + row.label;
         std::ranges::replace(name, ' ', '_');

@@ -10,6 +10,7 @@
 #include "harness/report/basis_rows.hpp"
 #include "harness/report/escape.hpp"
 #include "harness/report/markdown_text.hpp"
+#include "harness/report/own_words.hpp"
 #include "harness/report/reproduction.hpp"
 #include "harness/report/words.hpp"
 #include "harness/report/worth.hpp"
@@ -87,8 +88,7 @@ bool is_title(const checker::Check& check, const Results& results) {
            results.reasons.front() == reason_of(check);
 }
 
-/// What else came of it, beside the violation that is told first.
-std::string consequences(std::span<const checker::Check* const> found) {
+std::string other_findings(std::span<const checker::Check* const> found) {
     constexpr std::size_t bytes_max = markdown_bytes_max / 4;
     std::string all;
     std::size_t left_out = 0;
@@ -103,7 +103,7 @@ std::string consequences(std::span<const checker::Check* const> found) {
     if (left_out > 0) {
         all += fmt::format("({} more in report.html.)\n", left_out);
     }
-    return folded(counted(found.size(), "consequence"), all);
+    return folded(counted(found.size(), "other finding"), all);
 }
 
 /// Why the run is not valid besides its title, where no check says so.
@@ -232,6 +232,9 @@ std::string cut_down(const Results& results) {
     if (words.empty()) {
         return "";
     }
+    if (!results.replay_script.empty()) {
+        return plain(words) + "\n\n";
+    }
     const char* page = results.shrunk_to ? "shrunk/report.html" : "../report.html";
     return fmt::format(
         "{} [{}]({}).\n\n",
@@ -256,13 +259,56 @@ std::string how_to_reproduce(const Results& results) {
     if (const std::string words = reproduction_words(results); !words.empty()) {
         out += plain(words) + "\n\n";
     }
+    return out;
+}
+
+std::string versions_and_settings(const Results& results) {
+    std::string out =
+        results.tested ? plain("Tested: " + tested_words(*results.tested)) + "\n\n" : "";
+    if (const std::string settings = settings_words(results); !settings.empty()) {
+        out += "Settings:\n\n" + code_block(shortened(settings, 4 * markdown_text_max));
+    }
     const std::string bug = results.plan.bug.empty()
                                 ? ""
                                 : fmt::format(", with the injected bug `{}`", results.plan.bug);
-    const std::string tested =
-        results.tested ? plain("Tested: " + tested_words(*results.tested)) + "\n\n" : "";
-    return out + tested +
-           fmt::format("squall {}, seed {}{}.\n\n", results.version, results.plan.seed, bug);
+    return out + fmt::format("squall {}, seed {}{}.\n\n", results.version, results.plan.seed, bug);
+}
+
+std::string quote_section(const char* title, const std::vector<std::string>& lines) {
+    return lines.empty() ? "" : fmt::format("## {}\n\n{}", title, code_block(first_lines(lines)));
+}
+
+/// Appends the findings: the headline's, the one that the story leads to, broken rules, the rest.
+void append_findings(std::string& out,
+                     const Results& results,
+                     const Story& story,
+                     const std::string& told) {
+    const std::vector<const checker::Check*> found = findings(results);
+    const auto first = std::ranges::find(found, story.check, &checker::Check::name);
+    if (first == found.end()) {
+        for (const checker::Check* check : found) {
+            append(out, finding(*check, is_title(*check, results)));
+        }
+        append(out, told);
+        return;
+    }
+    const checker::Check* worst = headline_check(results);
+    if (worst != nullptr && worst != *first && !is_raft_rule(*worst)) {
+        append(out, finding(*worst, false));
+    } else {
+        worst = *first;
+    }
+    append(out, finding(**first, is_title(**first, results)));
+    append(out, told);
+    std::vector<const checker::Check*> rest;
+    for (const checker::Check* check : found) {
+        if (is_raft_rule(*check) && !is_raft_rule(**first)) {
+            append(out, "## Broken rule\n\n" + finding(*check, false));
+        } else if (check != *first && check != worst) {
+            rest.push_back(check);
+        }
+    }
+    append(out, rest.empty() ? "" : other_findings(rest));
 }
 
 std::string how_it_happened(const Story& story, const std::string& picture) {
@@ -306,36 +352,66 @@ std::string markdown(const Results& results,
     }
     out += other_reasons(results);
     out += cut_down(results);
-    const std::vector<const checker::Check*> found = findings(results);
-    const auto first = std::ranges::find_if(
-        found, [&](const checker::Check* check) { return check->name == story.check; });
-    for (const checker::Check* check : found) {
-        if (first == found.end() || check == *first) {
-            append(out, finding(*check, is_title(*check, results)));
-        }
-    }
-    append(out, how_it_happened(story, picture));
-    if (first != found.end()) {
-        std::vector<const checker::Check*> rest;
-        for (const checker::Check* check : found) {
-            if (is_raft_rule(*check) && !is_raft_rule(**first)) {
-                append(out, "## Broken rule\n\n" + finding(*check, false));
-            } else if (check != *first) {
-                rest.push_back(check);
-            }
-        }
-        append(out, rest.empty() ? "" : consequences(rest));
-    }
+    append_findings(out, results, story, how_it_happened(story, picture));
     if (const std::string undecided = undecided_words(results); !undecided.empty()) {
         append(out, plain(undecided) + "\n\n");
     }
+    const NodeNames names(results.plan);
+    append(
+        out,
+        quote_section("Warnings and errors in the logs", quote_lines(results.log_excerpts, names)));
+    append(out,
+           quote_section("Most frequent error responses",
+                         quote_lines(results.error_responses, names)));
     append(out, remarks_of(results));
     append(out, basis_section(results));
-    append(out, how_to_reproduce(results));
+    append(out, how_to_reproduce(results) + versions_and_settings(results));
     append(out, what_happened(results));
-    append(out, every_fault(events, NodeNames(results.plan)));
+    append(out, every_fault(events, names));
     append(out, what_was_checked(results));
     return out;
+}
+
+std::string issue_text(const Results& results,
+                       const Material& material,
+                       const std::vector<std::string>& needed) {
+    constexpr std::size_t events_max = 12;
+    constexpr std::size_t lines_max = 6;
+    std::string out = fmt::format("# {}\n\n", plain(headline(results)));
+    out += fmt::format(
+        "Found by Squall, a fault-injection test harness, {} with {} and the workload {}.\n\n",
+        results.command == "sim" ? "in a deterministic simulation" : "on real processes",
+        counted(results.plan.nodes, "node"),
+        plain(results.plan.workload));
+    out += versions_and_settings(results);
+    const checker::Check* check = headline_check(results);
+    // Positions often show the same defect earlier and on another key. One example is enough.
+    Results told = results;
+    if (check != nullptr && check->name == "linearizable") {
+        std::erase_if(told.checks,
+                      [](const checker::Check& other) { return other.name == "claimed-order"; });
+    }
+    const Story story = tell(told, material, history::pair(material.events).operations, events_max);
+    if (check = check != nullptr ? check : first_violation(results, material).check;
+        check != nullptr) {
+        checker::Check brief = *check;
+        brief.details.resize(std::min(brief.details.size(), lines_max));
+        brief.evidence.clear();
+        out += "## Evidence\n\n" + finding(brief, false);
+    }
+    out += how_it_happened(story, "");
+    out += quote_section("Warnings and errors in the logs",
+                         brief_quote_lines(results.log_excerpts, material.names, lines_max));
+    out += quote_section("Most frequent error responses",
+                         brief_quote_lines(results.error_responses, material.names, lines_max));
+    out +=
+        fmt::format("## Reproduce\n\nInstall Squall{}{}, unpack the attached archive, and run:\n\n",
+                    needed.empty() ? "" : " and ",
+                    plain(fmt::format("{}", fmt::join(needed, ", "))));
+    return out + code_block("squall-bundle/replay") +
+           fmt::format(
+               "Failure rate: {}. The archive also has `report.html` and the nodes' logs.\n",
+               ways_again(results).back().how_often);
 }
 
 }  // namespace squall::harness::report

@@ -20,4 +20,10 @@ inline constexpr std::size_t markdown_bytes_max = 60'000;
                                    const Story& story = {},
                                    const std::string& picture = {});
 
+/// The short text of a bundle, for the maintainers of the tested system. `needed` lists the
+/// programs that a replay requires.
+[[nodiscard]] std::string issue_text(const Results& results,
+                                     const Material& material,
+                                     const std::vector<std::string>& needed);
+
 }  // namespace squall::harness::report

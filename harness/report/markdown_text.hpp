@@ -9,8 +9,8 @@ namespace squall::harness::report {
 
 inline constexpr std::size_t markdown_text_max = 1000;
 
-/// One line of plain text. "#12" would become a link to somebody's issue, so something
-/// invisible parts the sign from the number.
+/// One line of plain text. Trackers would make links of "#12", "@name" and addresses, whatever is
+/// escaped, so an invisible character breaks them up.
 [[nodiscard]] std::string plain(std::string_view text);
 
 /// A code block that no line of it can end.

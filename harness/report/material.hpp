@@ -10,6 +10,7 @@
 #include "checker/trace/trace.hpp"
 #include "harness/judge/results.hpp"
 #include "harness/node_names.hpp"
+#include "harness/run/log_line.hpp"
 #include "harness/run/node_message.hpp"
 #include "history/event.hpp"
 
@@ -20,6 +21,7 @@ struct LogLine {
     NodeId node = 0;
     std::int64_t raw_time_ns = 0;  ///< CLOCK_MONOTONIC.
     std::string text;
+    LogLevel level = LogLevel::other;
 };
 
 struct Material {

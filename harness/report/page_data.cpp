@@ -13,6 +13,7 @@
 #include "harness/report/escape.hpp"
 #include "harness/report/happenings.hpp"
 #include "harness/report/json_object.hpp"
+#include "harness/report/own_words.hpp"
 #include "harness/report/page_plan.hpp"
 #include "harness/report/reproduction.hpp"
 #include "harness/report/words.hpp"
@@ -187,6 +188,20 @@ Json again_json(const Results& results) {
     return ways;
 }
 
+/// [node, first, last, when in words, text, whether it is only a warning].
+Json quotes_json(const std::vector<NodeQuote>& quotes) {
+    Json rows = Json::array();
+    for (const NodeQuote& quote : quotes) {
+        rows.push_back({quote.node,
+                        quote.first.count() / 1000,
+                        quote.last.count() / 1000,
+                        when_said(quote),
+                        page_line(quote.text),
+                        quote.warning});
+    }
+    return rows;
+}
+
 Json page_json(const Results& results,
                const Material& material,
                const Story& story,
@@ -202,6 +217,7 @@ Json page_json(const Results& results,
     for (std::size_t i = 0; i < std::min(results.reasons.size(), limits.lines); ++i) {
         reasons.push_back(shortened(results.reasons[i], reason_bytes_max));
     }
+    const bool bundled = !results.replay_script.empty();
     return json_object<Json>({
         {"verdict", to_string(results.verdict)},
         {"verdict_meaning", verdict_meaning(results.verdict)},
@@ -211,12 +227,16 @@ Json page_json(const Results& results,
         {"reason_is_headline", !results.cause},
         {"command", results.command},
         {"again", again_json(results)},
-        {"page_command", plan_element(results).empty() ? "" : page_command(results)},
+        {"page_command", bundled || plan_element(results).empty() ? "" : page_command(results)},
         {"cut_down", shrinkage_words(results)},
-        {"whole_run", results.shrunk_from ? "../report.html" : ""},
+        {"whole_run", results.shrunk_from && !bundled ? "../report.html" : ""},
         {"shrink_command", shrink_command(results)},
         {"version", results.version},
         {"tested", results.tested ? page_line(tested_words(*results.tested)) : ""},
+        {"settings", shortened(settings_words(results), reason_bytes_max)},
+        {"headline_check", results.cause ? results.cause->check : ""},
+        {"log_excerpts", quotes_json(results.log_excerpts)},
+        {"error_responses", quotes_json(results.error_responses)},
         {"seed", results.plan.seed},
         {"bug", results.plan.bug},
         {"end", last.count() / 1000},
@@ -299,7 +319,9 @@ Json page_logs(std::span<const LogLine> logs, Time origin, Time around, const Pa
                          log->node,
                          shortened(log->text, page_text_max)});
     }
-    return {{"lines", std::move(lines)}, {"total", logs.size()}};
+    return {{"lines", std::move(lines)},
+            {"total", logs.size()},
+            {"routine", std::ranges::count(logs, LogLevel::other, &LogLine::level) > 0}};
 }
 
 Json page_notes(std::span<const history::Event> events, const PageLimits& limits) {

@@ -109,6 +109,14 @@ std::string shrinkage_words(const Results& results) {
     }
     const char* cut_short =
         shrinkage->complete ? "" : " The search ended early, so a smaller run may exist.";
+    const RunSize& before = shrinkage->before;
+    const RunSize& after = shrinkage->after;
+    if (after.faults >= before.faults && after.nodes >= before.nodes &&
+        after.operations >= before.operations) {
+        return fmt::format("Shrinking repeated the failure of {}, but found no smaller run.{}",
+                           shrunk_check(results),
+                           cut_short);
+    }
     return results.shrunk_to
                ? fmt::format("Shrunk to {}; {} still fails. The original run has {}.{}",
                              to_text(shrinkage->after),
@@ -124,12 +132,25 @@ std::string shrinkage_words(const Results& results) {
 
 std::string shrink_command(const Results& results) {
     const bool wants = results.verdict == RunVerdict::invalid && results.command != "check" &&
-                       !results.plan.operations && !results.shrunk_to && !results.shrunk_from;
+                       !results.plan.operations && !results.shrunk_to && !results.shrunk_from &&
+                       results.replay_script.empty();
     return wants ? fmt::format(
                        "{} shrink {}",
                        as_shell_word(results.squall),
                        results.directory.empty() ? "DIRECTORY" : as_shell_word(results.directory))
                  : "";
+}
+
+std::string next_command(const Results& results) {
+    if (results.verdict != RunVerdict::invalid || results.directory.empty() ||
+        results.plan.system == state_machine_system) {
+        return "";
+    }
+    const std::string shrink = shrink_command(results);
+    return !shrink.empty() ? shrink
+                           : fmt::format("{} report {} --bundle",
+                                         as_shell_word(results.squall),
+                                         as_shell_word(results.directory));
 }
 
 std::string reproduction_words(const Results& results) {
@@ -145,7 +166,12 @@ std::string reproduction_words(const Results& results) {
         "Real processes are not deterministic: the plan repeats the operations and faults, but not "
         "their interleaving. The faults that were injected, with their times, are in "
         "realised.json.";
-    if (results.reproduction) {
+    if (results.reproduction && results.reproduction->runs == 0 && results.shrunk_to) {
+        words += fmt::format(" Measured: {} failed in {} of {} runs of the shrunk plan.",
+                             results.reproduction->check,
+                             results.shrunk_to->failed,
+                             results.shrunk_to->runs);
+    } else if (results.reproduction) {
         const Reproduction& measured = *results.reproduction;
         words += fmt::format(" Measured: {} failed in {} of {} runs of {}",
                              measured.check,

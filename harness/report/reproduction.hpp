@@ -28,6 +28,9 @@ struct WayAgain {
 /// to be done.
 [[nodiscard]] std::string shrink_command(const Results& results);
 
+/// Returns the next step after a failure, which is to shrink it and then to pack it, or nothing.
+[[nodiscard]] std::string next_command(const Results& results);
+
 /// How sure the commands are to fail in the same way, and why.
 [[nodiscard]] std::string reproduction_words(const Results& results);
 

@@ -146,6 +146,48 @@ void add_replay(const Results& results, Json& json) {
     }
 }
 
+Json tested_json(const Tested& tested) {
+    Json json{{"name", tested.name}, {"version", tested.version}};
+    if (!tested.previous.empty()) {
+        json["previous_version"] = tested.previous;
+    }
+    if (!tested.library.empty()) {
+        json["library"] = tested.library;
+    }
+    if (!tested.settings.empty()) {
+        json["settings"] = tested.settings;
+    }
+    return json;
+}
+
+void add_quotes(const char* field, const std::vector<NodeQuote>& quotes, Json& json) {
+    for (const NodeQuote& quote : quotes) {
+        Json& added = json[field].emplace_back(Json{{"node", quote.node},
+                                                    {"text", quote.text},
+                                                    {"count", quote.count},
+                                                    {"first_ms", milliseconds(quote.first)},
+                                                    {"last_ms", milliseconds(quote.last)}});
+        if (quote.warning) {
+            added["warning"] = true;
+        }
+    }
+}
+
+void add_explanation(const Results& results, Json& json) {
+    if (results.cause) {
+        json["cause"] = {{"sentence", results.cause->sentence},
+                         {"severity", name_of(results.cause->severity)}};
+        if (!results.cause->check.empty()) {
+            json["cause"]["check"] = results.cause->check;
+        }
+    }
+    if (results.tested) {
+        json["system"] = tested_json(*results.tested);
+    }
+    add_quotes("log_excerpts", results.log_excerpts, json);
+    add_quotes("error_responses", results.error_responses, json);
+}
+
 }  // namespace
 
 std::string results_json(const Results& results) {
@@ -182,13 +224,7 @@ std::string results_json(const Results& results) {
     if (results.basis) {
         json["basis"] = basis_json(*results.basis);
     }
-    if (results.cause) {
-        json["cause"] = {{"sentence", results.cause->sentence},
-                         {"severity", name_of(results.cause->severity)}};
-    }
-    if (results.tested) {
-        json["system"] = {{"name", results.tested->name}, {"version", results.tested->version}};
-    }
+    add_explanation(results, json);
     if (results.interrupted_after) {
         json["interrupted"] = {{"after_ms", milliseconds(*results.interrupted_after)},
                                {"of_ms", milliseconds(results.plan.time_limit)}};

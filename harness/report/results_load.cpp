@@ -208,6 +208,42 @@ Basis basis_from(const Json& json) {
     return basis;
 }
 
+std::vector<NodeQuote> node_quotes_from(const Json& results, const char* field) {
+    constexpr std::size_t quotes_max = 1000;
+    std::vector<NodeQuote> quotes;
+    for (const Json& quote : results.value(field, Json::array())) {
+        if (quotes.size() == quotes_max) {
+            throw Failure(std::string(field) + ": has more than 1000 entries");
+        }
+        quotes.push_back({.node = integer<history::NodeId>(quote.at("node")),
+                          .text = quote.at("text").get<std::string>(),
+                          .count = count_from(quote.at("count")),
+                          .first = from_ms(quote.at("first_ms")),
+                          .last = from_ms(quote.at("last_ms")),
+                          .warning = quote.value("warning", false)});
+    }
+    return quotes;
+}
+
+void read_explanation(const Json& json, Results& results) {
+    if (const auto cause = json.find("cause"); cause != json.end()) {
+        // A later squall may know others.
+        if (const auto severity = find_severity(cause->at("severity").get<std::string>())) {
+            results.cause = Headline{
+                cause->at("sentence").get<std::string>(), *severity, cause->value("check", "")};
+        }
+    }
+    if (const auto tested = json.find("system"); tested != json.end()) {
+        results.tested = Tested{.name = tested->at("name").get<std::string>(),
+                                .version = tested->at("version").get<std::string>(),
+                                .previous = tested->value("previous_version", ""),
+                                .library = tested->value("library", ""),
+                                .settings = tested->value("settings", std::vector<std::string>())};
+    }
+    results.log_excerpts = node_quotes_from(json, "log_excerpts");
+    results.error_responses = node_quotes_from(json, "error_responses");
+}
+
 void read_happenings(const Json& json, Results& results) {
     const Json& operations = json.at("operations");
     results.operations = counts_from(operations.at("main"));
@@ -262,21 +298,12 @@ Results results_from_json(const std::string& text, const std::string& name, Plan
         results.command = json.at("command").get<std::string>();
         results.verdict = one_of(verdicts, json.at("verdict").get<std::string>());
         results.reasons = json.at("reasons").get<std::vector<std::string>>();
-        if (const auto cause = json.find("cause"); cause != json.end()) {
-            // A later squall may know others.
-            if (const auto severity = find_severity(cause->at("severity").get<std::string>())) {
-                results.cause = Headline{cause->at("sentence").get<std::string>(), *severity};
-            }
-        }
+        read_explanation(json, results);
         results.events = count_from(json.at("events"));
         for (const Json& check : json.at("checks")) {
             results.checks.push_back(check_from(check));
         }
         read_happenings(json, results);
-        if (const auto tested = json.find("system"); tested != json.end()) {
-            results.tested = Tested{.name = tested->at("name").get<std::string>(),
-                                    .version = tested->at("version").get<std::string>()};
-        }
         results.remarks = json.value("remarks", std::vector<std::string>());
         results.arguments = json.value("arguments", std::vector<std::string>());
         results.node_binary = json.value("node_binary", "");

@@ -111,7 +111,7 @@ Happening violation(const Check& check, std::optional<Time> moment, Time end) {
     const std::string reason = sentence_of(check);
     line.text = fmt::format("{}: {}", check.name, reason.substr(0, reason.find('\n')));
     if (check.name == "no-crash" && !why_ended(check).empty()) {
-        line.text += ". Its last log line: " + shortened(why_ended(check), 200);
+        line.text += ". Its last log line: " + shortened(message_of(why_ended(check)), 200);
     }
     line.mark = violation_words(check.name);
     if (const checker::TraceEventId* place = place_of(check)) {
@@ -182,8 +182,8 @@ std::optional<Happening> cause_of(const Happening& what, std::span<const NodeMes
     return cause;
 }
 
-/// Weightier first, then what kept nodes down or apart since the first operation of the violation,
-/// then what is nearer to the moment.
+/// Weightier first, then elections and faults that kept nodes down or apart since the first
+/// operation of the violation, then what is nearer to the moment.
 void choose(std::vector<Happening>& lines, Time begin, Time moment, std::size_t most) {
     if (lines.size() <= most) {
         return;
@@ -196,7 +196,8 @@ void choose(std::vector<Happening>& lines, Time begin, Time moment, std::size_t 
         const Happening& line = lines[i];
         const Time distance = line.at > moment ? line.at - moment : moment - line.at;
         const bool separates =
-            line.separates_until && *line.separates_until >= begin && line.at <= moment;
+            line.at <= moment &&
+            (line.kind == "election" ? line.at >= begin : line.separates_until >= begin);
         return std::tuple(line.weight == Weight::decisive ? 0
                           : separates                     ? 1
                                                           : 2,

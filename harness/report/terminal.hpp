@@ -7,12 +7,13 @@
 
 namespace squall::harness::report {
 
-/// Several lines; `directory` is where the run is kept, empty when nowhere.
-[[nodiscard]] std::string terminal_summary(const Results& results, const std::string& directory);
+/// About a dozen lines. `directory` is where the run is kept, empty when nowhere. If the command
+/// shrinks the run next, the next step is left to the summary of that.
+[[nodiscard]] std::string terminal_summary(const Results& results,
+                                           const std::string& directory,
+                                           bool shrinks_next = false);
 
-/// One line per check that is not valid, with its details beneath; the line that was `said` already
-/// ("name: reason") is left out.
-[[nodiscard]] std::string check_lines(const std::vector<checker::Check>& checks,
-                                      const std::string& said = {});
+/// One line per check that is not valid, with its details beneath.
+[[nodiscard]] std::string check_lines(const std::vector<checker::Check>& checks);
 
 }  // namespace squall::harness::report

@@ -12,6 +12,7 @@
 #include "harness/judge/ignored_checks.hpp"
 #include "harness/judge/loss_words.hpp"
 #include "harness/report/escape.hpp"
+#include "harness/run/log_line.hpp"
 #include "harness/run/telling_line.hpp"
 #include "harness/shell_word.hpp"
 
@@ -37,7 +38,25 @@ std::string milliseconds_in_words(std::int64_t amount) {
 }  // namespace
 
 std::string tested_words(const Tested& tested) {
-    return fmt::format("{} ({})", shortened(tested.name, 100), shortened(tested.version, 200));
+    std::string words =
+        fmt::format("{} ({})", shortened(tested.name, 100), shortened(tested.version, 200));
+    if (!tested.library.empty()) {
+        words = shortened(tested.library, 200) + " in " + words;
+    }
+    return tested.previous.empty() ? words
+                                   : words + ", upgraded from " + shortened(tested.previous, 200);
+}
+
+std::string settings_words(const Results& results) {
+    return results.tested ? fmt::format("{}", fmt::join(results.tested->settings, ", ")) : "";
+}
+
+const checker::Check* headline_check(const Results& results) {
+    const auto found = std::ranges::find_if(results.checks, [&](const checker::Check& check) {
+        return results.cause && check.name == results.cause->check &&
+               check.verdict == checker::Verdict::invalid;
+    });
+    return found == results.checks.end() ? nullptr : &*found;
 }
 
 std::string upper(std::string text) {
@@ -57,7 +76,7 @@ std::string last_words(const Results& results) {
             continue;
         }
         const std::string_view line = why_ended(check);
-        return line.empty() ? "" : fmt::format(": {}", shortened(line, 200));
+        return line.empty() ? "" : fmt::format(": {}", shortened(message_of(line), 200));
     }
     return "";
 }
@@ -169,6 +188,9 @@ std::vector<std::string> replay_flags(const Results& results) {
 
 std::string reproduce_command(const Results& results) {
     const Plan& plan = results.plan;
+    if (!results.replay_script.empty()) {
+        return results.replay_script;
+    }
     if (plan.system == state_machine_system && !plan.program.empty()) {
         return plan.program.front();
     }
@@ -273,9 +295,7 @@ std::string effect_words(const std::string& name, std::int64_t amount) {
 std::vector<std::string> effects_in_words(const std::map<std::string, std::int64_t>& effect) {
     std::vector<std::string> words;
     for (const auto& [name, amount] : effect) {
-        const bool placeholder =
-            name == "members_changed" && amount == 0 && effect.contains("leaders_changed");
-        if (name != checker::while_serving && !placeholder) {
+        if (name != checker::while_serving && amount != 0) {
             words.push_back(effect_words(name, amount));
         }
     }
@@ -304,7 +324,13 @@ std::string fault_line(const FaultSummary& summary) {
 }
 
 std::string counts_line(const OperationCounts& counts) {
-    return fmt::format("{} ok, {} fail, {} info", counts.ok, counts.fail, counts.info);
+    std::string line;
+    for (const auto& [count, outcome] : {std::pair{counts.ok, "ok"},
+                                         std::pair{counts.fail, "fail"},
+                                         std::pair{counts.info, "info"}}) {
+        line += count == 0 ? "" : fmt::format("{}{} {}", line.empty() ? "" : ", ", count, outcome);
+    }
+    return line.empty() ? "none" : line;
 }
 
 }  // namespace squall::harness::report

@@ -52,6 +52,12 @@ inline constexpr std::string_view state_machine_system = "state-machine";
 /// "etcd (etcd Version: 3.4.23)", in one line.
 [[nodiscard]] std::string tested_words(const Tested& tested);
 
+/// "lease=2, serializable=true"; empty if there are none.
+[[nodiscard]] std::string settings_words(const Results& results);
+
+/// Returns the check that the headline states, or null.
+[[nodiscard]] const checker::Check* headline_check(const Results& results);
+
 /// Converts ASCII letters to upper case.
 [[nodiscard]] std::string upper(std::string text);
 
@@ -98,7 +104,7 @@ using history::counted;
 /// "14 injected; messages cut 4123, messages delayed 88".
 [[nodiscard]] std::string fault_line(const FaultSummary& summary);
 
-/// "3172 ok, 41 fail, 97 info".
+/// "3172 ok, 41 fail, 97 info", without counts of zero; "none" if all are.
 [[nodiscard]] std::string counts_line(const OperationCounts& counts);
 
 }  // namespace squall::harness::report

@@ -25,6 +25,16 @@ Reception reception_of(const NodeReply& reply) {
     return reply.status == NodeReply::Status::not_leader ? Reception::refusal : Reception::error;
 }
 
+/// Takes a count or a truth value. Any other response to a delete does not tell.
+std::optional<bool> deleted_something(const history::Value& value) {
+    if (const std::int64_t* count = value.as_int()) {
+        return *count > 0;
+    }
+    const std::string* word = value.as_string();
+    return word != nullptr && (*word == "true" || *word == "false") ? std::optional(*word == "true")
+                                                                    : std::nullopt;
+}
+
 }  // namespace
 
 Attempts::Attempts(Invocation invocation, std::uint32_t nodes)
@@ -42,6 +52,11 @@ Attempts::Step Attempts::on_reply(const NodeReply& reply) {
     };
     if (mutation_ && !reply.rule.empty()) {
         rule_ = reply.rule;
+    }
+    // A failed comparison and a missing key are results.
+    if (!reply.text.empty() && reply.error != "precondition-failed" &&
+        !reply.error.starts_with("key-")) {
+        errors_.emplace_back(asked_, reply.text);
     }
     if (attempts_ == 1) {
         reception_ = reception_of(reply);
@@ -113,6 +128,7 @@ Answer Attempts::refuse(std::string_view why, NodeId answered) const {
     answer.node = answered;
     answer.reception = reception_;
     answer.rule = rule_;
+    answer.errors = errors_;
     return answer;
 }
 
@@ -122,6 +138,7 @@ Answer Attempts::answer(const NodeReply& reply) const {
     answer.node = asked_;
     answer.reception = reception_;
     answer.rule = rule_;
+    answer.errors = errors_;
     if (invocation_.request.function == "txn") {
         return answer_to_transaction(reply, std::move(answer));
     }
@@ -135,6 +152,9 @@ Answer Attempts::answer(const NodeReply& reply) const {
         answer.outcome = history::Outcome::info;
         answer.error = std::string("not-applied");
         return answer;
+    }
+    if (function == "delete" && reply.value) {
+        answer.applied = deleted_something(*reply.value);
     }
     const bool mismatch = workloads::is_conditional(function) && !reply.applied;
     if (reply.value && (workloads::answers_with_value(function) || mismatch)) {

@@ -8,7 +8,9 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <variant>
+#include <vector>
 
 #include "harness/run/cluster.hpp"
 #include "harness/run/run.hpp"
@@ -35,6 +37,7 @@ struct NodeReply {
     std::string error = {};
     std::string rule = {};  ///< See Answer.
     bool redirect = false;  ///< The response explicitly refers the client to another node.
+    std::string text = {};  ///< An error in the node's own words, for reports.
 };
 
 class Attempts {
@@ -81,6 +84,7 @@ class Attempts {
     Reception reception_ = Reception::silent;
     std::string doubt_;  ///< Why an attempt may have taken effect; empty: none may.
     std::string rule_;   ///< See Answer.
+    std::vector<std::pair<NodeId, std::string>> errors_;
 };
 
 /// How values travel as bytes: integers in decimal, strings as they are (so a string of digits

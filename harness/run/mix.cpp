@@ -49,11 +49,15 @@ bool can_only_read(const Plan& plan) {
     const workloads::Workload* workload = workloads::find_workload(plan.workload);
     return workload != nullptr &&
            (workload->interface() == workloads::Interface::transactions ||
+            workload->interface() == workloads::Interface::ranges ||
             (workload->interface() == workloads::Interface::objects && !workload->model().empty()));
 }
 
 workloads::Request as_read(workloads::Request request) {
     using history::Value;
+    if (request.function == "range" || request.function == "watch") {
+        return request;
+    }
     if (request.function != "txn") {
         request.function = "read";
         request.value = Value();

@@ -179,6 +179,9 @@ Completed Operations::finish(Open open, const Answer& answer) {
     if (!answer.rule.empty()) {
         event.text = answer.rule;  // For the judge; history files do not have it.
     }
+    for (const auto& [node, text] : answer.errors) {
+        output_.error_responses().add(node, output_.now(), text);
+    }
     switch (answer.outcome) {
         case Outcome::ok:
             event.type = EventType::ok;

@@ -54,7 +54,10 @@ class RunOutput {
     /// `actions` is empty, and its memory serves the next input.
     void take(std::vector<RunAction>& actions) { actions.swap(actions_); }
 
+    [[nodiscard]] QuoteTally& error_responses() { return error_responses_; }
+
   private:
+    QuoteTally error_responses_;
     NodeNames names_;
     Time now_{};
     std::uint64_t next_index_ = 0;

@@ -70,6 +70,7 @@ struct RunRecord {
     RecoveryFacts recovery;
     std::optional<std::uint64_t> leader_changes;
     std::vector<NodeExited> unplanned_exits;
+    std::vector<NodeQuote> error_responses;
     std::vector<std::string> remarks;           ///< See Results.
     std::vector<checker::Check> trace_checks;   ///< Raft invariants over the node traces.
     std::vector<checker::Check> wiring_checks;  ///< What carried the messages saw go wrong.

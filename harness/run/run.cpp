@@ -122,6 +122,8 @@ class Run::Impl {
         return plan;
     }
 
+    [[nodiscard]] QuoteTally& error_responses() { return output_.error_responses(); }
+
     [[nodiscard]] const LostNodes& lost() const { return lost_; }
 
     [[nodiscard]] const RecoveryFacts& recovery() const { return convergence_.facts(); }
@@ -467,6 +469,10 @@ Plan Run::realised() const {
 
 const std::vector<NodeId>& Run::given_up() const {
     return impl_->lost().given_up();
+}
+
+std::vector<NodeQuote> Run::error_responses() const {
+    return impl_->error_responses().most_frequent(3);
 }
 
 const RecoveryFacts& Run::recovery() const {

@@ -14,12 +14,14 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <variant>
 #include <vector>
 
 #include "harness/plan/plan.hpp"
 #include "harness/run/cluster.hpp"
 #include "harness/run/place.hpp"
+#include "harness/run/quotes.hpp"
 #include "harness/run/recovery.hpp"
 #include "history/event.hpp"
 #include "history/operation.hpp"
@@ -51,6 +53,8 @@ struct Answer {
     /// The user's rule by which an attempt of a mutation counted as failed, and the response.
     std::string rule = {};
     Reception reception = Reception::silent;
+    /// The error responses to its attempts, in the nodes' own words.
+    std::vector<std::pair<NodeId, std::string>> errors = {};
 };
 
 struct Replied {
@@ -228,6 +232,9 @@ class Run {
     [[nodiscard]] const ReplicaComparison& replicas() const;
 
     [[nodiscard]] const RecoveryFacts& recovery() const;
+
+    /// Returns the most frequent error responses of each node.
+    [[nodiscard]] std::vector<NodeQuote> error_responses() const;
 
     /// The number of leader changes before the final phase. Empty if nodes do not report roles.
     [[nodiscard]] std::optional<std::uint64_t> leader_changes() const;

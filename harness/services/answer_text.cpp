@@ -4,6 +4,7 @@
 
 #include <nlohmann/json.hpp>
 
+#include "harness/run/log_line.hpp"
 #include "history/text_input.hpp"
 #include "history/visible_text.hpp"
 
@@ -42,6 +43,11 @@ std::optional<std::string> text_at(const Json& json, const std::string& pointer)
     return found.is_string() ? found.get<std::string>() : found.dump();
 }
 
+std::string value_at(const std::string& response, const std::string& place) {
+    return place.starts_with('/') ? text_at(json_in(response), place).value_or("")
+                                  : Pattern(place).group_in(response);
+}
+
 NodeReply doubtful(const char* why) {
     return {.status = NodeReply::Status::unknown, .error = why};
 }
@@ -52,6 +58,17 @@ NodeReply without_effect(const char* why) {
 
 NodeReply refusal(const char* why) {
     return {.status = NodeReply::Status::refused, .error = why};
+}
+
+NodeReply quoting(NodeReply reply, const Description& service, const HttpAnswer& answer) {
+    if (reply.status != NodeReply::Status::ok) {
+        constexpr std::size_t read_max = 4096;
+        const std::string message = message_of(std::string_view(answer.body).substr(0, read_max));
+        reply.text = service.redis
+                         ? message
+                         : std::to_string(answer.status) + (message.empty() ? "" : " " + message);
+    }
+    return reply;
 }
 
 history::LogPosition position_in(const Description& service, const Json& json) {

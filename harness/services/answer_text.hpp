@@ -25,6 +25,9 @@ namespace squall::harness::services {
 [[nodiscard]] std::optional<std::string> text_at(const nlohmann::json& json,
                                                  const std::string& pointer);
 
+/// Returns the text at a JSON pointer, or in the group of a pattern; empty if there is none.
+[[nodiscard]] std::string value_at(const std::string& response, const std::string& place);
+
 /// It may have happened.
 [[nodiscard]] NodeReply doubtful(const char* why);
 
@@ -33,6 +36,11 @@ namespace squall::harness::services {
 
 /// Nothing happened, and asking again would not help.
 [[nodiscard]] NodeReply refusal(const char* why);
+
+/// Adds the text of the response to a reply that is an error.
+[[nodiscard]] NodeReply quoting(NodeReply reply,
+                                const Description& service,
+                                const HttpAnswer& answer);
 
 /// Whoever answers without a number said nothing about the order of things.
 [[nodiscard]] history::LogPosition position_in(const Description& service,

@@ -8,6 +8,7 @@
 #include "harness/services/base64.hpp"
 #include "harness/services/exchange.hpp"
 #include "harness/services/locks.hpp"
+#include "harness/services/ranges.hpp"
 #include "harness/services/watch.hpp"
 
 namespace squall::harness::services {
@@ -75,7 +76,7 @@ using Json = nlohmann::json;
         return std::max(success_by(service.cas->ok, answer, body),
                         service.cas->mismatch.fits(body) ? Success::assumed : Success::none);
     }
-    if (read_for(service, request) == nullptr) {
+    if (read_for(service, request) == nullptr && request.function != "range") {
         return Success::none;
     }
     // Reads have no `ok`, and an error may contain a value field too. Many services use one
@@ -86,11 +87,9 @@ using Json = nlohmann::json;
                            : std::max(Success::assumed, success_by(twin->ok, answer, body));
 }
 
-}  // namespace
-
-NodeReply reply_in(const Description& service,
-                   const workloads::Request& request,
-                   const HttpAnswer& answer) {
+NodeReply classify_response(const Description& service,
+                            const workloads::Request& request,
+                            const HttpAnswer& answer) {
     if (request.function == "acquire" || request.function == "release") {
         return lock_reply_in(service, request, answer);
     }
@@ -102,6 +101,9 @@ NodeReply reply_in(const Description& service,
     if (read != nullptr && std::ranges::count(read->none_status, answer.status) > 0) {
         return {.value = history::Value()};
     }
+    if (std::optional<NodeReply> nothing = found_no_key(service, request, answer)) {
+        return std::move(*nothing);
+    }
     // Some services report errors with status 200.
     const std::string body = without_spaces(answer.body);
     const Success success =
@@ -112,10 +114,13 @@ NodeReply reply_in(const Description& service,
     if (good && read != nullptr) {
         return value_in(service, *read, answer.body);
     }
+    if (good && request.function == "range") {
+        return range_reply_in(service, body);
+    }
     const auto done = [&] { return NodeReply{.position = position_in(service, json_in(body))}; };
     const Write* write = write_for(service, request);
     if (good && write != nullptr && write->ok.fits(body)) {
-        return done();
+        return request.function == "delete" ? delete_reply_in(service, body) : done();
     }
     if (good && request.function == "cas" && service.cas &&
         (service.cas->ok.fits(body) || service.cas->mismatch.fits(body))) {
@@ -125,6 +130,14 @@ NodeReply reply_in(const Description& service,
         return refusal("precondition-failed");
     }
     return marking_redirect(doubtful(good ? "unexpected-answer" : "refused-without-proof"), answer);
+}
+
+}  // namespace
+
+NodeReply reply_in(const Description& service,
+                   const workloads::Request& request,
+                   const HttpAnswer& answer) {
+    return quoting(classify_response(service, request, answer), service, answer);
 }
 
 std::string self_in(const StatusQuestion& question, const HttpAnswer& answer) {

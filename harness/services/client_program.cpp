@@ -92,7 +92,8 @@ std::string hello_line(std::uint64_t id,
 std::string operation_line(std::uint64_t id,
                            const NodeAddress& node,
                            const workloads::Request& request,
-                           Duration timeout) {
+                           Duration timeout,
+                           const Names& captured) {
     using std::chrono::milliseconds;
     Json json{{"id", id},
               {"op", request.function},
@@ -100,6 +101,9 @@ std::string operation_line(std::uint64_t id,
               {"address", node.address},
               {"key", request.key},
               {"timeout_ms", std::chrono::duration_cast<milliseconds>(timeout).count()}};
+    if (!captured.empty()) {
+        json["captured"] = captured;
+    }
     if (request.function == "digest") {
         json.erase("key");
     }
@@ -115,6 +119,8 @@ std::string operation_line(std::uint64_t id,
     } else if (request.function == "watch" && both != nullptr && both->size() == 2) {
         json["after"] = json_of(both->front());
         json["until"] = json_of(both->back());
+    } else if (request.function == "range") {
+        json["end"] = json_of(request.value);
     } else if (!request.value.is_null()) {
         json["value"] = json_of(request.value);
     }
@@ -144,6 +150,9 @@ std::optional<ProgramAnswer> read_program_answer(std::string_view line) {
     answer.id = json["id"].get<std::uint64_t>();
     answer.reply.status = status_of(text_in(json, "type"));
     answer.reply.error = text_in(json, "error");
+    if (answer.reply.status != Status::ok) {
+        answer.reply.text = answer.reply.error;
+    }
     if (answer.reply.status == Status::refused && answer.reply.error == "mismatch") {
         answer.reply.error = "precondition-failed";
     } else if (answer.reply.status == Status::refused ||

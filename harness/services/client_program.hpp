@@ -30,7 +30,8 @@ struct NodeAddress {
 [[nodiscard]] std::string operation_line(std::uint64_t id,
                                          const NodeAddress& node,
                                          const workloads::Request& request,
-                                         Duration timeout);
+                                         Duration timeout,
+                                         const Names& captured = {});
 
 [[nodiscard]] std::string hook_line(std::uint64_t id, const NodeAddress& node, const Hook& hook);
 

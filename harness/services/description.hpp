@@ -42,6 +42,24 @@ struct Write {
     Pattern ok;
 };
 
+struct Delete {
+    Write write;
+    /// JSON pointer to the number of deleted keys, which is 0 if the field is absent.
+    std::optional<std::string> deleted;
+    std::vector<unsigned> none_status;  ///< Responses with these codes found no value.
+};
+
+/// Reads all keys from {key} up to {end}.
+struct RangeRead {
+    RequestText request;
+    std::string entries;  ///< JSON pointer to a list, which may be absent. In each entry:
+    std::string key;
+    std::string value;
+    bool base64_keys = false;
+    bool base64 = false;
+    std::vector<unsigned> none_status;  ///< Responses with these codes found no key.
+};
+
 struct CompareAndSet {
     RequestText request;
     bool by_version = false;  ///< The request says which version of the key it replaces.
@@ -163,6 +181,8 @@ struct SetupStep {
     bool first = true;    ///< Asks the first node...
     bool others = false;  ///< ...and, or, the others.
     std::string answer;   ///< Pattern, with {nodes}, that its answer must fit; empty: any success.
+    /// By placeholder: a JSON pointer into the response, or a pattern with a group.
+    Names captures = {};
 };
 
 /// [fault.NAME].
@@ -200,6 +220,7 @@ struct Description {
     std::vector<std::string> ports;            ///< Names of the ports after the client port.
     std::map<std::string, std::string> files;  ///< Templates by their name under {config}.
     std::optional<Hook> prepare;               ///< Runs before a node starts with an empty disk.
+    std::optional<SetupStep> after_start;      ///< Repeated after every start until it succeeds.
     std::optional<GracefulStop> stop;
     std::vector<std::string> upgrade_from;  ///< As in a plan.
     nemesis::Rollback rollback = nemesis::Rollback::none;
@@ -225,6 +246,8 @@ struct Description {
     std::optional<Write> append;     ///< Text to the value of a key.
     std::optional<Write> increment;  ///< Of an integer.
     std::optional<CompareAndSet> cas;
+    std::optional<Delete> removal;
+    std::optional<RangeRead> range;
     std::optional<Queue> queue;
     std::optional<Creation> creation;
     std::optional<Locks> locks;
@@ -266,10 +289,18 @@ struct Description {
     }
 };
 
+/// Stands for a placeholder whose value a setup step has not captured yet.
+inline constexpr const char* uncaptured = "squall-not-yet-captured";
+
+[[nodiscard]] bool awaits_capture(const RequestText& request);
+
 /// Throws UsageError with `name:line:column: field: problem; remedy`.
-[[nodiscard]] Description read_description(const std::string& text, const std::string& name);
+[[nodiscard]] Description read_description(const std::string& text,
+                                           const std::string& name,
+                                           const Names& captured = {});
 
 /// Returns the definition in a plan, or nothing if the plan is not that of a service.
-[[nodiscard]] std::optional<Description> definition_of(const Plan& plan);
+[[nodiscard]] std::optional<Description> definition_of(const Plan& plan,
+                                                       const Names& captured = {});
 
 }  // namespace squall::harness::services

@@ -105,11 +105,11 @@ RequestText read_request(TomlFields& fields, const KnownNames& known, bool redis
     return request;
 }
 
-void read_decode(TomlFields& fields, bool& base64) {
+void read_decode(TomlFields& fields, bool& base64, const char* field) {
     std::string decode;
-    fields.read("decode", decode);
+    fields.read(field, decode);
     if (!decode.empty() && decode != "base64") {
-        fields.fail("decode", "can only be \"base64\"");
+        fields.fail(field, "can only be \"base64\"");
     }
     base64 = decode == "base64";
 }

@@ -52,7 +52,7 @@ void read_status_codes(TomlFields& fields, const std::string& field, std::vector
                                     const Hook& defaults,
                                     bool always_named = false);
 
-void read_decode(TomlFields& fields, bool& base64);
+void read_decode(TomlFields& fields, bool& base64, const char* field = "decode");
 
 /// What stands for a value in an answer.
 void read_value(TomlFields& fields, Read& target);
@@ -95,6 +95,17 @@ void read_definite_rules(TomlFields& client, Description& target);
 
 /// [client.watch].
 void read_watch(TomlFields& client, bool redis, Description& target);
+
+/// [client.delete] and [client.range].
+void read_delete_and_range(TomlFields& client, bool redis, Description& target);
+
+/// [[setup]] and [node.after_start].
+void read_setup(TomlFields& root, Description& target);
+
+/// Returns the placeholders that [[setup]] captures, with the values in `captured` so far.
+[[nodiscard]] Names capture_values(const TomlNode& document,
+                                   const std::string& file,
+                                   const Names& captured);
 
 /// [client.txn].
 void read_transactions(TomlFields& client, bool redis, Description& target);

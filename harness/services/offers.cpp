@@ -19,6 +19,8 @@ std::set<std::string, std::less<>> needed_functions(const Description& service,
         needed.insert("txn");
     } else if (uses(workload, Interface::watches)) {
         needed.insert({"watch", "write"});
+    } else if (uses(workload, Interface::ranges)) {
+        needed.insert({"read", "write", "delete", "range"});
     } else if (uses(workload, Interface::queues)) {
         needed.insert({"enqueue", "dequeue"});
     }
@@ -63,6 +65,11 @@ std::string missing_for(const Description& service, std::string_view workload) {
         return service.queue
                    ? "no reads are defined; add [client.read], or choose workload \"queue\""
                    : "no reads are defined; add [client.read]";
+    }
+    if (uses(workload, Interface::ranges) && !program &&
+        !(service.has_reads() && service.write && service.removal && service.range)) {
+        return "this workload needs [client.read], [client.write], [client.delete] and "
+               "[client.range]";
     }
     if (uses(workload, Interface::watches) && !program && !service.watch) {
         return "no watches are defined; add [client.watch]";

@@ -25,16 +25,16 @@ TomlFields required(TomlFields& fields, const std::string& field, const char* re
     return fields.table(field);
 }
 
-TomlNode with_values(const std::string& text, const std::string& name) {
+TomlNode with_values(const std::string& text, const std::string& name, const Names& captured) {
     TomlNode document = parse_toml(text, name);
-    fill_settings(document, name);
+    fill_settings(document, name, capture_values(document, name, captured));
     return document;
 }
 
 class Reader {
   public:
-    Reader(const std::string& text, const std::string& name)
-        : document_(with_values(text, name)), root_(document_, name, "") {
+    Reader(const std::string& text, const std::string& name, const Names& captured)
+        : document_(with_values(text, name, captured)), root_(document_, name, "") {
         for (const char* known : {"settings", "chosen_settings"}) {
             static_cast<void>(root_.has(known));
         }
@@ -56,9 +56,7 @@ class Reader {
         }
         read_node(std::move(node));
         read_protocol();
-        if (root_.has("setup")) {
-            read_setup();
-        }
+        read_setup(root_, described_);
         read_client(
             required(root_, "client", "add a [client] table that defines the client requests"));
         if (root_.has("status")) {
@@ -179,27 +177,6 @@ class Reader {
         }
     }
 
-    void read_setup() {
-        const KnownNames known = names_of_a_node(described_);
-        for (TomlFields& fields : root_.tables("setup", entries_max)) {
-            SetupStep step;
-            std::string on = "first";
-            fields.read("on", on);
-            if (on != "first" && on != "others" && on != "each") {
-                fields.fail("on", R"(must be "first", "others" or "each")");
-            }
-            step.first = on != "others";
-            step.others = on != "first";
-            step.request = read_hook(
-                fields, known, described_, {.name = "setup", .timeout = described_.ready_within});
-            Pattern checked;
-            read_pattern(fields, "answer", checked, {{"nodes", "3"}});
-            fields.read("answer", step.answer);
-            fields.finish();
-            described_.setup.push_back(std::move(step));
-        }
-    }
-
     void read_node(TomlFields node) {
         const KnownNames known = names_of_a_node(described_);
         described_.command = read_command(node, "command", known);
@@ -220,6 +197,7 @@ class Reader {
             described_.environment[entry.text.substr(0, equals)] = entry.text.substr(equals + 1);
         }
         read_node_hooks(node, described_);
+        static_cast<void>(node.has("after_start"));  // It needs the protocol, which is read later.
         node.finish();
     }
 
@@ -281,6 +259,7 @@ class Reader {
             read_pattern(cas, "mismatch", target.mismatch);
             cas.finish();
         }
+        read_delete_and_range(client, described_.redis, described_);
         read_locks(client, described_.redis, described_);
         read_definite_rules(client, described_);
         read_pointer(client, "position", described_.position);
@@ -324,13 +303,16 @@ class Reader {
 
 }  // namespace
 
-std::optional<Description> definition_of(const Plan& plan) {
-    return plan.service.empty() ? std::nullopt
-                                : std::optional(read_description(plan.service, plan.service_file));
+std::optional<Description> definition_of(const Plan& plan, const Names& captured) {
+    return plan.service.empty()
+               ? std::nullopt
+               : std::optional(read_description(plan.service, plan.service_file, captured));
 }
 
-Description read_description(const std::string& text, const std::string& name) {
-    return Reader(text, name).read();
+Description read_description(const std::string& text,
+                             const std::string& name,
+                             const Names& captured) {
+    return Reader(text, name, captured).read();
 }
 
 }  // namespace squall::harness::services

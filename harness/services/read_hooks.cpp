@@ -22,6 +22,12 @@ Hook read_command_hook(TomlFields fields, const KnownNames& known, Hook hook) {
     return hook;
 }
 
+KnownNames names_of_an_empty_node(const Description& service) {
+    KnownNames known = names_of_a_node(service);
+    known.insert("origin");
+    return known;
+}
+
 void read_files(TomlFields& node, Description& target) {
     for (TomlFields& file : node.tables("file", entries_max)) {
         std::string name;
@@ -31,7 +37,7 @@ void read_files(TomlFields& node, Description& target) {
         if (name.empty() || name == "." || name == ".." || name.find('/') != std::string::npos) {
             file.fail("name", R"(must be a file name without a directory, such as "node.conf")");
         }
-        require_names(file, "text", text, names_of_a_node(target));
+        require_names(file, "text", text, names_of_an_empty_node(target));
         if (!target.files.emplace(name, text).second) {
             file.fail("name", "is the name of an earlier file; choose another");
         }
@@ -212,7 +218,7 @@ void read_node_hooks(TomlFields& node, Description& target) {
     if (node.has("prepare")) {
         target.prepare =
             read_command_hook(node.table("prepare"),
-                              names_of_a_node(target),
+                              names_of_an_empty_node(target),
                               {.name = "node.prepare", .timeout = target.ready_within});
     }
     if (node.has("stop")) {
@@ -256,6 +262,7 @@ std::vector<const Hook*> Description::hooks() const {
     }
     all.insert(all.end(),
                {prepare ? &*prepare : nullptr,
+                after_start ? &after_start->request.hook : nullptr,
                 stop ? &stop->hook : nullptr,
                 checker ? &*checker : nullptr,
                 status ? &status->request.hook : nullptr,

@@ -41,7 +41,9 @@ void read_members(TomlFields member, const KnownNames& of_a_node, Description& t
     list.finish();
 
     KnownNames known = of_a_node;
-    known.insert({"via_node", "via_host", "via_client_port"});
+    for (const std::string& name : names_of_one_node(target)) {
+        known.insert("via_" + name);
+    }
     if (member.has("add")) {
         TomlFields add = member.table("add");
         if (add.has("start")) {

@@ -23,6 +23,41 @@ void read_single_requests(TomlFields& client, bool redis, Description& target) {
     }
 }
 
+void read_delete_and_range(TomlFields& client, bool redis, Description& target) {
+    if (client.has("delete")) {
+        TomlFields fields = client.table("delete");
+        Delete& removal = target.removal.emplace();
+        removal.write.request = read_request(fields, {"key"}, redis);
+        read_pattern(fields, "ok", removal.write.ok);
+        if (fields.has("deleted")) {
+            read_pointer(fields, "deleted", removal.deleted.emplace());
+        }
+        read_status_codes(fields, "none_status", removal.none_status);
+        fields.finish();
+    }
+    if (!client.has("range")) {
+        return;
+    }
+    if (redis) {
+        client.fail("range", "needs protocol \"http\", or a client program that offers it");
+    }
+    TomlFields fields = client.table("range");
+    RangeRead& range = target.range.emplace();
+    range.request = read_request(fields, {"key", "end"}, redis);
+    read_pointer(fields, "entries", range.entries);
+    for (const auto& [field, pointer] :
+         {std::pair{"key", &range.key}, std::pair{"value", &range.value}}) {
+        read_pointer(fields, field, *pointer);
+        if (pointer->empty()) {
+            fields.fail(field, "is missing; give its location in an entry as a JSON pointer");
+        }
+    }
+    read_decode(fields, range.base64);
+    read_decode(fields, range.base64_keys, "decode_key");
+    read_status_codes(fields, "none_status", range.none_status);
+    fields.finish();
+}
+
 void read_replica_requests(TomlFields& client, Description& target) {
     const auto read_asked = [&target](TomlFields& fields, KnownNames known, const char* name) {
         // The workload's own connections serve plain requests, and know no node's placeholders.

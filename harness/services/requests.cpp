@@ -38,6 +38,9 @@ const Write* write_for(const Description& service, const workloads::Request& req
     if (request.function == "increment" && service.increment) {
         return &*service.increment;
     }
+    if (request.function == "delete" && service.removal) {
+        return &service.removal->write;
+    }
     return request.function == "write" && service.write ? &*service.write : nullptr;
 }
 
@@ -54,8 +57,10 @@ std::optional<HttpRequest> request_for(const Description& service,
         return asked;
     }
     if (const Write* write = write_for(service, request)) {
-        names["value"] =
-            request.function == "append" ? suffix_to_wire(request) : to_wire(request.value);
+        if (request.function != "delete") {
+            names["value"] =
+                request.function == "append" ? suffix_to_wire(request) : to_wire(request.value);
+        }
         return filled(write->request, names);
     }
     const history::Value::List* both = request.value.as_list();
@@ -63,6 +68,10 @@ std::optional<HttpRequest> request_for(const Description& service,
         names["old"] = to_wire(both->front());
         names["value"] = to_wire(both->back());
         return filled(service.cas->request, names);
+    }
+    if (request.function == "range" && service.range) {
+        names["end"] = to_wire(request.value);
+        return filled(service.range->request, names);
     }
     if (request.function == "watch" && service.watch) {
         return watch_request(*service.watch, request);

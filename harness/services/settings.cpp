@@ -101,11 +101,16 @@ void fill_texts(TomlNode& node, const Names& settings, const std::string& file) 
 
 }  // namespace
 
-void fill_settings(TomlNode& document, const std::string& name) {
-    const Names settings = settings_in(document, name).values;
-    if (!settings.empty()) {
-        fill_texts(document, settings, name);
+void fill_settings(TomlNode& document, const std::string& name, const Names& others) {
+    for (const Names& values : {settings_in(document, name).values, others}) {
+        if (!values.empty()) {
+            fill_texts(document, values, name);
+        }
     }
+}
+
+Names setting_values(const std::string& text, const std::string& name) {
+    return settings_in(parse_toml(text, name), name).values;
 }
 
 std::vector<std::string> chosen_settings(const std::string& text, const std::string& name) {

@@ -7,12 +7,17 @@
 #include <string>
 #include <vector>
 
+#include "harness/services/template.hpp"
 #include "harness/toml/document.hpp"
 
 namespace squall::harness::services {
 
-/// Puts the values of all settings into the texts of the document. Throws UsageError.
-void fill_settings(TomlNode& document, const std::string& name);
+/// Puts the values of all settings, and then `others`, into the texts of the document. Throws
+/// UsageError.
+void fill_settings(TomlNode& document, const std::string& name, const Names& others = {});
+
+/// Returns the value of every setting.
+[[nodiscard]] Names setting_values(const std::string& text, const std::string& name);
 
 /// The text of a description in which settings have other values, each chosen as NAME=VALUE. Throws
 /// UsageError when one is no setting of it.

@@ -25,6 +25,10 @@ constexpr const char* exchanged = "squall-trial-cas";
 constexpr const char* locked = "squall-trial-lock";
 constexpr const char* listed = "squall-trial-txn";
 constexpr const char* queued = "squall-trial-queue";
+constexpr const char* range_start = "squall-trial-range-";
+constexpr const char* range_end = "squall-trial-range.";
+constexpr const char* range_kept = "squall-trial-range-0";
+constexpr const char* range_deleted = "squall-trial-range-1";
 constexpr std::int64_t value = 7;
 constexpr std::int64_t other = 8;
 constexpr std::int64_t next = 9;
@@ -186,6 +190,40 @@ constexpr milliseconds step{700};
                      "none_status in [client.dequeue]");
     }
     return TrialLine{"queue", true, "returns the enqueued element once", ""};
+}
+
+/// Returns nothing if the service has no deletes and ranges.
+[[nodiscard]] std::optional<TrialLine> range_line(const TrialFacts& facts) {
+    const auto deletes = find(facts, "delete", range_deleted);
+    const auto ranges = find(facts, "range", range_start);
+    if (deletes.size() != 2 || ranges.empty() || deletes.front()->error == "not-offered" ||
+        ranges.front()->error == "not-offered") {
+        return std::nullopt;
+    }
+    for (const Operation* removal : deletes) {
+        const bool first = removal == deletes.front();
+        if (removal->outcome != Outcome::ok || removal->applied.value_or(first) != first) {
+            return TrialLine{"delete",
+                             false,
+                             removal->outcome == Outcome::ok
+                                 ? "reported wrongly whether the key existed"
+                                 : outcome_of(*removal),
+                             "see [client.delete]: its request, ok, deleted and none_status"};
+        }
+    }
+    Value::List expected;
+    expected.emplace_back(Value::List{std::string(range_kept), value});
+    const Operation& range = *ranges.front();
+    if (range.outcome == Outcome::ok && range.result == Value(expected)) {
+        return TrialLine{"range", true, "returns the written key, and not the deleted one", ""};
+    }
+    return TrialLine{"range",
+                     false,
+                     range.outcome != Outcome::ok ? outcome_of(range)
+                                                  : fmt::format("returned {} instead of {}",
+                                                                history::to_text(range.result),
+                                                                history::to_text(expected)),
+                     "see [client.range] and [client.delete]"};
 }
 
 [[nodiscard]] TrialLine watch_line(const TrialFacts& facts) {
@@ -368,6 +406,15 @@ void add_register_lines(const Description& service,
     }
 }
 
+/// Returns requests that leave one of two keys, and read both.
+std::vector<workloads::Request> range_requests() {
+    return {{"write", range_kept, value},
+            {"write", range_deleted, other},
+            {"delete", range_deleted, {}},
+            {"delete", range_deleted, {}},
+            {"range", range_start, std::string(range_end)}};
+}
+
 }  // namespace
 
 std::vector<PlannedOperation> trial_operations(const Description& service, NodeId nodes) {
@@ -410,6 +457,11 @@ std::vector<PlannedOperation> trial_operations(const Description& service, NodeI
         add(1, 3, {"dequeue", queued, {}});
         add(1, 3, {"dequeue", queued, {}});
     }
+    if (offers(service, service.write && service.removal && service.range)) {
+        for (workloads::Request& request : range_requests()) {
+            add(1, 3, std::move(request));
+        }
+    }
     if (service.watch) {
         add(1, 3, {"watch", written, Value::List{0, 1}});
     }
@@ -435,6 +487,9 @@ std::vector<TrialLine> read_trial(const Description& service, const TrialFacts& 
         add_register_lines(service, facts, lines);
     }
     if (auto line = queue_line(facts)) {
+        lines.push_back(std::move(*line));
+    }
+    if (auto line = range_line(facts)) {
         lines.push_back(std::move(*line));
     }
     if (service.locks) {

@@ -87,6 +87,11 @@ class Search {
     /// How often the same workload and faults failed again.
     [[nodiscard]] const Rate& original() const { return original_; }
 
+    /// Whether `rate` and `original` count the same runs.
+    [[nodiscard]] bool rate_is_original() const {
+        return chosen_ == 0 && accepted_.front().measured.runs == 0;
+    }
+
     /// There was nothing more to try.
     [[nodiscard]] bool complete() const { return complete_; }
 

@@ -28,6 +28,7 @@ struct Shrunk {
     std::uint64_t runs = 0;
     /// The number of operations in the failing run of a plan that does not list them.
     std::optional<std::size_t> operations = {};
+    bool same_runs = false;  ///< `base` counts the runs of `confirmed`, and no others.
 
     [[nodiscard]] bool reproduced() const { return base.failed > 0 || confirmed.failed > 0; }
 };

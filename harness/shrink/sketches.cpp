@@ -72,7 +72,8 @@ class Language {
                 break;
             }
         }
-        if (mutation_ && workloads::is_conditional(mutation_->function)) {
+        if (mutation_ &&
+            (workloads::is_conditional(mutation_->function) || mutation_->function == "delete")) {
             mutation_->function = "write";
         }
     }

@@ -56,6 +56,7 @@ class Driver {
         record.unplanned_exits = run_.unplanned_exits();
         record.replicas = run_.replicas();
         record.recovery = run_.recovery();
+        record.error_responses = run_.error_responses();
         record.leader_changes = run_.leader_changes();
         record.trace_checks = traces_.results();
         record.elapsed = cluster_->now();

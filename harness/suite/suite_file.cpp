@@ -188,6 +188,12 @@ void read_system(TomlFields& fields, const Context& context, Program& program) {
     }
     try {
         static_cast<void>(context.machine.find_host(optional ? system : ""));
+        // A shipped definition is well-formed, so it fails only for lack of its program.
+        if (optional && !definition.empty() && system.find_first_of("./") == std::string::npos) {
+            Plan probe;
+            probe.service_file = definition;
+            context.machine.apply_definition(probe, {});
+        }
     } catch (const UsageError& error) {
         program.missing = error.what();
     }

@@ -136,7 +136,7 @@ class Service final : public System {
     }
 
     [[nodiscard]] std::span<const std::string_view> workloads() const override {
-        static constexpr std::array<std::string_view, 13> names{"register",
+        static constexpr std::array<std::string_view, 14> names{"register",
                                                                 "append",
                                                                 "set",
                                                                 "counter",
@@ -148,7 +148,8 @@ class Service final : public System {
                                                                 "unordered-queue",
                                                                 "lock",
                                                                 "fenced-lock",
-                                                                "watch"};
+                                                                "watch",
+                                                                "key-value"};
         return names;
     }
 };

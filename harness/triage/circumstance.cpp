@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <optional>
 #include <set>
+#include <utility>
 #include <vector>
 
 #include <fmt/format.h>
@@ -10,7 +11,9 @@
 
 #include "harness/triage/service_view.hpp"
 #include "history/fault_rows.hpp"
+#include "history/notes.hpp"
 #include "history/operation.hpp"
+#include "workloads/workload.hpp"
 
 namespace squall::harness::triage {
 namespace {
@@ -52,7 +55,7 @@ Wrong wrong_of(const checker::Check& violation, std::span<const Operation> opera
         if (!blamed.contains(operation.invoked) || operation.outcome != history::Outcome::ok) {
             continue;
         }
-        if (wrong.answer && wrong.answer->function != "read") {
+        if (wrong.answer && workloads::is_mutation(wrong.answer->function)) {
             wrong.before = std::move(wrong.answer);
         }
         wrong.answer = operation;
@@ -61,6 +64,21 @@ Wrong wrong_of(const checker::Check& violation, std::span<const Operation> opera
         wrong.before.reset();
     }
     return wrong;
+}
+
+std::string words_of_torn_range(const checker::Check& violation,
+                                std::span<const Operation> operations,
+                                const NodeNames& names) {
+    std::vector<NodeId> readers;
+    for (const Operation& operation : operations) {
+        if (!workloads::is_mutation(operation.function) &&
+            std::ranges::binary_search(violation.evidence, operation.invoked)) {
+            readers.push_back(operation.node);
+        }
+    }
+    return readers.size() == 1 && readers.front() != 0
+               ? names.name(readers.front()) + " returned keys from different moments"
+               : "each key alone is linearizable, but not all together";
 }
 
 std::string words_of_nodes(const std::set<NodeId>& nodes, const NodeNames& names) {
@@ -82,36 +100,112 @@ std::set<NodeId> nodes_of(const history::FaultRow& fault) {
     return nodes;
 }
 
-struct FaultsAround {
-    /// The latest that hit the node which answered, and spared others.
-    const history::FaultRow* near = nullptr;
-    std::set<NodeId> killed;  ///< Since the write that is missing.
-    bool without_power = false;
+struct Outages {
+    std::set<NodeId> nodes;
+    std::string_view how;  ///< Completes "the nodes had ...".
 };
 
-/// `patience`: for how long a fault that has ended still counts.
-FaultsAround faults_around(const Operation& answer,
-                           const std::optional<Operation>& before,
-                           const std::vector<history::FaultRow>& faults,
-                           history::Duration patience,
-                           std::uint32_t cluster) {
-    FaultsAround around;
+/// Returns the nodes that went down between a write and the response that missed it, if one of them
+/// had acknowledged the write or gave that response.
+Outages outages_between(const Operation& write,
+                        const Operation& answer,
+                        const std::vector<history::FaultRow>& faults) {
+    Outages outages;
     for (const history::FaultRow& fault : faults) {
-        if (fault.skipped || fault.begin > answer.completed_at) {
+        if (fault.skipped || !fault.takes_down() || fault.begin < write.invoked_at ||
+            fault.begin > answer.completed_at) {
             continue;
         }
-        const std::set<NodeId> nodes = nodes_of(fault);
-        const bool counts = !fault.end || answer.invoked_at - *fault.end <= patience;
-        if (counts && nodes.contains(answer.node) && nodes.size() < cluster) {
-            around.near = &fault;
-        }
-        const bool power = fault.cuts_power();
-        if ((power || fault.name == "kill") && before && fault.begin >= before->invoked_at) {
-            around.killed.insert(nodes.begin(), nodes.end());
-            around.without_power = around.without_power || power;
+        const std::string_view how = fault.cuts_power()     ? "lost power"
+                                     : fault.name == "kill" ? "been killed"
+                                                            : "been restarted";
+        outages.how = outages.nodes.empty() || outages.how == how ? how : "gone down";
+        outages.nodes.merge(nodes_of(fault));
+    }
+    return outages.nodes.contains(write.node) || outages.nodes.contains(answer.node) ? outages
+                                                                                     : Outages{};
+}
+
+/// Returns the acknowledged mutations that began after the value of a stale read had been written,
+/// and completed before that read. Without a unique source of the value, only `known` is certain.
+std::vector<const Operation*> missed_writes(const Operation& answer,
+                                            const Operation& known,
+                                            std::span<const Operation> operations) {
+    const auto mutates_key = [&known](const Operation& operation) {
+        return operation.key == known.key && workloads::is_mutation(operation.function) &&
+               operation.outcome != history::Outcome::fail && operation.applied != false;
+    };
+    std::optional<std::uint64_t> written;
+    for (const Operation& operation : operations) {
+        if (mutates_key(operation) && operation.invoked < answer.completed &&
+            shows(answer, operation)) {
+            written = std::max(written.value_or(0), operation.completed);
         }
     }
-    return around;
+    std::vector<const Operation*> missed{&known};
+    for (const Operation& operation : operations) {
+        if (written && answer.result.as_list() == nullptr && mutates_key(operation) &&
+            operation.invoked > *written && operation.completed < answer.invoked) {
+            missed.push_back(&operation);
+        }
+    }
+    return missed;
+}
+
+/// Returns the fault that kept a missed write from the node that responded: it paused or cut off
+/// that node while another one acknowledged the write, and the response came before the node could
+/// recover. The node must not have been stale long before the fault.
+const history::FaultRow* separating_fault(const Operation& answer,
+                                          const std::vector<const Operation*>& missed,
+                                          const std::vector<history::FaultRow>& faults,
+                                          history::Duration patience) {
+    const history::Time stale_since =
+        (*std::ranges::min_element(missed, {}, &Operation::completed_at))->completed_at;
+    for (const history::FaultRow& fault : faults) {
+        const history::Time end = fault.end.value_or(answer.completed_at);
+        const std::set<NodeId> nodes = nodes_of(fault);
+        const bool separates =
+            fault.name == "pause" || fault.name == "partition" ||
+            (fault.name == "ramp" && fault.detail.find("cut") != std::string::npos);
+        if (fault.skipped || !separates || !nodes.contains(answer.node) ||
+            answer.invoked_at - end > patience || fault.begin - stale_since > patience) {
+            continue;
+        }
+        if (std::ranges::any_of(missed, [&](const Operation* write) {
+                return write->node != 0 && !nodes.contains(write->node) &&
+                       write->invoked_at >= fault.begin && write->completed_at <= end;
+            })) {
+            return &fault;
+        }
+    }
+    return nullptr;
+}
+
+/// Describes a node that missed a write by the leaders that the service had reported until then.
+/// Returns nothing if that node led, or no leader is known.
+std::string words_of_reported_leaders(const Operation& answer,
+                                      std::span<const history::Event> events,
+                                      history::Duration patience,
+                                      const NodeNames& names) {
+    NodeId previous = 0;
+    NodeId leader = 0;
+    history::Time since{};
+    for (const history::Event& event : events) {
+        const auto observed = history::leader_observed_in(event);
+        if (observed && event.time <= answer.completed_at && observed->number != leader) {
+            previous = std::exchange(leader, observed->number);
+            since = event.time;
+        }
+    }
+    if (leader == 0 || leader == answer.node) {
+        return {};
+    }
+    const bool deposed = previous == answer.node && answer.invoked_at - since <= patience;
+    return fmt::format(
+        fmt::runtime(deposed ? "{} returned an old value after {} had replaced it as the leader"
+                             : "{} returned an old value while {} was the leader"),
+        names.name(answer.node),
+        names.name(leader));
 }
 
 /// By who took the writes at the time; empty where that says nothing.
@@ -122,8 +216,16 @@ std::string words_of_roles(const Operation& answer,
                            const NodeTiming& timing,
                            const NodeNames& names) {
     const history::Duration around = 2 * timing.election_max;
+    const std::string node = names.name(answer.node);
     if (service.any_node_writes()) {
-        return "";
+        const bool lagged = later == Later::seen && contradicted && contradicted->node != 0 &&
+                            contradicted->node != answer.node;
+        return lagged
+                   ? fmt::format(
+                         "{} responded before it had learned of a write that {} had acknowledged",
+                         node,
+                         names.name(contradicted->node))
+                   : "";
     }
     if (const auto two = service.two_writers(answer.completed_at, around, timing.election_min)) {
         return fmt::format("{} and {} accepted writes at the same time",
@@ -131,7 +233,6 @@ std::string words_of_roles(const Operation& answer,
                            names.name(two->second));
     }
     const NodeId writer = service.writer_at(answer.completed_at);
-    const std::string node = names.name(answer.node);
     if (writer != answer.node && writer != 0 && later != Later::gone) {
         if (contradicted && contradicted->node == writer && !service.any_node_reads() &&
             service.next_writer(answer.completed_at) == answer.node) {
@@ -175,6 +276,13 @@ Circumstance circumstance_of(const checker::Check& violation,
                              const NodeTiming& timing,
                              const NodeNames& names) {
     const std::vector<Operation> operations = history::pair(events).operations;
+    // The evidence of these also has the operations that overlap the wrong one.
+    if (violation.anomaly == checker::Anomaly::non_atomic) {
+        return {words_of_torn_range(violation, operations, names)};
+    }
+    if (violation.detector == "key-value" && violation.anomaly == checker::Anomaly::unexplained) {
+        return {};
+    }
     const Wrong wrong = wrong_of(violation, operations);
     if (!wrong.answer || wrong.answer->node == 0) {
         return {};
@@ -184,8 +292,13 @@ Circumstance circumstance_of(const checker::Check& violation,
     Later later =
         wrong.before ? what_became_of(*wrong.before, answer, operations, patience) : Later::unknown;
     const std::vector<history::FaultRow> faults = history::fault_rows(events);
-    const auto [near, killed, without_power] =
-        faults_around(answer, wrong.before, faults, patience, names.nodes());
+    const auto [killed, how] =
+        wrong.before ? outages_between(*wrong.before, answer, faults) : Outages{};
+    const history::FaultRow* apart =
+        wrong.before
+            ? separating_fault(
+                  answer, missed_writes(answer, *wrong.before, operations), faults, patience)
+            : nullptr;
     if (names.nodes() == 1 && later == Later::unknown && !killed.empty()) {
         later = Later::gone;  // There is nobody else who could have it.
     }
@@ -197,37 +310,38 @@ Circumstance circumstance_of(const checker::Check& violation,
         service.any_node_writes() || service.writer_at(answer.completed_at) == answer.node;
     // One node that is killed loses nothing that others have.
     const bool several = killed.size() > 1;
-    const bool enough = several || (killed.size() == 1 && near == nullptr);
+    const bool enough = several || (killed.size() == 1 && apart == nullptr);
     const bool leads_next = service.next_writer(answer.completed_at) == answer.node;
     const bool may_be_lost = later == Later::unknown && (may_lead || (several && leads_next));
     if (enough && (lost || may_be_lost)) {
-        return {fmt::format("an acknowledged write was missing after {} had {}",
-                            words_of_nodes(killed, names),
-                            without_power ? "lost power" : "been killed"),
-                lost};
-    }
-    if (std::string words = words_of_roles(answer, wrong.before, later, service, timing, names);
-        !words.empty()) {
-        return {std::move(words), lost};
-    }
-    if (near == nullptr) {
-        return {fmt::format(
-                    "the response of {} for key {} contradicts other operations", node, answer.key),
-                lost};
-    }
-    const auto end = near->end;
-    const bool in_force = !end || *end >= answer.invoked_at;
-    // A fault that ended before the write says less than a kill since then.
-    if (!killed.empty() && wrong.before && end && *end < wrong.before->invoked_at) {
-        return {fmt::format("{} responded after {} had {}",
-                            node,
-                            words_of_nodes(killed, names),
-                            without_power ? "lost power" : "been killed"),
-                lost};
-    }
-    return {fmt::format(
-                "{} responded {} \"{}\"", node, in_force ? "during" : "soon after", near->detail),
+        return {
+            fmt::format("an acknowledged {} after {} had {}",
+                        wrong.before && wrong.before->function == "delete" ? "delete was undone"
+                                                                           : "write was missing",
+                        words_of_nodes(killed, names),
+                        how),
             lost};
+    }
+    std::string words;
+    if (violation.anomaly == checker::Anomaly::stale_read && !lost && service.any_node_writes()) {
+        words = words_of_reported_leaders(answer, events, patience, names);
+    }
+    if (words.empty()) {
+        words = words_of_roles(answer, wrong.before, later, service, timing, names);
+    }
+    if (apart != nullptr) {
+        words = fmt::format(
+            "{} missed a write that was acknowledged during \"{}\"",
+            words.empty() ? node
+                          : words + (words.starts_with(node + " ") ? ", and" : ", and " + node),
+            apart->detail);
+    } else if (words.empty()) {
+        words = fmt::format("the response of {} for {} {} contradicts other operations",
+                            node,
+                            answer.function == "range" ? "range" : "key",
+                            answer.key);
+    }
+    return {std::move(words), lost};
 }
 
 }  // namespace squall::harness::triage

@@ -1,5 +1,5 @@
-// What was done to the nodes around a wrong answer. Where a program tells nothing of itself, this
-// is the nearest to a cause that anybody outside can see. Pure.
+// Describes a wrong response from the history alone. It names a fault only if recorded events
+// connect that fault to a write that the response missed; being near in time is not enough. Pure.
 #pragma once
 
 #include <span>
@@ -13,7 +13,7 @@
 namespace squall::harness::triage {
 
 struct Circumstance {
-    /// "n1 went on answering after n3 had taken over", 'n3 answered soon after "pause n3"', or "an
+    /// "n1 went on answering after n3 had taken over", or "an
     /// acknowledged write was missing after n1 and n2 had been killed". Empty: nobody knows which
     /// node answered.
     std::string words;

@@ -48,9 +48,15 @@ std::optional<ServedBehind> ClientView::read_behind(const checker::Check* check)
                (read.position ? went_back(read) : is_blamed(read, check));
     };
     // The one that the check speaks of, if possible: readers see both names side by side.
-    auto behind = std::ranges::find_if(operations_, [&](const Operation& read) {
-        return is_blamed(read, check) && is_behind(read);
-    });
+    // Without positions it is the last one, because earlier reads show the newer value.
+    auto behind = operations_.end();
+    for (auto read = operations_.begin(); read != operations_.end(); ++read) {
+        if (is_blamed(*read, check) && is_behind(*read) &&
+            (behind == operations_.end() ||
+             (!read->position && read->completed > behind->completed))) {
+            behind = read;
+        }
+    }
     if (behind == operations_.end()) {
         behind = std::ranges::find_if(operations_, is_behind);
     }

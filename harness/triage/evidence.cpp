@@ -1,6 +1,7 @@
 #include "harness/triage/evidence.hpp"
 
 #include <algorithm>
+#include <array>
 #include <cctype>
 #include <set>
 #include <utility>
@@ -64,15 +65,27 @@ bool is_later_check(const Check& check) {
     return check.detector == "messages";
 }
 
+/// Released versions named the groups of these checks after their sentences, so every rewording
+/// needs an entry in checker/former_words.cpp. The list is closed: other checks use values.
+constexpr auto named_by_sentence = std::to_array<std::string_view>(
+    {"no-crash",      "state-machine", "membership",        "commit-certificate",
+     "linearizable",  "transactions",  "consistency",       "bank",
+     "watch",         "claimed-order", "durability",        "progress",
+     "availability",  "protocol",      "bounded-resources", "vote-rules",
+     "log-rules",     "read-rules",    "participation",     "step-rules",
+     "storage-rules", "input-rules",   "features",          "node-log",
+     "user-checker"});
+
 /// In which way the property was violated; empty where its name says all.
 std::string way_of(const Check& violation) {
     const checker::CheckEntry* entry = checker::find_check(violation.name);
     if (violation.anomaly) {
         return std::string(in_words(*violation.anomaly));
     }
-    return entry != nullptr && entry->one_way
-               ? ""
-               : shape_of(checker::in_released_words(sentence_of(violation)));
+    if (entry != nullptr && std::ranges::count(named_by_sentence, violation.name) == 0) {
+        return entry->one_way ? "" : violation.rule;
+    }
+    return shape_of(checker::in_released_words(sentence_of(violation)));
 }
 
 /// Why the program ended, in its own words.

@@ -10,7 +10,9 @@
 #include <fmt/format.h>
 
 #include "checker/anomaly.hpp"
+#include "checker/progress.hpp"
 #include "harness/node_names.hpp"
+#include "harness/run/log_line.hpp"
 #include "harness/run/root_cause.hpp"
 #include "harness/run/telling_line.hpp"
 #include "harness/triage/circumstance.hpp"
@@ -45,7 +47,7 @@ bool ends_with_read(const Check& check, std::span<const history::Event> events) 
     for (const history::Event& event : events) {
         if (event.type == history::EventType::invoke &&
             std::ranges::count(check.evidence, event.index) > 0) {
-            read = event.function == "read";
+            read = event.function == "read" || event.function == "range";
         }
     }
     return read;
@@ -55,7 +57,8 @@ bool ends_with_read(const Check& check, std::span<const history::Event> events) 
 /// change.
 std::string label_of(checker::Anomaly anomaly) {
     using checker::Anomaly;
-    constexpr std::array<std::pair<Anomaly, std::string_view>, 8> labels{{
+    constexpr std::array<std::pair<Anomaly, std::string_view>, 9> labels{{
+        {Anomaly::non_atomic, "Non-atomic range read"},
         {Anomaly::unwritten_value, "Read of an unwritten value"},
         {Anomaly::failed_took_effect, "A failed operation took effect"},
         {Anomaly::wrongly_refused, "Valid request rejected"},
@@ -86,10 +89,16 @@ std::string harm_of(const Results& results,
     if (seen != nullptr) {
         return seen->anomaly ? label_of(*seen->anomaly) : "Impossible responses";
     }
+    const Check* audit = violated_check(results, "durability");
+    if (audit != nullptr && audit->anomaly == checker::Anomaly::lost_write &&
+        evidence.property != audit->name) {
+        return "Lost write";
+    }
     // A breach of the protocol has the severity of a crash without being one.
     const std::optional<Severity> severity = severity_of(results.checks);
-    if (severity == Severity::crash && violated_check(results, "no-crash") != nullptr) {
-        return "Crash";
+    if (const Check* crash = violated_check(results, "no-crash");
+        severity == Severity::crash && crash != nullptr) {
+        return checker::is_hang(crash->reason) ? "Hang" : "Crash";
     }
     return severity == Severity::no_progress && evidence.property != "ok-fraction" ? "No progress"
                                                                                    : "";
@@ -110,6 +119,9 @@ std::string excerpt(std::string_view line) {
 }
 
 std::string crash_sentence(const Check& crash, const Evidence& evidence, const NodeNames& names) {
+    if (checker::is_hang(crash.reason)) {
+        return done_by("{} did not finish a step", evidence, names);
+    }
     std::string ended = done_by("{} exited unexpectedly", evidence, names);
     // The details list each exit, followed by the end of that node's log. A node that was killed
     // from outside may come before the one that the check blames.
@@ -123,8 +135,9 @@ std::string crash_sentence(const Check& crash, const Evidence& evidence, const N
         return ended;
     }
     const std::string cause = root_cause(own.details.at(1));
-    return cause.empty() ? fmt::format("{}; its last log line: {}", ended, excerpt(line))
-                         : fmt::format("{}: {}", ended, excerpt(cause));
+    return cause.empty()
+               ? fmt::format("{}; its last log line: {}", ended, excerpt(message_of(line)))
+               : fmt::format("{}: {}", ended, excerpt(message_of(cause)));
 }
 
 struct ZeroUse {
@@ -180,6 +193,28 @@ std::string unwritten_zero(std::span<const history::Event> events) {
     return "";
 }
 
+/// Quotes the error that one node alone gave again and again until the end of an outage. The errors
+/// of the others usually only refer to that node.
+std::string leaders_refusal(const Results& results, const NodeNames& names) {
+    constexpr std::uint64_t repetitions_min = 10;
+    const NodeQuote* best = nullptr;
+    for (const NodeQuote& quote : results.error_responses) {
+        const bool own = std::ranges::none_of(results.error_responses, [&](const NodeQuote& other) {
+            return other.node != quote.node && other.count >= repetitions_min &&
+                   without_numbers(other.text) == without_numbers(quote.text);
+        });
+        if (own && quote.count >= repetitions_min &&
+            quote.last >= results.elapsed - results.plan.recovery_bound / 2 &&
+            (best == nullptr || quote.count > best->count)) {
+            best = &quote;
+        }
+    }
+    return best == nullptr
+               ? ""
+               : fmt::format(
+                     "; {} kept responding \"{}\"", names.name(best->node), excerpt(best->text));
+}
+
 /// Empty: only the circumstances of the wrong response are known.
 std::string cause_of(const Results& results,
                      std::span<const history::Event> events,
@@ -225,12 +260,15 @@ std::optional<Headline> headline_of(const Results& results,
     const NodeNames names(results.plan);
     std::string cause = cause_of(results, events, evidence, names);
     bool lost = false;
-    if (const Check* seen = seen_by_clients(results); cause.empty() && seen != nullptr) {
+    if (const Check* seen = seen_by_clients(results); seen != nullptr) {
         Circumstance circumstance = circumstance_of(*seen, events, results.plan.timing, names);
-        cause = std::move(circumstance.words);
+        cause = cause.empty() ? std::move(circumstance.words) : cause;
         lost = circumstance.lost;
     }
     const std::string harm = lost ? "Lost write" : harm_of(results, events, evidence);
+    if (harm == "No progress" && !cause.empty()) {
+        cause += leaders_refusal(results, names);
+    }
     if (harm.empty() && cause.empty()) {
         return std::nullopt;
     }

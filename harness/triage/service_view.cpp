@@ -4,6 +4,8 @@
 #include <cstddef>
 #include <iterator>
 
+#include "workloads/workload.hpp"
+
 namespace squall::harness::triage {
 namespace {
 
@@ -22,7 +24,7 @@ constexpr std::size_t writes_per_change = 5;
 constexpr std::size_t reads_per_other = 10;
 
 bool only_reads(const Operation& operation) {
-    return operation.function == "read";
+    return !workloads::is_mutation(operation.function);
 }
 
 /// What a register holds after the operation; nothing for other objects.
@@ -36,6 +38,25 @@ std::optional<Value> written(const Operation& operation) {
 
 bool was_served(const Operation& operation) {
     return operation.outcome == Outcome::ok && operation.node != 0;
+}
+
+/// Lists only grow, so an element is gone if a final read lacks it and no later read has it.
+Later what_became_of_element(const Operation& append,
+                             const Operation& answer,
+                             std::span<const Operation> operations) {
+    Later later = Later::unknown;
+    for (const Operation& read : operations) {
+        const Value::List* elements = read.result.as_list();
+        if (!was_served(read) || read.function != "read" || read.key != append.key ||
+            elements == nullptr || read.completed < answer.completed) {
+            continue;
+        }
+        if (std::ranges::count(*elements, append.argument) > 0) {
+            return Later::seen;
+        }
+        later = read.final_read && read.node != answer.node ? Later::gone : later;
+    }
+    return later;
 }
 
 }  // namespace
@@ -130,6 +151,9 @@ Later what_became_of(const Operation& write,
                      const Operation& answer,
                      std::span<const Operation> operations,
                      Duration patience) {
+    if (write.function == "append" && answer.result.as_list() != nullptr) {
+        return what_became_of_element(write, answer, operations);
+    }
     const std::optional<Value> value = written(write);
     if (!value || answer.result == *value) {
         return Later::unknown;
@@ -152,7 +176,7 @@ Later what_became_of(const Operation& write,
             return Later::seen;
         }
         if (!was_served(operation) || !only_reads(operation) || operation.key != write.key ||
-            operation.completed < answer.completed) {
+            operation.function != answer.function || operation.completed < answer.completed) {
             continue;
         }
         if (operation.result == *value) {

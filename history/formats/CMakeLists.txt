@@ -7,6 +7,7 @@ squall_library(
           edn_history.cpp
           edn_scanner.cpp
           edn_transactions.cpp
+          etcd_operations.cpp
           export.cpp
           format.cpp
           gzip.cpp
@@ -14,6 +15,7 @@ squall_library(
           import.cpp
           jepsen_lines.cpp
           keys.cpp
+          porcupine.cpp
           processes.cpp
           shapes.cpp
           transactions.cpp

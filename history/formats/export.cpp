@@ -283,7 +283,8 @@ std::optional<std::string> EventWriter::edn_line(const Event& event) {
     const bool refused = event.type == EventType::ok && event.applied == false;
     const bool answered = event.type == EventType::ok &&
                           (invocation.value.is_null() || invocation.function == "txn" ||
-                           invocation.function == "watch");
+                           invocation.function == "watch" || invocation.function == "range" ||
+                           invocation.function == "batch");
     const Value& value = answered ? event.value : invocation.value;
     const bool loses_value =
         event.type == EventType::ok && !event.value.is_null() && event.value != value;

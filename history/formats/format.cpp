@@ -12,6 +12,7 @@
 #include "history/formats/beginning.hpp"
 #include "history/formats/gzip.hpp"
 #include "history/formats/import.hpp"
+#include "history/formats/porcupine.hpp"
 #include "history/formats/shapes.hpp"
 #include "history/input_file.hpp"
 #include "history/jsonl_compact.hpp"
@@ -139,6 +140,8 @@ void read_as(Format format,
             return read_jepsen_lines(in, options, imported);
         case Format::hist_v1:
             return read_hist_v1(in, options, imported);
+        case Format::porcupine_json:
+            return read_timed_operations(source, imported);
     }
 }
 
@@ -157,11 +160,12 @@ void refuse_what_is_ignored(Format format, const ReadOptions& options, Imported&
                                    "separately, so leave it out",
                                    to_string(format))};
     }
-    if (options.failed_cas && format == Format::jsonl) {
+    if (options.failed_cas && (format == Format::jsonl || format == Format::porcupine_json)) {
         imported.warnings.push_back(
-            fmt::format("{}: --failed-cas has no effect, because jsonl distinguishes a failed cas "
+            fmt::format("{}: --failed-cas has no effect, because {} distinguishes a failed cas "
                         "from one that found another value",
-                        imported.name));
+                        imported.name,
+                        to_string(format)));
     }
 }
 
@@ -187,7 +191,8 @@ void read_plain(std::streambuf& source,
     if (!format) {
         // A damaged one of ours is still one of ours.
         format = sniff(beginning);
-        format = name.ends_with(".jsonl") && format != Format::jepsen_json ? Format::jsonl : format;
+        const bool foreign = format == Format::jepsen_json || format == Format::porcupine_json;
+        format = name.ends_with(".jsonl") && !foreign ? Format::jsonl : format;
     }
     if (!format) {
         throw BadInput{0, "", not_known(beginning)};
@@ -271,6 +276,8 @@ const char* to_string(Format format) {
             return "hist-v1";
         case Format::jepsen_json:
             return "jepsen-json";
+        case Format::porcupine_json:
+            return "porcupine-json";
     }
     return "?";
 }
@@ -286,6 +293,9 @@ std::optional<Format> sniff(std::string_view beginning) {
     beginning.remove_prefix(std::min(beginning.find_first_not_of(" \t\r\n"), beginning.size()));
     if (beginning.starts_with("#hist-v1")) {
         return Format::hist_v1;
+    }
+    if (has_timed_operations(beginning)) {
+        return Format::porcupine_json;
     }
     const std::string_view form = first_form(beginning);
     if (form.starts_with('{') && first_form(form.substr(1)).starts_with('"')) {
@@ -337,12 +347,25 @@ Imported read_history(std::istream& in, std::string_view name, const ReadOptions
 
 Imported read_history_file(const std::string& path, const ReadOptions& options) {
     const std::string file = history_in(path);
+    Imported imported;
+    imported.name = name_of_input(file);
+    if (const std::vector<std::string> clients = client_files_in(file); !clients.empty()) {
+        read_etcd_report(clients, imported);
+        imported.history.initial = options.initial;
+        return imported;
+    }
+    // Without the writes of the other clients, its reads would look invalid.
+    if (const std::filesystem::path given(file);
+        given.filename() == "operations.json" &&
+        client_files_in(given.parent_path() / "..").size() > 1) {
+        imported.error = ParseError{
+            imported.name, 0, "", "has the operations of one client; name the report's directory"};
+        return imported;
+    }
     InputFile input(file, InputFile::Gzip::is_passed_on);
     if (input.problem().empty()) {
         return read_history(input.stream(), name_of_input(file), options);
     }
-    Imported imported;
-    imported.name = name_of_input(file);
     std::error_code ignored;
     const bool has_none = std::filesystem::is_directory(file, ignored);
     imported.error = ParseError{

@@ -17,13 +17,14 @@ namespace squall::history::formats {
 
 enum class Format : std::uint8_t {
     jsonl,
-    jepsen_edn,    ///< Jepsen's history.edn: a map a line, or records.
-    knossos_edn,   ///< The same maps in one vector or list.
-    porcupine_kv,  ///< Maps with get, put and append on texts.
-    jepsen_log,    ///< Lines of a log, with tabs.
-    jepsen_txt,    ///< Jepsen's history.txt: the same lines without the log.
-    hist_v1,       ///< Tab-separated, `#hist-v1 model=M init=V`.
-    jepsen_json    ///< Jepsen's maps as JSON objects, in one array or one after another.
+    jepsen_edn,     ///< Jepsen's history.edn: a map a line, or records.
+    knossos_edn,    ///< The same maps in one vector or list.
+    porcupine_kv,   ///< Maps with get, put and append on texts.
+    jepsen_log,     ///< Lines of a log, with tabs.
+    jepsen_txt,     ///< Jepsen's history.txt: the same lines without the log.
+    hist_v1,        ///< Tab-separated, `#hist-v1 model=M init=V`.
+    jepsen_json,    ///< Jepsen's maps as JSON objects, in one array or one after another.
+    porcupine_json  ///< Operations with call and return times, also those of etcd's reports.
 };
 
 inline constexpr Format all_formats[] = {Format::jsonl,
@@ -33,7 +34,8 @@ inline constexpr Format all_formats[] = {Format::jsonl,
                                          Format::jepsen_log,
                                          Format::jepsen_txt,
                                          Format::hist_v1,
-                                         Format::jepsen_json};
+                                         Format::jepsen_json,
+                                         Format::porcupine_json};
 
 /// Written by Jepsen, or for Knossos: objects begin as `settle_beginning` says, and values may have
 /// their keys in them.

@@ -142,6 +142,10 @@ std::string implied_model(const CompactHistory& history) {
     if (has_only(history, {"add", "read"})) {
         return returns(history, "read", ValueKind::list) ? "set" : "counter";
     }
+    if ((history.functions.find("range") || history.functions.find("batch")) &&
+        has_only(history, {"read", "write", "delete", "range", "batch", "watch"})) {
+        return "key-value";
+    }
     if (has_only(history, {"generate"})) {
         return "unique-ids";
     }

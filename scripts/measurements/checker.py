@@ -1,10 +1,11 @@
 """The checker on large generated histories."""
 import json
 import random
+import statistics
 from collections.abc import Iterator
 from pathlib import Path
 
-from .runner import Squall, scratch
+from .runner import BIN, Run, Squall, build, scratch
 
 RATIO_MAX = 3
 MEGABYTES_MAX = 500
@@ -75,6 +76,46 @@ def check(squall: Squall, flags: str, history: Path) -> tuple[float, str, float,
     runs = [squall(f"check --json --time 60 {flags}", history) for _ in range(3)]
     result = json.loads(runs[-1].stdout)
     return min(run.cpu for run in runs), result["verdict"], result["peak_mb"], result["reason"]
+
+
+def write_key_value(path: Path, size: int) -> None:
+    """Ten clients overlap on groups of five keys. One mutation in a hundred times out after it took effect."""
+    chance, revision = random.Random(1), 1
+    store: dict[str, int] = {}
+    with path.open("w") as file:
+        for i in range(size):
+            group = f"g{i // 500}"
+            key, op = f"{group}-{chance.randrange(5)}", chance.choice(["put", "put", "delete", "range", "range", "get"])
+            request: dict[str, object] = {"Op": op, "Key": key}
+            value: object = store.get(key) if op == "get" else None
+            if op == "put":
+                request["Value"] = store[key] = i + 1
+            if op == "range":
+                request |= {"Key": f"{group}-", "End": f"{group}."}
+                value = [[name, store[name]] for name in (f"{group}-{k}" for k in range(5)) if name in store]
+            changed = op == "put" or (op == "delete" and store.pop(key, None) is not None)
+            revision += changed
+            returned = -1 if changed and chance.random() < 0.01 else 100 + 10 * i + chance.randrange(50)
+            print(json.dumps({"ClientId": i % 10, "Input": request, "Call": 100 + 10 * i - chance.randrange(50),
+                              "Output": {"Value": value, "Revision": revision}, "Return": returned}), file=file)
+
+
+def key_value(squall: str = "", operations: int = 100_000) -> int:
+    """How the check of deletes and range reads with revisions scales, and whether it agrees with brute force.
+
+    The target is under 2 processor seconds, and at most 12 times that for ten times the operations. Times are the
+    medians of five runs of `squall check`, which include reading the file.
+    """
+    program, history, seconds = Squall(squall), scratch() / "history.json", []
+    for size in (operations, 10 * operations):
+        write_key_value(history, size)
+        seconds.append(statistics.median(program("check", history).expect(0).cpu for _ in range(5)))
+        print(f"{size} operations: valid in {seconds[-1]:.2f} s ({seconds[-1] / seconds[0]:.1f} times)")
+    build("property_tests")
+    Run("env", f"SQUALL_PROPERTY_CASES={operations}", BIN.parent / "tests/property_tests",
+        "--gtest_filter=KeyValue.*").expect(0)
+    print(f"{operations} mutated histories: the same verdicts as by brute force")
+    return seconds[0] >= 2 or seconds[1] > 12 * seconds[0]
 
 
 def explanations(squall: str = "", operations: int = 100_000) -> int:

@@ -47,6 +47,7 @@ squall_test(
           failed_cas_property_test.cpp
           generated_history.cpp
           growing_engines_test.cpp key_orders_test.cpp
+          key_value_test.cpp
           linearizability_property_test.cpp
           queue_engine_test.cpp
           random_history.cpp

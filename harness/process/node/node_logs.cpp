@@ -104,9 +104,27 @@ void NodeLogs::watch() {
         } else if (trim_log(log.file, bytes_max_)) {
             ++log.trimmed;
         }
+        mark_size(log);
     }
     constexpr auto interval = std::chrono::milliseconds(100);
     os::call_after(timer_, interval, [this] { watch(); });
+}
+
+// Programs write times in many formats, and from clocks that faults bend. Sizes date every line.
+void NodeLogs::mark_size(Log& log) {
+    constexpr std::size_t marks_max = 1'000'000;
+    std::error_code error;
+    const std::uintmax_t size = std::filesystem::file_size(log.file, error);
+    if (error || (!log.marks.empty() && log.marks.back().first == size)) {
+        return;
+    }
+    if (!log.marks.empty() && size < log.marks.back().first) {
+        log.marks.clear();
+    }
+    if (log.marks.size() < marks_max) {
+        const std::chrono::nanoseconds now = std::chrono::steady_clock::now().time_since_epoch();
+        log.marks.emplace_back(size, now.count());
+    }
 }
 
 // Truncation would lose what the node appends after the last read. A hole frees the space without
@@ -144,6 +162,14 @@ void NodeLogs::trim() {
     for (auto& [node, log] : logs_) {
         if (trim_log(log.file, bytes_max_)) {
             ++log.trimmed;
+        }
+        mark_size(log);
+        if (log.marks.empty() || log.marks.back().first == 0) {
+            continue;
+        }
+        std::ofstream times(log.file + "-times");
+        for (const auto& [size, time] : log.marks) {
+            times << size << ' ' << time << '\n';
         }
     }
 }

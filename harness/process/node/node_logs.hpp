@@ -5,6 +5,7 @@
 #include <cstdint>
 #include <map>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include <boost/asio/io_context.hpp>
@@ -34,7 +35,7 @@ class NodeLogs {
     /// From now on.
     void watch();
 
-    /// At once. The readers must have finished.
+    /// At once, and writes `log-times` beside each log. The readers must have finished.
     void trim();
 
     [[nodiscard]] std::string last_words_of(history::NodeId node) const;
@@ -48,7 +49,11 @@ class NodeLogs {
         int trimmed = 0;  ///< So many times.
         LogTail* reader = nullptr;
         std::uintmax_t freed = 0;  ///< The length of the hole at the beginning of the file.
+        /// The sizes that the file was seen to have, with CLOCK_MONOTONIC in nanoseconds.
+        std::vector<std::pair<std::uintmax_t, std::int64_t>> marks = {};
     };
+
+    static void mark_size(Log& log);
 
     void free_scanned(Log& log) const;
 

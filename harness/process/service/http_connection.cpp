@@ -91,12 +91,12 @@ class Connection final : public TcpConnection, public std::enable_shared_from_th
     Connection(asio::io_context& io,
                int socket,
                const Endpoint& endpoint,
-               HttpHeaders headers,
+               const HttpHeaders* headers,
                TlsContext* tls)
         : TcpConnection(io, socket, endpoint),
           channel_(socket_, tls),
           host_(to_string(endpoint)),
-          headers_(std::move(headers)) {}
+          headers_(headers) {}
 
     void ask(const services::HttpRequest& request,
              std::function<void(const Outcome&)> done) override {
@@ -117,8 +117,10 @@ class Connection final : public TcpConnection, public std::enable_shared_from_th
         if (!request.body.empty()) {
             request_.set(http::field::content_type, "application/json");
         }
-        for (const auto& [name, value] : headers_) {
-            request_.set(name, value);
+        if (headers_ != nullptr) {
+            for (const auto& [name, value] : *headers_) {
+                request_.set(name, value);
+            }
         }
         request_.prepare_payload();
         if (connected_) {
@@ -228,7 +230,7 @@ class Connection final : public TcpConnection, public std::enable_shared_from_th
 
     Channel channel_;
     std::string host_;
-    HttpHeaders headers_;
+    const HttpHeaders* headers_;
     std::function<bool(const std::string&)> enough_;
     std::optional<BoundedText> hashed_;
     http::request<http::string_body> request_;
@@ -241,9 +243,9 @@ class Connection final : public TcpConnection, public std::enable_shared_from_th
 std::shared_ptr<HttpConnection> open_http(asio::io_context& io,
                                           int socket,
                                           const Endpoint& endpoint,
-                                          HttpHeaders headers,
+                                          const HttpHeaders* headers,
                                           TlsContext* tls) {
-    return std::make_shared<Connection>(io, socket, endpoint, std::move(headers), tls);
+    return std::make_shared<Connection>(io, socket, endpoint, headers, tls);
 }
 
 std::shared_ptr<HttpConnection> open_to(const services::Description& service,
@@ -252,7 +254,7 @@ std::shared_ptr<HttpConnection> open_to(const services::Description& service,
                                         const Endpoint& endpoint) {
     const int socket = network.client_socket();
     return service.redis ? open_redis(io, socket, endpoint, service.auth)
-                         : open_http(io, socket, endpoint, service.headers, network.tls());
+                         : open_http(io, socket, endpoint, &service.headers, network.tls());
 }
 
 }  // namespace squall::harness::process

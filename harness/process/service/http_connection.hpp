@@ -48,10 +48,11 @@ class HttpConnection {
 using HttpHeaders = std::vector<std::pair<std::string, std::string>>;
 
 /// `socket`: a TCP socket, not connected, that now belongs to the connection.
+/// Each request reads `headers` anew, because the setup may capture a value for them.
 [[nodiscard]] std::shared_ptr<HttpConnection> open_http(boost::asio::io_context& io,
                                                         int socket,
                                                         const Endpoint& endpoint,
-                                                        HttpHeaders headers = {},
+                                                        const HttpHeaders* headers = nullptr,
                                                         TlsContext* tls = nullptr);
 
 /// `auth`: the arguments of AUTH, which then precedes the first request.

@@ -102,7 +102,7 @@ void HttpTransport::carry_out(ClientId client,
         if (const auto* another = std::get_if<services::HttpRequest>(&next)) {
             carry_out(client, node, conversation, *another, done);
         } else {
-            done(std::get<NodeReply>(next));
+            done(services::quoting(std::get<NodeReply>(next), service_, *answer));
         }
     };
     connection_of(client, node).ask(request, heard);

@@ -123,7 +123,8 @@ class ProgramTransport::Program : public std::enable_shared_from_this<Program> {
             transport_.setup_.nodes.at(asked_->node),
             asked_->request,
             transport_.setup_.timeout +
-                (asked_->patient ? transport_.setup_.late_bound : Duration{})));
+                (asked_->patient ? transport_.setup_.late_bound : Duration{}),
+            transport_.captured_));
     }
 
     [[noreturn]] void refuse(std::string_view line) {

@@ -34,6 +34,9 @@ class ProgramTransport final : public ServiceTransport {
     ProgramTransport(boost::asio::io_context& io, Setup setup);
     ~ProgramTransport() override;
 
+    /// Later operations carry these values of [[setup]].
+    void set_captured(services::Names captured) { captured_ = std::move(captured); }
+
     /// Where the programs' standard error goes; before the first request.
     void log_to(std::string file) { setup_.command.log_file = std::move(file); }
 
@@ -69,6 +72,7 @@ class ProgramTransport final : public ServiceTransport {
 
     boost::asio::io_context& io_;
     Setup setup_;
+    services::Names captured_;
     std::vector<std::shared_ptr<Program>> programs_;  ///< The oldest first.
     std::map<ClientId, std::weak_ptr<Program>> asked_;
     std::set<std::string, std::less<>> offered_;

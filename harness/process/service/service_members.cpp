@@ -93,8 +93,9 @@ void ServiceMembers::act(const services::Membership::Next& next) {
     if (next.task == Task::remove || next.task == Task::add) {
         services::Names names = hooks_.names(next.node);
         names["id"] = next.id;
-        for (const char* name : {"node", "host", "client_port"}) {
-            names.emplace(std::string("via_") + name, hooks_.names(asked_).at(name));
+        for (const auto& [name, value] :
+             services::names_of(hooks_.service(), asked_, hooks_.places().at(asked_))) {
+            names.emplace("via_" + name, value);
         }
         const bool adds = next.task == Task::add && described_.add;
         // The next list shows what became of it.

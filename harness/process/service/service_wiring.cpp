@@ -48,8 +48,8 @@ std::map<NodeId, Endpoint> client_endpoints(const ServiceNetwork& network, NodeI
 
 /// The plan's command replaces node.command, so that compare can run two commands on one
 /// definition.
-services::Description description_of(const Plan& plan) {
-    services::Description service = services::definition_of(plan).value();
+services::Description description_of(const Plan& plan, const services::Names& captured = {}) {
+    services::Description service = services::definition_of(plan, captured).value();
     if (plan.program.size() > 1) {
         service.command = plan.program;
     }
@@ -115,7 +115,7 @@ class ServiceWiring final : public Wiring {
           hooks_(io, service_, *network_, places_, programs_),
           replicas_(*transport_, hooks_),
           clients_(replicas_, plan.nodes, news_.answered),
-          start_(hooks_, *transport_),
+          start_(hooks_, *transport_, [this](const auto& all) { use_captured(all); }),
           status_(hooks_, *transport_, logs_, [this](const Observed& seen) { tell(seen); }),
           transfers_(hooks_, status_, news_.members.ended),
           faults_(hooks_,
@@ -151,7 +151,9 @@ class ServiceWiring final : public Wiring {
     }
 
     void prepare(NodeId node) override {
-        const services::Names names = names_now(node);
+        services::Names names = names_now(node);
+        names.emplace("origin",
+                      members_ && members_->membership().joins(node) ? "rejoin" : "founder");
         write_config_files(service_, places_.at(node).config_directory, names);
         if (const auto& hook = service_.prepare) {
             const std::string problem = hooks_.run_now(*hook, names, news_.stop_requests);
@@ -274,8 +276,10 @@ class ServiceWiring final : public Wiring {
         links_.set_running(node, change == NodeChange::started || change == NodeChange::resumed);
         if (change == NodeChange::started) {
             logs_.begin_life(node);
+            start_.started(node);
         } else if (change == NodeChange::killed || change == NodeChange::died) {
             logs_.end_life(node);
+            start_.ended(node);
         }
     }
 
@@ -292,6 +296,7 @@ class ServiceWiring final : public Wiring {
 
     [[nodiscard]] std::vector<std::string> remarks(Time /*origin*/) const override {
         std::vector<std::string> sentences = hooks_.remarks();
+        std::ranges::copy(start_.remarks(), std::back_inserter(sentences));
         if (const auto settings = services::sampled_settings(plan_.service, plan_.service_file);
             !settings.empty()) {
             sentences.push_back(fmt::format("the settings were {}", fmt::join(settings, ", ")));
@@ -300,6 +305,18 @@ class ServiceWiring final : public Wiring {
     }
 
   private:
+    /// Only texts change, so references to the parts of the definition stay valid.
+    void use_captured(const services::Names& captured) {
+        try {
+            service_ = description_of(plan_, captured);
+        } catch (const UsageError& error) {
+            fail_hook("setup", fmt::format("a captured value does not fit: {}", error.what()));
+        }
+        if (programs_ != nullptr) {
+            programs_->set_captured(captured);
+        }
+    }
+
     /// For a node that joins, lists of members have only those that belong to the cluster now.
     [[nodiscard]] services::Names names_now(NodeId node) const {
         if (!members_ || !members_->membership().joins(node)) {

@@ -25,6 +25,7 @@ set(sources
     src/pointer.js
     src/points.js
     src/print.js
+    src/quotes.js
     src/report.css
     src/reproduce.js
     src/sequence.js

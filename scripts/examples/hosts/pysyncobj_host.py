@@ -14,6 +14,7 @@ from typing import Any
 import squall_host as host
 from pysyncobj import FAIL_REASON, SyncObj, SyncObjConf, journal, node, replicated, syncobj  # type: ignore[import]
 from pysyncobj.transport import Transport  # type: ignore[import]
+from pysyncobj.version import VERSION  # type: ignore[import]
 
 # These settings are the fields of SyncObjConf. A commit takes two heartbeats, and with the library's period of 0.1 s,
 # some clients of the swarm time out sooner.
@@ -200,4 +201,5 @@ class Replica(SyncObj):  # type: ignore[misc]
 
 syncobj.monotonicTime, syncobj.random = host.now, host.random
 host.serve(Replica, election_timeout_ms=1400, traces=TRACES, workloads=host.Store.WORKLOADS, connections=True,
-           settings=SETTINGS, setting_scopes={name: "start" for name, values in OPTIONS.items() if len(values) > 1})
+           library=f"PySyncObj {VERSION}", settings=SETTINGS,
+           setting_scopes={name: "start" for name, values in OPTIONS.items() if len(values) > 1})

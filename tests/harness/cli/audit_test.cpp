@@ -79,7 +79,7 @@ TEST_F(AuditedService, LocalReadsThatLackWritesAreDetectedByRunCheckAndSystemChe
 
     expect_refused(1,
                    run("--nodes 3 --faults none --time-limit 2 --rate 50 --min-ok 50"),
-                   "The replicas differ after healing",
+                   "n1 stayed behind: its replica lacks the latest writes",
                    "INVALID: replicas: n1 lacks");
     expect_refused(1, squall("check run"), "replicas: n1 lacks");
     expect_refused(1,

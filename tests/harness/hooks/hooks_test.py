@@ -220,6 +220,54 @@ class Faults(Service):
             self.expect(code, "--faults none", *["user-checker: the sums differ"] * (code == 1))
 
 
+class Owners(Service):
+    RANGES = ('[client.delete]\nrequest = "DELETE /{key}"\n'
+              '[client.range]\nrequest = "GET /{key}/{end}"\nkey = "/0"\nvalue = "/1"\n')
+
+    def test_a_hook_follows_every_start(self):
+        self.define(f"[node.after_start]\n{admin('/unseal')}")
+        self.expect(0, "--faults restart --set habit=sealed")
+        once = "test ! -e $0 && python3 -BS {folder}/hooked_store.py ctl {host}:{admin_port} /unseal && touch $0"
+        self.define(f'[node.after_start]\ncommand = ["sh", "-c", "{once}", "{{config}}/once"]\n')
+        self.expect(1, "--faults restart --set habit=sealed --recovery-bound 1", "503 sealed",
+                    "node.after_start was still failing")
+
+    def test_members_hooks_know_the_other_node_and_prepare_knows_the_origin(self):
+        remove = shell("test -f {via_config}/node.json && "
+                       "python3 -BS {folder}/hooked_store.py ctl {via_host}:{admin_port} /remove/{id}")
+        self.define(cluster_hooks(admin("/leader/n1"), admin("/status"), admin("/leader/{to_node}"), admin("/members"),
+                                  remove, admin("/add/{node}"))
+                    + "[node.prepare]\n" + shell("echo {origin} >> {folder}/origins"))
+        self.squall(0, "system", "check", "./s.toml")
+        self.assertEqual((self.directory / "origins").read_text().split(), ["founder"] * 3 + ["rejoin"])
+
+    def test_deletes_and_ranges(self):
+        for client, habit, faults, word in [(HTTP + self.RANGES, "torn", "none", "Non-atomic range read: "),
+                                            (PROGRAM, "revives", "restart", "skipped old tombstones")]:
+            self.define("", client)
+            flags = f"--workload key-value --faults {faults} --rate 600"
+            self.expect(0, flags)
+            self.expect(1, f"{flags} --set habit={habit}", word)
+
+    def test_a_bundle_replays_elsewhere_without_the_password(self):
+        self.node = NODE.replace("ports =", 'environment = ["STORE_PASSWORD={pin}"]\nports =')
+        client = re.sub(r'(request = "[^"]*)', r"\1?{token}", HTTP + self.RANGES)
+        self.define(f"[settings.pin]\nvalue = 'pin-4711'\n[[setup]]\n{admin('/login/{pin}')}capture.token = '/token'\n",
+                    client)
+        self.expect(1, "--workload key-value --faults restart --rate 600 --set habit=revives")
+        self.squall(0, "report", self.out, "--bundle", "--out", "b.tar.gz",
+                    words=["system/hooked_store.py", "1 password"])
+        elsewhere = Path(self.enterContext(tempfile.TemporaryDirectory(prefix="squall-bundle-")))
+        subprocess.run(["tar", "-xf", "b.tar.gz", "-C", elsewhere], cwd=self.directory, check=True)
+        for file in filter(Path.is_file, elsewhere.rglob("*")):
+            self.assertNotIn("pin-4711", file.read_text(), file)
+        self.assertIn("skipped old tombstones", (elsewhere / "squall-bundle/issue.md").read_text())
+        (self.directory / "hooked_store.py").unlink()
+        replay = subprocess.run([elsewhere / "squall-bundle/replay"], env=os.environ | {"SQUALL": str(SQUALL)},
+                                capture_output=True, text=True, check=False)
+        self.assertEqual(replay.returncode, 1, replay.stdout + replay.stderr)
+
+
 class Upgrades(Service):
     node = NODE.replace(STORE, ", ".join([*map(json.dumps, DEFER_SIGNALS.split()), STORE]))
 

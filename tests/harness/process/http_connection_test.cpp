@@ -112,11 +112,9 @@ TEST_F(HttpConnections, AreKeptForTheNextRequest) {
 
 TEST_F(HttpConnections, SendTheHeadersThatTheyWereGiven) {
     const auto server = serve({"HTTP/1.1 200 OK\r\nContent-Length: 0\r\n\r\n"});
-    const auto connection =
-        open_http(io,
-                  ::socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0),
-                  server->endpoint(),
-                  {{"Authorization", "Bearer a"}, {"Content-Type", "text/plain"}});
+    const HttpHeaders headers{{"Authorization", "Bearer a"}, {"Content-Type", "text/plain"}};
+    const auto connection = open_http(
+        io, ::socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0), server->endpoint(), &headers);
 
     ask(*connection);
 

@@ -44,8 +44,8 @@ def read_failure(browser: Browser) -> list[str]:
     headings = [heading for heading in browser.run(HEADINGS) if heading != "Broken rule"]
     reader.expect(f"the order of reading: {headings}",
                   headings[:2] == ["Evidence", "How it happened"]
-                  and re.fullmatch(r"\d+ consequences?", headings[2]))
-    reader.expect("consequences are folded", not browser.all(".consequences[open]"))
+                  and re.fullmatch(r"\d+ other findings?", headings[2]))
+    reader.expect("other findings are folded", not browser.all(".consequences[open]"))
     reader.expect("each fact is said once", browser.run(SAID) == 1)
     reader.expect("names stay above their lanes", browser.run(NAMES_OF_LANES))
     browser.click(browser.one(".counterexample .culprit text"))

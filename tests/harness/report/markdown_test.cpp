@@ -4,6 +4,7 @@
 #include <gtest/gtest.h>
 
 #include "harness/judge/judge.hpp"
+#include "harness/report/markdown_text.hpp"
 #include "storm.hpp"
 
 namespace squall::harness::report {
@@ -74,6 +75,14 @@ TEST(Markdown, HostileTextNeitherFormatsNorNests) {
     EXPECT_TRUE(mentions(text, "| &lt;/details>\\|x |")) << text;
     EXPECT_TRUE(mentions(text, "````\n```\n</details>\n````")) << text;
     EXPECT_FALSE(mentions(text, "\xff")) << text;
+}
+
+TEST(Markdown, TextOfUsersMakesNoMentionsLinksOrBlocks) {
+    const std::string joiner = "\xe2\x81\xa0";
+
+    EXPECT_EQ(plain("@all http://a.b _x_ a_b &lt;"),
+              "@" + joiner + "all http:" + joiner + "//a.b \\_x\\_ a_b \\&lt;");
+    EXPECT_EQ(plain("    > quoted"), "\\> quoted");
 }
 
 TEST(Markdown, EachReasonIsSaidOnce) {

@@ -56,7 +56,9 @@ TEST(RuleFindings, AreTheCauseOfLaterFailuresOnly) {
         ::testing::StartsWith("\nStale read: n2 granted two votes\nINVALID: vote-once: twice\n"));
     EXPECT_EQ(double_vote().story().check, "vote-once");
     EXPECT_EQ(double_vote(60).story().check, "linearizable");
-    EXPECT_THAT(explained_summary(double_vote(60)), ::testing::HasSubstr("<b>yes</b>"));
+    EXPECT_THAT(
+        explained_summary(double_vote(60)),
+        ::testing::HasSubstr("\nINVALID: linearizable: stale\n  invalid vote-once: twice\n"));
 }
 
 TEST(RuleFindings, AreNeverAConsequenceOfTheDamage) {
@@ -65,7 +67,7 @@ TEST(RuleFindings, AreNeverAConsequenceOfTheDamage) {
     const std::string text = report::markdown(told.results_, {}, told.story());
 
     EXPECT_THAT(text, ::testing::HasSubstr("## Broken rule\n\n### vote-once: one-vote"));
-    EXPECT_THAT(text, ::testing::Not(::testing::HasSubstr("consequence")));
+    EXPECT_THAT(text, ::testing::Not(::testing::HasSubstr("other finding")));
 }
 
 TEST(RuleFindings, AboutAvailabilityDoNotExplainAStaleRead) {
@@ -138,9 +140,9 @@ TEST(RuleFindings, SurviveResultsJson) {
     EXPECT_EQ(report::results_json(loaded), text);
     EXPECT_EQ(loaded.checks.at(1).messages.at(1).sent, ms(10));
     EXPECT_TRUE(loaded.checks.back().ignored);
+    EXPECT_THAT(report::markdown(loaded, {}), ::testing::HasSubstr("1 needs reads"));
     EXPECT_THAT(report::terminal_summary(loaded, ""),
-                ::testing::AllOf(::testing::HasSubstr("1 needs reads"),
-                                 ::testing::HasSubstr("not a failure: a node waits")));
+                ::testing::HasSubstr("not a failure: a node waits"));
 }
 
 }  // namespace

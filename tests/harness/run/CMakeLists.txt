@@ -18,6 +18,7 @@ squall_test(
           node_message_test.cpp
           node_names_test.cpp
           plan_test.cpp
+          quotes_test.cpp
           recovery_test.cpp
           run_exits_test.cpp
           telling_line_test.cpp

@@ -166,9 +166,12 @@ TEST(Audit, WritesLostOnAllNodesAreDetectedUnderEveryModel) {
 
         const checker::Check& check = audit_check(results, "durability");
         EXPECT_EQ(check.anomaly, checker::Anomaly::lost_write);
-        EXPECT_NE(check.details.at(0).find(" was lost between "), std::string::npos);
-        EXPECT_EQ(results.basis->writes_verified + check.details.size(),
-                  results.basis->writes_acknowledged);
+        EXPECT_NE(check.details.back().find(" was lost between "), std::string::npos);
+        std::uint64_t in_ranges = 0;
+        for (std::size_t i = 0; i + 1 < check.details.size(); ++i) {
+            in_ranges += std::stoul(check.details[i]);
+        }
+        EXPECT_EQ(results.basis->writes_verified + in_ranges, results.basis->writes_acknowledged);
         EXPECT_EQ(audit_check(audited_run({}, plan), "durability").verdict,
                   checker::Verdict::valid);
     }

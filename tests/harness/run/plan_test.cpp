@@ -261,7 +261,7 @@ TEST(PlanJson, ChecksEveryListedOperation) {
               first +
                   "function: must be read, write, cas, cas-or-create, append, add, enqueue, "
                   "dequeue, generate, acquire, "
-                  "release, watch, txn, leader or echo");
+                  "release, watch, delete, range, txn, leader or echo");
     EXPECT_EQ(with(R"({"function": "read", "value": 1})"),
               first + "value: must be null or absent, for a read");
     EXPECT_EQ(with(R"({"function": "write"})"),

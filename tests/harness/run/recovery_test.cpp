@@ -152,6 +152,18 @@ TEST(HealedCluster, FailoverMustSucceedHoweverReplicasAreCompared) {
     }
 }
 
+TEST(HealedCluster, FixedPrimaryWithoutRolesOwesNoFailoverUnlessNodesAreStopped) {
+    Plan plan = observed_plan();
+    plan.faults[0].name = "partition";
+    plan.fault_classes.clear();
+
+    EXPECT_EQ(
+        audit_check(audited_run({.tells_roles = false, .fails_over = false}, plan), "convergence")
+            .verdict,
+        checker::Verdict::unknown);
+    EXPECT_TRUE(run_fails(audited_run({.fails_over = false}, plan), "no node took over"));
+}
+
 TEST(HealedCluster, DamageFromTheFailoverIsDetected) {
     EXPECT_TRUE(run_fails(
         audited_run({.offers = with_digests, .wedged_by_failover = true}, observed_plan()),

@@ -8,6 +8,7 @@ squall_test(run_unit_tests SOURCES
             membership_test.cpp
             pattern_test.cpp
             resp_test.cpp
+            secrets_test.cpp
             settings_test.cpp
             shipped.cpp
             template_test.cpp

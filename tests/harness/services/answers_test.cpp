@@ -23,7 +23,8 @@ TEST(ServiceRequests, CarryKeysAndValues) {
     EXPECT_EQ(request_for(etcd(), read)->body, R"({"key":"azE=","serializable":false})");
     EXPECT_EQ(request_for(etcd(), write)->body, R"({"key":"azE=","value":"Nw=="})");
     EXPECT_NE(request_for(etcd(), cas)->body.find(R"("value":"Nw=="}],)"), std::string::npos);
-    EXPECT_FALSE(request_for(etcd(), {"delete", "k1", {}}));
+    EXPECT_EQ(request_for(etcd(), {"delete", "k1", {}})->body, R"({"key":"azE="})");
+    EXPECT_FALSE(request_for(etcd(), {"dequeue", "k1", {}}));
 }
 
 TEST(ServiceAnswers, AReadHasItsValueOrNone) {

@@ -31,6 +31,9 @@ std::vector<Operation> right_answers(const Description& service) {
             // A list of one list: without its name, compilers differ in what the braces mean.
             operation.result = Value(Value::List{Value(Value::List{4, 7})});
         }
+        if (operation.function == "range") {
+            operation.result = Value(Value::List{Value(Value::List{operation.key + "0", 7})});
+        }
         if (operation.function == "txn") {
             Value::List steps = *operation.argument.as_list();
             steps.front() = Value::List{std::string("r"), std::string(), appended};
@@ -101,6 +104,8 @@ TEST(Trial, EachMistakeIsNamed) {
                            Value(Value::List{std::string("r"), std::string(), Value()})};
                    }),
               Lines{"transaction"});
+    EXPECT_EQ(with("range", [](Operation& one) { one.result = Value(); }), Lines{"range"});
+    EXPECT_EQ(with("delete", [](Operation& one) { one.applied = true; }), Lines{"delete"});
     EXPECT_EQ(with("watch", [](Operation& one) { one.result = Value(); }), Lines{"watch"});
 }
 

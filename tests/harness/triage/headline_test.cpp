@@ -6,6 +6,8 @@
 
 #include <gtest/gtest.h>
 
+#include "history/notes.hpp"
+
 namespace squall::harness::triage {
 namespace {
 
@@ -232,6 +234,13 @@ class Outside : public ::testing::Test {
         add(event, until);
     }
 
+    void leader(history::NodeId node, seconds at) {
+        history::Event event;
+        event.type = history::EventType::note;
+        event.text = to_text(history::LeaderObserved{node});
+        add(event, at);
+    }
+
     [[nodiscard]] std::string told(Anomaly anomaly = Anomaly::lost_write) const {
         Results results = failed({violated("linearizable", anomaly)});
         for (const history::Event& event : events_) {
@@ -265,6 +274,38 @@ TEST_F(Outside, WhoWasKilledMeanwhileIsTheNearestToACause) {
               "Lost write: an acknowledged write was missing after n1 and n3 had been killed");
 }
 
+TEST_F(Outside, OutagesOfDifferentKindsShareNoName) {
+    operation("write", 1, seconds(1));
+    fault("kill", {1}, seconds(2), seconds(3));
+    fault("restart", {3}, seconds(4), seconds(5));
+    operation("read", 2, seconds(9));
+
+    EXPECT_EQ(told(),
+              "Lost write: an acknowledged write was missing after n1 and n3 had gone down");
+}
+
+TEST_F(Outside, ATornRangeIsBlamedOnItsNodeAndNotOnALaterWrite) {
+    operation("range", 2, seconds(1));
+    operation("write", 1, seconds(1));
+
+    EXPECT_EQ(told(Anomaly::non_atomic),
+              "Non-atomic range read: n2 returned keys from different moments");
+}
+
+TEST_F(Outside, ReportedLeadersTellADeposedNodeFromAFollower) {
+    leader(2, seconds(1));
+    leader(1, seconds(9));
+    operation("write", 1, seconds(9));
+    operation("read", 2, seconds(9));
+    EXPECT_EQ(told(Anomaly::stale_read),
+              "Stale read: n2 returned an old value after n1 had replaced it as the leader");
+
+    operation("write", 1, seconds(60));
+    operation("read", 2, seconds(60));
+    EXPECT_EQ(told(Anomaly::stale_read),
+              "Stale read: n2 returned an old value while n1 was the leader");
+}
+
 TEST_F(Outside, NoWriteIsCalledMissingUnlessTheCheckFoundThat) {
     operation("write", 1, seconds(1));
     fault("kill", {1, 3}, seconds(2), seconds(3));
@@ -273,21 +314,22 @@ TEST_F(Outside, NoWriteIsCalledMissingUnlessTheCheckFoundThat) {
     EXPECT_EQ(told(Anomaly::unwritten_value).find("missing"), std::string::npos);
 }
 
-TEST_F(Outside, AKillSinceTheWriteIsNamedInsteadOfAFaultBeforeIt) {
-    fault("pause", {2}, seconds(1), seconds(2));
-    operation("write", 1, seconds(3));
-    fault("kill", {1}, seconds(3), seconds(3));
+TEST_F(Outside, FaultsThatAreOnlyNearbyAreNotNamed) {
+    operation("write", 1, seconds(1));
+    fault("pause", {2}, seconds(2), seconds(3));
+    fault("kill", {3}, seconds(3), seconds(3));
     operation("read", 2, seconds(3));
 
-    EXPECT_EQ(told(), "Lost write: n2 responded after n1 had been killed");
+    EXPECT_EQ(told(), "Lost write: the response of n2 for key k1 contradicts other operations");
 }
 
-TEST_F(Outside, WhoAnsweredRightAfterAPauseIsNamed) {
-    operation("write", 1, seconds(1));
-    fault("pause", {2}, seconds(1), seconds(4));
-    operation("read", 2, seconds(4));
+TEST_F(Outside, APauseThatKeptTheWriteFromTheNodeIsNamed) {
+    fault("pause", {2}, seconds(1), seconds(20));
+    operation("write", 1, seconds(2));
+    fault("clock", {2}, seconds(20), seconds(21));
+    operation("read", 2, seconds(20));
 
-    EXPECT_EQ(told(), "Lost write: n2 responded during \"pause\"");
+    EXPECT_EQ(told(), "Lost write: n2 missed a write that was acknowledged during \"pause\"");
 }
 
 /// A link between two others hits neither of them more than the rest.

@@ -6,6 +6,7 @@ squall_test(
           formats_test.cpp
           gzip_test.cpp
           jepsen_test.cpp
+          porcupine_test.cpp
           sniff_test.cpp
   DEPS squall_history_formats
        ZLIB::ZLIB)

@@ -46,7 +46,7 @@ TEST(Sniff, WhatIsNoneOfThemIsToBeNamed) {
     ASSERT_TRUE(imported.error);
     EXPECT_EQ(imported.error->message(),
               "h: not in a format that squall recognises (jsonl, jepsen-edn, knossos-edn, "
-              "porcupine-kv, jepsen-log, jepsen-txt, hist-v1, jepsen-json); "
+              "porcupine-kv, jepsen-log, jepsen-txt, hist-v1, jepsen-json, porcupine-json); "
               "docs/reference/formats.md describes the "
               "formats, and --format selects one");
 }

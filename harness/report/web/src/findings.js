@@ -79,15 +79,16 @@ export function whatWasFound(run, timeline) {
   }
   // A broken rule is never a consequence of the damage.
   const rules = shown.filter((check) => check.raft_rule && !first.raft_rule);
-  const rest = shown.filter((check) => check !== first && !rules.includes(check));
+  const worst = shown.find((check) => check.name === run.headline_check && check !== first && !rules.includes(check));
+  const rest = shown.filter((check) => check !== first && check !== worst && !rules.includes(check));
   return [
-    h("section", {}, h("h2", {}, "Evidence"), others, finding(run, first, timeline)),
+    h("section", {}, h("h2", {}, "Evidence"), others, worst ? finding(run, worst, timeline) : null, finding(run, first, timeline)),
     storySection(run.story),
     ...rules.map((check) => h("section", {}, h("h2", {}, "Broken rule"), finding(run, check, timeline))),
     rest.length || undecided
       ? h("section", {},
           rest.length
-            ? h("details", { class: "consequences" }, h("summary", {}, h("h2", {}, counted(rest.length, "consequence"))),
+            ? h("details", { class: "consequences" }, h("summary", {}, h("h2", {}, counted(rest.length, "other finding"))),
                 rest.map((check) => finding(run, check, timeline)))
             : null,
           undecided)

@@ -9,6 +9,7 @@ import { evidenceOf, firstViolation, isShown, momentOf, placeOf, whatWasFound } 
 import { readRun } from "./model.js";
 import { oneKey } from "./one_key.js";
 import { readyToPrint } from "./print.js";
+import { quoteSections } from "./quotes.js";
 import { reproduceSection, shorter } from "./reproduce.js";
 import { Timeline } from "./timeline.js";
 import { View } from "./view.js";
@@ -54,10 +55,14 @@ function legend(run) {
       ? h("p", {}, h("b", {}, "Faults"), classes.map((name) => entry("fault " + faultColour(name), name)),
           h("span", { class: "dim" }, "pale: no effect was measured; grey lines: start of healing, settling and final reads"))
       : null,
+    run.log_excerpts.length
+      ? h("p", {}, h("b", {}, "Logs"), entry("logged-error", "error"), entry("info", "warning"),
+          h("span", { class: "dim" }, "a bar is a repeated line; point at one to read it"))
+      : null,
     run.nodes.length
       ? h("p", {}, h("b", {}, "Nodes"), entry("role-leader", "leader"), entry("role-candidate", "candidate"),
           entry("role-pre_candidate", "pre-candidate"), entry("role-follower", "follower"),
-          entry("restart", "restart"), entry("exit", "ended by itself"), entry("snapshot", "snapshot taken"), entry("snapshot installed", "snapshot installed"),
+          entry("restart", "restart"), entry("exit", "crashed or hung"), entry("snapshot", "snapshot taken"), entry("snapshot installed", "snapshot installed"),
           h("span", { class: "dim" }, "thin strip: fault on this node; blue line: commit index; dotted line: durable index; amber area: applied index"))
       : null);
 }
@@ -138,6 +143,7 @@ function top(run) {
 function aboutTheRun(run) {
   return [
     run.tested ? h("p", {}, h("span", { class: "dim" }, "Tested: "), run.tested) : null,
+    run.settings ? h("p", {}, h("span", { class: "dim" }, "Settings: "), run.settings) : null,
     run.remarks.map((remark) => h("p", {}, h("span", { class: "dim" }, "Note: "), remark)),
     run.command === "check"
       ? h("p", {}, `${run.counts}. Model ${run.configuration.workload}. squall ${run.version}.`)
@@ -188,11 +194,13 @@ const sections = [
   run.verdict === "invalid" ? null : basis(run),
   worth(run),
   ...whatWasFound(run, timeline),
+  ...(run.verdict === "valid" ? [] : quoteSections(run)),
   run.verdict === "invalid" ? reproduceSection(run, aboutTheRun(run)) : null,
   run.verdict === "invalid" ? basis(run) : null,
   timelineSection(run, timeline, view),
   hasCharts(run) ? h("section", {}, h("h2", {}, "Over time"), chartLegend(run), charts) : null,
   faultSection(run),
+  ...(run.verdict === "valid" ? quoteSections(run) : []),
   checkSection(run),
   run.verdict === "invalid" || run.command === "check" ? null : reproduceSection(run, []),
 ].filter((section) => section !== null);

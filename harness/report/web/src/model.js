@@ -176,7 +176,8 @@ export function readRun(raw) {
   const run = {
     ...raw, end, faults, faultRows: assignRows(faults), faults_total: raw.faults.total,
     faults_shown: raw.faults.rows.length,
-    logs: raw.logs.lines, logs_total: raw.logs.total, operations: new Operations(raw.operations, end),
+    logs: raw.logs.lines, logs_total: raw.logs.total, routine_logs: raw.logs.routine,
+    operations: new Operations(raw.operations, end),
   };
   return /** @type {Run} */ (run);
 }
@@ -204,4 +205,6 @@ export function readRun(raw) {
  *   story: import("./story.js").Story, coverage: import("./coverage.js").Coverage, reproduction: string,
  *   notes: [number, string][], series: Record<"ok" | "fail" | "info" | "p50" | "p99" | "max", any[]> & { width: number },
  *   nodes: RawNode[], logs: [number, number, string][], logs_total: number, no_nodes: string, remarks: string[],
+ *   routine_logs: boolean, settings: string, headline_check: string,
+ *   log_excerpts: import("./quotes.js").Quote[], error_responses: import("./quotes.js").Quote[],
  *   operations: Operations }} Run */

@@ -12,12 +12,11 @@ const AROUND = 1; // Seconds.
 
 /** @param {Run} run @returns {Line[]} */
 function nodeLines(run) {
-  if (run.logs.length) {
-    return run.logs.map(([at, node, text]) => (
-      { at: at / 1e6, kind: "log", text: new RegExp(`^${nodeName(node)}\\b`).test(text) ? text : `${nodeName(node)} ${text}` }));
-  }
-  return run.nodes.flatMap(({ node, roles }) => roles.map(([at, role, term, leader]) => (
-    { at: at / 1e6, kind: "log", text: `${nodeName(node)} ${role} term=${term} leader=${leader}` })));
+  const logged = run.logs.map(([at, node, text]) => (
+    { at: at / 1e6, kind: "log", text: new RegExp(`^${nodeName(node)}\\b`).test(text) ? text : `${nodeName(node)} ${text}` }));
+  // Routine lines already tell the roles.
+  return run.routine_logs ? logged : logged.concat(run.nodes.flatMap(({ node, roles }) => roles.map(([at, role, term, leader]) => (
+    { at: at / 1e6, kind: "log", text: `${nodeName(node)} ${role} term=${term} leader=${leader}` }))));
 }
 
 /** @param {Run} run @returns {Line[]} */

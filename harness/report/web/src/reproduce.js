@@ -21,7 +21,7 @@ export function shorter(run) {
   const page = run.again.find(([, , , link]) => link)?.[3] ?? run.whole_run;
   return run.cut_down
     ? h("p", { class: "cut-down" }, run.cut_down + " ",
-        h("a", { href: page }, run.whole_run ? "Report of the original run" : "Report of the shrunk run"))
+        page ? h("a", { href: page }, run.whole_run ? "Report of the original run" : "Report of the shrunk run") : null)
     : null;
 }
 
@@ -36,8 +36,8 @@ export function reproduceSection(run, facts) {
       run.again.length > 1 ? `${what[0].toUpperCase()}${what.slice(1)}: ` : null, ...copyable(command, what),
       run.command === "check" ? null : h("span", { class: "often" }, often))),
     run.page_command
-      ? h("p", { class: "command" }, "With this page alone: ", ...copyable(run.page_command, "with this page alone"),
-          h("span", { class: "often" }, "it carries the plan"))
+      ? h("p", { class: "command" }, "From this page: ", ...copyable(run.page_command, "from this page"),
+          h("span", { class: "often" }, "it carries the plan" + (run.tested ? ", but no program; squall report --bundle packs those" : "")))
       : null,
     run.shrink_command
       ? h("p", { class: "command" }, "Shrink this run: ", ...copyable(run.shrink_command, "shrink this run"))

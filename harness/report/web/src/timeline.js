@@ -4,6 +4,7 @@ import { describeFault, faultColour, faultTitle, measured, shade } from "./fault
 import { Lanes } from "./lanes.js";
 import { describeNode, drawNodes, nodeHeight, nodeLanes } from "./nodes.js";
 import { listen } from "./pointer.js";
+import { LogRows } from "./quotes.js";
 import { LEFT, RIGHT, ticks } from "./view.js";
 import { nodeName } from "./words.js";
 
@@ -30,7 +31,8 @@ export class Timeline {
     this.found = null;
     const lanes = this.operations.lanes.length;
     this.lane = Math.max(Math.min(Math.floor(LANES_HEIGHT / Math.max(lanes, 1)), 16), 2);
-    this.lanesTop = AXIS + run.faultRows * FAULT + GAP;
+    this.logs = new LogRows(run.log_excerpts, AXIS + run.faultRows * FAULT);
+    this.lanesTop = this.logs.bottom + GAP;
     this.nodesTop = this.lanesTop + lanes * this.lane + GAP;
     this.height = this.nodesTop + this.nodes.length * nodeHeight + 6;
     this.width = 0;
@@ -138,6 +140,7 @@ export class Timeline {
     this.drawShades(g);
     this.drawAxis(g);
     this.drawFaults(g);
+    this.logs.draw(g, this);
     this.drawOperations(g);
     this.drawEvidence(g);
     drawNodes(g, this, this.nodesTop);
@@ -149,6 +152,7 @@ export class Timeline {
     const { colour } = this;
     g.fillStyle = colour("dim");
     if (this.run.faultRows) g.fillText("faults", 6, AXIS + FAULT / 2);
+    this.logs.drawLabels(g);
     if (this.operations.lanes.length) g.fillText("clients", 6, this.lanesTop + 7);
     this.nodes.forEach((node, i) => {
       const y = this.nodesTop + i * nodeHeight;
@@ -261,6 +265,7 @@ export class Timeline {
       const node = this.nodes[Math.floor((y - this.nodesTop) / nodeHeight)];
       return node ? describeNode(node, time, (5 * (this.view.to - this.view.from)) / this.inner) : null;
     }
+    if (y >= this.logs.top && y < this.logs.bottom) return this.logs.describe(y, time, this.time(x + 4) - time);
     if (y < this.lanesTop - GAP / 2) {
       const row = Math.floor((y - AXIS) / FAULT);
       const slack = this.time(x + 3) - time;

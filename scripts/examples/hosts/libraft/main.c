@@ -20,9 +20,11 @@ static void describe(squall_buffer* hello, bool members) {
         "\"install_timeouts\":[1,2],\"catch_up_timeouts\":[1,2],\"catch_up_rounds\":[10,1],"
         "\"fix_barrier\":[true],\"fix_change\":[true],\"fix_own_term\":[true],"
         "\"fix_acks\":[true],\"fix_stored\":[true],\"fix_no_leader\":[true],"
-        "\"fix_backtrack\":[true],\"fix_ahead\":[true],\"fix_first\":[true]%s}",
+        "\"fix_backtrack\":[true],\"fix_ahead\":[true],\"fix_first\":[true]%s},"
+        "\"library\":\"libraft 0.%d\"",
         members ? ",\"member\"" : "",
-        workarounds_more_settings);
+        workarounds_more_settings,
+        LIBRAFT_MINOR);
     squall_put(hello, "", 1);
 }
 

@@ -38,8 +38,12 @@ type Stopper interface {
 	Stop()
 }
 
+// library is set by build-go --library.
+var library string
+
 // Hello describes a host to Squall. Empty fields get the protocol's defaults.
 type Hello struct {
+	Library           string           `json:"library,omitempty"` // Its name and version, for reports.
 	Workloads         []string         `json:"workloads,omitempty"`
 	Traces            []string         `json:"traces,omitempty"`
 	Faults            []string         `json:"faults,omitempty"`
@@ -316,6 +320,9 @@ func Serve(hello Hello, create func(*Env, Start) Node) {
 	// would cost more than the nodes do.
 	runtime.GOMAXPROCS(1)
 	debug.SetGCPercent(800)
+	if hello.Library == "" {
+		hello.Library = library
+	}
 	h := host{hello: hello, create: create, nodes: map[string]*Env{}, names: map[string]string{}}
 	for chunk, begin := make([]byte, 1<<16), 0; ; {
 		h.flush()
