@@ -34,8 +34,9 @@ constexpr std::array command_helps{
                  "squall convert history.jsonl --to edn --key 3"},
                 "0 converted, 3 the output could not be written"},
     CommandHelp{"squall report",
-                {"squall report runs/latest", "squall report runs/interrupted-run"},
-                "the verdict of the run: 0 valid, 1 invalid, 2 unknown, 3 void"},
+                {"squall report runs/latest", "squall report runs/latest --bundle"},
+                "the verdict of the run: 0 valid, 1 invalid, 2 unknown, 3 void; with --bundle, 0 "
+                "if it was written"},
     CommandHelp{"squall shrink",
                 {"squall shrink runs/latest",
                  "squall shrink runs/latest --check linearizable --budget 10m"},
@@ -159,7 +160,7 @@ const CommandHelp* find_command_help(std::string_view path) {
 }
 
 std::string_view value_placeholder(std::string_view path, std::string_view flag) {
-    if (path == "squall convert" && flag == "out") {
+    if ((path == "squall convert" || path == "squall report") && flag == "out") {
         return "FILE";
     }
     const auto* const found = std::ranges::find_if(

@@ -43,7 +43,7 @@ int pack(const Results& results, const ReportOptions& options) {
         "Read the files before you publish them: only secrets of the usual forms are removed.\n"
         "To replay: tar xf {} && squall-bundle/replay\n",
         as_shell_word(archive));
-    return exit_code(results.verdict);
+    return 0;
 }
 
 int run(const ReportOptions& options) {

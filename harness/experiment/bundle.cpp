@@ -52,8 +52,11 @@ class BundleWriter {
     /// Returns the list of contents.
     std::string fill() {
         copy_user_files();
-        const Plan plan = portable_plan();
+        const Plan plan = portable_plan(results_.plan);
         put("plan.json", to_json(plan));
+        if (const fs::path realised = run_ / "realised.json"; fs::exists(realised)) {
+            put(realised.filename(), to_json(portable_plan(read_plan(realised))));
+        }
         if (!files_.definition.empty()) {
             put(files_.definition, plan.service);
         }
@@ -128,8 +131,7 @@ class BundleWriter {
         return words;
     }
 
-    [[nodiscard]] Plan portable_plan() const {
-        Plan plan = results_.plan;
+    [[nodiscard]] Plan portable_plan(Plan plan) const {
         plan.program = portable_words(plan.program);
         plan.upgrade_from = portable_words(plan.upgrade_from);
         plan.version_command = files_.relocated(secrets_.hidden_in(plan.version_command));

@@ -66,6 +66,7 @@ std::string quote_line_of(const std::string& nodes, const NodeQuote& quote) {
 
 std::vector<NodeQuote> select_log_excerpts(const Results& results, const Material& material) {
     constexpr std::size_t per_node = 6;
+    constexpr Time startup = std::chrono::milliseconds(100);  // The precision of `log-times`.
     const checker::Check* check = headline_check(results);
     check = check != nullptr ? check : first_violation(results, material).check;
     const ExcerptScope scope =
@@ -73,7 +74,11 @@ std::vector<NodeQuote> select_log_excerpts(const Results& results, const Materia
     QuoteTally tally;
     for (const LogLine& line : material.logs) {
         const Time at = std::max(Time(line.raw_time_ns) - results.monotonic_origin, Time{});
-        if (line.level != LogLevel::other && at >= scope.from && at <= scope.until &&
+        // Warnings at the first start concern the configuration, and every run has them.
+        const bool routine =
+            line.level == LogLevel::other ||
+            (line.level == LogLevel::warning && at < std::min(startup, scope.moment));
+        if (!routine && at >= scope.from && at <= scope.until &&
             (scope.nodes.empty() || scope.nodes.contains(line.node))) {
             tally.add(line.node, at, line.text, line.level == LogLevel::warning);
         }

@@ -85,7 +85,7 @@ TEST_F(MaelstromRun, AWeakModelShowsTheAnomaliesThatItAllowed) {
     expect_exit(0,
                 run(flags + " --consistency-models read-uncommitted --write-once-rate 0"),
                 "allowed by read-uncommitted");
-    expect_exit(1, run(flags + " --out run"), "Transactions violate the consistency model strict");
+    expect_exit(1, run(flags + " --out run"), "transactions violate the consistency model strict");
 
     // `system check` leaves such a directory.
     fs::create_directories(directory_ + "/trial/nodes");

@@ -89,9 +89,7 @@ TEST_F(OwnProgram, WhatWasNotSyncedIsLostWithThePower) {
 
     const Outcome outcome = squall("run --bin " LAZY_STORE " " + flags + "-- " EXAMPLES);
     EXPECT_EQ(outcome.code, 1) << outcome.output;
-    EXPECT_NE(outcome.output.find("Lost write: an acknowledged write was missing after n1 had lost "
-                                  "power"),
-              std::string::npos)
+    EXPECT_NE(outcome.output.find("Acknowledged writes were lost"), std::string::npos)
         << outcome.output;
 }
 

@@ -115,7 +115,8 @@ TEST_F(Service, NodesThatDoNotReplicateAreConvicted) {
         GTEST_SKIP() << outcome.output;
     }
     EXPECT_EQ(outcome.code, 1) << outcome.output;
-    EXPECT_NE(outcome.output.find("INVALID: linearizable"), std::string::npos) << outcome.output;
+    EXPECT_NE(outcome.output.find("INVALID: durability"), std::string::npos) << outcome.output;
+    EXPECT_NE(outcome.output.find("invalid linearizable"), std::string::npos) << outcome.output;
 }
 
 // Nothing else of it is described, so its queues are what is tested.

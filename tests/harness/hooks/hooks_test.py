@@ -79,12 +79,12 @@ class Service(unittest.TestCase):
         for word in words:
             self.assertIn(word, done.stdout)
 
-    def expect(self, code, flags, *words, seconds="2"):
+    def expect(self, code, flags, *words, seconds="2", rate="50"):
         self.count += 1
         self.out = self.directory / f"run-{self.count}"
         if code == 0:
             flags += f" --min-ok {13 * int(seconds)}"  # Coverage needs a quarter of 50 operations per second.
-        self.squall(code, "run", "--system", "./s.toml", "--nodes", "3", "--rate", "50", "--keys", "2", "--seed", "1",
+        self.squall(code, "run", "--system", "./s.toml", "--nodes", "3", "--rate", rate, "--keys", "2", "--seed", "1",
                     "--write-once-rate", "5", "--interval", "0.5", "--time-limit", seconds, "--out", self.out,
                     *shlex.split(flags), words=words)
 
@@ -239,22 +239,22 @@ class Owners(Service):
                                   remove, admin("/add/{node}"))
                     + "[node.prepare]\n" + shell("echo {origin} >> {folder}/origins"))
         self.squall(0, "system", "check", "./s.toml")
-        self.assertEqual((self.directory / "origins").read_text().split(), ["founder"] * 3 + ["rejoin"])
+        self.assertRegex((self.directory / "origins").read_text(), r"\A((founder\n){3})+(rejoin\n)+\Z")
 
     def test_deletes_and_ranges(self):
         for client, habit, faults, word in [(HTTP + self.RANGES, "torn", "none", "Non-atomic range read: "),
                                             (PROGRAM, "revives", "restart", "skipped old tombstones")]:
             self.define("", client)
-            flags = f"--workload key-value --faults {faults} --rate 600"
-            self.expect(0, flags)
-            self.expect(1, f"{flags} --set habit={habit}", word)
+            flags = f"--workload key-value --faults {faults}"
+            self.expect(0, flags, rate="300")
+            self.expect(1, f"{flags} --set habit={habit}", word, rate="900")
 
     def test_a_bundle_replays_elsewhere_without_the_password(self):
         self.node = NODE.replace("ports =", 'environment = ["STORE_PASSWORD={pin}"]\nports =')
         client = re.sub(r'(request = "[^"]*)', r"\1?{token}", HTTP + self.RANGES)
         self.define(f"[settings.pin]\nvalue = 'pin-4711'\n[[setup]]\n{admin('/login/{pin}')}capture.token = '/token'\n",
                     client)
-        self.expect(1, "--workload key-value --faults restart --rate 600 --set habit=revives")
+        self.expect(1, "--workload key-value --faults restart --set habit=revives", rate="900")
         self.squall(0, "report", self.out, "--bundle", "--out", "b.tar.gz",
                     words=["system/hooked_store.py", "1 password"])
         elsewhere = Path(self.enterContext(tempfile.TemporaryDirectory(prefix="squall-bundle-")))

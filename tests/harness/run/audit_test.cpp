@@ -177,6 +177,29 @@ TEST(Audit, WritesLostOnAllNodesAreDetectedUnderEveryModel) {
     }
 }
 
+TEST(Audit, LossesNameAFaultOnlyIfTheWritesConnectThem) {
+    const auto headline = [](const char* name, Time begin, Time end, NodeId acknowledger) {
+        RunRecord record = ModelStore(audited_plan(), {.all_forget = true}).play();
+        for (history::Event& event : record.audit_events) {
+            event.node = event.function == "write" ? acknowledger : event.node;
+        }
+        for (history::Event& event : record.events) {
+            if (event.fault) {
+                event.fault->name = event.fault->detail = name;
+                event.fault->targets = {{2, "leader"}};
+                event.time = event.fault->phase == history::FaultPhase::begin ? begin : end;
+            }
+        }
+        return audit_check(judge(record, {}), "durability").headline;
+    };
+
+    EXPECT_EQ(headline("partition", 0s, 100s, 2),
+              "writes were lost that n2 had acknowledged during \"partition\"");
+    EXPECT_EQ(headline("partition", 0s, 100s, 1), "");
+    EXPECT_EQ(headline("partition", 0s, 1s, 2), "");
+    EXPECT_EQ(headline("kill", 1s, 2s, 2), "");
+}
+
 TEST(Audit, RecoveryRequiresAWrite) {
     for (const double rate : {20, 0}) {
         Plan plan = audited_plan();
