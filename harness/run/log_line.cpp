@@ -28,7 +28,7 @@ nlohmann::json log_record(std::string_view line) {
     if (!line.starts_with('{') || history::nests_deeper(line, nesting_max)) {
         return {};
     }
-    nlohmann::json record = nlohmann::json::parse(line, nullptr, false);
+    const nlohmann::json record = nlohmann::json::parse(line, nullptr, false);
     return record.is_object() ? record : nlohmann::json();
 }
 

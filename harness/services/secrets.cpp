@@ -333,8 +333,7 @@ std::string Secrets::hidden_in(std::string_view text) const {
         return source;
     }
     // In descending order, a secret comes before its own prefixes.
-    for (auto entry = substitutes_.rbegin(); entry != substitutes_.rend(); ++entry) {
-        const auto& [secret, substitute] = *entry;
+    for (const auto& [secret, substitute] : substitutes_) {
         std::size_t at = could_be_ordinary(secret) ? nowhere : source.find(secret);
         for (; at != nowhere; at = source.find(secret, at + substitute.size())) {
             source.replace(at, secret.size(), substitute);

@@ -2,6 +2,7 @@
 // Each gets the same substitute everywhere, so that nodes and clients still agree on it. Pure.
 #pragma once
 
+#include <functional>
 #include <map>
 #include <string>
 #include <string_view>
@@ -31,7 +32,7 @@ class Secrets {
     void add_arguments(const std::vector<std::string>& words);
     [[nodiscard]] bool is_substitute(std::string_view value) const;
 
-    std::map<std::string, std::string, std::less<>> substitutes_;
+    std::map<std::string, std::string, std::greater<>> substitutes_;
     std::size_t count_ = 0;
 };
 

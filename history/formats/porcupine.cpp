@@ -135,7 +135,12 @@ void read_plain_output(const Edn* output, TimedOperation& timed) {
     const std::string said = error == nullptr ? "" : lower_text(error->text);
     const Edn* unknown = json_member(output, "unknown");
     const bool absent = said == "errnokey" && timed.function == "read";
-    if ((unknown != nullptr && unknown->boolean) ||
+    // Beside Unknown, Ok belongs to a cas, and is merely unset for other operations.
+    const Edn* ok = object ? json_member(output, "ok") : output;
+    const bool refused = ok != nullptr && ok->kind == Edn::Kind::boolean && !ok->boolean &&
+                         unknown == nullptr && timed.function != "read" &&
+                         timed.function != "range" && timed.function != "cas";
+    if (refused || (unknown != nullptr && unknown->boolean) ||
         (error != nullptr && (error->kind == Edn::Kind::map || error->boolean)) ||
         (!said.empty() && said != "ok" && !absent)) {
         timed.outcome = Outcome::info;
@@ -144,15 +149,10 @@ void read_plain_output(const Edn* output, TimedOperation& timed) {
     } else if (timed.function == "range") {
         timed.result = without_empty_entries(plain_result(output));
     } else if (timed.function == "cas") {
-        const Edn* ok = object ? json_member(output, "ok") : output;
         if (timed.outcome == Outcome::ok && (ok == nullptr || ok->kind != Edn::Kind::boolean)) {
             throw BadInput{timed.line, "Output", "must say by Ok whether the cas applied"};
         }
         timed.applied = ok != nullptr && ok->boolean;
-    } else if (const Edn* ok = json_member(output, "ok");
-               ok != nullptr && !ok->boolean && unknown == nullptr) {
-        // Beside Unknown, Ok belongs to a cas and is merely unset.
-        timed.outcome = Outcome::info;
     }
     if (const Edn* revision = json_member(output, "revision")) {
         timed.revision = static_cast<std::uint64_t>(std::max<std::int64_t>(0, revision->integer));

@@ -158,6 +158,7 @@ void ServiceStart::ask() {
 
 std::vector<std::string> ServiceStart::remarks() const {
     std::vector<std::string> sentences;
+    sentences.reserve(failing_.size());
     for (const auto& [node, problem] : failing_) {
         sentences.push_back(fmt::format("node.after_start was still failing on {} at the end: {}",
                                         hooks_.places().at(node).name,

@@ -19,6 +19,16 @@ TEST(PorcupineJson, IntervalsAreClosedAndErrorsLeaveTheOutcomeUnknown) {
               "4- 0 write x \"b\" info\n");
 }
 
+TEST(PorcupineJson, OkRefusesAWriteUnlessItBelongsToACas) {
+    const auto outcome = [](const std::string& output) {
+        return operations_of(
+            read(R"({"Input":{"Op":1,"Value":1},"Call":1,"Return":2,"Output":)" + output + "}"));
+    };
+
+    EXPECT_EQ(outcome(R"({"Ok":false})"), "0- 0 write  1 info\n");
+    EXPECT_EQ(outcome(R"({"Ok":false,"Unknown":false})"), "0-1 0 write  1 ok nil\n");
+}
+
 TEST(PorcupineJson, NamesLineAndField) {
     const std::string first = R"({"ClientId":0,"Input":{"Op":0},"Call":1,"Return":2})"
                               "\n";
