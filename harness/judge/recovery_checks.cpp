@@ -8,10 +8,13 @@
 #include "checker/progress.hpp"
 #include "harness/judge/audit_checks.hpp"
 #include "harness/node_names.hpp"
+#include "harness/run/run.hpp"
 #include "harness/run/serving.hpp"
 #include "history/fault_rows.hpp"
 #include "history/notes.hpp"
+#include "history/operation.hpp"
 #include "nemesis/targets.hpp"
+#include "workloads/workload.hpp"
 
 namespace squall::harness {
 namespace {
@@ -75,14 +78,36 @@ Duration excusing_lag(const RunRecord& record) {
     return ample && !checker::is_long_stall(worst, plan.recovery_bound) ? Duration{} : worst;
 }
 
+/// Returns whether a write began and succeeded while the fault kept its targets from running.
+bool wrote_during(const history::FaultRow& fault, std::span<const history::Operation> operations) {
+    return !fault.skipped && (fault.name == "pause" || fault.takes_down()) &&
+           std::ranges::any_of(operations, [&fault](const history::Operation& operation) {
+               return operation.outcome == history::Outcome::ok &&
+                      workloads::is_mutation(operation.function) &&
+                      operation.invoked_at > fault.begin && fault.end &&
+                      operation.completed_at < *fault.end;
+           });
+}
+
 /// A linearizable store may have one fixed primary, as many Maelstrom programs do. It owes a
-/// failover only if it reports leaders, or if the user tests it with faults that stop nodes.
+/// failover only if it reports leaders, or has served without the paused node before.
 bool promises_failover(const RunRecord& record) {
-    return record.leader_changes.has_value() || record.host_elections.has_value() ||
-           std::ranges::any_of(history::fault_rows(record.events),
-                               [](const history::FaultRow& fault) {
-                                   return fault.name == "pause" || fault.takes_down();
-                               });
+    if (record.leader_changes || record.host_elections) {
+        return true;
+    }
+    const std::vector<history::FaultRow> faults = history::fault_rows(record.events);
+    NodeId paused = 0;
+    for (const history::FaultRow& fault : faults) {
+        if (fault.name == failover_fault && !fault.targets.empty()) {
+            paused = fault.targets.front().node;
+        }
+    }
+    const std::vector<history::Operation> operations = history::pair(record.events).operations;
+    // The targets of a kill restart one by one, so only a single target is down until the end.
+    return std::ranges::any_of(faults, [&](const history::FaultRow& fault) {
+        return fault.targets.size() == 1 && fault.targets.front().node == paused &&
+               wrote_during(fault, operations);
+    });
 }
 
 checker::Check observed_convergence(const RunRecord& record, const std::string& excuse) {
@@ -101,8 +126,7 @@ checker::Check observed_convergence(const RunRecord& record, const std::string& 
     if (check.verdict == checker::Verdict::invalid &&
         check.anomaly == checker::Anomaly::nobody_served && !promises_failover(record)) {
         check.verdict = checker::Verdict::unknown;
-        check.reason +=
-            ", but the system may have no elections; --faults pause makes a failover required";
+        check.reason += ", but the system reports no leaders, and so may have one fixed primary";
     }
     for (const history::Event& event : record.events) {
         if (history::begins(event, history::RunPhase::final_reads)) {

@@ -148,20 +148,23 @@ TEST(HealedCluster, FailoverMustSucceedHoweverReplicasAreCompared) {
 
         EXPECT_TRUE(run_passes(correct));
         EXPECT_EQ(run_basis(correct).failed_over, true);
-        EXPECT_TRUE(run_fails(audited_run(traits, observed_plan()), "no node took over"));
+        const Results stuck = audited_run(traits, observed_plan());
+        EXPECT_TRUE(mentions(stuck.reasons, "no node took over"));
+        EXPECT_EQ(stuck.verdict, traits.tells_roles ? RunVerdict::invalid : RunVerdict::unknown);
     }
 }
 
-TEST(HealedCluster, FixedPrimaryWithoutRolesOwesNoFailoverUnlessNodesAreStopped) {
-    Plan plan = observed_plan();
-    plan.faults[0].name = "partition";
-    plan.fault_classes.clear();
+TEST(HealedCluster, SystemWithoutRolesOwesAFailoverIfItServedWithoutThatNodeBefore) {
+    RunRecord record =
+        ModelStore(observed_plan(), {.tells_roles = false, .fails_over = false}).play();
+    EXPECT_EQ(judge(record, {}).verdict, RunVerdict::unknown);
 
-    EXPECT_EQ(
-        audit_check(audited_run({.tells_roles = false, .fails_over = false}, plan), "convergence")
-            .verdict,
-        checker::Verdict::unknown);
-    EXPECT_TRUE(run_fails(audited_run({.fails_over = false}, plan), "no node took over"));
+    for (history::Event& event : record.events) {
+        if (event.fault) {
+            event.fault->targets = {{1, ""}};
+        }
+    }
+    EXPECT_TRUE(run_fails(judge(record, {}), "no node took over"));
 }
 
 TEST(HealedCluster, DamageFromTheFailoverIsDetected) {
