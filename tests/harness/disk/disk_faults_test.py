@@ -116,8 +116,9 @@ class HeldSync(Runs):
         # An interrupted sync may keep its write, or a later write may hide the loss. So the run has room for many
         # faults, and its few keys are read soon after each.
         self.expect(1, self.drawn("responds-before-sync", "power", "--until-violation", "--keys", "2", seconds="40"))
-        # The lost write may be one of the workload or one of the audit.
-        self.assertRegex(self.output, "had lost power|Acknowledged writes were lost")
+        # The lost write may be one of the workload or one of the audit. The headline depends on its neighbours.
+        self.assertRegex(self.output, "INVALID: (linearizable|durability): ")
+        self.assertGreater(self.effect("power")["syncs_interrupted"], 0)
 
     def test_the_correct_twin_is_valid(self):
         self.expect(0, self.drawn("correct", "power"))
