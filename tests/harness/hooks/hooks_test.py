@@ -223,6 +223,8 @@ class Faults(Service):
 class Owners(Service):
     RANGES = ('[client.delete]\nrequest = "DELETE /{key}"\n'
               '[client.range]\nrequest = "GET /{key}/{end}"\nkey = "/0"\nvalue = "/1"\n')
+    # A busy machine completes few operations in the time limit, so a count bounds the run.
+    UNTIL_FOUND = "--until-violation --min-ok 3000"
 
     def test_a_hook_follows_every_start(self):
         self.define(f"[node.after_start]\n{admin('/unseal')}")
@@ -243,25 +245,25 @@ class Owners(Service):
 
     def test_deletes_and_ranges(self):
         for client, habit, faults, word in [(HTTP + self.RANGES, "torn", "none", "Non-atomic range read: "),
-                                            (PROGRAM, "revives", "restart", "skipped old tombstones")]:
+                                            (PROGRAM, "revives", "restart", "skipped a tombstone")]:
             self.define("", client)
             flags = f"--workload key-value --faults {faults}"
             self.expect(0, flags, rate="300")
-            self.expect(1, f"{flags} --set habit={habit}", word, rate="900")
+            self.expect(1, f"{flags} --set habit={habit} {self.UNTIL_FOUND}", word, rate="300")
 
     def test_a_bundle_replays_elsewhere_without_the_password(self):
         self.node = NODE.replace("ports =", 'environment = ["STORE_PASSWORD={pin}"]\nports =')
         client = re.sub(r'(request = "[^"]*)', r"\1?{token}", HTTP + self.RANGES)
         self.define(f"[settings.pin]\nvalue = 'pin-4711'\n[[setup]]\n{admin('/login/{pin}')}capture.token = '/token'\n",
                     client)
-        self.expect(1, "--workload key-value --faults restart --set habit=revives", rate="900")
+        self.expect(1, f"--workload key-value --faults restart --set habit=revives {self.UNTIL_FOUND}", rate="300")
         self.squall(0, "report", self.out, "--bundle", "--out", "b.tar.gz",
                     words=["system/hooked_store.py", "1 password"])
         elsewhere = Path(self.enterContext(tempfile.TemporaryDirectory(prefix="squall-bundle-")))
         subprocess.run(["tar", "-xf", "b.tar.gz", "-C", elsewhere], cwd=self.directory, check=True)
         for file in filter(Path.is_file, elsewhere.rglob("*")):
             self.assertNotIn("pin-4711", file.read_text(), file)
-        self.assertIn("skipped old tombstones", (elsewhere / "squall-bundle/issue.md").read_text())
+        self.assertIn("skipped a tombstone", (elsewhere / "squall-bundle/issue.md").read_text())
         (self.directory / "hooked_store.py").unlink()
         replay = subprocess.run([elsewhere / "squall-bundle/replay"], env=os.environ | {"SQUALL": str(SQUALL)},
                                 capture_output=True, text=True, check=False)
