@@ -119,14 +119,13 @@ TEST_F(BadNodes, FloodOfOutputIsBoundedAndSaid) {
 }
 
 TEST_F(BadNodes, FlippedBitInTheLogIsAFindingWithTheNodesReason) {
-    // The first node that comes back to a log with records behind the flipped bytes finds them. The
-    // segment has its full size from the start, so the zeros do not count. Its name depends on the
-    // number of early elections.
+    // The segment is preallocated, so only non-zero bytes show that records follow the damage. The
+    // damage is longer than a record's padding, which has no checksum. A kill can interrupt the
+    // script, so every start repeats it.
     const std::string script = node_script(R"sh(
         for log in "$TMPDIR/../run/nodes/$2/data"/wal-*; do
-            if [ -e "$log" ] && [ "$(tr -d '\0' <"$log" | wc -c)" -gt 1000 ] &&
-                mkdir "$TMPDIR/flipped"; then
-                printf flip | dd of="$log" bs=1 seek=300 conv=notrunc
+            if [ -e "$log" ] && [ "$(head -c 8192 "$log" | tr -d '\0' | wc -c)" -gt 1000 ]; then
+                printf flipflipflip | dd of="$log" bs=1 seek=300 conv=notrunc
             fi
         done
         exec "$node" "$@")sh");
