@@ -34,6 +34,8 @@ TEST_P(ScriptedShrink, StoresAFailingRunWithOnlyTheNecessaryFault) {
     const Results results = experiment::read_results(out.path() + "/shrunk/results.json", plan);
     EXPECT_EQ(trial_verdict(results, "linearizable"), TrialVerdict::failed);
     EXPECT_EQ(results.shrunk_from.value().before.faults, 8U);
+    EXPECT_TRUE(results.cause.value().sentence.ends_with(" (shrinking could not remove: kill)"))
+        << results.cause->sentence;
 }
 
 TEST_P(ScriptedShrink, AcceptsNoPlanThatFailsInAnotherWay) {

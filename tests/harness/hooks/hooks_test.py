@@ -251,6 +251,12 @@ class Owners(Service):
             self.expect(0, flags, rate="300")
             self.expect(1, f"{flags} --set habit={habit} {self.UNTIL_FOUND}", word, rate="300")
 
+    def test_a_captured_value_reaches_headers_and_client_programs(self):
+        self.node = NODE.replace("ports =", 'environment = ["STORE_PASSWORD=pin"]\nports =')
+        for client in ('[client]\nheaders = ["X-Token: {token}"]\n' + HTTP, PROGRAM):
+            self.define(f"[[setup]]\n{admin('/login/pin')}capture.token = '/token'\n", client)
+            self.expect(0, "--faults none", seconds="1")
+
     def test_a_bundle_replays_elsewhere_without_the_password(self):
         self.node = NODE.replace("ports =", 'environment = ["STORE_PASSWORD={pin}"]\nports =')
         client = re.sub(r'(request = "[^"]*)', r"\1?{token}", HTTP + self.RANGES)
@@ -277,6 +283,8 @@ class Upgrades(Service):
         self.expect(0, f"--faults none --upgrade-from '{PREVIOUS}' --rollback full", "nodes upgraded 3",
                     "nodes rolled back 3", seconds="5")
         self.assertEqual(re.findall(r"format (\d)", self.log(2)), ["1", "2", "1"])
+        system = json.loads((self.out / "results.json").read_text())["system"]
+        self.assertIn("node.json old", system["previous_version"])
 
     def test_an_incompatible_log_format_is_invalid(self):
         self.expect(1, f"--faults none --set habit=incompatible --upgrade-from '{PREVIOUS}'", seconds="3")

@@ -200,6 +200,30 @@ TEST(Audit, LossesNameAFaultOnlyIfTheWritesConnectThem) {
     EXPECT_EQ(headline("kill", 1s, 2s, 2), "");
 }
 
+TEST(Audit, LossesNameOnlyACrashThatDirectlyFollowsThem) {
+    RunRecord record = ModelStore(audited_plan(), {.all_forget = true}).play();
+    const std::vector<std::string> details = audit_check(judge(record, {}), "durability").details;
+    ASSERT_GE(details.size(), 2U);
+    const std::string& last_range = details[details.size() - 2];
+    const Time last_loss = std::chrono::duration_cast<Time>(
+        std::chrono::duration<double>(std::stod(last_range.substr(last_range.rfind(" to ") + 4))));
+    const auto headline = [&record](const char* name, Time begin) {
+        for (history::Event& event : record.events) {
+            if (event.fault) {
+                event.fault->name = event.fault->detail = name;
+                event.time = event.fault->phase == history::FaultPhase::begin ? begin : begin + 1ms;
+            }
+        }
+        return audit_check(judge(record, {}), "durability").headline;
+    };
+
+    EXPECT_EQ(headline("power", last_loss),
+              "acknowledged writes were lost, the last one just before \"power\"");
+    EXPECT_EQ(headline("power", last_loss - 500ms), "");
+    EXPECT_EQ(headline("power", last_loss + 500ms), "");
+    EXPECT_EQ(headline("clock", last_loss), "");
+}
+
 TEST(Audit, RecoveryRequiresAWrite) {
     for (const double rate : {20, 0}) {
         Plan plan = audited_plan();
