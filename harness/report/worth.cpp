@@ -20,8 +20,7 @@ struct Detection {
 std::optional<Detection> detection_of(const Results& results) {
     const bool simulated = results.command == "sim";
     if (results.plan.swarm && results.plan.system == Plan().system && !results.plan_given) {
-        return simulated ? Detection{{SQUALL_RUNS_SIM_SWARM}, 50}
-                         : Detection{{SQUALL_RUNS_REAL_SWARM}, 25};
+        return simulated ? std::optional(Detection{{SQUALL_RUNS_SIM_SWARM}, 50}) : std::nullopt;
     }
     if (results.arguments !=
         std::vector<std::string>{"--seed", std::to_string(results.plan.seed)}) {

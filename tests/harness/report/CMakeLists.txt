@@ -5,7 +5,7 @@ squall_test(
           rule_findings_test.cpp transactions_test.cpp worth_test.cpp
   DEPS squall_harness squall_harness_experiment squall_harness_report nlohmann_json::nlohmann_json)
 target_compile_definitions(campaign_unit_tests PRIVATE GOLDEN_DIRECTORY="${CMAKE_CURRENT_SOURCE_DIR}/golden"
-                                               ${jenkins_schema})
+                                               MEASURED_DATA="${PROJECT_SOURCE_DIR}/docs/data" ${jenkins_schema})
 
 # Every page that a person looks at, in a browser; the pictures stay in the build tree.
 add_test(NAME report.browser

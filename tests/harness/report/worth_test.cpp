@@ -2,7 +2,10 @@
 #include "harness/report/worth.hpp"
 
 #include <algorithm>
+#include <cstdlib>
+#include <fstream>
 
+#include <fmt/format.h>
 #include <gtest/gtest.h>
 
 #include "harness/judge/judge.hpp"
@@ -13,6 +16,28 @@
 namespace squall::harness::report {
 namespace {
 
+/// Reads the table itself, so that measuring it again needs no change here.
+std::string published_swarm_rates() {
+    std::ifstream table(MEASURED_DATA "/zoo-simulated.csv");
+    int bugs = 0;
+    int by_one = 0;
+    int by_fifty = 0;
+    for (std::string row; std::getline(table, row);) {
+        if (!row.starts_with("bug,") && !row.starts_with("canary,")) {
+            const std::string cell = row.substr(row.find(',', row.find(',') + 1) + 1);
+            const long runs = std::strtol(cell.c_str(), nullptr, 10);
+            ++bugs;
+            by_one += runs == 1 ? 1 : 0;
+            by_fifty += runs >= 1 && runs <= 50 ? 1 : 0;
+        }
+    }
+    return fmt::format(
+        "One run of this configuration detected {} of {} injected bugs; 50 runs detected {}.",
+        by_one,
+        bugs,
+        by_fifty);
+}
+
 TEST(Worth, IsThatOfTheProfile) {
     Results results = judge(testing::storm(12, false).record_, {.command = "sim"});
     ASSERT_EQ(results.verdict, RunVerdict::valid);
@@ -20,13 +45,9 @@ TEST(Worth, IsThatOfTheProfile) {
         << worth_words(results);
 
     results.plan.swarm = true;
-    EXPECT_NE(worth_words(results).find(" of 71 injected bugs; 50 runs detected 58."),
-              std::string::npos)
-        << worth_words(results);
+    EXPECT_EQ(worth_words(results), published_swarm_rates());
     results.command = "run";
-    EXPECT_NE(worth_words(results).find("detected 11 of 30 injected bugs; 25 runs detected 23."),
-              std::string::npos)
-        << worth_words(results);
+    EXPECT_NE(worth_words(results).find("was not measured"), std::string::npos);
 
     results.verdict = RunVerdict::invalid;
     EXPECT_EQ(worth_words(results), "");
