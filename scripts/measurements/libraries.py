@@ -38,8 +38,12 @@ class Library:
         source = Path("/usr/share/gocode/src", self.data["library"])
         require(source.is_dir(), f"{source} is missing; install the packages of the host {system}")
         self.root = shutil.copytree(source, scratch() / "library")
-        for words in ("init", "add .", "-c user.name=measure -c user.email=measure@localhost commit -m base"):
-            self.git(words)
+        self.git("init")
+        self.commit()
+
+    def commit(self) -> None:
+        self.git("add .")
+        self.git("-c user.name=measure -c user.email=measure@localhost commit -m base")
 
     def git(self, words: str) -> str:
         return Run("git", *words.split(), cwd=self.root).expect(0).stdout
@@ -62,16 +66,25 @@ class Library:
 
 
 def library_bugs(system: System, *names: str, by: Literal["compare", "search"] = "compare", budget: str = "2m",
-                 seed: int = 1, jobs: int = 2, flags: str = "", data: Path | None = None) -> int:
+                 seed: int = 1, jobs: int = 2, flags: str = "", fixed: str = "", data: Path | None = None) -> int:
     """Whether Squall reports real bugs of etcd's and HashiCorp's raft, and passes harmless patches.
 
     Names select from scripts/measurements/library_bugs/SYSTEM.toml, or from --data; the default is all.
+    The names `harmless` and `tuned` select the harmless patches, and the bugs that were not chosen blind.
     --flags go to squall. A search also stops at the defects of the unpatched library unless they exclude those,
-    as --flags='--set workarounds=true' does for etcd-raft. Results are kept in runs/. A false positive exits with 1.
+    as --flags='--set workarounds=true' does for etcd-raft. --fixed names a fix that both sides get.
+    Results are kept in runs/. A reported harmless patch exits with 1.
     """
     squall, library = Squall(targets="squall-runner"), Library(system, data)
     kinds = {name: kind for kind in ("bug", "harmless") for name in library.patches(kind)}
+    groups = {"harmless": list(library.patches("harmless")),
+              "tuned": [name for name, bug in library.patches("bug").items() if "source" not in bug]}
+    names = tuple(each for name in names for each in groups.get(name) or [name])
     require_among(names, kinds)
+    if fixed:
+        require_among([fixed], library.patches("fix"))
+        library.apply("fix", fixed)
+        library.commit()
     for name in names or kinds:
         library.apply(kinds[name], name)  # A bad edit fails before the first long run.
     reported: dict[str, list[bool]] = {"bug": [], "harmless": []}

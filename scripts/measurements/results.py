@@ -85,6 +85,15 @@ def invalid_runs(text: str) -> str:
     return share([verdict == "INVALID" for verdict in verdicts])
 
 
+def accused(text: str) -> str:
+    return share([verdict == "ACCUSED" for verdict in matches(r"^good-\S+\t(spared|ACCUSED)\t", text)])
+
+
+def library_patches(minutes: int, system: str, names: str, label: str, kind: str) -> Measurement:
+    return Measurement(minutes, f"scripts/measure library-bugs {system} {names}",
+                       {label: quoted(rf"^{kind}: (\d+ of [1-9]\d*) reported")}, codes=(0, 1))
+
+
 def ratio(label: str, clients: int) -> Figure:
     return quoted(rf"^{label} +{clients} +\d+/s +\d+/s +([\d.]+)")
 
@@ -109,6 +118,13 @@ MEASUREMENTS = {
         {"replays of a real search's failure that fail again": replayed}, codes=(0, 1)),
     "unsafe-etcd": Measurement(
         3, "scripts/measure disks unsafe-etcd 201", {"runs that detect etcd's `--unsafe-no-fsync`": invalid_runs}),
+    "etcd-bugs": library_patches(8, "etcd-raft", "tuned", "tuned bugs of etcd's raft, by `compare`", "bug"),
+    "harmless": Measurement(
+        20, "PATCHES='good-*' scripts/measure compare 30s harmless.tsv",
+        {"harmless patches of Squall's Raft": accused}, output="harmless.tsv"),
+    "etcd-harmless": library_patches(10, "etcd-raft", "harmless", "harmless patches of etcd's raft", "harmless"),
+    "hashicorp-harmless": library_patches(
+        11, "hashicorp-raft", "harmless", "harmless patches of hashicorp/raft", "harmless"),
     "clean-sim": Measurement(
         2, "squall sim --search --for 2m --seed 200000000", {"simulated search": none_of(r"^VALID: (\d+) seeds")}),
     "clean-swarm": Measurement(
@@ -119,6 +135,9 @@ MEASUREMENTS = {
     "hosts": Measurement(
         3, "scripts/measure hosts speed",
         {f"simulating {name}": quoted(rf"^{name}: (1/[\d.]+)") for name in ("libraft", "etcd-raft", "raft.py")}),
+    "hashicorp-speed": Measurement(
+        2, "scripts/measure hosts hashicorp-speed 40",
+        {"searching hashicorp-raft, against etcd-raft": quoted(r"^--search: .*, ([\d.]+) of etcd-raft's")}),
     "node-speed": Measurement(3, "scripts/bench-raft", {"`raft-node` with fsync, 32 writers": ratio("write", 32)}),
     "library-speed": Measurement(
         3, "scripts/bench-raft memory",
@@ -132,6 +151,12 @@ def with_row(page: str, label: str, *cells: str) -> str:
     changed, count = re.subn(rf"^\| {re.escape(label)} \|.*", lambda _: line, page, flags=re.MULTILINE)
     require(count == 1, f"{PAGE} needs exactly one row that starts with: {label}")
     return changed
+
+
+def is_published(measurement: Measurement, commit: str) -> bool:
+    """The page also records progress, so that another clone can continue."""
+    rows = [row for row in (ROOT / PAGE).read_text().splitlines() if f"| {commit}, idle" in row]
+    return all(any(row.startswith(f"| {label} |") for row in rows) for label in measurement.figures)
 
 
 def current_commit() -> str:
@@ -194,11 +219,12 @@ def publish(measurement: Measurement, folder: Path) -> None:
 
 
 def results(*names: str, dry_run: bool = False) -> int:
-    """Measures the current commit and writes the tables of docs/results.md; about 90 minutes on two idle cores.
+    """Measures the current commit and writes the tables of docs/results.md; about 140 minutes on two idle cores.
 
-    Without names, it runs every measurement that --dry-run lists. The same command resumes after an interruption; to
-    repeat a finished measurement, delete its directory under runs/measure-results. If one fails, its rows keep their
-    earlier figure and commit, and the exit code is 1. First-try rates are never changed.
+    Without names, it runs every measurement that --dry-run lists, unless the page has it from this commit and an idle
+    machine. The same command resumes after an interruption; to repeat a finished measurement, name it and delete its
+    directory under runs/measure-results. If one fails, its rows keep their earlier figure and commit, and the exit code
+    is 1. First-try rates are never changed.
     """
     require_among(names, MEASUREMENTS)
     chosen = {name: MEASUREMENTS[name] for name in names or MEASUREMENTS}
@@ -211,6 +237,7 @@ def results(*names: str, dry_run: bool = False) -> int:
         return 0
     needs_own_build()
     commit = current_commit()
+    chosen = {name: each for name, each in chosen.items() if names or not is_published(each, commit)}
     store, failed = ROOT / "runs/measure-results" / commit, set()
     for name, measurement in chosen.items():
         if (store / name / "origin").exists():
@@ -226,5 +253,5 @@ def results(*names: str, dry_run: bool = False) -> int:
     for name, measurement in chosen.items():
         if name not in failed:
             publish(measurement, store / name)
-    print("Update the figures that README.md and tests/harness/report/worth_test.cpp quote.")
+    print("Update the figures that README.md quotes.")
     return 1 if failed else 0

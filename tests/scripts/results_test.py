@@ -20,6 +20,12 @@ SAMPLES = {
     "replays": ("| a | 9 of 10 | at most 3 s | run | 4 of 8 |\n| b | not detected | exit 0 |\n| c | 10 of 10 | |\n",
                 ["19 of 20"]),
     "unsafe-etcd": ("etcd seed=1 9s INVALID: durability\netcd seed=2 40s VALID: ok\n\n  1 etcd VALID:\n", ["1 of 2"]),
+    "etcd-bugs": ("bug: 8 of 9 reported\nharmless: 0 of 0 reported\n", ["8 of 9"]),
+    "harmless": ("good-01\tspared\t30s\ngood-02\tACCUSED\t30s\n", ["1 of 2"]),
+    "etcd-harmless": ("bug: 0 of 0 reported\nharmless: 1 of 5 reported\n", ["1 of 5"]),
+    "hashicorp-harmless": ("bug: 0 of 0 reported\nharmless: 0 of 5 reported\n", ["0 of 5"]),
+    "hashicorp-speed": ("--swarm: 9 seconds, 0.70 of etcd-raft's 13\n--search: 5 seconds, 0.40 of etcd-raft's 12\n",
+                        ["0.40"]),
     "clean-sim": (SWEEP, ["0 of 1,200"]),
     "clean-swarm": (SWEEP, ["0 of 1,200"]),
     "clean-search": ("| a | VALID: 40 runs of the search |\n| b | VALID: 1 run of the search |\n", ["0 of 41"]),
@@ -85,6 +91,14 @@ class Bookkeeping(unittest.TestCase):
             self.shell(change)
             self.assertEqual(script.results(), 0)
             self.assertIn(f"| a | {calls} |", self.page.read_text())
+
+    def test_another_clone_repeats_only_named_measurements_and_those_under_load(self):
+        for value, idle, names, shown in ((5, False, [], 5), (6, True, [], 6), (7, True, [], 6), (8, True, ["a"], 8)):
+            self.shell("rm -rf runs")
+            self.define(a=f"echo {value}")
+            with mock.patch.object(script, "is_idle", return_value=idle):
+                self.assertEqual(script.results(*names), 0)
+            self.assertIn(f"| a | {shown} |", self.page.read_text())
 
     def test_uncommitted_code_is_refused(self):
         for command in ("touch scripts/edited-meanwhile; echo 7", "echo 7"):
