@@ -57,6 +57,9 @@ class Scripted final : public Executor {
         done.simulation.record.realised = plan;
         done.results = results_of(script_(plan, runs++));
         done.results.plan = plan;
+        for (const nemesis::PlannedFault& fault : plan.faults) {
+            ++done.results.faults[fault.name].injected;
+        }
         return Trial(std::move(done));
     }
 
