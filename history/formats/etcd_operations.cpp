@@ -15,23 +15,17 @@ namespace {
 
 // Go omits some fields that have their zero value.
 std::string go_string(const Edn* object, const char* name) {
-    const Edn* found = json_member(object, name);
-    if (found != nullptr && found->kind != Edn::Kind::string) {
-        throw BadInput{found->line, name, "not a string"};
-    }
+    const Edn* found = json_scalar(object, name, Edn::Kind::string);
     return found == nullptr ? "" : found->text;
 }
 
 std::int64_t go_integer(const Edn* object, const char* name) {
-    const Edn* found = json_member(object, name);
-    if (found != nullptr && found->kind != Edn::Kind::integer) {
-        throw BadInput{found->line, name, "not a 64-bit integer"};
-    }
+    const Edn* found = json_scalar(object, name, Edn::Kind::integer);
     return found == nullptr ? 0 : found->integer;
 }
 
 bool go_bool(const Edn* object, const char* name) {
-    const Edn* found = json_member(object, name);
+    const Edn* found = json_scalar(object, name, Edn::Kind::boolean);
     return found != nullptr && found->boolean;
 }
 

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <array>
+#include <cassert>
 #include <filesystem>
 #include <initializer_list>
 #include <limits>
@@ -109,10 +110,13 @@ Value plain_result(const Edn* output) {
                                        printable(written))};
         }
     }
-    const Edn* exists = first_member(output, {"exists", "found"});
-    return exists != nullptr && !exists->boolean
-               ? Value()
-               : plain_value(json_member(output, "value"), "Output");
+    for (const char* name : {"exists", "found"}) {
+        const Edn* exists = json_scalar(output, name, Edn::Kind::boolean);
+        if (exists != nullptr && !exists->boolean) {
+            return {};
+        }
+    }
+    return plain_value(json_member(output, "value"), "Output");
 }
 
 /// Writing the empty string counts as a delete, so such entries count as absent.
@@ -128,21 +132,29 @@ Value without_empty_entries(const Value& result) {
     return entries;
 }
 
+/// Zero values mean success. Go encodes most values of type `error` as an empty object.
+bool reports_error(const Edn& error) {
+    if (error.kind == Edn::Kind::string) {
+        return !error.text.empty() && lower_text(error.text) != "ok";
+    }
+    return error.kind == Edn::Kind::map || error.kind == Edn::Kind::other_number || error.boolean ||
+           error.integer != 0 || !error.items.empty();
+}
+
 /// Any error that does not describe the key leaves the outcome unknown.
 void read_plain_output(const Edn* output, TimedOperation& timed) {
     const bool object = output != nullptr && output->kind == Edn::Kind::map;
     const Edn* error = first_member(output, {"err", "error"});
     const std::string said = error == nullptr ? "" : lower_text(error->text);
-    const Edn* unknown = json_member(output, "unknown");
+    const Edn* unknown = json_scalar(output, "unknown", Edn::Kind::boolean);
     const bool absent = said == "errnokey" && timed.function == "read";
     // Beside Unknown, Ok belongs to a cas, and is merely unset for other operations.
-    const Edn* ok = object ? json_member(output, "ok") : output;
+    const Edn* ok = object ? json_scalar(output, "ok", Edn::Kind::boolean) : output;
     const bool refused = ok != nullptr && ok->kind == Edn::Kind::boolean && !ok->boolean &&
                          unknown == nullptr && timed.function != "read" &&
                          timed.function != "range" && timed.function != "cas";
     if (refused || (unknown != nullptr && unknown->boolean) ||
-        (error != nullptr && (error->kind == Edn::Kind::map || error->boolean)) ||
-        (!said.empty() && said != "ok" && !absent)) {
+        (error != nullptr && reports_error(*error) && !absent)) {
         timed.outcome = Outcome::info;
     } else if (timed.function == "read") {
         timed.result = plain_result(output);
@@ -154,7 +166,7 @@ void read_plain_output(const Edn* output, TimedOperation& timed) {
         }
         timed.applied = ok != nullptr && ok->boolean;
     }
-    if (const Edn* revision = json_member(output, "revision")) {
+    if (const Edn* revision = json_scalar(output, "revision", Edn::Kind::integer)) {
         timed.revision = static_cast<std::uint64_t>(std::max<std::int64_t>(0, revision->integer));
     }
 }
@@ -314,6 +326,19 @@ const Edn* json_member(const Edn* object, std::string_view name) {
         }
     }
     return nullptr;
+}
+
+const Edn* json_scalar(const Edn* object, const char* name, Edn::Kind kind) {
+    assert(kind == Edn::Kind::boolean || kind == Edn::Kind::integer || kind == Edn::Kind::string);
+    const Edn* found = json_member(object, name);
+    if (found != nullptr && found->kind != kind) {
+        throw BadInput{found->line,
+                       name,
+                       kind == Edn::Kind::boolean   ? "must be true or false"
+                       : kind == Edn::Kind::integer ? "must be a 64-bit integer without quotes"
+                                                    : "must be a string"};
+    }
+    return found;
 }
 
 bool has_timed_operations(std::string_view beginning) {

@@ -32,6 +32,10 @@ struct TimedOperation {
 /// it is absent or null, or if `object` is null. `name` is in lower case.
 [[nodiscard]] const Edn* json_member(const Edn* object, std::string_view name);
 
+/// Like `json_member`, but throws BadInput unless the member is of this kind: a boolean, an integer
+/// or a string. Any other would read as the zero value, which can change the verdict.
+[[nodiscard]] const Edn* json_scalar(const Edn* object, const char* name, Edn::Kind kind);
+
 [[nodiscard]] bool has_timed_operations(std::string_view beginning);
 
 /// Returns the files `client-*/operations.json` of a report of etcd's robustness tests.

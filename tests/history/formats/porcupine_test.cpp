@@ -29,6 +29,36 @@ TEST(PorcupineJson, OkRefusesAWriteUnlessItBelongsToACas) {
     EXPECT_EQ(outcome(R"({"Ok":false,"Unknown":false})"), "0-1 0 write  1 ok nil\n");
 }
 
+TEST(PorcupineJson, AnErrorOfAnyTypeCountsUnlessItIsTheZeroValue) {
+    const auto outcome = [](const std::string& error) {
+        return operations_of(read(
+            R"({"Input":{"Op":1,"Value":1},"Call":1,"Return":2,"Output":{"Err":)" + error + "}}"));
+    };
+
+    for (const char* none : {"null", "false", "0", "[]", R"("")", R"("OK")"}) {
+        EXPECT_EQ(outcome(none), "0-1 0 write  1 ok nil\n") << none;
+    }
+    for (const char* error : {"true", "2", "{}", R"(["lost"])", R"("ErrNoKey")"}) {
+        EXPECT_EQ(outcome(error), "0- 0 write  1 info\n") << error;
+    }
+}
+
+TEST(PorcupineJson, FieldsOfAnotherTypeAreRefused) {
+    const auto problem = [](const std::string& input, const std::string& field) {
+        return operations_of(
+            read(R"({"Call":1,"Return":2,"Input":)" + input + R"(,"Output":{")" + field + "}}"));
+    };
+
+    for (const std::string name : {"ok", "unknown", "exists", "found"}) {
+        EXPECT_EQ(problem(R"({"Op":0})", name + R"(":1)"),
+                  "h:1: " + name + ": must be true or false");
+    }
+    EXPECT_EQ(problem(R"({"Op":0})", R"(Revision":"5")"),
+              "h:1: revision: must be a 64-bit integer without quotes");
+    EXPECT_EQ(problem(R"({"Type":"range","Range":{}})", R"(Persisted":"true")"),
+              "h:1: persisted: must be true or false");
+}
+
 TEST(PorcupineJson, NamesLineAndField) {
     const std::string first = R"({"ClientId":0,"Input":{"Op":0},"Call":1,"Return":2})"
                               "\n";
