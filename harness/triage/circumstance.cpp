@@ -48,8 +48,27 @@ bool was_missed(const Operation& mutation,
            !shows(answer, mutation);
 }
 
+/// Returns the response that the report marks as impossible, if the check names one. A slow
+/// response can be wrong although the counterexample has operations that began later.
+const Operation* blocked_response(const checker::Check& violation,
+                                  std::span<const Operation> operations) {
+    const Operation* last = nullptr;
+    for (const Operation& operation : operations) {
+        if (violation.linearization && operation.outcome == history::Outcome::ok &&
+            std::ranges::count(violation.linearization->blocked,
+                               operation.invoked,
+                               &checker::Blocked::operation) > 0 &&
+            std::ranges::count(violation.evidence, operation.completed) > 0 &&
+            (last == nullptr || operation.completed > last->completed)) {
+            last = &operation;
+        }
+    }
+    return last;
+}
+
 Wrong wrong_of(const checker::Check& violation, std::span<const Operation> operations) {
     Wrong wrong;
+    const Operation* blocked = blocked_response(violation, operations);
     const std::set<std::uint64_t> blamed(violation.evidence.begin(), violation.evidence.end());
     for (const Operation& operation : operations) {
         if (!blamed.contains(operation.invoked) || operation.outcome != history::Outcome::ok) {
@@ -59,6 +78,9 @@ Wrong wrong_of(const checker::Check& violation, std::span<const Operation> opera
             wrong.before = std::move(wrong.answer);
         }
         wrong.answer = operation;
+        if (&operation == blocked) {
+            break;
+        }
     }
     if (wrong.before && wrong.answer && !was_missed(*wrong.before, *wrong.answer, violation)) {
         wrong.before.reset();

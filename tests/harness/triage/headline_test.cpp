@@ -111,6 +111,20 @@ TEST(Headline, OfAStaleReadWithPositionsSpeaksOfNoOtherRequest) {
     EXPECT_EQ(signature(evidence_of(results, events, leaders)), "linearizable: stale read");
 }
 
+TEST(Headline, NamesTheNodeOfTheImpossibleResponseAndNotOfTheLastRequest) {
+    std::vector<history::Event> events;
+    add_success(events, 1, "write", std::int64_t{1}, 0);
+    add_success(events, 3, "read", std::int64_t{2}, 0);
+    add_success(events, 2, "read", std::int64_t{1}, 0);
+    Results results = failed({violated("linearizable", Anomaly::unexplained)});
+    results.checks[0].evidence = {0, 1, 2, 3, 4, 5};
+    results.checks[0].linearization.emplace().blocked.push_back({2, "returned 2"});
+
+    EXPECT_EQ(
+        derived(results, events, {}),
+        "No order explains the history: the response of n3 for key k contradicts other operations");
+}
+
 TEST(Headline, OfAWriteAtAnEarlierPositionIsNoStaleRead) {
     std::vector<history::Event> events;
     add_success(events, 1, "write", std::int64_t{1}, 2);
