@@ -48,6 +48,7 @@ void TraceTeller::on(const checker::TraceInit& init) {
     known.durable = init.last_index;
     known.commit = init.snapshot_index;
     known.role = "follower";
+    known.role_term = init.term;
 }
 
 void TraceTeller::restarted(const checker::TraceInit& init) {
@@ -103,6 +104,16 @@ void TraceTeller::on(const checker::TraceHardState& state) {
     const bool news = state.vote != 0 && (state.term != known.term || state.vote != known.vote);
     const bool changed_mind =
         state.term == known.term && known.vote != 0 && state.vote != known.vote;
+    if (state.term < known.term) {
+        add(Weight::decisive,
+            "vote",
+            fmt::format("n{} stores term {}, although it had stored term {}",
+                        record_->node,
+                        state.term,
+                        known.term),
+            fmt::format("back to t{}", state.term))
+            .term = state.term;
+    }
     known.term = state.term;
     known.vote = state.vote;
     if (!news) {
@@ -127,6 +138,8 @@ void TraceTeller::on(const checker::TraceHardState& state) {
 
 void TraceTeller::on(const checker::TraceRole& role) {
     const std::string before = std::exchange(known_->role, role.role);
+    // Some Rafts become candidates before they begin the election's term.
+    const bool same_term = std::exchange(known_->role_term, role.term) == role.term;
     const NodeId node = record_->node;
     if (role.role == "leader" && before != "leader") {
         elected(role);
@@ -143,7 +156,7 @@ void TraceTeller::on(const checker::TraceRole& role) {
                     : fmt::format("n{}, leader of term {}, steps down", node, led),
                 "steps down");
         down.term = role.term;
-    } else if (role.role == "candidate") {
+    } else if (role.role == "candidate" && !same_term) {
         const bool wins = past_.won(node, role.term);
         Happening& stands = add(wins ? Weight::detail : Weight::ordinary,
                                 "election",

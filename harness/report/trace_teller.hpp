@@ -36,6 +36,7 @@ class TraceTeller {
         std::uint64_t commit = 0;
         std::optional<checker::TraceConfiguration> configuration;  ///< The last that was told.
         std::string role = "follower";
+        std::uint64_t role_term = 0;
         std::uint64_t led = 0;  ///< The term that it leads; 0: none.
     };
 

@@ -52,6 +52,20 @@ TEST(Story, TellsOfTheVoteThatWasForgotten) {
     EXPECT_EQ(story.lines.back().text, "election-safety: n1 and n3 both led term 1");
 }
 
+TEST(Story, ShowsADecreasingTermAndNoElectionInTheOldTerm) {
+    Told told;
+    told.trace(1, 1, checker::TraceRole{"follower", 2, 0});
+    told.trace(1, 2, checker::TraceRole{"candidate", 2, 0});
+    told.trace(1, 3, checker::TraceRole{"candidate", 3, 0});
+    told.votes(1, 4, 4, 0).votes(1, 5, 3, 0);
+    told.operation("read", 1, 30, 40, {}).violates("x", "something");
+
+    EXPECT_TRUE(all_of(told.story())
+                    .starts_with("n1 stands for election in term 3 and does not win\n"
+                                 "n1 stores term 3, although it had stored term 4\n"))
+        << all_of(told.story());
+}
+
 TEST(Story, ListsObservedLeadersUnlessTracesHaveTheElections) {
     Told told;
     told.event(history::EventType::note, 10).text = "leader observed: n1";
