@@ -38,6 +38,9 @@ void print_faults_left(const Plan& plan) {
                   std::chrono::duration<double>(fault.at).count(),
                   std::chrono::duration<double>(fault.at + fault.duration).count());
     }
+    if (plan.faults.size() > shown_max) {
+        print_out("              ... {} more in plan.json\n", plan.faults.size() - shown_max);
+    }
 }
 
 }  // namespace
