@@ -39,6 +39,8 @@ class HashicorpRaft(Case):
         self.squall(1, f"{SMALL} --faults partition,pause --seeds 300 --set fast_path=true")
 
         self.assertIn("durable-hard-state", self.checks("invalid"))
+        self.assertIn("although it had stored term", self.read("report.md"))
+        self.assertRegex(self.read("report.md"), r"\): \[(WARN|ERROR)\]")
         self.squall(0, "sim --plan runs/latest/plan.json --set fast_path=false")
 
     def test_verify_leader_counts_old_responses(self) -> None:

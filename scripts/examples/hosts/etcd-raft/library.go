@@ -83,5 +83,4 @@ func snapshotOf(m *pb.Message) *pb.Snapshot {
 // quietLogger saves the time to format routine messages.
 type quietLogger struct{ raft.Logger }
 
-func (quietLogger) Infof(string, ...any)    {}
-func (quietLogger) Warningf(string, ...any) {}
+func (quietLogger) Infof(string, ...any) {}

@@ -43,11 +43,14 @@ type instance struct {
 }
 
 func startNode(env *sim.Node) sim.Handler {
-	n := &node{Node: env, logger: hclog.NewNullLogger(), tracer: squallhost.NewTracer(env.Env)}
+	n := &node{Node: env, tracer: squallhost.NewTracer(env.Env)}
 	n.settings = readSettings(env.Start.Settings)
+	// Reports quote the warnings, with Squall's own times.
+	logging := hclog.LoggerOptions{Output: os.Stderr, Level: hclog.Warn, TimeFormat: " "}
 	if n.settings.Verbose {
-		n.logger = hclog.New(&hclog.LoggerOptions{Name: n.Name, Output: os.Stderr, Level: hclog.Debug})
+		logging = hclog.LoggerOptions{Name: n.Name, Output: os.Stderr, Level: hclog.Debug}
 	}
+	n.logger = hclog.New(&logging)
 	n.openStores()
 	n.snapshots = openSnapshots(n)
 	n.traceInit()

@@ -65,7 +65,7 @@ type settings struct {
 	FixSecondShutdown bool `json:"fix_second_shutdown" values:"[true]"` // See restart.
 
 	StrictReads bool `json:"strict_reads" values:"[false]"` // `read-quorum` applies to VerifyLeader.
-	Verbose     bool `json:"verbose" values:"[false]"`      // The library logs to stderr.
+	Verbose     bool `json:"verbose" values:"[false]"`      // The library also logs routine events.
 }
 
 func declareSettings(hello *squallhost.Hello) {
