@@ -135,13 +135,10 @@ bool clear(const MetricDifference& each, double alpha) {
 }
 
 std::vector<std::string> details_of(const KeptFailure& failure, std::size_t most) {
-    std::vector<std::string> details;
-    for (const std::string& detail : failure.details) {
-        if (detail != failure.reason && details.size() < most) {
-            details.push_back(detail);
-        }
-    }
-    return details;
+    return report::evidence_lines(
+        {.name = failure.check, .reason = failure.reason, .details = failure.details},
+        most,
+        "compare.json");
 }
 
 std::string shrinking_words(const KeptFailure& failure) {

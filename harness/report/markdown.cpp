@@ -39,15 +39,15 @@ void append(std::string& out, const std::string& part) {
     }
 }
 
-std::string first_lines(std::span<const std::string> lines) {
+std::string first_lines(std::span<const std::string> lines,
+                        std::size_t most = markdown_detail_lines_max) {
     std::string text;
-    for (std::size_t i = 0; i < std::min(lines.size(), markdown_detail_lines_max); ++i) {
+    for (std::size_t i = 0; i < std::min(lines.size(), most); ++i) {
         text += i == 0 ? "" : "\n";
         text += shortened(lines[i], markdown_text_max);
     }
-    if (lines.size() > markdown_detail_lines_max) {
-        text += fmt::format("\n... {} more lines in results.json",
-                            lines.size() - markdown_detail_lines_max);
+    if (lines.size() > most) {
+        text += fmt::format("\n... {} more lines in results.json", lines.size() - most);
     }
     return text;
 }
@@ -67,8 +67,9 @@ std::string finding(const checker::Check& check, bool titled) {
     if (const std::string_view meaning = meaning_of(check); !meaning.empty()) {
         out += fmt::format("*Requirement:* {}\n\n", meaning);
     }
-    if (const auto details = further_details(check); !details.empty()) {
-        out += code_block(first_lines(details));
+    if (const auto details = evidence_lines(check, markdown_detail_lines_max, "results.json");
+        !details.empty()) {
+        out += code_block(first_lines(details, details.size()));
     }
     if (!check.evidence.empty()) {
         const auto shown = std::min(check.evidence.size(), evidence_max);

@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <iterator>
-#include <sstream>
 #include <vector>
 
 #include <fmt/format.h>
@@ -33,28 +32,11 @@ void add_rows(std::string_view label, const std::vector<std::string>& lines, std
 }
 
 std::string detail_lines(const checker::Check& check, std::size_t most) {
-    std::vector<std::string> lines;
-    std::size_t first_log_end = 0;
-    for (std::size_t index = 0; const std::string& detail : further_details(check)) {
-        std::istringstream text(detail);
-        for (std::string line; std::getline(text, line);) {
-            lines.push_back(std::move(line));
-        }
-        first_log_end = index++ == 1 ? lines.size() : first_log_end;
-    }
-    const std::size_t count = lines.size();
-    // A crash has the exit and then the log of each node, whose last lines matter most.
-    if (check.name == "no-crash" && first_log_end > most) {
-        const auto skipped = static_cast<std::ptrdiff_t>(first_log_end - most);
-        lines.erase(lines.begin() + 1, lines.begin() + 1 + skipped);
-    }
     std::string out;
-    for (std::size_t i = 0; i < std::min(count, most); ++i) {
-        out += fmt::format("      {}\n", lines[i]);
+    for (const std::string& line : evidence_lines(check, most, "the report")) {
+        out += fmt::format("      {}\n", line);
     }
-    return count <= most ? out
-                         : out + fmt::format("      ... {} in the report\n",
-                                             counted(count - most, "more line"));
+    return out;
 }
 
 /// Returns the evidence of the first finding, and a line for each of the next ones.

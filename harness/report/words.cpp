@@ -1,6 +1,7 @@
 #include "harness/report/words.hpp"
 
 #include <algorithm>
+#include <cassert>
 #include <cmath>
 #include <sstream>
 
@@ -273,6 +274,32 @@ std::string violation_words(const std::string& check) {
 std::span<const std::string> further_details(const checker::Check& check) {
     const std::span<const std::string> all = check.details;
     return !all.empty() && all.front() == check.reason ? all.subspan(1) : all;
+}
+
+std::vector<std::string> evidence_lines(const checker::Check& check,
+                                        std::size_t most,
+                                        const char* rest) {
+    assert(most > 0);
+    std::vector<std::string> lines;
+    std::size_t first_log_end = 0;
+    for (std::size_t index = 0; const std::string& detail : further_details(check)) {
+        std::istringstream text(detail);
+        for (std::string line; std::getline(text, line);) {
+            lines.push_back(std::move(line));
+        }
+        first_log_end = index++ == 1 ? lines.size() : first_log_end;
+    }
+    const std::size_t count = lines.size();
+    // A crash has the exit and then the log of each node, whose last lines matter most.
+    if (check.name == "no-crash" && first_log_end > most) {
+        const auto skipped = static_cast<std::ptrdiff_t>(first_log_end - most);
+        lines.erase(lines.begin() + 1, lines.begin() + 1 + skipped);
+    }
+    if (count > most) {
+        lines.resize(most);
+        lines.push_back(fmt::format("... {} in {}", counted(count - most, "more line"), rest));
+    }
+    return lines;
 }
 
 std::string effect_words(const std::string& name, std::int64_t amount) {

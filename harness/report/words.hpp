@@ -90,6 +90,12 @@ using history::counted;
 /// What a check says beyond its reason: a first line that is the reason again is left out.
 [[nodiscard]] std::span<const std::string> further_details(const checker::Check& check);
 
+/// Returns at most `most` single lines of these details, and a reference to `rest` if there are
+/// more.
+[[nodiscard]] std::vector<std::string> evidence_lines(const checker::Check& check,
+                                                      std::size_t most,
+                                                      const char* rest);
+
 /// A measured effect: ("down_ms", 16371) is "down 16.4 s", ("messages_cut", 12) "messages cut 12".
 [[nodiscard]] std::string effect_words(const std::string& name, std::int64_t amount);
 

@@ -154,6 +154,22 @@ TEST(Comparison, SaysHowOftenAShrunkPlanFailsOnProcesses) {
     EXPECT_EQ(json["failures"][0]["reproduced"]["base_runs"], 5);
 }
 
+TEST(Comparison, ShowsTheEndOfACrashedNodesLog) {
+    Comparison comparison = convicted();
+    std::string log = "first start\n";
+    for (int i = 0; i < 200; ++i) {
+        log += "a routine message\n";
+    }
+    comparison.failures.front().check = "no-crash";
+    comparison.failures.front().details = {"n3: exit code 1", log + "fatal: no log"};
+
+    for (const std::string& text : {to_text(comparison, "out"), to_markdown(comparison)}) {
+        EXPECT_THAT(text, HasSubstr("n3: exit code 1\n"));
+        EXPECT_THAT(text, HasSubstr("fatal: no log\n"));
+        EXPECT_EQ(text.find("first start"), std::string::npos);
+    }
+}
+
 TEST(Comparison, SaysWhyAFailureIsNotShrunk) {
     Comparison comparison = convicted();
     comparison.failures.front().shrunk = "";
