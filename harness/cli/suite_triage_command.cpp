@@ -16,6 +16,7 @@
 #include "harness/cli/plan_flags.hpp"
 #include "harness/remark.hpp"
 #include "harness/suite/work/failure.hpp"
+#include "harness/triage/group_names.hpp"
 
 namespace squall::harness::cli {
 namespace {
@@ -30,11 +31,13 @@ struct TriageOptions {
 std::vector<std::string> signatures_of(const std::vector<std::string>& directories,
                                        const std::vector<std::string>& ignored) {
     std::vector<std::string> signatures(directories.size());
-    campaign::sweep({.count = directories.size(), .threads = std::thread::hardware_concurrency()},
-                    [&](std::uint64_t i) {
-                        signatures[i] = suite::work::failure_of(directories[i], ignored).signature;
-                        return [] { return true; };
-                    });
+    campaign::sweep(
+        {.count = directories.size(), .threads = std::thread::hardware_concurrency()},
+        [&](std::uint64_t i) {
+            signatures[i] =
+                triage::names_of(suite::work::failure_of(directories[i], ignored)).today;
+            return [] { return true; };
+        });
     return signatures;
 }
 

@@ -183,7 +183,7 @@ std::string quarantine_of(const std::vector<Quarantine>& quarantine,
     for (const Quarantine& entry : quarantine) {
         if (applies_to(entry, cell, today) && matches(entry.check, failure.check) &&
             (matches(entry.signature, names.today) || matches(entry.signature, names.former) ||
-             matches(entry.signature, group) ||
+             matches(entry.signature, group) || matches(entry.signature, failure.signature) ||
              triage::tells_of(entry.signature, failure.check, names.today))) {
             return entry.reason;
         }

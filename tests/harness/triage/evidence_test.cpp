@@ -242,6 +242,23 @@ TEST(Evidence, AWholeRunShowsThatAnybodyServes) {
     EXPECT_EQ(with_whole_run(shrunk, shrunk), shrunk);
 }
 
+TEST(GroupDates, ALogLineNamesTheSameGroupOnAnotherDay) {
+    const auto name = [](const std::string& line) {
+        return names_of({.signature = "no-crash: " + shape_of(line)}).today;
+    };
+    for (const auto& [first, second] : std::vector<std::pair<std::string, std::string>>{
+             {"2026-12-31 07:38:09.175458", "2027-01-01 23:00:01.000001"},
+             {R"({"ts":"2026-12-31T07:38:09.175Z",)", R"({"ts":"2027-01-01T23:00:01.002Z",)"},
+             {"2026-12-31T07:38:09.175-0700", "2027-06-01T23:00:01.002-0600"},
+             {"F1231 07:38:09.175458", "F0101 23:00:01.000001"},
+             {"7:M 31 Dec 2026 07:38:09.175", "9:M 01 Jan 2027 23:00:01.002"},
+             {"Thu Dec 31 07:38:09 2026", "Fri Jan  1 23:00:01 2027"}}) {
+        EXPECT_EQ(name(first + " no log"), name(second + " no log"));
+        EXPECT_TRUE(name(first + " no log").ends_with(" no log"));
+    }
+    EXPECT_EQ(name("May not be E1231 at main.rs:3:5"), "no-crash: May not be E1231 at main.rs:_:_");
+}
+
 TEST(Shape, NamesAndNumbersVary) {
     EXPECT_EQ(shape_of("key k50: read op #20172 by c49 returned nil"),
               "key _: read op #_ by _ returned nil");
