@@ -284,7 +284,8 @@ class Upgrades(Service):
                     "nodes rolled back 3", seconds="5")
         self.assertEqual(re.findall(r"format (\d)", self.log(2)), ["1", "2", "1"])
         system = json.loads((self.out / "results.json").read_text())["system"]
-        self.assertIn("node.json old", system["previous_version"])
+        self.assertRegex(system["previous_version"], r", hash [0-9a-f]{16}$")
+        self.assertIn(system["previous_version"], (self.out / "report.md").read_text())
 
     def test_an_incompatible_log_format_is_invalid(self):
         self.expect(1, f"--faults none --set habit=incompatible --upgrade-from '{PREVIOUS}'", seconds="3")
