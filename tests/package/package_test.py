@@ -162,10 +162,10 @@ class Installed(Case):
         self.assertEqual(run(build / "typed_accounts"), "42\n")
 
     def check_versions(self, prefix):
-        for version in ("0.1", "0.1.0", "0.2"):
+        for version in ("0.1", "0.1.0", "0.2", "0.3"):
             self.configure_project(prefix, f"find_package(squall {version} REQUIRED)")
-        for version in ("0.3", "1.0"):
-            with self.assertRaisesRegex(AssertionError, r"squallConfig.cmake, version: 0\.2\.0"):
+        for version in ("0.4", "1.0"):
+            with self.assertRaisesRegex(AssertionError, r"squallConfig.cmake, version: 0\.3\.0"):
                 self.configure_project(prefix, f"find_package(squall {version} REQUIRED)")
 
     def check_programs_of_users(self, programs):
