@@ -342,7 +342,8 @@ Circumstance circumstance_of(const checker::Check& violation,
                                                                            : "write was missing",
                         words_of_nodes(killed, names),
                         how),
-            lost};
+            lost,
+            may_be_lost};
     }
     std::string words;
     if (violation.anomaly == checker::Anomaly::stale_read && !lost && service.any_node_writes()) {

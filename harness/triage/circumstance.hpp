@@ -19,6 +19,8 @@ struct Circumstance {
     std::string words;
     /// What had been acknowledged is gone for good, not only unknown to the node that answered.
     bool lost = false;
+    /// The write was missing after an outage, and no later operation shows whether it survived.
+    bool may_be_lost = false;
 };
 
 /// `violation`: of the clients' operations.

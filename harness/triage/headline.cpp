@@ -259,13 +259,18 @@ std::optional<Headline> headline_of(const Results& results,
     }
     const NodeNames names(results.plan);
     std::string cause = cause_of(results, events, evidence, names);
+    std::string harm = harm_of(results, events, evidence);
     bool lost = false;
     if (const Check* seen = seen_by_clients(results); seen != nullptr) {
         Circumstance circumstance = circumstance_of(*seen, events, results.plan.timing, names);
-        cause = cause.empty() ? std::move(circumstance.words) : cause;
         lost = circumstance.lost;
+        if (lost) {
+            harm = "Lost write";
+        } else if (circumstance.may_be_lost && cause.empty() && harm == "Stale read") {
+            harm = "Stale read or lost write";
+        }
+        cause = cause.empty() ? std::move(circumstance.words) : cause;
     }
-    const std::string harm = lost ? "Lost write" : harm_of(results, events, evidence);
     if (harm == "No progress" && !cause.empty()) {
         cause += leaders_refusal(results, names);
     }

@@ -288,6 +288,16 @@ TEST_F(Outside, WhoWasKilledMeanwhileIsTheNearestToACause) {
               "Lost write: an acknowledged write was missing after n1 and n3 had been killed");
 }
 
+TEST_F(Outside, AHistoryThatEndsAtTheWrongReadDoesNotRuleOutALoss) {
+    operation("write", 1, seconds(1));
+    fault("kill", {1, 3}, seconds(2), seconds(3));
+    operation("read", 2, seconds(9));
+
+    EXPECT_EQ(told(Anomaly::stale_read),
+              "Stale read or lost write: an acknowledged write was missing after n1 and n3 had "
+              "been killed");
+}
+
 TEST_F(Outside, OutagesOfDifferentKindsShareNoName) {
     operation("write", 1, seconds(1));
     fault("kill", {1}, seconds(2), seconds(3));
