@@ -199,7 +199,7 @@ std::optional<ShrunkRun> ZooInspector::shrink_trial(const campaign::Trial& trial
         }
     }
     const std::size_t operations = run->observed.operations.size();
-    const shrink::Size before = shrink::size_of(run->observed.plan, operations);
+    const shrink::Size before = run->size;
     const shrink::Size after = shrink::size_of(shrunk.plan, shrunk.operations.value_or(operations));
     return ShrunkRun{.faults_before = before.faults,
                      .operations_before = before.operations,

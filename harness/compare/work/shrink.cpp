@@ -133,7 +133,7 @@ void shrink_failure(CompareSession& session,
     failure.shrunk = fmt::format(
         "{} (from {})",
         shrink::to_text(shrink::size_of(shrunk.plan, shrunk.operations.value_or(operations))),
-        shrink::to_text(shrink::size_of(failed->observed.plan, operations)));
+        shrink::to_text(failed->size));
     failure.directory += "/shrunk";
     failure.reproduced = {.failed = shrunk.confirmed.failed, .runs = shrunk.confirmed.runs};
     run_on_base(session, sides.base, results, directory + "/shrunk-on-base", failure);

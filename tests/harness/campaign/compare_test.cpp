@@ -1,5 +1,6 @@
 // A comparison with scripted sides: pairs, confirmation, verdict and shrinking.
 #include <filesystem>
+#include <fstream>
 
 #include <gtest/gtest.h>
 
@@ -8,6 +9,7 @@
 #include "harness/compare/work/real_plans.hpp"
 #include "harness/compare/work/sampled_sides.hpp"
 #include "harness/compare/work/shrink.hpp"
+#include "harness/experiment/read_files.hpp"
 #include "harness/os/files.hpp"
 #include "harness/services/description.hpp"
 #include "harness/services/settings.hpp"
@@ -245,6 +247,20 @@ TEST_F(ScriptedCompare, DetectsAFailureThatRepeatsAndShrinksIt) {
     EXPECT_EQ(failure.reproduced->base_failed, 0U);
     EXPECT_TRUE(
         std::filesystem::exists(out.path() + "/" + failure.directory + "-on-base/results.json"));
+}
+
+TEST_F(ScriptedCompare, TheSizeBeforeShrinkingCountsOnlyTheFaultsThatRan) {
+    ASSERT_EQ(verdict_after(1, correct, broken), compare::Verdict::introduces_failures);
+    compare::KeptFailure& failure = session.found.failures.at(0);
+    const std::string path = out.path() + "/" + failure.directory + "/realised.json";
+    Plan realised = experiment::read_plan(path);
+    ASSERT_GT(realised.faults.size(), 4U);
+    realised.faults.resize(4);
+    std::ofstream(path) << to_json(realised);
+
+    compare::work::shrink_failure(session, {correct, broken}, failure, std::chrono::hours(1));
+
+    EXPECT_NE(failure.shrunk.find("(from 4 faults"), std::string::npos) << failure.shrunk;
 }
 
 TEST_F(ScriptedCompare, DoesNotBlameThePatchForAFailureThatTheBaseHasToo) {
