@@ -120,7 +120,7 @@ MEASUREMENTS = {
         3, "scripts/measure disks unsafe-etcd 201", {"runs that detect etcd's `--unsafe-no-fsync`": invalid_runs}),
     "etcd-bugs": library_patches(8, "etcd-raft", "tuned", "tuned bugs of etcd's raft, by `compare`", "bug"),
     "harmless": Measurement(
-        20, "PATCHES='good-*' scripts/measure compare 30s harmless.tsv",
+        20, "PATCHES='good-??' scripts/measure compare 30s harmless.tsv",
         {"harmless patches of Squall's Raft": accused}, output="harmless.tsv"),
     "etcd-harmless": library_patches(10, "etcd-raft", "harmless", "harmless patches of etcd's raft", "harmless"),
     "hashicorp-harmless": library_patches(
