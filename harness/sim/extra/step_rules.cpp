@@ -44,13 +44,17 @@ void StepRules::observe(const ObservedStep& step,
                         const ObservedCluster& cluster,
                         const SelfReport& report) {
     findings_.seen();
-    raft::Index& term_start = term_starts_[step.config.id];
+    raft::LogId& term_start = term_starts_[step.config.id];
     for (const raft::Persist& write : step.writes) {
         for (const raft::Entry& entry : write.append) {
-            term_start = entry.kind == raft::EntryKind::noop ? entry.index : term_start;
+            // A leader may append further no-ops, for example after a rejected snapshot.
+            const bool further = entry.term == term_start.term && entry.index > term_start.index;
+            if (entry.kind == raft::EntryKind::noop && !further) {
+                term_start = {entry.term, entry.index};
+            }
         }
     }
-    judge_status(step, node, report.status, term_start, findings_);
+    judge_status(step, node, report.status, term_start.index, findings_);
     judge_compaction(step, node, report.status.base);
     responses_.observe(step, node, findings_);
     leaders_.observe(step, node, cluster, report.peers, findings_);

@@ -47,7 +47,7 @@ class StepRules {
     MemberRules members_;
     SessionRules sessions_;
     bool compaction_lags_ = false;
-    std::map<raft::NodeId, raft::Index> term_starts_;  ///< A leader's first index of its term.
+    std::map<raft::NodeId, raft::LogId> term_starts_;  ///< A leader's first entry of its term.
 };
 
 }  // namespace squall::harness::sim

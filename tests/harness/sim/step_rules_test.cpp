@@ -271,6 +271,17 @@ TEST(StepRules, TheStatusAgreesWithTheWrites) {
     });
 }
 
+TEST(StepRules, OnlyTheFirstNoOpOfATermKeepsTheConfigurationPending) {
+    expect_rule("status-configuration", [](ScriptedCluster& cluster, bool broken) {
+        const raft::Term term = broken ? 2 : 1;
+        cluster.at(1).commits(1).step();
+        if (broken) {
+            cluster.becomes(raft::Role::leader, term, 1);
+        }
+        cluster.appends({term, 2, raft::EntryKind::noop, {}}).step();
+    });
+}
+
 TEST(StepRules, ASessionExecutesEachRequestOnceUntilItHasBeenIdle) {
     const auto execute =
         [](ScriptedCluster& cluster, raft::Index index, raft::SessionEffect request, bool effect) {
