@@ -8,4 +8,5 @@ foreach(case IN ITEMS Steps Broken Faults Owners Upgrades Security Users Patches
                                       $<TARGET_FILE:squall> ${case})
   set_tests_properties(hooks.${case} PROPERTIES LABELS process TIMEOUT 600 COST 50 SKIP_RETURN_CODE 77)
 endforeach()
-set_tests_properties(hooks.Patches PROPERTIES PROCESSORS 2)
+# These start an interpreter for most hooks, so together they would starve their own nodes.
+set_tests_properties(hooks.Steps hooks.Faults hooks.Owners hooks.Patches PROPERTIES PROCESSORS 2)

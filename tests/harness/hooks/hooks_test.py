@@ -16,6 +16,8 @@ HERE = Path(__file__).resolve().parent
 ROOT = HERE.parents[2]
 SQUALL = Path(sys.argv.pop(1)).resolve()
 SKIPPED = 77
+# In place of an exit code: a missed time bound, which is invalid unless Squall measured a stall of the machine.
+LATE = "late"
 STORE = '"python3", "-BS", "{folder}/hooked_store.py"'
 NODE = """
 [system]
@@ -75,6 +77,9 @@ class Service(unittest.TestCase):
                               env=os.environ | {"SQUALL_COMPARE_CACHE": f"{self.directory}/.cache"},
                               stdout=subprocess.PIPE, stderr=subprocess.STDOUT)
         self.output = done.stdout
+        if code == LATE:
+            excused = "INVALID" not in done.stdout and ", but the machine stalled" in done.stdout
+            code = 2 if excused else 1
         self.assertEqual(done.returncode, code, done.stdout)
         for word in words:
             self.assertIn(word, done.stdout)
@@ -101,8 +106,8 @@ class Steps(Service):
     def test_commands(self):
         self.define(cluster_hooks(ctl("/leader/n1"), ctl("/status"), ctl("/leader/{to_node}"), ctl("/members"),
                                   ctl("/remove/{id}", "{via_host}"), ctl("/add/{node}", "{via_host}"))
-                    # Each local read starts an interpreter, which can take a second on a busy machine.
-                    + '[client]\ntimeout = "5s"\n[client.local_read]\n' + ctl("/local/{key}"))
+                    # Each local read starts an interpreter, which can take seconds on a busy machine.
+                    + '[client]\ntimeout = "30s"\n[client.local_read]\ntimeout = "30s"\n' + ctl("/local/{key}"))
         self.check_all()
         self.assertIn("every replica has the written value", self.output)
 
@@ -231,7 +236,7 @@ class Owners(Service):
         self.expect(0, "--faults restart --set habit=sealed")
         once = "test ! -e $0 && python3 -BS {folder}/hooked_store.py ctl {host}:{admin_port} /unseal && touch $0"
         self.define(f'[node.after_start]\ncommand = ["sh", "-c", "{once}", "{{config}}/once"]\n')
-        self.expect(1, "--faults restart --set habit=sealed --recovery-bound 1", "503 sealed",
+        self.expect(LATE, "--faults restart --set habit=sealed --recovery-bound 1", "503 sealed",
                     "node.after_start was still failing")
 
     def test_members_hooks_know_the_other_node_and_prepare_knows_the_origin(self):
@@ -322,7 +327,9 @@ class Security(Service):
         make = ("test -e $0.key || openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes "
                 "-subj /CN=store -keyout $0.key -out $0.crt")
         prepare = f'[node.prepare]\ncommand = ["sh", "-c", "{make}", "{{first_config}}/pem"]\n'
-        tls = ('[client]\nprotocol = "https"\n[client.tls]\nca = "{first_config}/pem.crt"\nserver_name = "NAME"\n'
+        # A timeout closes the connection, so on a busy machine a short one would only repeat the handshakes.
+        tls = ('[client]\nprotocol = "https"\ntimeout = "30s"\n'
+               '[client.tls]\nca = "{first_config}/pem.crt"\nserver_name = "NAME"\n'
                'certificate = "{first_config}/pem.crt"\nkey = "{first_config}/pem.key"\n')
         self.define(prepare + tls.replace("NAME", "store"))
         self.expect(0, "--faults none --set habit=tls")
