@@ -168,9 +168,12 @@ TEST_F(OwnProgram, FaultsAreTimedByItsElections) {
     EXPECT_NE(plan.find("\"pinned_clients\": 3"), std::string::npos);
 }
 
+/// A realised plan retries no fault, so each must take effect whichever node leads. This partition
+/// isolates a running node for longer than its election timeout; a pause could silence the links.
 TEST_F(OwnProgram, ItsRealisedPlanRunsAgain) {
     run_valid("run " + example("raft.py") +
-              "--node-count 3 --rate 50 --time-limit 3 --interval 1 --seed 1 --out run");
+              "--node-count 3 --rate 50 --time-limit 3 --interval 1 --seed 1 --out run "
+              "--faults partition,kill");
     run_valid("run --plan run/realised.json --out again");
     EXPECT_NE(read("again/plan.json").find("raft.py"), std::string::npos);
 }
