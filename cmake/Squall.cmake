@@ -14,6 +14,13 @@ if(PROJECT_IS_TOP_LEVEL)
   if(CCACHE_PROGRAM)
     set(CMAKE_CXX_COMPILER_LAUNCHER ${CCACHE_PROGRAM})
   endif()
+  # g++ emits the same code about 4 % faster with this allocator. Only the compiler gets it, because the build also
+  # starts test programs, and sanitizers bring their own.
+  find_library(SQUALL_COMPILER_ALLOCATOR libmimalloc.so DOC "Allocator that is preloaded into g++, or OFF")
+  if(SQUALL_COMPILER_ALLOCATOR AND EXISTS "${SQUALL_COMPILER_ALLOCATOR}" AND CMAKE_CXX_COMPILER_ID STREQUAL "GNU"
+     AND NOT CMAKE_CROSSCOMPILING)
+    list(PREPEND CMAKE_CXX_COMPILER_LAUNCHER env LD_PRELOAD=${SQUALL_COMPILER_ALLOCATOR} MIMALLOC_LARGE_OS_PAGES=1)
+  endif()
   include(CompileJobs)
   squall_limit_compile_jobs()
   # Fewer garbage collections shorten g++'s run. The largest units need more memory than this threshold anyway.

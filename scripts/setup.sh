@@ -69,9 +69,10 @@ ready_to_build() {
   if [ ! -f "$squall_root/build/release/$npm_status" ] && [ ! -f "$squall_root/harness/report/web/web_bundle.cpp" ]; then
     install_missing nodejs npm || true
   fi
-  # Only disk faults need libfuse3 and only TLS needs libssl, so their installation is also tried once.
+  # These are optional, so their installation is also tried once: libfuse3 for disk faults, libssl for TLS, and
+  # libmimalloc for a faster compiler.
   local library
-  for library in libfuse3 libssl; do
+  for library in libfuse3 libssl libmimalloc; do
     if [ ! -f "$squall_root/build/$library.tried" ]; then
       install_missing "$library-dev" || true
       mkdir -p "$squall_root/build" && touch "$squall_root/build/$library.tried"
