@@ -138,7 +138,8 @@ Trial Simulator::run(const Plan& plan, const TrialOptions& options) {
         done = hosts_.run(host_.applied_to(plan),
                           judging,
                           options.traces ? experiment::SelfCheck::always : options.self_check,
-                          options.process.environment);
+                          options.process.environment,
+                          options.cutoff);
     } else {
         done.simulation = sim::simulate(plan,
                                         {.keep_traces = options.traces || options.records,

@@ -72,6 +72,7 @@ struct TrialOptions {
     experiment::SelfCheck self_check = experiment::SelfCheck::first_run;  ///< Of a host.
     bool records = false;   ///< A simulation keeps trace records in the order of their times.
     bool messages = false;  ///< With `records`, it also keeps messages.
+    experiment::Cutoff cutoff = {};  ///< Of a host.
 };
 
 /// Returns options for a trial that may end as soon as `check` is violated; empty means any check.

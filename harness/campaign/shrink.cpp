@@ -51,8 +51,19 @@ struct ShrinkTask {
         return options.stop_requests != nullptr && *options.stop_requests > 0;
     }
 
+    [[nodiscard]] bool out_of_time() const { return interrupted() || elapsed() >= options.budget; }
+
+    /// Many Rafts cannot run as a single node. That fails the same liveness checks as the original
+    /// run, but is a different defect.
+    [[nodiscard]] bool is_unsupported_size(const RunRecord& record) const {
+        return record.plan.nodes == 1 && run.observed.plan.nodes > 1 &&
+               !traits_of(record.plan).own_core && run.observed.served &&
+               !shrink::served_since(record.events);
+    }
+
     [[nodiscard]] bool fails(const Trial& trial) const {
         return trial.verdict(run.check) == TrialVerdict::failed &&
+               !is_unsupported_size(trial.record()) &&
                (options.group.empty() || trial.shows(options.group));
     }
 
@@ -72,19 +83,38 @@ Shrunk shrink_exactly(ShrinkTask& task) {
     std::uint64_t tried = 0;
     shrink::SessionOptions session;
     session.shrinker.attempts_max = task.options.attempts_max;
+    const bool grouped = !task.options.group.empty();
+    // A group can depend on later violations of other checks.
+    const TrialOptions brief{.self_check = experiment::SelfCheck::never,
+                             .records = grouped,
+                             .messages = grouped,
+                             .cutoff = {.check = grouped ? "" : task.run.check}};
+    bool reproduced = false;
+    bool cancelled = false;
+    TrialOptions candidate = brief;
+    candidate.cutoff.cancellation = [&] {
+        cancelled = reproduced && task.out_of_time();
+        return cancelled;
+    };
     session.run = [&](const Plan& plan) {
-        const bool grouped = !task.options.group.empty();
-        return task.fails(task.executor.run(plan, {.records = grouped, .messages = grouped}));
+        const bool failed = task.fails(task.executor.run(plan, candidate)) && !cancelled;
+        reproduced = reproduced || failed;
+        return failed;
+    };
+    session.confirm = [&](const Plan& plan) {
+        if (task.directory.empty()) {
+            return task.fails(task.executor.run(plan, brief));
+        }
+        Trial trial = task.executor.run(plan, {.traces = true});
+        trial.keep(task.directory);
+        return task.fails(trial);
     };
     session.stop = [&](const Plan& best) {
         task.show(fmt::format("shrinking, {} plans tried", tried++), best);
-        return task.interrupted() || task.elapsed() >= task.options.budget ||
-               tried > task.options.runs_max;
+        return task.out_of_time() || tried > task.options.runs_max;
     };
     Shrunk shrunk = shrink::shrink(task.run.observed, session);
-    if (shrunk.reproduced() && !task.directory.empty()) {
-        task.executor.run(shrunk.plan, {.traces = true}).keep(task.directory);
-    }
+    shrunk.complete = shrunk.complete && !cancelled;
     return shrunk;
 }
 

@@ -36,7 +36,8 @@ int run_bisect(const BisectFlags& flags) {
     if (system != nullptr && !system->abilities().has(Ability::processes)) {
         asked.tier = Tier::simulation;
     }
-    const Plan plan = request::Planner(asked, machine).plan(experiment::fresh_seed(asked));
+    Plan plan = request::Planner(asked, machine).plan(experiment::fresh_seed(asked));
+    plan.heavy_traffic_bytes = 0;  // An unrelated violation must not hide the bisected one.
     const std::atomic<int>& stop_requests = watch_stop_signals();
     os::live_under_a_reaper();
     try {

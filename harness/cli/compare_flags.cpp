@@ -77,6 +77,12 @@ void add_compare_options(CLI::App& command, compare::work::CompareOptions& optio
         "--out", options.out, "New directory for the results; default: one under runs/");
     add_plan_flags(command, options.plan, Flags::compare);
     command.get_option("--like")->excludes("--faults");
+    command
+        .add_flag_callback(
+            "--search,--swarm",
+            [&options] { options.plan.add("swarm", "", request::Rank::flag, "--search"); },
+            "For a host: take plans from the search even if --nodes is given")
+        ->excludes("--like");
 }
 
 }  // namespace squall::harness::cli

@@ -13,7 +13,7 @@ namespace squall::harness::cli {
 
 enum class Flags : std::uint8_t {
     run,      ///< All.
-    compare,  ///< All but --swarm, which the command decides.
+    compare,  ///< All but --swarm, which the command defines itself.
     suite,    ///< Those that choose neither the system nor the source of plans.
     stored,   ///< Those that can change the plan of a failed run.
 };

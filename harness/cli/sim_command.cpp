@@ -111,15 +111,27 @@ void note_result(Sweep& sweep,
 
 void simulate_seeds(const SimOptions& options, std::uint64_t base, Sweep& sweep) {
     campaign::Simulator simulator;
-    const auto plan_of = [&options](std::uint64_t seed) { return options.planner->plan(seed); };
+    // An early end hides later failures, so it is safe only if nothing can excuse the first one. A
+    // quarantine can, here or in the suite that reads the summary.
+    const bool may_end_early = options.search && sweep.groups == nullptr && options.summary.empty();
+    const auto plan_of = [&options, may_end_early](std::uint64_t seed) {
+        constexpr std::uint64_t heavy_traffic_bytes = std::uint64_t{4} << 20U;
+        Plan plan = options.planner->plan(seed);
+        plan.heavy_traffic_bytes =
+            may_end_early && !traits_of(plan).own_core ? heavy_traffic_bytes : 0;
+        return plan;
+    };
     if (options.search) {
-        sweep.search.emplace(search::SearchOptions{.seed = base, .swarm = plan_of});
+        sweep.search.emplace(search::SearchOptions{
+            .seed = base, .swarm = plan_of, .scope = options.planner->simulated_scope()});
     }
     const bool grouped = sweep.groups != nullptr;
+    std::atomic<bool> decided = false;  // The sweep then discards the runs in progress.
     const campaign::TrialOptions wanted{
         .self_check = grouped ? experiment::SelfCheck::periodic : experiment::SelfCheck::sampled,
         .records = options.search || grouped,
-        .messages = grouped};
+        .messages = grouped,
+        .cutoff = {.cancellation = [&decided] { return decided.load(); }}};
     const auto job = [&](std::uint64_t ordinal) {
         now_simulating(base + ordinal);
         const search::Proposal next = options.search
@@ -141,6 +153,7 @@ void simulate_seeds(const SimOptions& options, std::uint64_t base, Sweep& sweep)
         Results results = may_be_kept ? trial.results() : std::move(trial.results());
         auto whole = may_be_kept ? std::make_shared<campaign::Trial>(std::move(trial)) : nullptr;
         return [&sweep,
+                &decided,
                 ordinal,
                 core_steps,
                 whole,
@@ -159,7 +172,8 @@ void simulate_seeds(const SimOptions& options, std::uint64_t base, Sweep& sweep)
             } else if (sweep.groups != nullptr) {
                 sweep.groups->add_other(results.plan);
             }
-            return !sweep.bad || sweep.groups != nullptr;
+            decided = sweep.bad && sweep.groups == nullptr;
+            return !decided;
         };
     };
     campaign::sweep(

@@ -32,6 +32,7 @@ squall_library(
           stored_verdict.cpp
           tested_system.cpp
           this_machine.cpp
+          violation_watch.cpp
   DEPS squall_harness squall_harness_lockstep squall_harness_maelstrom squall_harness_process squall_harness_report
        squall_harness_request
        squall_harness_services squall_harness_sim squall_harness_systems

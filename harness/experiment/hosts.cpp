@@ -8,6 +8,7 @@
 
 #include "harness/experiment/guessed_mapping.hpp"
 #include "harness/experiment/host_process.hpp"
+#include "harness/experiment/violation_watch.hpp"
 #include "harness/failure.hpp"
 #include "harness/lockstep/hosted_cluster.hpp"
 
@@ -43,6 +44,32 @@ checker::Check check_determinism(const Plan& plan,
     return check;
 }
 
+sim::Simulation simulate_host(const Plan& plan,
+                              lockstep::HostSession& session,
+                              const Cutoff& cutoff) {
+    ViolationWatch watch(plan, cutoff.check);
+    const lockstep::HostedCluster* cluster = nullptr;
+    const auto ends_early = [&](RunRecord& record) {
+        if (cutoff.cancelled()) {
+            throw Failure("the simulation was cancelled");
+        }
+        const std::uint64_t bytes = cluster->traffic().payload_bytes;
+        if (!watch.due(bytes) || !watch.ends_run(bytes, cluster->safety_checks(), record.events)) {
+            return false;
+        }
+        record.remarks.emplace_back(
+            "the run ended early because of heavy traffic after a violation; to complete it, "
+            "remove heavy_traffic_bytes from plan.json");
+        return true;
+    };
+    const auto make_cluster = [&](sim::TraceFeed& traces, sim::MessageLog& messages) {
+        auto made = std::make_unique<lockstep::HostedCluster>(plan, session, traces, messages);
+        cluster = made.get();
+        return made;
+    };
+    return sim::simulate(plan, {.keep_traces = true, .ends_early = ends_early}, make_cluster);
+}
+
 }  // namespace
 
 Hosts::Hosts() = default;
@@ -64,14 +91,15 @@ std::unique_ptr<HostProcess> Hosts::take(const Plan& plan) {
 SimulatedRun Hosts::run(const Plan& plan,
                         const JudgeOptions& options,
                         SelfCheck when,
-                        const std::map<std::string, std::string>& environment) {
-    SimulatedRun done = run_once(plan, options, when, environment);
+                        const std::map<std::string, std::string>& environment,
+                        const Cutoff& cutoff) {
+    SimulatedRun done = run_once(plan, options, when, environment, cutoff);
     if (when != SelfCheck::sampled || done.results.verdict != RunVerdict::invalid ||
-        is_unrepeatable(done.results)) {
+        is_unrepeatable(done.results) || cutoff.cancelled()) {
         return done;
     }
     // This failure may be reported, and only an unbatched run attributes logs and crashes exactly.
-    SimulatedRun exact = Hosts().run_once(plan, options, SelfCheck::always);
+    SimulatedRun exact = Hosts().run_once(plan, options, SelfCheck::always, {}, cutoff);
     if (exact.results.verdict == RunVerdict::invalid) {
         return exact;
     }
@@ -89,7 +117,8 @@ SimulatedRun Hosts::run(const Plan& plan,
 SimulatedRun Hosts::run_once(Plan plan,
                              const JudgeOptions& options,
                              SelfCheck when,
-                             const std::map<std::string, std::string>& environment) {
+                             const std::map<std::string, std::string>& environment,
+                             const Cutoff& cutoff) {
     std::unique_ptr<HostProcess> host =
         environment.empty()
             ? take(plan)
@@ -115,9 +144,7 @@ SimulatedRun Hosts::run_once(Plan plan,
     lockstep::HostSession session{
         .host = *host, .offer = host->offer(), .unbatched = when == SelfCheck::always};
     SimulatedRun done;
-    done.simulation = sim::simulate(plan, {.keep_traces = true}, [&](auto& traces, auto& messages) {
-        return std::make_unique<lockstep::HostedCluster>(plan, session, traces, messages);
-    });
+    done.simulation = simulate_host(plan, session, cutoff);
     done.simulation.digest = session.transcript.digest();
     RunRecord& record = done.simulation.record;
     show_mapping(record);
@@ -125,11 +152,12 @@ SimulatedRun Hosts::run_once(Plan plan,
         record.remarks.push_back(*cut);
     }
     done.results = judge(record, options);
-    const bool thorough = !checked_.exchange(true) || when == SelfCheck::always;
+    const bool skipped = when == SelfCheck::never || cutoff.cancelled();
+    const bool thorough = !skipped && (!checked_.exchange(true) || when == SelfCheck::always);
     const bool sampled =
         (when == SelfCheck::sampled && done.results.verdict == RunVerdict::invalid) ||
         (when != SelfCheck::first_run && plan.seed % checked_every == 0);
-    if (!session.failed && (thorough || sampled)) {
+    if (!session.failed && !skipped && (thorough || sampled)) {
         record.wiring_checks.push_back(
             check_determinism(plan, session.transcript, thorough ? thorough_repeats : 1));
         done.results = judge(record, options);

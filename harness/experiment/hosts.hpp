@@ -3,6 +3,7 @@
 #pragma once
 
 #include <atomic>
+#include <functional>
 #include <map>
 #include <memory>
 #include <mutex>
@@ -18,10 +19,22 @@ class HostProcess;
 
 /// When a run gets the determinism check, which takes as long as the run and a new process.
 enum class SelfCheck : std::uint8_t {
-    first_run,  ///< Only the first one on these hosts, as in shrinking.
+    never,
+    first_run,  ///< Only the first one on these hosts.
     periodic,   ///< Also every hundredth seed.
     sampled,    ///< Also every failure.
     always
+};
+
+/// Reasons to end a run early that are not part of its plan.
+struct Cutoff {
+    /// The caller needs only the verdict of this check, so its violation may end a host's run.
+    std::string check = {};
+    /// Polled before each event. Once it returns true, the run ends, and the caller must discard
+    /// it.
+    std::function<bool()> cancellation = {};
+
+    [[nodiscard]] bool cancelled() const { return cancellation && cancellation(); }
 };
 
 class Hosts {
@@ -35,13 +48,15 @@ class Hosts {
     [[nodiscard]] SimulatedRun run(const Plan& plan,
                                    const JudgeOptions& options,
                                    SelfCheck when,
-                                   const std::map<std::string, std::string>& environment = {});
+                                   const std::map<std::string, std::string>& environment = {},
+                                   const Cutoff& cutoff = {});
 
   private:
     [[nodiscard]] SimulatedRun run_once(Plan plan,
                                         const JudgeOptions& options,
                                         SelfCheck when,
-                                        const std::map<std::string, std::string>& environment = {});
+                                        const std::map<std::string, std::string>& environment,
+                                        const Cutoff& cutoff);
     [[nodiscard]] std::unique_ptr<HostProcess> take(const Plan& plan);
 
     std::mutex mutex_;  ///< Guards `idle_`.

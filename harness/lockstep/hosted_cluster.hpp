@@ -48,6 +48,9 @@ class HostedCluster final : public sim::VirtualWorld {
     void invoke(const Invocation& invocation) override;
     void abandon(OpId op) override;
 
+    /// Returns the invariants and rules that can be decided before the run ends.
+    [[nodiscard]] std::vector<checker::Check> safety_checks() const;
+
     /// Also stops all nodes, so that the host is ready for another run.
     void conclude(RunRecord& record, std::span<const NodeId> without) override;
 

@@ -7,6 +7,7 @@
 #include "checker/catalogue.hpp"
 #include "harness/lockstep/hello.hpp"
 #include "harness/lockstep/hosted_cluster.hpp"
+#include "harness/run/early_end.hpp"
 
 namespace squall::harness::lockstep {
 
@@ -93,11 +94,20 @@ checker::Check HostedCluster::protocol_check() const {
                         std::ranges::count(plan_.fault_classes, "duplicate") > 0));
 }
 
+std::vector<checker::Check> HostedCluster::safety_checks() const {
+    std::vector<checker::Check> checks = traces_.results();
+    for (checker::Check& check : checks) {
+        excuse_untraced(check);
+    }
+    checker::rules::merge_checks(checks, observer_.checks());
+    return checks;
+}
+
 void HostedCluster::conclude(RunRecord& record, std::span<const NodeId> without) {
     for (checker::Check& check : record.trace_checks) {
         excuse_untraced(check);
     }
-    if (record.void_reason.empty() && !session_.failed) {
+    if (record.void_reason.empty() && !session_.failed && !ended_at_violation(record.events)) {
         checker::Check converged = converge(record, without);
         if (!session_.offer.traces.contains("apply")) {
             converged.details.emplace_back(

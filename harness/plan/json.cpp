@@ -265,6 +265,7 @@ class PlanReader {
         fields_.read("strict_names", plan_.strict_names);
         fields_.read("ordered_journal", plan_.ordered_journal);
         fields_.read("full_recovery", plan_.full_recovery);
+        fields_.read_unsigned("heavy_traffic_bytes", plan_.heavy_traffic_bytes, 0, UINT32_MAX);
         fields_.read("followers_serve", plan_.followers_serve);
         fields_.read("leader_by_writes", plan_.leader_by_writes);
         fields_.read("leader_by_messages", plan_.leader_by_messages);
@@ -423,6 +424,7 @@ std::string to_json(const Plan& plan) {
     write_if_set(json, "strict_names", plan.strict_names);
     write_if_set(json, "ordered_journal", plan.ordered_journal);
     write_if_set(json, "full_recovery", plan.full_recovery);
+    write_if_set(json, "heavy_traffic_bytes", plan.heavy_traffic_bytes);
     write_if_set(json, "late_bound_ms", JsonFields::to_ms(plan.late_bound));
     write_if_set(json, "audit", plan.audit);
     write_if_set(json, "write_once_rate", plan.write_once_rate);

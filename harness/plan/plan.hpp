@@ -184,6 +184,8 @@ struct Plan {
     /// The run checks convergence even without an audit, and ends with a failover. A slow system
     /// continues after the time limit until it has enough operations.
     bool full_recovery = false;
+    /// Once a host's nodes have sent this much, a safety violation ends the run. 0: never.
+    std::uint64_t heavy_traffic_bytes = 0;
     /// The run ends with an audit: recovery requires a write, write-once keys are read back, and
     /// replicas are compared.
     bool audit = false;

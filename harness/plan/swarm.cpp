@@ -48,7 +48,7 @@ constexpr std::array<std::string_view, 7> classes{
     "partition", "kill", "pause", "packet", "ramp", "clock", "disk"};
 
 void draw_nodes(Draws& draws, const SwarmOptions& options, Plan& plan) {
-    plan.nodes = draws.one_of(cluster_sizes);
+    plan.nodes = options.nodes.value_or(draws.one_of(cluster_sizes));
     NodeTiming& timing = plan.timing;
     timing.heartbeat = draws.time(20, 80);
     timing.election_min = timing.heartbeat * draws.between(3, 7);

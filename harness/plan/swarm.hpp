@@ -22,6 +22,8 @@ struct SwarmOptions {
     std::optional<NodeTiming> timing = std::nullopt;
     /// Settings of the host that are not sampled, as JSON text.
     std::map<std::string, std::string> fixed_settings{};
+    /// Replaces the sampled cluster size.
+    std::optional<std::uint32_t> nodes = std::nullopt;
 };
 
 /// Everything about a run of the key-value store but the bug. Names only faults that the nodes of

@@ -236,6 +236,16 @@ Plan Planner::plan(std::uint64_t seed) const {
     return plan;
 }
 
+std::optional<std::uint32_t> Planner::given_nodes() const {
+    const bool given = request_.has("nodes") || request_.has("node-count");
+    return given ? std::optional(common_.nodes) : std::nullopt;
+}
+
+search::Scope Planner::simulated_scope() const {
+    return {
+        .fix = [nodes = given_nodes()](Plan& plan) { plan.nodes = nodes.value_or(plan.nodes); }};
+}
+
 Plan Planner::swarm(std::uint64_t seed) const {
     const bool timed =
         (offer_ != nullptr && offer_->election_timeout) || request_.has("election-timeout");
@@ -244,7 +254,8 @@ Plan Planner::swarm(std::uint64_t seed) const {
                    {.real_time = request_.tier == Tier::processes,
                     .host = offer_,
                     .timing = timed ? std::optional(common_.timing) : std::nullopt,
-                    .fixed_settings = systems::read_host_settings(request_.list("set"), common_)});
+                    .fixed_settings = systems::read_host_settings(request_.list("set"), common_),
+                    .nodes = given_nodes()});
     plan.program = common_.program;
     systems::find_system(plan.system)->configure(plan, false, request_.list("set"), *machine_);
     apply_options(request_, *machine_, plan);

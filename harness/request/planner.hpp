@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -27,6 +28,9 @@ class Planner {
                                 bool newest = true,
                                 const search::FeatureSet& required = {}) const;
 
+    /// Returns the scope of a simulated search, which keeps a given cluster size.
+    [[nodiscard]] search::Scope simulated_scope() const;
+
     /// Returns the arguments that give that plan on any machine, or nothing if they would depend on
     /// a file or a program that may change.
     [[nodiscard]] std::vector<std::string> arguments(std::uint64_t seed) const;
@@ -45,6 +49,7 @@ class Planner {
     void vary(Plan& plan) const;
     [[nodiscard]] FaultLayout layout_of(const Plan& plan) const;
     void draw_faults(Plan& plan) const;
+    [[nodiscard]] std::optional<std::uint32_t> given_nodes() const;
     [[nodiscard]] Plan swarm(std::uint64_t seed) const;
 
     Request request_;

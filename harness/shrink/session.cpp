@@ -25,7 +25,9 @@ Shrunk shrink(const ObservedRun& run, const SessionOptions& options) {
     shrunk.attempts = shrinker.attempts();
     if (shrunk.reproduced()) {
         shrunk.plan = shrinker.best();
-        shrunk.confirmed = {.failed = fails(shrunk.plan) ? 1U : 0U, .runs = 1};
+        ++shrunk.runs;
+        const auto& confirm = options.confirm ? options.confirm : options.run;
+        shrunk.confirmed = {.failed = confirm(shrunk.plan) ? 1U : 0U, .runs = 1};
     }
     return shrunk;
 }

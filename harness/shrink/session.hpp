@@ -17,6 +17,8 @@ struct SessionOptions {
     /// Called before each run with the smallest failing plan so far. True ends the search.
     std::function<bool(const Plan&)> stop = [](const Plan&) { return false; };
     ShrinkerOptions shrinker = {.redraws = 6};
+    /// If set, it replaces `run` for the last run, which confirms the result.
+    std::function<bool(const Plan&)> confirm = {};
 };
 
 struct Shrunk {

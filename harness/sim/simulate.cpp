@@ -97,7 +97,9 @@ class Driver {
             simulation_.record.void_reason = "the simulation did not end within its event limit";
             return;
         }
-        if (wake_ && *wake_ <= cluster_->next_event()) {
+        if (options_.ends_early && options_.ends_early(simulation_.record)) {
+            feed(ViolationFound{});
+        } else if (wake_ && *wake_ <= cluster_->next_event()) {
             cluster_->advance_to(std::max(*wake_, cluster_->now()));
             feed(Wake{});
         } else {

@@ -29,6 +29,9 @@ struct SimulationOptions {
     /// If not null, the nodes replicate this instead of the key-value store. It outlives the run.
     Application* application = nullptr;
     bool keep_messages = true;  ///< If traces are kept.
+    /// If set, it is polled with the record so far before each event. True ends the run as after a
+    /// violation, and may be returned only once. To abandon the run, it throws Failure.
+    std::function<bool(RunRecord&)> ends_early = {};
 };
 
 struct Simulation {

@@ -52,7 +52,7 @@ class Expander {
             } else if (matrix.search && tier == Tier::processes) {
                 add_searches(matrix, program, asked.erase("swarm"));
             } else if (asked.has("swarm")) {
-                add_swarm(matrix, program, asked);
+                add_swarms(matrix, program, asked);
             } else {
                 asked.add("rate", tier == Tier::simulation ? "150" : "300", Rank::preset);
                 asked.add("time-limit", "20", Rank::preset).add("concurrency", "2n", Rank::preset);
@@ -67,6 +67,25 @@ class Expander {
         }
     }
 
+    void add_swarms(const Matrix& matrix, const Program& program, Request asked) {
+        if (matrix.nodes.empty()) {
+            // As in 0.2.0, the flags do not restrict a matrix that samples all sizes.
+            for (const char* name : {"nodes", "node-count"}) {
+                if (asked.has(name)) {
+                    context_.machine.warn(
+                        fmt::format("--{}: is ignored for a simulated swarm or search unless its "
+                                    "matrix has the key nodes",
+                                    name));
+                    asked.erase(name);
+                }
+            }
+            add_swarm(matrix, program, asked);
+        }
+        for (const std::uint32_t nodes : matrix.nodes) {
+            add_swarm(matrix, program, asked.add("nodes", std::to_string(nodes), Rank::file));
+        }
+    }
+
     void add_swarm(const Matrix& matrix, const Program& program, const Request& asked) {
         Cell cell{.name = matrix.search ? "search" : "swarm",
                   .swarm = true,
@@ -74,6 +93,7 @@ class Expander {
                   .request = request::admit(asked, program.plan, context_.machine, "swarm"),
                   .search = matrix.search};
         cell.like = request::describe(cell.request, context_.machine);
+        cell.name += matrix.nodes.empty() ? "" : fmt::format("/n{}", cell.like.nodes);
         cell.name = fmt::format("sim/{}{}{}",
                                 program.name == Plan().system ? "" : program.name + "/",
                                 cell.name,

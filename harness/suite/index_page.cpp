@@ -112,14 +112,17 @@ class Page {
         }
         add("<div class=\"scroll\"><table><tr><th>in this suite</th><th>in total</th><th>first "
             "seen (UTC)</th><th>last seen "
-            "(UTC)</th><th>rate</th><th>faults</th><th>cells</th></tr><tr><td>{}</td><td>{}</"
+            "(UTC)</th><th>rate</th><th>nodes</th><th>faults</th><th>cells</th></tr>"
+            "<tr><td>{}</td><td>{}</"
             "td><td class=\"when\">{}</td><td "
-            "class=\"when\">{}</td><td>{}</td><td>{}</td><td>{}</td></tr></table></div>\n",
+            "class=\"when\">{}</td><td>{}</td><td>{}</td><td>{}</td><td>{}</td></tr></table></"
+            "div>\n",
             group.failures,
             group.failures_total,
             time_text(group.first_seen),
             time_text(group.last_seen),
             rate_text(group),
+            group.nodes == 0 ? "" : std::to_string(group.nodes),
             escape_markup(group.faults),
             group.cells.size());
         add("<pre>{}</pre>\n<p>{}{}{}</p></div>\n",

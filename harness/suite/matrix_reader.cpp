@@ -178,6 +178,8 @@ Matrix MatrixReader::read_matrix(TomlFields& fields) {
     fields.read("swarm", swarm);
     fields.read("search", matrix.search);
     matrix.request = read_options(fields, "matrix", context_);
+    fields.read_whole_list(
+        "nodes", matrix.nodes, std::uint32_t{1}, harness::limits::nodes_max, limits::list_max);
     if (swarm || matrix.search) {
         read_swarm(fields, matrix);
     } else {
@@ -283,8 +285,6 @@ void MatrixReader::read_dimensions(TomlFields& fields, Matrix& matrix) {
         matrix.configurations.push_back(found->second);
     }
     otherwise(matrix.configurations, configurations_.at("default"));
-    fields.read_whole_list(
-        "nodes", matrix.nodes, std::uint32_t{1}, harness::limits::nodes_max, limits::list_max);
     if (!matrix.search) {
         otherwise(matrix.nodes, std::uint32_t{5});
     }

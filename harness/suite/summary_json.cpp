@@ -35,6 +35,7 @@ Json group_json(const SuiteGroup& entry) {
             {"first_seen_ms", group.first_seen},
             {"last_seen_ms", group.last_seen},
             {"faults", group.faults},
+            {"nodes", group.nodes == 0 ? Json() : Json(group.nodes)},
             {"cells", group.cells},
             {"reproduce", group.command},
             {"cost_s", group.cost_s},

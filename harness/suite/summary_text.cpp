@@ -89,12 +89,14 @@ void add_group(const SuiteGroup& entry, std::string& out) {
     };
     out += fmt::format("  {:<7} {:>4} x  {}\n", state_text(entry), group.failures, group.signature);
     append("first seen",
-           fmt::format("{}, last seen {}, {} failures in total",
+           fmt::format("{}, last seen {}, {} in total",
                        time_text(group.first_seen),
                        time_text(group.last_seen),
-                       group.failures_total));
+                       report::counted(group.failures_total, "failure")));
     append("version", origin_words(entry));
     append("rate", rate_text(group));
+    append("reason", history::visible(one_line(group.reason)));
+    append("nodes", group.nodes == 0 ? "" : std::to_string(group.nodes));
     append("faults", group.faults);
     append("reproduce", group.command);
     append("quarantine", entry.quarantined);

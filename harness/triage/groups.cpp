@@ -1,8 +1,12 @@
 #include "harness/triage/groups.hpp"
 
 #include <algorithm>
+#include <cassert>
 #include <tuple>
 
+#include <nlohmann/json.hpp>
+
+#include "checker/catalogue.hpp"
 #include "harness/triage/group_names.hpp"
 
 namespace squall::harness::triage {
@@ -22,18 +26,36 @@ std::uint64_t seeds_in(const NightSeeds& night, const std::set<std::string>& cel
     return seeds;
 }
 
-/// Those that are still there first, of these the reduced ones, then the cheapest, those with the
-/// fewest faults, the newest.
-bool cheaper(const FailureRow& a, const FailureRow& b) {
-    const auto key = [](const FailureRow& row) {
-        const bool none = row.failure.faults == "none";
-        const auto classes = none ? 0 : std::ranges::count(row.failure.faults, '+') + 1;
-        return std::tuple(!row.kept, !row.failure.shrunk, row.failure.cost_s, classes, -row.id);
-    };
-    return key(a) < key(b);
+using Rows = std::vector<const FailureRow*>;
+
+/// Returns whether the run violated only liveness checks.
+bool is_outage(const FailureRow* row) {
+    if (!checker::is_of_service(row->failure.check)) {
+        return false;
+    }
+    const auto evidence = nlohmann::json::parse(row->failure.evidence, nullptr, false);
+    return !evidence.contains("also") ||
+           std::ranges::all_of(evidence.at("also"), [](const nlohmann::json& name) {
+               return name.is_string() && checker::is_of_service(name.get<std::string>());
+           });
 }
 
-using Rows = std::vector<const FailureRow*>;
+/// Chooses the run to replay. An outage's signature also covers runs in which a broken safety rule
+/// caused it. If the latest suite has such a run, a plain outage may be another defect.
+const FailureRow& best_example(const Rows& rows) {
+    assert(!rows.empty());
+    const store::RowId latest = std::ranges::max(rows, {}, &FailureRow::suite)->suite;
+    const bool unsafe = std::ranges::any_of(
+        rows, [latest](const FailureRow* row) { return row->suite == latest && !is_outage(row); });
+    return *std::ranges::min(rows, {}, [unsafe](const FailureRow* row) {
+        const store::NewFailure& failure = row->failure;
+        const auto classes =
+            failure.faults == "none" ? 0 : std::ranges::count(failure.faults, '+') + 1;
+        const bool misleading = unsafe && is_outage(row);
+        return std::tuple(
+            !row->kept, misleading, !failure.shrunk, failure.cost_s, classes, -row->id);
+    });
+}
 
 /// Identities of the programs that had the failure.
 std::set<std::string> bad_programs(const Rows& rows) {
@@ -65,13 +87,16 @@ class Grouping {
 
     /// At least one row is of a night.
     [[nodiscard]] Group make(const Rows& rows) const {
-        const FailureRow& best = **std::ranges::min_element(
-            rows, [](const FailureRow* a, const FailureRow* b) { return cheaper(*a, *b); });
+        const FailureRow& best = best_example(rows);
         Group group;
         group.signature = names_of(best.failure).today;
         group.check = best.failure.check;
         group.reason = best.failure.reason;
         group.faults = best.failure.faults;
+        const auto evidence = nlohmann::json::parse(best.failure.evidence, nullptr, false);
+        if (evidence.contains("nodes") && evidence["nodes"].is_number_unsigned()) {
+            group.nodes = evidence["nodes"];
+        }
         group.command = best.failure.command;
         group.directory = best.directory;
         group.cost_s = best.failure.cost_s;

@@ -63,6 +63,7 @@ struct Group {
     std::string directory;           ///< Its run.
     double cost_s = 0;
     Origin origin;
+    std::uint32_t nodes = 0;  ///< Of the cheapest reproduction; 0 if it was not recorded.
 };
 
 /// `failures`: in any order; those of suites of another name are left out, and groups that no night

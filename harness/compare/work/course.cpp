@@ -127,6 +127,7 @@ class Comparing {
     /// In the simulators, if there are any and nothing else is asked for.
     void replay(SimulatedPairs* simulations) {
         Plan plan = experiment::read_plan(options_.plan_file);
+        plan.heavy_traffic_bytes = 0;  // Otherwise the sides could end at different times.
         const bool of_api =
             plan.system == "maelstrom" && !plan.program.empty() &&
             std::ranges::count(sides_.api_programs,

@@ -136,6 +136,9 @@ void check_compare_options(const CompareOptions& options) {
                              : "your own program cannot be simulated unless it is a host "
                                "(docs/guides/simulate.md): leave out --tier sim or --system");
     }
+    if (options.plan.has("swarm") && !options.simulates_programs()) {
+        throw UsageError("--search: applies only to a host with --tier sim; leave it out");
+    }
     if (options.simulates() && options.plan.has("upgrade-from")) {
         throw UsageError("--upgrade-from: needs real processes; add --tier process");
     }
@@ -169,12 +172,14 @@ request::Request plan_options(const CompareOptions& options) {
     if (options.has(Ability::command) && !options.base_command.empty()) {
         plan.set_command(split_command("--base-cmd", options.base_command));
     }
-    // The swarm of a host leaves only a few options open.
-    const bool open = std::ranges::all_of(plan.values, [](const request::Given& value) {
+    // The swarm of a host leaves only a few options open. In 0.2.0 a cluster size ruled it out, so
+    // that combination needs --search.
+    const bool sized = plan.has("nodes") || plan.has("node-count");
+    const bool open = !sized && std::ranges::all_of(plan.values, [](const request::Given& value) {
         return value.rank == request::Rank::preset ||
                (value.option->works_with & request::swarm) != 0;
     });
-    if (options.has(Ability::program) && !plan.has("like") &&
+    if (options.has(Ability::program) && !plan.has("like") && !plan.has("swarm") &&
         (open || !options.simulates_programs())) {
         plan.add("swarm", "");
     }

@@ -64,7 +64,9 @@ SimulatedPairs::SimulatedPairs(CompareSession& session,
 search::Scope SimulatedPairs::scope() const {
     const auto base = start(false);
     auto* own = dynamic_cast<RunnerExecutor*>(base.get());
-    return {.newest = own == nullptr || own->runner().knows_search()};
+    search::Scope scope = sides_.planner ? sides_.planner->simulated_scope() : search::Scope();
+    scope.newest = own == nullptr || own->runner().knows_search();
+    return scope;
 }
 
 void SimulatedPairs::begin_search() {

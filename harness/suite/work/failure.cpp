@@ -34,11 +34,14 @@ ReadRun read_run(const std::string& directory, std::span<const std::string> igno
     return run;
 }
 
-/// Adds the other violated checks of the whole run, because shrinking preserves only one.
-std::string with_other_violations(const triage::Evidence& evidence,
-                                  const std::string& group,
-                                  const std::string& directory) {
+/// Adds the cluster size, and the other violated checks of the whole run, because shrinking
+/// preserves only one.
+std::string stored_evidence(const triage::Evidence& evidence,
+                            const std::string& group,
+                            std::uint32_t nodes,
+                            const std::string& directory) {
     auto json = nlohmann::ordered_json::parse(triage::to_json(evidence, group));
+    json["nodes"] = nodes;
     const Results whole = experiment::read_results(directory + "/results.json",
                                                    experiment::read_plan(directory + "/plan.json"));
     for (const checker::Check& check : whole.checks) {
@@ -77,8 +80,10 @@ store::NewFailure failure_of(const std::string& directory, std::span<const std::
     failure.reason = run.results.reasons.empty() ? "" : run.results.reasons.front();
     const auto symptoms =
         triage::symptoms_of(run.results, run.events, traces.records, traces.messages);
-    failure.evidence =
-        with_other_violations(evidence, symptoms.empty() ? "" : symptoms.front().group, directory);
+    failure.evidence = stored_evidence(evidence,
+                                       symptoms.empty() ? "" : symptoms.front().group,
+                                       run.results.plan.nodes,
+                                       directory);
     failure.faults = triage::words_of_faults(evidence);
     failure.command = fmt::format("{} {} --plan {}",
                                   as_shell_word(experiment::called_as()),

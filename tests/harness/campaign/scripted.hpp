@@ -51,11 +51,12 @@ class Scripted final : public Executor {
 
     explicit Scripted(Behaviour always) : Scripted([always](const Plan&, int) { return always; }) {}
 
-    Trial run(const Plan& plan, const TrialOptions& /*options*/) override {
+    Trial run(const Plan& plan, const TrialOptions& options) override {
         experiment::SimulatedRun done;
         done.simulation.record.plan = plan;
         done.simulation.record.realised = plan;
         done.results = results_of(script_(plan, runs++));
+        cancellations += options.cutoff.cancelled() ? 1 : 0;
         done.results.plan = plan;
         for (const nemesis::PlannedFault& fault : plan.faults) {
             ++done.results.faults[fault.name].injected;
@@ -66,6 +67,7 @@ class Scripted final : public Executor {
     [[nodiscard]] bool deterministic() const override { return deterministic_; }
 
     std::atomic<int> runs = 0;
+    std::atomic<int> cancellations = 0;
 
   private:
     Script script_;

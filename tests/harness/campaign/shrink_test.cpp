@@ -58,6 +58,26 @@ TEST_P(ScriptedShrink, KeepsTheEarlierResultIfNothingRuns) {
     EXPECT_EQ(experiment::read_plan(out.path() + "/shrunk/plan.json").faults.size(), 1U);
 }
 
+TEST(ExactShrink, DiscardsACancelledCandidateButConfirmsTheResult) {
+    const os::ScratchDirectory out("");
+    Scripted(Behaviour::loses_writes).run(plan_with_kills(), {}).keep(out.path());
+    std::atomic<int> stop = 0;
+    Scripted slow(
+        [&stop](const Plan& plan, int) {
+            stop += plan.faults.size() < 8 ? 1 : 0;
+            return Behaviour::loses_writes;
+        },
+        true);
+
+    const shrink::Shrunk shrunk = shrink_run(
+        slow, read_failed_run(out.path(), "").value(), {.stop_requests = &stop, .quiet = true});
+
+    EXPECT_EQ(slow.cancellations, 1);
+    EXPECT_EQ(shrunk.plan.faults.size(), 8U);
+    EXPECT_EQ(shrunk.confirmed.failed, 1U);
+    EXPECT_FALSE(shrunk.complete);
+}
+
 INSTANTIATE_TEST_SUITE_P(Deterministic, ScriptedShrink, ::testing::Bool());
 
 }  // namespace

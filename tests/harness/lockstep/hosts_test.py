@@ -146,6 +146,26 @@ class ExampleRaft(Case):
         self.assertEqual(self.read("history.jsonl"), history)
         self.squall(0, "sim --plan runs/latest/plan.json --bin", sys.executable, "--", EXAMPLES / "raft.py")
 
+    def test_heavy_traffic_ends_a_run_only_after_a_violation(self):
+        def replay(code, **changes):
+            (self.folder / "p.json").write_text(json.dumps({**plan, "heavy_traffic_bytes": 1, **changes}))
+            return "ended early because of heavy traffic" in self.squall(code, "sim --plan p.json --no-shrink")
+
+        self.raft(1, "--nodes 3 --faults kill --interval 1 --time-limit 6 --rate 20 --no-shrink", "--forget-term")
+        plan, history, failed = json.loads(self.read("plan.json")), self.read("history.jsonl"), self.checks("invalid")
+        self.assertTrue(replay(1))
+        self.assertLess(len(self.read("history.jsonl")), len(history))
+        self.assertLessEqual(self.checks("invalid"), failed)
+        self.assertIn("determinism", self.checks("valid"))
+        host = " ".join(plan["program"])
+        self.squall(1, "compare --tier sim --plan p.json --shrink-budget 1s --out c", "--patch-cmd", host,
+                    "--base-cmd", host.removesuffix(" --forget-term"))
+        self.assertEqual(next(self.folder.glob("c/failures/*/history.jsonl")).read_text(), history)
+        self.assertFalse(replay(1, heavy_traffic_bytes=10**9))
+        self.assertEqual(self.read("history.jsonl"), history)
+        self.assertFalse(replay(0, ignored_checks=sorted(failed)))
+        self.assertFalse(replay(0, program=plan["program"][:-1]))
+
     def test_a_run_is_the_same_in_a_sweep(self):
         """A sweep sends steps together, and a single run one at a time."""
         counts = [re.search(r"(\d+) ok(,| operations)", self.raft(0, f"--swarm {flags}"))[1]
@@ -172,6 +192,29 @@ class Campaigns(Case):
         output = self.squall(2, "compare --seed 1 --tier sim --plan runs/latest/plan.json", "--base-cmd",
                              f"{sys.executable} {STORE} none", "--patch-cmd", f"{sys.executable} {STORE} unseeded")
         self.assertIn("the host of the patch is not deterministic", output)
+
+    def test_searches_keep_the_cluster_size(self):
+        """The store is correct only as a single node."""
+        store = f"{sys.executable} {STORE} none"
+        self.squall(0, "sim --search --seed 1 --seeds 12 --nodes 1 --bin", sys.executable, "--", STORE, "none")
+        for flag in ("--search", ""):
+            self.squall(2, f"compare --seed 1 --tier sim --nodes 1 --max-pairs 3 --out c{flag} {flag}",
+                        "--base-cmd", store, "--patch-cmd", store)
+            found = (self.folder / f"c{flag}/compare.json").read_text()
+            self.assertEqual((json.loads(found)["failures"], "guided search" in found), ([], bool(flag)))
+
+    def test_runs_end_early_only_if_no_quarantine_can_excuse_them(self):
+        for out, flags in ("plain", ""), ("groups", "--keep-going"), ("suite", "--sweep-summary s.json"):
+            self.squall(1, f"sim --search --seed 1 --seeds 2 --nodes 3 --no-shrink --out {out} {flags} --bin",
+                        sys.executable, "--", STORE, "none")
+            plan = json.loads(next((self.folder / out).rglob("plan.json")).read_text())
+            self.assertEqual("heavy_traffic_bytes" in plan, out == "plain")
+
+    def test_shrinking_avoids_an_unsupported_single_node(self):
+        flags = "sim --seed 1 --nodes 2 --faults none --time-limit 3 --rate 5 --ignore-check linearizable --bin"
+        for defect, nodes in ("full", 1), ("needs-peer", 2):
+            self.squall(1, flags, sys.executable, "--", STORE, defect)
+            self.assertEqual(json.loads(self.read("shrunk/plan.json"))["nodes"], nodes)
 
     def test_revisions(self):
         def git(*words):
@@ -222,7 +265,7 @@ class Campaigns(Case):
             search = true
             seeds = 1
             """)
-        self.squall(1, "suite s.toml --seed 1 --out night")
+        self.assertRegex(self.squall(1, "suite s.toml --seed 1 --out night"), r"\n +nodes +[12]\n +faults ")
         cells = json.loads((self.folder / "night/summary.json").read_text())["cells"]
         # The store does not replicate, so the swarm's larger clusters fail.
         self.assertEqual({cell["name"]: cell["verdict"] for cell in cells},

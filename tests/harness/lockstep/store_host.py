@@ -19,6 +19,7 @@ class Store:
         self.values, self.steps, self.life = {}, 0, start.body["life"]
         self.journal = maelstrom.Journal("log", self.apply)
         self.syncs = start.settings["syncs"]
+        self.alone = len(start.body["node_ids"]) == 1
         starts.append(start.body["seed"])
 
     def apply(self, op):
@@ -26,6 +27,10 @@ class Store:
 
     def receive(self, request):
         op = maelstrom.operation(request["body"])
+        if DEFECT == "needs-peer" and self.alone:
+            return host.reply(request, maelstrom.error(11, "no peer"))
+        if DEFECT in ("full", "needs-peer") and host.now() > 1 and op[0] != "read":
+            return host.reply(request, maelstrom.error(11, "full"))
         if DEFECT == "read-only" and self.life > 1 and op[0] != "read":
             return host.reply(request, maelstrom.error(11, "read-only"))
         if DEFECT == "slow-recovery" and self.life > 1 and host.now() < 25:

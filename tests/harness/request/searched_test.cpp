@@ -6,6 +6,7 @@
 
 #include "harness/plan/permanent_fault.hpp"
 #include "harness/request/plan_check.hpp"
+#include "harness/search/search.hpp"
 #include "plans.hpp"
 
 namespace squall::harness::request {
@@ -31,6 +32,24 @@ std::set<std::string> classes_in(const std::vector<Plan>& plans) {
         }
     }
     return classes;
+}
+
+TEST(SimulatedSearch, EveryPlanHasTheGivenClusterSize) {
+    Plans fixtures;  // NOLINT(misc-const-correctness): its machine appends warnings to it.
+    for (std::uint32_t nodes = 1; nodes <= 9; ++nodes) {
+        Request asked{.tier = Tier::simulation};
+        asked.add("swarm", "").add(nodes % 2 == 0 ? "node-count" : "nodes", std::to_string(nodes));
+        const Planner planner(asked, fixtures.machine);
+        const search::Search search(
+            {.swarm = [&](std::uint64_t seed) { return planner.plan(seed); },
+             .scope = planner.simulated_scope()});
+        for (std::uint64_t number = 0; number < search::Search::lag; ++number) {
+            for (const Plan& plan : {planner.plan(number), search.propose(number).plan}) {
+                EXPECT_EQ(plan_from_json(to_json(plan), "plan.json").nodes, nodes);
+                EXPECT_NO_THROW(check_plan("plan.json", plan, Tier::simulation, fixtures.machine));
+            }
+        }
+    }
 }
 
 TEST(RealPace, ACellGetsShortRestsOrAStorm) {

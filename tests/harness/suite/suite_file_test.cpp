@@ -251,6 +251,15 @@ TEST(Cells, PatternsReachOverSlashes) {
     EXPECT_FALSE(matches("*/n5/*", "sim/raft-node/register/all/n3/default"));
 }
 
+TEST(SimulatedSearch, HasACellForEachClusterSize) {
+    using Names = std::vector<std::string>;
+
+    EXPECT_EQ(names(head + "[[matrix]]\nswarm = true\nnodes = [3, 5]\n"),
+              (Names{"sim/swarm/n3", "sim/swarm/n5"}));
+    EXPECT_EQ(names(head + "[[matrix]]\nsearch = true\ntiers = ['sim', 'process']\nnodes = 3\n"),
+              (Names{"sim/search/n3", "process/search/n3"}));
+}
+
 TEST(RealSearch, IsNamedAfterTheAxesThatTheMatrixFixes) {
     using Names = std::vector<std::string>;
     const std::string search = head + "[program.p]\nbin = 'p'\n[[matrix]]\nsearch = true\n";

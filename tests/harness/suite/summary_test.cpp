@@ -294,6 +294,22 @@ TEST(Groups, OneLineForManyFailuresWithTheCheapestReproduction) {
     EXPECT_DOUBLE_EQ(group.rate, 0.5);
 }
 
+TEST(Groups, AnOldOutageIsNoExampleOfANewSafetyViolation) {
+    std::vector<store::FailureRow> failures = {failure(1, "a", "s", 0.1), failure(2, "a", "s", 2)};
+    failures[0].failure.check = failures[1].failure.check = "convergence";
+    failures[0].failure.shrunk = true;
+    failures[0].failure.evidence = R"({"nodes":1})";
+    const auto nodes_of_example = [&](const std::string& also) {
+        failures[1].failure.evidence = R"({"nodes":3,"also":[")" + also + R"("]})";
+        const SuiteSummary summary = summary_of_nights(
+            {night(1, {{"a", "invalid"}}), night(2, {{"a", "invalid"}})}, failures);
+        return summary.groups.at(0).group.nodes;
+    };
+
+    EXPECT_EQ(nodes_of_example("progress"), 1U);
+    EXPECT_EQ(nodes_of_example("vote-rules"), 3U);
+}
+
 TEST(Groups, WhatWasDeletedIsNoReproductionWhileAnotherIsThere) {
     std::vector<store::FailureRow> failures = {failure(1, "a", "s", 0.1), failure(1, "a", "s", 2)};
     failures[0].kept = false;
