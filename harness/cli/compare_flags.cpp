@@ -54,10 +54,11 @@ void add_compare_options(CLI::App& command, compare::work::CompareOptions& optio
                     "Highest probability of wrongly reporting that one side fails more often")
         ->capture_default_str();
     command
-        .add_option("--shrink-budget",
-                    options.shrink_budget,
-                    "Time for shrinking new failures; for your own system, the default also stays "
-                    "within --budget")
+        .add_option(
+            "--shrink-budget",
+            options.shrink_budget,
+            "Time for shrinking new failures; for your own processes, the default also stays "
+            "within --budget")
         ->each([&options](const std::string&) { options.shrink_budget_given = true; })
         ->capture_default_str();
     command

@@ -202,6 +202,7 @@ class Campaigns(Case):
                         "--base-cmd", store, "--patch-cmd", store)
             found = (self.folder / f"c{flag}/compare.json").read_text()
             self.assertEqual((json.loads(found)["failures"], "guided search" in found), ([], bool(flag)))
+        self.assertIn("only to a host", self.squall(64, "compare --seed 1 --search --base-cmd cat --patch-cmd cat"))
 
     def test_runs_end_early_only_if_no_quarantine_can_excuse_them(self):
         for out, flags in ("plain", ""), ("groups", "--keep-going"), ("suite", "--sweep-summary s.json"):

@@ -84,6 +84,10 @@ int walk_options(Plans& plans, const std::string& command) {
         if (sample_of(option) == nullptr || command.ends_with(option.name)) {
             continue;
         }
+        // In compare it is the default unless --nodes is given; hosts_test.py covers that case.
+        if (option.name == "swarm" && command.starts_with("compare")) {
+            continue;
+        }
         std::string base = command + " " + sample_of(option)->with;
         base = accepted(plans, base).empty() ? command : base;
         const std::string line = base + flag_of(option);
