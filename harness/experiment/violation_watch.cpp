@@ -10,9 +10,6 @@
 namespace squall::harness::experiment {
 namespace {
 
-/// Below this, finishing the run costs hardly more than checking it.
-constexpr std::uint64_t first_check_bytes = std::uint64_t{64} << 10U;
-
 std::vector<LiveFinding> history_violations(const Plan& plan,
                                             std::span<const history::Event> events) {
     LiveJudge judge(plan);
@@ -27,7 +24,7 @@ std::vector<LiveFinding> history_violations(const Plan& plan,
 }  // namespace
 
 ViolationWatch::ViolationWatch(const Plan& plan, std::string until_check)
-    : plan_(plan), until_check_(std::move(until_check)), next_bytes_(first_check_bytes) {}
+    : plan_(plan), until_check_(std::move(until_check)) {}
 
 bool ViolationWatch::ends_run(std::uint64_t bytes,
                               std::vector<checker::Check> checks,

@@ -31,7 +31,8 @@ class ViolationWatch {
   private:
     const Plan& plan_;
     std::string until_check_;
-    std::uint64_t next_bytes_;
+    /// Below the initial value, finishing the run costs hardly more than checking it.
+    std::uint64_t next_bytes_ = std::uint64_t{64} << 10U;
 };
 
 }  // namespace squall::harness::experiment
