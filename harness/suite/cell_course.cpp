@@ -67,10 +67,13 @@ std::string worse_verdict(const std::string& a, const std::string& b) {
 
 NextStep next_step(const Cell& cell,
                    const std::vector<store::AttemptRow>& attempts,
-                   double left_s,
+                   TimeLeft left,
                    std::uint64_t first_seed,
                    const CourseLimits& limits) {
+    const double left_s = left.share_s;
     std::uint64_t seeds = 0;
+    std::uint32_t completed = 0;
+    bool only_coverage = true;
     std::uint64_t next_seed = first_seed;
     std::uint32_t failures = 0;
     std::uint32_t voids = 0;  // In a row.
@@ -83,6 +86,8 @@ NextStep next_step(const Cell& cell,
         if (is_void && voids <= limits.void_retries) {
             continue;  // It is run again, with the same seed.
         }
+        ++completed;
+        only_coverage = only_coverage && attempt.measured.undecided == attempt.measured.hollow;
         seeds += attempt.seeds;
         next_seed = attempt.first_seed + std::max<std::uint64_t>(attempt.seeds, 1);
         failures += attempt.verdict == "invalid" ? 1U : 0U;
@@ -108,6 +113,13 @@ NextStep next_step(const Cell& cell,
     }
     if (verdict == "unknown" && covered_together(cell, attempts)) {
         return store::CellEnd{store::CellState::done, "valid", ""};
+    }
+    // A share may hold only one run, in which a fault can miss by chance. Further seeds can supply
+    // coverage, but cannot decide a seed that is unknown for another reason.
+    const double retry_s = std::max(longest_s, 1.0);
+    if (verdict == "unknown" && only_coverage && !enough && completed <= limits.coverage_retries &&
+        left.budget_s >= retry_s) {
+        return Again{next_seed, retry_s, cell.seeds_max == 0 ? 0 : cell.seeds_max - seeds};
     }
     if (failures > 1) {
         reason += fmt::format(" (and {} more)", failures - 1);

@@ -16,6 +16,14 @@ namespace squall::harness::suite {
 struct CourseLimits {
     std::uint32_t void_retries = 2;
     std::uint32_t failures_max = 3;
+    /// A cell that lacks only coverage may exceed its share until it has made this many attempts
+    /// after its first.
+    std::uint32_t coverage_retries = 0;
+};
+
+struct TimeLeft {
+    double share_s = 0;   ///< Of the cell's share.
+    double budget_s = 0;  ///< Of the suite's budget.
 };
 
 /// One more attempt, from this seed on.
@@ -30,11 +38,11 @@ using NextStep = std::variant<Again, store::CellEnd>;
 /// invalid beats void beats unknown beats valid; "" is better than all.
 [[nodiscard]] std::string worse_verdict(const std::string& a, const std::string& b);
 
-/// `attempts`: those of the cell that ended, in their order; lost ones do not count. `left_s`: of
-/// the cell's share. `first_seed`: of the cell.
+/// `attempts`: those of the cell that ended, in their order; lost ones do not count.
+/// `first_seed`: of the cell.
 [[nodiscard]] NextStep next_step(const Cell& cell,
                                  const std::vector<store::AttemptRow>& attempts,
-                                 double left_s,
+                                 TimeLeft left,
                                  std::uint64_t first_seed,
                                  const CourseLimits& limits);
 

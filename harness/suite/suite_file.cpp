@@ -142,6 +142,7 @@ void read_head(TomlFields& root, SuiteFile& file) {
     }
     fields.read_time("cell_timeout", file.cell_timeout_s, 1, limits::budget_max_s);
     fields.read_whole("void_retries", file.void_retries, 0, 10);
+    fields.read_whole("coverage_retries", file.coverage_retries, 0, 10);
     fields.read_whole("failures_per_cell", file.failures_per_cell, 1, 1000);
     fields.read_time("shrink", file.shrink_s, 0, 3600);
     fields.read_time("process_shrink", file.process_shrink_s, 0, 3600);

@@ -93,6 +93,7 @@ struct SuiteFile {
     std::optional<std::uint64_t> seed;  ///< Nothing: a fresh one each time.
     double cell_timeout_s = 0;          ///< 0: three times what an attempt was given, and a minute.
     std::uint32_t void_retries = 2;
+    std::uint32_t coverage_retries = 0;
     std::uint32_t failures_per_cell = 3;
     double shrink_s = 20;         ///< For a simulated failure.
     double process_shrink_s = 0;  ///< For the first failure of a group on processes.

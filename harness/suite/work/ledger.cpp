@@ -73,8 +73,8 @@ std::uint64_t SuiteLedger::first_seed(std::uint32_t cell) const {
     return suite::first_seed_of(suite_.seed, cells_[cell].name);
 }
 
-suite::NextStep SuiteLedger::next(std::uint32_t cell, double left_s) const {
-    return suite::next_step(cells_[cell], views_[cell].ended, left_s, first_seed(cell), limits_);
+suite::NextStep SuiteLedger::next(std::uint32_t cell, suite::TimeLeft left) const {
+    return suite::next_step(cells_[cell], views_[cell].ended, left, first_seed(cell), limits_);
 }
 
 SuiteLedger::Begun SuiteLedger::begin(std::uint32_t cell, std::uint64_t seed) {
@@ -89,7 +89,7 @@ suite::NextStep SuiteLedger::end(std::uint32_t cell,
                                  const Begun& begun,
                                  std::uint64_t seed,
                                  store::AttemptEnd ended,
-                                 double left_s) {
+                                 suite::TimeLeft left) {
     View& view = views_[cell];
     ended.bytes = bytes_in(begun.directory);
     AttemptRow row;
@@ -105,7 +105,7 @@ suite::NextStep SuiteLedger::end(std::uint32_t cell,
     row.ok_operations = ended.ok_operations;
     row.measured = ended.measured;
     view.ended.push_back(std::move(row));
-    suite::NextStep after = next(cell, left_s);
+    suite::NextStep after = next(cell, left);
     const auto* done = std::get_if<store::CellEnd>(&after);
     store_.end_attempt(begun.attempt, ended, done == nullptr ? std::nullopt : std::optional(*done));
     if (done != nullptr) {
@@ -136,7 +136,7 @@ void SuiteLedger::finish(std::uint32_t cell, const store::CellEnd& end) {
 
 void SuiteLedger::give_up(std::uint32_t cell, const std::string& reason) {
     const suite::NextStep step = suite::next_step(
-        cells_[cell], views_[cell].ended, 0, first_seed(cell), {0, limits_.failures_max});
+        cells_[cell], views_[cell].ended, {}, first_seed(cell), {0, limits_.failures_max});
     // An earlier session may have begun it.
     const auto* done = std::get_if<store::CellEnd>(&step);
     finish(cell, done != nullptr ? *done : store::CellEnd{CellState::not_run, "", reason});
@@ -166,7 +166,7 @@ void SuiteLedger::clear_lost_attempts() {
                 begun,
                 attempt.first_seed,
                 read_attempt({cells_[cell], {}, begun.directory}, killed),
-                0);
+                {});
         }
         remove_directory(directory);
     }

@@ -29,7 +29,7 @@ class SuiteLedger {
     [[nodiscard]] std::size_t failures() const { return failures_; }
 
     /// What the cell's attempts so far ask for.
-    [[nodiscard]] suite::NextStep next(std::uint32_t cell, double left_s) const;
+    [[nodiscard]] suite::NextStep next(std::uint32_t cell, suite::TimeLeft left) const;
 
     struct Begun {
         store::RowId attempt = 0;
@@ -44,7 +44,7 @@ class SuiteLedger {
                         const Begun& begun,
                         std::uint64_t first_seed,
                         store::AttemptEnd ended,
-                        double left_s);
+                        suite::TimeLeft left);
 
     /// The failure of an attempt that ended is known better.
     void replace_failure(std::uint32_t cell, const Begun& begun, const store::NewFailure& failure);

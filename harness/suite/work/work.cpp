@@ -34,7 +34,7 @@ SuiteWork::SuiteWork(boost::asio::io_context& io, const Input& input, OnEnd on_e
       ledger_(input.store,
               input.suite,
               input.cells,
-              {input.file.void_retries, input.file.failures_per_cell}),
+              {input.file.void_retries, input.file.failures_per_cell, input.file.coverage_retries}),
       clock_(input.suite, input.file.budget),
       children_(io,
                 input.options.program,
@@ -94,7 +94,7 @@ void SuiteWork::go_on() {
 
 /// The cell's next attempt, or its end. `left_s`: of its share.
 void SuiteWork::step(std::uint32_t ordinal, double left_s) {
-    const suite::NextStep next = ledger_.next(ordinal, left_s);
+    const suite::NextStep next = ledger_.next(ordinal, {left_s, clock_.left_s()});
     if (const auto* done = std::get_if<store::CellEnd>(&next)) {
         ledger_.finish(ordinal, *done);
     } else {
@@ -169,7 +169,7 @@ void SuiteWork::on_exit(std::uint32_t ordinal, const SuiteTaskEnd& end) {
     const double left_s =
         std::min(history::to_seconds(task.until - SuiteClock::Steady::now()), clock_.left_s());
     const suite::NextStep next =
-        ledger_.end(ordinal, task.attempt, task.what.first_seed, ended, left_s);
+        ledger_.end(ordinal, task.attempt, task.what.first_seed, ended, {left_s, clock_.left_s()});
     note(cell, ended);
     if (shrinks) {
         shrink(ordinal, task, ended);

@@ -35,7 +35,7 @@ Cell on_processes() {
 }
 
 NextStep next(const Cell& cell, const std::vector<AttemptRow>& attempts, double left_s) {
-    return next_step(cell, attempts, left_s, seed, limits_of_tests);
+    return next_step(cell, attempts, {.share_s = left_s, .budget_s = 3600}, seed, limits_of_tests);
 }
 
 TEST(CellCourse, BeginsWithItsFirstSeed) {
@@ -173,6 +173,47 @@ TEST(CellCourse, CoverageCountsOverAllSeedsOfASimulatedCell) {
     EXPECT_EQ(std::get<CellEnd>(next(cell, {few, many}, 0)).verdict, "valid");
     --many.ok_operations;
     EXPECT_EQ(std::get<CellEnd>(next(cell, {few, many}, 0)).verdict, "unknown");
+}
+
+NextStep after_share(const Cell& cell,
+                     const std::vector<AttemptRow>& attempts,
+                     double budget_s = 60) {
+    return next_step(cell, attempts, {.budget_s = budget_s}, seed, {.coverage_retries = 2});
+}
+
+TEST(CellCourse, RetriesMissingCoverageWithNewSeedsOnBothTiers) {
+    for (Cell cell : {on_processes(), simulated()}) {
+        cell.like.fault_classes = {"kill", "pause"};
+        const AttemptRow first = hollow(seed, "kill");
+        const AttemptRow second = hollow(seed + 1, "kill");
+        AttemptRow covering = hollow(seed + 1, "pause");
+        covering.ok_operations = 1000;
+
+        EXPECT_EQ(std::get<Again>(after_share(cell, {first})).first_seed, seed + 1);
+        EXPECT_GE(std::get<Again>(after_share(cell, {first})).for_s, 1);
+        EXPECT_EQ(
+            std::get<Again>(after_share(cell, {ended("void", seed, 0), first, second})).first_seed,
+            seed + 2);
+        EXPECT_EQ(std::get<CellEnd>(after_share(cell, {first, covering})).verdict, "valid");
+        EXPECT_EQ(
+            std::get<CellEnd>(after_share(cell, {first, second, hollow(seed + 2, "kill")})).verdict,
+            "unknown");
+    }
+}
+
+TEST(CellCourse, CoverageRetriesRespectLimitsAndOtherVerdicts) {
+    Cell cell = on_processes();
+    cell.like.fault_classes = {"kill", "pause"};
+    const AttemptRow first = hollow(seed, "kill");
+    AttemptRow undecided = first;
+    undecided.measured.hollow = 0;
+
+    EXPECT_EQ(std::get<CellEnd>(after_share(cell, {first}, cell.run_s - 1)).verdict, "unknown");
+    EXPECT_EQ(std::get<CellEnd>(after_share(cell, {undecided})).verdict, "unknown");
+    EXPECT_EQ(std::get<CellEnd>(after_share(cell, {first, ended("invalid", seed + 1, 1)})).verdict,
+              "invalid");
+    cell.seeds_max = 1;
+    EXPECT_EQ(std::get<CellEnd>(after_share(cell, {first})).verdict, "unknown");
 }
 
 TEST(CellCourse, SeedsDependOnTheNameAlone) {

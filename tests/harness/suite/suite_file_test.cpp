@@ -170,6 +170,7 @@ budget = "until 02:30"
 seed = 7
 cell_timeout = "5m"
 void_retries = 1
+coverage_retries = 4
 failures_per_cell = 4
 shrink = "0s"
 disk_budget = "1.5GB"
@@ -213,6 +214,7 @@ until = 2026-12-31
     EXPECT_EQ(*file.budget.until_minute, 150);
     EXPECT_EQ(*file.seed, 7U);
     EXPECT_EQ(file.cell_timeout_s, 300);
+    EXPECT_EQ(file.coverage_retries, 4U);
     EXPECT_EQ(file.disk_bytes, 1'500'000'000U);
     EXPECT_EQ(file.quarantine.at(0).until, "2026-12-31");
     // 2 tiers x 2 workloads x 2 profiles x 3 nodes x 2 configurations, and one of a program.
