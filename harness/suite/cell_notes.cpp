@@ -22,7 +22,7 @@ std::vector<CellNote> cell_notes(const SuiteSummary& summary) {
                 notes.push_back(
                     {"not run",
                      count == 1 ? cell.name : fmt::format("{} cells did not run", count),
-                     cell.reason});
+                     cell.reason.empty() ? "the suite has not finished" : cell.reason});
             }
             count = 0;
         } else if (cell.verdict == "void" || cell.verdict == "unknown") {

@@ -192,7 +192,7 @@ Matrix MatrixReader::read_matrix(TomlFields& fields) {
 void MatrixReader::read_swarm(TomlFields& fields, Matrix& matrix) {
     std::string bug;
     fields.read("bug", bug);
-    matrix.request.add("swarm", "", request::Rank::file, "a swarm");
+    matrix.request.add("swarm", "", request::Rank::file, matrix.search ? "a search" : "a swarm");
     if (!bug.empty()) {
         matrix.request.add("bug", bug, request::Rank::file, fields.place("bug"));
     }

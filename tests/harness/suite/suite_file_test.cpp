@@ -110,6 +110,9 @@ INSTANTIATE_TEST_SUITE_P(
         Bad{"swarm_on_processes",
             head + "[[matrix]]\nswarm = true\ntiers = [\"process\"]\n",
             "s.toml:6:9: matrix[0].tiers: a swarm is always simulated; name only the tier sim"},
+        Bad{"search_with_min_ok",
+            head + "[[matrix]]\nsearch = true\nmin_ok = 5\n",
+            "s.toml:6:10: matrix[0].min_ok: a search excludes it"},
         Bad{"same_cell_twice",
             head + "[[matrix]]\n[[matrix]]\n",
             "s.toml: matrix: the cell sim/raft-node/register/all/n5/default occurs twice; give one "

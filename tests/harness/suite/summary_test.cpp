@@ -254,7 +254,16 @@ TEST(CellNotes, CellsWithoutATurnAreOneLine) {
 
     ASSERT_EQ(notes.size(), 2U);
     EXPECT_EQ(notes[0].cells, "2 cells did not run");
+    EXPECT_EQ(notes[0].reason, "<because> & so on");
     EXPECT_EQ(notes[1].cells, "b");
+}
+
+TEST(CellNotes, APendingCellHasAReason) {
+    SuitePast past = night(1, {{"a", ""}});
+    past.cells[0].state = store::CellState::pending;
+    past.cells[0].reason.clear();
+
+    EXPECT_EQ(cell_notes(summary_of_nights({past}, {})).at(0).reason, "the suite has not finished");
 }
 
 TEST(ReducedGroups, AreFoundByWhatTheirRunsWereCalledBefore) {
