@@ -21,6 +21,22 @@ function(squall_test_program name)
   endif()
   gtest_discover_tests(${name} DISCOVERY_TIMEOUT 60 PROPERTIES LABELS ${arg_LABEL} TIMEOUT ${arg_TIMEOUT})
   add_dependencies(${arg_GROUP} ${name})
+  if(SQUALL_SANITIZE MATCHES "^address" AND arg_GROUP STREQUAL "unit_tests")
+    squall_test_batches(${name} 8)
+  endif()
+endfunction()
+
+# squall_test_batches(PROGRAM COUNT)
+# Under ASan, starting a program takes longer than most of its tests. This divides all of them among COUNT entries with
+# the label `batch`. The individual entries get the label `batched`, so that .ci/run can exclude them.
+function(squall_test_batches program count)
+  math(EXPR last "${count} - 1")
+  foreach(index RANGE ${last})
+    add_test(NAME ${program}.batch${index} COMMAND ${program})
+    set_tests_properties(${program}.batch${index} PROPERTIES LABELS batch TIMEOUT 900
+                         ENVIRONMENT "GTEST_TOTAL_SHARDS=${count};GTEST_SHARD_INDEX=${index}")
+  endforeach()
+  squall_test_properties(${program} . LABELS batched)
 endfunction()
 
 # squall_test(PROGRAM SOURCES a.cpp... DEPS library...): adds tests to a program of tests/CMakeLists.txt.
