@@ -14,11 +14,11 @@ if(PROJECT_IS_TOP_LEVEL)
   if(CCACHE_PROGRAM)
     set(CMAKE_CXX_COMPILER_LAUNCHER ${CCACHE_PROGRAM})
   endif()
-  # g++ emits the same code about 4 % faster with this allocator. Only the compiler gets it, because the build also
-  # starts test programs, and sanitizers bring their own.
-  find_library(SQUALL_COMPILER_ALLOCATOR libmimalloc.so DOC "Allocator that is preloaded into g++, or OFF")
-  if(SQUALL_COMPILER_ALLOCATOR AND EXISTS "${SQUALL_COMPILER_ALLOCATOR}" AND CMAKE_CXX_COMPILER_ID STREQUAL "GNU"
-     AND NOT CMAKE_CROSSCOMPILING)
+  # g++ and clang emit the same code about 4 % faster with this allocator. Only the compiler gets it, because the build
+  # also starts test programs, and sanitizers bring their own.
+  find_library(SQUALL_COMPILER_ALLOCATOR libmimalloc.so DOC "Allocator that is preloaded into the compiler, or OFF")
+  if(SQUALL_COMPILER_ALLOCATOR AND EXISTS "${SQUALL_COMPILER_ALLOCATOR}"
+     AND CMAKE_CXX_COMPILER_ID MATCHES "^(GNU|Clang)$" AND NOT CMAKE_CROSSCOMPILING)
     list(PREPEND CMAKE_CXX_COMPILER_LAUNCHER env LD_PRELOAD=${SQUALL_COMPILER_ALLOCATOR} MIMALLOC_LARGE_OS_PAGES=1)
   endif()
   include(CompileJobs)
@@ -88,6 +88,11 @@ if(SQUALL_SANITIZE)
   add_compile_options(-fsanitize=${SQUALL_SANITIZE} -fno-sanitize=null,alignment,object-size,vptr
                       -fno-sanitize-recover=all -fno-omit-frame-pointer)
   add_link_options(-fsanitize=${SQUALL_SANITIZE})
+  if(SQUALL_SANITIZE MATCHES "^address" AND CMAKE_BUILD_TYPE STREQUAL "Debug"
+     AND CMAKE_CXX_COMPILER_ID STREQUAL "Clang")
+    # The same checks compile faster as calls, and this build takes longer than its tests.
+    add_compile_options(-fsanitize-address-outline-instrumentation)
+  endif()
   # The sanitized programs are large, and lld links in parallel.
   find_program(SQUALL_LLD NAMES ld.lld-16 ld.lld)
   if(SQUALL_LLD AND CMAKE_CXX_COMPILER_ID STREQUAL "Clang")
