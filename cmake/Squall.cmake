@@ -90,6 +90,7 @@ if(SQUALL_SANITIZE)
   add_link_options(-fsanitize=${SQUALL_SANITIZE})
   if(SQUALL_SANITIZE MATCHES "^address" AND CMAKE_BUILD_TYPE STREQUAL "Debug"
      AND CMAKE_CXX_COMPILER_ID STREQUAL "Clang")
+    set(squall_clang_asan_debug ON)
     # The same checks compile faster as calls, and this build takes longer than its tests.
     add_compile_options(-fsanitize-address-outline-instrumentation)
   endif()

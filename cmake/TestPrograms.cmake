@@ -28,11 +28,12 @@ endfunction()
 
 # squall_test_batches(PROGRAM COUNT)
 # Under ASan, starting a program takes longer than most of its tests. This divides all of them among COUNT entries with
-# the label `batch`. The individual entries get the label `batched`, so that .ci/run can exclude them.
+# the label `batch`, which exist only with `ctest -C batches`. The individual entries get the label `batched`, so that
+# such a run can exclude them.
 function(squall_test_batches program count)
   math(EXPR last "${count} - 1")
   foreach(index RANGE ${last})
-    add_test(NAME ${program}.batch${index} COMMAND ${program})
+    add_test(NAME ${program}.batch${index} COMMAND ${program} CONFIGURATIONS batches)
     set_tests_properties(${program}.batch${index} PROPERTIES LABELS batch TIMEOUT 900
                          ENVIRONMENT "GTEST_TOTAL_SHARDS=${count};GTEST_SHARD_INDEX=${index}")
   endforeach()

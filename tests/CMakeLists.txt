@@ -35,7 +35,7 @@ add_dependencies(system_tests sample_tests squall-runner)
 set(raft squall_raft squall_raft_replica squall_raft_server squall_raft_storage)
 set(checker squall_checker squall_history squall_checker_transactions)
 set(simulator squall_harness_sim ${raft} ${checker} squall_harness_explore squall_harness squall_nemesis)
-if(SQUALL_SANITIZE MATCHES "^address" AND CMAKE_BUILD_TYPE STREQUAL "Debug" AND CMAKE_CXX_COMPILER_ID STREQUAL "Clang")
+if(squall_clang_asan_debug)
   # The tests spend most of their time in these libraries. Elsewhere, optimizing costs more than it saves.
   foreach(library IN ITEMS ${raft} squall_raft_checksum squall_checker squall_history squall_harness_sim squall_harness)
     squall_compiled_target(target ${library})
