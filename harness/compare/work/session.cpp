@@ -38,6 +38,13 @@ void CompareSession::order_failures() {
     const auto blamed = [&](const KeptFailure& each) {
         return each.patch && (tally.blames(each.group) || find_capability(each.check) != nullptr);
     };
+    // A provisional run explains a doubt, but must not be presented as proof against the patch.
+    std::erase_if(found.failures, [&](const KeptFailure& each) {
+        const auto run = provisional_runs.find(each.group);
+        return run != provisional_runs.end() && run->second == each.directory &&
+               (kept.contains({true, each.group}) ||
+                found.decision.verdict == compare::Verdict::introduces_failures);
+    });
     // If only the test over all pairs has decided, any failure may be the evidence.
     if (found.decision.verdict != compare::Verdict::introduces_failures ||
         std::ranges::any_of(found.failures, blamed)) {
@@ -82,13 +89,21 @@ std::string CompareSession::keep(const compare::PairOutcome& pair,
                         : !side.service.empty() ? side.service.front()
                                                 : "";
     const GroupTally& tally = found.decider.groups();
+    const auto prevents_pass = [&](const std::string& name) {
+        return patch && tally.decides(name) && tally.state(name) >= GroupTally::State::suspect;
+    };
     std::string group;
+    bool provisional = false;
     for (const FailedGroup& each : side.groups) {
-        if (tally.decides(each.name) && !kept.contains({patch, each.name}) &&
-            (!patch || fails_alone(side, pair.base, each.name))) {
+        const bool shared = patch && !fails_alone(side, pair.base, each.name);
+        if (!tally.decides(each.name) || kept.contains({patch, each.name}) ||
+            (shared && (!prevents_pass(each.name) || provisional_runs.contains(each.name)))) {
+            continue;
+        }
+        if (group.empty() || (prevents_pass(each.name) && !prevents_pass(group))) {
             group = each.name;
             check = each.check;
-            break;
+            provisional = shared;
         }
     }
     // A failure of both sides says nothing of the patch; another pair may.
@@ -97,8 +112,8 @@ std::string CompareSession::keep(const compare::PairOutcome& pair,
     }
     const bool full = std::ranges::count(found.failures, patch, &KeptFailure::patch) >=
                       (patch ? patch_kept_max : base_kept_max);
-    if (check.empty() || (full && !(patch && tally.blames(group))) ||
-        !kept.insert({patch, group.empty() ? check : group}).second) {
+    if (check.empty() || (full && !prevents_pass(group)) ||
+        (!provisional && !kept.insert({patch, group.empty() ? check : group}).second)) {
         return "";
     }
     compare::KeptFailure failure;
@@ -125,6 +140,9 @@ std::string CompareSession::keep(const compare::PairOutcome& pair,
     }
     failure.directory = fmt::format(
         "failures/{}-{}-{}", found.failures.size() + 1, patch ? "patch" : "base", check);
+    if (provisional) {
+        provisional_runs[group] = failure.directory;
+    }
     found.failures.push_back(failure);
     return directory + "/" + failure.directory;
 }

@@ -5,6 +5,7 @@
 #include <atomic>
 #include <chrono>
 #include <cstdint>
+#include <map>
 #include <set>
 #include <string>
 #include <utility>
@@ -47,6 +48,10 @@ struct CompareSession {
     std::uint64_t pairs_max = UINT64_MAX;                  ///< In each tier.
     std::vector<std::string> ignored_checks = {};          ///< For the plans that no planner makes.
     triage::Excuse excuse = {};                            ///< May be empty.
+
+    /// The directory, by suspect group, of a run whose plan the base failed in another way. A run
+    /// that only the patch failed is better evidence, and replaces it in `order_failures`.
+    std::map<std::string, std::string> provisional_runs = {};
 
     [[nodiscard]] bool over(Clock::time_point until) const {
         return stop_requests > 0 || found.decider.settled() || Clock::now() >= until;

@@ -56,6 +56,65 @@ TEST_F(ScriptedCompare, FindsNoDifferenceBetweenCorrectSides) {
     EXPECT_EQ(verdict_after(12, correct, correct), compare::Verdict::no_difference);
 }
 
+class StoredFailures : public ScriptedCompare {
+  protected:
+    /// Takes each side's groups, named `check: detail`. Returns whether the patch's run is stored.
+    bool add(const std::vector<std::string>& base, const std::vector<std::string>& patch) {
+        const auto side = [](const std::vector<std::string>& groups) {
+            compare::SideOutcome outcome{.judged = true};
+            for (const std::string& group : groups) {
+                outcome.safety.push_back(group.substr(0, group.find(':')));
+                outcome.groups.push_back({group, outcome.safety.back()});
+            }
+            return outcome;
+        };
+        const compare::PairOutcome pair{
+            .seed = ++seed, .base = side(base), .patch = side(patch), .by_groups = true};
+        session.add_pair(pair, {});
+        return !session.keep(pair, Results(), true).empty();
+    }
+
+    std::vector<std::uint64_t> reported_seeds(compare::Verdict verdict) {
+        session.found.decision.verdict = verdict;
+        session.order_failures();
+        std::vector<std::uint64_t> seeds;
+        seeds.reserve(session.found.failures.size());
+        for (const compare::KeptFailure& failure : session.found.failures) {
+            seeds.push_back(failure.seed);
+        }
+        return seeds;
+    }
+
+    std::uint64_t seed = 0;
+};
+
+TEST_F(StoredFailures, IncludeOneRunOfASuspectGroupWhosePlanTheBaseFailsDifferently) {
+    EXPECT_FALSE(add({"no-crash: old"}, {"no-crash: old"}));
+    EXPECT_FALSE(add({"no-crash: old"}, {"no-crash: rare"}));
+    EXPECT_TRUE(add({"no-crash: old"}, {"linearizable"}));
+    EXPECT_FALSE(add({"no-crash: old"}, {"linearizable"}));
+
+    EXPECT_EQ(reported_seeds(compare::Verdict::could_not_tell), std::vector<std::uint64_t>{3});
+    EXPECT_TRUE(reported_seeds(compare::Verdict::introduces_failures).empty());
+}
+
+TEST_F(StoredFailures, PreferARunThatOnlyThePatchFails) {
+    EXPECT_TRUE(add({"no-crash: old"}, {"linearizable"}));
+    EXPECT_TRUE(add({}, {"linearizable"}));
+
+    EXPECT_EQ(reported_seeds(compare::Verdict::could_not_tell), std::vector<std::uint64_t>{2});
+}
+
+TEST_F(StoredFailures, IncludeASuspectGroupAfterAKnownOneAndBeyondTheLimit) {
+    add({"no-crash: old"}, {});
+    for (int i = 0; i < 30; ++i) {
+        EXPECT_EQ(add({}, {"no-crash: " + std::to_string(i)}), i < 24);
+    }
+
+    EXPECT_TRUE(add({}, {"no-crash: old", "linearizable"}));
+    EXPECT_EQ(session.found.failures.back().group, "linearizable");
+}
+
 TEST_F(ScriptedCompare, RunsTheBaseOnlyNowAndThenWhileNothingFails) {
     Scripted patch(Behaviour::correct);
 
