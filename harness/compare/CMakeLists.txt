@@ -25,6 +25,7 @@ squall_library(squall_harness_compare COLD UNIT commands SOURCES
   line_profile.cpp
   line_sites.cpp
   metrics.cpp
+  ninja_build.cpp
   pair_outcome.cpp
   pair_plans.cpp
   paired_difference.cpp

@@ -17,29 +17,6 @@ namespace {
 
 using Words = std::vector<std::string>;
 
-/// No shell and no ninja reads more into them.
-bool is_plain(std::string_view path) {
-    return std::ranges::all_of(path, [](unsigned char c) {
-        return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') ||
-               std::string_view("/._-+@").find(static_cast<char>(c)) != std::string_view::npos;
-    });
-}
-
-bool below(std::string_view path, std::string_view directory) {
-    return path.size() > directory.size() && path.starts_with(directory) &&
-           path[directory.size()] == '/';
-}
-
-Words command_words(const std::string& line) {
-    std::istringstream in(line);
-    return {std::istream_iterator<std::string>(in), {}};
-}
-
-std::string word_after(const Words& words, std::string_view flag) {
-    const auto found = std::ranges::find(words, flag);
-    return found == words.end() || std::next(found) == words.end() ? "" : *std::next(found);
-}
-
 /// What was compiled from which of the files, or with it; a file that is not in it has no objects.
 std::map<std::string, std::set<std::string>> objects_of(const FinishedBuild& finished,
                                                         const std::vector<std::string>& changed) {
@@ -48,20 +25,11 @@ std::map<std::string, std::set<std::string>> objects_of(const FinishedBuild& fin
         files.insert(finished.root + "/" + path);
     }
     std::map<std::string, std::set<std::string>> found;
-    std::string object;
-    std::istringstream in(finished.deps);
-    for (std::string line; std::getline(in, line);) {
-        if (line.starts_with("    ")) {
-            std::string file = line.substr(4);
-            if (!file.starts_with('/')) {
-                // ccache may have made them relative to the build directory.
-                file = (std::filesystem::path(finished.build) / file).lexically_normal().string();
-            }
+    for (const auto& [object, inputs] : object_inputs(finished)) {
+        for (const std::string& file : inputs) {
             if (files.contains(file)) {
                 found[file].insert(object);
             }
-        } else {
-            object = line.substr(0, line.find(": #deps"));
         }
     }
     return found;

@@ -7,16 +7,9 @@
 #include <string_view>
 #include <vector>
 
-namespace squall::harness::compare {
+#include "harness/compare/ninja_build.hpp"
 
-/// A build that is up to date, of the tree that a patch is made for.
-struct FinishedBuild {
-    std::string tree;      ///< Of git, that it was made from.
-    std::string root;      ///< Of the checkout. All paths are absolute.
-    std::string build;     ///< The build directory, below the root.
-    std::string commands;  ///< `ninja -t commands` for the programs.
-    std::string deps;      ///< `ninja -t deps`
-};
+namespace squall::harness::compare {
 
 inline constexpr const char* probed_suffix = ".probed.s";
 /// With counters, the programs are linked with this source, which the caller supplies.

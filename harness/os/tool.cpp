@@ -31,6 +31,9 @@ ToolResult run_tool(const ToolCall& call) {
         if (call.stop_requests != nullptr && *call.stop_requests > 0) {
             throw Interrupted();
         }
+        if (call.while_running) {
+            call.while_running();
+        }
         if (std::chrono::steady_clock::now() > deadline) {
             throw Failure(fmt::format("{} did not end within {} s; its output is in {}",
                                       fmt::join(call.words, " "),

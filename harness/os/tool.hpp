@@ -4,6 +4,7 @@
 
 #include <atomic>
 #include <chrono>
+#include <functional>
 #include <map>
 #include <string>
 #include <vector>
@@ -16,6 +17,7 @@ struct ToolCall {
     std::string log;  ///< A file that takes output and errors, from its beginning.
     std::chrono::seconds limit = std::chrono::minutes(2);
     const std::atomic<int>* stop_requests = nullptr;
+    std::function<void()> while_running = {};  ///< Called about ten times per second.
 };
 
 struct ToolResult {

@@ -2,6 +2,7 @@ squall_library(
   squall_harness_compare_work COLD UNIT commands
   SOURCES bisect.cpp
           build.cpp
+          build_progress.cpp
           confirm.cpp
           counter_file.cpp
           course.cpp
@@ -10,6 +11,7 @@ squall_library(
           instrument.cpp
           judged.cpp
           losses.cpp
+          object_reuse.cpp
           options.cpp
           patch_file.cpp
           processes.cpp

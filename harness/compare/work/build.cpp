@@ -5,20 +5,25 @@
 #include <cstdlib>
 #include <filesystem>
 #include <fstream>
+#include <iterator>
 #include <sstream>
 #include <system_error>
 #include <utility>
 #include <vector>
 
+#include <boost/algorithm/string/erase.hpp>
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
 #include "harness/compare/real_programs.hpp"
+#include "harness/compare/work/build_progress.hpp"
 #include "harness/compare/work/instrument.hpp"
+#include "harness/compare/work/object_reuse.hpp"
 #include "harness/compare/work/scratch.hpp"
 #include "harness/failure.hpp"
 #include "harness/os/files.hpp"
 #include "harness/os/tool.hpp"
+#include "harness/remark.hpp"
 #include "history/random.hpp"
 
 namespace squall::harness::compare::work {
@@ -26,8 +31,8 @@ namespace {
 
 namespace fs = std::filesystem;
 
-/// Flags of both sides: those of the preset release, but file by file: a patch costs the files that
-/// it changes. Warnings are errors, as for every commit.
+/// Flags of both sides, in addition to their preset `release`. Warnings are errors, as for every
+/// commit.
 constexpr std::array<const char*, 5> flags{"-DCMAKE_BUILD_TYPE=Release",
                                            "-DCMAKE_CXX_FLAGS_RELEASE=-O2 -DNDEBUG",
                                            "-DSQUALL_TESTS=OFF",
@@ -89,15 +94,12 @@ class Builder {
           source_(tree_ / "source"),
           build_(source_ / "build" / "compare"),
           checkout_(checkout),
-          examples_(options.examples) {}
+          progress_(options.role) {}
 
     BuiltSide go() {
         const std::string version = call({"sh", "-c", compiler() + " --version"}).output;
         if (options_.sites != nullptr) {
-            const bool can_graft =
-                options_.finished != nullptr ||
-                compare::can_graft({.root = source_, .build = build_}, tree_, {});
-            not_instrumented_ = obstacle_to_counters(version, can_graft);
+            not_instrumented_ = obstacle_to_counters(version, compare::is_plain(build_.string()));
         }
         kept_ = fs::path(options_.cache) / "builds" / (side_.tree + "-" + toolchain(version));
         if (fs::exists(kept_ / "raft-node") && fs::exists(kept_ / "done")) {
@@ -105,32 +107,22 @@ class Builder {
             fs::last_write_time(kept_, fs::file_time_type::clock::now(), ignored);
             return kept(true);
         }
-        checkout_.write_tree(side_.tree, source_.string(), (tree_ / "index").string());
-        if (options_.finished == nullptr) {
-            configure();
-            build_programs();
+        if (counts()) {
+            build_with_counters();
+        } else {
+            build_tree(side_.tree);
         }
-        // Counters are always grafted, if necessary onto the full build of the same tree.
-        if (options_.finished != nullptr || counts()) {
-            write_graft(options_.finished != nullptr ? *options_.finished : own_build());
-            build_programs();
-        }
-        require_same_checkout();
         keep(simulator_problem_);
         drop_oldest();
         return kept(false);
     }
 
   private:
-    /// A graft uses the compiler of the finished build, whatever CXX says now.
+    /// The objects of the checkout's build are reused, so its compiler takes precedence over CXX.
     [[nodiscard]] std::string compiler() const {
-        if (options_.finished != nullptr) {
-            std::ifstream cache(options_.finished->build + "/CMakeCache.txt");
-            for (std::string line; std::getline(cache, line);) {
-                if (line.starts_with("CMAKE_CXX_COMPILER:")) {
-                    return line.substr(line.find('=') + 1);
-                }
-            }
+        if (std::string used = checkout_setting(checkout_.root(), "CMAKE_CXX_COMPILER");
+            !used.empty()) {
+            return used;
         }
         const char* chosen = std::getenv("CXX");
         return chosen == nullptr ? "c++" : chosen;
@@ -140,18 +132,85 @@ class Builder {
         return options_.sites != nullptr && not_instrumented_.empty();
     }
 
+    /// The options for CMake that decide what the programs are.
+    [[nodiscard]] std::vector<std::string> settings() const {
+        std::vector<std::string> words(flags.begin(), flags.end());
+        for (const char* name : {"CMAKE_CXX_COMPILER",
+                                 "CMAKE_CXX_FLAGS",
+                                 "CMAKE_CXX_FLAGS_RELEASE",
+                                 "CMAKE_UNITY_BUILD",
+                                 "SQUALL_ZOO"}) {
+            if (const std::string value = checkout_setting(checkout_.root(), name);
+                !value.empty()) {
+                words.push_back(fmt::format("-D{}={}", name, value));
+            }
+        }
+        return words;
+    }
+
+    void write_sources(const std::string& tree) {
+        checkout_.write_tree(tree, source_.string(), (tree_ / "index").string());
+        // The simulator links the report's page but never uses it. An empty one needs no npm.
+        const fs::path web = source_ / "harness/report/web";
+        if (fs::exists(web / "empty_bundle.cpp")) {
+            fs::copy_file(web / "empty_bundle.cpp",
+                          web / "web_bundle.cpp",
+                          fs::copy_options::update_existing);
+        } else {
+            fs::remove(web / "web_bundle.cpp");
+        }
+    }
+
+    void build_tree(const std::string& tree) {
+        examples_ = options_.examples;
+        simulator_problem_.clear();
+        write_sources(tree);
+        configure(tree);
+        compare::FinishedBuild wanted{.root = source_, .build = build_};
+        // One query each, because an old revision may lack some of the targets.
+        for (const std::string& target : targets()) {
+            wanted.commands += query({"commands", target});
+        }
+        const std::size_t staged =
+            stage_objects(checkout_.root(), wanted, options_.scratch, options_.stop_requests);
+        if (tree == side_.tree) {
+            remark("squall: the {} reuses {} of its {} objects from build/release\n",
+                   options_.role,
+                   staged,
+                   compare::compilations(wanted.commands).size());
+        }
+        build_programs();
+    }
+
+    /// Counters are grafted onto a finished build, whose dependencies show what the patch affects.
+    /// That of the base serves if it can, so that the affected objects are compiled only once.
+    void build_with_counters() {
+        build_tree(options_.base_tree);
+        if (simulator_problem_.empty() &&
+            compare::can_graft(own_build(), tree_, options_.changed)) {
+            write_sources(side_.tree);
+        } else {
+            build_tree(side_.tree);
+        }
+        write_graft(own_build());
+        build_programs();
+    }
+
     void build_programs() {
-        if (const os::ToolResult node = ninja("raft-node"); node.code != 0) {
-            require_same_checkout();
+        // One call keeps all cores busy. After a failure, separate calls attribute it to a program.
+        if (ninja(targets()).code == 0) {
+            return;
+        }
+        if (const os::ToolResult node = ninja({"raft-node"}); node.code != 0) {
             throw failed(node, "raft-node");
         }
         if (simulator_problem_.empty()) {
-            const os::ToolResult simulator = ninja("squall-runner");
+            const os::ToolResult simulator = ninja({"squall-runner"});
             simulator_problem_ =
                 simulator.code == 0 ? "" : problem_with(simulator, "squall-runner");
         }
         std::erase_if(examples_, [&](const std::string& name) {
-            const os::ToolResult result = ninja(example_target(name));
+            const os::ToolResult result = ninja({example_target(name)});
             if (result.code != 0 && result.output.find("unknown target") == std::string::npos) {
                 throw failed(result, name);
             }
@@ -168,40 +227,37 @@ class Builder {
         return names;
     }
 
-    [[nodiscard]] compare::FinishedBuild own_build() {
+    /// Returns the output of one of Ninja's tools.
+    [[nodiscard]] std::string query(std::vector<std::string> words) const {
+        words.insert(words.begin(), {"ninja", "-C", build_.string(), "-t"});
+        return os::run_tool({.words = std::move(words),
+                             .log = options_.scratch + "/ninja.log",
+                             .stop_requests = options_.stop_requests})
+            .output;
+    }
+
+    [[nodiscard]] compare::FinishedBuild own_build() const {
         std::vector<std::string> words = targets();
-        words.insert(words.begin(), {"ninja", "-C", build_.string(), "-t", "commands"});
-        const auto ask = [&](std::vector<std::string> question) {
-            return os::run_tool({.words = std::move(question),
-                                 .log = options_.scratch + "/ninja.log",
-                                 .stop_requests = options_.stop_requests})
-                .output;
-        };
-        return {.tree = side_.tree,
-                .root = source_,
+        words.insert(words.begin(), "commands");
+        return {.root = source_,
                 .build = build_,
-                .commands = ask(std::move(words)),
-                .deps = ask({"ninja", "-C", build_.string(), "-t", "deps"})};
+                .commands = boost::erase_all_copy(query(std::move(words)), reuse_launcher),
+                .deps = query({"deps"})};
     }
 
     /// The next `write_tree` restores the sources.
     void instrument(const compare::Graft& graft) {
         write_counted_sources(*options_.sites, source_, build_);
         // A unit that fails here fails again, and is reported, when a program needs it.
-        static_cast<void>(ninja("assembly", "0"));
+        static_cast<void>(ninja({"assembly"}, "0"));
         probes_ = insert_counters(*options_.sites, graft, build_);
     }
 
     /// What makes another program of the same tree: a side that was built before the compiler was
     /// replaced differs from one that was built after.
     [[nodiscard]] std::string toolchain(std::string said) const {
-        for (const char* flag : flags) {
-            said += flag;
-        }
-        said += fmt::format("{}", fmt::join(options_.examples, " "));
-        if (options_.finished != nullptr) {
-            said += "graft 3" + options_.finished->commands;
-        }
+        said += fmt::format(
+            "reuse 1 {} {}", fmt::join(settings(), " "), fmt::join(options_.examples, " "));
         for (std::size_t i = 0; counts() && i < options_.sites->files.size(); ++i) {
             said += fmt::format("counters 1 {} {}\n",
                                 options_.sites->files[i].path,
@@ -210,27 +266,9 @@ class Builder {
         return fmt::format("{:016x}", history::stream_hash(said));
     }
 
-    /// The objects of the finished build are linked, so whatever was compiled there meanwhile is
-    /// in the programs.
-    void require_same_checkout() {
-        if (options_.finished == nullptr) {
-            return;
-        }
-        const auto now = finished_build(checkout_,
-                                        options_.finished->tree,
-                                        options_.examples,
-                                        options_.scratch,
-                                        *options_.stop_requests);
-        if (!now || now->commands != options_.finished->commands) {
-            throw Failure(
-                "the checkout was changed or built during the comparison; run it again, or work in "
-                "another checkout meanwhile");
-        }
-    }
-
     void write_graft(const compare::FinishedBuild& finished) {
         const compare::Graft graft =
-            compare::graft(finished, source_.string(), options_.changed, targets(), counts());
+            compare::graft(finished, source_.string(), options_.changed, targets(), true);
         build_ = tree_ / "graft";
         fs::remove_all(build_);
         fs::create_directories(build_);
@@ -240,17 +278,23 @@ class Builder {
             std::ofstream(build_ / name, std::ios::binary) << compare::moved_source(
                 os::content_of(fs::path(finished.build) / name), finished, source_.string());
         }
-        if (counts()) {
-            instrument(graft);
-        }
+        instrument(graft);
     }
 
     /// Anew when anything it depends on is different, lest settings of another revision stay.
-    void configure() {
-        std::string wanted = checkout_.build_files(side_.tree);
-        std::vector<std::string> words{
-            "cmake", "--fresh", "-S", source_.string(), "-B", build_.string()};
-        words.insert(words.end(), flags.begin(), flags.end());
+    void configure(const std::string& tree) {
+        std::string wanted = checkout_.build_files(tree) + compiler();
+        std::vector<std::string> words{"cmake",
+                                       "--fresh",
+                                       "-S",
+                                       source_.string(),
+                                       "-B",
+                                       build_.string(),
+                                       reuse_option(build_)};
+        if (fs::exists(source_ / "CMakePresets.json")) {
+            words.emplace_back("--preset=release");
+        }
+        std::ranges::copy(settings(), std::back_inserter(words));
         for (const std::string& word : words) {
             wanted += word + "\n";
         }
@@ -280,28 +324,27 @@ class Builder {
     }
 
     /// Stops after `failures` failed commands; "0" is no limit.
-    os::ToolResult ninja(const std::string& target, const char* failures = "1") {
-        return call({"ninja",
-                     "-C",
-                     build_.string(),
-                     "-j",
-                     std::to_string(options_.jobs),
-                     "-k",
-                     failures,
-                     target});
+    os::ToolResult ninja(std::vector<std::string> words, const char* failures = "1") {
+        words.insert(
+            words.begin(),
+            {"ninja", "-C", build_.string(), "-j", std::to_string(options_.jobs), "-k", failures});
+        return call(std::move(words));
     }
 
     os::ToolResult call(std::vector<std::string> words) {
+        const std::string log = options_.scratch + "/tool.log";
         os::ToolResult result = os::run_tool(
             {.words = std::move(words),
              // Equal sources are compiled once, wherever the tree stands. Paths outside
              // stay as they are: made relative they would depend on how deep it stands.
              .environment = {{"CCACHE_BASEDIR", source_.string()},
                              {"CCACHE_NOHASHDIR", "1"},
-                             {"LC_ALL", "C"}},
-             .log = options_.scratch + "/tool.log",
+                             {"LC_ALL", "C"},
+                             {"NINJA_STATUS", ninja_status}},
+             .log = log,
              .limit = build_limit,
-             .stop_requests = options_.stop_requests});
+             .stop_requests = options_.stop_requests,
+             .while_running = [&] { progress_.poll(log); }});
         std::ofstream(options_.log, std::ios::binary | std::ios::app) << result.output;
         return result;
     }
@@ -357,6 +400,7 @@ class Builder {
     fs::path source_;
     fs::path build_;
     GitCheckout& checkout_;
+    BuildProgress progress_;
     std::vector<std::string> examples_;
     std::string simulator_problem_;
     std::string not_instrumented_;
@@ -364,43 +408,6 @@ class Builder {
 };
 
 }  // namespace
-
-std::optional<compare::FinishedBuild> finished_build(GitCheckout& checkout,
-                                                     const std::string& tree,
-                                                     const std::vector<std::string>& examples,
-                                                     const std::string& scratch,
-                                                     const std::atomic<int>& stop_requests) {
-    compare::FinishedBuild finished{.tree = tree,
-                                    .root = checkout.root(),
-                                    .build = checkout.root() + "/build/release",
-                                    .commands = {},
-                                    .deps = {}};
-    // A checkout that was configured under another name knows its files by that.
-    const bool here =
-        os::content_of(finished.build + "/CMakeCache.txt")
-            .find("CMAKE_HOME_DIRECTORY:INTERNAL=" + finished.root + "\n") != std::string::npos;
-    if (!here || !fs::exists(finished.build + "/build.ninja") || !checkout.stands_at(tree)) {
-        return std::nullopt;
-    }
-    const auto ask = [&](std::vector<std::string> words) {
-        words.insert(words.begin(), {"ninja", "-C", finished.build});
-        return os::run_tool({.words = std::move(words),
-                             .log = scratch + "/ninja.log",
-                             .stop_requests = &stop_requests});
-    };
-    const auto programs = targets_with(examples);
-    const auto with_programs = [&](std::vector<std::string> words) {
-        words.insert(words.end(), programs.begin(), programs.end());
-        return words;
-    };
-    // -n: nothing is built there.
-    if (ask(with_programs({"-n"})).output.find("no work to do") == std::string::npos) {
-        return std::nullopt;
-    }
-    finished.commands = ask(with_programs({"-t", "commands"})).output;
-    finished.deps = ask({"-t", "deps"}).output;
-    return finished;
-}
 
 BuiltSide build_side(GitCheckout& checkout,
                      const compare::Side& side,

@@ -1,14 +1,12 @@
 // Builds one side: the simulator and the node program of a tree, with the same flags on both sides.
 // Finished programs are kept in the cache, by the tree and the compiler that they were made from.
-// Where the checkout itself was built, of the base's tree, only what the patch affects is compiled,
-// and linked with the rest of that build. Otherwise the cache holds one build tree, which is
-// changed from one side to the next. Who finds it in use builds in its own scratch directory, from
-// nothing but what ccache has.
+// The cache also holds one build tree, which is changed from one side to the next. It compiles only
+// the objects that the checkout's build cannot lend (object_reuse.hpp). If that tree is in use, the
+// side is built in the scratch directory.
 #pragma once
 
 #include <atomic>
 #include <map>
-#include <optional>
 #include <string>
 #include <vector>
 
@@ -52,22 +50,12 @@ struct BuildOptions {
     std::string scratch;
     std::string log;  ///< Of this side, in the comparison's directory.
     unsigned jobs = 2;
-    /// Of the base's tree; null: everything is built.
-    const compare::FinishedBuild* finished = nullptr;
+    std::string base_tree;
     std::vector<std::string> changed;            ///< By this side, of that tree.
     const compare::PatchSites* sites = nullptr;  ///< The code to count; null: none.
     std::vector<std::string> examples = {};      ///< Names of API programs to build as well.
     const std::atomic<int>* stop_requests = nullptr;
 };
-
-/// What `scripts/squall` has built in the checkout. Nothing: it is not up to date, or not of this
-/// tree.
-[[nodiscard]] std::optional<compare::FinishedBuild> finished_build(
-    GitCheckout& checkout,
-    const std::string& tree,
-    const std::vector<std::string>& examples,
-    const std::string& scratch,
-    const std::atomic<int>& stop_requests);
 
 /// Throws BuildError when raft-node cannot be built, Failure when nothing could be.
 [[nodiscard]] BuiltSide build_side(GitCheckout& checkout,

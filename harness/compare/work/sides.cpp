@@ -76,15 +76,10 @@ ComparedSides build_sides(const CompareOptions& options,
     const std::vector<std::string> examples = options.runs_processes() && !options.described()
                                                   ? compare::api_programs_for(trees.changes)
                                                   : std::vector<std::string>();
-    std::optional<compare::FinishedBuild> finished =
-        finished_build(checkout, trees.base.tree, examples, scratch, session.stop_requests);
     std::vector<std::string> changed;
     changed.reserve(trees.changes.size());
     for (const compare::ChangedFile& file : trees.changes) {
         changed.push_back(file.path);
-    }
-    if (finished && !compare::can_graft(*finished, scratch, changed)) {
-        finished.reset();
     }
     compare::PatchSites sites = compare::sites_of(checkout.patched_files(trees));
     const auto build = [&](const compare::Side& side, const char* name) {
@@ -97,7 +92,7 @@ ComparedSides build_sides(const CompareOptions& options,
              .scratch = scratch,
              .log = fmt::format("{}/{}-build.log", session.directory, name),
              .jobs = options.jobs,
-             .finished = finished ? &*finished : nullptr,
+             .base_tree = trees.base.tree,
              .changed = &side == &trees.patch ? changed : std::vector<std::string>(),
              .sites = &side == &trees.patch && !sites.sites.empty() ? &sites : nullptr,
              .examples = examples,

@@ -261,30 +261,12 @@ void GitCheckout::write_tree(const std::string& tree,
     must(with({"read-tree", "--reset", "-u", tree}), index, directory);
 }
 
-bool GitCheckout::stands_at(const std::string& tree) {
-    const std::string index = "index-files";
-    must({"read-tree", tree}, index);
-    static_cast<void>(git({"update-index", "-q", "--refresh"}, index));
-    return git({"diff-files",
-                "--quiet",
-                "--",
-                "CMakeLists.txt",
-                "cmake",
-                "history",
-                "raft",
-                "checker",
-                "nemesis",
-                "workloads",
-                "harness"},
-               index)
-               .code == 0;
-}
-
 std::string GitCheckout::build_files(const std::string& tree) {
     std::istringstream all(must({"ls-tree", "-r", "--full-tree", tree}));
     std::string found;
     for (std::string line; std::getline(all, line);) {
-        if (line.ends_with("CMakeLists.txt") || line.ends_with(".cmake")) {
+        if (line.ends_with("CMakeLists.txt") || line.ends_with(".cmake") ||
+            line.ends_with("CMakePresets.json")) {
             found += line + "\n";
         }
     }

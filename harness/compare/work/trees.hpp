@@ -44,9 +44,6 @@ class GitCheckout {
 
     [[nodiscard]] const std::string& root() const { return root_; }
 
-    /// The checkout's files, as they are on the disk, are those of a tree: all that is compiled.
-    [[nodiscard]] bool stands_at(const std::string& tree);
-
     /// The build descriptions of a tree, as one text that is the same if they are.
     [[nodiscard]] std::string build_files(const std::string& tree);
 

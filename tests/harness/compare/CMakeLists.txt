@@ -1,7 +1,7 @@
 squall_test(
   campaign_unit_tests
   SOURCES bisection_test.cpp capabilities_test.cpp comparison_test.cpp coverage_test.cpp decider_test.cpp error_rate_test.cpp graft_test.cpp pair_plans_test.cpp patch_text_test.cpp patches_test.cpp
-          line_coverage_test.cpp real_programs_test.cpp sequential_test_test.cpp
+          line_coverage_test.cpp ninja_build_test.cpp real_programs_test.cpp sequential_test_test.cpp
   DEPS squall_harness_compare nlohmann_json::nlohmann_json)
 target_compile_definitions(campaign_unit_tests PRIVATE SQUALL_SOURCE_DIR="${PROJECT_SOURCE_DIR}" ${jenkins_schema})
 
@@ -31,3 +31,7 @@ squall_test_properties(command_process_tests ConvictsAProgram COST 50)
 add_test(NAME compare.hosts COMMAND ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/hosts_test.py
                                     $<TARGET_FILE:squall>)
 set_tests_properties(compare.hosts PROPERTIES LABELS sim TIMEOUT 900 COST 10)
+
+add_test(NAME compare.reuse COMMAND ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/reuse_test.py
+                                    $<TARGET_FILE:squall>)
+set_tests_properties(compare.reuse PROPERTIES LABELS process TIMEOUT 600 COST 30)
