@@ -101,7 +101,7 @@ KeyValueStore::Outcome KeyValueStore::carry_out(const Request& mutation) {
         case Operation::next:
             return keep(mutation.key, next_number(found));
         case Operation::lock:
-            return keep(mutation.key, lock(found, mutation.value));
+            return keep(mutation.key, server::lock(found, mutation.value));
         case Operation::unlock:
             return keep(
                 mutation.key,

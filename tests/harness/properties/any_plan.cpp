@@ -261,7 +261,7 @@ rc::Gen<Plan> any_plan(const std::string& bug) {
     // The whole range of every number in each case; a plan is made small by smaller_plans alone.
     const auto gen = rc::gen::resize(rc::kNominalSize, rc::gen::exec([bug] { return draw(bug); }));
     return rc::Gen<Plan>([gen](const rc::Random& random, int size) {
-        return rc::shrinkable::shrinkRecur(gen(random, size).value(), smaller_plans);
+        return rc::shrinkable::shrinkRecur(gen(random, size).value(), &smaller_plans);
     });
 }
 
