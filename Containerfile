@@ -3,7 +3,7 @@ FROM docker.io/library/debian:12 AS build
 WORKDIR /squall
 COPY . .
 RUN apt-get update && apt-get install -y --no-install-recommends ca-certificates dpkg-dev file \
- && scripts/squall --version && cmake --build build/release --target installation \
+ && SQUALL_BUILD=release scripts/squall --version && cmake --build build/release --target installation \
  && cpack --config build/release/CPackConfig.cmake -B /package
 
 FROM docker.io/library/debian:12-slim

@@ -1,6 +1,7 @@
 # Declares GoogleTest programs and the tests in them. There are few programs, because each one compiles the templates of
 # GoogleTest, RapidCheck and JSON again.
 include(GoogleTest)
+include(SharedTestObjects)
 
 # squall_test_program(NAME LABEL label GROUP target [TIMEOUT seconds] [HOT library...])
 # Every TEST becomes a ctest entry with the label, and building GROUP builds the program. The timeout only guards
@@ -13,7 +14,7 @@ function(squall_test_program name)
   add_executable(${name})
   target_link_libraries(${name} PRIVATE squall_test_main)
   target_precompile_headers(${name} REUSE_FROM squall_test_main)
-  if(CMAKE_BUILD_TYPE STREQUAL "Release" OR SQUALL_SANITIZE)
+  if(CMAKE_BUILD_TYPE MATCHES "^(Release|Quick)$" OR SQUALL_SANITIZE)
     # As options, they precede the unoptimized object of the tests.
     squall_objects(hot ${arg_HOT})
     target_link_options(${name} PRIVATE ${hot})
@@ -21,6 +22,9 @@ function(squall_test_program name)
   endif()
   gtest_discover_tests(${name} DISCOVERY_TIMEOUT 60 PROPERTIES LABELS ${arg_LABEL} TIMEOUT ${arg_TIMEOUT})
   add_dependencies(${arg_GROUP} ${name})
+  if(SQUALL_SHARE_TEST_OBJECTS AND arg_GROUP MATCHES "^(unit|sample)_tests$")
+    cmake_language(EVAL CODE "cmake_language(DEFER CALL squall_link_shared_object ${name})")
+  endif()
   if(SQUALL_SANITIZE MATCHES "^address" AND arg_GROUP STREQUAL "unit_tests")
     squall_test_batches(${name} 8)
   endif()

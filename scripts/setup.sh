@@ -25,10 +25,11 @@ npm_status=harness/report/web/npm.status
 install_missing() {
   local package missing=()
   for package in "$@"; do
-    # A Node or Rust that came from elsewhere serves as well, and Debian's could be in conflict with it.
+    # A Node, Rust or Go that came from elsewhere serves as well, and Debian's could be in conflict with it.
     case $package in
       nodejs) command -v node >/dev/null && continue ;;
       npm | cargo | rustfmt) command -v "$package" >/dev/null && continue ;;
+      golang-go) [[ $(GOTOOLCHAIN=local go version 2>/dev/null) =~ \ go1\.(19|[2-9][0-9]) ]] && continue ;;
     esac
     [ "$(dpkg-query -W -f='${db:Status-Status}' "$package" 2>/dev/null)" = installed ] || missing+=("$package")
   done
@@ -50,7 +51,7 @@ install_missing() {
   local log
   log=$(mktemp)
   # --no-remove: rather fail than take something away from the user.
-  if ! { "${as_root[@]}" apt-get update -q &&
+  if ! { { [ -n "${apt_updated:-}" ] || "${as_root[@]}" apt-get update -q; } && apt_updated=yes &&
     "${as_root[@]}" env DEBIAN_FRONTEND=noninteractive \
       apt-get install -y --no-install-recommends --no-remove "${missing[@]}"; } >"$log" 2>&1; then
     echo "squall: could not install ${missing[*]}; apt-get said:" >&2
@@ -66,7 +67,8 @@ ready_to_build() {
   may_build || return 0
   install_missing "${squall_packages[@]}" || [ $? -eq 4 ] || return 3
   # Only the charts of report.html need Node. A failed installation is not repeated on every call.
-  if [ ! -f "$squall_root/build/release/$npm_status" ] && [ ! -f "$squall_root/harness/report/web/web_bundle.cpp" ]; then
+  if [ ! -f "$squall_root/build/release/$npm_status" ] && [ ! -f "$squall_root/build/quick/$npm_status" ] &&
+    [ ! -f "$squall_root/harness/report/web/web_bundle.cpp" ]; then
     install_missing nodejs npm || true
   fi
   # These are optional, so their installation is also tried once: libfuse3 for disk faults, libssl for TLS, and
@@ -87,11 +89,19 @@ may_build() {
   [ -w "$directory" ]
 }
 
-# build_preset PRESET TARGET...: configures once, then builds. It shows progress, and the output on failure. A second
-# call waits for the first one. Whoever may not write here runs what was built.
+# is_built PRESET: whether that build has its own squall, and not only a link to the quick one.
+is_built() {
+  [ -x "$squall_root/build/$1/bin/squall" ] && [ ! -L "$squall_root/build/$1/bin/squall" ]
+}
+
+# build_preset PRESET [-DNAME:TYPE=VALUE] TARGET...: configures if necessary, then builds. It shows progress, and the
+# output on failure. A second call waits for the first one. Whoever may not write here runs what was built.
 build_preset() {
   if ! may_build; then
-    [ -x "$squall_root/build/$1/bin/squall" ] && return 0
+    if [ -x "$squall_root/build/$1/bin/squall" ]; then
+      is_built "$1" || echo "squall: using the slower quick build, because $(id -un) may not build here" >&2
+      return 0
+    fi
     echo "squall: $squall_root is not built, and $(id -un) may not write there; build it as its owner, or clone it" >&2
     return 3
   fi
@@ -108,22 +118,72 @@ build_preset() {
   return "$result"
 }
 
+# provide_clang: installs the compiler of the quick build, unless one on PATH fits. Without it, g++ is used.
+provide_clang() {
+  local suffix=
+  ! cmake -P "$squall_root/cmake/QuickCompiler.cmake" 2>/dev/null || return 0
+  # The default clang of Debian 12 is too old.
+  ! grep -qs bookworm /etc/os-release || suffix=-16
+  install_missing "clang$suffix" "lld$suffix" ||
+    echo "squall: continuing without clang, so the build takes about twice the estimated time" >&2
+}
+
+# configure_preset PRESET [-DNAME:TYPE=VALUE]: does nothing if the build exists and has that setting.
+configure_preset() {
+  local directory=$squall_root/build/$1 log=$squall_root/build/$1.log
+  if [ -f "$directory/build.ninja" ] && { [ $# -eq 1 ] || grep -qxF -- "${2#-D}" "$directory/CMakeCache.txt"; }; then
+    return 0
+  fi
+  [ "$1" != quick ] || provide_clang
+  echo "squall: configuring $1" >&2
+  if ! (cd "$squall_root" && cmake --preset "$@") >"$log" 2>&1; then
+    tail -n 40 "$log" >&2
+    [ -f "$directory/build.ninja" ] || rm -rf "$directory"
+    return 3
+  fi
+}
+
+# announce_build PRESET. The figures are the CPU seconds of all programs and of the longest unit, on a 2.0 GHz core.
+announce_build() {
+  local total longest jobs estimate=
+  case $1 in
+    quick) total=460 longest=125 ;;
+    release) total=1150 longest=160 ;;
+  esac
+  jobs=$(grep -sA1 '^pool squall_compile' "$squall_root/build/$1/CMakeFiles/rules.ninja" | tr -dc 0-9)
+  if [ -n "${total:-}" ] && [ -n "$jobs" ]; then
+    estimate="; the programs take about $((((total / jobs > longest ? total / jobs : longest) + 59) / 60)) minutes"
+    estimate+=" with $jobs of this machine's cores"
+  fi
+  echo "squall: building $1 for the first time$estimate (log: build/$1.log)" >&2
+}
+
+# link_quick_programs: scripts of users rely on build/release being configured and having the programs after any call of
+# scripts/squall. Until the optimized programs are built, links to the quick ones take their place.
+link_quick_programs() {
+  local name bin=$squall_root/build/release/bin
+  configure_preset release && mkdir -p "$bin" || return
+  for name in squall raft-node squall-disk libsquall_clock.so libsquall_disk.so; do
+    [ -e "$bin/$name" ] || [ ! -e "$bin/../../quick/bin/$name" ] || ln -sf "../../quick/bin/$name" "$bin/$name"
+  done
+}
+
 build_locked() {
-  local preset=$1
+  local preset=$1 setting=()
   shift
+  if [[ ${1:-} == -D* ]]; then
+    setting=("$1")
+    shift
+  fi
   local directory=$squall_root/build/$preset log=$squall_root/build/$preset.log targets=()
   local target
   for target in "$@"; do
     targets+=(--target "$target")
   done
-  if [ ! -f "$directory/build.ninja" ]; then
-    echo "squall: configuring $preset" >&2
-    if ! (cd "$squall_root" && cmake --preset "$preset") >"$log" 2>&1; then
-      tail -n 40 "$log" >&2
-      rm -rf "$directory"
-      return 3
-    fi
-    echo "squall: building $preset; the first build takes a few minutes (log: build/$preset.log)" >&2
+  configure_preset "$preset" "${setting[@]}" || return
+  if ! is_built "$preset"; then
+    [[ -f $directory/.built && $* != *squall_programs* ]] || announce_build "$preset"
+    [ ! -d "$directory/bin" ] || find "$directory/bin" -lname '../../quick/*' -delete
   fi
   # In its depend mode, ccache does not run the preprocessor a second time after a miss.
   CCACHE_DEPEND=1 NINJA_STATUS='[%f/%t] ' with_huge_pages cmake --build "$directory" "${targets[@]}" 2>&1 |
@@ -133,6 +193,8 @@ build_locked() {
     echo "squall: the build failed; all of its output is in build/$preset.log" >&2
     return 3
   fi
+  touch "$directory/.built"
+  [ "$preset" != quick ] || is_built release || link_quick_programs || return
   if [ -s "$directory/$npm_status" ]; then
     echo "squall: report.html is text only: $(<"$directory/$npm_status")." >&2
     echo "squall: terminal, Markdown and JUnit reports are complete. To try again: rm $directory/$npm_status" >&2

@@ -1,11 +1,30 @@
 # Sourced by scripts/test and .ci/run, after setup.sh: timed steps and their summary.
 # shellcheck shell=bash
 
+# The groups of tests that run on the optimized build. CONTRIBUTING.md describes them.
+# shellcheck disable=SC2034
+test_groups=(harness hosts library browser package optimized)
+
+# among WORD LIST...
+among() {
+  local each
+  for each in "${@:2}"; do
+    [ "$each" != "$1" ] || return 0
+  done
+  return 1
+}
+
+# build_tests PRESET TARGET...: builds with the test code of the quick build (cmake/SharedTestObjects.cmake).
+build_tests() {
+  build_preset quick squall_test_main && build_preset "$1" -DSQUALL_SHARE_TEST_OBJECTS:BOOL=ON "${@:2}"
+}
+
 # begin_steps DIRECTORY: empties the directory for the logs and JUnit files of the steps.
 begin_steps() {
   results=$1
   rm -rf "$results"
   mkdir -p "$results"
+  touch "$results/steps.tsv"
 }
 
 # read_cpu_seconds VARIABLE: the CPU time of the children that this shell has waited for.

@@ -14,6 +14,7 @@ add_compile_definitions(SQUALL_DEFAULT_TEST_DATA="${PROJECT_SOURCE_DIR}/../share
 add_library(squall_test_options INTERFACE)
 target_link_libraries(squall_test_options INTERFACE squall_options)
 target_compile_options(squall_test_options INTERFACE $<$<CONFIG:Release>:-O0>)
+target_compile_definitions(squall_test_options INTERFACE $<$<CONFIG:Quick>:_GLIBCXX_ASSERTIONS>)
 
 add_library(squall_test_main STATIC test_main.cpp)
 target_link_libraries(squall_test_main PUBLIC squall_test_options rapidcheck rapidcheck_gtest GTest::gtest GTest::gmock
@@ -22,15 +23,19 @@ target_precompile_headers(
   squall_test_main PRIVATE <algorithm> <chrono> <filesystem> <fstream> <future> <random> <ranges> <regex> <span> <thread>
   <fmt/format.h> <nlohmann/json.hpp> <gmock/gmock.h> <gtest/gtest.h> <rapidcheck.h>)
 
-# scripts/test builds the first two, and `scripts/test --all` the first four. .ci/run also builds unit_tests with
-# sanitizers.
+# scripts/test builds the first two in the quick build, and the others for its groups in the optimized build.
+# `.ci/run --full` also builds unit_tests with sanitizers.
 add_custom_target(unit_tests)
 add_custom_target(sample_tests)
+add_custom_target(harness_tests)
+add_custom_target(library_tests)
 add_custom_target(system_tests)
 add_custom_target(package_tests)
 add_custom_target(benchmarks)
 add_dependencies(sample_tests squall_programs)
-add_dependencies(system_tests sample_tests squall-runner)
+add_dependencies(harness_tests sample_tests squall-runner)
+add_dependencies(library_tests squall_programs)
+add_dependencies(system_tests harness_tests library_tests)
 
 set(raft squall_raft squall_raft_replica squall_raft_server squall_raft_storage)
 set(checker squall_checker squall_history squall_checker_transactions)
@@ -49,9 +54,9 @@ squall_test_program(run_unit_tests LABEL unit GROUP unit_tests HOT ${simulator})
 squall_test_program(campaign_unit_tests LABEL unit GROUP unit_tests HOT ${simulator})
 squall_test_program(property_tests LABEL property GROUP unit_tests HOT ${simulator})
 squall_test_program(simulator_tests LABEL sim GROUP sample_tests HOT ${simulator})
-squall_test_program(command_sim_tests LABEL sim GROUP system_tests HOT ${simulator})
-squall_test_program(command_process_tests LABEL process GROUP system_tests TIMEOUT 600)
-squall_test_program(harness_process_tests LABEL process GROUP system_tests HOT ${checker} squall_harness_process)
+squall_test_program(command_sim_tests LABEL sim GROUP harness_tests HOT ${simulator})
+squall_test_program(command_process_tests LABEL process GROUP harness_tests TIMEOUT 600)
+squall_test_program(harness_process_tests LABEL process GROUP harness_tests HOT ${checker} squall_harness_process)
 squall_test_program(version_tests LABEL package GROUP package_tests)
 # It finds squall-disk beside itself.
 set_target_properties(harness_process_tests PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${PROJECT_BINARY_DIR}/bin)
@@ -73,5 +78,7 @@ add_subdirectory(textbook)
 add_subdirectory(fuzz)
 add_subdirectory(docs)
 add_subdirectory(layout)
-add_subdirectory(package)
+if(SQUALL_INSTALL)
+  add_subdirectory(package)
+endif()
 add_subdirectory(scripts)

@@ -5,6 +5,8 @@
 #include <cstdlib>
 #include <string_view>
 
+#include <dlfcn.h>
+
 namespace squall::test_settings {
 
 /// Returns SQUALL_PROPERTY_SEED, or 1. A test that uses it must pass with every value.
@@ -23,13 +25,8 @@ inline bool long_tests() {
 /// about ten times as long under AddressSanitizer, so only the long variant tries all of them
 /// there.
 inline std::uint64_t cases(std::uint64_t usual) {
-#if defined(__SANITIZE_ADDRESS__)
-    constexpr bool sanitized = true;
-#elif defined(__has_feature)
-    constexpr bool sanitized = __has_feature(address_sanitizer);
-#else
-    constexpr bool sanitized = false;
-#endif
+    // Sanitized and other builds link the same test objects, so no macro can tell them apart.
+    static const bool sanitized = ::dlsym(RTLD_DEFAULT, "__asan_init") != nullptr;
     return sanitized && !long_tests() ? (usual + 3) / 4 : usual;
 }
 

@@ -3,7 +3,6 @@ find_package(OpenSSL 1.1.1)
 set(tls_library)
 if(OpenSSL_FOUND)
   set(tls_library OpenSSL::SSL)
-  set_source_files_properties(tls.cpp PROPERTIES COMPILE_DEFINITIONS SQUALL_HAS_TLS)
 endif()
 
 squall_library(squall_raft_net SOURCES
@@ -24,3 +23,8 @@ squall_library(squall_raft_net SOURCES
   INSTALL raft INTERNAL address.hpp ask.hpp bind.hpp connection.hpp dialler.hpp guest_list.hpp hello.hpp listener.hpp
                         peer_link.hpp peer_network.hpp resolver.hpp stall_watch.hpp throttled_log.hpp tls.hpp
                         traffic.hpp)
+
+if(OpenSSL_FOUND)
+  squall_compiled_target(target squall_raft_net)
+  set_source_files_properties(tls.cpp TARGET_DIRECTORY ${target} PROPERTIES COMPILE_DEFINITIONS SQUALL_HAS_TLS)
+endif()

@@ -7,6 +7,8 @@ target_compile_options(squall_clock PRIVATE -fno-exceptions -fno-rtti -fvisibili
                                             -U_FORTIFY_SOURCE -fno-sanitize=all
                                             # Its hooks run on the stacks and threads of Go, too.
                                             -fno-stack-protector)
+# It runs inside the tested program, which must not get slower or need more stack in the quick build.
+target_compile_options(squall_clock PRIVATE $<$<CONFIG:Quick>:-O2>)
 target_link_options(squall_clock PRIVATE -fno-sanitize=all -Wl,--as-needed -Wl,-z,defs)
 set_target_properties(squall_clock PROPERTIES LIBRARY_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/bin)
 if(SQUALL_INSTALL)

@@ -10,3 +10,5 @@ foreach(case IN ITEMS Steps Broken Faults Owners Upgrades Security Users Patches
 endforeach()
 # These start an interpreter for most hooks, so together they would starve their own nodes.
 set_tests_properties(hooks.Steps hooks.Faults hooks.Owners hooks.Patches PROPERTIES PROCESSORS 2)
+# hooks.Upgrades starts it.
+add_dependencies(harness_tests released_raft_node)

@@ -29,3 +29,8 @@ endforeach()
 add_test(NAME hosts.HashicorpRaft COMMAND ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/hashicorp_test.py
                                           $<TARGET_FILE:squall>)
 set_tests_properties(hosts.HashicorpRaft PROPERTIES LABELS sim TIMEOUT 900 COST 8 SKIP_RETURN_CODE 77)
+
+# These test the shipped hosts and the host libraries. The others test the harness.
+foreach(case IN ITEMS EtcdRaft HashicorpRaft Libraft PySyncObj PythonLibrary CLibrary RustLibrary GoRuntime GoGuide GoBuild)
+  set_property(TEST hosts.${case} APPEND PROPERTY LABELS hosts)
+endforeach()

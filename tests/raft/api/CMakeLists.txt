@@ -38,8 +38,8 @@ foreach(example core_three_nodes raft_register typed_accounts)
 endforeach()
 add_test(NAME raft.api.mailbox_map
          COMMAND ${Python3_EXECUTABLE} ${CMAKE_CURRENT_SOURCE_DIR}/mailbox_map_test.py $<TARGET_FILE:mailbox_map>)
-set_tests_properties(raft.api.mailbox_map PROPERTIES LABELS process TIMEOUT 60)
-add_dependencies(system_tests mailbox_map)
+set_tests_properties(raft.api.mailbox_map PROPERTIES LABELS "process;library" TIMEOUT 60)
+add_dependencies(library_tests mailbox_map)
 add_test(NAME raft.api.election_threads
          COMMAND ${Python3_EXECUTABLE} ${CMAKE_CURRENT_SOURCE_DIR}/election_threads_test.py
                  $<TARGET_FILE:election_threads>)
@@ -54,36 +54,36 @@ foreach(service broadcaster_register commands_register core_register election_se
   add_test(NAME raft.api.${service}
            COMMAND ${Python3_EXECUTABLE} ${CMAKE_CURRENT_SOURCE_DIR}/examples_test.py squall $<TARGET_FILE:squall>
                    $<TARGET_FILE:${service}> ${workload_of_${service}})
-  set_tests_properties(raft.api.${service} PROPERTIES LABELS process TIMEOUT 120 COST 11)
-  add_dependencies(system_tests ${service})
+  set_tests_properties(raft.api.${service} PROPERTIES LABELS "process;library" TIMEOUT 120 COST 11)
+  add_dependencies(library_tests ${service})
 endforeach()
 foreach(service broadcaster_register commands_register core_register election_service mailbox_register node_register raft_service)
   add_test(NAME raft.api.${service}.members
            COMMAND ${Python3_EXECUTABLE} ${CMAKE_CURRENT_SOURCE_DIR}/examples_test.py
                    $<IF:$<STREQUAL:${service},election_service>,no-members,members> $<TARGET_FILE:squall> $<TARGET_FILE:${service}>)
-  set_tests_properties(raft.api.${service}.members PROPERTIES LABELS process TIMEOUT 120 COST 11)
+  set_tests_properties(raft.api.${service}.members PROPERTIES LABELS "process;library" TIMEOUT 120 COST 11)
 endforeach()
 add_test(NAME raft.api.counter
          COMMAND ${Python3_EXECUTABLE} ${CMAKE_CURRENT_SOURCE_DIR}/counter_test.py ${PROJECT_SOURCE_DIR} $<TARGET_FILE:counter>)
-set_tests_properties(raft.api.counter PROPERTIES LABELS process TIMEOUT 60)
-add_dependencies(system_tests counter)
+set_tests_properties(raft.api.counter PROPERTIES LABELS "process;library" TIMEOUT 60)
+add_dependencies(library_tests counter)
 add_test(NAME raft.api.text_store
          COMMAND ${Python3_EXECUTABLE} ${CMAKE_CURRENT_SOURCE_DIR}/text_store_test.py $<TARGET_FILE:text_store>)
-set_tests_properties(raft.api.text_store PROPERTIES LABELS process TIMEOUT 120)
-add_dependencies(system_tests text_store)
+set_tests_properties(raft.api.text_store PROPERTIES LABELS "process;library" TIMEOUT 120)
+add_dependencies(library_tests text_store)
 if(TARGET text_store_leveldb)
   add_test(NAME raft.api.text_store_leveldb
            COMMAND ${Python3_EXECUTABLE} ${CMAKE_CURRENT_SOURCE_DIR}/text_store_test.py $<TARGET_FILE:text_store_leveldb>)
   add_test(NAME raft.api.compose
            COMMAND ${Python3_EXECUTABLE} ${CMAKE_CURRENT_SOURCE_DIR}/compose_test.py
                    ${PROJECT_SOURCE_DIR}/raft/api/examples/compose.yaml $<TARGET_FILE:text_store_leveldb>)
-  add_dependencies(system_tests text_store_leveldb)
+  add_dependencies(library_tests text_store_leveldb)
 else()
   foreach(test text_store_leveldb compose)
     add_test(NAME raft.api.${test} COMMAND sh -c "echo 'skipped: install libleveldb-dev and configure again'; exit 77")
   endforeach()
 endif()
-set_tests_properties(raft.api.text_store_leveldb raft.api.compose PROPERTIES LABELS process TIMEOUT 120 SKIP_RETURN_CODE 77)
+set_tests_properties(raft.api.text_store_leveldb raft.api.compose PROPERTIES LABELS "process;library" TIMEOUT 120 SKIP_RETURN_CODE 77)
 
 add_executable(api_node_bench ${PROJECT_SOURCE_DIR}/tests/bench/api_node_bench.cpp)
 add_dependencies(benchmarks api_node_bench)

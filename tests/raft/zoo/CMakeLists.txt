@@ -1,5 +1,10 @@
 squall_test(raft_unit_tests SOURCES catalogue_test.cpp DEPS squall_raft)
 
+# The test below needs the separate libraries that users get.
+if(CMAKE_BUILD_TYPE STREQUAL "Quick")
+  return()
+endif()
+
 # The Raft once more, without the zoo, to look whether anything of it is left.
 set(without_zoo)
 foreach(library squall_raft squall_raft_server squall_raft_storage)
