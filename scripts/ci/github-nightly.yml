@@ -10,6 +10,22 @@ on:
         description: "nightly, pr or smoke"
         default: "nightly"
 jobs:
+  # Everything that .ci/run can select, and the sanitizers. Parts that need the same build share a job.
+  full:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 90
+    strategy:
+      fail-fast: false
+      matrix:
+        parts:
+          - test sanitizers
+          - harness hosts library browser package optimized
+          - lint-all
+    steps:
+      - uses: actions/checkout@v4
+        with:
+          fetch-depth: 0
+      - run: .ci/run --full ${{ matrix.parts }}
   # The tests with new random cases; every other run of them uses fixed seeds.
   tests:
     runs-on: ubuntu-24.04
