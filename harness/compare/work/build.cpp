@@ -120,9 +120,11 @@ class Builder {
   private:
     /// The objects of the checkout's build are reused, so its compiler takes precedence over CXX.
     [[nodiscard]] std::string compiler() const {
-        if (std::string used = checkout_setting(checkout_.root(), "CMAKE_CXX_COMPILER");
+        if (const std::string used = checkout_setting(checkout_.root(), "CMAKE_CXX_COMPILER");
             !used.empty()) {
-            return used;
+            // CMake splits a compiler such as "ccache g++" into two variables.
+            const std::string rest = checkout_setting(checkout_.root(), "CMAKE_CXX_COMPILER_ARG1");
+            return rest.empty() ? used : used + " " + rest;
         }
         const char* chosen = std::getenv("CXX");
         return chosen == nullptr ? "c++" : chosen;
@@ -135,10 +137,12 @@ class Builder {
     /// The options for CMake that decide what the programs are.
     [[nodiscard]] std::vector<std::string> settings() const {
         std::vector<std::string> words(flags.begin(), flags.end());
-        for (const char* name : {"CMAKE_CXX_COMPILER",
+        for (const char* name : {"CMAKE_EXE_LINKER_FLAGS",
+                                 "CMAKE_PREFIX_PATH",
                                  "CMAKE_CXX_FLAGS",
                                  "CMAKE_CXX_FLAGS_RELEASE",
                                  "CMAKE_UNITY_BUILD",
+                                 "SQUALL_SANITIZE",
                                  "SQUALL_ZOO"}) {
             if (const std::string value = checkout_setting(checkout_.root(), name);
                 !value.empty()) {
@@ -256,8 +260,10 @@ class Builder {
     /// What makes another program of the same tree: a side that was built before the compiler was
     /// replaced differs from one that was built after.
     [[nodiscard]] std::string toolchain(std::string said) const {
-        said += fmt::format(
-            "reuse 1 {} {}", fmt::join(settings(), " "), fmt::join(options_.examples, " "));
+        said += fmt::format("reuse 1 {} {} {}",
+                            compiler(),
+                            fmt::join(settings(), " "),
+                            fmt::join(options_.examples, " "));
         for (std::size_t i = 0; counts() && i < options_.sites->files.size(); ++i) {
             said += fmt::format("counters 1 {} {}\n",
                                 options_.sites->files[i].path,
@@ -339,6 +345,7 @@ class Builder {
              // stay as they are: made relative they would depend on how deep it stands.
              .environment = {{"CCACHE_BASEDIR", source_.string()},
                              {"CCACHE_NOHASHDIR", "1"},
+                             {"CXX", compiler()},
                              {"LC_ALL", "C"},
                              {"NINJA_STATUS", ninja_status}},
              .log = log,

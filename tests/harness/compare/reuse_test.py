@@ -47,10 +47,10 @@ class Reuse(unittest.TestCase):
         for name, text in FILES.items():
             (self.root / name).parent.mkdir(parents=True, exist_ok=True)
             (self.root / name).write_text(text)
-        (self.scratch / "c++").write_text(f'#!/bin/sh\necho "$@" >>{self.scratch}/calls\nexec c++ "$@"\n')
+        (self.scratch / "c++").write_text(f'#!/bin/sh\necho "$@" >>{self.scratch}/calls\nexec "$@"\n')
         (self.scratch / "c++").chmod(0o755)
         self.shell("git init -q; git add .; git -c user.name=a -c user.email=a@b -c commit.gpgsign=false commit -qm a")
-        self.shell(f"CXX={self.scratch}/c++ cmake -G Ninja -B build/release -D CMAKE_BUILD_TYPE=Release "
+        self.shell(f"CXX='{self.scratch}/c++ g++' cmake -G Ninja -B build/release -D CMAKE_BUILD_TYPE=Release "
                    "-D CMAKE_UNITY_BUILD=ON; ninja -C build/release")
 
     def shell(self, command):
