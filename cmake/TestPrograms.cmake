@@ -3,11 +3,12 @@
 include(GoogleTest)
 include(SharedTestObjects)
 
-# squall_test_program(NAME LABEL label GROUP target [TIMEOUT seconds] [HOT library...])
+# squall_test_program(NAME LABEL label GROUP target [TIMEOUT seconds] [TEMPLATES] [HOT library...])
 # Every TEST becomes a ctest entry with the label, and building GROUP builds the program. The timeout only guards
-# against hanging. The HOT libraries are linked first; see squall_objects.
+# against hanging. The HOT libraries are linked first; see squall_objects. TEMPLATES marks a program that tests
+# templates which no library instantiates, so that a sanitized build must compile it again.
 function(squall_test_program name)
-  cmake_parse_arguments(arg "" "LABEL;GROUP;TIMEOUT" "HOT" ${ARGN})
+  cmake_parse_arguments(arg "TEMPLATES" "LABEL;GROUP;TIMEOUT" "HOT" ${ARGN})
   if(NOT arg_TIMEOUT)
     set(arg_TIMEOUT 300)
   endif()
@@ -22,7 +23,8 @@ function(squall_test_program name)
   endif()
   gtest_discover_tests(${name} DISCOVERY_TIMEOUT 60 PROPERTIES LABELS ${arg_LABEL} TIMEOUT ${arg_TIMEOUT})
   add_dependencies(${arg_GROUP} ${name})
-  if(SQUALL_SHARE_TEST_OBJECTS AND arg_GROUP MATCHES "^(unit|sample)_tests$")
+  if(SQUALL_SHARE_TEST_OBJECTS AND arg_GROUP MATCHES "^(unit|sample)_tests$"
+     AND NOT (arg_TEMPLATES AND SQUALL_SANITIZE))
     cmake_language(EVAL CODE "cmake_language(DEFER CALL squall_link_shared_object ${name})")
   endif()
   if(SQUALL_SANITIZE MATCHES "^address" AND arg_GROUP STREQUAL "unit_tests")

@@ -114,6 +114,9 @@ build_preset() {
   fi
   # The lock is closed in the build: what that leaves running must not keep it.
   (exec {lock}>&- && build_locked "$@") || result=$?
+  if is_built quick && ! is_built release; then
+    link_quick_programs || result=$?
+  fi
   exec {lock}>&-
   return "$result"
 }
@@ -194,7 +197,6 @@ build_locked() {
     return 3
   fi
   touch "$directory/.built"
-  [ "$preset" != quick ] || is_built release || link_quick_programs || return
   if [ -s "$directory/$npm_status" ]; then
     echo "squall: report.html is text only: $(<"$directory/$npm_status")." >&2
     echo "squall: terminal, Markdown and JUnit reports are complete. To try again: rm $directory/$npm_status" >&2

@@ -26,7 +26,8 @@ jobs:
         with:
           fetch-depth: 0
       - run: .ci/run --full ${{ matrix.parts }}
-  # The tests with new random cases; every other run of them uses fixed seeds.
+  # The tests with new random cases; every other run of them uses fixed seeds. Only this job compiles all test code
+  # with g++, as a machine without clang does.
   tests:
     runs-on: ubuntu-24.04
     timeout-minutes: 90
@@ -35,6 +36,8 @@ jobs:
         with:
           fetch-depth: 0
       - run: scripts/test --new-seeds
+        env:
+          CXX: g++
   suite:
     runs-on: ubuntu-24.04
     timeout-minutes: 355

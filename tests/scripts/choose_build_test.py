@@ -62,7 +62,7 @@ class ChooseBuild(unittest.TestCase):
 
     def test_an_unfinished_optimized_build_does_not_count(self):
         self.assertEqual(self.call("scripts/squall list; FAIL=1 scripts/squall zoo").returncode, 3)
-        self.assertEqual(self.call("scripts/squall list; build/release/bin/squall").stdout, "quick\nquick\n")
+        self.assertEqual(self.call("build/release/bin/squall; scripts/squall list").stdout, "quick\nquick\n")
 
     def test_an_unknown_build_is_refused(self):
         done = self.call("SQUALL_BUILD=fast scripts/squall list")

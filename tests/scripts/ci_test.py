@@ -95,8 +95,9 @@ class Ci(unittest.TestCase):
 
     def test_every_pattern_matches_a_file(self):
         """After a move, a stale pattern would silently stop selecting its part."""
-        files = [".ci/last-full-run"] + [str(file.relative_to(ROOT)) for top in ROOT.iterdir()
-                                         if top.name not in ("build", "runs", ".git") for file in (top, *top.rglob("*"))]
+        tops = [top for top in ROOT.iterdir() if top.name not in ("build", "runs", ".git")]
+        files = [str(file.relative_to(ROOT)) for top in tops for file in (top, *top.rglob("*"))]
+        files.append(".ci/last-full-run")
         patterns = set().union(*tomllib.loads((ROOT / ".ci/paths.toml").read_text()).values())
         self.assertEqual([each for each in patterns if not any(fnmatchcase(file, each) for file in files)], [])
 
