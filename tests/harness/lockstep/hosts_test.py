@@ -350,7 +350,7 @@ class Libraft(Shipped):
         self.squall(0, f"sim {snapshots} --seed 1")
         # Only libraft 0.22 has this setting.
         if "fix_vote" in self.read("plan.json"):
-            for setting, seed, check in (("fix_install", 3, "no-crash"), ("fix_commit", 39, "applied-hash"),
+            for setting, seed, check in (("fix_install", 3, "no-crash"), ("fix_commit", 114, "applied-hash"),
                                          ("fix_vote", 1, "durable-hard-state")):
                 self.squall(0, f"sim {snapshots} --seed {seed}")
                 self.squall(1, f"sim {snapshots} --seed {seed} --seeds 300 --set {setting}=false")
