@@ -303,17 +303,21 @@ class EtcdRaft(Shipped):
         self.squall(1, "sim --seed 1 --system etcd-raft --nodes 3 --faults partition,pause --interval 1 --rate 60 "
                        "--keys 1 --time-limit 10 --seeds 100 --set read_only=lease --no-shrink")
         self.assertEqual(self.checks("invalid"), {"linearizable"})
+        library = json.loads(self.read("results.json"))["system"]["library"]
         self.assert_edits_are_detected()
-        self.assert_defects_return_without_their_workarounds()
+        # Debian 13 has version 3.5, which leaves a joint configuration only once.
+        self.assert_defects_return_without_their_workarounds({"fix_auto_leave"} if " 3.5." in library else set())
 
-    def assert_defects_return_without_their_workarounds(self):
+    def assert_defects_return_without_their_workarounds(self, fixed):
         for switch, flags, check in [
                 ("fix_auto_leave", "--nodes 3 --faults member --set joint=implicit --set async_sync=true", "no-crash"),
                 ("fix_window", "--nodes 3 --faults message,packet --set max_inflight=1", "no-crash"),
                 ("fix_single_voter", "--nodes 1 --faults disk --set apply_early=true", "applied-hash")]:
             with self.subTest(switch):
                 run = f"--system etcd-raft --time-limit 4 --interval 0.5 --rate 200 --no-shrink --jobs 1 {flags}"
-                self.squall(1, f"sim {run} --seed 1 --seeds 30 --set {switch}=false")
+                self.squall(0 if switch in fixed else 1, f"sim {run} --seed 1 --seeds 30 --set {switch}=false")
+                if switch in fixed:
+                    continue
                 self.assertIn(check, self.checks("invalid"))
                 self.squall(0, f"sim {run} --seed {json.loads(self.read('plan.json'))['seed']}")
 
