@@ -2,7 +2,7 @@
 # installation (find_package, pkg-config) or take the sources in (FetchContent), and the files that `cmake --install`
 # copies. cmake/Testing.cmake adds squall::testing, and cmake/Package.cmake makes packages of the same files.
 #
-# The programs find lib/squall and share/squall from their own place (harness/os/own_program.cpp), so that an
+# The programs find lib/squall and share/squall from their own place (harness/support/os/own_program.cpp), so that an
 # installation can be moved.
 
 if(SQUALL_INSTALL)
@@ -140,7 +140,7 @@ function(squall_install_package)
     install(DIRECTORY scripts/suites scripts/examples DESTINATION share/squall USE_SOURCE_PERMISSIONS
             PATTERN __pycache__ EXCLUDE)
     install(DIRECTORY harness/systems DESTINATION share/squall FILES_MATCHING PATTERN *.toml PATTERN *.py
-            PATTERN packages.txt)
+            PATTERN packages.txt REGEX "/systems/[a-z_]+$" EXCLUDE)
   endif()
   install(DIRECTORY raft/api/examples/ DESTINATION share/squall/examples FILES_MATCHING PATTERN *.cpp)
   # The examples' own headers are no part of the API. A compiler finds them here, relative to the including file.

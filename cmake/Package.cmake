@@ -24,10 +24,10 @@ set(CPACK_DEBIAN_PACKAGE_SUGGESTS "python3, git, cmake, ninja-build")
 
 # The sources are a component that is installed only when it is asked for.
 install(CODE "set(copied_from ${PROJECT_SOURCE_DIR})" COMPONENT source EXCLUDE_FROM_ALL)
-install(CODE "set(npm_status ${PROJECT_BINARY_DIR}/harness/report/web/npm.status)" COMPONENT source EXCLUDE_FROM_ALL)
+install(CODE "set(npm_status ${PROJECT_BINARY_DIR}/harness/verdict/report/web/npm.status)" COMPONENT source EXCLUDE_FROM_ALL)
 install(SCRIPT cmake/CopySources.cmake COMPONENT source EXCLUDE_FROM_ALL)
 get_target_property(page squall_report_web SOURCES)
-install(FILES ${page} DESTINATION harness/report/web COMPONENT source EXCLUDE_FROM_ALL)
+install(FILES ${page} DESTINATION harness/verdict/report/web COMPONENT source EXCLUDE_FROM_ALL)
 set(CPACK_SOURCE_GENERATOR TGZ)
 set(CPACK_SOURCE_PACKAGE_FILE_NAME squall-${PROJECT_VERSION})
 set(CPACK_SOURCE_INSTALLED_DIRECTORIES "")

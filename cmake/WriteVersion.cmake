@@ -12,7 +12,7 @@ if(NOT commit)
   set(commit "no-git")
 endif()
 set(content
-    "#include \"harness/experiment/version.hpp\"\n\nnamespace squall::harness::experiment {\n\nconst char* version() { return \"${VERSION}+${commit}\"; }\n\n}  // namespace squall::harness::experiment\n"
+    "#include \"harness/jobs/experiment/version.hpp\"\n\nnamespace squall::harness::experiment {\n\nconst char* version() { return \"${VERSION}+${commit}\"; }\n\n}  // namespace squall::harness::experiment\n"
 )
 if(EXISTS ${OUTPUT})
   file(READ ${OUTPUT} before)

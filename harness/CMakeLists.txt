@@ -1,46 +1,46 @@
 squall_library(
   squall_harness WARM UNIT runs
-  SOURCES duration_text.cpp
-          node_names.cpp
-          remark.cpp
-          shell_word.cpp
-          suggestion.cpp
-          judge/audit_checks.cpp
-          judge/availability.cpp
-          judge/availability_bound.cpp
-          judge/catch_up.cpp
-          judge/basis.cpp
-          judge/definite_rules.cpp
-          judge/duplicated_messages.cpp
-          judge/early_findings.cpp
-          judge/element_fates.cpp
-          judge/fault_counts.cpp
-          judge/ignored_checks.cpp
-          judge/judge.cpp
-          judge/live_judge.cpp
-          judge/lock_findings.cpp
-          judge/loss_words.cpp
-          judge/majorities.cpp
-          judge/ok_fraction.cpp
-          judge/recovery_checks.cpp
-          judge/run_coverage.cpp
-          judge/run_size.cpp
-          judge/severity.cpp
-          judge/sweep_coverage.cpp
-          judge/trial_verdict.cpp
-          judge/workload_checks.cpp
-          plan/client_slots.cpp
-          plan/crash_points.cpp
-          plan/faults_read.cpp
-          plan/faults_write.cpp
-          plan/host_settings.cpp
-          plan/json.cpp
-          plan/json_fields.cpp
-          plan/operations.cpp
-          plan/plan.cpp
-          plan/swarm.cpp
-          plan/swarm_limits.cpp
-          plan/triggers.cpp
+  SOURCES support/duration_text.cpp
+          run/node_names.cpp
+          support/remark.cpp
+          support/shell_word.cpp
+          support/suggestion.cpp
+          verdict/judge/audit_checks.cpp
+          verdict/judge/availability.cpp
+          verdict/judge/availability_bound.cpp
+          verdict/judge/catch_up.cpp
+          verdict/judge/basis.cpp
+          verdict/judge/definite_rules.cpp
+          verdict/judge/duplicated_messages.cpp
+          verdict/judge/early_findings.cpp
+          verdict/judge/element_fates.cpp
+          verdict/judge/fault_counts.cpp
+          verdict/judge/ignored_checks.cpp
+          verdict/judge/judge.cpp
+          verdict/judge/live_judge.cpp
+          verdict/judge/lock_findings.cpp
+          verdict/judge/loss_words.cpp
+          verdict/judge/majorities.cpp
+          verdict/judge/ok_fraction.cpp
+          verdict/judge/recovery_checks.cpp
+          verdict/judge/run_coverage.cpp
+          verdict/judge/run_size.cpp
+          verdict/judge/severity.cpp
+          verdict/judge/sweep_coverage.cpp
+          verdict/judge/trial_verdict.cpp
+          verdict/judge/workload_checks.cpp
+          run/plan/client_slots.cpp
+          run/plan/crash_points.cpp
+          run/plan/faults_read.cpp
+          run/plan/faults_write.cpp
+          run/plan/host_settings.cpp
+          run/plan/json.cpp
+          run/plan/json_fields.cpp
+          run/plan/operations.cpp
+          run/plan/plan.cpp
+          run/plan/swarm.cpp
+          run/plan/swarm_limits.cpp
+          run/plan/triggers.cpp
           run/answer_log.cpp
           run/attempts.cpp
           run/audit.cpp
@@ -74,43 +74,45 @@ squall_library(
           run/waiting_faults.cpp
           run/watch.cpp
           run/write_once.cpp
-          scorecard/json.cpp
-          scorecard/scorecard.cpp
-          scorecard/text.cpp
+          jobs/scorecard/json.cpp
+          jobs/scorecard/scorecard.cpp
+          jobs/scorecard/text.cpp
   DEPS squall_history squall_checker squall_checker_transactions squall_workloads squall_nemesis
   THIRD_PARTY fmt::fmt nlohmann_json::nlohmann_json)
 
-add_subdirectory(toml)
-add_subdirectory(services)
+add_subdirectory(support/toml)
+add_subdirectory(systems/services)
+add_subdirectory(support)
 add_subdirectory(systems)
-add_subdirectory(maelstrom)
-add_subdirectory(dialect)
-add_subdirectory(request)
-add_subdirectory(disk)
-add_subdirectory(os)
-add_subdirectory(process)
-add_subdirectory(sim)
-add_subdirectory(lockstep)
-add_subdirectory(explore)
-add_subdirectory(report)
+add_subdirectory(systems/maelstrom)
+add_subdirectory(systems/dialect)
+add_subdirectory(systems/messages)
+add_subdirectory(jobs/request)
+add_subdirectory(drivers/disk)
+add_subdirectory(support/os)
+add_subdirectory(drivers/process)
+add_subdirectory(drivers/sim)
+add_subdirectory(drivers/lockstep)
+add_subdirectory(search/explore)
+add_subdirectory(verdict/report)
 add_subdirectory(search)
-add_subdirectory(shrink)
-add_subdirectory(store)
-add_subdirectory(triage)
-add_subdirectory(suite)
-add_subdirectory(compare)
-add_subdirectory(experiment)
-add_subdirectory(campaign)
-add_subdirectory(check)
-add_subdirectory(scorecard)
-add_subdirectory(suite/work)
-add_subdirectory(compare/work)
+add_subdirectory(search/shrink)
+add_subdirectory(verdict/store)
+add_subdirectory(verdict/triage)
+add_subdirectory(jobs/suite)
+add_subdirectory(jobs/compare)
+add_subdirectory(jobs/experiment)
+add_subdirectory(jobs/campaign)
+add_subdirectory(jobs/check)
+add_subdirectory(jobs/scorecard)
+add_subdirectory(jobs/suite/work)
+add_subdirectory(jobs/compare/work)
 add_subdirectory(cli)
 add_subdirectory(testing)
 
 # Sanitizers bring their own allocator, and must see every block being freed.
 if(NOT SQUALL_SANITIZE AND NOT CMAKE_CXX_FLAGS MATCHES "-fsanitize")
-  add_library(squall_block_cache OBJECT block_cache.cpp)
+  add_library(squall_block_cache OBJECT support/block_cache.cpp)
   target_link_libraries(squall_block_cache PRIVATE squall_options)
   target_link_libraries(squall PRIVATE squall_block_cache)
   target_link_libraries(squall-runner PRIVATE squall_block_cache)

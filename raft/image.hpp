@@ -1,6 +1,6 @@
 // Values of the Raft as short, canonical bytes: equal values, equal bytes. For those who compare,
-// hash and store states by the million within one process (Core::image, harness/explore). Not a
-// format: the bytes never leave the process that wrote them, and the reader trusts them.
+// hash and store states by the million within one process (Core::image, harness/search/explore).
+// Not a format: the bytes never leave the process that wrote them, and the reader trusts them.
 //
 // A writer can call the servers by other names; sets of servers are written in ascending order of
 // those. What comes back is then what a cluster would hold in which they were called so.

@@ -19,7 +19,7 @@ with_huge_pages() {
 }
 
 # In a build directory: empty, or the reason why report.html could not be bundled.
-npm_status=harness/report/web/npm.status
+npm_status=harness/verdict/report/web/npm.status
 
 # install_missing PACKAGE... returns 3 when they cannot be installed, 4 where packages are not Debian's.
 install_missing() {
@@ -68,7 +68,7 @@ ready_to_build() {
   install_missing "${squall_packages[@]}" || [ $? -eq 4 ] || return 3
   # Only the charts of report.html need Node. A failed installation is not repeated on every call.
   if [ ! -f "$squall_root/build/release/$npm_status" ] && [ ! -f "$squall_root/build/quick/$npm_status" ] &&
-    [ ! -f "$squall_root/harness/report/web/web_bundle.cpp" ]; then
+    [ ! -f "$squall_root/harness/verdict/report/web/web_bundle.cpp" ]; then
     install_missing nodejs npm || true
   fi
   # These are optional, so their installation is also tried once: libfuse3 for disk faults, libssl for TLS, and

@@ -7,13 +7,13 @@
 #include "harness/cli/maelstrom_flags.hpp"
 #include "harness/cli/plan_flags.hpp"
 #include "harness/cli/stop_signals.hpp"
-#include "harness/compare/work/bisect.hpp"
-#include "harness/exit_code.hpp"
-#include "harness/experiment/this_machine.hpp"
-#include "harness/failure.hpp"
-#include "harness/os/reaper.hpp"
-#include "harness/os/tool.hpp"
-#include "harness/request/planner.hpp"
+#include "harness/jobs/compare/work/bisect.hpp"
+#include "harness/jobs/experiment/this_machine.hpp"
+#include "harness/jobs/request/planner.hpp"
+#include "harness/support/exit_code.hpp"
+#include "harness/support/failure.hpp"
+#include "harness/support/os/reaper.hpp"
+#include "harness/support/os/tool.hpp"
 
 namespace squall::harness::cli {
 namespace {

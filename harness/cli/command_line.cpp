@@ -10,11 +10,11 @@
 #include "harness/cli/compare_command.hpp"
 #include "harness/cli/help_format.hpp"
 #include "harness/cli/typed_values.hpp"
-#include "harness/exit_code.hpp"
-#include "harness/experiment/version.hpp"
-#include "harness/failure.hpp"
-#include "harness/os/huge_pages.hpp"
-#include "harness/process/node/mounted_disk.hpp"
+#include "harness/drivers/process/node/mounted_disk.hpp"
+#include "harness/jobs/experiment/version.hpp"
+#include "harness/support/exit_code.hpp"
+#include "harness/support/failure.hpp"
+#include "harness/support/os/huge_pages.hpp"
 
 namespace squall::harness::cli {
 namespace {

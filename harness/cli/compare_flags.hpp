@@ -1,7 +1,7 @@
 // The flags of `squall compare`.
 #pragma once
 
-#include "harness/compare/work/options.hpp"
+#include "harness/jobs/compare/work/options.hpp"
 
 namespace CLI {
 class App;

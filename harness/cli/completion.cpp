@@ -12,7 +12,7 @@
 
 #include "checker/model.hpp"
 #include "harness/cli/help_format.hpp"
-#include "harness/experiment/this_machine.hpp"
+#include "harness/jobs/experiment/this_machine.hpp"
 #include "harness/systems/service.hpp"
 #include "harness/systems/system.hpp"
 #include "nemesis/fault_class.hpp"

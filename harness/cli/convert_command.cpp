@@ -9,9 +9,9 @@
 #include "harness/cli/commands.hpp"
 #include "harness/cli/format_options.hpp"
 #include "harness/cli/standard_streams.hpp"
-#include "harness/experiment/output_file.hpp"
-#include "harness/failure.hpp"
-#include "harness/remark.hpp"
+#include "harness/jobs/experiment/output_file.hpp"
+#include "harness/support/failure.hpp"
+#include "harness/support/remark.hpp"
 #include "history/formats/export.hpp"
 #include "history/text_input.hpp"
 

@@ -6,7 +6,7 @@
 #include <string_view>
 #include <unistd.h>
 
-#include "harness/judge/results.hpp"
+#include "harness/verdict/judge/results.hpp"
 
 namespace squall::harness::cli {
 

@@ -14,11 +14,11 @@
 #include "harness/cli/commands.hpp"
 #include "harness/cli/stop_signals.hpp"
 #include "harness/cli/typed_values.hpp"
-#include "harness/experiment/budget.hpp"
-#include "harness/explore/report.hpp"
-#include "harness/failure.hpp"
-#include "harness/judge/ignored_checks.hpp"
-#include "harness/remark.hpp"
+#include "harness/jobs/experiment/budget.hpp"
+#include "harness/search/explore/report.hpp"
+#include "harness/support/failure.hpp"
+#include "harness/support/remark.hpp"
+#include "harness/verdict/judge/ignored_checks.hpp"
 
 namespace squall::harness::cli {
 namespace {

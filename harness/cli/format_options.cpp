@@ -3,7 +3,7 @@
 #include <CLI/CLI.hpp>
 #include <fmt/format.h>
 
-#include "harness/failure.hpp"
+#include "harness/support/failure.hpp"
 #include "history/text_input.hpp"
 
 namespace squall::harness::cli {

@@ -10,10 +10,10 @@
 #include "harness/cli/completion.hpp"
 #include "harness/cli/help_format.hpp"
 #include "harness/cli/man_page.hpp"
-#include "harness/experiment/version.hpp"
-#include "harness/failure.hpp"
-#include "harness/remark.hpp"
-#include "harness/suggestion.hpp"
+#include "harness/jobs/experiment/version.hpp"
+#include "harness/support/failure.hpp"
+#include "harness/support/remark.hpp"
+#include "harness/support/suggestion.hpp"
 #include "history/text_input.hpp"
 
 namespace squall::harness::cli {

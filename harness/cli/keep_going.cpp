@@ -8,20 +8,20 @@
 #include <fmt/chrono.h>
 #include <fmt/format.h>
 
-#include "harness/campaign/group_outputs.hpp"
-#include "harness/campaign/shrink_run.hpp"
 #include "harness/cli/stop_signals.hpp"
 #include "harness/cli/sweep_progress.hpp"
-#include "harness/compare/pair_plans.hpp"
-#include "harness/experiment/called_as.hpp"
-#include "harness/experiment/read_files.hpp"
-#include "harness/experiment/run_directory.hpp"
-#include "harness/remark.hpp"
-#include "harness/report/words.hpp"
-#include "harness/suite/cells.hpp"
-#include "harness/suite/mute.hpp"
-#include "harness/suite/summary.hpp"
-#include "harness/suite/work/outputs.hpp"
+#include "harness/jobs/campaign/group_outputs.hpp"
+#include "harness/jobs/campaign/shrink_run.hpp"
+#include "harness/jobs/compare/pair_plans.hpp"
+#include "harness/jobs/experiment/called_as.hpp"
+#include "harness/jobs/experiment/read_files.hpp"
+#include "harness/jobs/experiment/run_directory.hpp"
+#include "harness/jobs/suite/cells.hpp"
+#include "harness/jobs/suite/mute.hpp"
+#include "harness/jobs/suite/summary.hpp"
+#include "harness/jobs/suite/work/outputs.hpp"
+#include "harness/support/remark.hpp"
+#include "harness/verdict/report/words.hpp"
 
 namespace squall::harness::cli {
 namespace {

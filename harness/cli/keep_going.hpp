@@ -7,10 +7,10 @@
 #include <string>
 #include <vector>
 
-#include "harness/campaign/failure_groups.hpp"
-#include "harness/campaign/shrink.hpp"
 #include "harness/cli/commands.hpp"
-#include "harness/suite/suite_file.hpp"
+#include "harness/jobs/campaign/failure_groups.hpp"
+#include "harness/jobs/campaign/shrink.hpp"
+#include "harness/jobs/suite/suite_file.hpp"
 
 namespace squall::harness::cli {
 

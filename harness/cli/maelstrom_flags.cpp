@@ -5,7 +5,7 @@
 
 #include <CLI/CLI.hpp>
 
-#include "harness/remark.hpp"
+#include "harness/support/remark.hpp"
 
 namespace squall::harness::cli {
 namespace {

@@ -6,7 +6,7 @@
 #include <fmt/format.h>
 
 #include "harness/cli/help_format.hpp"
-#include "harness/experiment/version.hpp"
+#include "harness/jobs/experiment/version.hpp"
 
 namespace squall::harness::cli {
 namespace {

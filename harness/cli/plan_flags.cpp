@@ -6,8 +6,8 @@
 #include <CLI/CLI.hpp>
 #include <fmt/format.h>
 
-#include "harness/judge/ignored_checks.hpp"
 #include "harness/systems/profile.hpp"
+#include "harness/verdict/judge/ignored_checks.hpp"
 
 namespace squall::harness::cli {
 

@@ -3,7 +3,7 @@
 
 #include <cstdint>
 
-#include "harness/request/request.hpp"
+#include "harness/jobs/request/request.hpp"
 
 namespace CLI {
 class App;

@@ -5,8 +5,8 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
-#include "harness/experiment/live_line.hpp"
-#include "harness/remark.hpp"
+#include "harness/jobs/experiment/live_line.hpp"
+#include "harness/support/remark.hpp"
 
 namespace squall::harness::cli {
 namespace {

@@ -3,7 +3,7 @@
 
 #include <string>
 
-#include "harness/node_names.hpp"
+#include "harness/run/node_names.hpp"
 #include "harness/run/run.hpp"
 
 namespace squall::harness::cli {

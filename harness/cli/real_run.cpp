@@ -7,20 +7,20 @@
 
 #include <fmt/format.h>
 
-#include "harness/campaign/shrink_run.hpp"
 #include "harness/cli/progress_line.hpp"
 #include "harness/cli/standard_streams.hpp"
 #include "harness/cli/stop_signals.hpp"
-#include "harness/experiment/budget.hpp"
-#include "harness/experiment/tested_system.hpp"
-#include "harness/judge/fault_counts.hpp"
-#include "harness/judge/live_judge.hpp"
-#include "harness/process/process_cluster.hpp"
-#include "harness/remark.hpp"
-#include "harness/report/terminal.hpp"
-#include "harness/report/words.hpp"
-#include "harness/request/plan_check.hpp"
-#include "harness/suite/work/runs_folder.hpp"
+#include "harness/drivers/process/process_cluster.hpp"
+#include "harness/jobs/campaign/shrink_run.hpp"
+#include "harness/jobs/experiment/budget.hpp"
+#include "harness/jobs/experiment/tested_system.hpp"
+#include "harness/jobs/request/plan_check.hpp"
+#include "harness/jobs/suite/work/runs_folder.hpp"
+#include "harness/support/remark.hpp"
+#include "harness/verdict/judge/fault_counts.hpp"
+#include "harness/verdict/judge/live_judge.hpp"
+#include "harness/verdict/report/terminal.hpp"
+#include "harness/verdict/report/words.hpp"
 #include "nemesis/restart.hpp"
 
 namespace squall::harness::cli {

@@ -7,10 +7,10 @@
 #include <string>
 #include <vector>
 
-#include "harness/campaign/executor.hpp"
 #include "harness/cli/keep_going.hpp"
-#include "harness/experiment/election_time.hpp"
-#include "harness/request/planner.hpp"
+#include "harness/jobs/campaign/executor.hpp"
+#include "harness/jobs/experiment/election_time.hpp"
+#include "harness/jobs/request/planner.hpp"
 
 namespace squall::harness::cli {
 

@@ -13,11 +13,11 @@
 #include "harness/cli/run_sweeps.hpp"
 #include "harness/cli/stop_signals.hpp"
 #include "harness/cli/typed_values.hpp"
-#include "harness/experiment/budget.hpp"
-#include "harness/experiment/this_machine.hpp"
-#include "harness/failure.hpp"
-#include "harness/os/reaper.hpp"
-#include "harness/remark.hpp"
+#include "harness/jobs/experiment/budget.hpp"
+#include "harness/jobs/experiment/this_machine.hpp"
+#include "harness/support/failure.hpp"
+#include "harness/support/os/reaper.hpp"
+#include "harness/support/remark.hpp"
 
 namespace squall::harness::cli {
 namespace {

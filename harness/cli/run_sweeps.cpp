@@ -12,21 +12,21 @@
 
 #include <fmt/format.h>
 
-#include "harness/campaign/admission.hpp"
-#include "harness/campaign/sweep.hpp"
 #include "harness/cli/search_tally.hpp"
 #include "harness/cli/seed_tally.hpp"
 #include "harness/cli/stop_signals.hpp"
 #include "harness/cli/sweep_progress.hpp"
-#include "harness/experiment/budget.hpp"
-#include "harness/experiment/stopwatch.hpp"
-#include "harness/experiment/tested_system.hpp"
-#include "harness/failure.hpp"
-#include "harness/judge/ignored_checks.hpp"
-#include "harness/remark.hpp"
-#include "harness/report/words.hpp"
+#include "harness/jobs/campaign/admission.hpp"
+#include "harness/jobs/campaign/sweep.hpp"
+#include "harness/jobs/experiment/budget.hpp"
+#include "harness/jobs/experiment/stopwatch.hpp"
+#include "harness/jobs/experiment/tested_system.hpp"
+#include "harness/jobs/suite/fault_states.hpp"
 #include "harness/search/avoidance.hpp"
-#include "harness/suite/fault_states.hpp"
+#include "harness/support/failure.hpp"
+#include "harness/support/remark.hpp"
+#include "harness/verdict/judge/ignored_checks.hpp"
+#include "harness/verdict/report/words.hpp"
 
 namespace squall::harness::cli {
 namespace {

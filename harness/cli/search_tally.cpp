@@ -5,8 +5,8 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
-#include "harness/plan/crash_points.hpp"
-#include "harness/plan/quota.hpp"
+#include "harness/run/plan/crash_points.hpp"
+#include "harness/run/plan/quota.hpp"
 
 namespace squall::harness::cli {
 namespace {

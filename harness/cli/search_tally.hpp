@@ -8,7 +8,7 @@
 #include <string>
 #include <vector>
 
-#include "harness/judge/sweep_coverage.hpp"
+#include "harness/verdict/judge/sweep_coverage.hpp"
 
 namespace squall::harness::cli {
 

@@ -2,7 +2,7 @@
 
 #include <fmt/format.h>
 
-#include "harness/judge/ignored_checks.hpp"
+#include "harness/verdict/judge/ignored_checks.hpp"
 
 namespace squall::harness::cli {
 

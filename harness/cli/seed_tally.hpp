@@ -5,8 +5,8 @@
 #include <cstdint>
 #include <string>
 
-#include "harness/judge/results.hpp"
-#include "harness/judge/sweep_coverage.hpp"
+#include "harness/verdict/judge/results.hpp"
+#include "harness/verdict/judge/sweep_coverage.hpp"
 
 namespace squall::harness::cli {
 

@@ -3,21 +3,21 @@
 
 #include <CLI/CLI.hpp>
 
-#include "harness/campaign/failed_run.hpp"
-#include "harness/campaign/shrink_run.hpp"
 #include "harness/cli/commands.hpp"
 #include "harness/cli/plan_flags.hpp"
 #include "harness/cli/stop_signals.hpp"
-#include "harness/experiment/budget.hpp"
-#include "harness/experiment/run_directory.hpp"
-#include "harness/experiment/this_machine.hpp"
-#include "harness/failure.hpp"
-#include "harness/judge/ignored_checks.hpp"
-#include "harness/judge/results.hpp"
-#include "harness/os/reaper.hpp"
-#include "harness/process/run_processes.hpp"
-#include "harness/remark.hpp"
-#include "harness/request/resolve.hpp"
+#include "harness/drivers/process/run_processes.hpp"
+#include "harness/jobs/campaign/failed_run.hpp"
+#include "harness/jobs/campaign/shrink_run.hpp"
+#include "harness/jobs/experiment/budget.hpp"
+#include "harness/jobs/experiment/run_directory.hpp"
+#include "harness/jobs/experiment/this_machine.hpp"
+#include "harness/jobs/request/resolve.hpp"
+#include "harness/support/failure.hpp"
+#include "harness/support/os/reaper.hpp"
+#include "harness/support/remark.hpp"
+#include "harness/verdict/judge/ignored_checks.hpp"
+#include "harness/verdict/judge/results.hpp"
 
 namespace squall::harness::cli {
 namespace {

@@ -7,7 +7,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "harness/remark.hpp"
+#include "harness/support/remark.hpp"
 
 namespace squall::harness::cli {
 namespace {

@@ -1,15 +1,15 @@
 #include "harness/cli/suite_conclusion.hpp"
 
-#include "harness/exit_code.hpp"
-#include "harness/experiment/run_directory.hpp"
-#include "harness/failure.hpp"
-#include "harness/judge/ignored_checks.hpp"
-#include "harness/remark.hpp"
-#include "harness/suite/summary_outputs.hpp"
-#include "harness/suite/work/on_end.hpp"
-#include "harness/suite/work/outputs.hpp"
-#include "harness/suite/work/owner.hpp"
-#include "harness/suite/work/runs_folder.hpp"
+#include "harness/jobs/experiment/run_directory.hpp"
+#include "harness/jobs/suite/summary_outputs.hpp"
+#include "harness/jobs/suite/work/on_end.hpp"
+#include "harness/jobs/suite/work/outputs.hpp"
+#include "harness/jobs/suite/work/owner.hpp"
+#include "harness/jobs/suite/work/runs_folder.hpp"
+#include "harness/support/exit_code.hpp"
+#include "harness/support/failure.hpp"
+#include "harness/support/remark.hpp"
+#include "harness/verdict/judge/ignored_checks.hpp"
 
 namespace squall::harness::cli {
 namespace {

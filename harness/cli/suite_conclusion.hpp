@@ -6,10 +6,10 @@
 #include <string>
 #include <vector>
 
-#include "harness/store/results_store.hpp"
-#include "harness/suite/cells.hpp"
-#include "harness/suite/suite_file.hpp"
-#include "harness/suite/work/subject.hpp"
+#include "harness/jobs/suite/cells.hpp"
+#include "harness/jobs/suite/suite_file.hpp"
+#include "harness/jobs/suite/work/subject.hpp"
+#include "harness/verdict/store/results_store.hpp"
 
 namespace squall::harness::cli {
 

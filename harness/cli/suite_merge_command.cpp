@@ -9,7 +9,7 @@
 #include "harness/cli/plan_flags.hpp"
 #include "harness/cli/suite_commands.hpp"
 #include "harness/cli/suite_parts.hpp"
-#include "harness/suite/work/input.hpp"
+#include "harness/jobs/suite/work/input.hpp"
 
 namespace squall::harness::cli {
 namespace {

@@ -8,16 +8,16 @@
 #include <fmt/ranges.h>
 
 #include "harness/cli/suite_commands.hpp"
-#include "harness/experiment/run_directory.hpp"
-#include "harness/failure.hpp"
-#include "harness/remark.hpp"
-#include "harness/store/sqlite_store.hpp"
-#include "harness/suite/mute.hpp"
-#include "harness/suite/suite_file.hpp"
-#include "harness/suite/summary.hpp"
-#include "harness/suite/work/input.hpp"
-#include "harness/suite/work/outputs.hpp"
-#include "harness/triage/group_names.hpp"
+#include "harness/jobs/experiment/run_directory.hpp"
+#include "harness/jobs/suite/mute.hpp"
+#include "harness/jobs/suite/suite_file.hpp"
+#include "harness/jobs/suite/summary.hpp"
+#include "harness/jobs/suite/work/input.hpp"
+#include "harness/jobs/suite/work/outputs.hpp"
+#include "harness/support/failure.hpp"
+#include "harness/support/remark.hpp"
+#include "harness/verdict/store/sqlite_store.hpp"
+#include "harness/verdict/triage/group_names.hpp"
 #include "history/text_input.hpp"
 
 namespace squall::harness::cli {

@@ -4,8 +4,8 @@
 #include <string>
 #include <vector>
 
-#include "harness/suite/cells.hpp"
-#include "harness/suite/suite_file.hpp"
+#include "harness/jobs/suite/cells.hpp"
+#include "harness/jobs/suite/suite_file.hpp"
 
 namespace squall::harness::cli {
 

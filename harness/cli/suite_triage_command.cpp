@@ -11,12 +11,12 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
-#include "harness/campaign/sweep.hpp"
 #include "harness/cli/commands.hpp"
 #include "harness/cli/plan_flags.hpp"
-#include "harness/remark.hpp"
-#include "harness/suite/work/failure.hpp"
-#include "harness/triage/group_names.hpp"
+#include "harness/jobs/campaign/sweep.hpp"
+#include "harness/jobs/suite/work/failure.hpp"
+#include "harness/support/remark.hpp"
+#include "harness/verdict/triage/group_names.hpp"
 
 namespace squall::harness::cli {
 namespace {

@@ -4,10 +4,10 @@
 
 #include <fmt/format.h>
 
-#include "harness/experiment/live_line.hpp"
-#include "harness/experiment/run_directory.hpp"
-#include "harness/remark.hpp"
-#include "harness/suite/work/progress.hpp"
+#include "harness/jobs/experiment/live_line.hpp"
+#include "harness/jobs/experiment/run_directory.hpp"
+#include "harness/jobs/suite/work/progress.hpp"
+#include "harness/support/remark.hpp"
 
 namespace squall::harness::cli {
 

@@ -6,8 +6,8 @@
 #include <optional>
 #include <string>
 
-#include "harness/judge/sweep_coverage.hpp"
-#include "harness/suite/sweep_summary.hpp"
+#include "harness/jobs/suite/sweep_summary.hpp"
+#include "harness/verdict/judge/sweep_coverage.hpp"
 
 namespace squall::harness::cli {
 

@@ -13,12 +13,12 @@
 #include "checker/trace/trace.hpp"
 #include "harness/cli/commands.hpp"
 #include "harness/cli/plan_flags.hpp"
-#include "harness/experiment/read_files.hpp"
-#include "harness/failure.hpp"
-#include "harness/judge/ignored_checks.hpp"
-#include "harness/judge/judge.hpp"
-#include "harness/remark.hpp"
-#include "harness/report/terminal.hpp"
+#include "harness/jobs/experiment/read_files.hpp"
+#include "harness/support/failure.hpp"
+#include "harness/support/remark.hpp"
+#include "harness/verdict/judge/ignored_checks.hpp"
+#include "harness/verdict/judge/judge.hpp"
+#include "harness/verdict/report/terminal.hpp"
 #include "history/text_input.hpp"
 
 namespace squall::harness::cli {

@@ -7,9 +7,9 @@
 #include <fmt/format.h>
 
 #include "harness/cli/help_format.hpp"
-#include "harness/failure.hpp"
-#include "harness/request/request.hpp"
-#include "harness/suggestion.hpp"
+#include "harness/jobs/request/request.hpp"
+#include "harness/support/failure.hpp"
+#include "harness/support/suggestion.hpp"
 #include "history/text_input.hpp"
 
 namespace squall::harness::cli {

@@ -1,12 +1,12 @@
 // Values as people type them, and what is said when they mistype something. One place for all
 // commands: a whole number is decimal, whatever it begins with; a length of time has the grammar of
-// harness/duration_text.hpp.
+// harness/support/duration_text.hpp.
 #pragma once
 
 #include <cstdint>
 #include <string>
 
-#include "harness/duration_text.hpp"
+#include "harness/support/duration_text.hpp"
 
 namespace CLI {
 class App;

@@ -3,8 +3,8 @@
 #include <algorithm>
 #include <utility>
 
-#include "harness/failure.hpp"
 #include "harness/run/transactions.hpp"
+#include "harness/support/failure.hpp"
 #include "history/number_text.hpp"
 
 namespace squall::harness {

@@ -4,7 +4,7 @@
 #include <cassert>
 #include <utility>
 
-#include "harness/plan/client_slots.hpp"
+#include "harness/run/plan/client_slots.hpp"
 
 namespace squall::harness {
 

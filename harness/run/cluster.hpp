@@ -7,7 +7,7 @@
 #include <string>
 #include <vector>
 
-#include "harness/plan/plan.hpp"
+#include "harness/run/plan/plan.hpp"
 #include "nemesis/fault.hpp"
 #include "workloads/workload.hpp"
 

@@ -6,7 +6,7 @@
 #include <string>
 #include <utility>
 
-#include "harness/plan/crash_points.hpp"
+#include "harness/run/plan/crash_points.hpp"
 #include "history/random.hpp"
 #include "nemesis/restart.hpp"
 

@@ -10,7 +10,7 @@
 #include <optional>
 #include <vector>
 
-#include "harness/plan/plan.hpp"
+#include "harness/run/plan/plan.hpp"
 #include "harness/run/serving.hpp"
 
 namespace squall::harness {

@@ -6,7 +6,7 @@
 #include <utility>
 #include <vector>
 
-#include "harness/plan/quota.hpp"
+#include "harness/run/plan/quota.hpp"
 #include "history/random.hpp"
 #include "nemesis/fault_class.hpp"
 #include "nemesis/restart.hpp"

@@ -9,8 +9,8 @@
 #include <cstdint>
 #include <optional>
 
-#include "harness/plan/plan.hpp"
 #include "harness/run/faults.hpp"
+#include "harness/run/plan/plan.hpp"
 
 namespace squall::harness {
 

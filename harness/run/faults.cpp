@@ -6,9 +6,9 @@
 #include <fmt/format.h>
 
 #include "checker/coverage.hpp"
-#include "harness/failure.hpp"
-#include "harness/plan/limits.hpp"
-#include "harness/plan/permanent_fault.hpp"
+#include "harness/run/plan/limits.hpp"
+#include "harness/run/plan/permanent_fault.hpp"
+#include "harness/support/failure.hpp"
 #include "nemesis/fault_class.hpp"
 #include "nemesis/replacement.hpp"
 #include "nemesis/targets.hpp"

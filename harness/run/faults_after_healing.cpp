@@ -3,8 +3,8 @@
 #include <algorithm>
 #include <utility>
 
-#include "harness/plan/limits.hpp"
 #include "harness/run/faults.hpp"
+#include "harness/run/plan/limits.hpp"
 #include "nemesis/targets.hpp"
 
 namespace squall::harness {

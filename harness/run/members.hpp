@@ -10,10 +10,10 @@
 #include <string>
 #include <vector>
 
-#include "harness/plan/plan.hpp"
 #include "harness/run/mistakes.hpp"
 #include "harness/run/operator_types.hpp"
 #include "harness/run/place.hpp"
+#include "harness/run/plan/plan.hpp"
 #include "harness/run/run.hpp"
 #include "nemesis/active_faults.hpp"
 

@@ -6,7 +6,7 @@
 
 #include <fmt/core.h>
 
-#include "harness/plan/draws.hpp"
+#include "harness/run/plan/draws.hpp"
 
 namespace squall::harness {
 

@@ -6,7 +6,7 @@
 #include <string>
 #include <utility>
 
-#include "harness/plan/limits.hpp"
+#include "harness/run/plan/limits.hpp"
 
 namespace squall::harness {
 

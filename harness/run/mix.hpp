@@ -6,8 +6,8 @@
 #include <cstdint>
 #include <vector>
 
-#include "harness/plan/plan.hpp"
 #include "harness/run/cluster.hpp"
+#include "harness/run/plan/plan.hpp"
 #include "history/random.hpp"
 #include "nemesis/active_faults.hpp"
 

@@ -10,7 +10,7 @@
 #include <fmt/format.h>
 #include <nlohmann/json.hpp>
 
-#include "harness/failure.hpp"
+#include "harness/support/failure.hpp"
 #include "history/format_version.hpp"
 #include "history/line_buffer.hpp"
 #include "history/text_input.hpp"

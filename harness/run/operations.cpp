@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "checker/coverage.hpp"
-#include "harness/plan/client_slots.hpp"
+#include "harness/run/plan/client_slots.hpp"
 #include "harness/run/serving.hpp"
 
 namespace squall::harness {

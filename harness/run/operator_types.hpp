@@ -6,8 +6,8 @@
 #include <string>
 #include <vector>
 
-#include "harness/plan/plan.hpp"
 #include "harness/run/place.hpp"
+#include "harness/run/plan/plan.hpp"
 
 namespace squall::harness {
 

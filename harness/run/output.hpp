@@ -7,7 +7,7 @@
 #include <utility>
 #include <vector>
 
-#include "harness/node_names.hpp"
+#include "harness/run/node_names.hpp"
 #include "harness/run/run.hpp"
 #include "history/notes.hpp"
 

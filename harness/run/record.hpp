@@ -9,7 +9,7 @@
 #include <vector>
 
 #include "checker/check.hpp"
-#include "harness/plan/plan.hpp"
+#include "harness/run/plan/plan.hpp"
 #include "harness/run/run.hpp"
 #include "history/event.hpp"
 

@@ -2,9 +2,6 @@
 
 #include <algorithm>
 
-#include "harness/failure.hpp"
-#include "harness/overloaded.hpp"
-#include "harness/plan/operations.hpp"
 #include "harness/run/audit.hpp"
 #include "harness/run/clients.hpp"
 #include "harness/run/convergence.hpp"
@@ -17,8 +14,11 @@
 #include "harness/run/operations.hpp"
 #include "harness/run/output.hpp"
 #include "harness/run/phase_times.hpp"
+#include "harness/run/plan/operations.hpp"
 #include "harness/run/serving.hpp"
 #include "harness/run/watch.hpp"
+#include "harness/support/failure.hpp"
+#include "harness/support/overloaded.hpp"
 
 namespace squall::harness {
 

@@ -1,7 +1,7 @@
 // The interpreter of a plan: decides everything about a run's course (when to invoke, time out,
 // retire a client, inject, heal, settle, read finally, finish) and nothing about how. Pure: no
-// clock, no I/O, no waiting. Two drivers carry out its actions: real time (harness/process) and
-// virtual time (harness/sim).
+// clock, no I/O, no waiting. Two drivers carry out its actions: real time (harness/drivers/process)
+// and virtual time (harness/drivers/sim).
 //
 // Phases: main (operations and faults) -> heal (everything undone) -> settle (until every node
 // answers and a leader is known, or the bound has passed) -> final (every key read through every
@@ -18,9 +18,9 @@
 #include <variant>
 #include <vector>
 
-#include "harness/plan/plan.hpp"
 #include "harness/run/cluster.hpp"
 #include "harness/run/place.hpp"
+#include "harness/run/plan/plan.hpp"
 #include "harness/run/quotes.hpp"
 #include "harness/run/recovery.hpp"
 #include "history/event.hpp"

@@ -5,7 +5,7 @@
 #include <cstdint>
 #include <optional>
 
-#include "harness/plan/plan.hpp"
+#include "harness/run/plan/plan.hpp"
 #include "history/event.hpp"
 
 namespace squall::harness {

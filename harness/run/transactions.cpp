@@ -5,9 +5,9 @@
 #include <cstdint>
 #include <string_view>
 
-#include "harness/failure.hpp"
 #include "harness/run/attempts.hpp"
 #include "harness/run/bytes.hpp"
+#include "harness/support/failure.hpp"
 
 namespace squall::harness {
 

@@ -5,7 +5,7 @@
 
 #include <fmt/format.h>
 
-#include "harness/plan/draws.hpp"
+#include "harness/run/plan/draws.hpp"
 
 namespace squall::harness::search {
 

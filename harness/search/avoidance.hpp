@@ -9,7 +9,7 @@
 #include <set>
 #include <string>
 
-#include "harness/plan/plan.hpp"
+#include "harness/run/plan/plan.hpp"
 
 namespace squall::harness::search {
 

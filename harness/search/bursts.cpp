@@ -6,7 +6,7 @@
 
 #include <fmt/format.h>
 
-#include "harness/plan/draws.hpp"
+#include "harness/run/plan/draws.hpp"
 #include "nemesis/fault_class.hpp"
 #include "nemesis/host_faults.hpp"
 #include "nemesis/mistake.hpp"

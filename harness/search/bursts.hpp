@@ -7,7 +7,7 @@
 #include <span>
 #include <vector>
 
-#include "harness/plan/plan.hpp"
+#include "harness/run/plan/plan.hpp"
 #include "harness/search/features.hpp"
 
 namespace squall::harness::search {

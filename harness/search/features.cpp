@@ -5,7 +5,7 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
-#include "harness/judge/trial_verdict.hpp"
+#include "harness/verdict/judge/trial_verdict.hpp"
 #include "nemesis/mistake.hpp"
 
 namespace squall::harness::search {

@@ -13,8 +13,8 @@
 #include <vector>
 
 #include "checker/trace/trace.hpp"
-#include "harness/judge/results.hpp"
-#include "harness/plan/plan.hpp"
+#include "harness/run/plan/plan.hpp"
+#include "harness/verdict/judge/results.hpp"
 
 namespace squall::harness::search {
 

@@ -6,8 +6,8 @@
 #include <cmath>
 #include <iterator>
 
-#include "harness/judge/availability_bound.hpp"
 #include "harness/search/bursts.hpp"
+#include "harness/verdict/judge/availability_bound.hpp"
 
 namespace squall::harness::search {
 namespace {

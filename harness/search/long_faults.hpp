@@ -3,7 +3,7 @@
 
 #include <vector>
 
-#include "harness/plan/draws.hpp"
+#include "harness/run/plan/draws.hpp"
 #include "harness/search/features.hpp"
 
 namespace squall::harness::search {

@@ -13,13 +13,13 @@
 #include <span>
 #include <vector>
 
-#include "harness/judge/results.hpp"
-#include "harness/plan/draws.hpp"
 #include "harness/run/node_message.hpp"
+#include "harness/run/plan/draws.hpp"
 #include "harness/run/record.hpp"
 #include "harness/search/avoidance.hpp"
 #include "harness/search/features.hpp"
 #include "harness/search/states.hpp"
+#include "harness/verdict/judge/results.hpp"
 
 namespace squall::harness::search {
 

@@ -7,10 +7,10 @@
 
 #include <fmt/format.h>
 
-#include "harness/plan/crash_points.hpp"
-#include "harness/plan/draws.hpp"
-#include "harness/plan/swarm_limits.hpp"
-#include "harness/plan/triggers.hpp"
+#include "harness/run/plan/crash_points.hpp"
+#include "harness/run/plan/draws.hpp"
+#include "harness/run/plan/swarm_limits.hpp"
+#include "harness/run/plan/triggers.hpp"
 #include "harness/search/bursts.hpp"
 #include "harness/search/long_faults.hpp"
 #include "nemesis/member_words.hpp"

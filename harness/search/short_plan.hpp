@@ -3,7 +3,7 @@
 // events.
 #pragma once
 
-#include "harness/plan/plan.hpp"
+#include "harness/run/plan/plan.hpp"
 #include "harness/search/features.hpp"
 
 namespace squall::harness::search {

@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "checker/trace/trace.hpp"
-#include "harness/plan/plan.hpp"
+#include "harness/run/plan/plan.hpp"
 
 namespace squall::harness::search {
 

@@ -5,9 +5,9 @@
 #include <fmt/format.h>
 #include <nlohmann/json.hpp>
 
-#include "harness/failure.hpp"
-#include "harness/plan/host_settings.hpp"
-#include "harness/suggestion.hpp"
+#include "harness/run/plan/host_settings.hpp"
+#include "harness/support/failure.hpp"
+#include "harness/support/suggestion.hpp"
 #include "harness/systems/maelstrom.hpp"
 #include "harness/systems/profile.hpp"
 #include "history/text_input.hpp"

@@ -6,8 +6,8 @@
 #include <string>
 #include <vector>
 
-#include "harness/plan/host_offer.hpp"
-#include "harness/plan/plan.hpp"
+#include "harness/run/plan/host_offer.hpp"
+#include "harness/run/plan/plan.hpp"
 
 namespace squall::harness::systems {
 

@@ -10,9 +10,9 @@
 #include <fmt/ranges.h>
 #include <nlohmann/json.hpp>
 
-#include "harness/failure.hpp"
 #include "harness/run/bytes.hpp"
 #include "harness/run/transactions.hpp"
+#include "harness/support/failure.hpp"
 #include "harness/systems/profile.hpp"
 #include "history/random.hpp"
 #include "raft/zoo/zoo.hpp"

@@ -5,10 +5,10 @@
 
 #include <fmt/format.h>
 
-#include "harness/failure.hpp"
-#include "harness/services/offers.hpp"
-#include "harness/services/settings.hpp"
+#include "harness/support/failure.hpp"
 #include "harness/systems/profile.hpp"
+#include "harness/systems/services/offers.hpp"
+#include "harness/systems/services/settings.hpp"
 
 namespace squall::harness::systems {
 

@@ -13,11 +13,11 @@
 #include <variant>
 #include <vector>
 
-#include "harness/plan/host_offer.hpp"
-#include "harness/plan/plan.hpp"
 #include "harness/run/attempts.hpp"
 #include "harness/run/cluster.hpp"
 #include "harness/run/members.hpp"
+#include "harness/run/plan/host_offer.hpp"
+#include "harness/run/plan/plan.hpp"
 #include "harness/run/run.hpp"
 
 namespace squall::harness::systems {

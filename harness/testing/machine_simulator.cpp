@@ -3,13 +3,13 @@
 #include <utility>
 #include <vector>
 
-#include "harness/experiment/version.hpp"
-#include "harness/judge/judge.hpp"
-#include "harness/plan/swarm.hpp"
-#include "harness/report/words.hpp"
-#include "harness/shrink/observed_run.hpp"
+#include "harness/jobs/experiment/version.hpp"
+#include "harness/run/plan/swarm.hpp"
+#include "harness/search/shrink/observed_run.hpp"
 #include "harness/testing/machine_checks.hpp"
 #include "harness/testing/observed_replicas.hpp"
+#include "harness/verdict/judge/judge.hpp"
+#include "harness/verdict/report/words.hpp"
 #include "history/random.hpp"
 
 namespace squall::testing {

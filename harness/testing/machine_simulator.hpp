@@ -6,7 +6,7 @@
 #include <map>
 #include <string>
 
-#include "harness/campaign/executor.hpp"
+#include "harness/jobs/campaign/executor.hpp"
 #include "harness/testing/state_machine_test.hpp"
 #include "harness/testing/texts.hpp"
 

@@ -12,7 +12,7 @@
 #include <string>
 #include <vector>
 
-#include "harness/sim/application.hpp"
+#include "harness/drivers/sim/application.hpp"
 #include "harness/testing/texts.hpp"
 
 namespace squall::testing {

@@ -9,11 +9,11 @@
 
 #include <fmt/format.h>
 
-#include "harness/campaign/shrink_run.hpp"
-#include "harness/experiment/read_files.hpp"
-#include "harness/experiment/run_directory.hpp"
-#include "harness/failure.hpp"
-#include "harness/shell_word.hpp"
+#include "harness/jobs/campaign/shrink_run.hpp"
+#include "harness/jobs/experiment/read_files.hpp"
+#include "harness/jobs/experiment/run_directory.hpp"
+#include "harness/support/failure.hpp"
+#include "harness/support/shell_word.hpp"
 #include "harness/testing/machine_simulator.hpp"
 #include "history/operation.hpp"
 

@@ -66,7 +66,7 @@ def default_run(squall: str, *bugs: str, sim: bool = False, once: bool = False, 
     program = Squall(squall)
     names = bugs or [bug for bug in (zoo_bugs(()) if listed else program.bugs())
                      if bug.partition("-")[0] not in WORKLOADS]
-    # Reports quote these numbers of runs (harness/report/worth.cpp).
+    # Reports quote these numbers of runs (harness/verdict/report/worth.cpp).
     words, most = ("sim --no-shrink", 50) if sim else ("run --until-violation", 4)
 
     def detect(index: int) -> str:

@@ -6,7 +6,7 @@
 #include <cstdlib>
 #include <ctime>
 
-#include "harness/explore/search.hpp"
+#include "harness/search/explore/search.hpp"
 
 int main(int argc, char** argv) {
     using namespace squall::harness::explore;  // NOLINT(google-build-using-namespace)

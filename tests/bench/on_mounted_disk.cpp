@@ -5,7 +5,7 @@
 
 #include <boost/asio/io_context.hpp>
 
-#include "harness/process/node/mounted_disk.hpp"
+#include "harness/drivers/process/node/mounted_disk.hpp"
 
 int main(int argc, char** argv) {
     namespace harness = squall::harness;

@@ -9,10 +9,10 @@
 #include <boost/asio/io_context.hpp>
 #include <fmt/format.h>
 
-#include "harness/os/user_namespace.hpp"
-#include "harness/process/link/link_thread.hpp"
-#include "harness/process/netns/node_network.hpp"
-#include "harness/process/netns/packet_switch.hpp"
+#include "harness/drivers/process/link/link_thread.hpp"
+#include "harness/drivers/process/netns/node_network.hpp"
+#include "harness/drivers/process/netns/packet_switch.hpp"
+#include "harness/support/os/user_namespace.hpp"
 
 namespace {
 

@@ -11,11 +11,11 @@
 
 #include <fmt/format.h>
 
-#include "harness/judge/judge.hpp"
-#include "harness/plan/swarm.hpp"
-#include "harness/shrink/session.hpp"
-#include "harness/shrink/size.hpp"
-#include "harness/sim/simulate.hpp"
+#include "harness/drivers/sim/simulate.hpp"
+#include "harness/run/plan/swarm.hpp"
+#include "harness/search/shrink/session.hpp"
+#include "harness/search/shrink/size.hpp"
+#include "harness/verdict/judge/judge.hpp"
 #include "raft/zoo/zoo.hpp"
 
 namespace {

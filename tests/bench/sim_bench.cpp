@@ -7,7 +7,7 @@
 #include <cstdlib>
 #include <ctime>
 
-#include "harness/sim/simulate.hpp"
+#include "harness/drivers/sim/simulate.hpp"
 
 namespace {
 

@@ -13,9 +13,9 @@
 #include <boost/asio/io_context.hpp>
 #include <fmt/format.h>
 
-#include "harness/maelstrom/messages.hpp"
-#include "harness/os/boost_process.hpp"
-#include "harness/process/process_cluster.hpp"
+#include "harness/drivers/process/process_cluster.hpp"
+#include "harness/support/os/boost_process.hpp"
+#include "harness/systems/maelstrom/messages.hpp"
 #include "harness/systems/system.hpp"
 
 namespace {

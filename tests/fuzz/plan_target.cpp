@@ -1,6 +1,6 @@
 // plan.json.
-#include "harness/failure.hpp"
-#include "harness/plan/plan.hpp"
+#include "harness/run/plan/plan.hpp"
+#include "harness/support/failure.hpp"
 #include "tests/fuzz/target.hpp"
 
 namespace squall::fuzz {

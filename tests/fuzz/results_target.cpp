@@ -1,7 +1,7 @@
 // results.json.
-#include "harness/failure.hpp"
-#include "harness/report/results_json.hpp"
-#include "harness/report/results_load.hpp"
+#include "harness/support/failure.hpp"
+#include "harness/verdict/report/results_json.hpp"
+#include "harness/verdict/report/results_load.hpp"
 #include "tests/fuzz/target.hpp"
 
 namespace squall::fuzz {

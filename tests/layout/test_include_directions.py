@@ -10,9 +10,9 @@ import sys
 from pathlib import Path
 
 # folder -> folders that it may include (besides itself). The longest matching folder counts.
-JUDGED = {"history", "checker", "workloads", "nemesis", "harness"}
-PLANNED = JUDGED | {"harness/plan", "harness/run"}
-RUN = PLANNED | {"harness/judge"}
+JUDGED = {"history", "checker", "workloads", "nemesis", "harness/support"}
+PLANNED = JUDGED | {"harness/run/plan", "harness/run"}
+RUN = PLANNED | {"harness/verdict/judge"}
 MAY_INCLUDE = {
     "history": set(),
     "history/formats": {"history"},
@@ -38,57 +38,59 @@ MAY_INCLUDE = {
     "checker/zones": {"history", "checker"},
     "workloads": {"checker", "history"},
     "nemesis": {"history"},
-    "harness": {"history", "harness/plan"},
-    "harness/plan": {"history", "workloads", "nemesis", "harness"},
-    "harness/run": JUDGED | {"harness/plan"},
-    "harness/judge": PLANNED | {"checker/rules", "checker/transactions"},
-    "harness/toml": {"history", "harness"},
-    "harness/services": JUDGED | {"harness/plan", "harness/run", "harness/toml"},
+    "harness/support": {"history"},
+    "harness/run/plan": {"history", "workloads", "nemesis", "harness/support"},
+    "harness/run": JUDGED | {"harness/run/plan"},
+    "harness/verdict/judge": PLANNED | {"checker/rules", "checker/transactions"},
+    "harness/support/toml": {"history", "harness/support"},
+    "harness/systems/services": JUDGED | {"harness/run/plan", "harness/run", "harness/support/toml"},
     # Of the Raft only the names of its switchable bugs.
-    "harness/systems": PLANNED | {"harness/services", "raft/zoo"},
-    "harness/dialect": JUDGED | {"checker/rules", "harness/run", "harness/toml"},
-    "harness/request": RUN | {"harness/dialect", "harness/maelstrom", "harness/search",
-                              "harness/services", "harness/systems"},
-    "harness/maelstrom": JUDGED | {"harness/run"},
-    "harness/os": {"harness"},
-    "harness/disk": {"history", "nemesis"},
-    "harness/sim": PLANNED | {"checker/rules", "checker/trace", "raft", "raft/storage",
+    "harness/systems": PLANNED | {"harness/systems/services", "raft/zoo"},
+    "harness/systems/dialect": JUDGED | {"checker/rules", "harness/run", "harness/support/toml"},
+    "harness/jobs/request": RUN | {"harness/systems/dialect", "harness/systems/maelstrom", "harness/search",
+                              "harness/systems/services", "harness/systems"},
+    "harness/systems/maelstrom": JUDGED | {"harness/run"},
+    "harness/systems/messages": PLANNED | {"checker/rules", "raft"},
+    "harness/support/os": {"harness/support"},
+    "harness/drivers/disk": {"history", "nemesis"},
+    "harness/drivers/sim": PLANNED | {"checker/rules", "checker/trace", "harness/systems/messages", "raft", "raft/storage",
                               "raft/replica", "raft/server", "raft/zoo"},
-    "harness/lockstep": PLANNED | {"checker/trace", "harness/disk", "harness/maelstrom", "harness/services",
-                                   "checker/rules", "harness/dialect", "harness/sim", "raft/storage"},
-    "harness/explore": {"history", "harness", "harness/sim", "raft", "raft/zoo"},
-    "harness/report": RUN | {"checker/rules", "checker/trace", "checker/transactions"},
-    "harness/shrink": JUDGED | {"harness/plan", "harness/judge"},
+    "harness/drivers/lockstep": PLANNED | {"checker/trace", "harness/drivers/disk", "harness/systems/maelstrom", "harness/systems/services",
+                                   "checker/rules", "harness/systems/dialect", "harness/drivers/sim",
+                                   "harness/systems/messages", "raft/storage"},
+    "harness/search/explore": {"history", "harness/support", "harness/drivers/sim", "raft", "raft/zoo"},
+    "harness/verdict/report": RUN | {"checker/rules", "checker/trace", "checker/transactions"},
+    "harness/search/shrink": JUDGED | {"harness/run/plan", "harness/verdict/judge"},
     "harness/search": RUN | {"checker/trace"},
-    "harness/store": {"checker", "harness"},
-    "harness/triage": RUN | {"checker/trace", "harness/store"},
-    "harness/suite": JUDGED | {"harness/plan", "harness/judge", "harness/report", "harness/store", "harness/toml",
-                               "harness/request", "harness/systems", "harness/triage"},
-    "harness/compare": RUN | {"checker/trace", "harness/report", "harness/search"},
-    "harness/compare/runner": RUN | {"harness/compare", "harness/sim"},
+    "harness/verdict/store": {"checker", "harness/support"},
+    "harness/verdict/triage": RUN | {"checker/trace", "harness/verdict/store"},
+    "harness/jobs/suite": JUDGED | {"harness/run/plan", "harness/verdict/judge", "harness/verdict/report", "harness/verdict/store", "harness/support/toml",
+                               "harness/jobs/request", "harness/systems", "harness/verdict/triage"},
+    "harness/jobs/compare": RUN | {"checker/trace", "harness/verdict/report", "harness/search"},
+    "harness/jobs/compare/runner": RUN | {"harness/jobs/compare", "harness/drivers/sim"},
 }
 # The parts of the process driver, from the bottom up. Parts on one level do not include each other.
-below = RUN | {"checker/rules", "checker/trace", "harness/disk", "harness/maelstrom", "harness/os",
-               "harness/services", "harness/systems"}
+below = RUN | {"checker/rules", "checker/trace", "harness/drivers/disk", "harness/systems/maelstrom", "harness/support/os",
+               "harness/systems/services", "harness/systems"}
 for level in (["/clock_shim", "/disk_shim", "/volume"], ["/node", "/disk_server"], ["/link"],
               ["/socket", "/stdio", "/netns"], ["/service"], [""]):
-    MAY_INCLUDE |= {"harness/process" + part: below for part in level}
-    below = below | {"harness/process" + part for part in level}
+    MAY_INCLUDE |= {"harness/drivers/process" + part: below for part in level}
+    below = below | {"harness/drivers/process" + part for part in level}
 # The proxy decodes and logs peer messages as the simulator does.
-MAY_INCLUDE["harness/process/socket"] = MAY_INCLUDE["harness/process/socket"] | {"harness/sim", "raft"}
-MAY_INCLUDE["harness/process/stdio"] = MAY_INCLUDE["harness/process/stdio"] | {"harness/dialect", "harness/sim"}
+MAY_INCLUDE["harness/drivers/process/socket"] = MAY_INCLUDE["harness/drivers/process/socket"] | {"harness/systems/messages", "raft"}
+MAY_INCLUDE["harness/drivers/process/stdio"] = MAY_INCLUDE["harness/drivers/process/stdio"] | {"harness/systems/dialect", "harness/systems/messages"}
 # What runs an experiment, and what runs many: each knows what stands before it.
-MAY_INCLUDE["harness/experiment"] = RUN | {
-    "checker/trace", "harness/lockstep", "harness/maelstrom", "harness/os", "harness/process", "harness/process/node", "harness/report",
-    "harness/request", "harness/sim", "harness/services", "harness/systems", "harness/triage",
+MAY_INCLUDE["harness/jobs/experiment"] = RUN | {
+    "checker/trace", "harness/drivers/lockstep", "harness/systems/maelstrom", "harness/support/os", "harness/drivers/process", "harness/drivers/process/node", "harness/verdict/report",
+    "harness/jobs/request", "harness/drivers/sim", "harness/systems/services", "harness/systems", "harness/verdict/triage",
 }
-WITH_EXPERIMENTS = MAY_INCLUDE["harness/experiment"] | {"harness/experiment"}
-MAY_INCLUDE["harness/check"] = WITH_EXPERIMENTS | {"checker/transactions", "history/formats"}
-MAY_INCLUDE["harness/campaign"] = WITH_EXPERIMENTS | {"harness/search", "harness/shrink"}
-WITH_CAMPAIGNS = MAY_INCLUDE["harness/campaign"] | {"harness/campaign"}
-MAY_INCLUDE["harness/scorecard"] = WITH_CAMPAIGNS | {"raft/zoo"}
-MAY_INCLUDE["harness/suite/work"] = WITH_CAMPAIGNS | {"harness/suite", "harness/store", "harness/toml", "harness/triage"}
-MAY_INCLUDE["harness/compare/work"] = WITH_CAMPAIGNS | {"harness/compare"}
+WITH_EXPERIMENTS = MAY_INCLUDE["harness/jobs/experiment"] | {"harness/jobs/experiment"}
+MAY_INCLUDE["harness/jobs/check"] = WITH_EXPERIMENTS | {"checker/transactions", "history/formats"}
+MAY_INCLUDE["harness/jobs/campaign"] = WITH_EXPERIMENTS | {"harness/search", "harness/search/shrink"}
+WITH_CAMPAIGNS = MAY_INCLUDE["harness/jobs/campaign"] | {"harness/jobs/campaign"}
+MAY_INCLUDE["harness/jobs/scorecard"] = WITH_CAMPAIGNS | {"raft/zoo"}
+MAY_INCLUDE["harness/jobs/suite/work"] = WITH_CAMPAIGNS | {"harness/jobs/suite", "harness/verdict/store", "harness/support/toml", "harness/verdict/triage"}
+MAY_INCLUDE["harness/jobs/compare/work"] = WITH_CAMPAIGNS | {"harness/jobs/compare"}
 MAY_INCLUDE["harness/testing"] = WITH_CAMPAIGNS | {"raft", "raft/replica", "raft/server"}
 MAY_INCLUDE["harness/cli"] = {folder for folder in MAY_INCLUDE if not folder.startswith("raft")}
 # The headers of the checker's face that its parts may include: what a check, a model and an engine are.
@@ -99,10 +101,10 @@ ABOVE_THE_CHECKER = {("checker/transactions", "checker/linearizability.hpp")}
 INCLUDE = re.compile(r'^\s*#\s*include\s+"([^"]+)"')
 # Deciders: no clock, thread, socket or randomness may be named in them.
 PURE = {"history", "raft", "raft/maelstrom", "raft/replica", "raft/server", "checker", "checker/explain",
-        "checker/models", "checker/rules", "checker/search", "checker/trace", "checker/transactions", "checker/zones", "workloads", "nemesis", "harness",
-        "harness/plan", "harness/run", "harness/judge", "harness/maelstrom", "harness/services", "harness/toml", "harness/sim", "harness/explore",
-        "harness/report", "harness/search", "harness/shrink", "harness/suite", "harness/triage", "harness/compare", "harness/disk", "harness/lockstep",
-        "harness/dialect"}
+        "checker/models", "checker/rules", "checker/search", "checker/trace", "checker/transactions", "checker/zones", "workloads", "nemesis", "harness/support",
+        "harness/run/plan", "harness/run", "harness/verdict/judge", "harness/systems/maelstrom", "harness/systems/services", "harness/support/toml", "harness/drivers/sim", "harness/search/explore",
+        "harness/verdict/report", "harness/search", "harness/search/shrink", "harness/jobs/suite", "harness/verdict/triage", "harness/jobs/compare", "harness/drivers/disk", "harness/drivers/lockstep",
+        "harness/systems/dialect", "harness/systems/messages"}
 IMPURE = re.compile(
     r"#\s*include\s+<(thread|mutex|condition_variable|random|future|sys/socket\.h|boost/(asio|process)[^>]*)>"
     r"|(steady|system|high_resolution)_clock::now|random_device|clock_gettime|gettimeofday|\bstd::time\(|\brand\("
@@ -112,15 +114,14 @@ IMPURE = re.compile(
 IMPURE_ALLOWED = {"history/recorder.cpp", "checker/dispatch.cpp"}
 HEAVY = re.compile(r"#\s*include\s+<(boost/(asio|beast|process)[^>]*|nlohmann/json\.hpp|CLI/[^>]*)>")
 # What these headers are for needs them; few files include one.
-HEAVY_ALLOWED = ("harness/os/", "harness/process/", "raft/api/examples/", "raft/api/typed.hpp",
+HEAVY_ALLOWED = ("harness/support/os/", "harness/drivers/process/", "raft/api/examples/", "raft/api/typed.hpp",
                  "raft/api/json_snapshot.hpp", "raft/net/", "raft/node/")
 # Plans are run through a campaign::Executor. Only these files call the drivers themselves.
 RUNS_A_PLAN = re.compile(r"\b(run_on_processes|run_processes|sim::simulate)\(")
-MAY_RUN_A_PLAN = ("harness/campaign/executor.cpp", "harness/experiment/process_run.", "harness/process/run_processes.",
-                  "harness/experiment/election_time.cpp", "harness/experiment/hosts.cpp", "harness/compare/runner/",
+MAY_RUN_A_PLAN = ("harness/jobs/campaign/executor.cpp", "harness/jobs/experiment/process_run.", "harness/drivers/process/run_processes.",
+                  "harness/jobs/experiment/election_time.cpp", "harness/jobs/experiment/hosts.cpp", "harness/jobs/compare/runner/",
                   "harness/testing/machine_simulator.cpp")
-# The diagram shows these folders without their subfolders, and harness/plan as a part of harness.
-DRAWN_WHOLE = ("checker", "history", "harness/process")
+HARNESS_ENTRIES_MAX = 11
 
 
 def folder_of(path: str) -> str:
@@ -157,8 +158,9 @@ def problems_in(path: str, text: str) -> list[str]:
 
 
 def drawn_as(path: str) -> str:
-    folder = folder_of(path)
-    return next((whole for whole in DRAWN_WHOLE if folder.startswith(whole)), folder.replace("harness/plan", "harness"))
+    """The diagram shows the direct subfolders of harness/ and raft/, and all other folders whole."""
+    parts = folder_of(path).split("/")
+    return "/".join(parts[:2 if parts[0] in ("harness", "raft") else 1])
 
 
 def diagram_problems(page: str, sources: dict[str, str]) -> list[str]:
@@ -191,14 +193,14 @@ def check_the_checker() -> None:
     assert import_cycles({"a.js": 'import { b } from "./b.js";', "b.js": 'import { a } from "./a.js";'})
     assert problems_in("harness/cli/a.cpp", "sim::simulate(plan);\n")
     assert problems_in("raft/core.cpp", '#include "raft/server/server.hpp"\n')
-    assert problems_in("harness/process/a.cpp", '#include "raft/core.hpp"\n')
-    assert problems_in("harness/plan/a.cpp", '#include "harness/judge/judge.hpp"\n')
+    assert problems_in("harness/drivers/process/a.cpp", '#include "raft/core.hpp"\n')
+    assert problems_in("harness/run/plan/a.cpp", '#include "harness/verdict/judge/judge.hpp"\n')
     assert problems_in("checker/models/a.cpp", '#include "checker/search/search.hpp"\n')
     assert problems_in("checker/models/a.cpp", '#include "checker/dispatch.hpp"\n')
     assert not problems_in("checker/models/a.cpp", '#include "checker/model.hpp"\n')
     assert problems_in("nemesis/a.cpp", "#include <random>\n")
     assert problems_in("checker/a.hpp", "#include <nlohmann/json.hpp>\n")
-    assert not problems_in("harness/sim/a.cpp", '#include "raft/core.hpp"\n#include <vector>\n')
+    assert not problems_in("harness/drivers/sim/a.cpp", '#include "raft/core.hpp"\n#include <vector>\n')
 
 
 def main() -> int:
@@ -212,7 +214,9 @@ def main() -> int:
                 sources[path] = file.read_text()
                 found += problems_in(path, sources[path])
     found += diagram_problems((root / "docs/internals/architecture.md").read_text(), sources)
-    found += import_cycles({file.name: file.read_text() for file in (root / "harness/report/web/src").glob("*.js")})
+    found += import_cycles({file.name: file.read_text() for file in (root / "harness/verdict/report/web/src").glob("*.js")})
+    if len(list(root.glob("harness/[!.]*"))) > HARNESS_ENTRIES_MAX:
+        found.append(f"harness/ has more than {HARNESS_ENTRIES_MAX} entries; see docs/internals/architecture.md")
     print("\n".join(found))
     if not sources:
         print("no source file found")

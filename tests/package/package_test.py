@@ -352,7 +352,7 @@ class Tarball(Case):
         run("cmake", "--build", build, "--target", "squall_report_web", "squall_version")
 
         self.assertNotIn("npm ci", (build / "build.ninja").read_text())
-        self.assertNotIn("no-git", (build / "harness/experiment/version.cpp").read_text())
+        self.assertNotIn("no-git", (build / "harness/jobs/experiment/version.cpp").read_text())
 
 
 class Page(unittest.TestCase):

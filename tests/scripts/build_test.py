@@ -77,7 +77,7 @@ class Progress(Case):
 
 
 class WithoutNpm(Case):
-    WEB = ROOT / "harness/report/web"
+    WEB = ROOT / "harness/verdict/report/web"
 
     def script(self, name):
         return self.call(CMAKE, "-P", self.WEB / name, PATH=str(self.scratch / "tools"))

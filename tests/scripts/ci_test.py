@@ -34,9 +34,9 @@ class Ci(unittest.TestCase):
             f"{name}() {{ :; }}\n"
             for name in ("ready_to_build", "resolve_python", "install_missing", "provide_clang_tidy", "build_preset")))
         for name in ("scripts/test", "scripts/lint", "build/ctest", "build/shellcheck", "build/clang-format-16",
-                     "build/quick/harness/report/web/node_modules/.bin/tsc"):
+                     "build/quick/harness/verdict/report/web/node_modules/.bin/tsc"):
             self.write(name, STUB)
-        self.write("harness/report/old.cpp", "old")
+        self.write("harness/verdict/report/old.cpp", "old")
         self.call(f"git init -q && {COMMIT} && git rev-parse HEAD >.ci/last-full-run && {COMMIT}")
 
     def write(self, name, text=""):
@@ -61,7 +61,7 @@ class Ci(unittest.TestCase):
         return (self.root / ".ci/last-full-run").read_text() == self.call("git rev-parse HEAD")
 
     def test_each_row_selects_its_part_and_an_unmapped_path_selects_all(self):
-        for name, parts in {"harness/judge/a.cpp": set(), "harness/report/web/src/a b.js": {"browser"},
+        for name, parts in {"harness/verdict/judge/a.cpp": set(), "harness/verdict/report/web/src/a b.js": {"browser"},
                             "scripts/examples/hosts/a.go": {"hosts"}, "action.yml": {"package"},
                             "raft/api/a.hpp": {"library", "package"}, ".clang-tidy": {"lint-all"},
                             "cmake/A.cmake": OPTIONAL, "new/a.cpp": OPTIONAL}.items():
@@ -74,7 +74,7 @@ class Ci(unittest.TestCase):
             self.assertEqual(self.selected(prefix), OPTIONAL, prefix)
 
     def test_changes_accumulate_and_a_move_counts_under_both_names(self):
-        self.call(f"git mv harness/report harness/lockstep && {COMMIT} && touch a.md && {COMMIT}")
+        self.call(f"git mv harness/verdict/report harness/drivers/lockstep && {COMMIT} && touch a.md && {COMMIT}")
         output = self.call(".ci/run")
         self.assertIn("called test \ncalled test --groups harness,hosts,browser\n", output)
         self.assertIn("called lint --changed\n", output)

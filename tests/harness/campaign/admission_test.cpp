@@ -1,4 +1,4 @@
-#include "harness/campaign/admission.hpp"
+#include "harness/jobs/campaign/admission.hpp"
 
 #include <algorithm>
 #include <deque>
@@ -7,7 +7,7 @@
 
 #include <gtest/gtest.h>
 
-#include "harness/campaign/sweep.hpp"
+#include "harness/jobs/campaign/sweep.hpp"
 
 namespace squall::harness::campaign {
 namespace {

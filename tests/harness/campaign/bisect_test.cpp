@@ -1,12 +1,12 @@
-#include "harness/compare/work/bisect.hpp"
+#include "harness/jobs/compare/work/bisect.hpp"
 
 #include <string>
 #include <vector>
 
 #include <gtest/gtest.h>
 
-#include "harness/failure.hpp"
-#include "harness/remark.hpp"
+#include "harness/support/failure.hpp"
+#include "harness/support/remark.hpp"
 #include "tests/harness/campaign/scripted.hpp"
 
 namespace squall::harness::campaign {

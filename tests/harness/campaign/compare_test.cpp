@@ -5,14 +5,14 @@
 #include <gtest/gtest.h>
 
 #include "checker/coverage.hpp"
-#include "harness/compare/work/processes.hpp"
-#include "harness/compare/work/real_plans.hpp"
-#include "harness/compare/work/sampled_sides.hpp"
-#include "harness/compare/work/shrink.hpp"
-#include "harness/experiment/read_files.hpp"
-#include "harness/os/files.hpp"
-#include "harness/services/description.hpp"
-#include "harness/services/settings.hpp"
+#include "harness/jobs/compare/work/processes.hpp"
+#include "harness/jobs/compare/work/real_plans.hpp"
+#include "harness/jobs/compare/work/sampled_sides.hpp"
+#include "harness/jobs/compare/work/shrink.hpp"
+#include "harness/jobs/experiment/read_files.hpp"
+#include "harness/support/os/files.hpp"
+#include "harness/systems/services/description.hpp"
+#include "harness/systems/services/settings.hpp"
 #include "tests/harness/campaign/scripted.hpp"
 
 namespace squall::harness::campaign {

@@ -1,9 +1,9 @@
 // The pure parts of working past known failures: names, steering, and the comparison by groups.
 #include <gtest/gtest.h>
 
-#include "harness/campaign/failure_groups.hpp"
-#include "harness/compare/group_tally.hpp"
-#include "harness/plan/draws.hpp"
+#include "harness/jobs/campaign/failure_groups.hpp"
+#include "harness/jobs/compare/group_tally.hpp"
+#include "harness/run/plan/draws.hpp"
 #include "harness/search/avoidance.hpp"
 
 namespace squall::harness::campaign {

@@ -5,7 +5,7 @@
 #include <functional>
 #include <utility>
 
-#include "harness/campaign/executor.hpp"
+#include "harness/jobs/campaign/executor.hpp"
 
 namespace squall::harness::campaign {
 

@@ -3,8 +3,8 @@
 
 #include <gtest/gtest.h>
 
-#include "harness/campaign/shrink_run.hpp"
-#include "harness/experiment/read_files.hpp"
+#include "harness/jobs/campaign/shrink_run.hpp"
+#include "harness/jobs/experiment/read_files.hpp"
 #include "tests/harness/campaign/scripted.hpp"
 
 namespace squall::harness::campaign {

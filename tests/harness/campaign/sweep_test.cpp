@@ -1,11 +1,11 @@
-#include "harness/campaign/sweep.hpp"
+#include "harness/jobs/campaign/sweep.hpp"
 
 #include <latch>
 #include <vector>
 
 #include <gtest/gtest.h>
 
-#include "harness/failure.hpp"
+#include "harness/support/failure.hpp"
 
 namespace squall::harness::campaign {
 namespace {

@@ -1,4 +1,4 @@
-#include "harness/judge/trial_verdict.hpp"
+#include "harness/verdict/judge/trial_verdict.hpp"
 
 #include <gtest/gtest.h>
 

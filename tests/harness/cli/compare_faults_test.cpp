@@ -2,9 +2,9 @@
 
 #include <gtest/gtest.h>
 
-#include "harness/compare/work/faults.hpp"
-#include "harness/failure.hpp"
-#include "harness/plan/swarm.hpp"
+#include "harness/jobs/compare/work/faults.hpp"
+#include "harness/run/plan/swarm.hpp"
+#include "harness/support/failure.hpp"
 
 namespace squall::harness::cli {
 namespace {

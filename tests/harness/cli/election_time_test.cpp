@@ -1,10 +1,10 @@
-#include "harness/experiment/election_time.hpp"
+#include "harness/jobs/experiment/election_time.hpp"
 
 #include <vector>
 
 #include <gtest/gtest.h>
 
-#include "harness/sim/simulate.hpp"
+#include "harness/drivers/sim/simulate.hpp"
 
 namespace squall::harness::experiment {
 namespace {

@@ -1,4 +1,4 @@
-#include "harness/experiment/fingerprint.hpp"
+#include "harness/jobs/experiment/fingerprint.hpp"
 
 #include <filesystem>
 

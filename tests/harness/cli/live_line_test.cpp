@@ -1,4 +1,4 @@
-#include "harness/experiment/live_line.hpp"
+#include "harness/jobs/experiment/live_line.hpp"
 
 #include <gtest/gtest.h>
 

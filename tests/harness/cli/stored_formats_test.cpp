@@ -4,10 +4,10 @@
 
 #include <nlohmann/json.hpp>
 
-#include "harness/scorecard/json.hpp"
-#include "harness/store/sqlite.hpp"
-#include "harness/store/sqlite_store.hpp"
-#include "harness/suite/sweep_summary.hpp"
+#include "harness/jobs/scorecard/json.hpp"
+#include "harness/jobs/suite/sweep_summary.hpp"
+#include "harness/verdict/store/sqlite.hpp"
+#include "harness/verdict/store/sqlite_store.hpp"
 #include "raft/server/server.hpp"
 #include "raft/storage/disk_id.hpp"
 #include "raft/storage/memory_disk.hpp"

@@ -1,4 +1,4 @@
-#include "harness/compare/bisection.hpp"
+#include "harness/jobs/compare/bisection.hpp"
 
 #include <cstddef>
 #include <set>

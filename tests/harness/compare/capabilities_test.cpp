@@ -1,8 +1,8 @@
-#include "harness/compare/capabilities.hpp"
+#include "harness/jobs/compare/capabilities.hpp"
 
 #include <gtest/gtest.h>
 
-#include "harness/compare/decider.hpp"
+#include "harness/jobs/compare/decider.hpp"
 #include "history/notes.hpp"
 
 namespace squall::harness::compare {

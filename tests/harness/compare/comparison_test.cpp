@@ -1,10 +1,10 @@
-#include "harness/compare/comparison.hpp"
+#include "harness/jobs/compare/comparison.hpp"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 #include <nlohmann/json.hpp>
 
-#include "harness/tier.hpp"
+#include "harness/support/tier.hpp"
 #include "tests/harness/jenkins_schema.hpp"
 
 namespace squall::harness::compare {
@@ -18,7 +18,7 @@ Comparison convicted() {
     comparison.base = {"HEAD", "0123456789abcdef", "aaaa"};
     comparison.patch = {"evil|`<b>.patch", "", "bbbb"};
     comparison.command = "scripts/squall compare --base HEAD --patch x";
-    comparison.not_taken = {"harness/judge/judge.cpp"};
+    comparison.not_taken = {"harness/verdict/judge/judge.cpp"};
     comparison.changes = {{"raft/election.cpp", {"f"}, 3}};
     PairOutcome pair;
     pair.profile = "general";
@@ -57,7 +57,7 @@ TEST(Comparison, MarkdownSaysItAll) {
     const std::string text = to_markdown(convicted());
 
     EXPECT_THAT(text, HasSubstr("patch introduces failures"));
-    EXPECT_THAT(text, HasSubstr("harness/judge/judge.cpp"));
+    EXPECT_THAT(text, HasSubstr("harness/verdict/judge/judge.cpp"));
     EXPECT_THAT(text, HasSubstr("read \\<nothing> \\| of \\`k1\\`"));
     EXPECT_THAT(text, HasSubstr("op #1 ``` c1"));
     EXPECT_THAT(text, HasSubstr("`evil|'<b>.patch`"));

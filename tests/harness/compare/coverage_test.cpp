@@ -1,12 +1,12 @@
 // From a diff to sites, from assembly to probes, and from counts to gaps.
-#include "harness/compare/coverage.hpp"
+#include "harness/jobs/compare/coverage.hpp"
 
 #include <sstream>
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "harness/compare/coverage_words.hpp"
+#include "harness/jobs/compare/coverage_words.hpp"
 
 namespace squall::harness::compare {
 namespace {

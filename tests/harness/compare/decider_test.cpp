@@ -1,8 +1,8 @@
-#include "harness/compare/decider.hpp"
+#include "harness/jobs/compare/decider.hpp"
 
 #include <gtest/gtest.h>
 
-#include "harness/tier.hpp"
+#include "harness/support/tier.hpp"
 
 namespace squall::harness::compare {
 namespace {

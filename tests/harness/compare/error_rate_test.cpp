@@ -2,7 +2,7 @@
 // it accuses a patch that is no worse, and whether it convicts one that is.
 #include <gtest/gtest.h>
 
-#include "harness/compare/decider.hpp"
+#include "harness/jobs/compare/decider.hpp"
 #include "history/random.hpp"
 
 namespace squall::harness::compare {

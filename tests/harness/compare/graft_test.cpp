@@ -1,4 +1,4 @@
-#include "harness/compare/graft.hpp"
+#include "harness/jobs/compare/graft.hpp"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

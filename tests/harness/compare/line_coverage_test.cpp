@@ -2,9 +2,9 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "harness/compare/go_counters.hpp"
-#include "harness/compare/line_sites.hpp"
-#include "harness/failure.hpp"
+#include "harness/jobs/compare/go_counters.hpp"
+#include "harness/jobs/compare/line_sites.hpp"
+#include "harness/support/failure.hpp"
 
 namespace squall::harness::compare {
 namespace {

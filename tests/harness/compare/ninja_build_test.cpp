@@ -1,4 +1,4 @@
-#include "harness/compare/ninja_build.hpp"
+#include "harness/jobs/compare/ninja_build.hpp"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

@@ -1,10 +1,10 @@
-#include "harness/compare/pair_plans.hpp"
+#include "harness/jobs/compare/pair_plans.hpp"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "harness/compare/real_programs.hpp"
-#include "harness/failure.hpp"
+#include "harness/jobs/compare/real_programs.hpp"
+#include "harness/support/failure.hpp"
 
 namespace squall::harness::compare {
 namespace {
@@ -59,8 +59,8 @@ TEST(Changes, BearAnything) {
 }
 
 TEST(Changes, WhatIsOutsideOfTheRaftIsTold) {
-    EXPECT_THAT(outside_raft({"raft/core.cpp", "raftish/a", "harness/judge/judge.cpp"}),
-                ElementsAre("raftish/a", "harness/judge/judge.cpp"));
+    EXPECT_THAT(outside_raft({"raft/core.cpp", "raftish/a", "harness/verdict/judge/judge.cpp"}),
+                ElementsAre("raftish/a", "harness/verdict/judge/judge.cpp"));
 }
 
 TEST(Budget, GoesToProcessesIfTheSimulatorRunsNoChangedFile) {

@@ -1,4 +1,4 @@
-#include "harness/compare/patch_text.hpp"
+#include "harness/jobs/compare/patch_text.hpp"
 
 #include <gtest/gtest.h>
 

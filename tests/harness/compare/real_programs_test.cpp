@@ -1,4 +1,4 @@
-#include "harness/compare/real_programs.hpp"
+#include "harness/jobs/compare/real_programs.hpp"
 
 #include <gtest/gtest.h>
 

@@ -1,13 +1,13 @@
 // What another build's simulator says is read as if this one had said it.
-#include "harness/compare/recorded_run.hpp"
+#include "harness/jobs/compare/recorded_run.hpp"
 
 #include <gtest/gtest.h>
 
-#include "harness/compare/metrics.hpp"
-#include "harness/failure.hpp"
-#include "harness/judge/judge.hpp"
-#include "harness/plan/swarm.hpp"
-#include "harness/sim/simulate.hpp"
+#include "harness/drivers/sim/simulate.hpp"
+#include "harness/jobs/compare/metrics.hpp"
+#include "harness/run/plan/swarm.hpp"
+#include "harness/support/failure.hpp"
+#include "harness/verdict/judge/judge.hpp"
 
 namespace squall::harness::compare {
 namespace {

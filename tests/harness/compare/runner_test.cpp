@@ -1,10 +1,10 @@
 // The simulator of another build as an executor.
 #include <gtest/gtest.h>
 
-#include "harness/compare/work/simulated.hpp"
-#include "harness/experiment/this_machine.hpp"
-#include "harness/failure.hpp"
-#include "harness/plan/swarm.hpp"
+#include "harness/jobs/compare/work/simulated.hpp"
+#include "harness/jobs/experiment/this_machine.hpp"
+#include "harness/run/plan/swarm.hpp"
+#include "harness/support/failure.hpp"
 
 namespace squall::harness::compare::work {
 namespace {

@@ -1,13 +1,13 @@
 // The statistics of comparisons: known values, and error rates and power measured over many virtual
 // comparisons with fixed seeds.
-#include "harness/compare/sequential_test.hpp"
+#include "harness/jobs/compare/sequential_test.hpp"
 
 #include <cmath>
 #include <vector>
 
 #include <gtest/gtest.h>
 
-#include "harness/compare/paired_difference.hpp"
+#include "harness/jobs/compare/paired_difference.hpp"
 #include "history/random.hpp"
 
 namespace squall::harness::compare {

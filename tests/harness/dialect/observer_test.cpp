@@ -1,5 +1,5 @@
 // One scripted conversation in many dialects, with and without a violation.
-#include "harness/dialect/observer.hpp"
+#include "harness/systems/dialect/observer.hpp"
 
 #include <map>
 #include <string>
@@ -8,9 +8,9 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "harness/dialect/body.hpp"
-#include "harness/dialect/mapping.hpp"
-#include "harness/failure.hpp"
+#include "harness/support/failure.hpp"
+#include "harness/systems/dialect/body.hpp"
+#include "harness/systems/dialect/mapping.hpp"
 
 namespace squall::harness::dialect {
 namespace {

@@ -1,4 +1,4 @@
-#include "harness/disk/faulty_device.hpp"
+#include "harness/drivers/disk/faulty_device.hpp"
 
 #include <gtest/gtest.h>
 

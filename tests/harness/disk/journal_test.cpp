@@ -1,6 +1,6 @@
 // The ordering rules of the journal, each with a script that it saves and a twin that it does not.
 // scripts/measure ext4 compares the same model with the real file system.
-#include "harness/disk/journal.hpp"
+#include "harness/drivers/disk/journal.hpp"
 
 #include <set>
 

@@ -7,11 +7,11 @@
 
 #include <gtest/gtest.h>
 
-#include "harness/disk/survival.hpp"
-#include "harness/failure.hpp"
-#include "harness/process/node/mounted_disk.hpp"
-#include "harness/process/node/preload.hpp"
-#include "harness/process/node/preloaded_disk.hpp"
+#include "harness/drivers/disk/survival.hpp"
+#include "harness/drivers/process/node/mounted_disk.hpp"
+#include "harness/drivers/process/node/preload.hpp"
+#include "harness/drivers/process/node/preloaded_disk.hpp"
+#include "harness/support/failure.hpp"
 #include "tests/harness/process/support.hpp"
 
 namespace squall::harness::process::test {

@@ -9,7 +9,7 @@
 #include <string>
 #include <unistd.h>
 
-#include "harness/process/volume/volume.hpp"
+#include "harness/drivers/process/volume/volume.hpp"
 #include "tests/harness/disk/tree.hpp"
 
 namespace squall::harness::test {

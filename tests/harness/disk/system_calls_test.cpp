@@ -18,7 +18,7 @@
 #include <gtest/gtest.h>
 #include <rapidcheck/gtest.h>
 
-#include "harness/process/node/mounted_disk.hpp"
+#include "harness/drivers/process/node/mounted_disk.hpp"
 #include "tests/harness/disk/tree.hpp"
 
 namespace squall::harness::process {

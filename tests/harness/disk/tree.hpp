@@ -5,7 +5,7 @@
 #include <map>
 #include <string>
 
-#include "harness/os/files.hpp"
+#include "harness/support/os/files.hpp"
 
 namespace squall::harness::test {
 

@@ -1,6 +1,6 @@
 // The model of a file against the documented guarantees. The oracle keeps whole copies of the file
 // and knows nothing of undo records.
-#include "harness/disk/unsynced_file.hpp"
+#include "harness/drivers/disk/unsynced_file.hpp"
 
 #include <algorithm>
 #include <array>

@@ -1,5 +1,5 @@
 // Power loss on real directories. The oracle is a copy of the tree after each call.
-#include "harness/process/volume/volume.hpp"
+#include "harness/drivers/process/volume/volume.hpp"
 
 #include <algorithm>
 #include <cstdio>
@@ -12,7 +12,7 @@
 #include <gtest/gtest.h>
 #include <rapidcheck/gtest.h>
 
-#include "harness/process/volume/corruption.hpp"
+#include "harness/drivers/process/volume/corruption.hpp"
 #include "tests/harness/disk/tree.hpp"
 
 namespace squall::harness::process::volume {

@@ -1,5 +1,5 @@
 // Few events first, then more: what is seen, what is found, and what ends it.
-#include "harness/explore/deepening.hpp"
+#include "harness/search/explore/deepening.hpp"
 
 #include <gtest/gtest.h>
 

@@ -8,7 +8,7 @@
 #include <gtest/gtest.h>
 #include <rapidcheck/gtest.h>
 
-#include "harness/explore/node.hpp"
+#include "harness/search/explore/node.hpp"
 
 namespace squall::harness::explore {
 namespace {

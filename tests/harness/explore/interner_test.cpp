@@ -1,12 +1,12 @@
-#include "harness/explore/interner.hpp"
+#include "harness/search/explore/interner.hpp"
 
 #include <map>
 #include <string>
 
 #include <gtest/gtest.h>
 
-#include "harness/explore/flat_map.hpp"
-#include "harness/failure.hpp"
+#include "harness/search/explore/flat_map.hpp"
+#include "harness/support/failure.hpp"
 
 namespace squall::harness::explore {
 namespace {

@@ -1,9 +1,9 @@
-#include "harness/explore/report.hpp"
+#include "harness/search/explore/report.hpp"
 
 #include <gtest/gtest.h>
 #include <nlohmann/json.hpp>
 
-#include "harness/failure.hpp"
+#include "harness/support/failure.hpp"
 #include "tests/harness/explore/space.hpp"
 
 namespace squall::harness::explore {

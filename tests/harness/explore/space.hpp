@@ -4,8 +4,8 @@
 #include <set>
 #include <string>
 
-#include "harness/explore/path.hpp"
-#include "harness/explore/report.hpp"
+#include "harness/search/explore/path.hpp"
+#include "harness/search/explore/report.hpp"
 
 namespace squall::harness::explore {
 

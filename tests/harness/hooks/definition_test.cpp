@@ -2,8 +2,8 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "harness/failure.hpp"
-#include "harness/services/membership.hpp"
+#include "harness/support/failure.hpp"
+#include "harness/systems/services/membership.hpp"
 
 namespace squall::harness::services {
 namespace {

@@ -4,10 +4,10 @@
 
 #include <gtest/gtest.h>
 
-#include "harness/experiment/this_machine.hpp"
-#include "harness/failure.hpp"
-#include "harness/request/plan_check.hpp"
-#include "harness/request/planner.hpp"
+#include "harness/jobs/experiment/this_machine.hpp"
+#include "harness/jobs/request/plan_check.hpp"
+#include "harness/jobs/request/planner.hpp"
+#include "harness/support/failure.hpp"
 
 namespace squall::harness::experiment {
 namespace {

@@ -4,9 +4,9 @@
 
 #include <gtest/gtest.h>
 
-#include "harness/experiment/fingerprint.hpp"
-#include "harness/experiment/service.hpp"
-#include "harness/os/files.hpp"
+#include "harness/jobs/experiment/fingerprint.hpp"
+#include "harness/jobs/experiment/service.hpp"
+#include "harness/support/os/files.hpp"
 
 namespace squall::harness::experiment {
 namespace {

@@ -1,12 +1,12 @@
 // Connections from n1 to n2 under faults of links and nodes.
-#include "harness/lockstep/connections.hpp"
+#include "harness/drivers/lockstep/connections.hpp"
 
 #include <array>
 #include <utility>
 
 #include <gtest/gtest.h>
 
-#include "harness/lockstep/host.hpp"
+#include "harness/drivers/lockstep/host.hpp"
 
 namespace squall::harness::lockstep {
 namespace {

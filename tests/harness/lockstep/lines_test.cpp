@@ -3,10 +3,10 @@
 #include <gtest/gtest.h>
 #include <nlohmann/json.hpp>
 
-#include "harness/lockstep/effects.hpp"
-#include "harness/lockstep/hello.hpp"
-#include "harness/lockstep/line_scan.hpp"
-#include "harness/overloaded.hpp"
+#include "harness/drivers/lockstep/effects.hpp"
+#include "harness/drivers/lockstep/hello.hpp"
+#include "harness/drivers/lockstep/line_scan.hpp"
+#include "harness/support/overloaded.hpp"
 
 namespace squall::harness::lockstep {
 namespace {

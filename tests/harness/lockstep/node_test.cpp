@@ -4,9 +4,9 @@
 #include <gtest/gtest.h>
 #include <nlohmann/json.hpp>
 
-#include "harness/lockstep/host.hpp"
-#include "harness/lockstep/hosted_node.hpp"
-#include "harness/services/base64.hpp"
+#include "harness/drivers/lockstep/host.hpp"
+#include "harness/drivers/lockstep/hosted_node.hpp"
+#include "harness/systems/services/base64.hpp"
 
 namespace squall::harness::lockstep {
 namespace {

@@ -4,8 +4,8 @@
 
 #include <gtest/gtest.h>
 
-#include "harness/plan/host_settings.hpp"
-#include "harness/plan/swarm.hpp"
+#include "harness/run/plan/host_settings.hpp"
+#include "harness/run/plan/swarm.hpp"
 #include "harness/search/short_plan.hpp"
 
 namespace squall::harness {

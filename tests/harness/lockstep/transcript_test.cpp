@@ -1,4 +1,4 @@
-#include "harness/lockstep/transcript.hpp"
+#include "harness/drivers/lockstep/transcript.hpp"
 
 #include <gtest/gtest.h>
 

@@ -1,4 +1,4 @@
-#include "harness/maelstrom/breach.hpp"
+#include "harness/systems/maelstrom/breach.hpp"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

@@ -1,4 +1,4 @@
-#include "harness/maelstrom/envelope.hpp"
+#include "harness/systems/maelstrom/envelope.hpp"
 
 #include <gtest/gtest.h>
 #include <nlohmann/json.hpp>

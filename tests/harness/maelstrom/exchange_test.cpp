@@ -1,4 +1,4 @@
-#include "harness/maelstrom/exchange.hpp"
+#include "harness/systems/maelstrom/exchange.hpp"
 
 #include <gtest/gtest.h>
 #include <nlohmann/json.hpp>

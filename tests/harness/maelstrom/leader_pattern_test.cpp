@@ -1,8 +1,8 @@
-#include "harness/maelstrom/leader_pattern.hpp"
+#include "harness/systems/maelstrom/leader_pattern.hpp"
 
 #include <gtest/gtest.h>
 
-#include "harness/failure.hpp"
+#include "harness/support/failure.hpp"
 
 namespace squall::harness::maelstrom {
 namespace {

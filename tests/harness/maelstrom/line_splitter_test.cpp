@@ -1,4 +1,4 @@
-#include "harness/maelstrom/line_splitter.hpp"
+#include "harness/systems/maelstrom/line_splitter.hpp"
 
 #include <vector>
 

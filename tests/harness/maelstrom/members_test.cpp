@@ -1,11 +1,11 @@
-#include "harness/maelstrom/members.hpp"
+#include "harness/systems/maelstrom/members.hpp"
 
 #include <string>
 
 #include <gtest/gtest.h>
 #include <nlohmann/json.hpp>
 
-#include "harness/maelstrom/messages.hpp"
+#include "harness/systems/maelstrom/messages.hpp"
 
 namespace squall::harness::maelstrom {
 namespace {

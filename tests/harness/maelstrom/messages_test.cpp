@@ -1,11 +1,11 @@
-#include "harness/maelstrom/messages.hpp"
+#include "harness/systems/maelstrom/messages.hpp"
 
 #include <gtest/gtest.h>
 #include <nlohmann/json.hpp>
 
-#include "harness/failure.hpp"
-#include "harness/maelstrom/envelope.hpp"
-#include "harness/maelstrom/errors.hpp"
+#include "harness/support/failure.hpp"
+#include "harness/systems/maelstrom/envelope.hpp"
+#include "harness/systems/maelstrom/errors.hpp"
 
 namespace squall::harness::maelstrom {
 namespace {

@@ -1,4 +1,4 @@
-#include "harness/maelstrom/remarks.hpp"
+#include "harness/systems/maelstrom/remarks.hpp"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

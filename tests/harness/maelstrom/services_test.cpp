@@ -1,4 +1,4 @@
-#include "harness/maelstrom/services.hpp"
+#include "harness/systems/maelstrom/services.hpp"
 
 #include <algorithm>
 #include <set>
@@ -8,7 +8,7 @@
 #include <gtest/gtest.h>
 #include <nlohmann/json.hpp>
 
-#include "harness/failure.hpp"
+#include "harness/support/failure.hpp"
 
 namespace squall::harness::maelstrom {
 namespace {

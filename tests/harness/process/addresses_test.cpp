@@ -1,4 +1,4 @@
-#include "harness/process/link/addresses.hpp"
+#include "harness/drivers/process/link/addresses.hpp"
 
 #include <fstream>
 #include <set>
@@ -8,7 +8,7 @@
 #include <boost/asio/ip/tcp.hpp>
 #include <gtest/gtest.h>
 
-#include "harness/failure.hpp"
+#include "harness/support/failure.hpp"
 
 namespace squall::harness::process {
 

@@ -44,7 +44,7 @@ def main():
             lay_out(Path(scratch) / "boost", inner_namespace)
             # The path is relative, so that ccache recognizes a repetition.
             command = [*ccache, compiler, "-std=c++20", "-fsyntax-only", "-c", "-isystem", ".", "-I", str(root)]
-            subprocess.run([*command, str(root / "harness/os/child.cpp")], cwd=scratch, check=True)
+            subprocess.run([*command, str(root / "harness/support/os/child.cpp")], cwd=scratch, check=True)
 
 
 if __name__ == "__main__":

@@ -1,4 +1,4 @@
-#include "harness/os/child.hpp"
+#include "harness/support/os/child.hpp"
 
 #include <csignal>
 #include <linux/filter.h>
@@ -23,7 +23,7 @@ extern "C" {
 #include <boost/asio/io_context.hpp>
 #include <boost/asio/posix/stream_descriptor.hpp>
 
-#include "harness/failure.hpp"
+#include "harness/support/failure.hpp"
 #include "support.hpp"
 
 namespace squall::harness::process::test {

@@ -1,4 +1,4 @@
-#include "harness/process/socket/courier.hpp"
+#include "harness/drivers/process/socket/courier.hpp"
 
 #include <map>
 
@@ -7,7 +7,7 @@
 #include <gtest/gtest.h>
 
 #include "fake_node.hpp"
-#include "harness/process/socket/status_poller.hpp"
+#include "harness/drivers/process/socket/status_poller.hpp"
 #include "support.hpp"
 
 namespace squall::harness::process::test {

@@ -1,11 +1,11 @@
-#include "harness/process/cpu_waits.hpp"
+#include "harness/drivers/process/cpu_waits.hpp"
 
 #include <chrono>
 #include <unistd.h>
 
 #include <gtest/gtest.h>
 
-#include "harness/process/thread_times.hpp"
+#include "harness/drivers/process/thread_times.hpp"
 
 namespace squall::harness::process {
 namespace {

@@ -12,7 +12,7 @@
 #include <boost/asio/write.hpp>
 #include <gtest/gtest.h>
 
-#include "harness/process/socket/courier.hpp"
+#include "harness/drivers/process/socket/courier.hpp"
 #include "support.hpp"
 
 namespace squall::harness::process::test {

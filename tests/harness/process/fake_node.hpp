@@ -13,7 +13,7 @@
 #include <boost/asio/ip/tcp.hpp>
 #include <boost/asio/write.hpp>
 
-#include "harness/process/link/addresses.hpp"
+#include "harness/drivers/process/link/addresses.hpp"
 #include "raft/frame.hpp"
 #include "raft/server/client_protocol.hpp"
 

@@ -10,7 +10,7 @@
 #include <boost/asio/io_context.hpp>
 #include <boost/asio/ip/tcp.hpp>
 
-#include "harness/process/link/addresses.hpp"
+#include "harness/drivers/process/link/addresses.hpp"
 
 namespace squall::harness::process::test {
 

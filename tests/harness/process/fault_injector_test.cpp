@@ -1,4 +1,4 @@
-#include "harness/process/fault_injector.hpp"
+#include "harness/drivers/process/fault_injector.hpp"
 
 #include <chrono>
 #include <utility>

@@ -1,4 +1,4 @@
-#include "harness/process/service/http_connection.hpp"
+#include "harness/drivers/process/service/http_connection.hpp"
 
 #include <array>
 #include <memory>

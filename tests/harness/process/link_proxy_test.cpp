@@ -1,4 +1,4 @@
-#include "harness/process/socket/link_proxy.hpp"
+#include "harness/drivers/process/socket/link_proxy.hpp"
 
 #include <algorithm>
 #include <chrono>

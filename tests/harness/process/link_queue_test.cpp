@@ -1,4 +1,4 @@
-#include "harness/process/link/link_queue.hpp"
+#include "harness/drivers/process/link/link_queue.hpp"
 
 #include <chrono>
 #include <string>

@@ -1,4 +1,4 @@
-#include "harness/process/node/node_logs.hpp"
+#include "harness/drivers/process/node/node_logs.hpp"
 
 #include <fstream>
 #include <string>
@@ -6,7 +6,7 @@
 #include <boost/asio/io_context.hpp>
 #include <gtest/gtest.h>
 
-#include "harness/os/child.hpp"
+#include "harness/support/os/child.hpp"
 #include "support.hpp"
 
 namespace squall::harness::process::test {

@@ -1,4 +1,4 @@
-#include "harness/process/netns/node_network.hpp"
+#include "harness/drivers/process/netns/node_network.hpp"
 
 #include <algorithm>
 #include <arpa/inet.h>
@@ -14,10 +14,10 @@
 
 #include <gtest/gtest.h>
 
-#include "harness/failure.hpp"
-#include "harness/os/child.hpp"
-#include "harness/process/link/link_thread.hpp"
-#include "harness/process/netns/packet_switch.hpp"
+#include "harness/drivers/process/link/link_thread.hpp"
+#include "harness/drivers/process/netns/packet_switch.hpp"
+#include "harness/support/failure.hpp"
+#include "harness/support/os/child.hpp"
 #include "support.hpp"
 
 namespace squall::harness::process::test {

@@ -1,4 +1,4 @@
-#include "harness/process/node/node_process.hpp"
+#include "harness/drivers/process/node/node_process.hpp"
 
 #include <array>
 #include <string>

@@ -7,7 +7,7 @@
 #include <gtest/gtest.h>
 #include <rapidcheck/gtest.h>
 
-#include "harness/failure.hpp"
+#include "harness/support/failure.hpp"
 #include "harness/systems/system.hpp"
 #include "raft/frame.hpp"
 #include "raft/server/client_protocol.hpp"

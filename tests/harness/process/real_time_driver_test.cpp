@@ -1,4 +1,4 @@
-#include "harness/process/real_time_driver.hpp"
+#include "harness/drivers/process/real_time_driver.hpp"
 
 #include <chrono>
 #include <map>
@@ -7,7 +7,7 @@
 #include <boost/asio/post.hpp>
 #include <gtest/gtest.h>
 
-#include "harness/failure.hpp"
+#include "harness/support/failure.hpp"
 #include "history/operation.hpp"
 
 namespace squall::harness::process {

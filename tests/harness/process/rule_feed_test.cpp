@@ -1,4 +1,4 @@
-#include "harness/process/socket/rule_feed.hpp"
+#include "harness/drivers/process/socket/rule_feed.hpp"
 
 #include <fstream>
 #include <string>

@@ -3,7 +3,7 @@
 #include <exception>
 #include <iostream>
 
-#include "harness/process/run_processes.hpp"
+#include "harness/drivers/process/run_processes.hpp"
 
 int main(int argc, char** argv) {
     using namespace squall;

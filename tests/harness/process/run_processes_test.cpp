@@ -1,4 +1,4 @@
-#include "harness/process/run_processes.hpp"
+#include "harness/drivers/process/run_processes.hpp"
 
 #include <algorithm>
 #include <chrono>
@@ -13,8 +13,8 @@
 #include <boost/asio/io_context.hpp>
 #include <gtest/gtest.h>
 
-#include "harness/failure.hpp"
-#include "harness/os/child.hpp"
+#include "harness/support/failure.hpp"
+#include "harness/support/os/child.hpp"
 #include "history/jsonl.hpp"
 #include "history/operation.hpp"
 #include "support.hpp"

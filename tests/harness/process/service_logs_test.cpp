@@ -1,4 +1,4 @@
-#include "harness/process/service/service_logs.hpp"
+#include "harness/drivers/process/service/service_logs.hpp"
 
 #include <filesystem>
 #include <fstream>
@@ -6,7 +6,7 @@
 #include <gtest/gtest.h>
 
 #include "checker/trace/trace.hpp"
-#include "harness/process/node/node_logs.hpp"
+#include "harness/drivers/process/node/node_logs.hpp"
 #include "support.hpp"
 
 namespace squall::harness::process::test {

@@ -5,7 +5,7 @@
 
 #include <gtest/gtest.h>
 
-#include "harness/process/volume/file_io.hpp"
+#include "harness/drivers/process/volume/file_io.hpp"
 #include "support.hpp"
 
 namespace squall::harness::process::test {

@@ -5,7 +5,7 @@
 
 #include <boost/asio/io_context.hpp>
 
-#include "harness/os/child.hpp"
+#include "harness/support/os/child.hpp"
 
 int main(int argc, char** argv) {
     if (argc != 2) {

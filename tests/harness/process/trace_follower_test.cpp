@@ -1,4 +1,4 @@
-#include "harness/process/trace_follower.hpp"
+#include "harness/drivers/process/trace_follower.hpp"
 
 #include <filesystem>
 #include <fstream>

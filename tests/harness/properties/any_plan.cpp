@@ -7,8 +7,8 @@
 #include <string>
 #include <utility>
 
-#include "harness/shrink/fault_edits.hpp"
-#include "harness/shrink/size.hpp"
+#include "harness/search/shrink/fault_edits.hpp"
+#include "harness/search/shrink/size.hpp"
 #include "nemesis/topology.hpp"
 
 namespace squall::harness {

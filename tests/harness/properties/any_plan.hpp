@@ -9,7 +9,7 @@
 #include <gtest/gtest.h>
 #include <rapidcheck.h>
 
-#include "harness/plan/plan.hpp"
+#include "harness/run/plan/plan.hpp"
 
 namespace squall::harness {
 

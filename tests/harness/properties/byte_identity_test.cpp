@@ -14,11 +14,11 @@
 #include <fmt/format.h>
 #include <gtest/gtest.h>
 
-#include "harness/judge/judge.hpp"
-#include "harness/plan/swarm.hpp"
-#include "harness/report/results_json.hpp"
-#include "harness/sim/simulate.hpp"
-#include "harness/sim/trace_files.hpp"
+#include "harness/drivers/sim/simulate.hpp"
+#include "harness/drivers/sim/trace_files.hpp"
+#include "harness/run/plan/swarm.hpp"
+#include "harness/verdict/judge/judge.hpp"
+#include "harness/verdict/report/results_json.hpp"
 #include "history/random.hpp"
 #include "raft/zoo/zoo.hpp"
 #include "tests/harness/sim/plans.hpp"

@@ -7,8 +7,8 @@
 #include <sstream>
 #include <unordered_map>
 
-#include "harness/judge/judge.hpp"
-#include "harness/sim/simulate.hpp"
+#include "harness/drivers/sim/simulate.hpp"
+#include "harness/verdict/judge/judge.hpp"
 #include "tests/test_settings.hpp"
 
 namespace squall::harness::properties {

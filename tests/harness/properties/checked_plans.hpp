@@ -5,7 +5,7 @@
 #include <optional>
 #include <string>
 
-#include "harness/judge/results.hpp"
+#include "harness/verdict/judge/results.hpp"
 #include "tests/harness/properties/any_plan.hpp"
 
 namespace squall::harness::properties {

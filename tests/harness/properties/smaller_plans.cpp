@@ -4,8 +4,8 @@
 #include <utility>
 #include <vector>
 
-#include "harness/shrink/fault_edits.hpp"
-#include "harness/shrink/plan_edits.hpp"
+#include "harness/search/shrink/fault_edits.hpp"
+#include "harness/search/shrink/plan_edits.hpp"
 #include "tests/harness/properties/any_plan.hpp"
 
 namespace squall::harness::properties {

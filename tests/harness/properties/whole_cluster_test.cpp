@@ -11,8 +11,8 @@
 #include <unistd.h>
 #include <vector>
 
-#include "harness/shrink/observed_run.hpp"
-#include "harness/shrink/size.hpp"
+#include "harness/search/shrink/observed_run.hpp"
+#include "harness/search/shrink/size.hpp"
 #include "raft/zoo/zoo.hpp"
 #include "tests/harness/properties/checked_plans.hpp"
 

@@ -1,5 +1,5 @@
 // Which fault met whom while doing what.
-#include "harness/report/fault_coverage.hpp"
+#include "harness/verdict/report/fault_coverage.hpp"
 
 #include <algorithm>
 

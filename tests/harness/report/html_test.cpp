@@ -1,12 +1,12 @@
 // What report.html carries; how it looks and runs is tested in a browser (web_test.py).
-#include "harness/report/html.hpp"
+#include "harness/verdict/report/html.hpp"
 
 #include <gtest/gtest.h>
 #include <nlohmann/json.hpp>
 
-#include "harness/judge/judge.hpp"
-#include "harness/report/escape.hpp"
-#include "harness/report/page_data.hpp"
+#include "harness/verdict/judge/judge.hpp"
+#include "harness/verdict/report/escape.hpp"
+#include "harness/verdict/report/page_data.hpp"
 #include "storm.hpp"
 
 namespace squall::harness::report {

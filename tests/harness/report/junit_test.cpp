@@ -1,11 +1,11 @@
-#include "harness/report/junit.hpp"
+#include "harness/verdict/report/junit.hpp"
 
 #include <gtest/gtest.h>
 
-#include "harness/failure.hpp"
-#include "harness/judge/judge.hpp"
-#include "harness/report/results_json.hpp"
-#include "harness/report/results_load.hpp"
+#include "harness/support/failure.hpp"
+#include "harness/verdict/judge/judge.hpp"
+#include "harness/verdict/report/results_json.hpp"
+#include "harness/verdict/report/results_load.hpp"
 #include "storm.hpp"
 #include "tests/harness/jenkins_schema.hpp"
 

@@ -1,10 +1,10 @@
 // report.md can be pasted into an issue tracker whatever a run holds.
-#include "harness/report/markdown.hpp"
+#include "harness/verdict/report/markdown.hpp"
 
 #include <gtest/gtest.h>
 
-#include "harness/judge/judge.hpp"
-#include "harness/report/markdown_text.hpp"
+#include "harness/verdict/judge/judge.hpp"
+#include "harness/verdict/report/markdown_text.hpp"
 #include "storm.hpp"
 
 namespace squall::harness::report {

@@ -1,5 +1,5 @@
 // The diagram shows the messages that matter, within its limits, and every text stays text.
-#include "harness/report/message_sequence.hpp"
+#include "harness/verdict/report/message_sequence.hpp"
 
 #include <algorithm>
 

@@ -4,9 +4,9 @@
 #include <gtest/gtest.h>
 #include <nlohmann/json.hpp>
 
-#include "harness/judge/judge.hpp"
-#include "harness/report/html.hpp"
-#include "harness/report/page_data.hpp"
+#include "harness/verdict/judge/judge.hpp"
+#include "harness/verdict/report/html.hpp"
+#include "harness/verdict/report/page_data.hpp"
 #include "storm.hpp"
 
 namespace squall::harness::report {

@@ -6,14 +6,14 @@
 
 #include <gtest/gtest.h>
 
-#include "harness/judge/judge.hpp"
-#include "harness/report/junit.hpp"
-#include "harness/report/markdown.hpp"
-#include "harness/report/reproduction.hpp"
-#include "harness/report/results_json.hpp"
-#include "harness/report/results_load.hpp"
-#include "harness/report/terminal.hpp"
-#include "harness/report/words.hpp"
+#include "harness/verdict/judge/judge.hpp"
+#include "harness/verdict/report/junit.hpp"
+#include "harness/verdict/report/markdown.hpp"
+#include "harness/verdict/report/reproduction.hpp"
+#include "harness/verdict/report/results_json.hpp"
+#include "harness/verdict/report/results_load.hpp"
+#include "harness/verdict/report/terminal.hpp"
+#include "harness/verdict/report/words.hpp"
 #include "storm.hpp"
 
 namespace squall::harness::report {

@@ -1,16 +1,16 @@
 // What reports say of seeing a failure again: with and without shrinking, simulated and on real
 // processes.
-#include "harness/report/reproduction.hpp"
+#include "harness/verdict/report/reproduction.hpp"
 
 #include <gtest/gtest.h>
 
-#include "harness/judge/judge.hpp"
-#include "harness/report/html.hpp"
-#include "harness/report/junit.hpp"
-#include "harness/report/markdown.hpp"
-#include "harness/report/results_json.hpp"
-#include "harness/report/results_load.hpp"
-#include "harness/report/words.hpp"
+#include "harness/verdict/judge/judge.hpp"
+#include "harness/verdict/report/html.hpp"
+#include "harness/verdict/report/junit.hpp"
+#include "harness/verdict/report/markdown.hpp"
+#include "harness/verdict/report/results_json.hpp"
+#include "harness/verdict/report/results_load.hpp"
+#include "harness/verdict/report/words.hpp"
 #include "storm.hpp"
 
 namespace squall::harness::report {

@@ -5,13 +5,13 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "harness/experiment/cause.hpp"
-#include "harness/report/markdown.hpp"
-#include "harness/report/message_sequence.hpp"
-#include "harness/report/results_json.hpp"
-#include "harness/report/results_load.hpp"
-#include "harness/report/terminal.hpp"
-#include "harness/triage/evidence.hpp"
+#include "harness/jobs/experiment/cause.hpp"
+#include "harness/verdict/report/markdown.hpp"
+#include "harness/verdict/report/message_sequence.hpp"
+#include "harness/verdict/report/results_json.hpp"
+#include "harness/verdict/report/results_load.hpp"
+#include "harness/verdict/report/terminal.hpp"
+#include "harness/verdict/triage/evidence.hpp"
 #include "tests/harness/report/told.hpp"
 
 namespace squall::harness::testing {

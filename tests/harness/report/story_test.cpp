@@ -1,5 +1,5 @@
 // A story says what matters, in the order of time, and nothing that the run does not hold.
-#include "harness/report/story.hpp"
+#include "harness/verdict/report/story.hpp"
 
 #include <algorithm>
 

@@ -6,7 +6,7 @@
 #include <utility>
 #include <vector>
 
-#include "harness/report/story.hpp"
+#include "harness/verdict/report/story.hpp"
 #include "history/operation.hpp"
 #include "storm.hpp"
 

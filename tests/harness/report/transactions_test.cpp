@@ -3,8 +3,8 @@
 
 #include <gtest/gtest.h>
 
-#include "harness/report/cycle_ring.hpp"
-#include "harness/report/transaction_words.hpp"
+#include "harness/verdict/report/cycle_ring.hpp"
+#include "harness/verdict/report/transaction_words.hpp"
 
 namespace squall::harness::report {
 namespace {

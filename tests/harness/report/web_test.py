@@ -167,7 +167,7 @@ def check_that_a_snap_stub_is_no_browser() -> None:
 
 def main() -> int:
     check_that_a_snap_stub_is_no_browser()
-    npm_status = Path(sys.argv[1]).parent.parent / "harness/report/web/npm.status"
+    npm_status = Path(sys.argv[1]).parent.parent / "harness/verdict/report/web/npm.status"
     missing = webdriver.missing() or (npm_status.exists() and npm_status.read_text())
     if missing:
         print(f"skipped: {missing}")

@@ -1,5 +1,5 @@
 // What is said of a valid run, and of no other.
-#include "harness/report/worth.hpp"
+#include "harness/verdict/report/worth.hpp"
 
 #include <algorithm>
 #include <cstdlib>
@@ -8,8 +8,8 @@
 #include <fmt/format.h>
 #include <gtest/gtest.h>
 
-#include "harness/judge/judge.hpp"
-#include "harness/report/words.hpp"
+#include "harness/verdict/judge/judge.hpp"
+#include "harness/verdict/report/words.hpp"
 #include "nemesis/fault_class.hpp"
 #include "storm.hpp"
 

@@ -6,9 +6,9 @@
 #include <fmt/format.h>
 #include <gtest/gtest.h>
 
-#include "harness/campaign/executor.hpp"
-#include "harness/failure.hpp"
-#include "harness/os/files.hpp"
+#include "harness/jobs/campaign/executor.hpp"
+#include "harness/support/failure.hpp"
+#include "harness/support/os/files.hpp"
 #include "history/random.hpp"
 #include "plans.hpp"
 

@@ -9,10 +9,10 @@
 
 #include "harness/cli/compare_flags.hpp"
 #include "harness/cli/plan_flags.hpp"
-#include "harness/experiment/this_machine.hpp"
-#include "harness/request/planner.hpp"
-#include "harness/shell_word.hpp"
-#include "harness/suite/work/input.hpp"
+#include "harness/jobs/experiment/this_machine.hpp"
+#include "harness/jobs/request/planner.hpp"
+#include "harness/jobs/suite/work/input.hpp"
+#include "harness/support/shell_word.hpp"
 
 namespace squall::harness::request {
 

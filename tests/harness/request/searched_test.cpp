@@ -4,8 +4,8 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "harness/plan/permanent_fault.hpp"
-#include "harness/request/plan_check.hpp"
+#include "harness/jobs/request/plan_check.hpp"
+#include "harness/run/plan/permanent_fault.hpp"
 #include "harness/search/search.hpp"
 #include "plans.hpp"
 

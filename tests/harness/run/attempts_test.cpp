@@ -3,8 +3,8 @@
 #include <gtest/gtest.h>
 #include <rapidcheck/gtest.h>
 
-#include "harness/failure.hpp"
 #include "harness/run/final_reads.hpp"
+#include "harness/support/failure.hpp"
 
 namespace squall::harness {
 namespace {

@@ -6,9 +6,9 @@
 
 #include <gtest/gtest.h>
 
-#include "harness/judge/judge.hpp"
-#include "harness/judge/trial_verdict.hpp"
 #include "harness/run/run.hpp"
+#include "harness/verdict/judge/judge.hpp"
+#include "harness/verdict/judge/trial_verdict.hpp"
 #include "history/notes.hpp"
 #include "model_store.hpp"
 

@@ -1,4 +1,4 @@
-#include "harness/judge/availability_bound.hpp"
+#include "harness/verdict/judge/availability_bound.hpp"
 
 #include <algorithm>
 #include <chrono>

@@ -1,4 +1,4 @@
-#include "harness/judge/availability.hpp"
+#include "harness/verdict/judge/availability.hpp"
 
 #include <chrono>
 

@@ -5,7 +5,7 @@
 #include <gtest/gtest.h>
 
 #include "fake_cluster.hpp"
-#include "harness/plan/client_slots.hpp"
+#include "harness/run/plan/client_slots.hpp"
 
 namespace squall::harness {
 namespace {

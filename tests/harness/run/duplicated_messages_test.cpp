@@ -1,4 +1,4 @@
-#include "harness/judge/duplicated_messages.hpp"
+#include "harness/verdict/judge/duplicated_messages.hpp"
 
 #include <string_view>
 #include <vector>
@@ -6,7 +6,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "harness/judge/judge.hpp"
+#include "harness/verdict/judge/judge.hpp"
 
 namespace squall::harness {
 namespace {

@@ -1,4 +1,4 @@
-#include "harness/duration_text.hpp"
+#include "harness/support/duration_text.hpp"
 
 #include <gtest/gtest.h>
 

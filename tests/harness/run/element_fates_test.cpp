@@ -1,4 +1,4 @@
-#include "harness/judge/element_fates.hpp"
+#include "harness/verdict/judge/element_fates.hpp"
 
 #include <chrono>
 

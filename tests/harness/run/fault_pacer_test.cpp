@@ -6,7 +6,7 @@
 
 #include <gtest/gtest.h>
 
-#include "harness/judge/fault_counts.hpp"
+#include "harness/verdict/judge/fault_counts.hpp"
 
 namespace squall::harness {
 namespace {

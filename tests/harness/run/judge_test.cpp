@@ -1,4 +1,4 @@
-#include "harness/judge/judge.hpp"
+#include "harness/verdict/judge/judge.hpp"
 
 #include <algorithm>
 

@@ -1,4 +1,4 @@
-#include "harness/judge/live_judge.hpp"
+#include "harness/verdict/judge/live_judge.hpp"
 
 #include <algorithm>
 #include <map>
@@ -6,9 +6,9 @@
 
 #include <gtest/gtest.h>
 
-#include "harness/judge/early_findings.hpp"
-#include "harness/judge/judge.hpp"
 #include "harness/run/early_end.hpp"
+#include "harness/verdict/judge/early_findings.hpp"
+#include "harness/verdict/judge/judge.hpp"
 #include "history/random.hpp"
 #include "tests/checker/generated_history.hpp"
 #include "tests/test_settings.hpp"

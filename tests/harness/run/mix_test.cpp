@@ -4,8 +4,8 @@
 #include <gtest/gtest.h>
 
 #include "fake_cluster.hpp"
-#include "harness/plan/client_slots.hpp"
 #include "harness/run/attempts.hpp"
+#include "harness/run/plan/client_slots.hpp"
 #include "harness/run/serving.hpp"
 #include "model_store.hpp"
 

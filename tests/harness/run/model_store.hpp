@@ -7,8 +7,8 @@
 
 #include <gtest/gtest.h>
 
-#include "harness/judge/judge.hpp"
 #include "harness/run/run.hpp"
+#include "harness/verdict/judge/judge.hpp"
 
 namespace squall::harness {
 

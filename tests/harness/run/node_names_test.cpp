@@ -1,4 +1,4 @@
-#include "harness/node_names.hpp"
+#include "harness/run/node_names.hpp"
 
 #include <gtest/gtest.h>
 

@@ -1,4 +1,4 @@
-#include "harness/plan/plan.hpp"
+#include "harness/run/plan/plan.hpp"
 
 #include <algorithm>
 #include <chrono>
@@ -7,7 +7,7 @@
 #include <gtest/gtest.h>
 #include <rapidcheck/gtest.h>
 
-#include "harness/failure.hpp"
+#include "harness/support/failure.hpp"
 #include "nemesis/fault_class.hpp"
 
 namespace squall::harness {

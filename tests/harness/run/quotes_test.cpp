@@ -3,8 +3,8 @@
 
 #include <gtest/gtest.h>
 
-#include "harness/remark.hpp"
 #include "harness/run/log_line.hpp"
+#include "harness/support/remark.hpp"
 
 namespace squall::harness {
 namespace {

@@ -1,8 +1,8 @@
 // Late responses, recovery and the basis, in whole runs against the model store.
 #include <gtest/gtest.h>
 
-#include "harness/plan/client_slots.hpp"
 #include "harness/run/operations.hpp"
+#include "harness/run/plan/client_slots.hpp"
 #include "history/notes.hpp"
 #include "model_store.hpp"
 

@@ -7,8 +7,8 @@
 #include <gtest/gtest.h>
 
 #include "fake_cluster.hpp"
-#include "harness/failure.hpp"
 #include "harness/run/early_end.hpp"
+#include "harness/support/failure.hpp"
 
 namespace squall::harness {
 namespace {

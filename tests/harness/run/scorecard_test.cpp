@@ -1,4 +1,4 @@
-#include "harness/scorecard/scorecard.hpp"
+#include "harness/jobs/scorecard/scorecard.hpp"
 
 #include <string>
 #include <vector>
@@ -6,9 +6,9 @@
 #include <gtest/gtest.h>
 #include <nlohmann/json.hpp>
 
-#include "harness/failure.hpp"
-#include "harness/scorecard/json.hpp"
-#include "harness/scorecard/text.hpp"
+#include "harness/jobs/scorecard/json.hpp"
+#include "harness/jobs/scorecard/text.hpp"
+#include "harness/support/failure.hpp"
 
 namespace squall::harness {
 namespace {

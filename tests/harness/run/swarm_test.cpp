@@ -1,4 +1,4 @@
-#include "harness/plan/swarm.hpp"
+#include "harness/run/plan/swarm.hpp"
 
 #include <map>
 #include <set>

@@ -1,5 +1,5 @@
 // Runs of a sweep supply each other's coverage, and nothing else.
-#include "harness/judge/sweep_coverage.hpp"
+#include "harness/verdict/judge/sweep_coverage.hpp"
 
 #include <gtest/gtest.h>
 

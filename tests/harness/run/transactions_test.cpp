@@ -5,8 +5,8 @@
 
 #include <gtest/gtest.h>
 
-#include "harness/failure.hpp"
 #include "harness/run/attempts.hpp"
+#include "harness/support/failure.hpp"
 
 namespace squall::harness {
 namespace {

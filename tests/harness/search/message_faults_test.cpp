@@ -2,11 +2,11 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "harness/failure.hpp"
+#include "harness/drivers/sim/codec_audit.hpp"
+#include "harness/drivers/sim/simulate.hpp"
+#include "harness/drivers/sim/virtual_network.hpp"
 #include "harness/search/bursts.hpp"
-#include "harness/sim/codec_audit.hpp"
-#include "harness/sim/simulate.hpp"
-#include "harness/sim/virtual_network.hpp"
+#include "harness/support/failure.hpp"
 #include "nemesis/fault_class.hpp"
 #include "raft/message.hpp"
 #include "tests/harness/sim/plans.hpp"

@@ -5,10 +5,10 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "harness/judge/judge.hpp"
-#include "harness/plan/swarm.hpp"
+#include "harness/drivers/sim/simulate.hpp"
+#include "harness/run/plan/swarm.hpp"
 #include "harness/search/short_plan.hpp"
-#include "harness/sim/simulate.hpp"
+#include "harness/verdict/judge/judge.hpp"
 
 namespace squall::harness::search {
 namespace {

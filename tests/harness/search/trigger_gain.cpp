@@ -5,9 +5,9 @@
 #include <string>
 #include <vector>
 
-#include "harness/campaign/executor.hpp"
-#include "harness/experiment/this_machine.hpp"
-#include "harness/request/planner.hpp"
+#include "harness/jobs/campaign/executor.hpp"
+#include "harness/jobs/experiment/this_machine.hpp"
+#include "harness/jobs/request/planner.hpp"
 #include "harness/search/short_plan.hpp"
 
 namespace squall::harness {

@@ -2,12 +2,12 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "harness/failure.hpp"
-#include "harness/plan/swarm.hpp"
+#include "harness/drivers/sim/simulate.hpp"
+#include "harness/run/plan/swarm.hpp"
 #include "harness/run/run.hpp"
 #include "harness/search/short_plan.hpp"
-#include "harness/shrink/passes.hpp"
-#include "harness/sim/simulate.hpp"
+#include "harness/search/shrink/passes.hpp"
+#include "harness/support/failure.hpp"
 #include "nemesis/armed_triggers.hpp"
 #include "nemesis/message_purpose.hpp"
 #include "tests/harness/sim/plans.hpp"

@@ -1,7 +1,7 @@
 #include <gtest/gtest.h>
 
-#include "harness/pattern.hpp"
-#include "harness/services/exchange.hpp"
+#include "harness/support/pattern.hpp"
+#include "harness/systems/services/exchange.hpp"
 #include "tests/harness/services/shipped.hpp"
 
 namespace squall::harness::services {

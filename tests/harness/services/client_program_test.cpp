@@ -1,4 +1,4 @@
-#include "harness/services/client_program.hpp"
+#include "harness/systems/services/client_program.hpp"
 
 #include <gtest/gtest.h>
 

@@ -1,4 +1,4 @@
-#include "harness/services/collections.hpp"
+#include "harness/systems/services/collections.hpp"
 
 #include <gtest/gtest.h>
 

@@ -1,9 +1,9 @@
 // Queues that have to be made first: what is asked for, and what the answers amount to.
-#include "harness/services/creating.hpp"
+#include "harness/systems/services/creating.hpp"
 
 #include <gtest/gtest.h>
 
-#include "harness/services/offers.hpp"
+#include "harness/systems/services/offers.hpp"
 #include "tests/harness/services/shipped.hpp"
 
 namespace squall::harness::services {

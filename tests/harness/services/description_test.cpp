@@ -3,8 +3,8 @@
 
 #include <gtest/gtest.h>
 
-#include "harness/failure.hpp"
-#include "harness/services/launch.hpp"
+#include "harness/support/failure.hpp"
+#include "harness/systems/services/launch.hpp"
 #include "tests/harness/services/shipped.hpp"
 
 namespace squall::harness::services {

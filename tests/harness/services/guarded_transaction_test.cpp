@@ -1,11 +1,11 @@
 // Transactions of a service that cannot append: what it is asked for, and what its answers amount
 // to.
-#include "harness/services/guarded_transaction.hpp"
+#include "harness/systems/services/guarded_transaction.hpp"
 
 #include <gtest/gtest.h>
 
-#include "harness/failure.hpp"
-#include "harness/services/offers.hpp"
+#include "harness/support/failure.hpp"
+#include "harness/systems/services/offers.hpp"
 #include "tests/harness/services/shipped.hpp"
 
 namespace squall::harness::services {

@@ -1,10 +1,10 @@
 // Locks and watches: what clients ask for, and what the answers amount to.
-#include "harness/services/locks.hpp"
+#include "harness/systems/services/locks.hpp"
 
 #include <gtest/gtest.h>
 
-#include "harness/failure.hpp"
-#include "harness/services/offers.hpp"
+#include "harness/support/failure.hpp"
+#include "harness/systems/services/offers.hpp"
 #include "tests/harness/services/shipped.hpp"
 
 namespace squall::harness::services {

@@ -1,4 +1,4 @@
-#include "harness/services/membership.hpp"
+#include "harness/systems/services/membership.hpp"
 
 #include <gtest/gtest.h>
 

@@ -1,11 +1,11 @@
-#include "harness/pattern.hpp"
+#include "harness/support/pattern.hpp"
 
 #include <regex>
 
 #include <gtest/gtest.h>
 
-#include "harness/bounded_text.hpp"
-#include "harness/ecmascript.hpp"
+#include "harness/support/bounded_text.hpp"
+#include "harness/support/ecmascript.hpp"
 
 namespace squall::harness {
 

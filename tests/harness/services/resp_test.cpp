@@ -1,4 +1,4 @@
-#include "harness/services/resp.hpp"
+#include "harness/systems/services/resp.hpp"
 
 #include <gtest/gtest.h>
 #include <rapidcheck/gtest.h>

@@ -1,11 +1,11 @@
-#include "harness/services/settings.hpp"
+#include "harness/systems/services/settings.hpp"
 
 #include <set>
 
 #include <gtest/gtest.h>
 
-#include "harness/failure.hpp"
-#include "harness/services/description.hpp"
+#include "harness/support/failure.hpp"
+#include "harness/systems/services/description.hpp"
 
 namespace squall::harness::services {
 namespace {

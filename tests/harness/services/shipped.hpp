@@ -3,7 +3,7 @@
 
 #include <string>
 
-#include "harness/services/description.hpp"
+#include "harness/systems/services/description.hpp"
 
 namespace squall::harness::services::test {
 

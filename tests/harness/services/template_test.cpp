@@ -1,8 +1,8 @@
-#include "harness/services/template.hpp"
+#include "harness/systems/services/template.hpp"
 
 #include <gtest/gtest.h>
 
-#include "harness/services/base64.hpp"
+#include "harness/systems/services/base64.hpp"
 
 namespace squall::harness::services {
 namespace {

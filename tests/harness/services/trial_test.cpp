@@ -1,4 +1,4 @@
-#include "harness/services/trial.hpp"
+#include "harness/systems/services/trial.hpp"
 
 #include <algorithm>
 

@@ -1,10 +1,10 @@
 // Compare-and-set of a service that compares versions: what it is asked for, and what its answers
 // amount to.
-#include "harness/services/versioned_cas.hpp"
+#include "harness/systems/services/versioned_cas.hpp"
 
 #include <gtest/gtest.h>
 
-#include "harness/failure.hpp"
+#include "harness/support/failure.hpp"
 #include "tests/harness/services/shipped.hpp"
 
 namespace squall::harness::services {

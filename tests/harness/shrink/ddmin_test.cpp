@@ -1,5 +1,5 @@
 // What delta debugging leaves, against predicates of all kinds.
-#include "harness/shrink/ddmin.hpp"
+#include "harness/search/shrink/ddmin.hpp"
 
 #include <algorithm>
 #include <cstdint>

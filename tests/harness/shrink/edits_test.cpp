@@ -4,10 +4,10 @@
 #include <gtest/gtest.h>
 #include <rapidcheck/gtest.h>
 
-#include "harness/shrink/fault_edits.hpp"
-#include "harness/shrink/observed_run.hpp"
-#include "harness/shrink/plan_edits.hpp"
-#include "harness/shrink/size.hpp"
+#include "harness/search/shrink/fault_edits.hpp"
+#include "harness/search/shrink/observed_run.hpp"
+#include "harness/search/shrink/plan_edits.hpp"
+#include "harness/search/shrink/size.hpp"
 #include "tests/harness/shrink/planned.hpp"
 
 namespace squall::harness::shrink {

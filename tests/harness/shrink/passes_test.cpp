@@ -5,11 +5,11 @@
 
 #include <gtest/gtest.h>
 
-#include "harness/shrink/config_edits.hpp"
-#include "harness/shrink/fault_edits.hpp"
-#include "harness/shrink/fault_joins.hpp"
-#include "harness/shrink/pairs.hpp"
-#include "harness/shrink/redrawn.hpp"
+#include "harness/search/shrink/config_edits.hpp"
+#include "harness/search/shrink/fault_edits.hpp"
+#include "harness/search/shrink/fault_joins.hpp"
+#include "harness/search/shrink/pairs.hpp"
+#include "harness/search/shrink/redrawn.hpp"
 #include "tests/harness/shrink/planned.hpp"
 
 namespace squall::harness::shrink {

@@ -6,8 +6,8 @@
 
 #include <gtest/gtest.h>
 
-#include "harness/plan/plan.hpp"
-#include "harness/shrink/fault_edits.hpp"
+#include "harness/run/plan/plan.hpp"
+#include "harness/search/shrink/fault_edits.hpp"
 
 namespace squall::harness::shrink {
 

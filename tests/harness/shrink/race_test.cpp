@@ -1,4 +1,4 @@
-#include "harness/shrink/race.hpp"
+#include "harness/search/shrink/race.hpp"
 
 #include <algorithm>
 #include <vector>

@@ -1,7 +1,7 @@
 // Whole searches in virtual time. Which plans can fail is a rule of the test's, and how often they
 // do is drawn from a seed. Properties hold for every seed; likely outcomes are counted over fixed
 // seeds.
-#include "harness/shrink/search.hpp"
+#include "harness/search/shrink/search.hpp"
 
 #include <algorithm>
 #include <functional>
@@ -12,8 +12,8 @@
 #include <gtest/gtest.h>
 #include <rapidcheck/gtest.h>
 
-#include "harness/shrink/last_burst.hpp"
-#include "harness/shrink/sketches.hpp"
+#include "harness/search/shrink/last_burst.hpp"
+#include "harness/search/shrink/sketches.hpp"
 #include "history/random.hpp"
 #include "tests/harness/shrink/planned.hpp"
 

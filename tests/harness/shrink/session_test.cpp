@@ -1,6 +1,6 @@
 // Whole courses of shrinking, with a scripted executor in place of a cluster: which plans fail is a
 // rule of the test's.
-#include "harness/shrink/session.hpp"
+#include "harness/search/shrink/session.hpp"
 
 #include <algorithm>
 #include <cmath>

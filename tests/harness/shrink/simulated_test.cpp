@@ -7,12 +7,12 @@
 
 #include <gtest/gtest.h>
 
-#include "harness/judge/judge.hpp"
-#include "harness/shrink/session.hpp"
-#include "harness/shrink/size.hpp"
-#include "harness/sim/node_crash.hpp"
-#include "harness/sim/simulate.hpp"
-#include "harness/sim/virtual_node.hpp"
+#include "harness/drivers/sim/node_crash.hpp"
+#include "harness/drivers/sim/simulate.hpp"
+#include "harness/drivers/sim/virtual_node.hpp"
+#include "harness/search/shrink/session.hpp"
+#include "harness/search/shrink/size.hpp"
+#include "harness/verdict/judge/judge.hpp"
 #include "raft/zoo/zoo.hpp"
 #include "tests/harness/sim/plans.hpp"
 

@@ -5,8 +5,8 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "harness/sim/simulate.hpp"
-#include "harness/sim/virtual_cluster.hpp"
+#include "harness/drivers/sim/simulate.hpp"
+#include "harness/drivers/sim/virtual_cluster.hpp"
 #include "raft/zoo/zoo.hpp"
 #include "tests/harness/sim/plans.hpp"
 

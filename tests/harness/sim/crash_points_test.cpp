@@ -1,10 +1,10 @@
-#include "harness/plan/crash_points.hpp"
+#include "harness/run/plan/crash_points.hpp"
 
 #include <set>
 
 #include <gtest/gtest.h>
 
-#include "harness/sim/simulate.hpp"
+#include "harness/drivers/sim/simulate.hpp"
 #include "tests/harness/sim/plans.hpp"
 
 namespace squall::harness::sim {

@@ -1,4 +1,4 @@
-#include "harness/sim/event_queue.hpp"
+#include "harness/drivers/sim/event_queue.hpp"
 
 #include <algorithm>
 #include <utility>

@@ -3,13 +3,13 @@
 
 #include <gtest/gtest.h>
 
-#include "harness/failure.hpp"
-#include "harness/plan/swarm.hpp"
+#include "harness/drivers/sim/extra/input_rules.hpp"
+#include "harness/drivers/sim/extra/storage_rules.hpp"
+#include "harness/drivers/sim/extra/virtual_kernel.hpp"
+#include "harness/drivers/sim/simulate.hpp"
+#include "harness/run/plan/swarm.hpp"
 #include "harness/search/short_plan.hpp"
-#include "harness/sim/extra/input_rules.hpp"
-#include "harness/sim/extra/storage_rules.hpp"
-#include "harness/sim/extra/virtual_kernel.hpp"
-#include "harness/sim/simulate.hpp"
+#include "harness/support/failure.hpp"
 #include "raft/storage/posix_disk.hpp"
 
 namespace squall::harness::sim {

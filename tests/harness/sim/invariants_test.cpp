@@ -7,8 +7,8 @@
 #include <gtest/gtest.h>
 
 #include "checker/progress.hpp"
-#include "harness/plan/swarm.hpp"
-#include "harness/sim/simulate.hpp"
+#include "harness/drivers/sim/simulate.hpp"
+#include "harness/run/plan/swarm.hpp"
 #include "raft/zoo/zoo.hpp"
 #include "tests/harness/sim/plans.hpp"
 #include "tests/recorded_seeds.hpp"

@@ -5,9 +5,9 @@
 
 #include <gtest/gtest.h>
 
-#include "harness/judge/availability.hpp"
-#include "harness/plan/swarm.hpp"
-#include "harness/sim/simulate.hpp"
+#include "harness/drivers/sim/simulate.hpp"
+#include "harness/run/plan/swarm.hpp"
+#include "harness/verdict/judge/availability.hpp"
 #include "raft/zoo/zoo.hpp"
 #include "tests/harness/sim/plans.hpp"
 #include "tests/recorded_seeds.hpp"

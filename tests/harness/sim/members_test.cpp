@@ -3,7 +3,7 @@
 
 #include <gtest/gtest.h>
 
-#include "harness/sim/simulate.hpp"
+#include "harness/drivers/sim/simulate.hpp"
 #include "tests/harness/sim/plans.hpp"
 
 namespace squall::harness::sim {

@@ -3,10 +3,10 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "harness/judge/availability.hpp"
-#include "harness/judge/catch_up.hpp"
-#include "harness/plan/swarm.hpp"
-#include "harness/sim/simulate.hpp"
+#include "harness/drivers/sim/simulate.hpp"
+#include "harness/run/plan/swarm.hpp"
+#include "harness/verdict/judge/availability.hpp"
+#include "harness/verdict/judge/catch_up.hpp"
 #include "nemesis/member_words.hpp"
 #include "tests/harness/sim/plans.hpp"
 #include "tests/recorded_seeds.hpp"

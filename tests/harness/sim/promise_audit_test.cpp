@@ -3,7 +3,7 @@
 
 #include <gtest/gtest.h>
 
-#include "harness/sim/rule_audit.hpp"
+#include "harness/drivers/sim/rule_audit.hpp"
 
 namespace squall::harness::sim {
 namespace {

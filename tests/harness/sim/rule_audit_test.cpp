@@ -1,5 +1,5 @@
 // Each rule is tested with a violation and with its correct twins.
-#include "harness/sim/rule_audit.hpp"
+#include "harness/drivers/sim/rule_audit.hpp"
 
 #include <gtest/gtest.h>
 

@@ -8,8 +8,8 @@
 #include <utility>
 #include <vector>
 
-#include "harness/sim/extra/step_rules.hpp"
-#include "harness/sim/rule_audit.hpp"
+#include "harness/drivers/sim/extra/step_rules.hpp"
+#include "harness/drivers/sim/rule_audit.hpp"
 
 namespace squall::harness::sim {
 

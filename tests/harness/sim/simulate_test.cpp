@@ -1,9 +1,9 @@
-#include "harness/sim/simulate.hpp"
+#include "harness/drivers/sim/simulate.hpp"
 
 #include <gtest/gtest.h>
 
 #include "checker/progress.hpp"
-#include "harness/failure.hpp"
+#include "harness/support/failure.hpp"
 #include "nemesis/fault_class.hpp"
 #include "tests/harness/sim/plans.hpp"
 

@@ -1,5 +1,5 @@
 // Each rule is tested with a violation and with its correct twin.
-#include "harness/sim/extra/step_rules.hpp"
+#include "harness/drivers/sim/extra/step_rules.hpp"
 
 #include <gtest/gtest.h>
 

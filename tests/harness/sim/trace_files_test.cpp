@@ -1,5 +1,5 @@
 // What a simulated run leaves of its traces reads back as what was simulated.
-#include "harness/sim/trace_files.hpp"
+#include "harness/drivers/sim/trace_files.hpp"
 
 #include <filesystem>
 #include <map>
@@ -9,8 +9,8 @@
 
 #include <gtest/gtest.h>
 
-#include "harness/failure.hpp"
-#include "harness/sim/simulate.hpp"
+#include "harness/drivers/sim/simulate.hpp"
+#include "harness/support/failure.hpp"
 #include "tests/harness/sim/plans.hpp"
 
 namespace squall::harness::sim {

@@ -1,4 +1,4 @@
-#include "harness/sim/virtual_disk.hpp"
+#include "harness/drivers/sim/virtual_disk.hpp"
 
 #include <chrono>
 #include <set>

@@ -1,4 +1,4 @@
-#include "harness/sim/virtual_network.hpp"
+#include "harness/drivers/sim/virtual_network.hpp"
 
 #include <algorithm>
 #include <chrono>

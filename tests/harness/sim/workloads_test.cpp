@@ -4,7 +4,7 @@
 
 #include <gtest/gtest.h>
 
-#include "harness/sim/simulate.hpp"
+#include "harness/drivers/sim/simulate.hpp"
 #include "raft/zoo/zoo.hpp"
 #include "tests/harness/sim/plans.hpp"
 #include "tests/recorded_seeds.hpp"

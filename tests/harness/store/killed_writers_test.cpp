@@ -7,9 +7,9 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-#include "harness/store/schema.hpp"
-#include "harness/store/sqlite.hpp"
-#include "harness/store/sqlite_store.hpp"
+#include "harness/verdict/store/schema.hpp"
+#include "harness/verdict/store/sqlite.hpp"
+#include "harness/verdict/store/sqlite_store.hpp"
 #include "temporary_file.hpp"
 
 namespace squall::harness::store {

@@ -1,5 +1,5 @@
 // Every migration, from a file of the version before it.
-#include "harness/store/schema.hpp"
+#include "harness/verdict/store/schema.hpp"
 
 #include <chrono>
 #include <cstdint>
@@ -10,10 +10,10 @@
 #include <thread>
 #include <vector>
 
-#include "harness/failure.hpp"
-#include "harness/store/file_system.hpp"
-#include "harness/store/sqlite.hpp"
-#include "harness/store/sqlite_store.hpp"
+#include "harness/support/failure.hpp"
+#include "harness/verdict/store/file_system.hpp"
+#include "harness/verdict/store/sqlite.hpp"
+#include "harness/verdict/store/sqlite_store.hpp"
 #include "history/random.hpp"
 #include "temporary_file.hpp"
 

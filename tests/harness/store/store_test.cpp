@@ -1,7 +1,7 @@
 #include <memory>
 
-#include "harness/failure.hpp"
-#include "harness/store/sqlite_store.hpp"
+#include "harness/support/failure.hpp"
+#include "harness/verdict/store/sqlite_store.hpp"
 #include "temporary_file.hpp"
 
 namespace squall::harness::store {

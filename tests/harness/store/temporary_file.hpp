@@ -8,7 +8,7 @@
 
 #include <gtest/gtest.h>
 
-#include "harness/store/results_store.hpp"
+#include "harness/verdict/store/results_store.hpp"
 
 namespace squall::harness::store {
 

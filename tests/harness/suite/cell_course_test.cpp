@@ -1,9 +1,9 @@
 // What an attempt's end means for its cell.
-#include "harness/suite/cell_course.hpp"
+#include "harness/jobs/suite/cell_course.hpp"
 
 #include <gtest/gtest.h>
 
-#include "harness/tier.hpp"
+#include "harness/support/tier.hpp"
 
 namespace squall::harness::suite {
 namespace {

@@ -15,7 +15,7 @@
 #include <gtest/gtest.h>
 
 #include "../cli/leftovers.hpp"
-#include "harness/store/sqlite_store.hpp"
+#include "harness/verdict/store/sqlite_store.hpp"
 
 namespace squall::harness::cli {
 namespace {

@@ -5,7 +5,7 @@
 #include <utility>
 #include <vector>
 
-#include "harness/suite/summary.hpp"
+#include "harness/jobs/suite/summary.hpp"
 
 namespace squall::harness::suite {
 

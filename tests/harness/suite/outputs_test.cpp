@@ -2,12 +2,12 @@
 #include <gtest/gtest.h>
 #include <nlohmann/json.hpp>
 
-#include "harness/failure.hpp"
-#include "harness/suite/fault_states.hpp"
-#include "harness/suite/index_page.hpp"
-#include "harness/suite/index_words.hpp"
-#include "harness/suite/summary_outputs.hpp"
-#include "harness/suite/sweep_summary.hpp"
+#include "harness/jobs/suite/fault_states.hpp"
+#include "harness/jobs/suite/index_page.hpp"
+#include "harness/jobs/suite/index_words.hpp"
+#include "harness/jobs/suite/summary_outputs.hpp"
+#include "harness/jobs/suite/sweep_summary.hpp"
+#include "harness/support/failure.hpp"
 #include "night.hpp"
 #include "tests/harness/jenkins_schema.hpp"
 

@@ -1,5 +1,5 @@
 // Which failures on processes a suite has the time to shrink, and what is said of the others.
-#include "harness/suite/process_shrink.hpp"
+#include "harness/jobs/suite/process_shrink.hpp"
 
 #include <gtest/gtest.h>
 

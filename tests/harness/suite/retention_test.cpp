@@ -1,4 +1,4 @@
-#include "harness/suite/retention.hpp"
+#include "harness/jobs/suite/retention.hpp"
 
 #include <set>
 

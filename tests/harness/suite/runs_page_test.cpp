@@ -1,10 +1,10 @@
 // runs/index.html: everything that somebody else said is data, and lines survive being read back.
-#include "harness/suite/runs_page.hpp"
+#include "harness/jobs/suite/runs_page.hpp"
 
 #include <gtest/gtest.h>
 #include <nlohmann/json.hpp>
 
-#include "harness/suite/mute.hpp"
+#include "harness/jobs/suite/mute.hpp"
 #include "night.hpp"
 
 namespace squall::harness::suite {

@@ -1,5 +1,5 @@
 // The scheduler, in virtual time: a day of it takes no time at all.
-#include "harness/suite/schedule.hpp"
+#include "harness/jobs/suite/schedule.hpp"
 
 #include <algorithm>
 #include <map>
@@ -8,8 +8,8 @@
 #include <gtest/gtest.h>
 #include <rapidcheck/gtest.h>
 
-#include "harness/suite/priority.hpp"
-#include "harness/tier.hpp"
+#include "harness/jobs/suite/priority.hpp"
+#include "harness/support/tier.hpp"
 
 namespace squall::harness::suite {
 namespace {

@@ -1,13 +1,13 @@
 // Parts of a suite for several machines.
-#include "harness/suite/shard.hpp"
+#include "harness/jobs/suite/shard.hpp"
 
 #include <algorithm>
 #include <set>
 
 #include <gtest/gtest.h>
 
-#include "harness/failure.hpp"
-#include "harness/suite/slurm.hpp"
+#include "harness/jobs/suite/slurm.hpp"
+#include "harness/support/failure.hpp"
 
 namespace squall::harness::suite {
 namespace {

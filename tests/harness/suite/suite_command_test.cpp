@@ -7,10 +7,10 @@
 #include <nlohmann/json.hpp>
 
 #include "../cli/command.hpp"
-#include "harness/store/schema.hpp"
-#include "harness/store/sqlite.hpp"
-#include "harness/store/sqlite_store.hpp"
-#include "harness/suite/runs_page.hpp"
+#include "harness/jobs/suite/runs_page.hpp"
+#include "harness/verdict/store/schema.hpp"
+#include "harness/verdict/store/sqlite.hpp"
+#include "harness/verdict/store/sqlite_store.hpp"
 #include "tests/harness/cli/twin_stores.hpp"
 
 namespace squall::harness::cli {

@@ -1,9 +1,9 @@
 // Verdicts, quarantine, and what nights say about a failure: new, known, flaky, absent, fixed.
 #include <gtest/gtest.h>
 
-#include "harness/suite/cell_notes.hpp"
-#include "harness/suite/origin_words.hpp"
-#include "harness/suite/reduced_groups.hpp"
+#include "harness/jobs/suite/cell_notes.hpp"
+#include "harness/jobs/suite/origin_words.hpp"
+#include "harness/jobs/suite/reduced_groups.hpp"
 #include "night.hpp"
 
 namespace squall::harness::suite {

@@ -4,10 +4,10 @@
 #include <string>
 #include <vector>
 
-#include "harness/experiment/this_machine.hpp"
-#include "harness/failure.hpp"
-#include "harness/suite/cells.hpp"
-#include "harness/suite/suite_file.hpp"
+#include "harness/jobs/experiment/this_machine.hpp"
+#include "harness/jobs/suite/cells.hpp"
+#include "harness/jobs/suite/suite_file.hpp"
+#include "harness/support/failure.hpp"
 
 namespace squall::harness::suite {
 

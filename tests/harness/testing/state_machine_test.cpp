@@ -10,7 +10,7 @@
 #include <gmock/gmock.h>
 #include <nlohmann/json.hpp>
 
-#include "harness/os/files.hpp"
+#include "harness/support/os/files.hpp"
 #include "harness/testing/gtest.hpp"
 #include "raft/replica/streaming_state_machine.hpp"
 #include "tests/test_settings.hpp"

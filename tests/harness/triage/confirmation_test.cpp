@@ -1,5 +1,5 @@
 // Whom a leader had asked before it answered a read, off messages that were written by hand.
-#include "harness/triage/confirmation.hpp"
+#include "harness/verdict/triage/confirmation.hpp"
 
 #include <gtest/gtest.h>
 

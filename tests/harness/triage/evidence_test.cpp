@@ -1,15 +1,15 @@
 // What triage makes of failing runs: the same bug gets the same name, others get others, and the
 // name of a bug is nothing that it could have read.
-#include "harness/triage/evidence.hpp"
+#include "harness/verdict/triage/evidence.hpp"
 
 #include <gtest/gtest.h>
 
 #include "checker/catalogue.hpp"
-#include "harness/judge/judge.hpp"
-#include "harness/plan/swarm.hpp"
-#include "harness/sim/simulate.hpp"
-#include "harness/triage/group_names.hpp"
-#include "harness/triage/headline.hpp"
+#include "harness/drivers/sim/simulate.hpp"
+#include "harness/run/plan/swarm.hpp"
+#include "harness/verdict/judge/judge.hpp"
+#include "harness/verdict/triage/group_names.hpp"
+#include "harness/verdict/triage/headline.hpp"
 #include "tests/recorded_seeds.hpp"
 
 namespace squall::harness::triage {

@@ -1,5 +1,5 @@
 // The line above a failed run, with and without traces.
-#include "harness/triage/headline.hpp"
+#include "harness/verdict/triage/headline.hpp"
 
 #include <chrono>
 #include <vector>

@@ -1,4 +1,4 @@
-#include "harness/triage/service_view.hpp"
+#include "harness/verdict/triage/service_view.hpp"
 
 #include <chrono>
 #include <cstdint>

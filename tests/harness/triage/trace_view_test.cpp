@@ -1,10 +1,10 @@
 // What triage reads off traces that were written by hand: who voted for whom, why a node does not
 // catch up, whose state became another one.
-#include "harness/triage/trace_view.hpp"
+#include "harness/verdict/triage/trace_view.hpp"
 
 #include <gtest/gtest.h>
 
-#include "harness/triage/votes.hpp"
+#include "harness/verdict/triage/votes.hpp"
 
 namespace squall::harness::triage {
 namespace {

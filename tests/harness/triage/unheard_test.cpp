@@ -1,5 +1,5 @@
 // Leaders that go on leading though nobody answers them, and those that only seem to.
-#include "harness/triage/unheard.hpp"
+#include "harness/verdict/triage/unheard.hpp"
 
 #include <algorithm>
 #include <vector>

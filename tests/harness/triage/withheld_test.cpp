@@ -1,5 +1,5 @@
 // Leaders that have entries for somebody who follows them, and do not send them.
-#include "harness/triage/withheld.hpp"
+#include "harness/verdict/triage/withheld.hpp"
 
 #include <algorithm>
 #include <vector>

@@ -12,8 +12,8 @@ import globals from "globals";
 const javascriptRules = [
   js.configs.recommended,
   { rules: { eqeqeq: ["error", "smart"], "no-var": "error", "prefer-const": "error" } },
-  { languageOptions: { globals: globals.node }, ignores: ["harness/report/web/src/**"] },
-  { languageOptions: { globals: globals.browser }, files: ["harness/report/web/src/**"] },
+  { languageOptions: { globals: globals.node }, ignores: ["harness/verdict/report/web/src/**"] },
+  { languageOptions: { globals: globals.browser }, files: ["harness/verdict/report/web/src/**"] },
 ];
 const pythonRules = {
   "line-length": 120,

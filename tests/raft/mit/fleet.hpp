@@ -13,7 +13,7 @@
 #include <variant>
 #include <vector>
 
-#include "harness/sim/event_queue.hpp"
+#include "harness/drivers/sim/event_queue.hpp"
 #include "raft/core.hpp"
 #include "raft/storage/memory_disk.hpp"
 #include "raft/storage/storage.hpp"

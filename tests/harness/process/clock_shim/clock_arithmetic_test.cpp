@@ -1,4 +1,4 @@
-#include "harness/process/clock_shim/clock_arithmetic.hpp"
+#include "harness/drivers/process/clock_shim/clock_arithmetic.hpp"
 
 #include <algorithm>
 

@@ -14,8 +14,8 @@
 #include <elf.h>
 #include <gtest/gtest.h>
 
-#include "harness/process/node/clock_control.hpp"
-#include "harness/process/node/clock_support.hpp"
+#include "harness/drivers/process/node/clock_control.hpp"
+#include "harness/drivers/process/node/clock_support.hpp"
 #include "shimmed.hpp"
 #include "tests/harness/process/support.hpp"
 

@@ -8,7 +8,7 @@
 #include <fmt/format.h>
 #include <gtest/gtest.h>
 
-#include "harness/process/link/addresses.hpp"
+#include "harness/drivers/process/link/addresses.hpp"
 #include "shimmed.hpp"
 #include "tests/harness/process/support.hpp"
 

@@ -16,8 +16,8 @@
 
 #include <spawn.h>
 
-#include "harness/process/node/clock_control.hpp"
-#include "harness/process/node/clock_support.hpp"
+#include "harness/drivers/process/node/clock_control.hpp"
+#include "harness/drivers/process/node/clock_support.hpp"
 
 namespace squall::harness::process::test {
 

@@ -1,4 +1,4 @@
-#include "harness/process/stdio/stdio_pipes.hpp"
+#include "harness/drivers/process/stdio/stdio_pipes.hpp"
 
 #include <string>
 #include <string_view>

@@ -1,13 +1,13 @@
 // Programs that speak Maelstrom's protocol, well and badly, under the whole harness.
-#include "harness/process/stdio/stdio_wiring.hpp"
+#include "harness/drivers/process/stdio/stdio_wiring.hpp"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
 #include "../support.hpp"
-#include "harness/failure.hpp"
-#include "harness/judge/judge.hpp"
-#include "harness/process/run_processes.hpp"
+#include "harness/drivers/process/run_processes.hpp"
+#include "harness/support/failure.hpp"
+#include "harness/verdict/judge/judge.hpp"
 
 namespace squall::harness::process::test {
 

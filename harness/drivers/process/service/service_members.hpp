@@ -1,0 +1,55 @@
+// Somebody who operates the cluster of a described service: asks its members who belongs to it, and
+// has nodes leave and come back as Membership decides.
+#pragma once
+
+#include <map>
+#include <memory>
+
+#include <boost/asio/steady_timer.hpp>
+
+#include "harness/drivers/process/link/members_operator.hpp"
+#include "harness/drivers/process/service/service_hooks.hpp"
+#include "harness/systems/services/membership.hpp"
+
+namespace squall::harness::process {
+
+class ServiceMembers {
+  public:
+    /// References must outlive it.
+    ServiceMembers(ServiceHooks& hooks,
+                   const services::Members& described,
+                   MembersOperator::Events events);
+    ~ServiceMembers() = default;
+    ServiceMembers(const ServiceMembers&) = delete;
+    ServiceMembers& operator=(const ServiceMembers&) = delete;
+
+    void begin(FaultId id, const nemesis::Fault& fault);
+    void heal(FaultId id);
+
+    [[nodiscard]] const services::Membership& membership() const { return membership_; }
+
+    /// Who belongs to the cluster, by the latest list.
+    [[nodiscard]] const services::MemberList& members() const { return members_; }
+
+  private:
+    void look();
+    void heard_list(const ServiceHooks::Result& result);
+    void act(const services::Membership::Next& next);
+    void look_later(bool elsewhere);
+    void heal_unlisted();
+
+    ServiceHooks& hooks_;
+    const services::Members& described_;
+    MembersOperator::Events events_;
+    services::Membership membership_;
+    services::MemberList members_;
+    boost::asio::steady_timer timer_;
+    std::shared_ptr<ServiceHooks::Call> call_;
+    NodeId asked_ = 1;
+    bool looking_ = false;
+    /// Faults that began after the latest response to the list hook, and whether each is healed.
+    /// Their healing waits for the next response, or a slow hook would leave them without effect.
+    std::map<FaultId, bool> unlisted_;
+};
+
+}  // namespace squall::harness::process

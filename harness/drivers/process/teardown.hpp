@@ -1,0 +1,27 @@
+// Ends the nodes of a run, and tells crashes from orderly exits.
+#pragma once
+
+#include <map>
+#include <memory>
+
+#include "harness/drivers/process/link/wiring.hpp"
+#include "harness/drivers/process/node/node_disks.hpp"
+#include "harness/drivers/process/node/node_logs.hpp"
+#include "harness/drivers/process/node/node_process.hpp"
+#include "harness/drivers/process/process_cluster.hpp"
+
+namespace squall::harness::process {
+
+struct RunningNodes {
+    const std::map<NodeId, std::unique_ptr<NodeProcess>>& processes;
+    Wiring& wiring;
+    NodeDisks& disks;
+    NodeLogs& logs;
+    bool described = false;  ///< They are a service, whose exit codes Squall does not know.
+    const std::atomic<int>* stop_requests = nullptr;
+};
+
+/// Stops each node gracefully, and kills it after the timeout. Blocks, boundedly.
+[[nodiscard]] ProcessCluster::Teardown end_nodes(const RunningNodes& nodes);
+
+}  // namespace squall::harness::process

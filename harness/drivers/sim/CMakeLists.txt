@@ -1,0 +1,45 @@
+squall_library(squall_harness_sim UNIT simulator SOURCES
+  client_requests.cpp
+  extra/client_features.cpp
+  extra/disk_image.cpp
+  extra/feature_check.cpp
+  extra/feature_probe.cpp
+  extra/input_rules.cpp
+  extra/invalid_messages.cpp
+  extra/leader_rules.cpp
+  extra/member_rules.cpp
+  extra/operator_features.cpp
+  extra/response_rules.cpp
+  extra/session_rules.cpp
+  extra/setting_features.cpp
+  extra/step_rules.cpp
+  extra/storage_drill.cpp
+  extra/storage_rules.cpp
+  extra/stored_state.cpp
+  extra/timer_rules.cpp
+  extra/virtual_kernel.cpp
+  extra/wire_drill.cpp
+  fault_ledger.cpp
+  node_crash.cpp
+  observed_cluster.cpp
+  rule_audit.cpp
+  simulate.cpp
+  trace_files.cpp
+  trace_records.cpp
+  virtual_cluster.cpp
+  virtual_cluster_clients.cpp
+  virtual_cluster_features.cpp
+  virtual_cluster_members.cpp
+  virtual_cluster_nodes.cpp
+  virtual_cluster_processes.cpp
+  virtual_disk.cpp
+  virtual_network.cpp
+  virtual_node.cpp
+  virtual_peers.cpp
+  stray_machine.cpp
+  virtual_cluster_strays.cpp
+  virtual_world.cpp
+  virtual_world_faults.cpp
+  virtual_world_processes.cpp
+  DEPS squall_harness squall_harness_messages squall_raft_server squall_raft_storage squall_checker squall_nemesis
+  THIRD_PARTY fmt::fmt)

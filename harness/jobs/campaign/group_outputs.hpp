@@ -1,0 +1,17 @@
+// The groups of a search for the terminal, as groups.json and as JUnit XML. Pure.
+#pragma once
+
+#include <string>
+
+#include "harness/jobs/campaign/failure_groups.hpp"
+
+namespace squall::harness::campaign {
+
+[[nodiscard]] std::string groups_table(const FailureGroups& groups);
+
+/// `verdict` is that of the whole search.
+[[nodiscard]] std::string groups_json(const FailureGroups& groups, RunVerdict verdict);
+
+[[nodiscard]] std::string groups_junit(const FailureGroups& groups, RunVerdict verdict);
+
+}  // namespace squall::harness::campaign

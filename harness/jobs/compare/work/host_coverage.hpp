@@ -1,0 +1,43 @@
+// The coverage of a patch to a host. Coverage tools write their counts when the process exits, so
+// each measured run has a process and a directory of its own.
+#pragma once
+
+#include <map>
+#include <memory>
+#include <string>
+
+#include "harness/jobs/compare/coverage.hpp"
+#include "harness/jobs/compare/line_profile.hpp"
+#include "harness/jobs/compare/work/user_checkout.hpp"
+#include "harness/support/os/files.hpp"
+
+namespace squall::harness::compare::work {
+
+/// A temporary directory for the counts of one process.
+class ProfileDirectory {
+  public:
+    /// Returns the variables that tell the process where to write.
+    [[nodiscard]] std::map<std::string, std::string> environment() const;
+
+    /// Returns an empty profile if there are no files. Throws Failure if they give no counts.
+    [[nodiscard]] LineProfile read() const;
+
+  private:
+    os::ScratchDirectory directory_{""};
+};
+
+struct HostCoverage {
+    std::shared_ptr<const ProbeMap> map;
+    std::map<std::string, std::string> names = {};  ///< See `profile_names`.
+
+    /// A process that died before it wrote its counts has reached nothing.
+    [[nodiscard]] RunCoverage of_run(const ProfileDirectory& directory) const;
+};
+
+/// Starts the plan's host once, and relates its counters to the changes of the checkout since the
+/// commit `base`. Returns null if it writes no counts. Throws Failure if it is no host.
+[[nodiscard]] std::shared_ptr<const HostCoverage> find_host_coverage(const Plan& plan,
+                                                                     UserCheckout& checkout,
+                                                                     const std::string& base);
+
+}  // namespace squall::harness::compare::work

@@ -1,0 +1,287 @@
+#include "harness/jobs/compare/work/simulated.hpp"
+
+#include <algorithm>
+#include <memory>
+#include <utility>
+
+#include <fmt/format.h>
+
+#include "harness/jobs/campaign/sweep.hpp"
+#include "harness/jobs/compare/pair_plans.hpp"
+#include "harness/jobs/compare/work/confirm.hpp"
+#include "harness/jobs/compare/work/faults.hpp"
+#include "harness/run/plan/swarm.hpp"
+#include "harness/support/os/tool.hpp"
+#include "harness/support/tier.hpp"
+
+namespace squall::harness::compare::work {
+
+namespace {
+
+/// Returns the patch's first trace record that differs from the base's, or null.
+const checker::TraceRecord* first_difference(const JudgedPair& pair) {
+    if (!pair.patch) {
+        return nullptr;
+    }
+    const auto& patch = pair.patch->trial.simulation()->traces;
+    const auto place = std::ranges::mismatch(patch,
+                                             pair.base.trial.simulation()->traces,
+                                             [](const auto& a, const auto& b) {
+                                                 return a.node == b.node &&
+                                                        a.raw_time_ns == b.raw_time_ns &&
+                                                        a.body.index() == b.body.index();
+                                             })
+                           .in1;
+    return place == patch.end() ? nullptr : &*place;
+}
+
+/// Branches follow the patch's run. A branch of a failed run would mostly repeat its failure.
+search::Observation observe_pair(search::Method method, const JudgedPair& pair) {
+    const campaign::Trial& trial = (pair.patch ? *pair.patch : pair.base).trial;
+    search::Observation seen = search::observe(method,
+                                               trial.record(),
+                                               trial.results(),
+                                               trial.simulation()->traces,
+                                               trial.simulation()->messages);
+    if (trial.verdict() != TrialVerdict::passed ||
+        pair.base.trial.verdict() != TrialVerdict::passed) {
+        seen.plan = nullptr;
+    } else if (!pair.outcome.identical || !pair.coverage.lines.empty()) {
+        search::mark_change(trial.record(), first_difference(pair), seen);
+    }
+    seen.failed = pair.base.trial.verdict() == TrialVerdict::failed;
+    return seen;
+}
+
+}  // namespace
+
+SimulatedPairs::SimulatedPairs(CompareSession& session,
+                               const ComparedSides& sides,
+                               unsigned lanes,
+                               std::function<Plan(std::uint64_t)> described)
+    : session_(session), sides_(sides), lanes_(lanes), described_(std::move(described)) {}
+
+search::Scope SimulatedPairs::scope() const {
+    const auto base = start(false);
+    auto* own = dynamic_cast<RunnerExecutor*>(base.get());
+    search::Scope scope = sides_.planner ? sides_.planner->simulated_scope() : search::Scope();
+    scope.newest = own == nullptr || own->runner().knows_search();
+    return scope;
+}
+
+void SimulatedPairs::begin_search() {
+    if (search_ || (described_ && !(sides_.planner && sides_.planner->request().has("swarm")))) {
+        return;
+    }
+    const search::Scope limits = scope();
+    const auto swarm = [limits](std::uint64_t seed) {
+        return swarm_plan(seed, {.newest = limits.newest});
+    };
+    // --faults replaces the faults of every plan, and with them the start of a branch.
+    search_.emplace(search::SearchOptions{.seed = session_.seed_of(ComparePhase::general, 0),
+                                          .swarm = described_ ? described_ : swarm,
+                                          .scope = limits,
+                                          .branches = !session_.fault_classes});
+}
+
+void SimulatedPairs::describe_search() const {
+    if (search_) {
+        session_.found.missing_pairs = search_->pairs().missing(search_->possible());
+        session_.found.targets.push_back("guided search: " + search_->summary());
+    }
+}
+
+std::shared_ptr<campaign::Executor> SimulatedPairs::start(bool patch) const {
+    return sides_.simulator(patch,
+                            session_.directory + (patch ? "/patch-runner.log" : "/base-runner.log"),
+                            session_.stop_requests);
+}
+
+void SimulatedPairs::go(CompareSession::Clock::time_point until) {
+    const auto show = [&] { session_.show_progress("simulated"); };
+    const std::uint64_t first = taken_;
+    begin_search();
+    const auto step = [&](Tried& tried) {
+        ++taken_;
+        if (search_) {
+            search_->tell(tried.seen);
+        }
+        take(tried.pair);
+        show();
+        return !session_.found.decider.settled();
+    };
+
+    // A lane has its own simulators, because they die with the thread that started them.
+    const auto make_lane = [&]() -> campaign::SweepJob {
+        const auto base = start(false);
+        const auto patch = start(true);
+        return [&, base, patch](std::uint64_t number) {
+            auto tried = std::make_shared<Tried>(try_pair(*base, *patch, first + number));
+            return [&step, tried] { return step(*tried); };
+        };
+    };
+    try {
+        campaign::sweep({.count = session_.pairs_max - first,
+                         .threads = lanes_,
+                         .ahead = std::min(std::uint64_t{8} * lanes_, search::Search::lag),
+                         .until = until,
+                         .stop_requests = &session_.stop_requests,
+                         .waiting = show},
+                        make_lane);
+    } catch (const os::Interrupted&) {
+        session_.found.interrupted = true;
+    }
+}
+
+JudgedPair SimulatedPairs::run_pair(campaign::Executor& base,
+                                    campaign::Executor& patch,
+                                    PairOutcome outcome,
+                                    Plan plan) const {
+    // A replay asks about one plan, which may fail with no other seed.
+    outcome.by_groups = !traits_of(plan).own_core && !replaying_;
+    JudgedPair pair =
+        simulate_pair(base, patch, std::move(outcome), std::move(plan), sides_.host_coverage.get());
+    pair.outcome.base.groups = session_.groups_of(pair.base.trial);
+    pair.outcome.patch.groups =
+        pair.patch ? session_.groups_of(pair.patch->trial) : pair.outcome.base.groups;
+    return pair;
+}
+
+SimulatedPairs::Tried SimulatedPairs::try_pair(campaign::Executor& base,
+                                               campaign::Executor& patch,
+                                               std::uint64_t number) const {
+    if (!search_) {
+        const std::uint64_t seed = session_.seed_of(ComparePhase::general, number);
+        return {
+            run_pair(base, patch, {.profile = described_profile, .seed = seed}, described_(seed)),
+            {}};
+    }
+    search::Proposal next = search_->propose(number);
+    keep_to_faults(session_.fault_classes, false, next.plan);
+    next.plan.ignored_checks = session_.ignored_checks;
+    const bool drawn =
+        next.method == search::Method::swarm || next.method == search::Method::short_plan;
+    compare::PairOutcome outcome{.profile = search::to_string(next.method),
+                                 .seed = next.plan.seed,
+                                 .base_run = drawn ? BaseRun::planned : BaseRun::after_patch};
+    JudgedPair pair = run_pair(base, patch, std::move(outcome), std::move(next.plan));
+    search::Observation seen = observe_pair(next.method, pair);
+    return {std::move(pair), std::move(seen)};
+}
+
+void SimulatedPairs::go_once(const Plan& plan) {
+    replaying_ = true;
+    const auto base = start(false);
+    const auto patch = start(true);
+    JudgedPair pair = run_pair(*base, *patch, {.profile = "as given", .seed = plan.seed}, plan);
+    take(pair);
+}
+
+void SimulatedPairs::note_unrepeatable(const Results& results, bool patch) {
+    if (experiment::is_unrepeatable(results)) {
+        session_.obstacle_to_pass = fmt::format(
+            "the host of the {} is not deterministic; squall sim shows the first differing line",
+            patch ? "patch" : "base");
+    }
+}
+
+void SimulatedPairs::take(JudgedPair& pair) {
+    const campaign::Trial& patched = (pair.patch ? *pair.patch : pair.base).trial;
+    // A branch repeats the start of its parent, and a failed run may end early.
+    if (pair.outcome.base_run == BaseRun::planned && patched.verdict() != TrialVerdict::failed &&
+        pair.base.trial.verdict() != TrialVerdict::failed) {
+        session_.add_metrics(Tier::simulation, pair.base.measured, pair.patch_measured);
+    }
+    session_.add_pair(pair.outcome, pair.coverage);
+    note_unrepeatable(pair.base.trial.results(), false);
+    if (pair.patch) {
+        note_unrepeatable(pair.patch->trial.results(), true);
+    }
+    if (const auto check = session_.found.decider.suspicious(pair.outcome)) {
+        PairResults results{pair.base.trial.results(), patched.results()};
+        for (const triage::Symptom& symptom : patched.symptoms()) {
+            if (symptom.check == *check && !traits_of(pair.plan).own_core) {
+                results.group = symptom.group;
+            }
+        }
+        // The simulators of the lanes are busy.
+        const auto base = start(false);
+        const auto patch = start(true);
+        confirm(session_, {*base, *patch}, *check, pair.plan, results);
+    }
+    for (const auto& loss :
+         losses_.add(session_, pair.outcome, pair.plan, pair.base.trial, patched)) {
+        examine_loss(session_, {*start(false), *start(true)}, loss);
+    }
+    keep(pair, false);
+    keep(pair, true);
+    for (const FailedGroup& group : pair.outcome.patch.groups) {
+        if (fails_alone(pair.outcome.patch, pair.outcome.base, group.name)) {
+            vary(pair.plan, group.name);
+        }
+    }
+}
+
+void SimulatedPairs::keep(JudgedPair& pair, bool patch) {
+    if (patch && !pair.patch) {
+        return;
+    }
+    campaign::Trial& trial = (patch ? *pair.patch : pair.base).trial;
+    const std::string directory = session_.keep(pair.outcome, trial.results(), patch);
+    if (directory.empty()) {
+        return;
+    }
+    KeptFailure& failure = session_.found.failures.back();
+    if (!traits_of(pair.plan).own_core && trial.verdict() == TrialVerdict::failed) {
+        // Only stored failures are worth complete logs and the determinism check.
+        campaign::Trial again = start(patch)->run(pair.plan, {.traces = true});
+        note_unrepeatable(again.results(), patch);
+        if (patch && again.shows(failure.group)) {
+            session_.found.decider.groups().add_repeat(failure.group);
+        }
+        if (again.verdict(failure.check) == TrialVerdict::failed) {
+            trial = std::move(again);
+        }
+    }
+    trial.results().plan_given = trial.results().plan_given || search_.has_value();
+    trial.results().directory = directory;
+    trial.keep(directory);
+    tell(trial, failure);
+}
+
+void SimulatedPairs::vary(const Plan& plan, const std::string& group) {
+    Decider& decider = session_.found.decider;
+    const auto wanted = [&] {
+        return decider.groups().wants_variation(group) && !decider.settled();
+    };
+    if (!wanted()) {
+        return;
+    }
+    // Branches share a seed, so the numbers continue in order to keep every variation fresh.
+    const std::uint64_t first = variations_;
+    const auto step = [&](JudgedPair& pair) {
+        ++variations_;
+        decider.groups().add_variation(group, pair.outcome);
+        keep(pair, true);
+        session_.show_progress("variations");
+        return wanted();
+    };
+    const auto make_lane = [&]() -> campaign::SweepJob {
+        return [&, base = start(false), patch = start(true)](std::uint64_t number) {
+            const Plan varied = neighbour(plan, first + number);
+            auto pair = std::make_shared<JudgedPair>(
+                run_pair(*base, *patch, {.profile = "variation", .seed = varied.seed}, varied));
+            return [&step, pair] { return step(*pair); };
+        };
+    };
+    // A failure at the end of the budget still gets examined.
+    constexpr auto overtime = std::chrono::seconds(15);
+    campaign::sweep(
+        {.threads = lanes_,
+         .ahead = lanes_,
+         .until = session_.begun + history::from_seconds(session_.found.budget_seconds) + overtime,
+         .stop_requests = &session_.stop_requests},
+        make_lane);
+}
+
+}  // namespace squall::harness::compare::work

@@ -1,0 +1,313 @@
+// The run is first copied without its secrets. The reports are then made from that copy, so they
+// cannot contain more than it does.
+#include "harness/jobs/experiment/bundle.hpp"
+
+#include <algorithm>
+#include <filesystem>
+#include <fstream>
+#include <set>
+#include <system_error>
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+#include <nlohmann/json.hpp>
+
+#include "harness/jobs/experiment/bundle_files.hpp"
+#include "harness/jobs/experiment/output_file.hpp"
+#include "harness/jobs/experiment/program_files.hpp"
+#include "harness/jobs/experiment/read_files.hpp"
+#include "harness/jobs/experiment/run_directory.hpp"
+#include "harness/support/failure.hpp"
+#include "harness/support/os/files.hpp"
+#include "harness/support/os/tool.hpp"
+#include "harness/support/shell_word.hpp"
+#include "harness/systems/services/secrets.hpp"
+#include "harness/verdict/report/markdown.hpp"
+#include "harness/verdict/report/results_json.hpp"
+#include "harness/verdict/report/words.hpp"
+#include "history/jsonl.hpp"
+
+namespace squall::harness::experiment {
+namespace {
+
+namespace fs = std::filesystem;
+
+constexpr const char* bundle_name = "squall-bundle";
+constexpr std::size_t bundled_bytes_max = std::size_t{256} << 20U;
+
+std::string size_in_words(std::uintmax_t bytes) {
+    return bytes < 1'000'000 ? fmt::format("{:.1f} kB", static_cast<double>(bytes) / 1e3)
+                             : fmt::format("{:.1f} MB", static_cast<double>(bytes) / 1e6);
+}
+
+class BundleWriter {
+  public:
+    BundleWriter(const Results& results, fs::path stage)
+        : results_(results),
+          run_(results.directory),
+          stage_(std::move(stage)),
+          files_(choose_bundle_files(results.plan)),
+          secrets_(results.plan) {}
+
+    /// Returns the list of contents.
+    std::string fill() {
+        copy_user_files();
+        const Plan plan = portable_plan(results_.plan);
+        put("plan.json", to_json(plan));
+        if (const fs::path realised = run_ / "realised.json"; fs::exists(realised)) {
+            put(realised.filename(), to_json(portable_plan(read_plan(realised))));
+        }
+        if (!files_.definition.empty()) {
+            put(files_.definition, plan.service);
+        }
+        put("replay", replay_script(plan));
+        fs::permissions(stage_ / "replay", fs::perms::owner_exec, fs::perm_options::add);
+        for (const char* name : {"history.jsonl", "audit.jsonl"}) {
+            copy_history(name);
+        }
+        copy_logs_and_traces();
+        write_texts(plan);
+        const std::string contents = list_contents();
+        put("contents.txt", contents);
+        return contents;
+    }
+
+  private:
+    void put(const fs::path& name, const std::string& content) const {
+        fs::create_directories((stage_ / name).parent_path());
+        write_file(stage_ / name, content);
+    }
+
+    void copy_user_files() {
+        std::map<fs::path, std::string> texts;
+        for (const auto& [file, place] : files_.places) {
+            fs::create_directories((stage_ / place).parent_path());
+            fs::copy_file(file, stage_ / place);
+            fs::permissions(stage_ / place, fs::perms::owner_write, fs::perm_options::add);
+            if (os::part_of(file, 0, 4096).find('\0') == std::string::npos) {
+                texts[place] = os::part_of(file, 0, bundled_bytes_max);
+            }
+        }
+        // In code, `password = args[1]` names no secret, so only configuration files and shell
+        // scripts are searched.
+        const std::set<std::string> configuration{".conf",
+                                                  ".cfg",
+                                                  ".ini",
+                                                  ".json",
+                                                  ".yml",
+                                                  ".yaml",
+                                                  ".toml",
+                                                  ".hcl",
+                                                  ".properties",
+                                                  ".xml",
+                                                  ".env",
+                                                  ".sh"};
+        for (const auto& [place, text] : texts) {
+            if (configuration.contains(place.extension())) {
+                secrets_.collect(text);
+            }
+        }
+        for (const auto& [place, text] : texts) {
+            const fs::perms permissions = fs::status(stage_ / place).permissions();
+            put(place, secrets_.hidden_in(text));
+            fs::permissions(stage_ / place, permissions);
+        }
+    }
+
+    [[nodiscard]] std::vector<std::string> portable_words(std::vector<std::string> words) const {
+        if (!words.empty() && is_version_shim(words.front())) {
+            words.front() = fs::path(words.front()).filename();
+        }
+        // A secret is recognized by the flag before it, so the words are searched together.
+        for (std::size_t i = words.size(); i-- > 0;) {
+            const std::string flag = i > 0 && words[i - 1].starts_with('-') ? words[i - 1] : "";
+            const std::string lead = secrets_.hidden_in(flag) + " \"";
+            const std::string both = secrets_.hidden_in(flag + " \"" + words[i] + "\"");
+            words[i] =
+                files_.relocated(both.starts_with(lead) && both.size() > lead.size()
+                                     ? both.substr(lead.size(), both.size() - lead.size() - 1)
+                                     : secrets_.hidden_in(words[i]));
+        }
+        return words;
+    }
+
+    [[nodiscard]] Plan portable_plan(Plan plan) const {
+        plan.program = portable_words(plan.program);
+        plan.upgrade_from = portable_words(plan.upgrade_from);
+        plan.version_command = files_.relocated(secrets_.hidden_in(plan.version_command));
+        plan.service = files_.relocated(secrets_.hidden_in(plan.service), /*in_definition=*/true);
+        plan.service_file = files_.definition;
+        return plan;
+    }
+
+    [[nodiscard]] std::string replay_script(const Plan& plan) const {
+        std::vector<std::string> words{results_.command, "--plan", "plan.json"};
+        if (!plan.service_file.empty()) {
+            words.insert(words.end(), {"--system", plan.service_file});
+        }
+        Results given = results_;
+        given.plan_given = true;
+        std::ranges::copy(report::replay_flags(given), std::back_inserter(words));
+        if (results_.command == "sim") {
+            words.emplace_back("--no-shrink");
+        }
+        return fmt::format(
+            "#!/bin/sh\n# Repeats the run with the squall in PATH, or with $SQUALL. Exit code 1 "
+            "means that it failed.\ncd \"$(dirname \"$0\")\" && exec \"${{SQUALL:-squall}}\"{} "
+            "\"$@\"\n",
+            as_shell_words(words));
+    }
+
+    void copy_history(const char* name) const {
+        if (!fs::exists(run_ / name)) {
+            return;
+        }
+        std::string lines = history::header_line() + "\n";
+        for (history::Event& event : read_history(run_ / name)) {
+            for (std::string* text :
+                 {&event.text, &event.error, event.fault ? &event.fault->detail : nullptr}) {
+                if (text != nullptr && !text->empty()) {
+                    *text = secrets_.hidden_in(*text);
+                }
+            }
+            lines += history::to_line(event) + "\n";
+        }
+        put(name, lines);
+    }
+
+    /// Data directories and generated configuration stay behind: they may hold keys.
+    void copy_logs_and_traces() {
+        std::vector<fs::path> names{"messages.jsonl", "mapping.toml", "nodes/clients.log"};
+        std::error_code ignored;
+        for (const auto& node : fs::directory_iterator(run_ / "nodes", ignored)) {
+            const fs::path directory = "nodes" / node.path().filename();
+            names.insert(names.end(), {directory / "log", directory / "log-times"});
+            for (const auto& trace : fs::directory_iterator(node.path() / "trace", ignored)) {
+                names.push_back(directory / "trace" / trace.path().filename());
+            }
+        }
+        for (const fs::path& name : names) {
+            if (fs::is_regular_file(fs::symlink_status(run_ / name, ignored))) {
+                put(name, os::part_of(run_ / name, 0, bundled_bytes_max));
+            }
+        }
+        // `log-times` has offsets into the original logs, so they are read before they change.
+        traces_ = load_node_traces(stage_, NodeNames(results_.plan));
+        for (report::LogLine& line : traces_.logs) {
+            line.text = secrets_.hidden_in(line.text);
+        }
+        for (const fs::path& name : names) {
+            if (name.filename() == "log-times") {
+                fs::remove(stage_ / name, ignored);
+            } else if (fs::exists(stage_ / name, ignored)) {
+                put(name, secrets_.hidden_in(os::part_of(stage_ / name, 0, bundled_bytes_max)));
+            }
+        }
+        traces_.messages = load_node_traces(stage_, NodeNames(results_.plan)).messages;
+    }
+
+    void hide_in_strings(nlohmann::ordered_json& json) const {
+        if (json.is_string()) {
+            json = secrets_.hidden_in(json.get<std::string>());
+        } else if (json.is_structured()) {
+            for (nlohmann::ordered_json& part : json) {
+                hide_in_strings(part);
+            }
+        }
+    }
+
+    void write_texts(const Plan& plan) const {
+        Results own = results_;
+        own.arguments.clear();
+        own.plan_given = true;
+        own.shrunk_to.reset();
+        nlohmann::ordered_json json = nlohmann::ordered_json::parse(report::results_json(own));
+        hide_in_strings(json);
+        put("results.json", json.dump(2) + "\n");
+        own = read_results(stage_ / "results.json", plan);
+        own.squall = "squall";
+        own.replay_script = "./replay";
+        const std::vector<history::Event> events = read_history(stage_ / "history.jsonl");
+        write_pages(stage_, own, events, traces_);
+        fs::remove(stage_ / "junit.xml");
+        const report::Material material{
+            events, traces_.records, traces_.logs, traces_.messages, "", NodeNames(plan)};
+        std::vector<std::string> needed = files_.needed;
+        if (!files_.left_out.empty() || services::has_private_key(results_.plan.service)) {
+            needed.emplace_back(
+                "replacements for the keys and files that contents.txt lists as left out");
+        }
+        put("issue.md", report::issue_text(own, material, needed));
+    }
+
+    [[nodiscard]] std::string list_contents() const {
+        std::map<std::string, std::uintmax_t> sizes;
+        for (const auto& entry : fs::recursive_directory_iterator(stage_)) {
+            const fs::path name = entry.path().lexically_relative(stage_);
+            if (entry.is_regular_file()) {
+                const bool trace = name.parent_path().filename() == "trace";
+                sizes[trace ? name.parent_path() / "" : name] += entry.file_size();
+            }
+        }
+        std::string text;
+        for (const auto& [name, size] : sizes) {
+            text += fmt::format("  packed    {} ({})\n", name, size_in_words(size));
+        }
+        for (const std::string& file : files_.left_out) {
+            text += fmt::format("  left out  {}\n", file);
+        }
+        if (secrets_.count() > 0) {
+            text += fmt::format("  left out  {}, replaced by redacted1 and so on\n",
+                                report::counted(secrets_.count(), "password"));
+        }
+        if (services::has_private_key(results_.plan.service)) {
+            text += "  left out  the private keys in the definition\n";
+        }
+        if (!files_.needed.empty()) {
+            text += fmt::format("  needs     {}\n", fmt::join(files_.needed, ", "));
+        }
+        return text;
+    }
+
+    const Results& results_;
+    const fs::path run_;
+    const fs::path stage_;
+    const BundleFiles files_;
+    services::Secrets secrets_;
+    NodeTraces traces_;
+};
+
+}  // namespace
+
+std::string write_bundle(const Results& results, const std::string& archive) {
+    OutputFile output(archive);
+    const os::ScratchDirectory scratch("");
+    std::string contents;
+    try {
+        contents = BundleWriter(results, fs::path(scratch.path()) / bundle_name).fill();
+    } catch (const fs::filesystem_error& error) {
+        throw Failure(
+            fmt::format("cannot pack {}: {}", error.path1().string(), error.code().message()));
+    }
+    const std::string packed = scratch.path() + "/bundle.tar.gz";
+    const os::ToolResult tar = os::run_tool({.words = {"tar",
+                                                       "--owner=0",
+                                                       "--group=0",
+                                                       "--numeric-owner",
+                                                       "--mode=u+rw,go=rX",
+                                                       "-czf",
+                                                       packed,
+                                                       "-C",
+                                                       scratch.path(),
+                                                       bundle_name},
+                                             .log = scratch.path() + "/tar.log",
+                                             .limit = std::chrono::minutes(10)});
+    if (tar.code != 0) {
+        throw Failure("tar could not write the bundle: " + tar.output);
+    }
+    output.stream() << std::ifstream(packed, std::ios::binary).rdbuf();
+    output.commit();
+    return contents;
+}
+
+}  // namespace squall::harness::experiment

@@ -1,0 +1,25 @@
+// One simulated run, kept like one on real processes.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "harness/drivers/sim/simulate.hpp"
+#include "harness/run/plan/plan.hpp"
+#include "harness/verdict/judge/results.hpp"
+#include "history/event.hpp"
+
+namespace squall::harness::experiment {
+
+struct SimulatedRun {
+    sim::Simulation simulation;
+    Results results;
+};
+
+/// Puts the traces into the order in which files of them are read, and says what caused a failure.
+void name_cause(SimulatedRun& run);
+
+/// Everything about it, into a directory that exists. Throws Failure.
+void write_simulated_run(const std::string& directory, const SimulatedRun& run);
+
+}  // namespace squall::harness::experiment

@@ -1,0 +1,74 @@
+// The only way from a request and a seed to a plan.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "harness/jobs/request/resolve.hpp"
+#include "harness/search/features.hpp"
+
+namespace squall::harness::request {
+
+/// Its constructor asks the machine and shows all warnings. The rest is pure, and allows concurrent
+/// calls.
+class Planner {
+  public:
+    /// `machine` must outlive it. Throws UsageError.
+    Planner(Request request, const systems::Machine& machine);
+
+    /// Returns a stored plan as it is, whatever the seed.
+    [[nodiscard]] Plan plan(std::uint64_t seed) const;
+
+    /// Returns the seed's short plan for a search on real processes. Given options stay fixed. The
+    /// first call may probe the machine, and must come before any concurrent one.
+    /// `newest` and `required` are as for search::short_plan.
+    [[nodiscard]] Plan searched(std::uint64_t seed,
+                                bool newest = true,
+                                const search::FeatureSet& required = {}) const;
+
+    /// Returns the scope of a simulated search, which keeps a given cluster size.
+    [[nodiscard]] search::Scope simulated_scope() const;
+
+    /// Returns the arguments that give that plan on any machine, or nothing if they would depend on
+    /// a file or a program that may change.
+    [[nodiscard]] std::vector<std::string> arguments(std::uint64_t seed) const;
+
+    /// Returns the parts of the plans that do not depend on the seed.
+    [[nodiscard]] const Plan& common() const { return common_; }
+
+    [[nodiscard]] const Request& request() const { return request_; }
+
+  private:
+    void read_stored(const std::string& file);
+    void choose_faults();
+    void choose_pace();
+    void leave_out_clocks();
+    void choose_audit(Plan& plan) const;
+    void vary(Plan& plan) const;
+    [[nodiscard]] FaultLayout layout_of(const Plan& plan) const;
+    void draw_faults(Plan& plan) const;
+    [[nodiscard]] std::optional<std::uint32_t> given_nodes() const;
+    [[nodiscard]] Plan swarm(std::uint64_t seed) const;
+
+    Request request_;
+    const systems::Machine* machine_;
+    Plan common_;
+    Abilities abilities_;
+    const HostOffer* offer_ = nullptr;
+    /// The swarm draws the whole plan. For other systems it varies the options that were not given.
+    bool drawn_ = false;
+    bool reduced_ = false;  ///< This machine lacks a fault that `all` includes elsewhere.
+};
+
+/// Returns whether nothing states the election timeout of the plan's program, and its runs are long
+/// enough to be worth a measurement.
+[[nodiscard]] bool lacks_election_timeout(const Request& request, const Plan& plan);
+
+/// Returns the options that apply an election timeout that was measured for such a plan.
+[[nodiscard]] Request measured_options(const Request& request,
+                                       const Plan& plan,
+                                       const std::string& seconds);
+
+}  // namespace squall::harness::request

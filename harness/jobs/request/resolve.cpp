@@ -1,0 +1,205 @@
+#include "harness/jobs/request/resolve.hpp"
+
+#include <algorithm>
+#include <filesystem>
+
+#include "harness/jobs/request/plan_check.hpp"
+#include "harness/systems/services/settings.hpp"
+
+namespace squall::harness::request {
+
+namespace {
+
+using systems::Machine;
+
+std::string place_of_system(const Request& request) {
+    const Given* given = request.find("system");
+    return given != nullptr ? given->place : "--system";
+}
+
+/// A service falls back to the loopback network if this machine allows no namespaces.
+void choose_network(const Request& request, const Machine& machine, Plan& plan) {
+    if (!traits_of(plan).needs_namespaces || request.find("network") != nullptr) {
+        return;
+    }
+    const std::string obstacle = machine.obstacle_to_namespaces();
+    plan.loopback = !obstacle.empty();
+    if (plan.loopback && has_link_faults(plan)) {
+        throw MissingCapability("the plan's link faults need network namespaces: " + obstacle);
+    }
+    if (plan.loopback) {
+        machine.warn("the nodes share the loopback network: " + obstacle);
+    }
+}
+
+/// A node that cannot open its script would only exit, without a remedy.
+void note_missing_files(const Plan& plan, bool defined, const Machine& machine) {
+    std::vector<std::string> paths = plan.program;
+    if (defined) {
+        paths.assign(plan.service.find("{folder}") == std::string::npos ? 0 : 1, plan.service_file);
+    }
+    for (const std::string& word : paths) {
+        const std::string folder = std::filesystem::path(word).parent_path();
+        if (word.starts_with('/') && !machine.exists(folder)) {
+            machine.warn(fmt::format(
+                "note: the plan's directory {} does not exist; name another build with {}",
+                folder,
+                defined ? "--system" : "--bin"));
+            return;
+        }
+    }
+}
+
+}  // namespace
+
+Plan locate(const Request& request, const Machine& machine) {
+    Plan plan;
+    std::string bin = request.text("bin");
+    if (const Given* given = request.find("system")) {
+        plan.system = given->text;
+    } else if (!bin.empty()) {
+        plan.system = request.tier == Tier::simulation ? host_system : "maelstrom";
+    }
+    if (const std::string name = plan.system; systems::find_system(name) == nullptr) {
+        if (std::string host = machine.find_host(name); !host.empty()) {
+            if (!bin.empty()) {
+                refuse("--bin: {} has a program of its own; leave out one of the two", name);
+            }
+            bin = std::move(host);
+            plan.system = host_system;
+        } else if (plan.service_file = machine.find_definition(name); !plan.service_file.empty()) {
+            plan.system = "service";
+        }
+        at_place(place_of_system(request), [&] { require_system(plan.system, machine, {}); });
+    }
+    if (!bin.empty()) {
+        plan.program = request.list("arguments");
+        plan.program.insert(plan.program.begin(), machine.path_of(bin));
+    }
+    return plan;
+}
+
+Request admit(Request request, const Plan& plan, const Machine& machine, std::string_view source) {
+    const systems::Profile profile(plan, request.tier, machine);
+    const std::string& name = plan.service_file.empty() ? plan.system : plan.service_file;
+    const Given* origin = source.empty() ? nullptr : request.find(source);
+    const unsigned needed = origin == nullptr ? 0 : origin->option->works_with;
+    const std::string excluded = origin == nullptr ? "" : origin->place + " excludes it";
+    for (const Option& option : options()) {
+        const Given* value = request.find(option.name);
+        if (value == nullptr) {
+            continue;
+        }
+        const bool open = (option.works_with & needed) == needed;
+        const std::string why = open ? profile.obstacle(option.needs) : excluded;
+        if (!why.empty() && value->rank != Rank::preset) {
+            if (!open && !value->lenient) {
+                refuse("{}: {}", value->place, why);
+            }
+            if (option.otherwise == Otherwise::refuse && !value->lenient) {
+                refuse("{}: does not work with the system {}: {}", value->place, name, why);
+            }
+            machine.warn(
+                fmt::format("{}: is ignored for the system {}: {}", value->place, name, why));
+        }
+        if (!why.empty() && (needed != 0 || option.otherwise != Otherwise::warn_and_store)) {
+            request.erase(option.name);
+        }
+    }
+    return request;
+}
+
+void apply_options(const Request& request, const Machine& machine, Plan& plan) {
+    for (const Option& option : options()) {
+        const Given* deciding = option.apply == nullptr ? nullptr : request.find(option.name);
+        for (const Given& value : request.values) {
+            const bool listed = option.type == Type::list && value.option == &option;
+            if (deciding == nullptr || (!listed && &value != deciding)) {
+                continue;
+            }
+            at_place(value.place, [&] { option.apply(value, plan, machine); });
+        }
+    }
+}
+
+Plan describe(const Request& request, const Machine& machine) {
+    Plan plan = locate(request, machine);
+    at_place(place_of_system(request), [&] { require_system(plan.system, machine, request.tier); });
+    const Request admitted = admit(request, plan, machine);
+    const systems::System& system = *systems::find_system(plan.system);
+    if (system.abilities().has(Ability::definition) && plan.service_file.empty()) {
+        refuse("{}: {} needs a service definition; name its file, such as ./my-service.toml",
+               place_of_system(request),
+               plan.system);
+    }
+    if (system.abilities().has(Ability::command)) {
+        if (plan.program.empty()) {
+            refuse("--bin: is missing; name the program that each node runs");
+        }
+        plan.timing = timing_for(std::chrono::seconds(1));
+    }
+    if (const Given* nodes = admitted.find("nodes");
+        nodes != nullptr && nodes->rank == Rank::flag && admitted.has("node-count")) {
+        machine.warn("--nodes: is ignored, because --node-count is given");
+    }
+    if (const Given* bound = admitted.find("init-timeout")) {
+        plan.start_bound = bound->seconds();  // It also bounds the wait for an offer.
+    }
+    plan.workload = system.workloads().front();
+    system.configure(plan, true, admitted.list("set"), machine);
+    const HostOffer* offer = system.offer(plan, machine);
+    plan.leader_by_messages =
+        offer != nullptr ? !offer->traces.contains("role") : system.abilities().has(Ability::stdio);
+    apply_options(admitted, machine, plan);
+    choose_network(admitted, machine, plan);
+    assign_clients(plan);
+    return plan;
+}
+
+void assign_clients(Plan& plan) {
+    if (systems::find_system(plan.system)->abilities().has(Ability::program)) {
+        // One client for each node, but half of the clients at most: the others find the leader.
+        // With --availability, a retry on another node would hide a refusal that Maelstrom counts.
+        plan.pinned_clients =
+            plan.availability > 0 ? plan.concurrency : std::min(plan.nodes, plan.concurrency / 2);
+        plan.leader_by_writes = plan.leader_pattern.empty();
+    }
+}
+
+void replace_system(const Request& request, const Machine& machine, Plan& plan) {
+    const Plan named = locate(admit(request, plan, machine), machine);
+    const systems::System& system = *systems::find_system(plan.system);
+    if (request.has("system") && named.system != plan.system) {
+        refuse(
+            "--system: the plan is for {}; only a service definition can be replaced; for a "
+            "program, use --bin",
+            plan.system);
+    }
+    if (!named.service_file.empty()) {
+        const auto settings = services::chosen_settings(plan.service, plan.service_file);
+        plan.service.clear();
+        plan.service_file = named.service_file;
+        system.configure(plan, false, settings, machine);
+        check_plan("--system", plan, request.tier, machine);
+    } else if (!named.program.empty()) {
+        plan.program = named.program;
+    } else if (request.has("arguments")) {
+        refuse(
+            "--bin: is missing; arguments after -- replace the stored ones only together with it");
+    }
+    note_missing_files(plan, system.abilities().has(Ability::definition), machine);
+}
+
+void amend(const Request& request, const Machine& machine, Plan& plan) {
+    const Request admitted = admit(request, plan, machine);
+    if (admitted.has("set")) {
+        systems::find_system(plan.system)->configure(plan, false, admitted.list("set"), machine);
+    }
+    apply_options(admitted, machine, plan);
+    choose_network(admitted, machine, plan);
+    if (plan.loopback) {
+        check_plan("--network", plan, request.tier, machine);
+    }
+}
+
+}  // namespace squall::harness::request

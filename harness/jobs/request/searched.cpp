@@ -1,0 +1,139 @@
+// Fits the search's short plans to the system and the options of a request.
+#include <algorithm>
+#include <cassert>
+
+#include "harness/jobs/request/plan_check.hpp"
+#include "harness/jobs/request/planner.hpp"
+#include "harness/run/plan/draws.hpp"
+#include "harness/run/plan/permanent_fault.hpp"
+#include "harness/run/plan/swarm.hpp"
+#include "harness/search/short_plan.hpp"
+#include "harness/systems/profile.hpp"
+#include "nemesis/restart.hpp"
+
+namespace squall::harness::request {
+namespace {
+
+/// A search has room for more classes than a single run, so `all` includes more.
+std::vector<std::string> searched_classes(const Request& request, const systems::Profile& profile) {
+    std::vector<std::string> classes = profile.plan.fault_classes;
+    if (std::ranges::count(fault_words(request.text("faults")), "all") == 0) {
+        return classes;
+    }
+    std::vector<std::string> further = {"power", "message", "operator"};
+    // A Maelstrom program does not declare whether it can change members.
+    if (!profile.abilities.has(Ability::stdio)) {
+        further.insert(further.end(), {"member", "transfer"});
+    }
+    for (const std::string& name : further) {
+        if (std::ranges::count(classes, name) == 0 && profile.is_possible(name)) {
+            classes.push_back(name);
+        }
+    }
+    return classes;
+}
+
+/// Catching up outlasts a short plan, and damage is survivable only on an otherwise healthy
+/// cluster.
+bool needs_own_schedule(const std::string& name) {
+    return name == "catch-up" || name == "corrupt";
+}
+
+/// A node that sends but receives nothing can block a correct Raft forever, unless that has
+/// pre-votes and leaders that check their quorum. Programs and services promise neither.
+bool owes_service_with_quorum(const Plan& plan) {
+    bool deaf = false;
+    for (NodeId node = 1; node <= plan.nodes; ++node) {
+        deaf = deaf || permanent_fault(plan.seed, node) == PermanentFault::deaf;
+    }
+    return !deaf || traits_of(plan).raft_node;
+}
+
+/// Gives `plan` the values of `given` wherever the request has an option for them.
+void keep_given(const Request& request, const Plan& given, Plan& plan) {
+    const auto keep = [&](const char* option, auto... fields) {
+        if (request.has(option)) {
+            ((plan.*fields = given.*fields), ...);
+        }
+    };
+    keep("nodes", &Plan::nodes);
+    keep("node-count", &Plan::nodes);
+    keep("workload", &Plan::workload, &Plan::operations_per_key);
+    keep("consistency-model", &Plan::workload, &Plan::operations_per_key);
+    keep("time-limit", &Plan::time_limit);
+    keep("rate", &Plan::rate);
+    keep("keys", &Plan::keys);
+    keep("snapshot-interval", &Plan::snapshot_interval);
+    keep("election-timeout", &Plan::timing);
+    keep("concurrency", &Plan::concurrency);
+    if (request.has("concurrency") && request.text("concurrency").ends_with('n')) {
+        plan.concurrency = given.concurrency / given.nodes * plan.nodes;
+    }
+    // See assign_clients. Otherwise one client at least has to find the leader.
+    plan.pinned_clients = plan.availability > 0
+                              ? plan.concurrency
+                              : std::min(plan.pinned_clients, plan.concurrency - 1);
+}
+
+}  // namespace
+
+Plan Planner::searched(std::uint64_t seed, bool newest, const search::FeatureSet& required) const {
+    assert(request_.tier == Tier::processes);
+    Plan plan = common_;
+    plan.seed = seed;
+    plan.swarm = true;
+    const systems::Profile profile(common_, request_.tier, *machine_);
+    profile.system.sample_settings(plan, request_.list("set"), *machine_);
+    if (std::ranges::count(plan.fault_classes, nemesis::upgrade_fault) > 0) {
+        // An upgrade spans a whole run, and the previous version may lack any drawn setting.
+        vary(plan);
+        draw_faults(plan);
+        return plan;
+    }
+    Draws draws(seed, "search/request");
+    std::vector<std::string> allowed = searched_classes(request_, profile);
+    std::vector<std::string> solitary;
+    std::ranges::copy_if(allowed, std::back_inserter(solitary), needs_own_schedule);
+    std::erase_if(allowed, needs_own_schedule);
+    if (!solitary.empty() && (allowed.empty() || draws.percent(30))) {
+        vary(plan);
+        plan.fault_classes = {draws.one_of(solitary)};
+        plan.time_limit = common_.time_limit;
+        draw_faults(plan);
+        return plan;
+    }
+    if (search::has_own_settings(plan)) {
+        const Plan drawn = swarm_plan(seed, {.real_time = true, .newest = newest});
+        plan.workload = drawn.workload;
+        plan.operations_per_key = drawn.operations_per_key;
+        plan.operation_timeout = drawn.operation_timeout;
+        plan.limits = drawn.limits;
+    }
+    const search::Scope scope{
+        .newest = newest, .real_time = true, .classes = allowed, .fix = [this](Plan& drawn) {
+            keep_given(request_, common_, drawn);
+        }};
+    scope.fix(plan);
+    plan.fault_classes.clear();
+    draw_faults(plan);  // Without classes, this sets only the fields that all new plans have.
+    plan = search::short_plan(std::move(plan), scope, required);
+
+    if (!request_.has("heal") || request_.text("heal") == "drawn") {
+        // The minority that never heals is killed or cut off.
+        plan.heal_quorum_only = draws.percent(20) && scope.allows("kill") &&
+                                scope.allows("partition") && owes_service_with_quorum(plan);
+    }
+    if (!request_.has("write-once-rate")) {
+        // Without traces, only the audit detects a lost write or a diverged replica.
+        plan.audit = draws.percent(abilities_.has(Ability::traces) ? 10 : 30);
+        plan.write_once_rate = plan.audit ? usual_write_once_rate(plan) : 0;
+    }
+    if (plan.audit && plan.limits) {
+        // A node rightly refuses the audit's own clients once these small limits are reached.
+        plan.limits->max_sessions = NodeLimits().max_sessions;
+        plan.limits->max_clients = NodeLimits().max_clients;
+    }
+    return plan;
+}
+
+}  // namespace squall::harness::request

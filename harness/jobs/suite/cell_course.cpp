@@ -1,0 +1,135 @@
+#include "harness/jobs/suite/cell_course.hpp"
+
+#include <algorithm>
+#include <array>
+#include <cstddef>
+#include <set>
+#include <sstream>
+
+#include <fmt/format.h>
+
+#include "harness/verdict/judge/judge.hpp"
+#include "harness/verdict/judge/sweep_coverage.hpp"
+#include "history/random.hpp"
+
+namespace squall::harness::suite {
+namespace {
+
+/// A simulated attempt of less is not worth its start.
+constexpr double worth_s = 0.5;
+
+std::size_t rank(const std::string& verdict) {
+    constexpr std::array<const char*, 5> order = {"", "valid", "unknown", "void", "invalid"};
+    const auto* found = std::ranges::find(order, verdict);
+    return static_cast<std::size_t>(found - order.begin());
+}
+
+std::set<std::string> parts_of(const std::string& joined) {
+    std::set<std::string> parts;
+    std::istringstream in(joined);
+    for (std::string part; std::getline(in, part, '+');) {
+        parts.insert(part);
+    }
+    return parts;
+}
+
+/// Whether the attempts lack only coverage, and supply it together.
+bool covered_together(const Cell& cell, const std::vector<store::AttemptRow>& attempts) {
+    const bool real_search = cell.search && cell.tier == Tier::processes;
+    SweepCoverage total;
+    std::uint64_t valid_runs = 0;
+    for (const store::AttemptRow& attempt : attempts) {
+        const store::Measured& measured = attempt.measured;
+        if (attempt.verdict == "unknown" && measured.undecided == 0 && !real_search) {
+            return false;  // An older store does not say why.
+        }
+        total.runs += attempt.seeds;
+        valid_runs += attempt.verdict == "valid" ? attempt.seeds : 0;
+        total.unknown += measured.undecided;
+        total.uncovered += measured.hollow;
+        total.ok_operations += attempt.ok_operations;
+        total.effective.merge(parts_of(measured.effective));
+    }
+    if (real_search) {
+        // The store lacks the figures by which a search judges its coverage.
+        return total.unknown == total.uncovered && 2 * valid_runs > total.runs;
+    }
+    // A cell on real processes has few runs, so they may share the operations that one needs.
+    const std::uint64_t runs = cell.tier == Tier::simulation ? total.runs : 1;
+    return total.gap(cell.like, runs * answers_wanted(cell.like)).empty();
+}
+
+}  // namespace
+
+std::string worse_verdict(const std::string& a, const std::string& b) {
+    return rank(a) < rank(b) ? b : a;
+}
+
+NextStep next_step(const Cell& cell,
+                   const std::vector<store::AttemptRow>& attempts,
+                   TimeLeft left,
+                   std::uint64_t first_seed,
+                   const CourseLimits& limits) {
+    const double left_s = left.share_s;
+    std::uint64_t seeds = 0;
+    std::uint32_t completed = 0;
+    bool only_coverage = true;
+    std::uint64_t next_seed = first_seed;
+    std::uint32_t failures = 0;
+    std::uint32_t voids = 0;  // In a row.
+    double longest_s = cell.run_s;
+    std::string verdict;
+    std::string reason;
+    for (const store::AttemptRow& attempt : attempts) {
+        const bool is_void = attempt.verdict == "void";
+        voids = is_void ? voids + 1 : 0;
+        if (is_void && voids <= limits.void_retries) {
+            continue;  // It is run again, with the same seed.
+        }
+        ++completed;
+        only_coverage = only_coverage && attempt.measured.undecided == attempt.measured.hollow;
+        seeds += attempt.seeds;
+        next_seed = attempt.first_seed + std::max<std::uint64_t>(attempt.seeds, 1);
+        failures += attempt.verdict == "invalid" ? 1U : 0U;
+        if (!cell.sweeps()) {
+            longest_s = std::max(longest_s, static_cast<double>(attempt.duration_ms) / 1000);
+        }
+        if (worse_verdict(verdict, attempt.verdict) != verdict) {
+            verdict = attempt.verdict;
+            reason = attempt.reason;
+        }
+    }
+    if (voids > 0 && voids <= limits.void_retries) {
+        return Again{next_seed,
+                     std::max(left_s, cell.sweeps() ? 1.0 : 0.0),
+                     cell.seeds_max == 0 ? 0 : cell.seeds_max - seeds};
+    }
+    const bool first = verdict.empty();
+    const bool enough = (cell.seeds_max != 0 && seeds >= cell.seeds_max) || voids > 0 ||
+                        failures >= limits.failures_max;
+    const bool fits = cell.tier == Tier::processes ? left_s >= longest_s : left_s >= worth_s;
+    if (first || (!enough && fits)) {
+        return Again{next_seed, left_s, cell.seeds_max == 0 ? 0 : cell.seeds_max - seeds};
+    }
+    if (verdict == "unknown" && covered_together(cell, attempts)) {
+        return store::CellEnd{store::CellState::done, "valid", ""};
+    }
+    // A share may hold only one run, in which a fault can miss by chance. Further seeds can supply
+    // coverage, but cannot decide a seed that is unknown for another reason.
+    const double retry_s = std::max(longest_s, 1.0);
+    if (verdict == "unknown" && only_coverage && !enough && completed <= limits.coverage_retries &&
+        left.budget_s >= retry_s) {
+        return Again{next_seed, retry_s, cell.seeds_max == 0 ? 0 : cell.seeds_max - seeds};
+    }
+    if (failures > 1) {
+        reason += fmt::format(" (and {} more)", failures - 1);
+    }
+    return store::CellEnd{store::CellState::done, verdict, reason};
+}
+
+std::uint64_t first_seed_of(std::uint64_t suite_seed, const std::string& cell) {
+    constexpr std::uint64_t below = std::uint64_t{1} << 31U;
+    return history::Stream(suite_seed, "cell").below(below, history::stream_hash(cell), 0);
+}
+
+}  // namespace squall::harness::suite

@@ -1,0 +1,14 @@
+// Between which versions of the program a failure came in, in words. Pure.
+#pragma once
+
+#include <string>
+
+#include "harness/jobs/suite/summary.hpp"
+
+namespace squall::harness::suite {
+
+/// "first seen at a1b2c3, last good 9f8e7d, 4 commits between"; of one that is gone also where it
+/// was seen last. Empty: no version is known.
+[[nodiscard]] std::string origin_words(const SuiteGroup& group);
+
+}  // namespace squall::harness::suite

@@ -1,0 +1,278 @@
+#include "harness/jobs/suite/summary.hpp"
+
+#include <algorithm>
+#include <set>
+#include <utility>
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+#include <nlohmann/json.hpp>
+
+#include "harness/jobs/suite/cell_course.hpp"
+#include "harness/support/exit_code.hpp"
+#include "harness/verdict/triage/group_names.hpp"
+#include "harness/verdict/triage/symptom.hpp"
+
+namespace squall::harness::suite {
+namespace {
+
+using store::AttemptRow;
+using store::AttemptState;
+using store::CellRow;
+using store::CellState;
+using store::FailureRow;
+using triage::harms_consistency;
+
+std::vector<CellLine> cell_lines(const SuitePast& past) {
+    std::vector<CellLine> lines;
+    std::map<store::RowId, std::size_t> position;
+    for (const CellRow& cell : past.cells) {
+        position[cell.id] = lines.size();
+        lines.push_back({.name = cell.name,
+                         .state = cell.state,
+                         .verdict = cell.verdict,
+                         .reason = cell.reason,
+                         .kept = {}});
+    }
+    for (const AttemptRow& attempt : past.attempts) {
+        if (attempt.state != AttemptState::ended) {
+            continue;
+        }
+        CellLine& line = lines.at(position.at(attempt.cell));
+        ++line.attempts;
+        line.seeds += attempt.seeds;
+        line.ok_operations += attempt.ok_operations;
+        line.duration_s += static_cast<double>(attempt.duration_ms) / 1000;
+        line.failures += attempt.verdict == "invalid" ? 1U : 0U;
+        if (attempt.bytes > 0 && attempt.verdict != "valid") {
+            const bool worst = worse_verdict(attempt.verdict, line.verdict) == attempt.verdict;
+            line.kept.insert(worst ? line.kept.begin() : line.kept.end(), attempt.directory);
+        }
+    }
+    return lines;
+}
+
+Night night_of(const SuitePast& past, const std::vector<FailureRow>& failures) {
+    Night night;
+    night.suite = past.suite.id;
+    night.started = past.suite.started;
+    night.version = past.suite.version;
+    night.verdict =
+        past.suite.verdict.empty() ? store::to_string(past.suite.state) : past.suite.verdict;
+    night.elapsed_s = static_cast<double>(past.suite.elapsed_ms) / 1000;
+    for (const CellRow& cell : past.cells) {
+        ++night.cells[cell.state == CellState::done ? cell.verdict : store::to_string(cell.state)];
+    }
+    for (const AttemptRow& attempt : past.attempts) {
+        night.seeds += attempt.seeds;
+    }
+    std::set<std::string> signatures;
+    for (const FailureRow& failure : failures) {
+        if (failure.suite == past.suite.id) {
+            signatures.insert(triage::names_of(failure.failure).today);
+        }
+    }
+    night.groups = signatures.size();
+    return night;
+}
+
+triage::NightSeeds seeds_of(const SuitePast& past) {
+    triage::NightSeeds night{past.suite.id, {}, {}};
+    std::map<store::RowId, std::string> names;
+    for (const CellRow& cell : past.cells) {
+        names[cell.id] = cell.name;
+    }
+    for (const AttemptRow& attempt : past.attempts) {
+        night.seeds[names.at(attempt.cell)] += attempt.seeds;
+        if (!attempt.program.identity.empty()) {  // One that was lost does not know it.
+            night.programs[names.at(attempt.cell)] = attempt.program.identity;
+        }
+    }
+    return night;
+}
+
+/// The worst cell's; a cell that was not run leaves something unknown.
+std::string verdict_of(const std::vector<CellLine>& cells) {
+    std::string verdict = "valid";
+    for (const CellLine& cell : cells) {
+        if (cell.state != CellState::done) {
+            verdict = worse_verdict(verdict, "unknown");
+        } else if (cell.verdict != "quarantined") {
+            verdict = worse_verdict(verdict, cell.verdict);
+        }
+    }
+    return verdict;
+}
+
+bool applies_to(const Quarantine& entry, const std::string& cell, const std::string& today) {
+    // Days in this form compare like their texts.
+    return (entry.until.empty() || entry.until >= today) && matches(entry.cell, cell);
+}
+
+/// Returns the other checks that the failure's run violated, unless an entry names them.
+std::set<std::string> other_violations(const std::vector<Quarantine>& quarantine,
+                                       const FailureRow& row,
+                                       const std::string& today) {
+    const auto evidence = nlohmann::json::parse(row.failure.evidence, nullptr, false);
+    if (!evidence.contains("also")) {
+        return {};
+    }
+    std::set<std::string> checks;
+    for (const auto& name : evidence.at("also")) {
+        const std::string check = name.is_string() ? name.get<std::string>() : name.dump();
+        if (std::ranges::none_of(quarantine, [&](const Quarantine& entry) {
+                return applies_to(entry, row.cell, today) && matches(entry.check, check) &&
+                       (entry.check == check ||
+                        matches(entry.signature.substr(0, entry.signature.find(':')), check));
+            })) {
+            checks.insert(check);
+        }
+    }
+    return checks;
+}
+
+/// Quarantine excuses a cell's failures, but not its undecided seeds or a void last attempt.
+/// Coverage is not required, because failures end a cell early.
+void excuse_failures(const SuitePast& past, const std::string& why, CellLine& cell) {
+    const store::RowId id = std::ranges::find(past.cells, cell.name, &CellRow::name)->id;
+    bool undecided = false;
+    bool ends_void = false;
+    for (const AttemptRow& attempt : past.attempts) {
+        if (attempt.cell == id && attempt.state == AttemptState::ended) {
+            undecided = undecided || attempt.measured.undecided > attempt.measured.hollow;
+            ends_void = attempt.verdict == "void";
+        }
+    }
+    cell.verdict = ends_void ? "void" : undecided ? "unknown" : "quarantined";
+    cell.reason = fmt::format("quarantined: {}; {}", why, cell.reason);
+    if (ends_void || undecided) {
+        cell.reason = fmt::format("another seed is {}; {}", cell.verdict, cell.reason);
+    }
+}
+
+}  // namespace
+
+std::size_t SuiteSummary::count(const std::string& wanted) const {
+    return static_cast<std::size_t>(std::ranges::count_if(cells, [&](const CellLine& cell) {
+        return cell.state == CellState::done ? cell.verdict == wanted : wanted == "not_run";
+    }));
+}
+
+std::uint64_t SuiteSummary::seeds() const {
+    std::uint64_t total = 0;
+    for (const CellLine& cell : cells) {
+        total += cell.seeds;
+    }
+    return total;
+}
+
+std::size_t SuiteSummary::cells_run() const {
+    return static_cast<std::size_t>(std::ranges::count_if(cells, [](const CellLine& cell) {
+        return cell.state == CellState::done || cell.attempts > 0;
+    }));
+}
+
+std::string quarantine_of(const std::vector<Quarantine>& quarantine,
+                          const std::string& cell,
+                          const store::NewFailure& failure,
+                          const std::string& today) {
+    const triage::GroupNames names = triage::names_of(failure);
+    const auto evidence = nlohmann::json::parse(failure.evidence, nullptr, false);
+    const bool grouped = evidence.contains("group") && evidence.at("group").is_string();
+    const std::string group = grouped ? evidence.at("group").get<std::string>() : names.today;
+    for (const Quarantine& entry : quarantine) {
+        if (applies_to(entry, cell, today) && matches(entry.check, failure.check) &&
+            (matches(entry.signature, names.today) || matches(entry.signature, names.former) ||
+             matches(entry.signature, group) || matches(entry.signature, failure.signature) ||
+             triage::tells_of(entry.signature, failure.check, names.today))) {
+            return entry.reason;
+        }
+    }
+    return "";
+}
+
+SuiteSummary summarise(const std::vector<SuitePast>& nights,
+                       const std::vector<FailureRow>& failures,
+                       const SuiteFile& file,
+                       const std::vector<LeftOut>& left_out,
+                       const std::string& today,
+                       const std::vector<store::TestedSeeds>& tested) {
+    const SuitePast& past = nights.back();
+    SuiteSummary summary;
+    summary.suite = past.suite;
+    summary.left_out = left_out;
+    summary.loopback =
+        std::ranges::any_of(file.programs, [](const Program& each) { return each.plan.loopback; });
+    summary.cells = cell_lines(past);
+    std::map<std::string, std::string> quarantined;  // By signature, when all of it is.
+    std::map<std::string, std::pair<std::size_t, std::string>> by_cell;
+    std::set<std::string> counted;
+    std::map<std::string, std::set<std::string>> also;  // By cell.
+    for (const FailureRow& row : failures) {
+        if (row.suite != past.suite.id) {
+            continue;
+        }
+        const store::NewFailure& failure = row.failure;
+        const std::string signature = triage::names_of(failure).today;
+        std::string why = quarantine_of(file.quarantine, row.cell, failure, today);
+        const auto others =
+            why.empty() ? std::set<std::string>() : other_violations(file.quarantine, row, today);
+        also[row.cell].insert(others.begin(), others.end());
+        // One inconsistency usually causes others, but a crash or an outage explains none.
+        if (why.empty() ||
+            (!harms_consistency(failure.check) && std::ranges::any_of(others, harms_consistency))) {
+            counted.insert(signature);
+            continue;
+        }
+        auto& [number, reason] = by_cell[row.cell];
+        ++number;
+        reason = why;
+        quarantined[signature] = std::move(why);
+    }
+    for (CellLine& cell : summary.cells) {
+        const auto found = by_cell.find(cell.name);
+        if (found != by_cell.end() && found->second.first == cell.failures &&
+            cell.verdict == "invalid") {
+            excuse_failures(past, found->second.second, cell);
+        }
+        if (const auto& checks = also[cell.name]; !checks.empty()) {
+            cell.reason = fmt::format("{} also failed, without a quarantine entry; {}",
+                                      fmt::join(checks, ", "),
+                                      cell.reason);
+        }
+    }
+    std::vector<triage::NightSeeds> seeds;
+    for (const SuitePast& night : nights) {
+        seeds.push_back(seeds_of(night));
+        summary.nights.push_back(night_of(night, failures));
+    }
+    for (triage::Group& group :
+         triage::group_failures(failures, seeds, {past.suite.name, tested})) {
+        std::string why = counted.contains(group.signature) ? "" : quarantined[group.signature];
+        summary.groups.push_back({std::move(group), std::move(why)});
+    }
+    // A cell that was interrupted has no verdict yet, but its failures count.
+    const bool failed = std::ranges::any_of(summary.cells, [&by_cell](const CellLine& cell) {
+        return cell.failures > by_cell[cell.name].first;
+    });
+    summary.verdict = failed ? "invalid" : verdict_of(summary.cells);
+    summary.nights.back().verdict = summary.verdict;
+    return summary;
+}
+
+void judged_several(SuiteSummary& summary, const std::string& changed) {
+    if (!changed.empty()) {
+        summary.changed = changed;
+        summary.verdict = worse_verdict(summary.verdict, "void");
+        summary.nights.back().verdict = summary.verdict;
+    }
+}
+
+int exit_code(const SuiteSummary& summary) {
+    return summary.verdict == "valid"     ? exit_valid
+           : summary.verdict == "invalid" ? exit_invalid
+           : summary.verdict == "unknown" ? exit_unknown
+                                          : exit_void;
+}
+
+}  // namespace squall::harness::suite

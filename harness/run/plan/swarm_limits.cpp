@@ -1,0 +1,91 @@
+#include "harness/run/plan/swarm_limits.hpp"
+
+#include <algorithm>
+#include <array>
+#include <cmath>
+
+#include "history/random.hpp"
+#include "workloads/workload.hpp"
+
+namespace squall::harness {
+
+namespace {
+
+// What a random number is for. Fixed, since plans are made from them.
+enum Purpose : std::uint64_t {
+    few_sessions,
+    sessions,
+    short_guard,
+    few_waiting,
+    waiting,
+    few_uncommitted,
+    uncommitted,
+    few_clients,
+    clients,
+    little_margin,
+    margin,
+    old_level
+};
+
+constexpr std::array<std::uint32_t, 4> waiting_counts{1, 2, 4, 8};
+constexpr std::array<std::uint64_t, 3> uncommitted_sizes{1, 200, 1000};
+constexpr std::array<std::uint64_t, 3> margins{0, 1, 3};
+
+/// A copy of a request that comes after its session was forgotten takes effect again. Clients send
+/// copies until they give up, so no session may be forgotten within the entries of that time.
+std::uint32_t safe_guard(const Plan& plan) {
+    constexpr double headroom = 3;
+    constexpr double least = 50;
+    return static_cast<std::uint32_t>(
+        std::ceil(least + headroom * plan.rate * history::to_seconds(plan.operation_timeout)));
+}
+
+/// Some ask for nothing that needs no session, not even in the end: without one, no key could be
+/// read.
+bool reads_need_sessions(const Plan& plan) {
+    const workloads::Workload* workload = workloads::find_workload(plan.workload);
+    return workload != nullptr && workload->needs_newest_level();
+}
+
+}  // namespace
+
+void draw_small_limits(Plan& plan, bool real_time, std::uint64_t factor) {
+    const history::Stream draws(plan.seed, "swarm/limits");
+    const auto percent = [&](Purpose purpose, std::uint64_t chance) {
+        return draws.below(100, purpose, 0) < chance * factor;
+    };
+    const auto one_of = [&](Purpose purpose, const auto& values) {
+        return values[draws.below(values.size(), purpose, 0)];
+    };
+    NodeLimits limits = plan.limits.value_or(NodeLimits{});
+    if (percent(few_sessions, 20) && !reads_need_sessions(plan)) {
+        // Enough for the first clients, but not for all that come after those whose operations
+        // ended in doubt.
+        limits.max_sessions = plan.concurrency + static_cast<std::uint32_t>(
+                                                     draws.below(plan.concurrency, sessions, 0));
+        // What a follower hands on may wait at a link for longer than its client does.
+        if (!real_time && !plan.followers_serve && percent(short_guard, 60)) {
+            limits.session_guard = safe_guard(plan);
+        }
+    }
+    if (percent(few_waiting, 10)) {
+        limits.max_waiting = one_of(waiting, waiting_counts);
+    }
+    if (percent(few_uncommitted, 10)) {
+        limits.max_uncommitted_bytes = one_of(uncommitted, uncommitted_sizes);
+    }
+    if (real_time && percent(few_clients, 30)) {
+        // Enough for the clients of the main phase, and for whoever asks for the status. Those of
+        // the final reads come on top.
+        constexpr std::uint32_t others = 3;
+        limits.max_clients = std::max(plan.concurrency, 2 * plan.nodes) + others +
+                             static_cast<std::uint32_t>(draws.below(others, clients, 0));
+    }
+    if (percent(little_margin, 20)) {
+        limits.compaction_margin = one_of(margin, margins);
+    }
+    plan.limits = limits;
+    plan.keep_level_1 = real_time && !needs_newest_level(plan) && percent(old_level, 20);
+}
+
+}  // namespace squall::harness

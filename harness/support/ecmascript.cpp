@@ -1,0 +1,202 @@
+#include "harness/support/ecmascript.hpp"
+
+#include <algorithm>
+#include <iterator>
+
+#include <fmt/format.h>
+
+namespace squall::harness::ecmascript {
+
+namespace {
+
+bool is_backreference(std::string_view text) {
+    return text.size() > 1 && text[0] == '\\' && text[1] >= '1' && text[1] <= '9';
+}
+
+std::size_t escape_size(std::string_view text) {
+    if (is_backreference(text)) {
+        return std::min(text.find_first_not_of("0123456789", 1), text.size());
+    }
+    return text.starts_with("\\u")   ? 6
+           : text.starts_with("\\x") ? 4
+           : text.starts_with("\\c") ? 3
+                                     : 2;
+}
+
+std::size_t class_size(std::string_view text) {
+    std::size_t at = 1;
+    while (at < text.size() && text[at] != ']') {
+        const std::string_view rest = text.substr(at);
+        if (rest.starts_with("[:") || rest.starts_with("[.") || rest.starts_with("[=")) {
+            at += std::min(rest.find(rest[1], 2), rest.size()) + 2;
+        } else {
+            at += rest.starts_with('\\') ? escape_size(rest) : 1;
+        }
+    }
+    return at + 1;
+}
+
+/// Removes the first token from `text`, which is not empty, and returns it.
+std::string_view take_token(std::string_view& text) {
+    std::size_t size = 1;
+    if (text.starts_with('\\')) {
+        size = escape_size(text);
+    } else if (text.starts_with('[')) {
+        size = class_size(text);
+    } else if (text.starts_with("(?")) {
+        size = 3;
+    }
+    const std::string_view token = text.substr(0, size);
+    text.remove_prefix(token.size());
+    return token;
+}
+
+/// std::regex recurses over the length and the nesting of a pattern without a limit.
+void require_small(std::string_view pattern) {
+    constexpr std::size_t pattern_bytes_max = 4096;
+    constexpr int group_depth_max = 8;
+    int depth = 0;
+    for (std::string_view rest = pattern; !rest.empty();) {
+        const char first = take_token(rest).front();
+        depth += first == '(' ? 1 : first == ')' && depth > 0 ? -1 : 0;
+        if (pattern.size() > pattern_bytes_max || depth > group_depth_max) {
+            throw BadPattern("it exceeds 4096 bytes or 8 levels of groups; simplify it");
+        }
+    }
+}
+
+/// Lists the bytes that a dot, a class or an escape matches. The dialects differ in many of these,
+/// so std::regex is asked about each byte.
+std::string byte_class(std::string_view token) {
+    const std::regex atom{std::string(token)};
+    std::string listed;
+    for (int byte = 0; byte < 256; ++byte) {
+        if (backtrack(atom, std::string(1, static_cast<char>(byte)), INT64_MAX).match) {
+            listed += fmt::format("\\x{:02x}", byte);
+        }
+    }
+    return listed.empty() ? R"([^\x00-\xff])" : "[" + listed + "]";
+}
+
+void add_token(std::string_view token, Translation& result) {
+    // The empty lookahead spends a step, which a reference to an unset group does not.
+    result.metered += is_backreference(token) ? fmt::format("(?:(?=){})", token) : token;
+    std::string written(token);
+    if (is_backreference(token)) {
+        written = "(?s:.*)";
+        result.exact = false;
+    } else if (token == "(?=" || token == "(?!") {
+        written = "(?:|";
+        result.exact = false;
+        result.excludes = result.excludes || token == "(?!";
+    } else if (token == "|") {
+        // Older versions of RE2 lose the Latin-1 mode when they merge a prefix of alternatives.
+        written = "|(?:)";
+    } else if (token != "\\b" && token != "\\B" && token.find_first_of(".[\\\r\x1b") == 0) {
+        written = byte_class(token);
+        result.names_codes = result.names_codes || written == "[\\x1b]" || written == "[\\x0d]";
+    }
+    result.re2 += written;
+}
+
+}  // namespace
+
+// These types have external linkage. Otherwise g++ merges the recursive matcher's functions into
+// one, which needs several times the stack.
+struct OutOfSteps : std::exception {};
+
+struct Meter {
+    std::int64_t steps = 0;
+    std::uintptr_t stack_end = 0;
+
+    /// Inlining would enlarge every frame of the recursive matcher.
+    [[gnu::noinline]] void spend() {
+        if (--steps < 0 ||
+            reinterpret_cast<std::uintptr_t>(__builtin_frame_address(0)) < stack_end) {
+            throw OutOfSteps();
+        }
+    }
+};
+
+/// std::regex has no limits, but it compares iterators at every step, so the iterator counts.
+class MeteredIterator {
+  public:
+    using value_type = char;
+    using difference_type = std::ptrdiff_t;
+    using pointer = const char*;
+    using reference = const char&;
+    using iterator_category = std::bidirectional_iterator_tag;
+
+    MeteredIterator() = default;
+
+    MeteredIterator(const char* at, Meter* meter) : at_(at), meter_(meter) {}
+
+    reference operator*() const { return *at_; }
+
+    MeteredIterator& operator++() {
+        ++at_;
+        return *this;
+    }
+
+    MeteredIterator& operator--() {
+        --at_;
+        return *this;
+    }
+
+    MeteredIterator operator++(int) { return {at_++, meter_}; }
+
+    MeteredIterator operator--(int) { return {at_--, meter_}; }
+
+    bool operator==(MeteredIterator other) const {
+        if (meter_ != nullptr) {
+            meter_->spend();
+        }
+        return at_ == other.at_;
+    }
+
+  private:
+    const char* at_ = nullptr;
+    Meter* meter_ = nullptr;
+};
+
+std::optional<Translation> translate(const std::string& pattern) {
+    require_small(pattern);
+    try {
+        static_cast<void>(std::regex(pattern));
+    } catch (const std::regex_error&) {
+        return std::nullopt;
+    }
+    Translation result;
+    bool in_count = false;
+    for (std::string_view rest = pattern; !rest.empty();) {
+        const std::string_view token = take_token(rest);
+        add_token(token, result);
+        in_count = token == "{" || (in_count && token != "}");
+        // RE2 reads a count with a leading zero as literal text.
+        while (in_count && (token == "{" || token == ",") && rest.starts_with('0') &&
+               rest.find_first_of(",}") > 1) {
+            rest.remove_prefix(1);
+        }
+    }
+    return result;
+}
+
+Backtracked backtrack(const std::regex& metered, std::string_view text, std::int64_t steps) {
+    // A thread usually has 8 MiB.
+    constexpr std::uintptr_t stack_bytes_max = std::uintptr_t{6} << 20U;
+    Meter meter{steps,
+                reinterpret_cast<std::uintptr_t>(__builtin_frame_address(0)) - stack_bytes_max};
+    const MeteredIterator begin(text.data(), &meter);
+    const MeteredIterator end(text.data() + text.size(), &meter);
+    try {
+        std::match_results<MeteredIterator> found;
+        if (!std::regex_search(begin, end, found, metered)) {
+            return {};
+        }
+        return {.match = Pattern::Match{static_cast<std::size_t>(found.position()), found.str(1)}};
+    } catch (const OutOfSteps&) {
+        return {.exhausted = true};
+    }
+}
+
+}  // namespace squall::harness::ecmascript

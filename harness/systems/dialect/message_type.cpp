@@ -1,0 +1,381 @@
+#include "harness/systems/dialect/message_type.hpp"
+
+#include <algorithm>
+#include <cctype>
+#include <utility>
+
+#include "harness/systems/dialect/decode.hpp"
+
+namespace squall::harness::dialect {
+namespace {
+
+using Form = MessageType::Form;
+
+constexpr std::string_view term_words =
+    "term currentterm curterm currterm leaderterm candidateterm cterm senderterm voterterm "
+    "followerterm myterm termid termnumber epoch";
+constexpr std::string_view last_index_words =
+    "lastindex loglen cloglen lastlen candidateloglen candidatelastindex logindex lli";
+constexpr std::string_view last_term_words =
+    "lastterm logterm clogterm candidatelogterm candidatelastterm llt";
+constexpr std::string_view previous_index_words = "previndex prefixlen prevlen prev pli";
+constexpr std::string_view previous_term_words = "prevterm prefixterm plt";
+constexpr std::string_view entries_words = "entries logentries newentries suffix ents logs log";
+constexpr std::string_view commit_words =
+    "leadercommit leadercommitindex commitindex commit commitlen leadercommitlen committed "
+    "committedindex committedlogs committedlen lastcommitted lc";
+constexpr std::string_view vote_flag_words = "votegranted granted grant isgranted vote voted";
+constexpr std::string_view tag_words =
+    "type kind rpc method action msgtype messagetype rpctype subtype rafttype tag t op";
+constexpr std::string_view client_types =
+    "read write cas txn add generate echo error readok writeok casok txnok addok appendok "
+    "generateok echook";
+constexpr std::string_view pre_vote_parts = "prevot precandida prerequest preelect";
+constexpr std::string_view family_parts = "vote append heartbeat snapshot";
+
+template <typename Test>
+bool any_word(std::string_view list, const Test& test) {
+    while (!list.empty()) {
+        const std::string_view word = list.substr(0, list.find(' '));
+        if (test(word)) {
+            return true;
+        }
+        list.remove_prefix(std::min(list.size(), word.size() + 1));
+    }
+    return false;
+}
+
+std::string letters_of(std::string_view text) {
+    std::string letters;
+    for (const char letter : text) {
+        if (const auto byte = static_cast<unsigned char>(letter); std::isalnum(byte) != 0) {
+            letters += static_cast<char>(std::tolower(byte));
+        }
+    }
+    return letters;
+}
+
+std::string_view parent_of(std::string_view path) {
+    const std::size_t dot = path.rfind('.');
+    return path.substr(0, dot == std::string_view::npos ? 0 : dot);
+}
+
+std::string leaf_of(std::string_view path) {
+    return letters_of(path.substr(path.rfind('.') + 1));
+}
+
+/// A client's request or a state machine may have fields of any name.
+bool is_in_content(std::string_view path) {
+    for (path = parent_of(path); !path.empty(); path = parent_of(path)) {
+        const std::string name = leaf_of(path);
+        if (is_among(name, "op command cmd entry entries state store kv sessions value") ||
+            contains_any(name, "client original")) {
+            return true;
+        }
+    }
+    return false;
+}
+
+Form form_of(std::string_view json) {
+    if (is_nothing(json)) {
+        return Form::null;
+    }
+    if (json == "true" || json == "false") {
+        return Form::flag;
+    }
+    if (json.starts_with('[')) {
+        return Form::list;
+    }
+    return integer_of(json) ? Form::number : Form::other;
+}
+
+/// Tolerates the usual misspellings, such as "sucess" and "commited".
+bool equal_but_for_doubles(std::string_view a, std::string_view b) {
+    while (!a.empty() && !b.empty() && a.front() == b.front()) {
+        a.remove_prefix(std::min(a.size(), a.find_first_not_of(a.front())));
+        b.remove_prefix(std::min(b.size(), b.find_first_not_of(b.front())));
+    }
+    return a.empty() && b.empty();
+}
+
+/// Some languages need distinct names in each record, which gives lTerm, lSuffix and fTerm.
+std::string shared_prefix(const Body& body) {
+    constexpr std::string_view term = "term";
+    constexpr std::size_t letters_max = 4;
+    std::optional<std::string> shortest;
+    for (const Body::Field& field : body.fields()) {
+        const std::string name = leaf_of(field.path);
+        if (name.ends_with(term) && (!shortest || name.size() < shortest->size() + term.size())) {
+            shortest = name.substr(0, name.size() - term.size());
+        }
+    }
+    const std::string prefix = shortest.value_or("");
+    const auto sharing = std::ranges::count_if(body.fields(), [&](const Body::Field& field) {
+        return leaf_of(field.path).starts_with(prefix);
+    });
+    return sharing > 1 && prefix.size() <= letters_max && !is_among(prefix, "log last prev snap")
+               ? prefix
+               : "";
+}
+
+bool means_pre_vote(std::string_view word) {
+    return contains_any(word, pre_vote_parts) || is_among(word, "pre ispre");
+}
+
+}  // namespace
+
+std::string word_of(std::string_view path) {
+    std::string word = leaf_of(path);
+    if (const std::string parent = leaf_of(parent_of(path));
+        parent == "log" || (contains_any(parent, "prev last prefix commit match conflict") &&
+                            !means_pre_vote(parent))) {
+        word.insert(0, parent.substr(0, parent.size() - (parent.ends_with("id") ? 2 : 0)));
+    }
+    using Synonym = std::pair<std::string_view, std::string_view>;
+    for (const auto& [from, to] : {Synonym("previous", "prev"),
+                                   Synonym("idx", "index"),
+                                   Synonym("length", "len"),
+                                   Synonym("size", "len"),
+                                   Synonym("prevlog", "prev"),
+                                   Synonym("lastlog", "last"),
+                                   Synonym("preventry", "prev"),
+                                   Synonym("lastentry", "last")}) {
+        if (const std::size_t at = word.find(from); at != std::string::npos) {
+            word.replace(at, from.size(), to);
+        }
+    }
+    return word;
+}
+
+bool is_among(std::string_view word, std::string_view list) {
+    return any_word(list, [word](std::string_view each) { return each == word; });
+}
+
+bool contains_any(std::string_view word, std::string_view list) {
+    return any_word(
+        list, [word](std::string_view each) { return word.find(each) != std::string_view::npos; });
+}
+
+bool names_token(std::string_view word) {
+    return is_among(word, "id rid req rpc") ||
+           contains_any(word,
+                        "msgid messageid replyto reqid requestid rpcid callid correlation seq "
+                        "nonce token round serial");
+}
+
+std::vector<Condition> selector_of(const Body& body) {
+    constexpr std::size_t tag_bytes_max = 60;
+    std::vector<Condition> selector;
+    for (const auto& [path, json] : body.fields()) {
+        if (is_in_content(path)) {
+            continue;
+        }
+        const std::string name = leaf_of(path);
+        const Form form = form_of(json);
+        const bool text = json.starts_with('"') && is_set(json) && json.size() <= tag_bytes_max;
+        const std::string value = text ? letters_of(json) : "";
+        // The messages of several Raft groups must not pass for those of one.
+        const bool group = is_among(name,
+                                    "group groupid raftgroup shard shardid partition partitionid "
+                                    "raftgroupid gid range rangeid region regionid") &&
+                           (text || form == Form::number);
+        const bool tag =
+            group || (text ? is_among(name, tag_words) : name == "type" && form == Form::number);
+        const bool wrapper = json.starts_with('{') && contains_any(name, family_parts);
+        const bool snapshot = name.starts_with("snap") && form != Form::number;
+        if ((tag && (path == "type" || !is_among(value, client_types))) || means_pre_vote(value)) {
+            selector.push_back({.path = path, .value = std::string(unquoted(json))});
+        } else if (is_set(json) && (wrapper || snapshot || means_pre_vote(name))) {
+            selector.push_back({.path = path});
+        }
+    }
+    std::ranges::sort(selector, {}, &Condition::path);
+    return selector;
+}
+
+MessageType::MessageType(const Body& first)
+    : shape_{.when = selector_of(first)}, prefix_(shared_prefix(first)) {
+    for (const Condition& condition : shape_.when) {
+        name_ +=
+            (condition.value.empty() ? leaf_of(condition.path) : letters_of(condition.value)) + ' ';
+    }
+    carries_request_ = std::ranges::any_of(first.fields(), [](const Body::Field& field) {
+        const std::string name = leaf_of(field.path);
+        return name == "key" || (name == "type" && is_among(letters_of(field.json), client_types));
+    });
+    add(first);
+}
+
+bool MessageType::add(const Body& body) {
+    bool grown = fields_.empty();
+    for (const auto& [path, json] : body.fields()) {
+        const auto known = std::ranges::find(fields_, path, &Field::path);
+        if (known == fields_.end() && fields_.size() < Body::fields_max && !is_in_content(path)) {
+            fields_.push_back({.path = path, .word = word_of(path), .form = form_of(json)});
+            grown = true;
+        } else if (known != fields_.end() && known->form == Form::null && !is_nothing(json)) {
+            known->form = form_of(json);
+            grown = true;
+        }
+    }
+    if (!order_pair(body) && !grown) {
+        return false;
+    }
+    const Shape before = std::exchange(shape_, infer());
+    return before != shape_;
+}
+
+/// No entry has a higher term than its sender, so a higher number is the index.
+bool MessageType::order_pair(const Body& body) {
+    const std::string pair = find("last lastid prev previd", Form::list);
+    if (pair.empty() || !pair_index_.empty() || !body[pair + ".2"].empty()) {
+        return false;
+    }
+    const auto term = value_of(shape_.term, body);
+    const bool first = integer_of(body[pair + ".0"]) > term;
+    if (!term || *term == 0 || first == (integer_of(body[pair + ".1"]) > term)) {
+        return false;
+    }
+    pair_index_ = pair + (first ? ".0" : ".1");
+    pair_term_ = pair + (first ? ".1" : ".0");
+    return true;
+}
+
+std::string MessageType::find(std::string_view words, Form form) const {
+    auto found = fields_.end();
+    any_word(words, [&](std::string_view word) {
+        found = std::ranges::find_if(fields_, [&](const Field& field) {
+            const std::string_view name = field.word;
+            return field.form == form && (equal_but_for_doubles(name, word) ||
+                                          (!prefix_.empty() && name.starts_with(prefix_) &&
+                                           name.substr(prefix_.size()) == word));
+        });
+        return found != fields_.end();
+    });
+    return found == fields_.end() ? "" : found->path;
+}
+
+bool MessageType::concerns_votes() const {
+    if (contains_any(name_, "vote candida")) {
+        return true;
+    }
+    if (contains_any(name_, "append heartbeat snap") || !find(previous_term_words).empty() ||
+        !find(entries_words, Form::list).empty()) {
+        return false;
+    }
+    return name_.starts_with("rv") || !find(vote_flag_words, Form::flag).empty() ||
+           (!find(last_term_words).empty() && !find("candidateid candidate", Form::other).empty());
+}
+
+bool MessageType::is_response() const {
+    const bool named = any_word(name_, [](std::string_view word) {
+        return any_word(
+            "res resp response rsp reply result ok ack answer ret granted accepted "
+            "success denied rejected reject refused fail failed failure installed done complete",
+            [word](std::string_view suffix) { return word.ends_with(suffix); });
+    });
+    // Some programs have one structure with the fields of all types.
+    const bool claims_log = !find(last_term_words).empty() || !find(previous_term_words).empty();
+    return named || (!claims_log && (!find(vote_flag_words, Form::flag).empty() ||
+                                     !find("success ok accepted", Form::flag).empty()));
+}
+
+void MessageType::find_log(std::string_view indices, std::string_view terms, Shape& shape) const {
+    const std::string index = pair_index_.empty() ? find(indices) : pair_index_;
+    const std::string term = pair_term_.empty() ? find(terms) : pair_term_;
+    if (!index.empty() && !term.empty()) {
+        shape.log_index.path = index;
+        shape.log_term.path = term;
+    }
+}
+
+Kind MessageType::infer_response(Kind kind, Shape& shape) const {
+    const std::string words =
+        std::string(kind == Kind::vote_response ? vote_flag_words : "success") +
+        " success succeeded successful issuccess ok accepted accept";
+    for (const Form form : {Form::flag, Form::number}) {
+        // A number under another name may be a node or a count.
+        shape.granted = {.path = find(form == Form::flag ? words : "votegranted success", form)};
+        if (!shape.granted.path.empty()) {
+            return kind;
+        }
+    }
+    shape.granted.path = find("reject rejected denied refused", Form::flag);
+    // The suffix "ok" says nothing, because Maelstrom's programs also use it for refusals.
+    const bool refusal = contains_any(name_, "denied reject refused fail nack not");
+    shape.granted.negated = !shape.granted.path.empty() ||
+                            (!refusal && (kind == Kind::snapshot_response ||
+                                          contains_any(name_, "granted accepted success")));
+    return shape.granted.negated || refusal || kind == Kind::heartbeat_response ? kind
+                                                                                : Kind::unknown;
+}
+
+std::optional<Kind> MessageType::infer_kind(Shape& shape) const {
+    const bool response = is_response();
+    const bool has_term = !shape.term.path.empty();
+    const bool has_entries = !find(entries_words, Form::list).empty();
+    if (contains_any(name_, "forward fwd prox client redirect") && !has_entries) {
+        return std::nullopt;
+    }
+    if (concerns_votes() && response) {
+        return infer_response(Kind::vote_response, shape);
+    }
+    if (concerns_votes()) {
+        find_log(last_index_words, last_term_words, shape);
+        shape.transfer.path = find("transfer leadershiptransfer leadertransfer force", Form::flag);
+        return Kind::vote_request;
+    }
+    if (contains_any(name_, "snap")) {
+        if (response) {
+            return infer_response(Kind::snapshot_response, shape);
+        }
+        find_log("lastincludedindex lastincludedlen snapshotindex lastindex",
+                 "lastincludedterm snapshotterm lastterm",
+                 shape);
+        // Without either sign, it may be a follower's request for a snapshot.
+        const bool from_leader =
+            !find("lastincludedterm").empty() || contains_any(name_, "install");
+        return has_term && !has_entries && from_leader ? Kind::snapshot : Kind::unknown;
+    }
+    const bool heartbeat = contains_any(name_, "heartbeat");
+    if (response && heartbeat) {
+        return infer_response(Kind::heartbeat_response, shape);
+    }
+    const bool replicates = contains_any(name_, "append entries replicat log") ||
+                            name_.starts_with("ae") || name_.starts_with("ack");
+    if (response && replicates && (has_term || !find("success", Form::flag).empty())) {
+        return infer_response(Kind::append_response, shape);
+    }
+    find_log(previous_index_words, previous_term_words, shape);
+    if (has_entries && shape.log_term.path.empty()) {
+        find_log("loglen index", "logterm", shape);
+    }
+    const bool has_log = !shape.log_term.path.empty();
+    if (has_term && !response && (has_log || (heartbeat && !has_entries))) {
+        shape.commit.path = find(commit_words);
+        shape.entries = find(entries_words, has_entries ? Form::list : Form::null);
+        return has_log ? Kind::append_request : Kind::heartbeat;
+    }
+    if (has_term && !response && contains_any(name_, "timeoutnow")) {
+        return Kind::transfer;
+    }
+    // The next append repeats a commit index that is announced separately.
+    const bool announces =
+        name_.starts_with("commit") && !response && !has_entries && !find(commit_words).empty();
+    const bool harmless = announces ||
+                          any_word(name_, [](auto word) { return is_among(word, client_types); }) ||
+                          (carries_request_ && !has_term && !has_entries);
+    return harmless ? std::nullopt : std::optional(Kind::unknown);
+}
+
+Shape MessageType::infer() const {
+    Shape shape{.when = shape_.when, .term = {.path = find(term_words)}};
+    shape.kind = infer_kind(shape);
+    shape.pre_vote.negated = any_word(name_, means_pre_vote);
+    if (shape.kind.value_or(Kind::unknown) == Kind::unknown) {
+        return {.kind = shape.kind, .when = shape.when, .term = shape.term};
+    }
+    return shape;
+}
+
+}  // namespace squall::harness::dialect

@@ -1,0 +1,69 @@
+// Infers what a type of message is from its name and the names of its fields. Names cannot show
+// where a log starts or how responses are paired; conventions.hpp adds that.
+#pragma once
+
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "harness/systems/dialect/body.hpp"
+#include "harness/systems/dialect/mapping.hpp"
+
+namespace squall::harness::dialect {
+
+/// Returns a field's name in a normal form: "args.prevLogIdx" and "prev.index" give "previndex".
+[[nodiscard]] std::string word_of(std::string_view path);
+/// In both, `list` has words that are separated by spaces.
+[[nodiscard]] bool is_among(std::string_view word, std::string_view list);
+[[nodiscard]] bool contains_any(std::string_view word, std::string_view list);
+/// Whether the word names an id or a counter of messages.
+[[nodiscard]] bool names_token(std::string_view word);
+
+/// Returns the conditions that distinguish the body's type from others.
+[[nodiscard]] std::vector<Condition> selector_of(const Body& body);
+
+class MessageType {
+  public:
+    enum class Form : std::uint8_t { null, number, flag, list, other };
+
+    struct Field {
+        std::string path;
+        std::string word;
+        Form form = Form::null;
+    };
+
+    explicit MessageType(const Body& first);
+
+    /// Returns whether the body changes the shape. Any field may be absent from earlier bodies.
+    bool add(const Body& body);
+
+    /// Has no offsets, token, acknowledged index or layout of entries.
+    [[nodiscard]] const Shape& shape() const { return shape_; }
+
+    [[nodiscard]] const std::vector<Field>& fields() const { return fields_; }
+
+    /// Whether it concerns elections, even if its kind is unknown.
+    [[nodiscard]] bool concerns_votes() const;
+
+    /// Returns the path for the first of `words` that a field of this form has, or "".
+    [[nodiscard]] std::string find(std::string_view words, Form form = Form::number) const;
+
+  private:
+    [[nodiscard]] Shape infer() const;
+    [[nodiscard]] std::optional<Kind> infer_kind(Shape& shape) const;
+    [[nodiscard]] Kind infer_response(Kind kind, Shape& shape) const;
+    [[nodiscard]] bool is_response() const;
+    void find_log(std::string_view indices, std::string_view terms, Shape& shape) const;
+    bool order_pair(const Body& body);
+
+    Shape shape_;
+    std::string name_;    ///< The words of the selector, joined.
+    std::string prefix_;  ///< That the names of its fields share.
+    std::vector<Field> fields_;
+    bool carries_request_ = false;
+    /// Within a pair such as [term, index], once a body has shown which is which.
+    std::string pair_index_;
+    std::string pair_term_;
+};
+
+}  // namespace squall::harness::dialect

@@ -1,0 +1,217 @@
+#include "harness/systems/dialect/observer.hpp"
+
+#include <algorithm>
+#include <map>
+#include <utility>
+
+#include "harness/systems/dialect/decode.hpp"
+#include "harness/systems/dialect/recognizer.hpp"
+
+namespace squall::harness::dialect {
+namespace {
+
+using checker::rules::Members;
+using checker::rules::Setup;
+
+constexpr const char* unrecognized = "recognized peer messages (see --message-mapping)";
+
+/// Keeps both ends, because the long part is usually a list of entries in the middle.
+std::shared_ptr<const std::string> abridged(std::string_view json) {
+    constexpr std::size_t end_bytes = 140;
+    std::string text(json.substr(0, json.size() > 2 * end_bytes ? end_bytes : json.size()));
+    if (text.size() < json.size()) {
+        text.append(" ... ").append(json.substr(json.size() - end_bytes));
+    }
+    std::ranges::replace_if(
+        text, [](char letter) { return letter < ' ' || letter > '~'; }, '?');
+    return std::make_shared<const std::string>(std::move(text));
+}
+
+}  // namespace
+
+struct Observer::Parts {
+    Parts(const Plan& plan, const Mapping& mapping, Setup declared)
+        : setup(std::move(declared)),
+          recognizer(mapping),
+          planned_members(setup_for(plan).members),
+          decodes(mapping.decode),
+          guesses(mapping.shapes.empty()) {
+        add_features(mapping.features, setup.features);
+        setup.reads = setup.features.read_index;
+        if (mapping.election_max > 0) {
+            setup.election_min = history::from_seconds(mapping.election_min);
+            setup.election_max = history::from_seconds(mapping.election_max);
+        }
+        if (!decodes) {
+            rules.suspend("decoding, which the mapping turns off");
+        }
+    }
+
+    void settle() {
+        recognizer.settle();
+        if (!standard && !recognizer.doubt().empty()) {
+            rules.suspend(recognizer.too_early() ? "enough peer messages to recognize them"
+                                                 : unrecognized);
+            // Once roles have been reported, the run depends on further reports.
+            decodes = decodes && trusts_roles;
+        }
+        setup.appointed_leader = recognizer.shifts(&Shape::term);
+        // Traces may count entries and terms either way.
+        const bool with_traces = !recognizer.shifts(&Shape::log_index) && !setup.appointed_leader;
+        if (!with_traces) {
+            setup.traces_durable = setup.traces_hard_state = false;
+            setup.members = planned_members;
+        }
+        rules.release(setup, with_traces);
+    }
+
+    /// Returns false if the message is harmless.
+    bool read(std::string_view json, const std::shared_ptr<Message>& message) {
+        const bool open = !rules.checker();
+        standard = standard || (open && guesses && is_standard(Body(value_at(json, "raft"))));
+        if (open && (standard || recognizer.ripe())) {
+            settle();
+        }
+        const bool relevant = standard ? decode_standard(Body(value_at(json, "raft")), *message)
+                                       : recognizer.read(json, message);
+        if (standard || recognizer.doubt().empty()) {
+            trusts_roles = true;
+        } else if (rules.checker()) {
+            rules.suspend(unrecognized);
+        }
+        return relevant;
+    }
+
+    void follow_role(const Message& message) {
+        Standing& standing = standings[message.from];
+        if (message.term < standing.term || message.term == 0) {
+            return;
+        }
+        const bool later = message.term > standing.term;
+        if (message.pre_vote) {
+            standing.role =
+                message.kind == Kind::vote_request && later ? "follower" : standing.role;
+        } else if (is_leader_request(message.kind)) {
+            standing = {.term = message.term, .role = "leader"};
+        } else if (message.kind == Kind::vote_request && later) {
+            standing = {.term = message.term, .role = "candidate"};
+        } else if (is_follower_response(message.kind) ? later || message.granted
+                                                      : later && message.granted) {
+            standing = {.term = message.term, .role = "follower"};
+        }
+    }
+
+    Setup setup;
+    Recognizer recognizer;
+    DeferredRules rules;
+    Members planned_members;
+    std::map<NodeId, Standing> standings;
+    bool decodes;
+    bool guesses;
+    bool standard = false;
+    bool trusts_roles = false;
+};
+
+Setup setup_for(const Plan& plan) {
+    return {.voters = founders_of(plan),
+            .members = changes_members(plan) ? Members::unknown : Members::fixed,
+            .ignored = plan.ignored_checks};
+}
+
+Observer::Observer(const Plan& plan, Setup setup) {
+    const Mapping mapping = read_mapping(plan.message_mapping, "message_mapping");
+    parts_ = std::make_unique<Parts>(plan, mapping, std::move(setup));
+}
+
+Observer::~Observer() = default;
+
+Decoded Observer::sent(NodeId from, NodeId to, std::string_view line, Time now) {
+    if (!parts_->decodes || from == to) {
+        return nullptr;
+    }
+    const std::string_view json = value_at(line, "body");
+    auto message = std::make_shared<Message>(
+        Message{.from = from, .to = to, .sent = now, .text = abridged(json)});
+    if (!parts_->read(json, message)) {
+        parts_->rules.may_have_forwarded(from);
+        return nullptr;
+    }
+    parts_->rules.sent(message);
+    parts_->follow_role(*message);
+    return message;
+}
+
+void Observer::delivered(const Decoded& message) {
+    if (message) {
+        parts_->recognizer.delivered(*message);
+        parts_->rules.delivered(message);
+    }
+}
+
+void Observer::started(NodeId node) {
+    parts_->standings.erase(node);
+    parts_->rules.started(node);
+}
+
+DeferredRules& Observer::rules() {
+    return parts_->rules;
+}
+
+bool Observer::wants_reads() const {
+    return parts_->setup.reads;
+}
+
+Standing Observer::standing(NodeId node) const {
+    const auto found = parts_->standings.find(node);
+    return parts_->trusts_roles && found != parts_->standings.end() ? found->second : Standing{};
+}
+
+bool Observer::holds() const {
+    const auto& rules = parts_->rules.checker();
+    return !rules || rules->holds();
+}
+
+std::vector<checker::Check> Observer::checks() const {
+    const auto& rules = parts_->rules.checker();
+    return rules ? rules->checks() : std::vector<checker::Check>();
+}
+
+void Observer::conclude(RunRecord& record) {
+    const auto& rules = parts_->rules.checker();
+    if (!rules) {
+        parts_->settle();
+    }
+    checker::rules::merge_checks(record.trace_checks, checks());
+    record.rules = rules ? rules->statuses() : record.rules;
+    record.guessed_mapping = parts_->standard ? "" : parts_->recognizer.report();
+}
+
+void annotate(NodeMessage& logged, const Decoded& decoded) {
+    if (!decoded || decoded->kind > Kind::snapshot_response ||
+        (decoded->term == 0 && !decoded->pre_vote)) {
+        return;
+    }
+    static constexpr std::array names{"vote_request",
+                                      "vote_reply",
+                                      "append_request",
+                                      "append_reply",
+                                      "heartbeat",
+                                      "heartbeat_reply",
+                                      "snapshot_chunk",
+                                      "snapshot_reply"};
+    const Message& message = *decoded;
+    logged.name = names.at(static_cast<std::size_t>(message.kind));
+    logged.term = message.term;
+    logged.index =
+        message.log ? message.log->index : message.index.value_or(message.commit.value_or(0));
+    logged.entries = message.entries.size();
+    logged.agreed = message.granted;
+    logged.pre_vote = message.pre_vote;
+    if (!message.index && message.kind == Kind::append_response) {
+        logged.word = message.granted ? "accepted" : "rejected";
+    } else if (!message.index && message.kind == Kind::snapshot_response) {
+        logged.word = "snapshot response";
+    }
+}
+
+}  // namespace squall::harness::dialect

@@ -1,0 +1,57 @@
+// Finds or validates the mapping of one run, and decodes by it. It keeps the first messages as
+// samples, and their decoding is provisional until `settle`. Later it learns only new names.
+#pragma once
+
+#include <memory>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "harness/systems/dialect/conventions.hpp"
+
+namespace squall::harness::dialect {
+
+class Recognizer {
+  public:
+    explicit Recognizer(Mapping mapping);
+
+    /// Decodes the body into the message, whose link is set. Returns false if it is harmless.
+    [[nodiscard]] bool read(std::string_view json, const std::shared_ptr<Message>& message);
+    void delivered(const Message& message);
+
+    /// Whether the samples suffice, or have reached their limit.
+    [[nodiscard]] bool ripe() const;
+    /// Fixes the conventions, and decodes the samples again.
+    void settle();
+
+    /// Returns why the mapping must not be used, or "". After `settle`, a doubt is permanent.
+    [[nodiscard]] const std::string& doubt() const { return validation_.doubt; }
+
+    [[nodiscard]] bool too_early() const { return validation_.too_early; }
+
+    /// Whether this number of an append is decoded with an offset.
+    [[nodiscard]] bool shifts(Number Shape::*number) const;
+    /// Returns commented TOML, or "" if the user has nothing to review.
+    [[nodiscard]] std::string report() const;
+
+  private:
+    /// Returns the body's type, or the limit if there are too many.
+    std::size_t learn(const Body& body);
+    [[nodiscard]] bool is_familiar(const Body& body);
+    void review();
+    [[nodiscard]] std::string notes() const;
+
+    Mapping mapping_;
+    bool given_;                   ///< The user wrote the shapes.
+    std::vector<Shape> unmapped_;  ///< The types that those lack.
+    std::vector<MessageType> types_;
+    std::set<std::uint64_t> layouts_;
+    std::vector<Sample> samples_;
+    std::size_t sample_bytes_ = 0;
+    std::size_t next_review_ = 0;
+    Validation validation_{.doubt = "no messages were sent", .too_early = true};
+    bool changed_ = false;
+    bool settled_ = false;
+};
+
+}  // namespace squall::harness::dialect
