@@ -277,7 +277,7 @@ provide_clang_tidy() {
   export SQUALL_CLANG_TIDY
 }
 
-# provide_go: exports as SQUALL_GO a toolchain that scripts/examples/hosts/go_overlay.py supports. Debian has none.
+# provide_go: exports as SQUALL_GO a toolchain that hosts/sdk/go/go_overlay.py supports. Debian has none.
 provide_go() {
   local version=1.26.3
   local directory=$squall_root/build/peers/go-nocgo-$version
@@ -341,7 +341,7 @@ provide_systems() {
 
 # build_host NAME: installs the packages of a shipped host, and builds it into build/hosts if its sources are newer.
 build_host() (
-  sources=$squall_root/scripts/examples/hosts program=$squall_root/build/hosts/$1-host
+  sources=$squall_root/hosts program=$squall_root/build/hosts/$1-host
   may_build && mkdir -p "$squall_root/build/hosts" || exit 1
   exec 9>"$program.lock"
   flock 9
@@ -357,7 +357,7 @@ build_host() (
 # stays missing, squall prints its build command.
 provide_hosts() {
   local script
-  for script in "$squall_root"/scripts/examples/hosts/*/build; do
+  for script in "$squall_root"/hosts/*/build; do
     script=${script%/build}
     ! names_system "${script##*/}" "$@" || build_host "${script##*/}" || true
   done

@@ -60,7 +60,7 @@ class Library:
 
     def host(self) -> Path:
         program = scratch() / "host"
-        script = ROOT / "scripts/examples/hosts" / self.system / "build"
+        script = ROOT / "hosts" / self.system / "build"
         Run("env", f"SQUALL_LIBRARY={self.root}", script, program).expect(0)
         return program
 

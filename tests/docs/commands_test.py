@@ -110,7 +110,7 @@ class Checkout:
         self.directory, self.bin = directory, directory / "build/release/bin"
         self.log, self.skipped = [], False
         # squall looks for its data next to a CMakeLists.txt above its own directory.
-        for name in ("scripts", "harness/systems"):
+        for name in ("scripts", "hosts", "harness/systems"):
             shutil.copytree(ROOT / name, directory / name)
         shutil.copy(ROOT / "CMakeLists.txt", directory)
         self.bin.mkdir(parents=True)
@@ -215,7 +215,7 @@ def main():
                 shutil.copy(build / "bin/squall-runner", checkout.bin)
             if name in ("README", "nightly"):
                 # The nightly suite would compile its optional hosts for minutes. Other tests cover those.
-                for script in checkout.directory.glob("scripts/examples/hosts/*/build"):
+                for script in checkout.directory.glob("hosts/*/build"):
                     script.write_text("#!/bin/sh\nexit 1\n")
                     script.with_name("packages.txt").write_text("")
             passed = checkout.follow(pages[name])

@@ -249,7 +249,7 @@ class Packaged(Case):
         # Inside the checkout, squall would find files that the package lacks.
         self.outside = Path(self.enterContext(tempfile.TemporaryDirectory(prefix="squall-package-"))).resolve()
         # Without sources, the action cannot compile.
-        for name in ("scripts", "harness/systems"):
+        for name in ("scripts", "hosts", "harness/systems"):
             shutil.copytree(PROJECT / name, self.outside / "action" / name)
         (self.outside / "s.toml").write_text(self.SUITE)
 

@@ -62,7 +62,7 @@ class Ci(unittest.TestCase):
 
     def test_each_row_selects_its_part_and_an_unmapped_path_selects_all(self):
         for name, parts in {"harness/verdict/judge/a.cpp": set(), "harness/verdict/report/web/src/a b.js": {"browser"},
-                            "scripts/examples/hosts/a.go": {"hosts"}, "action.yml": {"package"},
+                            "hosts/a.go": {"hosts"}, "action.yml": {"package"},
                             "raft/api/a.hpp": {"library", "package"}, ".clang-tidy": {"lint-all"},
                             "cmake/A.cmake": OPTIONAL, "new/a.cpp": OPTIONAL}.items():
             file = self.write(name)

@@ -7,7 +7,7 @@
 #include <string>
 #include <vector>
 
-#include "scripts/examples/hosts/squall_host.h"
+#include "hosts/sdk/c/squall_host.h"
 #include "tests/textbook/dialects.hpp"
 
 namespace textbook {

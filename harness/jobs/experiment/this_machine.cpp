@@ -26,7 +26,7 @@ namespace squall::harness::experiment {
 namespace {
 
 std::filesystem::path folder_of_hosts() {
-    return std::filesystem::path(os::shipped_folder("examples", "scripts/examples")) / "hosts";
+    return os::shipped_folder("hosts", "hosts");
 }
 
 std::string find_shipped_host(const std::string& name) {

@@ -9,10 +9,10 @@ import tempfile
 import unittest
 from pathlib import Path
 
-from hosts_test import EXAMPLES, ROOT, Case
+from hosts_test import ROOT, Case
 
 SOURCES = Path(__file__).with_name("goroutines")
-BUILD = EXAMPLES / "hosts/build-go"
+BUILD = ROOT / "hosts/sdk/go/build-go"
 SECOND = 10**9
 
 
@@ -171,7 +171,7 @@ class Build(Case):
         return path
 
     def test_other_toolchains_are_refused_by_an_installed_copy(self):
-        installed = shutil.copytree(BUILD.parent, self.folder / "share/squall/examples/hosts")
+        installed = shutil.copytree(BUILD.parent, self.folder / "share/squall/hosts/sdk/go")
         settings = json.dumps({"GOROOT": str(self.folder), "GOPATH": "", "GOMOD": ""})
         for version, problem in [("1.25.3", r"needs Go 1\.26\.x, but .* is Go 1\.25"), ("1.27rc1", r"is Go 1\.27"),
                                  ("1.26.0", r"runtime2\.go has nothing that matches")]:

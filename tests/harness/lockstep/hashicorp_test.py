@@ -5,7 +5,7 @@ import subprocess
 import sys
 import unittest
 
-from hosts_test import EXAMPLES, ROOT, Case
+from hosts_test import ROOT, Case
 
 SMALL = "sim --system hashicorp-raft --seed 1 --nodes 3 --rate 20 --time-limit 10 --interval 1 --no-shrink --jobs 1"
 
@@ -49,7 +49,7 @@ class HashicorpRaft(Case):
         self.assertEqual(self.checks("invalid"), {"read-rules"})
 
     def test_another_checkout_is_refused(self) -> None:
-        done = subprocess.run([EXAMPLES / "hosts/hashicorp-raft/build", self.folder / "host"], text=True, check=False,
+        done = subprocess.run([ROOT / "hosts/hashicorp-raft/build", self.folder / "host"], text=True, check=False,
                               env={**self.environment, "SQUALL_LIBRARY": str(self.folder)}, capture_output=True)
 
         self.assertEqual(done.returncode, 1)

@@ -123,7 +123,7 @@ class Store(Case):
     def test_the_host_of_the_guide(self):
         source = (ROOT / "docs/guides/simulate.md").read_text().split("```python\n")[1].split("```")[0]
         (self.folder / "host.py").write_text(source)
-        shutil.copy(EXAMPLES / "hosts/squall_host.py", self.folder)
+        shutil.copy(ROOT / "hosts/sdk/python/squall_host.py", self.folder)
         self.squall(0, "sim --seed 1 --nodes 1 --time-limit 10 --bin", sys.executable, "--", "host.py")
         self.squall(1, "sim --seed 1 --nodes 3 --time-limit 3 --no-shrink --bin", sys.executable, "--", "host.py")
 
@@ -293,7 +293,7 @@ class EtcdRaft(Shipped):
     def test_snapshots_members_and_lease_reads(self):
         self.provide("etcd-raft", "--set", "workarounds=true")
         subprocess.run(["bash", "-c", '. "$0"; GOCACHE=${GOCACHE:-$(go_cache)} go test -trimpath -vet=off .',
-                        ROOT / "scripts/setup.sh"], cwd=EXAMPLES / "hosts/squallhost", check=True)
+                        ROOT / "scripts/setup.sh"], cwd=ROOT / "hosts/sdk/go/squallhost", check=True)
         self.squall(0, "sim --seed 1 --system etcd-raft --faults member,transfer,kill --rate 50 --snapshot-interval 20")
         faults = json.loads(self.read("results.json"))["faults"]
         self.assertGreater(faults["member"]["effect"]["members_changed"], 0)
@@ -368,21 +368,21 @@ class Libraft(Shipped):
         numbered = "#define RAFT_VERSION_NUMBER 1801\n#define RAFT_VERSION_MAJOR 0\n#define RAFT_VERSION_MINOR 18\n"
         for header in (numbered, "struct raft { struct raft_log* log; };\n"):
             (self.folder / "raft.h").write_text(header)
-            done = subprocess.run([EXAMPLES / "hosts/libraft/build", self.folder / "host"], text=True, check=False,
+            done = subprocess.run([ROOT / "hosts/libraft/build", self.folder / "host"], text=True, check=False,
                                   env={**self.environment, "CFLAGS": f"-I{self.folder}"}, capture_output=True)
             self.assertEqual(done.returncode, 3, done.stderr)
             self.assertIn("install libraft-dev 0.15 (Debian 12) or 0.22", done.stderr)
 
     def test_its_library_is_also_valid_cpp(self):
         subprocess.run(["g++", "-std=c++17", "-Wall", "-Wextra", "-Werror", "-fsyntax-only", "-x", "c++",
-                        EXAMPLES / "hosts/squall_host.h"], check=True)
+                        ROOT / "hosts/sdk/c/squall_host.h"], check=True)
 
 
 class PySyncObj(Case):
     def test_kills_lose_a_write_and_pauses_do_not(self):
         if subprocess.run(["/usr/bin/python3", "-c", "import pysyncobj"], capture_output=True, check=False).returncode:
             self.skipTest("python3-pysyncobj is not installed")
-        flags = f"sim --seed 1 --bin {EXAMPLES}/hosts/pysyncobj_host.py --nodes 3 --rate 20 --no-shrink"
+        flags = f"sim --seed 1 --bin {ROOT}/hosts/pysyncobj/pysyncobj_host.py --nodes 3 --rate 20 --no-shrink"
         self.squall(0, f"{flags} --faults pause --ignore-check commit-own-term")
         self.assertIn("persistent-vote", self.squall(1, f"{flags} --faults kill --time-limit 15 --seeds 40"))
         (self.folder / "off.toml").write_text("decode = false\n")

@@ -1,0 +1,1 @@
+../sdk/python/squall_host.py
