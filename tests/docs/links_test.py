@@ -6,7 +6,7 @@ import unittest
 from pathlib import Path
 
 ROOT = Path(__file__).resolve().parents[2]
-DIRECTORIES = (".ci", "checker", "cmake", "docs", "harness", "history", "nemesis", "raft", "scripts", "tests",
+DIRECTORIES = (".ci", "checker", "cmake", "docs", "harness", "history", "hosts", "nemesis", "raft", "scripts", "tests",
                "workloads")
 GENERATED = {"golden", "node_modules", "__pycache__"}
 

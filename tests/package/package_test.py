@@ -93,6 +93,8 @@ class Installed(Case):
             self.check_headers(prefix)
         with self.subTest("examples"):
             self.check_examples(prefix)
+        with self.subTest("hosts"):
+            self.check_hosts(prefix)
         with self.subTest("versions"):
             self.check_versions(prefix)
         with self.subTest("programs"):
@@ -160,6 +162,19 @@ class Installed(Case):
         build = self.configure_project(prefix, *lines)
         self.compile("cmake", "--build", build, "--parallel", 2)
         self.assertEqual(run(build / "typed_accounts"), "42\n")
+
+    def check_hosts(self, prefix):
+        released = prefix / "share/squall/examples/hosts"
+        self.assertEqual([path for path in (released, *released.rglob("*")) if path.is_symlink()], [])
+        for source, installed in (("scripts/examples/hosts", released), ("hosts", prefix / "share/squall/hosts")):
+            run("diff", "-r", "-x__pycache__", "-xtarget", "-xCargo.lock", PROJECT / source, installed)
+            run(installed / "hashicorp-raft/build", "host", "--help")
+        build = self.configure_project(prefix, "enable_language(C)", "find_package(squall REQUIRED COMPONENTS host)",
+                                       f'add_executable(single "{PROJECT}/tests/harness/lockstep/libraries/single.c")',
+                                       "target_link_libraries(single squall::host)")
+        self.compile("cmake", "--build", build)
+        run(prefix / "bin/squall", "sim", "--seed", 1, "--nodes", 1, "--time-limit", 3, "--faults", "none",
+            "--bin", build / "single", "--", '"settings": {"syncs": [true]}', cwd=self.scratch)
 
     def check_versions(self, prefix):
         for version in ("0.1", "0.1.0", "0.2", "0.3"):

@@ -74,6 +74,7 @@ class Ci(unittest.TestCase):
             self.assertEqual(self.selected(prefix), OPTIONAL, prefix)
 
     def test_changes_accumulate_and_a_move_counts_under_both_names(self):
+        (self.root / "harness/drivers").mkdir()
         self.call(f"git mv harness/verdict/report harness/drivers/lockstep && {COMMIT} && touch a.md && {COMMIT}")
         output = self.call(".ci/run")
         self.assertIn("called test \ncalled test --groups harness,hosts,browser\n", output)

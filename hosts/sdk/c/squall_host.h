@@ -1,6 +1,6 @@
 // The host's side of Squall's lock-step protocol (docs/reference/lockstep.md), for C11 and C++17.
 //
-// Copy this file, fill in a squall_host and return squall_serve(&host) from main. There is no
+// Include this, fill in a squall_host and return squall_serve(&host) from main. There is no
 // global state, so any number of source files may include it. Nothing else may write to standard
 // output. A failed allocation aborts. The optional squall_store.h, squall_log.h and squall_trace.h
 // add a state machine, a checksummed log and trace events.

@@ -1,4 +1,4 @@
-// Files of checksummed records, and an encoding for their content. Copy it with squall_host.h.
+// Files of checksummed records, and an encoding for their content.
 //
 // A log survives torn and zeroed writes. It takes any damage for the end of the file, so a host
 // that uses it must not declare `bit-flip`.

@@ -1,4 +1,4 @@
-// The state machine of the key-value workloads. Copy it with squall_host.h and squall_log.h.
+// The state machine of the key-value workloads.
 //
 // A command is the body of a client's request. Keys and values are compared as JSON text, which
 // Squall writes in only one way.

@@ -1,5 +1,4 @@
-// Trace events (docs/reference/trace-format.md). Copy this file with squall_host.h, and declare
-// the events that you write under `traces`.
+// Trace events (docs/reference/trace-format.md). Declare the events that you write under `traces`.
 //
 // Nodes are numbers, and 0 means none. Roles, hard states, commits, configurations and members are
 // written only when they change, so a host may report them after every call into its library.

@@ -13,7 +13,7 @@ add_test(NAME hosts.Extensions COMMAND ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_
                                        $<TARGET_FILE:squall>)
 set_tests_properties(hosts.Extensions PROPERTIES LABELS sim TIMEOUT 900 COST 8)
 
-foreach(case IN ITEMS PythonLibrary CLibrary RustLibrary)
+foreach(case IN ITEMS PythonLibrary CLibrary RustLibrary ReleasedPaths)
   add_test(NAME hosts.${case} COMMAND ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/libraries_test.py
                                       $<TARGET_FILE:squall> ${case})
   set_tests_properties(hosts.${case} PROPERTIES LABELS sim TIMEOUT 900 COST 20 SKIP_RETURN_CODE 77)
@@ -31,6 +31,7 @@ add_test(NAME hosts.HashicorpRaft COMMAND ${Python3_EXECUTABLE} -B ${CMAKE_CURRE
 set_tests_properties(hosts.HashicorpRaft PROPERTIES LABELS sim TIMEOUT 900 COST 8 SKIP_RETURN_CODE 77)
 
 # These test the shipped hosts and the host libraries. The others test the harness.
-foreach(case IN ITEMS EtcdRaft HashicorpRaft Libraft PySyncObj PythonLibrary CLibrary RustLibrary GoRuntime GoGuide GoBuild)
+foreach(case IN ITEMS EtcdRaft HashicorpRaft Libraft PySyncObj PythonLibrary CLibrary RustLibrary ReleasedPaths
+                      GoRuntime GoGuide GoBuild)
   set_property(TEST hosts.${case} APPEND PROPERTY LABELS hosts)
 endforeach()

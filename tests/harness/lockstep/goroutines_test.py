@@ -143,8 +143,25 @@ class Runtime(unittest.TestCase):
 
 
 class Guide(Case):
-    def test_a_race_is_found_shrunk_and_replayed(self):
+    def setUp(self):
+        super().setUp()
         shutil.copytree(SOURCES, self.folder, dirs_exist_ok=True)
+
+    def test_the_sdk_is_an_ordinary_module(self):
+        if not shutil.which("go"):
+            self.skipTest("go is not on PATH")
+        commands = [text for text in BUILD.with_name("README.md").read_text().splitlines() if text.startswith("    go")]
+        script = "\n".join(['. "$0"; export GOCACHE=${GOCACHE:-$(go_cache)}', *commands])
+        self.environment.update(SDK=str(BUILD.parent), GOPROXY="off", GOFLAGS="-trimpath", CGO_ENABLED="0")
+        subprocess.run(["bash", "-ec", script, ROOT / "scripts/setup.sh"], cwd=self.folder / "plain",
+                       env=self.environment, check=True)
+        flags = "sim --seed 1 --time-limit 3 --rate 60 --faults none --no-shrink --bin plain/my-host"
+        self.squall(0, f"{flags} --nodes 1")
+        self.squall(1, f"{flags} --nodes 3")
+        # The replace directive must not conflict with the module that build-go provides.
+        build("-o", self.folder / "host", self.folder / "probe")
+
+    def test_a_race_is_found_shrunk_and_replayed(self):
         guide = (ROOT / "docs/guides/simulate.md").read_text()
         (self.folder / "main.go").write_text(guide.split("```go\n")[1].split("```")[0])
         build("-o", self.folder / "host", self.folder)

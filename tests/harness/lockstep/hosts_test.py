@@ -2,7 +2,6 @@
 import json
 import os
 import re
-import shutil
 import subprocess
 import sys
 import tempfile
@@ -123,7 +122,7 @@ class Store(Case):
     def test_the_host_of_the_guide(self):
         source = (ROOT / "docs/guides/simulate.md").read_text().split("```python\n")[1].split("```")[0]
         (self.folder / "host.py").write_text(source)
-        shutil.copy(ROOT / "hosts/sdk/python/squall_host.py", self.folder)
+        self.environment["PYTHONPATH"] = str(ROOT / "hosts/sdk/python")
         self.squall(0, "sim --seed 1 --nodes 1 --time-limit 10 --bin", sys.executable, "--", "host.py")
         self.squall(1, "sim --seed 1 --nodes 3 --time-limit 3 --no-shrink --bin", sys.executable, "--", "host.py")
 

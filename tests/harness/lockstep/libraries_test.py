@@ -1,4 +1,4 @@
-"""The host libraries for Python, C and Rust: libraries_test.py SQUALL CASE"""
+"""The SDKs for Python, C and Rust, as dependencies of hosts outside the checkout: libraries_test.py SQUALL CASE"""
 import base64
 import json
 import re
@@ -6,11 +6,12 @@ import shutil
 import subprocess
 import sys
 import unittest
+import venv
 from pathlib import Path
 
-from hosts_test import EXAMPLES, Case
+from hosts_test import EXAMPLES, ROOT, Case
 
-HOSTS = EXAMPLES / "hosts"
+SDK = ROOT / "hosts/sdk"
 FIXTURES = Path(__file__).resolve().with_name("libraries")
 HELLO = json.dumps({
     "faults": ["kill", "power", "disk"], "stalls": ["apply"], "settings": {"syncs": [True]},
@@ -68,25 +69,42 @@ class Library(Case):
 
 class PythonLibrary(Library):
     def test_conforms(self):
-        self.assert_conforms(sys.executable, FIXTURES / "single.py")
+        venv.create(self.folder / "venv", symlinks=True)
+        python = self.folder / "venv/bin/python"
+        done = subprocess.run([sys.executable, "-m", "pip", "--python", python, "install", SDK / "python"],
+                              env={**self.environment, "PIP_RETRIES": "1"}, text=True, capture_output=True, check=False)
+        if re.search("No module named pip|no such option: --python|No matching distribution .* flit", done.stderr):
+            self.assert_conforms("env", f"PYTHONPATH={SDK}/python", python, FIXTURES / "single.py")
+            self.skipTest("installing the package needs pip 22.3 and a package index")
+        self.assertEqual(done.returncode, 0, done.stderr)
+        self.assert_conforms(python, shutil.copy(FIXTURES / "single.py", self.folder))
 
 
 class CLibrary(Library):
     def test_conforms_and_is_also_cpp(self):
-        strict = ["-Wall", "-Wextra", "-Wpedantic", "-Wconversion", "-Wshadow", "-Werror", f"-I{HOSTS}"]
-        subprocess.run(["g++", "-std=c++17", *strict, "-fsyntax-only", "-x", "c++", *HOSTS.glob("*.h")], check=True)
-        subprocess.run(["gcc", "-std=c11", *strict, "-o", self.folder / "single", FIXTURES / "single.c"], check=True)
-        self.assert_conforms(self.folder / "single")
+        strict = ["-Wall", "-Wextra", "-Wpedantic", "-Wconversion", "-Wshadow", "-Werror"]
+        subprocess.run(["g++", "-std=c++17", *strict, "-fsyntax-only", "-x", "c++", *SDK.glob("c/*.h")], check=True)
+        fetch = f'include(FetchContent)\nFetchContent_Declare(sdk SOURCE_DIR "{ROOT}" SOURCE_SUBDIR hosts/sdk/c)'
+        for dependency in (f'add_subdirectory("{SDK}/c" sdk)', f"{fetch}\nFetchContent_MakeAvailable(sdk)"):
+            (self.folder / "CMakeLists.txt").write_text("\n".join([
+                "cmake_minimum_required(VERSION 3.25)", "project(single C)", dependency,
+                f'add_executable(single "{FIXTURES}/single.c")', "target_link_libraries(single squall::host)"]))
+            # System headers would hide their warnings.
+            subprocess.run(["cmake", "-GNinja", "-Bbuild", f"-DCMAKE_C_FLAGS=-std=c11 {' '.join(strict)}",
+                            "-DCMAKE_NO_SYSTEM_FROM_IMPORTED=ON"], cwd=self.folder, check=True)
+            subprocess.run(["cmake", "--build", self.folder / "build"], check=True)
+        self.assert_conforms(self.folder / "build/single")
 
 
 class RustLibrary(Library):
-    def test_a_copy_outside_the_checkout(self):
+    def test_the_example_outside_the_checkout(self):
         """One test, because compiling takes most of the time. It does not optimize, for the same reason."""
         if not shutil.which("cargo") or not list(Path("/usr/share/cargo/registry").glob("tokio-1.*")):
             self.skipTest("the packages in tokio-raft/packages.txt are not installed")
-        for name in ("squall-host", "tokio-raft"):
-            shutil.copytree(HOSTS / name, self.folder / name, ignore=shutil.ignore_patterns("target", "Cargo.lock"))
         project = self.folder / "tokio-raft"
+        shutil.copytree(ROOT / "hosts/tokio-raft", project, ignore=shutil.ignore_patterns("target", "Cargo.lock"))
+        manifest = project / "Cargo.toml"
+        manifest.write_text(manifest.read_text().replace("../squall-host", str(SDK / "rust")))
         shutil.copytree(FIXTURES, project / "src/bin")
         self.environment.pop("RUSTFLAGS", None)
         self.environment.update(CARGO_PROFILE_RELEASE_OPT_LEVEL="0", CARGO_TARGET_DIR=str(self.folder / "target"))
@@ -119,6 +137,25 @@ class RustLibrary(Library):
         self.assertEqual(self.read("history.jsonl"), history)
         self.squall(0, f"{flags} none --time-limit 1 --seeds 2")
         self.squall(0, f"{flags} power,partition,stall --nodes 3 --time-limit 4 --interval 1")
+
+
+class ReleasedPaths(Case):
+    """The layout of 0.3. tests/package checks that an installation has the same files."""
+
+    FILES = ("build-go", "go_overlay.py", "pysyncobj_host.py", "squall_host.h", "squall_host.py", "squall_log.h",
+             "squall_store.h", "squall_trace.h", "squallhost/go.mod", "squallhost/sim/sim.go", "squall-host/src/lib.rs",
+             "etcd-raft/build", "hashicorp-raft/build", "libraft/build", "tokio-raft/build")
+
+    def test_in_place_and_copied(self):
+        subprocess.run(["cp", "-rL", EXAMPLES / "hosts", self.folder], check=True)
+        for hosts in (EXAMPLES / "hosts", self.folder / "hosts"):
+            self.assertEqual([name for name in self.FILES if not (hosts / name).is_file()], [])
+            crate = re.search('path = "(.*?)"', (hosts / "tokio-raft/Cargo.toml").read_text())[1]
+            self.assertTrue((hosts / "tokio-raft" / crate).samefile(hosts / "squall-host"))
+            self.assertTrue((hosts / "pysyncobj_host.py").resolve().with_name("squall_host.py").is_file())
+            self.assertIn(b"usage: build-go", subprocess.check_output([hosts / "hashicorp-raft/build", "host", "-h"]))
+            subprocess.run(["gcc", "-fsyntax-only", f"-I{hosts}", FIXTURES / "single.c"], check=True)
+            self.assertTrue(first_step(["env", f"PYTHONPATH={hosts}", sys.executable, FIXTURES / "single.py"], {}, []))
 
 
 if __name__ == "__main__":

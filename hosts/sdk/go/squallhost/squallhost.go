@@ -1,5 +1,5 @@
 // Package squallhost runs Go nodes in Squall's simulator (docs/reference/lockstep.md). It needs only
-// the standard library, so copy it into your project. This file speaks the protocol and also works
+// the standard library. This file speaks the protocol and also works
 // alone; the others add a state machine (Store), storage (Log) and traces (Tracer).
 //
 // A node must depend on nothing but its input: no goroutines, real clocks or map iteration order,

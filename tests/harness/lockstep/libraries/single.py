@@ -1,9 +1,7 @@
 """A Raft of one node that uses the whole Python host library. single.c and single.rs do the same."""
 import json
 import sys
-from pathlib import Path
 
-sys.path.insert(0, str(Path(__file__).resolve().parents[4] / "scripts/examples/hosts"))
 import squall_host as host
 
 
