@@ -1,4 +1,4 @@
-# Chooses the compiler of the preset `quick`. Without optimization, clang is about twice as fast as g++. If no clang
+# Chooses the compiler of the preset `quick`. Without optimization, clang compiles faster than g++. If no clang
 # fits, or CXX names a compiler, CMake chooses as usual.
 #
 # As a script (cmake -P), this fails if no clang fits, so that scripts/setup.sh can install one.

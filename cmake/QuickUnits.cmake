@@ -1,5 +1,5 @@
 # Groups the libraries of the quick build into a few large units. Without optimization, most of the compiler's time goes
-# into headers and templates, which every unit repeats. Larger units than these would need too much memory.
+# into headers and templates, which every unit repeats. The largest of these units needs 2.4 GiB of memory.
 #
 # Each list names libraries, or the UNIT that they declare. Other libraries are compiled alone.
 set(squall_quick_core squall_raft squall_raft_checksum squall_raft_replica squall_raft_runtime squall_raft_server

@@ -99,7 +99,7 @@ if(SQUALL_SANITIZE)
     target_compile_options(squall_options INTERFACE -Wno-maybe-uninitialized)
   endif()
 endif()
-# Sanitized and unoptimized programs are large, and lld links them several times faster.
+# Sanitized and unoptimized programs are large, and lld links them faster.
 if(CMAKE_CXX_COMPILER_ID STREQUAL "Clang" AND (SQUALL_SANITIZE OR CMAKE_BUILD_TYPE STREQUAL "Quick"))
   find_program(SQUALL_LLD NAMES ld.lld-16 ld.lld)
   if(SQUALL_LLD)

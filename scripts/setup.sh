@@ -128,7 +128,7 @@ provide_clang() {
   # The default clang of Debian 12 is too old.
   ! grep -qs bookworm /etc/os-release || suffix=-16
   install_missing "clang$suffix" "lld$suffix" ||
-    echo "squall: continuing without clang, so the build takes about twice the estimated time" >&2
+    echo "squall: continuing without clang, so the build takes longer than estimated" >&2
 }
 
 # configure_preset PRESET [-DNAME:TYPE=VALUE]: does nothing if the build exists and has that setting.
