@@ -1,7 +1,6 @@
 #include "checker/key_value.hpp"
 
 #include <algorithm>
-#include <cassert>
 #include <optional>
 #include <utility>
 
@@ -11,6 +10,7 @@
 #include "checker/explain/explain.hpp"
 #include "checker/key_value_search.hpp"
 #include "checker/linearizability.hpp"
+#include "history/assert.hpp"
 
 namespace squall::checker::key_value {
 namespace {
@@ -235,7 +235,7 @@ class Checker {
         } else if (found.verdict == Verdict::unknown) {
             give_up(group, linearizable_);
         } else {
-            assert(found.obstacle.due != nullptr);
+            SQUALL_ASSERT(found.obstacle.due != nullptr);
             explain_several_keys(group, *found.obstacle.due, alone.verdict == Verdict::valid);
         }
     }

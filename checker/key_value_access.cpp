@@ -1,11 +1,12 @@
 #include "checker/key_value_access.hpp"
 
 #include <algorithm>
-#include <cassert>
 #include <map>
 #include <unordered_set>
 
 #include <fmt/format.h>
+
+#include "history/assert.hpp"
 
 namespace squall::checker::key_value {
 namespace {
@@ -136,7 +137,7 @@ void add_batch(const Value& steps, bool completed, Access& access) {
 
 /// Returns the smallest interval of keys that contains all steps.
 std::pair<std::string_view, std::string_view> extent_of(const Access& access) {
-    assert(!access.steps.empty());
+    SQUALL_ASSERT(!access.steps.empty());
     std::string_view first = access.steps.front().key;
     std::string_view end = access.steps.front().end;
     for (const Step& step : access.steps) {

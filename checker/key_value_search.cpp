@@ -7,12 +7,12 @@
 #include "checker/key_value_search.hpp"
 
 #include <algorithm>
-#include <cassert>
 #include <set>
 #include <tuple>
 #include <unordered_map>
 #include <unordered_set>
 
+#include "history/assert.hpp"
 #include "history/random.hpp"
 
 namespace squall::checker::key_value {
@@ -171,7 +171,7 @@ class OrderSearch {
 
     VersionIndex version_of(std::string_view name, const Value* value) {
         const KeyIndex key = index_of(name);
-        assert(key < keys_.size() && keys_[key] == name);
+        SQUALL_ASSERT(key < keys_.size() && keys_[key] == name);
         if (value == nullptr) {
             return key;
         }
@@ -448,7 +448,7 @@ class OrderSearch {
         deepest_ = taken_;
         obstacle_ = {.due = items_[by_completion_.front()].access};
         if (candidates_.empty()) {
-            assert(placed_.front() != placed_.end());
+            SQUALL_ASSERT(placed_.front() != placed_.end());
             obstacle_.blocked = items_[placed_.front()].access;
             obstacle_.too_early = true;
         }

@@ -5,6 +5,7 @@ squall_library(
           support/remark.cpp
           support/shell_word.cpp
           support/suggestion.cpp
+          systems/facts.cpp
           verdict/judge/audit_checks.cpp
           verdict/judge/availability.cpp
           verdict/judge/availability_bound.cpp
@@ -26,18 +27,18 @@ squall_library(
           verdict/judge/run_coverage.cpp
           verdict/judge/run_size.cpp
           verdict/judge/severity.cpp
-          verdict/judge/sweep_coverage.cpp
+          verdict/judge/run_tally.cpp
           verdict/judge/trial_verdict.cpp
           verdict/judge/workload_checks.cpp
           run/plan/client_slots.cpp
           run/plan/crash_points.cpp
-          run/plan/faults_read.cpp
-          run/plan/faults_write.cpp
+          run/plan/faults_json.cpp
           run/plan/host_settings.cpp
           run/plan/json.cpp
           run/plan/json_fields.cpp
           run/plan/operations.cpp
           run/plan/plan.cpp
+          run/plan/plan_fields.cpp
           run/plan/swarm.cpp
           run/plan/swarm_limits.cpp
           run/plan/triggers.cpp
@@ -47,6 +48,7 @@ squall_library(
           run/clients.cpp
           run/mix.cpp
           run/convergence.cpp
+          run/deadlines.cpp
           run/early_end.cpp
           run/exits.cpp
           run/failover_probe.cpp
@@ -107,6 +109,7 @@ add_subdirectory(jobs/check)
 add_subdirectory(jobs/scorecard)
 add_subdirectory(jobs/suite/work)
 add_subdirectory(jobs/compare/work)
+add_subdirectory(jobs/campaign/work)
 add_subdirectory(cli)
 add_subdirectory(testing)
 

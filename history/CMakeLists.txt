@@ -1,6 +1,6 @@
 squall_library(
   squall_history
-  SOURCES ability.cpp compact_builder.cpp
+  SOURCES ability.cpp assert.cpp compact_builder.cpp
           compact_history.cpp
           event.cpp
           fault_rows.cpp
@@ -21,7 +21,7 @@ squall_library(
           value_table.cpp
           visible_text.cpp
   THIRD_PARTY fmt::fmt nlohmann_json::nlohmann_json
-  INSTALL history INTERNAL line_buffer.hpp number_text.hpp utf8.hpp)
+  INSTALL history INTERNAL assert.hpp line_buffer.hpp number_text.hpp utf8.hpp)
 
 if(SQUALL_HARNESS)
   add_subdirectory(formats)

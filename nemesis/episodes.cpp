@@ -2,13 +2,13 @@
 
 #include <algorithm>
 #include <array>
-#include <cassert>
 #include <chrono>
 #include <cstdint>
 #include <set>
 
 #include <fmt/format.h>
 
+#include "history/assert.hpp"
 #include "history/random.hpp"
 #include "nemesis/timetable.hpp"
 #include "nemesis/topology.hpp"
@@ -61,7 +61,7 @@ class EpisodeWriter {
     }
 
     std::vector<PlannedFault> write() && {
-        start_ = scaled(run_.interval, between(0.3, 0.7));
+        start_ = std::max(scaled(run_.interval, between(0.3, 0.7)), Time(1));
         while (start_ + unit_ < run_.length) {
             const Duration length = scaled(run_.interval, between(0.3, 1.7));
             end_ = start_;
@@ -286,7 +286,7 @@ class EpisodeWriter {
     }
 
     void append(PlannedFault fault) {
-        assert(fault.at > Time{});  // Entries at time 0 belong to the first start.
+        SQUALL_ASSERT(fault.at > Time{});  // Entries at time 0 belong to the first start.
         end_ = std::max(end_, fault.at + fault.duration);
         faults_.push_back(std::move(fault));
     }

@@ -1,9 +1,10 @@
 #include "nemesis/trigger.hpp"
 
 #include <algorithm>
-#include <cassert>
 
 #include <fmt/core.h>
+
+#include "history/assert.hpp"
 
 namespace squall::nemesis {
 
@@ -14,7 +15,7 @@ bool awaits_messages(std::span<const PlannedFault> faults) {
 }
 
 PlannedFault aimed_at(PlannedFault fault, const Triggered& event) {
-    assert(fault.when && event.node != 0);
+    SQUALL_ASSERT(fault.when && event.node != 0);
     Trigger& when = *fault.when;
     if (when.event == TriggerEvent::message) {
         when.kind = event.kind;

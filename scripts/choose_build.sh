@@ -13,9 +13,9 @@ needs_speed() {
     case $argument in
       --) break ;; # The rest is the command of the tested program.
       -h | --help) return 1 ;;
-      --search | --for | --for=* | --keep-going) [[ ! $command =~ ^(run|sim)$ ]] || needs=true ;;
+      --search | --for | --for=* | --budget | --budget=* | --keep-going) [[ ! $command =~ ^(run|sim)$ ]] || needs=true ;;
     esac
-    # A seed has the same result in both builds, but from this number on, building first takes less time.
+    # A seed has the same result in both builds, but a long sweep is likely to repay the optimized one.
     if [[ $command == sim && "$previous=$argument" =~ --seeds=([0-9]+)$ ]] && ((10#${BASH_REMATCH[1]} >= 500)); then
       needs=true
     fi

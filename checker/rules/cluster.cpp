@@ -1,9 +1,10 @@
 #include "checker/rules/cluster.hpp"
 
-#include <cassert>
 #include <iterator>
 
 #include <fmt/format.h>
+
+#include "history/assert.hpp"
 
 namespace squall::checker::rules {
 
@@ -113,7 +114,7 @@ void Cluster::report(Rule rule,
 }
 
 TraceEventId Cluster::as_event(const Claim& claim) {
-    assert(claim);
+    SQUALL_ASSERT(claim);
     // An older message still counts, but is no longer quoted.
     constexpr std::size_t events_max = 100'000;
     if (events.size() == events_max) {

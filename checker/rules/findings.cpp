@@ -1,10 +1,11 @@
 #include "checker/rules/findings.hpp"
 
 #include <algorithm>
-#include <cassert>
 #include <utility>
 
 #include <fmt/format.h>
+
+#include "history/assert.hpp"
 
 namespace squall::checker::rules {
 
@@ -43,7 +44,7 @@ void Findings::add(Rule rule,
                    std::string reason,
                    std::optional<TraceEventId> event,
                    std::vector<QuotedMessage> messages) {
-    assert(applies(rule));
+    SQUALL_ASSERT(applies(rule));
     constexpr std::size_t details_max = 10;
     const RuleEntry& entry = entry_of(rule);
     const bool new_rule = broken_.insert(rule).second;

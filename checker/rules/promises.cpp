@@ -1,8 +1,8 @@
 #include "checker/rules/promises.hpp"
 
-#include <cassert>
-
 #include <fmt/format.h>
+
+#include "history/assert.hpp"
 
 namespace squall::checker::rules {
 
@@ -90,7 +90,7 @@ void OwedLog::acknowledge(Index index) {
 }
 
 std::optional<LogId> OwedLog::restart(const Recovered& found) {
-    assert(found.terms.size() <= found.last.index + 1);
+    SQUALL_ASSERT(found.terms.size() <= found.last.index + 1);
     deleted_.clear();  // The crash may have preceded these truncations.
     first_ = found.last.index + 1 - found.terms.size();
     terms_.assign(found.terms.begin(), found.terms.end());

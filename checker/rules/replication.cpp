@@ -1,11 +1,11 @@
 #include "checker/rules/replication.hpp"
 
-#include <cassert>
 #include <iterator>
 
 #include <fmt/format.h>
 
 #include "checker/rules/promises.hpp"
+#include "history/assert.hpp"
 
 namespace squall::checker::rules {
 
@@ -27,7 +27,7 @@ std::optional<Term> Replication::Leadership::term_at(Index index) const {
 }
 
 void Replication::request_sent(Node& node, const Message& request) {
-    assert(is_leader_request(request.kind));
+    SQUALL_ASSERT(is_leader_request(request.kind));
     if (leaderships_.empty()) {
         cluster_.bootstrapped = std::max(cluster_.bootstrapped, request.commit.value_or(0));
     }

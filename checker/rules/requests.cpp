@@ -1,7 +1,8 @@
 #include "checker/rules/requests.hpp"
 
 #include <algorithm>
-#include <cassert>
+
+#include "history/assert.hpp"
 
 namespace squall::checker::rules {
 
@@ -46,7 +47,7 @@ Request& Requests::add(const Message& request,
         known.term_before = term;
         known.acknowledged_before = acknowledged;
     }
-    assert(order_.size() == requests_.size());
+    SQUALL_ASSERT(order_.size() == requests_.size());
     // The response to a chunk may only acknowledge its receipt.
     const bool chunk = request.kind == Kind::snapshot;
     if (chunk || known.log != request.log) {

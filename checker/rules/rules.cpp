@@ -1,7 +1,6 @@
 #include "checker/rules/rules.hpp"
 
 #include <algorithm>
-#include <cassert>
 #include <limits>
 #include <utility>
 #include <variant>
@@ -13,6 +12,7 @@
 #include "checker/rules/reads.hpp"
 #include "checker/rules/replication.hpp"
 #include "checker/rules/voting.hpp"
+#include "history/assert.hpp"
 
 namespace squall::checker::rules {
 
@@ -101,7 +101,7 @@ void RuleChecker::Parts::infer_from_sent(Node& node, const Message& message) {
 
 void RuleChecker::sent(const Message& message) {
     Cluster& cluster = parts_->cluster;
-    assert(!cluster.setup.steps);
+    SQUALL_ASSERT(!cluster.setup.steps);
     if (parts_->suspended.empty()) {
         ++cluster.moment;
         Node& node = cluster.node(message.from);
@@ -114,7 +114,7 @@ void RuleChecker::sent(const Message& message) {
 
 void RuleChecker::delivered(const Message& message) {
     Cluster& cluster = parts_->cluster;
-    assert(!cluster.setup.steps);
+    SQUALL_ASSERT(!cluster.setup.steps);
     if (!parts_->suspended.empty()) {
         return;
     }
@@ -185,7 +185,7 @@ void RuleChecker::clock_fault(NodeId id, bool active) {
 }
 
 void RuleChecker::suspend(std::string missing) {
-    assert(!missing.empty());
+    SQUALL_ASSERT(!missing.empty());
     parts_->suspended = std::move(missing);
 }
 

@@ -1,12 +1,12 @@
 // Feeds whole steps to the rules.
 #include <algorithm>
-#include <cassert>
 
 #include <fmt/format.h>
 
 #include "checker/rules/participation.hpp"
 #include "checker/rules/parts.hpp"
 #include "checker/rules/reads.hpp"
+#include "history/assert.hpp"
 
 namespace squall::checker::rules {
 
@@ -166,7 +166,7 @@ void RuleChecker::Parts::response_in_step(Node& node, const Step& step, const Me
 
 void RuleChecker::step(const Step& step) {
     Cluster& cluster = parts_->cluster;
-    assert(cluster.setup.steps);
+    SQUALL_ASSERT(cluster.setup.steps);
     ++cluster.moment;
     cluster.step = &step;
     Node& node = cluster.node(step.node);

@@ -2,6 +2,7 @@ squall_library(
   squall_harness_cli COLD UNIT commands
   SOURCES check_command.cpp
           bisect_command.cpp
+          campaign_flags.cpp
           command_line.cpp
           compare_command.cpp
           compare_flags.cpp
@@ -13,18 +14,13 @@ squall_library(
           help_command.cpp
           help_format.cpp
           help_tables.cpp
-          keep_going.cpp
           list_command.cpp
           maelstrom_flags.cpp
           man_page.cpp
           plan_flags.cpp
           progress_line.cpp
-          real_run.cpp
           report_command.cpp
           run_command.cpp
-          run_sweeps.cpp
-          search_tally.cpp
-          seed_tally.cpp
           shrink_command.cpp
           sim_command.cpp
           standard_streams.cpp
@@ -35,13 +31,12 @@ squall_library(
           suite_mute_command.cpp
           suite_parts.cpp
           suite_triage_command.cpp
-          sweep_progress.cpp
           system_command.cpp
           traces_command.cpp
           typed_values.cpp
           zoo_command.cpp
   DEPS squall_harness_check squall_harness_compare_work squall_harness_experiment squall_harness_explore
-       squall_harness_scorecard squall_harness_suite_work
+       squall_harness_campaign_work squall_harness_scorecard squall_harness_suite_work
   THIRD_PARTY CLI11::CLI11 fmt::fmt Boost::filesystem nlohmann_json::nlohmann_json)
 
 squall_program(

@@ -15,8 +15,8 @@
 #include <fmt/ranges.h>
 
 #include "harness/cli/compare_flags.hpp"
-#include "harness/cli/keep_going.hpp"
 #include "harness/cli/stop_signals.hpp"
+#include "harness/jobs/campaign/work/keep_going.hpp"
 #include "harness/jobs/compare/work/course.hpp"
 #include "harness/jobs/compare/work/faults.hpp"
 #include "harness/jobs/compare/work/scratch.hpp"
@@ -203,7 +203,7 @@ int run(compare::work::CompareOptions options) {
     compare::work::check_compare_options(options);
     const std::vector<std::string> ignored_checks = read_ignored(options.plan.list("ignore-check"));
     std::optional<std::vector<std::string>> fault_classes = compare::work::chosen_faults(options);
-    const triage::Excuse excuse = read_excuses(
+    const triage::Excuse excuse = campaign::read_excuses(
         options.quarantine, options.library_host.empty() ? options.system : options.library_host);
     const std::atomic<int>& stop_requests = watch_stop_signals();
     os::live_under_a_reaper();

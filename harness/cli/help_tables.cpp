@@ -114,14 +114,15 @@ constexpr FlagGroup workload_flags{"Workload", ""};
 constexpr FlagGroup fault_flags{"Faults", "faults"};
 constexpr FlagGroup plan_flags{"Plans and seeds", "seed seeds repeat for search plan pair"};
 
-constexpr std::array run_groups{system_flags,
-                                workload_flags,
-                                fault_flags,
-                                plan_flags,
-                                FlagGroup{"Failures",
-                                          "until-violation until-check until-failure keep-going "
-                                          "quarantine shrink no-shrink shrink-budget"},
-                                FlagGroup{"Output", "out sweep-summary log-stderr keep-data"}};
+constexpr std::array run_groups{
+    system_flags,
+    workload_flags,
+    fault_flags,
+    FlagGroup{"Plans and seeds", "seed seeds repeat for budget search plan"},
+    FlagGroup{"Failures",
+              "until-violation until-check until-failure keep-going "
+              "quarantine shrink no-shrink shrink-budget"},
+    FlagGroup{"Output", "out sweep-summary log-stderr keep-data"}};
 constexpr std::array compare_groups{
     FlagGroup{"Base and patch", "base patch build base-cmd patch-cmd base-set patch-set"},
     system_flags,

@@ -1,128 +1,121 @@
 #include <algorithm>
-#include <atomic>
+#include <filesystem>
 #include <memory>
-#include <string>
-#include <vector>
 
 #include <CLI/CLI.hpp>
 
 #include "checker/catalogue.hpp"
-#include "harness/cli/commands.hpp"
+#include "harness/cli/campaign_flags.hpp"
 #include "harness/cli/maelstrom_flags.hpp"
 #include "harness/cli/plan_flags.hpp"
-#include "harness/cli/run_sweeps.hpp"
+#include "harness/cli/progress_line.hpp"
+#include "harness/cli/standard_streams.hpp"
 #include "harness/cli/stop_signals.hpp"
-#include "harness/cli/typed_values.hpp"
-#include "harness/jobs/experiment/budget.hpp"
+#include "harness/jobs/campaign/work/calibration.hpp"
+#include "harness/jobs/campaign/work/report_run.hpp"
+#include "harness/jobs/experiment/tested_system.hpp"
 #include "harness/jobs/experiment/this_machine.hpp"
-#include "harness/support/failure.hpp"
 #include "harness/support/os/reaper.hpp"
 #include "harness/support/remark.hpp"
+#include "harness/verdict/judge/fault_counts.hpp"
+#include "harness/verdict/judge/live_judge.hpp"
+#include "harness/verdict/report/words.hpp"
 
 namespace squall::harness::cli {
 namespace {
 
-/// Checks the options, and sets the defaults that depend on the mode.
-void settle_options(RunOptions& options, bool seeds_given) {
-    constexpr std::uint64_t most_seeds = 1'000'000'000;
-    require_range("--seeds", options.seeds, 1, most_seeds);
-    if (options.search) {
-        options.shrink = !options.no_shrink;
-        options.seeds = seeds_given ? options.seeds : most_seeds;
-        options.time = seeds_given || !options.time.empty() ? options.time : "3m";
-        options.plan.erase("swarm");
-        if (options.plan.has("interval")) {
-            remark("squall: --interval is ignored, because the search draws the times of faults\n");
-        }
+namespace fs = std::filesystem;
+
+struct RunOptions {
+    request::Request plan;
+    campaign::CampaignOptions many;
+    std::string node_binary;
+    std::string until_check;
+    bool until_violation = false;
+    bool log_stderr = false;
+    bool measure_elections = false;
+};
+
+/// Runs the plan with messages for the terminal. Concurrent runs show no progress line.
+campaign::Trial conduct(const RunOptions& options,
+                        const request::Planner& planner,
+                        const Plan& plan,
+                        const campaign::TrialOptions& wanted) {
+    const campaign::CampaignOptions& many = options.many;
+    const std::string& directory = wanted.directory;
+    const bool quiet = many.hunts();
+    experiment::TestedSystem system;
+    if (!quiet) {
+        remark(
+            "squall: starting {} x {}, workload {}, {} planned, seed {}\n",
+            plan.nodes,
+            plan.service_file.empty() ? plan.system : fs::path(plan.service_file).stem().string(),
+            plan.workload,
+            report::counted(count_faults(plan.faults), "fault"),
+            plan.seed);
+        system = experiment::find_tested_system(plan, directory);
     }
-    if (!options.time.empty()) {
-        static_cast<void>(experiment::read_budget("--for", options.time));
+    ProgressLine line{NodeNames(plan)};
+    const std::string seed = many.jobs > 1 ? fmt::format("seed {}: ", plan.seed) : "";
+    const experiment::ProcessRunOptions process{
+        .show_logs = options.log_stderr,
+        .on_progress =
+            [&](Time now, const Progress& progress) {
+                if (!quiet && many.jobs == 1 && errors_are_taken()) {
+                    line.show(now, progress);
+                }
+            },
+        .on_remark =
+            [&](const std::string& said) {
+                if (!quiet) {
+                    line.say("squall: " + seed + said);
+                }
+            },
+        .on_judging =
+            [&] {
+                if (many.runs == 1 && !quiet) {
+                    only_judging_is_left();
+                }
+            },
+        .stop_requests = wanted.process.stop_requests,
+        .deadlines = wanted.process.deadlines,
+        .on_finding =
+            [&](const LiveFinding& finding) {
+                if (!quiet) {
+                    line.say(seed + to_text(finding, NodeNames(plan)));
+                }
+            },
+        // A known violation must not end a run before a rarer one.
+        .until_violation =
+            (quiet && !many.keep_going) || options.until_violation || !options.until_check.empty(),
+        .until_check = options.until_check};
+    campaign::Trial trial = campaign::Processes({.node_binary = options.node_binary})
+                                .run(plan, {.directory = directory, .process = process});
+    Results& results = trial.results();
+    results.plan_given = many.search || options.plan.has("plan");
+    results.arguments = many.search ? std::vector<std::string>() : planner.arguments(plan.seed);
+    results.node_binary = options.node_binary;
+    results.directory = directory;
+    results.tested = std::move(system.tested);
+    if (!system.problem.empty()) {
+        results.remarks.push_back(std::move(system.problem));
     }
-    if (!options.budget.empty()) {
-        if (!options.shrink && !options.search) {
-            throw UsageError("--shrink-budget requires --shrink or --search");
-        }
-        static_cast<void>(experiment::read_budget("--shrink-budget", options.budget));
-    }
-    static_cast<void>(read_entries(options.keep_going.quarantine));
-    options.seeds = std::max(options.seeds, options.repeat);
-    if (!options.hunts() && (options.seeds == 1 || options.jobs == 0)) {
-        options.jobs = 1;
-    }
+    return trial;
 }
 
-int run_past_failures(RunOptions options,
-                      const request::Planner& planner,
-                      std::uint64_t base,
-                      std::optional<experiment::FailedCalibration> calibration) {
-    campaign::Processes processes({.node_binary = options.node_binary});
-    KeepGoing groups(options.keep_going, options.plan.text("system"), options.out, processes);
-    options.groups = &groups;
-    options.out = groups.other_runs();
-    if (calibration) {
-        const std::string directory = calibration->directory;
-        campaign::Trial trial = trial_of(std::move(*calibration), directory);
-        groups.add_failure(trial);
-    }
-    const campaign::ShrinkOptions shrinking{
-        .budget = experiment::read_budget("--shrink-budget",
-                                          options.budget.empty() ? "1m" : options.budget),
-        .stop_requests = &watch_stop_signals(),
-        .jobs = options.search ? options.jobs : 0};
-    const int code = options.search ? hunt_failure(options, planner, base, std::nullopt)
-                                    : run_seeds(options, planner, base, std::nullopt);
-    return groups.conclude(code, options.shrink ? std::optional(shrinking) : std::nullopt);
-}
-
-int run(RunOptions options, bool seeds_given) {
-    settle_options(options, seeds_given);
-    const std::uint64_t base = experiment::fresh_seed(options.plan);
-    request::Planner planner(options.plan, experiment::this_machine());
-    if (options.search) {
-        // The first plan probes the machine, which needs a process without threads.
-        static_cast<void>(planner.searched(base));
-    }
-    const bool single = options.seeds == 1 && options.repeat == 0 && !options.search &&
-                        !options.measure_elections && !options.keep_going.on();
-    if (!single) {
-        experiment::require_new_directory(options.out);
-    }
-    const std::string directory =
-        single ? experiment::make_run_directory(planner.plan(base), options.out) : "";
-    const std::atomic<int>& stop_requests = watch_stop_signals();
-    os::live_under_a_reaper();
-    std::optional<experiment::FailedCalibration> failed;
-    if (options.measure_elections) {
-        print_out("{}",
-                  experiment::measure_election_timeout(
-                      planner.common(), {.stop_requests = &stop_requests}, failed));
-        if (failed && !options.out.empty()) {
-            trial_of(std::move(*failed), options.out).keep(options.out);
-        }
-        return 0;
-    }
-    experiment::calibrate(planner,
-                          {.stop_requests = &stop_requests,
-                           .until_violation = options.search && !options.keep_going.on()},
-                          failed);
-    if (!single) {
-        campaign::Processes().prepare(planner.common());
-        if (options.keep_going.on()) {
-            return run_past_failures(options, planner, base, std::move(failed));
-        }
-        if (options.hunts()) {
-            return hunt_failure(options, planner, base, std::move(failed));
-        }
-        return options.repeat > 0 ? repeat_plan(options, planner)
-                                  : run_seeds(options, planner, base, std::move(failed));
-    }
-    campaign::Trial trial = conduct(options, planner, planner.plan(base), directory, stop_requests);
-    if (failed && trial.verdict() != TrialVerdict::failed) {
+int run_once(const campaign::Campaign& job,
+             const std::string& directory,
+             std::optional<campaign::Trial> calibration) {
+    campaign::Trial trial =
+        job.execute(job.planner.plan(job.first_seed),
+                    {.directory = directory, .process = {.stop_requests = &job.interruptions()}});
+    if (calibration && trial.verdict() != TrialVerdict::failed) {
         remark("squall: the requested run is {}, so the measuring run is reported instead\n",
                to_string(trial.results().verdict));
-        trial = trial_of(std::move(*failed), directory);
+        trial = std::move(*calibration);
+        trial.results().directory = directory;
     }
-    const int code = report_run(options, trial);
+    const int code = report_run(job, trial);
     if (code == 0 && trial.results().plan_given) {
         remark(
             "squall: real processes are not deterministic; replay the plan several times before "
@@ -131,31 +124,51 @@ int run(RunOptions options, bool seeds_given) {
     return code;
 }
 
-void add_search_flags(CLI::App& command, RunOptions& options) {
-    command
-        .add_flag("--search",
-                  options.search,
-                  "Run many short plans in parallel until one fails, and shrink it")
-        ->excludes("--plan")
-        ->excludes("--like");
-    command
-        .add_option(
-            "--for", options.time, "Time for the search, such as 90s; default: 3m, or all --seeds")
-        ->needs("--search");
-    command.add_flag("--no-shrink", options.no_shrink, "Do not shrink the search's failure")
-        ->needs("--search")
-        ->excludes("--shrink");
-    command
-        .add_option("--sweep-summary",
-                    options.summary,
-                    "Write a summary of the search to this file (docs/reference/suites.md)")
-        ->needs("--search");
-    command
-        .add_flag("--until-failure",
-                  options.until_failure,
-                  "Run the repeats in parallel, and end at the first failure")
-        ->needs("--repeat");
-    add_keep_going_flags(command, options.keep_going);
+int run(RunOptions options, const CLI::App& command) {
+    campaign::CampaignOptions& many = options.many;
+    settle_campaign_flags(command, many, Tier::processes);
+    if (!many.hunts() && (many.runs == 1 || many.jobs == 0)) {
+        many.jobs = 1;
+    }
+    if (many.search) {
+        options.plan.erase("swarm");
+        if (options.plan.has("interval")) {
+            remark("squall: --interval is ignored, because the search draws the times of faults\n");
+        }
+    }
+    const std::uint64_t seed = experiment::fresh_seed(options.plan);
+    request::Planner planner(options.plan, experiment::this_machine());
+    if (many.search) {
+        // The first plan probes the machine, which needs a process without threads.
+        static_cast<void>(planner.searched(seed));
+    }
+    const bool single = many.single() && !options.measure_elections;
+    experiment::require_new_directory(many.out);
+    const std::string directory =
+        single ? experiment::make_run_directory(planner.plan(seed), many.out) : "";
+    const std::atomic<int>& interruptions = watch_stop_signals();
+    os::live_under_a_reaper();
+    if (options.measure_elections) {
+        print_out("{}", campaign::measure_elections(planner.common(), many.out, interruptions));
+        return 0;
+    }
+    campaign::Processes processes({.node_binary = options.node_binary});
+    if (!single) {
+        processes.prepare(planner.common());
+    }
+    std::optional<campaign::Trial> calibration = calibrate(planner, many, interruptions);
+    const auto execute = std::bind_front(conduct, std::cref(options), std::cref(planner));
+    const campaign::Campaign job{many, planner, seed, processes, execute, watch_stop_signals};
+    if (many.search && (!calibration || many.keep_going)) {
+        remark("squall: searching with short plans from seed {}{}\n",
+               seed,
+               many.time ? fmt::format(" for {:g} s", history::to_seconds(*many.time)) : "");
+    } else if (many.until_failure) {
+        remark("squall: running the plan until it fails, at most {}\n",
+               report::counted(many.repeat, "time"));
+    }
+    return single ? run_once(job, directory, std::move(calibration))
+                  : run_campaign(job, std::move(calibration));
 }
 
 }  // namespace
@@ -165,21 +178,16 @@ void add_run_command(CLI::App& app, Command* chosen) {
     auto options = std::make_shared<RunOptions>();
     add_plan_flags(*command, options->plan, Flags::run);
     add_maelstrom_flags(*command);
-    command
-        ->add_option(
-            "--seeds,--test-count",
-            options->seeds,
-            "Number of runs, with seeds counting up from --seed; the first failure ends them")
-        ->capture_default_str()
-        ->excludes("--plan");
+    add_campaign_flags(*command, options->many, Tier::processes);
+    command->get_option("--search")->excludes("--plan", "--like");
     command
         ->add_option("--jobs",
-                     options->jobs,
+                     options->many.jobs,
                      "Number of clusters in parallel; default: 1, or by load with --search or "
                      "--until-failure")
         ->check(CLI::Range(1, 64));
     command->add_option("--out",
-                        options->out,
+                        options->many.out,
                         "New directory for the run; --seeds without --search adds one per seed; "
                         "default: a new one under runs/");
     command->add_option("--node-binary",
@@ -191,7 +199,7 @@ void add_run_command(CLI::App& app, Command* chosen) {
                       "to nodes/ID/log");
     command->add_flag(
         "--keep-data",
-        options->keep_data,
+        options->many.keep_data,
         "Keep the nodes' data directories of a valid run; other runs always keep them");
     command->add_flag("--until-violation",
                       options->until_violation,
@@ -208,24 +216,9 @@ void add_run_command(CLI::App& app, Command* chosen) {
                      "End the run a second after this check is violated")
         ->check(CLI::IsMember(live_checks))
         ->excludes("--until-violation");
-    command->add_flag(
-        "--shrink", options->shrink, "If the run fails, shrink it by running smaller plans");
-    command->add_option("--shrink-budget",
-                        options->budget,
-                        "Time for shrinking; default: 5m, or about 1m with --search");
-    command
-        ->add_option("--repeat",
-                     options->repeat,
-                     "Run the --plan this many times, and print how often it failed")
-        ->check(CLI::Range(1, 1'000'000))
-        ->needs("--plan")
-        ->excludes("--shrink");
-    add_search_flags(*command, *options);
     // A suite runs no cluster in its own process, so it asks for the measurement.
     command->add_flag("--measure-elections", options->measure_elections)->group("");
-    command->callback([chosen, options, command] {
-        *chosen = [options, given = command->count("--seeds") > 0] { return run(*options, given); };
-    });
+    command->callback([=] { *chosen = [=] { return run(*options, *command); }; });
 }
 
 }  // namespace squall::harness::cli

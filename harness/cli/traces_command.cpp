@@ -117,7 +117,7 @@ void follow_plan(const std::string& root,
     }
     try {
         const Plan plan = experiment::read_plan(file.string());
-        if (traits_of(plan).raft_node) {
+        if (plan.has(Ability::strict_traces)) {
             checker.require_strict_conventions();
         }
         for (const std::string& name : plan.ignored_checks) {

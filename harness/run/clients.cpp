@@ -1,10 +1,10 @@
 #include "harness/run/clients.hpp"
 
 #include <algorithm>
-#include <cassert>
 #include <utility>
 
 #include "harness/run/plan/client_slots.hpp"
+#include "history/assert.hpp"
 
 namespace squall::harness {
 
@@ -207,7 +207,7 @@ void Clients::completed(Time now, const Completed& ended) {
             }
             return;
         }
-        assert(flow.waiting > 0);
+        SQUALL_ASSERT(flow.waiting > 0);
         --flow.waiting;
     }
     if (!stopped_ && slot.next != never) {

@@ -1,10 +1,10 @@
 #include "harness/run/convergence.hpp"
 
 #include <algorithm>
-#include <cassert>
 #include <utility>
 
 #include "harness/run/serving.hpp"
+#include "history/assert.hpp"
 #include "nemesis/targets.hpp"
 
 namespace squall::harness {
@@ -45,7 +45,7 @@ void Convergence::see(Time now, const Completed& ended) {
         probed_ = std::max(probed_, ended.invoked);
     }
     if (ended.owner.probe && !ended.late) {
-        assert(probes_open_ > 0);
+        SQUALL_ASSERT(probes_open_ > 0);
         --probes_open_;
         operations_.advance(sessions_.at(ended.asked), ended);
         next_round_ = now + plan_.timing.election_max / 4;
@@ -71,7 +71,7 @@ bool Convergence::revive(Time now) {
 }
 
 void Convergence::start(Time now, std::optional<workloads::Request> probe) {
-    assert(stage_ == Stage::waiting);
+    SQUALL_ASSERT(stage_ == Stage::waiting);
     if (!active_ || !probe) {
         begin_audit();
         return;
@@ -159,7 +159,7 @@ std::vector<NodeId> Convergence::unconverged(Time now) {
     // A cluster may refuse membership changes while a member is down, and that one cannot return.
     facts_.members_missing = !facts_.away.empty() && remaining.size() == plan_.nodes;
     facts_.members_unproven = !faults_.members_changed() &&
-                              (traits_of(plan_).member_hooks || !plan_.upgrade_from.empty());
+                              (plan_.has(Ability::member_hooks) || !plan_.upgrade_from.empty());
     // A node that is no member gets no entries and need not serve.
     const std::vector<NodeId> members = nemesis::others(remaining, facts_.away);
     std::erase_if(facts_.failing, [&](const auto& entry) {
@@ -250,7 +250,7 @@ void Convergence::pause_next(Time now) {
 }
 
 bool Convergence::fail_over(Time now) {
-    assert(!to_pause_.empty());
+    SQUALL_ASSERT(!to_pause_.empty());
     const std::vector<NodeId> others = nemesis::others(watch_.remaining(), {to_pause_.back()});
     const bool replaced = receptions_.servers().size() == 1 ||
                           (watch_.leader({to_pause_.back()}) != 0 && to_pause_.size() == 1);

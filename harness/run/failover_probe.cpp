@@ -1,7 +1,6 @@
 #include "harness/run/failover_probe.hpp"
 
-#include <cassert>
-
+#include "history/assert.hpp"
 #include "workloads/workload.hpp"
 
 namespace squall::harness {
@@ -14,7 +13,7 @@ void FailoverProbe::see(Time now, const Completed& ended) {
     if (paused_at_ && ended.invoked > *paused_at_) {
         faults_.heal_all();
     } else if (now >= rested_at_) {
-        assert(next_ < plan_.faults.size());
+        SQUALL_ASSERT(next_ < plan_.faults.size());
         faults_.schedule({plan_.faults[next_++]});
         rested_at_ = Time::max();
     }

@@ -30,9 +30,10 @@ FaultPacer::FaultPacer(const Plan& plan, const ServingMeter& serving)
     : serving_(serving),
       episodes_(plan.episode_gap > Duration{}),
       // Other systems may halt after a disk error or refuse a change of members.
-      patient_(episodes_ &&
-               !(traits_of(plan).may_halt && (has_disk_faults(plan) || changes_members(plan))) &&
-               plan.upgrade_from.empty()),
+      patient_(
+          episodes_ &&
+          (plan.has(Ability::fail_stop) || !(has_disk_faults(plan) || changes_members(plan))) &&
+          plan.upgrade_from.empty()),
       wait_max_(std::min(wait_election_timeouts * plan.timing.election_max, plan.time_limit / 4)),
       last_start_(plan.time_limit - plan.timing.election_max) {
     if (!plan.faults_wait || plan.probes_failover) {

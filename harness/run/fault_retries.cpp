@@ -57,7 +57,7 @@ std::vector<nemesis::PlannedFault> retry_schedule(const Plan& plan,
          .length = length,
          .interval = 4 * length,  // No second injection fits.
          .election_timeout = plan.timing.election_max,
-         .duplicates = traits_of(plan).ignores_duplicates,
+         .duplicates = plan.has(Ability::duplicates),
          .rot = false,
          .episode = true,
          .declared = declared ? plan.host_faults : std::span<const std::string>()});

@@ -10,7 +10,6 @@
 #include "harness/run/plan/permanent_fault.hpp"
 #include "harness/support/failure.hpp"
 #include "nemesis/fault_class.hpp"
-#include "nemesis/replacement.hpp"
 #include "nemesis/targets.hpp"
 #include "nemesis/trigger.hpp"
 
@@ -196,7 +195,7 @@ void FaultBook::ended(const FaultEnded& report) {
         // The cut that accompanies corruption or a change of members does not show that either
         // happened.
         if ((open.fault.name == "catch-up" || open.fault.name == "corrupt" ||
-             (traits_of(plan_).member_hooks && open.fault.name == "member")) &&
+             (plan_.has(Ability::member_hooks) && open.fault.name == "member")) &&
             std::holds_alternative<nemesis::LinkFault>(open.fault.action)) {
             open.hit_serving = false;
         }
@@ -287,10 +286,8 @@ std::optional<Fault> FaultBook::resolve(const PlannedFault& planned) const {
     view.down = down();
     view.leader = watch_.likely_leader(view.down);
     std::optional<Fault> fault = nemesis::find_fault_class(planned.name)->resolve(planned, view);
-    if (fault && traits_of(plan_).member_hooks) {
-        fault = nemesis::with_empty_disks(std::move(*fault));
-    } else if (fault && !traits_of(plan_).own_core) {
-        fault = nemesis::without_procedure(std::move(*fault));
+    if (const auto adapt = plan_.facts().adapt_fault; fault && adapt != nullptr) {
+        fault = adapt(std::move(*fault));
     }
     return fault;
 }

@@ -68,7 +68,7 @@ void FaultBook::note_aftermath(const nemesis::Fault& fault, const FaultEnded& re
     members_changed_ = members_changed_ || measured("members_changed");
     // raft-node and simulated nodes exit at a disk error. A restart could only hide their bugs.
     const auto* disks = std::get_if<nemesis::DiskFault>(&fault.action);
-    if (disks == nullptr || !traits_of(plan_).may_halt ||
+    if (disks == nullptr || plan_.has(Ability::fail_stop) ||
         (!measured("write_errors") && !measured("sync_errors") &&
          !measured("writes_without_room"))) {
         return;

@@ -66,7 +66,8 @@ void FinalReads::completed(const Completed& ended) {
         next += pause_before_retry;
         // If refusals name no leader, the nodes are tried in turn. A deposed leader that stays cut
         // off would then hold every read of the node before it. Older plans keep their routes.
-        if (ended.event.error == "timeout" && plan_.full_recovery && !traits_of(plan_).raft_node) {
+        if (ended.event.error == "timeout" && plan_.full_recovery &&
+            !plan_.has(Ability::leader_hints)) {
             operations_.bypass(gone_);
         }
     }

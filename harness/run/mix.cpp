@@ -2,11 +2,11 @@
 
 #include <algorithm>
 #include <array>
-#include <cassert>
 #include <string>
 #include <utility>
 
 #include "harness/run/plan/limits.hpp"
+#include "history/assert.hpp"
 
 namespace squall::harness {
 
@@ -64,7 +64,7 @@ workloads::Request as_read(workloads::Request request) {
         return request;
     }
     // The last step of each key decides its position, because a bank expects its accounts in order.
-    assert(request.value.as_list() != nullptr);
+    SQUALL_ASSERT(request.value.as_list() != nullptr);
     Value::List reads;
     for (const Value& step : *request.value.as_list()) {
         Value read(Value::List{std::string("r"), step.as_list()->at(1), Value()});

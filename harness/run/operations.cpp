@@ -35,7 +35,7 @@ Operations::Operations(const Plan& plan, RunOutput& output, bool audit)
       anywhere_(plan.followers_serve),
       audit_(audit),
       output_(output),
-      next_client_(audit ? first_audit_client : first_client(plan)),
+      next_client_(audit ? first_audit_client : plan.facts().first_client),
       next_op_(audit ? first_audit_op : 1) {
     if (audit && late_bound_ > Duration{}) {
         next_client_ = first_audit_client_after_gaps;

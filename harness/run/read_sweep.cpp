@@ -17,9 +17,10 @@ constexpr Duration pause_after_failed_read = std::chrono::milliseconds(20);
 std::uint32_t sweep_readers(const Plan& plan, KeyNumber keys) {
     constexpr KeyNumber keys_per_reader = 400;
     constexpr std::uint32_t per_node_max = 8;
-    const std::uint32_t wanted = plan.clients_back_off && !plan.swarm && traits_of(plan).raft_node
-                                     ? keys / keys_per_reader
-                                     : 0;
+    const std::uint32_t wanted =
+        plan.clients_back_off && !plan.swarm && plan.has(Ability::high_load)
+            ? keys / keys_per_reader
+            : 0;
     return std::max(std::clamp(wanted, sweep_readers_per_node, per_node_max) * plan.nodes,
                     sweep_readers_min);
 }

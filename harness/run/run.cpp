@@ -176,16 +176,19 @@ class Run::Impl {
 
     void observe(const Observed& seen) {
         // A service may leave no other record of its elections.
-        if (watch_.observe(output_.now(), seen) && traits_of(plan_).notes_leaders) {
+        if (watch_.observe(output_.now(), seen) &&
+            (plan_.leader_by_messages || !plan_.has(Ability::messages))) {
             output_.note(history::LeaderObserved{seen.node, seen.term});
         }
         clients_.see(seen.offers);
     }
 
     void stop_early(const StopRequested& stop) {
-        lost_.stop_requested();
-        audit_.hurry();
-        convergence_.hurry();
+        if (stop.hurry) {
+            lost_.stop_requested();
+            audit_.hurry();
+            convergence_.hurry();
+        }
         if (phase_ == Phase::main && !stop_) {
             stop_ = true;
             output_.note(history::StopAsked{stop.reason});

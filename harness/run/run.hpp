@@ -108,6 +108,7 @@ struct NodeExited {
 /// Somebody wants the run to end: go to the heal phase now.
 struct StopRequested {
     std::string reason;
+    bool hurry = true;  ///< Also skips the slow checks of the recovery.
 };
 
 /// The run has shown what it was to show: faults are undone, and it ends without recovery and final

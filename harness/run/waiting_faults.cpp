@@ -1,18 +1,18 @@
 #include "harness/run/waiting_faults.hpp"
 
 #include <algorithm>
-#include <cassert>
 #include <iterator>
 #include <utility>
 
 #include <fmt/core.h>
 
+#include "history/assert.hpp"
 #include "nemesis/trigger.hpp"
 
 namespace squall::harness {
 
 void WaitingFaults::arm(nemesis::PlannedFault planned) {
-    assert(planned.when && !armed_until_.contains(planned.id));
+    SQUALL_ASSERT(planned.when && !armed_until_.contains(planned.id));
     // An entry at time 0 concerns the first start, also in a replay.
     if (planned.at != Time{}) {
         planned.at = output_.now();

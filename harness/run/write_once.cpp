@@ -211,7 +211,7 @@ std::string WriteOnceKeys::name_of(KeyNumber key) const {
         return workload_key_prefix(plan_) + std::to_string(first_once_value + key);
     }
     // Maelstrom programs and transactions expect numbers.
-    const bool named = form_ == Form::registers && traits_of(plan_).named_keys;
+    const bool named = form_ == Form::registers && named_keys_;
     return named ? "once" + std::to_string(key) : std::to_string(first_once_value + key);
 }
 

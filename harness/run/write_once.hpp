@@ -80,6 +80,7 @@ class WriteOnceKeys {
     Operations& operations_;
     workloads::Object object_ = workloads::Object::value;  ///< Of the workload.
     Form form_ = Form::none;
+    bool named_keys_ = plan_.has(Ability::named_keys);
     std::vector<Writer> writers_;
     std::map<ClientId, KeyNumber> timed_out_;  ///< Their responses may still arrive.
     std::vector<bool> acknowledged_;           ///< By key.

@@ -65,7 +65,7 @@ constexpr std::size_t first_follower_type = 9;
 
 /// TCP never duplicates a message, so a real program may rely on that.
 bool may_duplicate(const Plan& plan, const Scope& scope) {
-    return scope.real_time ? traits_of(plan).ignores_duplicates || scope.allows("duplicate")
+    return scope.real_time ? plan.has(Ability::duplicates) || scope.allows("duplicate")
                            : survives(plan, "duplicate");
 }
 
@@ -196,7 +196,7 @@ class BurstWriter {
         fault.shape = draws_.percent(50)             ? "hold"
                       : copies && draws_.percent(50) ? "duplicate"
                                                      : "drop";
-        if (has_own_settings(plan_) && draws_.percent(85)) {
+        if (plan_.has(Ability::own_raft) && draws_.percent(85)) {
             const auto types = message_types();
             fault.shape += fmt::format(
                 ":{}",
@@ -208,12 +208,12 @@ class BurstWriter {
 
     void shape_request(Feature kind, PlannedFault& fault) {
         fault.name = class_of(kind);
-        fault.shape = kind == Feature::transfer     ? "follower"
-                      : kind == Feature::learners   ? "demote"
-                      : kind == Feature::priorities ? "priority"
-                      : kind == Feature::joint      ? draws_.one_of(joint_shapes)
-                      : !traits_of(plan_).own_core  ? "alone"
-                                                    : draws_.one_of(procedure_shapes);
+        fault.shape = kind == Feature::transfer         ? "follower"
+                      : kind == Feature::learners       ? "demote"
+                      : kind == Feature::priorities     ? "priority"
+                      : kind == Feature::joint          ? draws_.one_of(joint_shapes)
+                      : !plan_.has(Ability::procedures) ? "alone"
+                                                        : draws_.one_of(procedure_shapes);
         const bool group = fault.shape == "shrink" || fault.shape == "alone";
         if (!group && fault.shape != "leader" && draws_.percent(70)) {
             fault.nodes = {focus_};
@@ -289,7 +289,7 @@ void tidy_faults(Plan& plan) {
         fault.duration = std::min(fault.duration, plan.time_limit - fault.at);
     }
     std::ranges::stable_sort(plan.faults, {}, &PlannedFault::at);
-    plan.ordered_journal = !traits_of(plan).own_core && has_disk_faults(plan);
+    plan.ordered_journal = plan.has(Ability::name_rules) && has_disk_faults(plan);
 }
 
 std::span<const std::string_view> message_types() {

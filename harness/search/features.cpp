@@ -100,20 +100,15 @@ std::vector<std::string> Scope::other_classes() const {
     return names;
 }
 
-bool has_own_settings(const Plan& plan) {
-    const Traits traits = traits_of(plan);
-    return traits.own_core && traits.raft_node;
-}
-
 FeatureSet possible_features(const Plan& plan, const Scope& scope) {
     using enum Feature;
     FeatureSet possible;
     for (std::size_t i = 0; i < feature_count; ++i) {
         const auto feature = static_cast<Feature>(i);
         possible.set(feature,
-                     !traits_of(plan).own_core ? host_offers(plan, feature)
-                     : is_fault(feature)       ? scope.allows(class_of(feature))
-                                               : has_own_settings(plan));
+                     plan.has(Ability::declarations) ? host_offers(plan, feature)
+                     : is_fault(feature)             ? scope.allows(class_of(feature))
+                                                     : plan.has(Ability::tuning));
     }
     for (const Feature declared : {stall, action}) {
         possible.set(declared, plan.host_survives(to_string(declared)));

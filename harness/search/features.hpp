@@ -96,9 +96,6 @@ struct Scope {
     [[nodiscard]] std::vector<std::string> other_classes() const;
 };
 
-/// Returns whether the plan's timing, limits and leases configure the nodes.
-[[nodiscard]] bool has_own_settings(const Plan& plan);
-
 /// Returns the fault class of a feature for which `is_fault` holds, except Feature::other.
 [[nodiscard]] std::string_view class_of(Feature feature);
 

@@ -2,12 +2,12 @@
 
 #include <algorithm>
 #include <array>
-#include <cassert>
 #include <cmath>
 #include <iterator>
 
 #include "harness/search/bursts.hpp"
 #include "harness/verdict/judge/availability_bound.hpp"
+#include "history/assert.hpp"
 
 namespace squall::harness::search {
 namespace {
@@ -38,8 +38,8 @@ void draw_lasting_fault(Draws& draws,
                         const FeatureSet& possible,
                         const Scope& scope,
                         Plan& plan) {
-    assert(!drawn.empty() && plan.faults.empty());
-    const bool bounded = scope.real_time && has_own_settings(plan);
+    SQUALL_ASSERT(!drawn.empty() && plan.faults.empty());
+    const bool bounded = scope.real_time && plan.has(Ability::tuning);
     if (bounded) {
         // With the delays of a real machine, a narrow range or a slow catch-up gives a bound of
         // minutes.

@@ -191,6 +191,9 @@ std::optional<Search::Point> Search::Pool::choose(Draws& draws) {
 
 Proposal Search::propose(std::uint64_t number) const {
     const std::uint64_t seed = options_.seed + number;
+    if (options_.scope.real_time) {
+        return {Method::short_plan, plan_avoiding(avoidance_.rates(), seed, options_.swarm)};
+    }
     if (const std::optional<Point>& point = next_.at(number % lag)) {
         Draws draws(seed, "search/branch");
         return {point->method, branch(*point->plan, point->moment, options_.scope, draws)};

@@ -47,7 +47,7 @@ void draw_size(Draws& draws, const Scope& scope, Plan& plan) {
     plan.nodes = draws.one_of(small_clusters);
     scope.fix(plan);
     NodeTiming& timing = plan.timing;
-    if (has_own_settings(plan)) {
+    if (plan.has(Ability::tuning)) {
         // A busy machine delays real processes by tens of milliseconds.
         timing.heartbeat = scope.real_time ? draws.time(40, 60) : timing.heartbeat;
         // Long timeouts make small errors in time larger than a round trip, at no cost in events.
@@ -61,7 +61,7 @@ void draw_size(Draws& draws, const Scope& scope, Plan& plan) {
     plan.rate =
         std::ceil(draws.one_of(operations_per_timeout) / history::to_seconds(timing.election_max));
     // Another system shows its bugs mostly in responses, and its start costs more than they do.
-    if (scope.real_time && !has_own_settings(plan)) {
+    if (scope.real_time && !plan.has(Ability::high_load)) {
         plan.rate = std::max(plan.rate, std::min(3 * plan.rate, 30.0));
     }
     plan.concurrency = static_cast<std::uint32_t>(draws.between(3, 8));
@@ -103,7 +103,7 @@ void draw_extremes(Draws& draws, Plan& plan) {
     } else if (plan.limits) {
         plan.limits->max_append_bytes = 1;
         plan.snapshot_interval = draws.percent(50) ? draws.between(2, 4) : plan.snapshot_interval;
-    } else if (!traits_of(plan).own_core) {
+    } else if (plan.has(Ability::snapshots) && !plan.has(Ability::tuning)) {
         plan.snapshot_interval = draws.between(2, 6);
         plan.time_limit *= 2;
     }
@@ -116,7 +116,7 @@ void draw_clients(const Scope& scope, Plan& plan) {
     }
     plan.clients_back_off = scope.real_time;
     // The queues of a real node fill only under load. Other systems may not carry this rate.
-    if (scope.real_time && has_own_settings(plan) && draws.percent(8)) {
+    if (scope.real_time && plan.has(Ability::high_load) && draws.percent(8)) {
         plan.rate = static_cast<double>(draws.between(200, 600));
         plan.concurrency = static_cast<std::uint32_t>(draws.between(15, 30));
         plan.keys = plan.concurrency / 4;
@@ -226,19 +226,18 @@ void draw_bursts(Draws& draws, const Mixture& mixture, const Scope& scope, Plan&
 /// node, so some real or hosted plans have nothing else. Returns whether this is one.
 bool draw_only_ramps(const FeatureSet& possible, const Scope& scope, Plan& plan) {
     Draws draws(plan.seed, "search/ramps");
-    // If the messages are opaque, no other fault makes responses outlive their term.
-    const bool host = !traits_of(plan).own_core;
-    if (!(scope.real_time || host) || !possible.has(Feature::ramp) ||
-        !draws.percent(host                             ? 6
+    const unsigned simulated = plan.facts().ramps_percent;
+    if (!(scope.real_time || simulated > 0) || !possible.has(Feature::ramp) ||
+        !draws.percent(simulated > 0                    ? simulated
                        : possible.has(Feature::message) ? 3
                                                         : 20)) {
         return false;
     }
     const Duration timeout = plan.timing.election_max;
     plan.rate = std::ceil(operations_per_timeout.back() / history::to_seconds(timeout));
-    plan.pinned_clients = plan.nodes * (host ? 4 : 1);
+    plan.pinned_clients = plan.nodes * (scope.real_time ? 1 : 4);
     plan.concurrency = plan.pinned_clients + plan.nodes;
-    plan.time_limit *= host ? 2 : 1;
+    plan.time_limit *= scope.real_time ? 1 : 2;
     scope.fix(plan);
     plan.faults = nemesis::find_fault_class("ramp")->schedule({.seed = draws.bits(),
                                                                .nodes = plan.nodes,
@@ -293,7 +292,7 @@ FeatureSet fitting_features(Draws& draws, const Scope& scope, const Plan& plan, 
     // other clusters keep their members too, because independent draws rarely leave that case.
     const bool fixed =
         plan.nodes < 3 ||
-        (has_own_settings(plan) && workload != nullptr && workload->needs_newest_level()) ||
+        (plan.has(Ability::own_raft) && workload != nullptr && workload->needs_newest_level()) ||
         (free && draws.percent(10));
     // The user may have asked for nothing but changes of members.
     const bool essential = faults_among(fixed_members).empty() && !faults_among(possible).empty();
@@ -324,7 +323,7 @@ void draw_faults(Draws& draws,
     }
     // A real search has no swarm plans, which give the simulator most of its long faults.
     const bool often =
-        features.has(Feature::mistakes) || (scope.real_time && has_own_settings(plan));
+        features.has(Feature::mistakes) || (scope.real_time && plan.has(Ability::known_elections));
     if (plan.faults.empty() && draws.percent(often ? 20 : 6)) {
         draw_lasting_fault(draws, mixture.faults, possible, scope, plan);
         return;
@@ -344,8 +343,7 @@ Plan short_plan(Plan plan, const Scope& scope, const FeatureSet& required) {
     const bool free = required == FeatureSet();
     const FeatureSet possible = fitting_features(draws, scope, plan, free);
     FeatureSet features = draw_features(draws, possible, required);
-    const bool dense =
-        free && draws.percent(scope.real_time || !traits_of(plan).own_core ? 25 : 10);
+    const bool dense = free && draws.percent(scope.real_time ? 25 : plan.facts().dense_percent);
     if (dense || (faults_among(features).empty() && !possible.has(Feature::partition))) {
         features = with_few_faults(draws, features, possible);
     }
@@ -362,7 +360,7 @@ Plan short_plan(Plan plan, const Scope& scope, const FeatureSet& required) {
     if (plan.limits && features.has(Feature::small_limits)) {
         draw_small_limits(plan, scope.real_time, 3);
     }
-    if (scope.newest && !scope.real_time && has_own_settings(plan)) {
+    if (scope.newest && !scope.real_time && plan.has(Ability::own_raft)) {
         draw_extra_checks(plan);
     }
     if (!only_ramps) {

@@ -32,20 +32,6 @@ class LockstepHost final : public System {
         return "your own Raft in the simulator, if it speaks the lock-step protocol (sim --bin)";
     }
 
-    [[nodiscard]] Abilities abilities() const override {
-        using enum Ability;
-        return {simulation,
-                program,
-                command,
-                settings,
-                snapshots,
-                links,
-                clocks,
-                disks,
-                name_rules,
-                messages};
-    }
-
     [[nodiscard]] std::vector<Addition> additions() const override {
         return {{Ability::members, "declare the fault member in hello_ok"},
                 {Ability::transfers, "declare the fault transfer in hello_ok"},

@@ -16,11 +16,6 @@ class Maelstrom final : public System {
         return "your own program, if it speaks Maelstrom's protocol (--bin)";
     }
 
-    [[nodiscard]] Abilities abilities() const override {
-        using enum Ability;
-        return {processes, program, command, stdio, links, delays, clocks, disks, messages};
-    }
-
     [[nodiscard]] std::vector<Addition> additions() const override {
         return {
             {Ability::members, "respond to the request `members`"},

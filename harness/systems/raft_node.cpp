@@ -305,24 +305,6 @@ class RaftNode : public SocketSystem {
         return "Squall's own Raft key-value server";
     }
 
-    [[nodiscard]] Abilities abilities() const override {
-        using enum Ability;
-        return {simulation,
-                processes,
-                own_raft,
-                procedures,
-                snapshots,
-                members,
-                transfers,
-                links,
-                delays,
-                clocks,
-                disks,
-                traces,
-                positions,
-                messages};
-    }
-
     [[nodiscard]] bool is_usual(const nemesis::FaultClass& fault,
                                 const Profile& profile) const override {
         if (profile.tier == Tier::processes && fault.name() == "power") {

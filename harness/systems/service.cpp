@@ -23,11 +23,6 @@ class Service final : public System {
                "FILE.toml)";
     }
 
-    [[nodiscard]] Abilities abilities() const override {
-        using enum Ability;
-        return {processes, program, definition, settings, links, delays, clocks, disks};
-    }
-
     [[nodiscard]] std::vector<Addition> additions() const override {
         return {{Ability::members, "add [member] tables to the definition"},
                 {Ability::transfers, "add [transfer] to the definition"},

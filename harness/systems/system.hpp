@@ -1,6 +1,6 @@
 // What the harness must know of a kind of system under test: how its nodes are started and how its
-// clients talk to it. One file per system, one line in registry.cpp. A System is a constant value
-// without state: it opens nothing and waits for nothing.
+// clients talk to it. One file per system, one line in registry.cpp, one entry in facts.cpp. A
+// System is a constant value without state: it opens nothing and waits for nothing.
 #pragma once
 
 #include <cstddef>
@@ -19,6 +19,7 @@
 #include "harness/run/plan/host_offer.hpp"
 #include "harness/run/plan/plan.hpp"
 #include "harness/run/run.hpp"
+#include "harness/systems/facts.hpp"
 
 namespace squall::harness::systems {
 
@@ -82,8 +83,9 @@ class System {
 
     /// One line for `squall list`.
     [[nodiscard]] virtual std::string_view description() const = 0;
+
     /// The abilities that every system of this kind has, including its tiers.
-    [[nodiscard]] virtual Abilities abilities() const = 0;
+    [[nodiscard]] virtual Abilities abilities() const { return facts_of(name()).abilities; }
 
     [[nodiscard]] virtual std::vector<Addition> additions() const { return {}; }
 

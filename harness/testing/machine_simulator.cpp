@@ -20,7 +20,7 @@ MachineSimulator::MachineSimulator(const StateMachineTest& test,
                                    std::uint64_t seed,
                                    const std::string& repeat)
     : test_(test), plan_(harness::swarm_plan(seed)) {
-    plan_.system = harness::report::state_machine_system;
+    plan_.system = harness::state_machine_system;
     plan_.program = {repeat};
     plan_.workload = "commands";
     // The swarm's small limits suit the key-value store; a large snapshot would not arrive in time.

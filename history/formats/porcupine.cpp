@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <array>
-#include <cassert>
 #include <filesystem>
 #include <initializer_list>
 #include <limits>
@@ -13,6 +12,7 @@
 
 #include <fmt/format.h>
 
+#include "history/assert.hpp"
 #include "history/formats/etcd_operations.hpp"
 #include "history/formats/import.hpp"
 #include "history/input_file.hpp"
@@ -329,7 +329,8 @@ const Edn* json_member(const Edn* object, std::string_view name) {
 }
 
 const Edn* json_scalar(const Edn* object, const char* name, Edn::Kind kind) {
-    assert(kind == Edn::Kind::boolean || kind == Edn::Kind::integer || kind == Edn::Kind::string);
+    SQUALL_ASSERT(kind == Edn::Kind::boolean || kind == Edn::Kind::integer ||
+                  kind == Edn::Kind::string);
     const Edn* found = json_member(object, name);
     if (found != nullptr && found->kind != kind) {
         throw BadInput{found->line,

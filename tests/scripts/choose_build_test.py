@@ -44,7 +44,7 @@ class ChooseBuild(unittest.TestCase):
         quick = ["", "--version", "run", "sim --seed 1000", "sim --seeds 100", "sim --seeds x", "check a", "help suite",
                  "compare --help", "run --search -h", "suite mute x", "run --bin a -- --search", "run --out suite"]
         release = ["run --search", "sim --for 1m", "sim --for=1m", "sim --seeds 2000", "sim --seeds=0900", "suite pr",
-                   "compare --base a", "bisect a b", "zoo", "explore", "run --search --bin a -- -h"]
+                   "run --budget 1m", "compare --base a", "bisect a b", "zoo", "explore", "run --search --bin a -- -h"]
         chosen = {arguments: self.call(f". scripts/setup.sh; . scripts/choose_build.sh; choose_preset {arguments}")
                   .stdout.strip() for arguments in quick + release}
         self.assertEqual(chosen, dict.fromkeys(quick, "quick") | dict.fromkeys(release, "release"))

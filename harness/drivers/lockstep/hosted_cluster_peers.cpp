@@ -1,8 +1,8 @@
 // The messages between the nodes of a hosted cluster, alone or on connections.
-#include <cassert>
 #include <utility>
 
 #include "harness/drivers/lockstep/hosted_cluster.hpp"
+#include "history/assert.hpp"
 
 namespace squall::harness::lockstep {
 
@@ -105,7 +105,7 @@ void HostedCluster::on(sim::LineArrives&& event) {
 void HostedCluster::on(sim::SegmentArrives&& event) {
     Member& receiver = member(event.link.to);
     for (Connections::Segment& segment : connections_.arrive(event)) {
-        assert(receiver.node.up() && receiver.node.server() == segment.message.to);
+        SQUALL_ASSERT(receiver.node.up() && receiver.node.server() == segment.message.to);
         observer_.delivered(segment.decoded);
         receiver.node.deliver(std::move(segment.message.line));
     }

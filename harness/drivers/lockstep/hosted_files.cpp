@@ -1,7 +1,6 @@
 #include "harness/drivers/lockstep/hosted_files.hpp"
 
 #include <algorithm>
-#include <cassert>
 #include <utility>
 
 #include <fmt/format.h>
@@ -9,6 +8,7 @@
 
 #include "harness/drivers/lockstep/host.hpp"
 #include "harness/systems/services/base64.hpp"
+#include "history/assert.hpp"
 
 namespace squall::harness::lockstep {
 
@@ -30,7 +30,7 @@ void require_room(const DiskOperation& write, std::uint64_t bytes, std::size_t f
 }
 
 void add_file_json(std::string& object, const std::string& name, std::string_view bytes) {
-    assert(object.ends_with('}'));
+    SQUALL_ASSERT(object.ends_with('}'));
     object.pop_back();
     object.append(object.size() > 1 ? "," : "").append(nlohmann::json(name).dump());
     // Base64 needs no escapes, and the serializer would inspect every letter.

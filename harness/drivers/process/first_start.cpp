@@ -1,13 +1,13 @@
 #include "harness/drivers/process/first_start.hpp"
 
 #include <algorithm>
-#include <cassert>
 #include <utility>
 
 #include <boost/asio/io_context.hpp>
 
 #include "harness/run/plan/crash_points.hpp"
 #include "harness/support/failure.hpp"
+#include "history/assert.hpp"
 
 namespace squall::harness::process {
 
@@ -92,7 +92,7 @@ void FirstStart::report(const Input& input) {
 
 void FirstStart::crash(const nemesis::Triggered& event) {
     Interruption& interruption = interruptions_.at(event.id);
-    assert(interruption.armed);
+    SQUALL_ASSERT(interruption.armed);
     interruption.armed = false;
     interruption.event = event;
     nemesis::Fault fault{.name = interruption.name,

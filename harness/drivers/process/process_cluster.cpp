@@ -75,7 +75,6 @@ class WiredCluster final : public ProcessCluster, private FaultSurface {
           report_([this](const Input& input) { first_start_.report(input); }),
           start_bound_(plan.start_bound),
           wait_interval_(plan.timing.election_max / 2),
-          described_(!plan.service.empty()),
           upgrade_from_(plan.upgrade_from),
           versions_(plan),
           wiring_(make_wiring(plan, system, options)),
@@ -96,7 +95,7 @@ class WiredCluster final : public ProcessCluster, private FaultSurface {
             make_directories(directory);
             disks_.add(node, directory);
             if (bends_clocks(plan)) {
-                const bool in_user_namespace = described_ && !plan.loopback && ::geteuid() != 0;
+                const bool in_user_namespace = plan.needs_namespaces() && ::geteuid() != 0;
                 clocks_.emplace(
                     node,
                     std::make_unique<ClockControl>(in_user_namespace ? directory + "/clock" : ""));
@@ -106,7 +105,8 @@ class WiredCluster final : public ProcessCluster, private FaultSurface {
                                std::make_unique<NodeProcess>(
                                    io, node, command(options, node, directory), node_events()));
             logs_.add(node, entry->second->command().log_file, wiring_->log_reader(node));
-            if (!described_ && std::ranges::count(founders_of(plan), node) == 0) {
+            if (!plan.has(Ability::member_hooks) &&
+                std::ranges::count(founders_of(plan), node) == 0) {
                 away_.insert(node);
             }
         }
@@ -234,7 +234,7 @@ class WiredCluster final : public ProcessCluster, private FaultSurface {
     }
 
   private:
-    RunningNodes running() { return {nodes_, *wiring_, disks_, logs_, described_, stop_requests_}; }
+    RunningNodes running() { return {nodes_, *wiring_, disks_, logs_, stop_requests_}; }
 
     /// Absolute, because a node may change its directory before it looks for its data.
     [[nodiscard]] std::string directory_of(NodeId node) const {
@@ -258,7 +258,7 @@ class WiredCluster final : public ProcessCluster, private FaultSurface {
             .process = [this](NodeId node) { return nodes_.at(node)->id(); },
             .stop_requests = options.stop_requests,
             .stop = [this](const std::string& reason) { report_(StopRequested{reason}); }};
-        if (described_) {
+        if (!plan.service.empty()) {
             std::map<NodeId, std::string> directories;
             for (NodeId node = 1; node <= plan.nodes; ++node) {
                 directories[node] = directory_of(node);
@@ -318,7 +318,7 @@ class WiredCluster final : public ProcessCluster, private FaultSurface {
         const Wiring::Stop method = wiring_->stop_method();
         if (graceful &&
             process.stop_gracefully(
-                method.signal, method.timeout.value_or(restart_grace), described_) &&
+                method.signal, method.timeout.value_or(restart_grace), wiring_->any_exit_code()) &&
             method.signal == 0) {
             wiring_->run_stop_hook(node, false);
         }
@@ -402,7 +402,6 @@ class WiredCluster final : public ProcessCluster, private FaultSurface {
     std::function<void(const Input&)> report_;
     const Duration start_bound_;
     const Duration wait_interval_;  ///< Two of them are watched together.
-    const bool described_;          ///< A service of somebody else's.
     const std::vector<std::string> upgrade_from_;
     NodeVersions versions_;
     CpuWaits waits_;

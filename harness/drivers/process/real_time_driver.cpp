@@ -164,6 +164,12 @@ void RealTimeDriver::on_tick(Clock::time_point expected) {
 
 void RealTimeDriver::obey_stop_requests() {
     const int requests = options_.stop_requests == nullptr ? 0 : options_.stop_requests->load();
+    if (Clock::now() >= options_.deadlines.end) {
+        throw Failure("the time of --for ran out in the phase " + phase_);
+    }
+    if (Clock::now() >= options_.deadlines.heal && !std::exchange(healed_early_, true)) {
+        enqueue(StopRequested{.reason = "the time of --for is over", .hurry = false});
+    }
     if (requests >= 2) {
         throw Failure("interrupted twice");
     }

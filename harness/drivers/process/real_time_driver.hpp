@@ -12,6 +12,7 @@
 #include <boost/asio/io_context.hpp>
 
 #include "harness/run/cluster.hpp"
+#include "harness/run/deadlines.hpp"
 #include "harness/run/record.hpp"
 #include "harness/run/run.hpp"
 #include "harness/support/os/timer.hpp"
@@ -26,6 +27,7 @@ class RealTimeDriver {
         Duration duration_max{};
         std::function<void(Time, const Progress&)> on_progress;
         const std::atomic<int>* stop_requests = nullptr;
+        Deadlines deadlines = {};
         /// How late other threads of the harness were, or for how long nodes were kept from the
         /// CPU, since it was last asked: counts as ours.
         std::function<Duration()> other_lag = {};
@@ -92,6 +94,7 @@ class RealTimeDriver {
     std::optional<Time> armed_for_;
     bool finished_ = false;
     bool stopping_ = false;
+    bool healed_early_ = false;
     std::string phase_;
     Time next_progress_{};
     LagFacts lag_;

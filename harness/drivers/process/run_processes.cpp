@@ -79,7 +79,7 @@ std::vector<checker::Check> check_traces(const Plan& plan,
                                          const std::string& run_directory,
                                          std::vector<std::string>& remarks) {
     checker::TraceChecker checker;
-    if (traits_of(plan).raft_node) {
+    if (plan.has(Ability::strict_traces)) {
         checker.require_strict_conventions();
     }
     const TraceNumbers numbers(run_directory, NodeNames(plan));
@@ -160,7 +160,7 @@ RunRecord run_processes(const Plan& plan, const ProcessOptions& options) {
     if (!plan.upgrade_from.empty()) {
         require_program(plan.upgrade_from.front());
     }
-    if (traits_of(plan).needs_namespaces) {
+    if (plan.needs_namespaces()) {
         os::gain_network_rights();  // No thread exists yet.
         if (const std::string& obstacle = obstacle_to_node_networks(); !obstacle.empty()) {
             throw MissingCapability(obstacle);
@@ -182,6 +182,7 @@ RunRecord run_processes(const Plan& plan, const ProcessOptions& options) {
                           {.duration_max = duration_max(plan),
                            .on_progress = options.on_progress,
                            .stop_requests = options.stop_requests,
+                           .deadlines = options.deadlines,
                            .other_lag = [&links] { return links->take_lag(); },
                            .on_tick =
                                [&](Time now) {

@@ -8,6 +8,7 @@
 #include <string>
 #include <vector>
 
+#include "harness/run/deadlines.hpp"
 #include "harness/run/node_message.hpp"
 #include "harness/run/plan/plan.hpp"
 #include "harness/run/record.hpp"
@@ -34,6 +35,7 @@ struct ProcessOptions {
     std::function<void(std::vector<NodeMessage>)> on_messages = {};
     /// Set from a signal handler: heal, settle, finish early.
     const std::atomic<int>* stop_requests = nullptr;
+    Deadlines deadlines = {};
     /// Called with what is certainly wrong as soon as that is known, mostly within a second. Empty:
     /// the run is followed only for `until_violation`.
     std::function<void(const LiveFinding&)> on_finding = {};

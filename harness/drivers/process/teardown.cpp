@@ -32,7 +32,7 @@ ProcessCluster::Teardown end_nodes(const RunningNodes& nodes) {
     for (const auto& [node, process] : nodes.processes) {
         const auto left = std::chrono::ceil<milliseconds>(deadline - steady_clock::now());
         const NodeProcess::Ending ending = process->finish(std::max(left, milliseconds(0)));
-        if (ending.with_code && nodes.described) {
+        if (ending.with_code && nodes.wiring.any_exit_code()) {
             // What it means is the service's own affair: some end so whenever they are asked.
             teardown.remarks.push_back(
                 fmt::format("n{} ended with {} during shutdown", node, ending.crash));

@@ -17,7 +17,6 @@ struct RunningNodes {
     Wiring& wiring;
     NodeDisks& disks;
     NodeLogs& logs;
-    bool described = false;  ///< They are a service, whose exit codes Squall does not know.
     const std::atomic<int>* stop_requests = nullptr;
 };
 

@@ -59,18 +59,6 @@ struct ObservedStep {
 /// The same, unless the message is meant for a former server on the node.
 [[nodiscard]] bool is_from_leader(const ObservedStep& step, const raft::Envelope& envelope);
 
-/// Calls `visit(envelope, message)` for each message of type `Kind` that the step handled.
-template <typename Kind, typename Visit>
-void for_each_received(const ObservedStep& step, const Visit& visit) {
-    for (const raft::replica::Input& input : step.inputs) {
-        if (const auto* peer = std::get_if<raft::replica::PeerInput>(&input)) {
-            if (const auto* message = std::get_if<Kind>(&peer->envelope.message)) {
-                visit(peer->envelope, *message);
-            }
-        }
-    }
-}
-
 /// Calls `visit(receiver, message)` for each message of type `Kind` that the step sent.
 template <typename Kind, typename Visit>
 void for_each_sent(const ObservedStep& step, const Visit& visit) {

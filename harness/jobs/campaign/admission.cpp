@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <array>
-#include <cassert>
 #include <cmath>
 #include <cstdlib>
 #include <fstream>
@@ -11,6 +10,8 @@
 #include <string>
 #include <sys/resource.h>
 #include <unistd.h>
+
+#include "history/assert.hpp"
 
 namespace squall::harness::campaign {
 namespace {
@@ -85,8 +86,8 @@ unsigned clusters_max() {
 }
 
 bool Admission::has_room(history::Duration now, unsigned running, const MachineLoad& load) {
-    assert(now >= now_);
-    assert(load.cpus > 0);
+    SQUALL_ASSERT(now >= now_);
+    SQUALL_ASSERT(load.cpus > 0);
     now_ = now;
     running_ = running;
     measure(load);

@@ -78,7 +78,7 @@ void Trial::explain() {
 }
 
 void Trial::identify(const std::string& directory) {
-    if (!results().tested && (simulation() == nullptr || record().plan.hosted())) {
+    if (!results().tested && (simulation() == nullptr || record().plan.has(Ability::program))) {
         results().tested = experiment::find_tested_system(record().plan, directory).tested;
     }
 }
@@ -134,7 +134,7 @@ Trial Simulator::run(const Plan& plan, const TrialOptions& options) {
     const JudgeOptions judging{
         .budget = budget_, .version = experiment::version(), .command = "sim"};
     experiment::SimulatedRun done;
-    if (plan.hosted()) {
+    if (plan.has(Ability::lockstep)) {
         done = hosts_.run(host_.applied_to(plan),
                           judging,
                           options.traces ? experiment::SelfCheck::always : options.self_check,
@@ -199,7 +199,7 @@ void Processes::prepare(const Plan& plan) {
         ::setrlimit(RLIMIT_NOFILE, &files);
     }
     // Only a process with one thread can enter a user namespace.
-    if (traits_of(plan).needs_namespaces) {
+    if (plan.needs_namespaces()) {
         os::gain_network_rights();
     }
 }

@@ -93,6 +93,9 @@ class Executor {
     /// Prepares this process for concurrent runs of such plans. Call it before starting threads.
     virtual void prepare(const Plan& /*plan*/) {}
 
+    /// Ends the processes that wait for further runs.
+    virtual void end_idle_processes() {}
+
     /// Returns the command under test, so that stored results can be tied to its files.
     [[nodiscard]] virtual std::vector<std::string> command(const Plan& /*plan*/) const {
         return {};
@@ -125,6 +128,8 @@ class Simulator final : public Executor {
     [[nodiscard]] Trial run(const Plan& plan, const TrialOptions& options) override;
 
     [[nodiscard]] bool deterministic() const override { return true; }
+
+    void end_idle_processes() override { hosts_.end_idle(); }
 
   private:
     checker::Budget budget_;

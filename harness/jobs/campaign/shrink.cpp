@@ -48,7 +48,8 @@ struct ShrinkTask {
     [[nodiscard]] Clock::duration elapsed() const { return Clock::now() - begun; }
 
     [[nodiscard]] bool interrupted() const {
-        return options.stop_requests != nullptr && *options.stop_requests > 0;
+        return (options.stop_requests != nullptr && *options.stop_requests > 0) ||
+               (options.abandons_late_runs && elapsed() >= options.budget);
     }
 
     [[nodiscard]] bool out_of_time() const { return interrupted() || elapsed() >= options.budget; }
@@ -57,7 +58,7 @@ struct ShrinkTask {
     /// run, but is a different defect.
     [[nodiscard]] bool is_unsupported_size(const RunRecord& record) const {
         return record.plan.nodes == 1 && run.observed.plan.nodes > 1 &&
-               !traits_of(record.plan).own_core && run.observed.served &&
+               record.plan.has(Ability::lockstep) && run.observed.served &&
                !shrink::served_since(record.events);
     }
 

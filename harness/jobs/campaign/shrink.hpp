@@ -31,6 +31,7 @@ struct ShrinkOptions {
     unsigned jobs = 0;   ///< Parallel runs of a searched plan. 0: as many as the machine carries.
     /// If set, smaller plans must stay in this group, so that one defect cannot turn into another.
     std::string group = {};
+    bool abandons_late_runs = false;  ///< Otherwise, real runs may finish after the budget.
 };
 
 /// If the failure was reproduced, the existing `directory` receives plan.json and, if there is one,

@@ -21,6 +21,7 @@
 
 #include "harness/support/failure.hpp"
 #include "harness/support/os/descriptor.hpp"
+#include "history/assert.hpp"
 #include "history/formats/format.hpp"
 
 namespace squall::harness::check {
@@ -235,6 +236,9 @@ class Jobs {
         running_.erase(running_.begin() + static_cast<std::ptrdiff_t>(at));
         if (ended.files.next == ended.files.end) {
             return;
+        }
+        if (WIFEXITED(status) && WEXITSTATUS(status) == history::assertion_exit_code) {
+            throw Failure(files_[ended.files.next] + ": an assertion of the checker failed");
         }
         CheckedFile checked = result_of_interrupted(ended, status);
         checked.peak_mb = peak_mb(usage);

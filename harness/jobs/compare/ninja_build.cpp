@@ -1,11 +1,12 @@
 #include "harness/jobs/compare/ninja_build.hpp"
 
 #include <algorithm>
-#include <cassert>
 #include <filesystem>
 #include <iterator>
 #include <sstream>
 #include <utility>
+
+#include "history/assert.hpp"
 
 namespace squall::harness::compare {
 
@@ -62,7 +63,7 @@ ByObject object_inputs(const FinishedBuild& finished) {
 }
 
 std::string relocated(const std::string& word, const FinishedBuild& from, const FinishedBuild& to) {
-    assert(below(from.build, from.root));
+    SQUALL_ASSERT(below(from.build, from.root));
     const std::string option = word.starts_with("-I") ? "-I" : "";
     const std::string path = word.substr(option.size());
     if (path == from.build || below(path, from.build)) {

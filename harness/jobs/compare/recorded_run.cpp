@@ -129,7 +129,7 @@ void read_head(const Json& head, RecordedRun& run) {
 void judge_traces(RecordedRun& run) {
     // A simulator records in the order in which things happened.
     checker::TraceChecker checker(checker::TraceOrder::real);
-    if (traits_of(run.record.plan).own_core) {
+    if (run.record.plan.has(Ability::strict_traces)) {
         checker.require_strict_conventions();
     }
     for (const checker::TraceRecord& record : run.traces) {

@@ -10,7 +10,7 @@
 
 #include "harness/jobs/experiment/program_files.hpp"
 #include "harness/support/os/files.hpp"
-#include "harness/systems/services/description.hpp"
+#include "harness/systems/services/launch.hpp"
 #include "harness/systems/services/secrets.hpp"
 
 namespace squall::harness::experiment {
@@ -34,14 +34,18 @@ bool belongs_to_system(const fs::path& file) {
            });
 }
 
-/// Returns whether a service finds this program in PATH, rather than by its location.
-bool comes_from_path(const fs::path& file, const Plan& plan) {
-    if (plan.service_file.empty() || !is_program_binary(file) ||
-        std::ranges::count(plan.upgrade_from, file.string()) > 0) {
-        return false;
+/// Returns whether the machine supplies the file. A service finds some programs in PATH.
+bool comes_with_machine(const fs::path& file, const Plan& plan) {
+    if (plan.service_file.empty()) {
+        return belongs_to_system(file);
     }
-    return file.parent_path() != fs::path(plan.service_file).parent_path() &&
-           plan.service.find("/" + file.filename().string()) == std::string::npos;
+    const bool beside = file.parent_path() == fs::path(plan.service_file).parent_path();
+    if (!is_program_binary(file)) {
+        return !beside && belongs_to_system(file);
+    }
+    return belongs_to_system(file) ||
+           (!beside && std::ranges::count(plan.upgrade_from, file.string()) == 0 &&
+            plan.service.find("/" + file.filename().string()) == std::string::npos);
 }
 
 /// Returns the reason to leave a file out, or nothing.
@@ -111,16 +115,8 @@ std::string BundleFiles::relocated(std::string text, bool in_definition) const {
 BundleFiles choose_bundle_files(const Plan& plan) {
     BundleFiles chosen;
     std::vector<fs::path> named = program_files(plan);
-    fs::path tls_key;
-    if (const auto service = services::definition_of(plan); service && service->tls) {
-        const auto path_of = [&folder = service->folder](const std::string& name) {
-            return (fs::path(folder) / services::fill(name, {{"folder", folder}}))
-                .lexically_normal();
-        };
-        tls_key = path_of(service->tls->key);
-        named.insert(named.end(),
-                     {path_of(service->tls->ca), path_of(service->tls->certificate), tls_key});
-    }
+    const std::vector<std::string> tls = services::inventory_of(plan).tls_files;
+    named.insert(named.end(), tls.begin(), tls.end());
     std::set<fs::path> packed;
     std::set<fs::path> seen;
     for (const fs::path& file : named) {
@@ -130,11 +126,9 @@ BundleFiles choose_bundle_files(const Plan& plan) {
         if (truth_value || !seen.insert(file).second || !fs::is_regular_file(file, ignored)) {
             continue;
         }
-        const bool beside = !plan.service_file.empty() && !is_program_binary(file) &&
-                            file.parent_path() == fs::path(plan.service_file).parent_path();
         const std::string reason =
-            file == tls_key ? "it holds a private key" : reason_to_omit(file);
-        if (!beside && (belongs_to_system(file) || comes_from_path(file, plan))) {
+            !tls.empty() && file == tls.back() ? "it holds a private key" : reason_to_omit(file);
+        if (comes_with_machine(file, plan)) {
             chosen.needed.push_back(file.filename());
         } else if (!reason.empty()) {
             chosen.left_out.push_back(fmt::format("{}: {}", file.filename().string(), reason));
@@ -145,13 +139,12 @@ BundleFiles choose_bundle_files(const Plan& plan) {
     std::set<fs::path> all = packed;
     if (!plan.service_file.empty()) {
         all.insert(plan.service_file);
+        chosen.definition =
+            "system" / fs::path(plan.service_file).lexically_relative(common_directory(all));
     }
     const fs::path root = all.empty() ? fs::path() : common_directory(all);
     for (const fs::path& file : packed) {
         chosen.places[file] = "system" / file.lexically_relative(root);
-    }
-    if (!plan.service_file.empty()) {
-        chosen.definition = "system" / fs::path(plan.service_file).lexically_relative(root);
     }
     return chosen;
 }

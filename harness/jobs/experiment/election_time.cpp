@@ -131,6 +131,7 @@ RunRecord run_calibration(const Plan& plan,
                                 .node_binary = node_command(plan, options.node_binary).front(),
                                 .on_progress = options.on_progress,
                                 .stop_requests = options.stop_requests,
+                                .deadlines = options.deadlines,
                                 .until_violation = options.until_violation});
     record.plan = record.realised;  // Only that has the times of the pauses, for a replay.
     if (!failed) {
@@ -170,7 +171,8 @@ std::string measure_election_timeout(const Plan& plan,
         remark(
             "squall: warning: the measurement failed, because {}; faults are timed for elections "
             "of {:g} s and may cause none; set --election-timeout\n",
-            why_unmeasured(record),
+            std::chrono::steady_clock::now() >= run.deadlines.heal ? "--for left too little time"
+                                                                   : why_unmeasured(record),
             history::to_seconds(plan.timing.election_max));
         return fmt::format("{}", history::to_seconds(plan.timing.election_max));
     }

@@ -88,6 +88,11 @@ std::unique_ptr<HostProcess> Hosts::take(const Plan& plan) {
     return std::make_unique<HostProcess>(plan.program, plan.start_bound);
 }
 
+void Hosts::end_idle() {
+    const std::scoped_lock lock(mutex_);
+    idle_.clear();
+}
+
 SimulatedRun Hosts::run(const Plan& plan,
                         const JudgeOptions& options,
                         SelfCheck when,

@@ -51,6 +51,8 @@ class Hosts {
                                    const std::map<std::string, std::string>& environment = {},
                                    const Cutoff& cutoff = {});
 
+    void end_idle();
+
   private:
     [[nodiscard]] SimulatedRun run_once(Plan plan,
                                         const JudgeOptions& options,

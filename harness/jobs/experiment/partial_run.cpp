@@ -47,7 +47,7 @@ Results judge_remains(const std::string& directory,
     record.elapsed = events.empty() ? Duration{} : events.back().time;
     record.void_reason = "the run did not finish, so there is no results.json";
     checker::TraceChecker checker;
-    if (traits_of(plan).raft_node) {
+    if (plan.has(Ability::strict_traces)) {
         checker.require_strict_conventions();
     }
     for (const checker::TraceRecord& trace : traces.records) {

@@ -99,6 +99,7 @@ ProcessRun run_on_processes(const Plan& plan,
          .on_messages =
              [&run](std::vector<NodeMessage> messages) { run.messages = std::move(messages); },
          .stop_requests = options.stop_requests,
+         .deadlines = options.deadlines,
          .on_finding = options.on_finding ? note_finding : options.on_finding,
          .until_violation = options.until_violation,
          .until_check = options.until_check,

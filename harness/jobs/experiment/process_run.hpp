@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "harness/jobs/experiment/run_directory.hpp"
+#include "harness/run/deadlines.hpp"
 #include "harness/run/node_message.hpp"
 #include "harness/run/plan/plan.hpp"
 #include "harness/run/record.hpp"
@@ -26,6 +27,7 @@ struct ProcessRunOptions {
     /// The nodes are gone, the judging begins.
     std::function<void()> on_judging = [] {};
     const std::atomic<int>* stop_requests = nullptr;
+    Deadlines deadlines = {};
     /// Called with what is certainly wrong as soon as that is known, mostly within a second.
     std::function<void(const LiveFinding&)> on_finding = {};
     /// The run ends a second after the first violation that was found while it went on. Its results

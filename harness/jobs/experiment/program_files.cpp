@@ -7,7 +7,6 @@
 #include <sstream>
 #include <string_view>
 
-#include "harness/run/plan/limits.hpp"
 #include "harness/support/os/find_program.hpp"
 #include "harness/systems/services/launch.hpp"
 
@@ -28,21 +27,6 @@ bool has_code_extension(const fs::path& path) {
     return std::ranges::count(extensions, path.extension().string()) > 0;
 }
 
-/// Splits text into possible file names. The target of a redirection is output, and is left out.
-std::vector<std::string> tokens_of(std::string_view text) {
-    constexpr std::string_view separators = " \t\r\n\"'`;|&()<>=,:";
-    std::vector<std::string> tokens;
-    for (std::size_t end = 0, begin = text.find_first_not_of(separators); begin != text.npos;
-         begin = text.find_first_not_of(separators, end)) {
-        const bool redirected = text.substr(end, begin - end).find('>') != text.npos;
-        end = std::min(text.find_first_of(separators, begin), text.size());
-        if (!redirected) {
-            tokens.emplace_back(text.substr(begin, end - begin));
-        }
-    }
-    return tokens;
-}
-
 class FileCollector {
   public:
     explicit FileCollector(fs::path folder) : folder_(std::move(folder)) {}
@@ -51,7 +35,7 @@ class FileCollector {
         std::string previous;
         for (const std::string& word : words) {
             for (const std::string& token :
-                 is_plain_file(word) ? std::vector{word} : tokens_of(word)) {
+                 is_plain_file(word) ? std::vector{word} : services::shell_tokens(word)) {
                 if (previous == "-m") {
                     add_module(".", token);
                     add_module(folder_, token);
@@ -144,7 +128,7 @@ class FileCollector {
         };
         std::istringstream lines(text);
         for (std::string line; std::getline(lines, line);) {
-            const std::vector<std::string> tokens = tokens_of(line);
+            const std::vector<std::string> tokens = services::shell_tokens(line);
             for (std::size_t i = 0; i < tokens.size(); ++i) {
                 const std::string& token = tokens[i];
                 const std::size_t slash = token.find('/');
@@ -168,55 +152,16 @@ class FileCollector {
 
 }  // namespace
 
-std::vector<std::string> node_words(const Plan& plan) {
-    std::vector<std::string> texts = plan.program;
-    std::ranges::copy(plan.upgrade_from, std::back_inserter(texts));
-    const auto service = services::definition_of(plan);
-    if (!service) {
-        return texts;
-    }
-    if (plan.program.size() == 1) {
-        texts.insert(texts.end(), service->command.begin() + 1, service->command.end());
-    }
-    std::ranges::copy(service->join, std::back_inserter(texts));
-    if (service->members) {
-        std::ranges::copy(service->members->start, std::back_inserter(texts));
-    }
-    // Other values and lines are too likely to be the name of a program by chance.
-    for (const auto& values : {service->environment, service->files}) {
-        for (const auto& [name, value] : values) {
-            std::ranges::copy_if(tokens_of(value),
-                                 std::back_inserter(texts),
-                                 [](const auto& token) { return token.starts_with("{folder}"); });
-        }
-    }
-    std::vector<std::string> words;
-    for (NodeId node = 1; node <= limits::nodes_max; ++node) {
-        const std::string number = std::to_string(node);
-        for (const std::string& text : texts) {
-            std::string word = services::fill(
-                text, {{"folder", service->folder}, {"i", number}, {"node", "n" + number}});
-            if (node == 1 || std::ranges::count(words, word) == 0) {
-                words.push_back(std::move(word));
-            }
-        }
-    }
-    return words;
-}
-
 bool is_version_shim(const fs::path& file) {
     return file.parent_path().filename() == "shims";
 }
 
 std::vector<fs::path> program_files(const Plan& plan) {
-    const auto service = services::definition_of(plan);
-    FileCollector collector(service ? service->folder : ".");
-    collector.add_command(node_words(plan));
-    if (service) {
-        collector.add_command(services::client_command(*service));
-        for (const services::Hook* hook : service->hooks()) {
-            collector.add_command(services::words_of(hook->command, {{"folder", service->folder}}));
-        }
+    const services::Inventory inventory = services::inventory_of(plan);
+    FileCollector collector(inventory.folder);
+    collector.add_command(services::node_words(plan));
+    for (const std::vector<std::string>& command : inventory.helpers) {
+        collector.add_command(command);
     }
     return collector.take();
 }

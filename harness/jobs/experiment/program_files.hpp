@@ -2,21 +2,16 @@
 #pragma once
 
 #include <filesystem>
-#include <string>
 #include <vector>
 
 #include "harness/run/plan/plan.hpp"
 
 namespace squall::harness::experiment {
 
-/// Returns all text that decides what a node runs: its command, and for a service its extra
-/// arguments, environment and configuration files, with placeholders expanded for every node.
-[[nodiscard]] std::vector<std::string> node_words(const Plan& plan);
-
 /// Returns whether the file stands for an installed interpreter, as with pyenv, rbenv and asdf.
 [[nodiscard]] bool is_version_shim(const std::filesystem::path& file);
 
-/// Returns the files that those words name, also behind an interpreter, after `=` or inside `sh
+/// Returns the files that node_words names, also behind an interpreter, after `=` or inside `sh
 /// -c`, and the code that those scripts name or import from their directory. For a service, the
 /// files of its client program and its hooks follow.
 [[nodiscard]] std::vector<std::filesystem::path> program_files(const Plan& plan);

@@ -39,7 +39,9 @@ namespace fs = std::filesystem;
 
 std::string profile_of(const Plan& plan) {
     if (plan.fault_classes.empty()) {
-        return plan.swarm && plan.hosted() ? "swarm" : plan.faults.empty() ? "none" : "replay";
+        return plan.swarm && plan.has(Ability::declarations) ? "swarm"
+               : plan.faults.empty()                         ? "none"
+                                                             : "replay";
     }
     std::vector<std::string> usual;
     std::vector<std::string> others;

@@ -17,7 +17,6 @@
 #include "harness/support/failure.hpp"
 #include "harness/support/os/find_program.hpp"
 #include "harness/support/os/tool.hpp"
-#include "harness/systems/services/description.hpp"
 #include "harness/systems/services/launch.hpp"
 #include "harness/systems/services/secrets.hpp"
 #include "harness/systems/services/settings.hpp"
@@ -50,23 +49,6 @@ exit "$({ { "$0" "$@" 2>&1 4>&-; echo $? >&4; } | head -c 1000000 >&3; } 4>&1)")
     std::error_code ignored;
     fs::remove(log, ignored);
     return result;
-}
-
-/// What the user says how to ask.
-[[nodiscard]] std::vector<std::string> own_command(
-    const Plan& plan, const std::optional<services::Description>& service) {
-    if (!plan.version_command.empty()) {
-        return {"sh", "-c", plan.version_command};
-    }
-    if (!service) {
-        return {};
-    }
-    std::vector<std::string> words = services::version_command(*service);
-    if (!words.empty()) {
-        const std::string found = os::find_program(words.front(), service->folder);
-        words.front() = found.empty() ? words.front() : found;
-    }
-    return words;
 }
 
 /// The program, and what an interpreter or a virtual machine is given to run.
@@ -126,12 +108,7 @@ exit "$({ { "$0" "$@" 2>&1 4>&-; echo $? >&4; } | head -c 1000000 >&3; } 4>&1)")
     }
 }
 
-[[nodiscard]] std::string name_of(const Plan& plan,
-                                  bool service,
-                                  const std::vector<fs::path>& files) {
-    if (service) {
-        return fs::path(plan.service_file).stem().string();
-    }
+[[nodiscard]] std::string name_of(const std::vector<fs::path>& files) {
     std::vector<std::string> names;
     std::ranges::transform(
         files, std::back_inserter(names), [](const fs::path& file) { return file.filename(); });
@@ -190,8 +167,7 @@ exit "$({ { "$0" "$@" 2>&1 4>&-; echo $? >&4; } | head -c 1000000 >&3; } 4>&1)")
         "{}, hash {}", fs::path(previous.program.front()).filename().string(), hash_text(hashes));
 }
 
-[[nodiscard]] std::vector<std::string> settings_of(const Plan& plan, bool service) {
-    services::Names values(plan.host_settings.begin(), plan.host_settings.end());
+[[nodiscard]] std::vector<std::string> settings_of(const Plan& plan, services::Names values) {
     for (const auto& [name, by_node] : plan.host_node_settings) {
         std::vector<std::string> nodes;
         nodes.reserve(by_node.size());
@@ -199,9 +175,6 @@ exit "$({ { "$0" "$@" 2>&1 4>&-; echo $? >&4; } | head -c 1000000 >&3; } 4>&1)")
             nodes.push_back(fmt::format("{}", fmt::join(by_start, " then ")));
         }
         values[name] = fmt::format("{} (by node)", fmt::join(nodes, "/"));
-    }
-    if (service) {
-        values = services::setting_values(plan.service, plan.service_file);
     }
     const services::Secrets secrets(plan);
     std::vector<std::string> settings;
@@ -215,7 +188,7 @@ exit "$({ { "$0" "$@" 2>&1 4>&-; echo $? >&4; } | head -c 1000000 >&3; } 4>&1)")
 
 [[nodiscard]] std::string library_of(const Plan& plan) {
     try {
-        return plan.hosted() ? this_machine().ask_host(plan).library : "";
+        return plan.has(Ability::declarations) ? this_machine().ask_host(plan).library : "";
     } catch (const std::runtime_error&) {
         return {};  // The run reports a host that does not start.
     }
@@ -236,15 +209,25 @@ std::string version_line(const std::string& output) {
 }
 
 TestedSystem find_tested_system(const Plan& plan, const std::string& directory) {
+    const std::vector<fs::path> files = files_of(plan);
+    Tested tested{.name = plan.program.empty() ? plan.system : name_of(files), .version = {}};
+    services::Names settings(plan.host_settings.begin(), plan.host_settings.end());
+    std::vector<std::string> command;
     const auto service = services::definition_of(plan);
-    const std::vector<std::string> command = own_command(plan, service);
-    if (plan.program.empty() && command.empty()) {
+    if (service) {
+        tested.name = fs::path(plan.service_file).stem().string();
+        settings = services::setting_values(plan.service, plan.service_file);
+        command = services::version_command(*service);
+        if (!command.empty()) {
+            const std::string found = os::find_program(command.front(), service->folder);
+            command.front() = found.empty() ? command.front() : found;
+        }
+    }
+    if (!plan.version_command.empty()) {
+        command = {"sh", "-c", plan.version_command};
+    } else if (plan.program.empty() && command.empty()) {
         return {};
     }
-    const std::vector<fs::path> files = files_of(plan);
-    Tested tested{
-        .name = plan.program.empty() ? plan.system : name_of(plan, service.has_value(), files),
-        .version = {}};
     std::string problem;
     if (!command.empty()) {
         try {
@@ -268,7 +251,7 @@ TestedSystem find_tested_system(const Plan& plan, const std::string& directory) 
     tested.previous =
         previous_version(plan, service ? command : std::vector<std::string>(), directory);
     tested.library = library_of(plan);
-    tested.settings = settings_of(plan, service.has_value());
+    tested.settings = settings_of(plan, std::move(settings));
     return {tested.version.empty() ? std::nullopt : std::optional(std::move(tested)),
             std::move(problem)};
 }

@@ -1,11 +1,11 @@
 #include "harness/jobs/experiment/violation_watch.hpp"
 
 #include <algorithm>
-#include <cassert>
 #include <utility>
 
 #include "checker/catalogue.hpp"
 #include "harness/verdict/judge/ignored_checks.hpp"
+#include "history/assert.hpp"
 
 namespace squall::harness::experiment {
 namespace {
@@ -29,7 +29,7 @@ ViolationWatch::ViolationWatch(const Plan& plan, std::string until_check)
 bool ViolationWatch::ends_run(std::uint64_t bytes,
                               std::vector<checker::Check> checks,
                               std::span<const history::Event> events) {
-    assert(due(bytes));
+    SQUALL_ASSERT(due(bytes));
     // Geometric steps keep the total cost of checking proportional to the run. They must not depend
     // on `until_check_`, or a plan could end at another event when it is replayed.
     next_bytes_ = bytes + bytes / 2;

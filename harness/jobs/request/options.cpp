@@ -25,10 +25,8 @@ using systems::Machine;
 
 /// Only the nodes of the user's own processes can have other names than n1, n2, ...
 void set_nodes(std::uint32_t nodes, bool from_zero, Plan& plan) {
-    const Abilities abilities = systems::find_system(plan.system)->abilities();
     plan.nodes = nodes;
-    plan.nodes_from_zero =
-        from_zero && abilities.has(Ability::program) && abilities.has(Ability::processes);
+    plan.nodes_from_zero = from_zero && plan.has(Ability::program) && plan.has(Ability::processes);
 }
 
 void apply_nodes(const Given& value, Plan& plan, const Machine& machine) {
@@ -90,7 +88,7 @@ void apply_message_mapping(const Given& value, Plan& plan, const Machine& machin
 
 void apply_upgrade(const Given& value, Plan& plan, const Machine& machine) {
     std::vector<std::string>& words = plan.upgrade_from = split_command(value.place, value.text);
-    if (words.size() > 1 && traits_of(plan).raft_node) {
+    if (words.size() > 1 && !plan.has(Ability::program)) {
         refuse("Squall sets the arguments of {}; name only the program", plan.system);
     }
     if (const auto service = services::definition_of(plan)) {

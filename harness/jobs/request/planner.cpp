@@ -56,7 +56,7 @@ Planner::Planner(Request request, const systems::Machine& machine)
         const systems::System& system = *systems::find_system(common_.system);
         abilities_ = system.abilities();
         offer_ = system.offer(common_, machine);
-        drawn_ = request_.has("swarm") && (offer_ != nullptr || abilities_.has(Ability::own_raft));
+        drawn_ = request_.has("swarm") && abilities_.has(Ability::simulation);
         request_ = admit(request_, common_, machine, drawn_ ? "swarm" : "");
         if (offer_ != nullptr) {
             warn_of_host_settings(
@@ -170,7 +170,7 @@ void Planner::choose_pace() {
     }
     // A run with many classes has time for few episodes of each, unless elections are fast.
     const Plan usual;
-    if (traits_of(common_).raft_node && common_.fault_classes.size() > 3 &&
+    if (common_.has(Ability::tuning) && common_.fault_classes.size() > 3 &&
         common_.upgrade_from.empty() && common_.timing == usual.timing &&
         common_.nodes <= usual.nodes && common_.rate > 0 && common_.rate <= usual.rate) {
         using std::chrono::milliseconds;
@@ -308,7 +308,7 @@ void Planner::draw_faults(Plan& plan) const {
         plan.upgrade_from.clear();
         plan.rollback = nemesis::Rollback::none;
     }
-    plan.only_offered = plan.fallback_keys = abilities_.has(Ability::definition);
+    plan.only_offered = plan.fallback_keys = abilities_.has(Ability::optional_requests);
     const std::string heal = plan.loopback ? "all" : request_.text("heal");
     plan.heal_quorum_only =
         heal == "quorum" || (heal == "drawn" && survives(plan, "heal-quorum") &&
@@ -326,12 +326,12 @@ void Planner::draw_faults(Plan& plan) const {
     plan.mix_period = plan.faults.empty() ? Duration{} : 4 * plan.timing.election_max;
     plan.retry_faults = !plan.fault_classes.empty();
     plan.faults_wait = plan.retry_faults && request_.tier == Tier::processes;
-    const bool own = abilities_.has(Ability::own_raft);
-    plan.followers_serve = own && changes_members(plan) && draw_followers_serve(plan.seed);
-    plan.snapshot_time = own ? usual_snapshot_time(plan) : Duration{};
+    const bool tunable = abilities_.has(Ability::tuning);
+    plan.followers_serve = tunable && changes_members(plan) && draw_followers_serve(plan.seed);
+    plan.snapshot_time = tunable ? usual_snapshot_time(plan) : Duration{};
     plan.repeated_values = draw_repeated_values(plan);
     // Simulations of our Raft check each read and each replica from inside, and keep their seeds.
-    if (request_.tier == Tier::processes || !own || plan.audit) {
+    if (request_.tier == Tier::processes || !abilities_.has(Ability::own_raft) || plan.audit) {
         observe_fully(plan);
     }
 }
@@ -347,7 +347,7 @@ std::vector<std::string> Planner::arguments(std::uint64_t seed) const {
     if (reduced_) {
         again.add("faults", fmt::format("{}", fmt::join(common_.fault_classes, ",")));
     }
-    if (abilities_.has(Ability::stdio) && !again.has("election-timeout")) {
+    if (abilities_.has(Ability::measured_elections) && !again.has("election-timeout")) {
         again.add("election-timeout", "1");  // Otherwise a measurement might give another one.
     }
     return command_line(again);
@@ -355,7 +355,7 @@ std::vector<std::string> Planner::arguments(std::uint64_t seed) const {
 
 bool lacks_election_timeout(const Request& request, const Plan& plan) {
     constexpr Duration worth_it = std::chrono::seconds(10);  // A measurement takes half as long.
-    return systems::find_system(plan.system)->abilities().has(Ability::stdio) &&
+    return systems::find_system(plan.system)->abilities().has(Ability::measured_elections) &&
            !request.has("election-timeout") && !request.has("plan") && !request.has("like") &&
            !plan.fault_classes.empty() && plan.time_limit > worth_it;
 }

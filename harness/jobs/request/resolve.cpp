@@ -19,7 +19,7 @@ std::string place_of_system(const Request& request) {
 
 /// A service falls back to the loopback network if this machine allows no namespaces.
 void choose_network(const Request& request, const Machine& machine, Plan& plan) {
-    if (!traits_of(plan).needs_namespaces || request.find("network") != nullptr) {
+    if (!plan.needs_namespaces() || request.find("network") != nullptr) {
         return;
     }
     const std::string obstacle = machine.obstacle_to_namespaces();
@@ -33,9 +33,9 @@ void choose_network(const Request& request, const Machine& machine, Plan& plan) 
 }
 
 /// A node that cannot open its script would only exit, without a remedy.
-void note_missing_files(const Plan& plan, bool defined, const Machine& machine) {
+void note_missing_files(const Plan& plan, const Machine& machine) {
     std::vector<std::string> paths = plan.program;
-    if (defined) {
+    if (plan.has(Ability::definition)) {
         paths.assign(plan.service.find("{folder}") == std::string::npos ? 0 : 1, plan.service_file);
     }
     for (const std::string& word : paths) {
@@ -44,7 +44,7 @@ void note_missing_files(const Plan& plan, bool defined, const Machine& machine) 
             machine.warn(fmt::format(
                 "note: the plan's directory {} does not exist; name another build with {}",
                 folder,
-                defined ? "--system" : "--bin"));
+                plan.facts().build_flag));
             return;
         }
     }
@@ -81,7 +81,7 @@ Plan locate(const Request& request, const Machine& machine) {
 
 Request admit(Request request, const Plan& plan, const Machine& machine, std::string_view source) {
     const systems::Profile profile(plan, request.tier, machine);
-    const std::string& name = plan.service_file.empty() ? plan.system : plan.service_file;
+    const std::string& name = plan.system_argument();
     const Given* origin = source.empty() ? nullptr : request.find(source);
     const unsigned needed = origin == nullptr ? 0 : origin->option->works_with;
     const std::string excluded = origin == nullptr ? "" : origin->place + " excludes it";
@@ -148,8 +148,9 @@ Plan describe(const Request& request, const Machine& machine) {
     plan.workload = system.workloads().front();
     system.configure(plan, true, admitted.list("set"), machine);
     const HostOffer* offer = system.offer(plan, machine);
-    plan.leader_by_messages =
-        offer != nullptr ? !offer->traces.contains("role") : system.abilities().has(Ability::stdio);
+    plan.leader_by_messages = offer != nullptr ? !offer->traces.contains("role")
+                                               : system.abilities().has(Ability::messages) &&
+                                                     !system.abilities().has(Ability::traces);
     apply_options(admitted, machine, plan);
     choose_network(admitted, machine, plan);
     assign_clients(plan);
@@ -168,7 +169,6 @@ void assign_clients(Plan& plan) {
 
 void replace_system(const Request& request, const Machine& machine, Plan& plan) {
     const Plan named = locate(admit(request, plan, machine), machine);
-    const systems::System& system = *systems::find_system(plan.system);
     if (request.has("system") && named.system != plan.system) {
         refuse(
             "--system: the plan is for {}; only a service definition can be replaced; for a "
@@ -179,7 +179,7 @@ void replace_system(const Request& request, const Machine& machine, Plan& plan) 
         const auto settings = services::chosen_settings(plan.service, plan.service_file);
         plan.service.clear();
         plan.service_file = named.service_file;
-        system.configure(plan, false, settings, machine);
+        systems::find_system(plan.system)->configure(plan, false, settings, machine);
         check_plan("--system", plan, request.tier, machine);
     } else if (!named.program.empty()) {
         plan.program = named.program;
@@ -187,7 +187,7 @@ void replace_system(const Request& request, const Machine& machine, Plan& plan) 
         refuse(
             "--bin: is missing; arguments after -- replace the stored ones only together with it");
     }
-    note_missing_files(plan, system.abilities().has(Ability::definition), machine);
+    note_missing_files(plan, machine);
 }
 
 void amend(const Request& request, const Machine& machine, Plan& plan) {

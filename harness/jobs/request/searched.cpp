@@ -1,6 +1,5 @@
 // Fits the search's short plans to the system and the options of a request.
 #include <algorithm>
-#include <cassert>
 
 #include "harness/jobs/request/plan_check.hpp"
 #include "harness/jobs/request/planner.hpp"
@@ -9,6 +8,7 @@
 #include "harness/run/plan/swarm.hpp"
 #include "harness/search/short_plan.hpp"
 #include "harness/systems/profile.hpp"
+#include "history/assert.hpp"
 #include "nemesis/restart.hpp"
 
 namespace squall::harness::request {
@@ -46,7 +46,7 @@ bool owes_service_with_quorum(const Plan& plan) {
     for (NodeId node = 1; node <= plan.nodes; ++node) {
         deaf = deaf || permanent_fault(plan.seed, node) == PermanentFault::deaf;
     }
-    return !deaf || traits_of(plan).raft_node;
+    return !deaf || plan.has(Ability::check_quorum);
 }
 
 /// Gives `plan` the values of `given` wherever the request has an option for them.
@@ -78,7 +78,7 @@ void keep_given(const Request& request, const Plan& given, Plan& plan) {
 }  // namespace
 
 Plan Planner::searched(std::uint64_t seed, bool newest, const search::FeatureSet& required) const {
-    assert(request_.tier == Tier::processes);
+    SQUALL_ASSERT(request_.tier == Tier::processes);
     Plan plan = common_;
     plan.seed = seed;
     plan.swarm = true;
@@ -102,7 +102,7 @@ Plan Planner::searched(std::uint64_t seed, bool newest, const search::FeatureSet
         draw_faults(plan);
         return plan;
     }
-    if (search::has_own_settings(plan)) {
+    if (plan.has(Ability::tuning)) {
         const Plan drawn = swarm_plan(seed, {.real_time = true, .newest = newest});
         plan.workload = drawn.workload;
         plan.operations_per_key = drawn.operations_per_key;

@@ -8,8 +8,7 @@
 
 #include <fmt/format.h>
 
-#include "harness/verdict/judge/judge.hpp"
-#include "harness/verdict/judge/sweep_coverage.hpp"
+#include "harness/verdict/judge/run_tally.hpp"
 #include "history/random.hpp"
 
 namespace squall::harness::suite {
@@ -33,30 +32,23 @@ std::set<std::string> parts_of(const std::string& joined) {
     return parts;
 }
 
-/// Whether the attempts lack only coverage, and supply it together.
-bool covered_together(const Cell& cell, const std::vector<store::AttemptRow>& attempts) {
-    const bool real_search = cell.search && cell.tier == Tier::processes;
-    SweepCoverage total;
-    std::uint64_t valid_runs = 0;
+/// The store has only the sums of each attempt's runs.
+RunTally tally_of(const Cell& cell, const std::vector<store::AttemptRow>& attempts) {
+    using enum CampaignPolicy::Standard;
+    const auto standard = cell.tier == Tier::simulation ? average : cell.search ? majority : pooled;
+    RunTally tally{.policy = {.standard = standard}};
+    tally.require_coverage_of(cell.like);
     for (const store::AttemptRow& attempt : attempts) {
-        const store::Measured& measured = attempt.measured;
-        if (attempt.verdict == "unknown" && measured.undecided == 0 && !real_search) {
-            return false;  // An older store does not say why.
-        }
-        total.runs += attempt.seeds;
-        valid_runs += attempt.verdict == "valid" ? attempt.seeds : 0;
-        total.unknown += measured.undecided;
-        total.uncovered += measured.hollow;
-        total.ok_operations += attempt.ok_operations;
-        total.effective.merge(parts_of(measured.effective));
+        // An older store does not say why an attempt was unknown.
+        const bool undecided = attempt.verdict == "unknown" && standard != majority;
+        tally.unknown += std::max<std::uint64_t>(attempt.measured.undecided, undecided ? 1 : 0);
+        tally.uncovered += attempt.measured.hollow;
+        tally.runs += attempt.seeds;
+        tally.served += attempt.verdict == "valid" ? attempt.seeds : 0;
+        tally.ok_operations += attempt.ok_operations;
+        tally.effective.merge(parts_of(attempt.measured.effective));
     }
-    if (real_search) {
-        // The store lacks the figures by which a search judges its coverage.
-        return total.unknown == total.uncovered && 2 * valid_runs > total.runs;
-    }
-    // A cell on real processes has few runs, so they may share the operations that one needs.
-    const std::uint64_t runs = cell.tier == Tier::simulation ? total.runs : 1;
-    return total.gap(cell.like, runs * answers_wanted(cell.like)).empty();
+    return tally;
 }
 
 }  // namespace
@@ -111,7 +103,7 @@ NextStep next_step(const Cell& cell,
     if (first || (!enough && fits)) {
         return Again{next_seed, left_s, cell.seeds_max == 0 ? 0 : cell.seeds_max - seeds};
     }
-    if (verdict == "unknown" && covered_together(cell, attempts)) {
+    if (verdict == "unknown" && tally_of(cell, attempts).verdict() == RunVerdict::valid) {
         return store::CellEnd{store::CellState::done, "valid", ""};
     }
     // A share may hold only one run, in which a fault can miss by chance. Further seeds can supply

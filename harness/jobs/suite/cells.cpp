@@ -225,7 +225,7 @@ class Expander {
         }
         Plan& plan = cell.like = request::describe(cell.request, machine);
         plan.limits = configuration.limits;
-        if (system.abilities().has(Ability::own_raft)) {
+        if (system.abilities().has(Ability::tuning)) {
             plan.timing = configuration.timing;
             if (context_.flags.has("version-command")) {
                 machine.warn(

@@ -6,10 +6,6 @@
 
 namespace squall::harness {
 
-ClientId first_client(const Plan& plan) {
-    return traits_of(plan).first_client;
-}
-
 std::uint32_t slot_count(const Plan& plan) {
     // Shrinking turns spare slots into ordinary ones, so they share the limit.
     return plan.clients_back_off
@@ -18,7 +14,7 @@ std::uint32_t slot_count(const Plan& plan) {
 }
 
 ClientSlots::ClientSlots(const Plan& plan)
-    : first_(static_cast<std::uint64_t>(first_client(plan))),
+    : first_(static_cast<std::uint64_t>(plan.facts().first_client)),
       count_(std::max<std::uint32_t>(slot_count(plan), 1)),
       numbered_by_slot_(plan.late_bound > Duration{}),
       pinned_(count_, false),

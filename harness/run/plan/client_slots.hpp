@@ -12,10 +12,6 @@
 
 namespace squall::harness {
 
-/// The number of the first client. A program of the user's own knows client 3 as c3, and c0 as the
-/// sender of init.
-[[nodiscard]] ClientId first_client(const Plan& plan);
-
 /// With Plan::clients_back_off, this many pinned slots follow those of Plan::concurrency. They read
 /// from nodes whose own clients are waiting.
 inline constexpr std::uint32_t spare_slots_max = 24;

@@ -11,7 +11,7 @@
 
 namespace squall::harness {
 
-[[nodiscard]] nlohmann::ordered_json fault_to_json(const nemesis::PlannedFault& fault);
+[[nodiscard]] nlohmann::ordered_json fault_to_json(nemesis::PlannedFault fault);
 
 /// Strict. `path` is how messages call it: "faults[3]"; `nodes` is the size of the cluster. Throws
 /// Failure with `file: field: problem`.

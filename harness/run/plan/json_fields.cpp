@@ -109,6 +109,20 @@ void JsonFields::read_unsigned(const std::string& field,
     target = static_cast<std::uint32_t>(wide);
 }
 
+void JsonFields::read(const std::string& field, std::vector<std::string>& target) {
+    const Json* json = find(field);
+    if (json == nullptr) {
+        return;
+    }
+    target.clear();
+    for (const Json& entry : array(field, *json)) {
+        if (!entry.is_string()) {
+            fail(element(field, target.size()), "must be a string");
+        }
+        target.push_back(entry.get<std::string>());
+    }
+}
+
 void JsonFields::read_number(const std::string& field, double& target, double least, double most) {
     if (const Json* value = find(field)) {
         if (!value->is_number() || value->get<double>() < least || value->get<double>() > most) {

@@ -7,6 +7,7 @@
 #include <limits>
 #include <set>
 #include <string>
+#include <vector>
 
 #include <nlohmann/json_fwd.hpp>
 
@@ -29,6 +30,11 @@ class JsonFields {
     /// The value of the field, which must be an array.
     [[nodiscard]] const Json& array(const std::string& field, const Json& value) const;
 
+    /// The fields of `value`, which must be an object.
+    [[nodiscard]] JsonFields nested(const std::string& field, const Json& value) const {
+        return {value, file_, path_.empty() ? field : path_ + "." + field};
+    }
+
     /// How messages call an element of the field: "nodes[2]".
     [[nodiscard]] static std::string element(const std::string& field, std::size_t index);
 
@@ -39,6 +45,7 @@ class JsonFields {
 
     void read(const std::string& field, std::string& target);
     void read(const std::string& field, bool& target);
+    void read(const std::string& field, std::vector<std::string>& target);
     void read_unsigned(const std::string& field,
                        std::uint64_t& target,
                        std::uint64_t least = 0,
@@ -68,13 +75,5 @@ class JsonFields {
     std::string path_;
     std::set<std::string> known_;
 };
-
-/// Writes an optional field, which is omitted while it has its default value.
-template <typename Json, typename Value>
-void write_if_set(Json& json, const char* field, const Value& value, const Value& usual = {}) {
-    if (value != usual) {
-        json[field] = value;
-    }
-}
 
 }  // namespace squall::harness

@@ -67,26 +67,7 @@ bool Plan::host_survives(std::string_view fault) const {
 }
 
 bool survives(const Plan& plan, std::string_view fault) {
-    return !plan.hosted() || plan.host_survives(fault);
-}
-
-Traits traits_of(const Plan& plan) {
-    const bool program = !plan.program.empty();
-    const bool service = !plan.service.empty();
-    const bool host = plan.hosted();
-    return {.raft_node = !program && !service,
-            .own_core = !host,
-            .free_timing = !host,
-            .known_elections = !program,
-            .ignores_duplicates = !program,
-            .needs_namespaces = service && !plan.loopback,
-            .notes_leaders = service || plan.leader_by_messages,
-            .member_hooks = service,
-            .definite_rules = service,
-            .named_keys = !program || service,
-            .may_halt = (program || service) && !host,
-            .typed_messages = !service,
-            .first_client = program ? 1 : 0};
+    return !plan.has(Ability::declarations) || plan.host_survives(fault);
 }
 
 const std::string& node_program(const Plan& plan, const std::string& node_binary) {
@@ -111,18 +92,18 @@ void materialise_faults(Plan& plan, Tier tier, FaultLayout layout) {
     const bool upgrades = std::erase(names, nemesis::upgrade_fault) > 0;
     const NamedFaultClasses named(plan, names);
     const std::vector<const nemesis::FaultClass*>& classes = named.all();
-    const Traits traits = traits_of(plan);
     nemesis::ScheduleParameters parameters;
     parameters.seed = plan.seed;
     parameters.nodes = plan.nodes;
     parameters.length = plan.time_limit;
     parameters.interval = plan.fault_interval;
     parameters.election_timeout = plan.timing.election_max;
-    parameters.duplicates = traits.ignores_duplicates || plan.host_survives("duplicate");
+    parameters.duplicates = plan.has(Ability::duplicates) || plan.host_survives("duplicate");
     parameters.rot = tier == Tier::simulation && survives(plan, "bit-flip");
     parameters.reboot_after_errors = tier == Tier::processes;
     plan.recovery_bound = std::max(plan.recovery_bound, time_to_get_over_faults(plan));
-    parameters.mistakes = traits.raft_node && !upgrades;  // Earlier releases do not survive them.
+    // Earlier releases do not survive them.
+    parameters.mistakes = plan.has(Ability::own_raft) && !upgrades;
     parameters.declared = plan.host_faults;
     parameters.wide = layout != FaultLayout::narrow;
     const bool episodes = layout == FaultLayout::episodes;
@@ -133,7 +114,8 @@ void materialise_faults(Plan& plan, Tier tier, FaultLayout layout) {
         add_upgrade(parameters, plan);
     }
     plan.power_during_sync = tier == Tier::processes && has_disk_faults(plan);
-    plan.ordered_journal = (tier == Tier::processes || !traits.own_core) && has_disk_faults(plan);
+    plan.ordered_journal =
+        (tier == Tier::processes || plan.has(Ability::name_rules)) && has_disk_faults(plan);
 }
 
 bool has_disk_faults(const Plan& plan) {
@@ -222,14 +204,10 @@ bool needs_members(const Plan& plan) {
     return changes_members(plan) || plan.followers_serve || plan.lease != Duration{};
 }
 
-namespace {
-
 bool asks_for_newer_operations(const Plan& plan) {
     const workloads::Workload* workload = workloads::find_workload(plan.workload);
     return workload != nullptr && workload->needs_newest_level();
 }
-
-}  // namespace
 
 bool needs_newest_level(const Plan& plan) {
     return needs_members(plan) || asks_for_newer_operations(plan);

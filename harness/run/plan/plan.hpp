@@ -31,6 +31,29 @@ using nemesis::FaultId;
 
 inline constexpr int plan_version = 1;
 inline constexpr std::string_view host_system = "host";
+/// The system of a run of squall::testing. Only the user's test can repeat it, so Plan::program
+/// holds that shell command.
+inline constexpr std::string_view state_machine_system = "state-machine";
+
+/// The constant part of a systems::System, for the layers below it. systems/facts.cpp has the
+/// values.
+struct SystemFacts {
+    Abilities abilities;
+    /// Programs know client 3 as c3, and c0 as the sender of init.
+    ClientId first_client = 1;
+    /// Reduces a resolved fault to the steps that the system can perform. Null: no change.
+    nemesis::Fault (*adapt_fault)(nemesis::Fault) = nullptr;
+    /// In swarm plans, the longest election timeout as a multiple of the shortest. 0: random.
+    int election_ratio = 0;
+    unsigned dense_percent = 10;  ///< Of the plans of a simulated search: few classes, many faults.
+    unsigned ramps_percent = 0;   ///< Of the same plans: only latency ramps.
+    std::uint64_t heavy_traffic_bytes = 0;  ///< For those plans; see Plan::heavy_traffic_bytes.
+    /// The flag that selects another build, and its placeholder. Empty: there is none.
+    std::string_view build_flag = "--bin";
+    std::string_view build_placeholder = "PROGRAM";
+    std::string_view build_path_hint{};  ///< Follows the advice to name built files by their path.
+    std::string_view replicas_hint{};    ///< Follows the remark that replicas were not compared.
+};
 
 /// How the nodes are configured. Every value is a flag of raft-node.
 struct NodeTiming {
@@ -221,8 +244,18 @@ struct Plan {
     /// The mix of operations is redrawn for each node at this period. 0: it never changes.
     Duration mix_period{};
 
-    /// Whether `program` is a host of the lock-step protocol, which only the simulator runs.
-    [[nodiscard]] bool hosted() const { return system == host_system; }
+    /// Returns the facts of `system`. It compares names, so hot paths keep the result.
+    [[nodiscard]] const SystemFacts& facts() const;
+
+    [[nodiscard]] bool has(Ability ability) const { return facts().abilities.has(ability); }
+
+    [[nodiscard]] bool needs_namespaces() const { return !loopback && has(Ability::namespaces); }
+
+    /// Returns the user's command that repeats the run, or nothing if Squall can repeat it.
+    [[nodiscard]] std::string own_replay() const;
+
+    /// Returns the value of --system that selects this plan's system.
+    [[nodiscard]] const std::string& system_argument() const;
 
     /// Whether it is a host that declares this fault.
     [[nodiscard]] bool host_survives(std::string_view fault) const;
@@ -236,26 +269,6 @@ struct Plan {
 
 /// Returns whether the simulator may draw this fault: always, unless a host does not declare it.
 [[nodiscard]] bool survives(const Plan& plan, std::string_view fault);
-
-/// The differences between systems that matter while a plan is drawn, run or judged. They follow
-/// from the plan alone, so stored plans and those of squall::testing have them too.
-struct Traits {
-    bool raft_node;        ///< Nodes are Squall's own server, with no code of the user.
-    bool own_core;         ///< Simulated nodes have the messages, levels and features of our Raft.
-    bool free_timing;      ///< Simulated nodes work with any range of election timeouts.
-    bool known_elections;  ///< Nodes use pre-votes, and the plan states their exact timeouts.
-    bool ignores_duplicates;  ///< A duplicated message is known to be harmless.
-    bool needs_namespaces;    ///< Each node has a network namespace.
-    bool notes_leaders;       ///< The history may be the only record of elections.
-    bool member_hooks;        ///< Hooks change the members, and a node returns with an empty disk.
-    bool definite_rules;      ///< The user's rules decide which failures are definite.
-    bool named_keys;          ///< Keys need not be numbers.
-    bool may_halt;            ///< A node may stay up without working after a disk error.
-    bool typed_messages;      ///< The links can read the type of a message.
-    ClientId first_client;
-};
-
-[[nodiscard]] Traits traits_of(const Plan& plan);
 
 /// Returns the executable of a real node: the plan's own, or else `node_binary`.
 [[nodiscard]] const std::string& node_program(const Plan& plan, const std::string& node_binary);
@@ -324,6 +337,9 @@ void materialise_faults(Plan& plan,
 
 /// Whether it needs nodes that can agree on members and settings.
 [[nodiscard]] bool needs_members(const Plan& plan);
+
+/// Whether the workload has operations that the first release does not know.
+[[nodiscard]] bool asks_for_newer_operations(const Plan& plan);
 
 /// Its clients ask for transactions, or it needs members: the first release knows neither.
 [[nodiscard]] bool needs_newest_level(const Plan& plan);

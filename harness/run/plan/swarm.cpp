@@ -59,9 +59,8 @@ void draw_nodes(Draws& draws, const SwarmOptions& options, Plan& plan) {
         timing.election_min = timing.heartbeat * 5;
         timing.election_max = timing.election_min * 2;
     }
-    if (!traits_of(plan).free_timing) {
-        // Most libraries draw from this range. Those that count in ticks need all of its width.
-        timing.election_max = 2 * timing.election_min;
+    if (const int ratio = plan.facts().election_ratio; ratio > 0) {
+        timing.election_max = ratio * timing.election_min;
     }
     timing = options.timing.value_or(timing);
     plan.snapshot_interval = draws.between(20, 100);
@@ -120,7 +119,7 @@ std::vector<const nemesis::FaultClass*> draw_classes(Draws& draws,
     if (options.real_time) {
         std::erase(left, "disk");
     }
-    if (plan.hosted()) {
+    if (plan.has(Ability::declarations)) {
         // Few hosts of a real Raft model failing disks, so power loss is a class of its own.
         left.insert(left.end(), {"power", "stall", "action"});
         std::erase_if(left, [&plan](std::string_view name) { return !plan.host_survives(name); });
@@ -205,7 +204,7 @@ void draw_faults(Draws& draws, const SwarmOptions& options, Plan& plan) {
     if (options.real_time) {
         plan.time_limit = std::chrono::seconds(stretch == 1 ? 8 : 12);
     }
-    if (!traits_of(plan).free_timing) {
+    if (!plan.has(Ability::tuning)) {
         // The lengths above suit election timeouts of up to about a second.
         const auto scale =
             std::max<Duration::rep>(plan.timing.election_max / milliseconds(1000), 1);

@@ -5,7 +5,6 @@
 #include <cmath>
 
 #include "history/random.hpp"
-#include "workloads/workload.hpp"
 
 namespace squall::harness {
 
@@ -40,13 +39,6 @@ std::uint32_t safe_guard(const Plan& plan) {
         std::ceil(least + headroom * plan.rate * history::to_seconds(plan.operation_timeout)));
 }
 
-/// Some ask for nothing that needs no session, not even in the end: without one, no key could be
-/// read.
-bool reads_need_sessions(const Plan& plan) {
-    const workloads::Workload* workload = workloads::find_workload(plan.workload);
-    return workload != nullptr && workload->needs_newest_level();
-}
-
 }  // namespace
 
 void draw_small_limits(Plan& plan, bool real_time, std::uint64_t factor) {
@@ -58,7 +50,8 @@ void draw_small_limits(Plan& plan, bool real_time, std::uint64_t factor) {
         return values[draws.below(values.size(), purpose, 0)];
     };
     NodeLimits limits = plan.limits.value_or(NodeLimits{});
-    if (percent(few_sessions, 20) && !reads_need_sessions(plan)) {
+    // Workloads with newer operations need a session even for their final reads.
+    if (percent(few_sessions, 20) && !asks_for_newer_operations(plan)) {
         // Enough for the first clients, but not for all that come after those whose operations
         // ended in doubt.
         limits.max_sessions = plan.concurrency + static_cast<std::uint32_t>(

@@ -169,7 +169,7 @@ class TriggerWriter {
 }  // namespace
 
 void add_triggers(Plan& plan, const std::vector<std::string>& allowed) {
-    if (!traits_of(plan).typed_messages || plan.nodes < 2) {
+    if (!plan.has(Ability::messages) || plan.nodes < 2) {
         return;
     }
     TriggerWriter writer(plan);

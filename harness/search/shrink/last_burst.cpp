@@ -2,9 +2,10 @@
 
 #include <algorithm>
 #include <array>
-#include <cassert>
 #include <string_view>
 #include <utility>
+
+#include "history/assert.hpp"
 
 namespace squall::harness::shrink {
 namespace {
@@ -86,7 +87,7 @@ std::optional<Plan> last_burst_repeated(const ObservedRun& run) {
         return std::nullopt;
     }
     const Duration period = once->time_limit - once->faults.front().at;
-    assert(period > Duration{});
+    SQUALL_ASSERT(period > Duration{});
     const auto copies = std::min<std::int64_t>(5, 3 * run.plan.time_limit / 2 / period);
     if (copies < 2) {
         return std::nullopt;

@@ -1,9 +1,9 @@
 #include "harness/systems/dialect/deferred_rules.hpp"
 
-#include <cassert>
 #include <utility>
 
 #include "harness/systems/dialect/mapping.hpp"
+#include "history/assert.hpp"
 
 namespace squall::harness::dialect {
 
@@ -103,7 +103,7 @@ void DeferredRules::suspend(const std::string& missing) {
 }
 
 void DeferredRules::release(checker::rules::Setup setup, bool with_traces) {
-    assert(!checker_);
+    SQUALL_ASSERT(!checker_);
     with_traces_ = with_traces;
     Checker& rules = checker_.emplace(std::move(setup));
     if (!missing_.empty()) {

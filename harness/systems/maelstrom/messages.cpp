@@ -151,10 +151,6 @@ bool normalise_read(workloads::Object object, Value& result) {
 
 }  // namespace
 
-std::string client_name(ClientId client) {
-    return fmt::format("c{}", client);
-}
-
 std::optional<ClientId> client_of(std::string_view name) {
     if (name.size() < 2 || name.front() != 'c' || name[1] < '1' || name[1] > '9') {
         return std::nullopt;

@@ -22,10 +22,7 @@ inline constexpr std::string_view init_sender = "c0";
     return names.node(name);
 }
 
-/// "c3" for logical client 3, as in histories and reports. None of them is c0: init comes from it.
-[[nodiscard]] std::string client_name(ClientId client);
-
-/// The logical client of a name, if it is the name of one.
+/// The logical client of a name such as "c3". None of them is c0: init comes from it.
 [[nodiscard]] std::optional<ClientId> client_of(std::string_view name);
 
 /// Lines with their newline.

@@ -1,5 +1,9 @@
 #include "harness/systems/services/launch.hpp"
 
+#include <algorithm>
+#include <filesystem>
+
+#include "harness/run/plan/limits.hpp"
 #include "harness/systems/services/template.hpp"
 
 namespace squall::harness::services {
@@ -84,6 +88,75 @@ std::vector<std::string> client_command(const Description& service) {
 
 std::vector<std::string> version_command(const Description& service) {
     return words_of(service.version, {{"folder", service.folder}});
+}
+
+std::vector<std::string> shell_tokens(std::string_view text) {
+    constexpr std::string_view separators = " \t\r\n\"'`;|&()<>=,:";
+    std::vector<std::string> tokens;
+    for (std::size_t end = 0, begin = text.find_first_not_of(separators); begin != text.npos;
+         begin = text.find_first_not_of(separators, end)) {
+        const bool redirected = text.substr(end, begin - end).find('>') != text.npos;
+        end = std::min(text.find_first_of(separators, begin), text.size());
+        if (!redirected) {
+            tokens.emplace_back(text.substr(begin, end - begin));
+        }
+    }
+    return tokens;
+}
+
+std::vector<std::string> node_words(const Plan& plan) {
+    std::vector<std::string> texts = plan.program;
+    std::ranges::copy(plan.upgrade_from, std::back_inserter(texts));
+    const auto service = definition_of(plan);
+    if (!service) {
+        return texts;
+    }
+    if (plan.program.size() == 1) {
+        texts.insert(texts.end(), service->command.begin() + 1, service->command.end());
+    }
+    std::ranges::copy(service->join, std::back_inserter(texts));
+    if (service->members) {
+        std::ranges::copy(service->members->start, std::back_inserter(texts));
+    }
+    // Other values and lines are too likely to be the name of a program by chance.
+    for (const auto& values : {service->environment, service->files}) {
+        for (const auto& [name, value] : values) {
+            std::ranges::copy_if(shell_tokens(value),
+                                 std::back_inserter(texts),
+                                 [](const auto& token) { return token.starts_with("{folder}"); });
+        }
+    }
+    std::vector<std::string> words;
+    for (NodeId node = 1; node <= limits::nodes_max; ++node) {
+        const std::string number = std::to_string(node);
+        for (const std::string& text : texts) {
+            std::string word =
+                fill(text, {{"folder", service->folder}, {"i", number}, {"node", "n" + number}});
+            if (node == 1 || std::ranges::count(words, word) == 0) {
+                words.push_back(std::move(word));
+            }
+        }
+    }
+    return words;
+}
+
+Inventory inventory_of(const Plan& plan) {
+    const auto service = definition_of(plan);
+    if (!service) {
+        return {};
+    }
+    const Names names{{"folder", service->folder}};
+    Inventory found{service->folder, {client_command(*service)}, {}};
+    for (const Hook* hook : service->hooks()) {
+        found.helpers.push_back(words_of(hook->command, names));
+    }
+    if (const auto& tls = service->tls) {
+        for (const std::string& name : {tls->ca, tls->certificate, tls->key}) {
+            found.tls_files.push_back(
+                (std::filesystem::path(found.folder) / fill(name, names)).lexically_normal());
+        }
+    }
+    return found;
 }
 
 }  // namespace squall::harness::services

@@ -59,4 +59,20 @@ struct Launch {
 /// That says which version of the service this is; empty: the description names none.
 [[nodiscard]] std::vector<std::string> version_command(const Description& service);
 
+/// Splits text into possible file names. The target of a redirection is output, and is left out.
+[[nodiscard]] std::vector<std::string> shell_tokens(std::string_view text);
+
+/// Returns all text that decides what a node runs: its command, and for a service its extra
+/// arguments, environment and configuration files, with placeholders expanded for every node.
+[[nodiscard]] std::vector<std::string> node_words(const Plan& plan);
+
+/// The parts of a system besides its nodes. A plan without a definition has none.
+struct Inventory {
+    std::string folder = ".";                       ///< The base of relative paths.
+    std::vector<std::vector<std::string>> helpers;  ///< Commands of the client program and hooks.
+    std::vector<std::string> tls_files;             ///< The private key is the last one.
+};
+
+[[nodiscard]] Inventory inventory_of(const Plan& plan);
+
 }  // namespace squall::harness::services

@@ -335,7 +335,7 @@ checker::Check availability_check(const RunRecord& record) {
         check.details = {"not checked: nodes exited unexpectedly"};
         return check;
     }
-    if (!traits_of(record.plan).known_elections && !record.host_elections) {
+    if (!record.plan.has(Ability::known_elections) && !record.host_elections) {
         check.idle = true;
         check.details = {"not checked: the election timeout of this program is unknown"};
         return check;

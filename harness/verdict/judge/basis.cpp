@@ -205,7 +205,7 @@ Basis basis_of(const RunRecord& record, const Results& results) {
     basis.replicas = record.replicas.compared;
     basis.leader_changes = record.leader_changes;
     basis.rules = record.rules;
-    if (basis.rules.empty() && results.command == "run" && !traits_of(record.plan).raft_node) {
+    if (basis.rules.empty() && results.command == "run" && !record.plan.has(Ability::own_raft)) {
         basis.rules = checker::rules::unchecked_rules("peer messages that Squall can decode");
     }
     if (record.recovery.failed_over || !record.recovery.irreplaceable.empty()) {

@@ -54,7 +54,7 @@ std::vector<Check> linearizable(const Evidence& evidence) {
                  .reason = "workload " + evidence.record.plan.workload + " has no known model"}};
     }
     Check check = checker::linearizability_check(evidence.operations, *model, evidence.budget);
-    if (check.verdict == Verdict::invalid && !traits_of(evidence.record.plan).ignores_duplicates) {
+    if (check.verdict == Verdict::invalid && !evidence.record.plan.has(Ability::duplicates)) {
         const std::string copies = duplicated_meanwhile(evidence.record.events, check.evidence);
         const bool repeated = !check.details.empty() && check.details.front() == check.reason;
         if (!copies.empty()) {
@@ -440,7 +440,7 @@ Results judge(const RunRecord& record, const JudgeOptions& options) {
     const NodeNames names(record.plan);
     for (Check& check : results.checks) {
         call_nodes_by_name(names, check);
-        if (traits_of(record.plan).definite_rules) {
+        if (record.plan.has(Ability::definition)) {
             name_definite_rules(record.events, check);
         }
     }

@@ -72,7 +72,7 @@ Duration excusing_lag(const RunRecord& record) {
     const Duration worst = record.lag.loop_lag_recovery_max;
     // A service may need most of its bound to restart or rejoin, however fast its elections are.
     const bool ample =
-        plan.service.empty() &&
+        plan.has(Ability::quick_restarts) &&
         plan.recovery_bound - record.lag.recovery_stalls >=
             std::max(ample_election_timeouts * plan.timing.election_max, plan.recovery_bound / 2);
     return ample && !checker::is_long_stall(worst, plan.recovery_bound) ? Duration{} : worst;

@@ -29,7 +29,6 @@ squall_library(
           page_story.cpp
           reproduction.cpp
           results_json.cpp
-          results_load.cpp
           sequence_bands.cpp
           sequence_messages.cpp
           sequence_rows.cpp

@@ -87,9 +87,8 @@ std::string replica_words(const Plan& plan, const Basis& basis) {
         case ReplicaMethod::none:
             break;
     }
-    return plan.nodes > 1 && !plan.service.empty() && plan.audit
-               ? "not compared; see local reads and digests in docs/reference/services.md"
-               : "not compared";
+    return fmt::format("not compared{}",
+                       plan.nodes > 1 && plan.audit ? plan.facts().replicas_hint : "");
 }
 
 }  // namespace

@@ -59,15 +59,15 @@ std::string shrunk_check(const Results& results) {
 
 /// A plan names its program by path, and `compare` deletes the programs that it built.
 std::string other_build_words(const Results& results) {
-    const Plan& plan = results.plan;
-    if (results.verdict != RunVerdict::invalid || plan.system == state_machine_system ||
-        traits_of(plan).raft_node) {
+    const SystemFacts& facts = results.plan.facts();
+    if (results.verdict != RunVerdict::invalid || facts.build_flag.empty()) {
         return "";
     }
     return fmt::format(
         " To replay the plan on another build, or after squall compare has deleted this one, add "
-        "{}.",
-        plan.service.empty() ? "--bin PROGRAM" : "--system FILE");
+        "{} {}.",
+        facts.build_flag,
+        facts.build_placeholder);
 }
 
 }  // namespace
@@ -143,7 +143,7 @@ std::string shrink_command(const Results& results) {
 
 std::string next_command(const Results& results) {
     if (results.verdict != RunVerdict::invalid || results.directory.empty() ||
-        results.plan.system == state_machine_system) {
+        !results.plan.own_replay().empty()) {
         return "";
     }
     const std::string shrink = shrink_command(results);

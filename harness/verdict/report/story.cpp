@@ -309,7 +309,7 @@ Story tell(const Results& results,
     story.reason = sentence_of(*check);
     const Time origin = results.monotonic_origin;
     Concern concern = concern_of(*check, material, operations);
-    concern.all_votes = results.command == "sim" && traits_of(results.plan).own_core;
+    concern.all_votes = results.command == "sim" && results.plan.has(Ability::full_record);
     const ClusterPast past(material.traces, origin, material.messages);
 
     std::vector<Happening> all = fault_happenings(material.events, material.names);

@@ -1,7 +1,6 @@
 #include "harness/verdict/report/words.hpp"
 
 #include <algorithm>
-#include <cassert>
 #include <cmath>
 #include <sstream>
 
@@ -16,6 +15,7 @@
 #include "harness/verdict/judge/ignored_checks.hpp"
 #include "harness/verdict/judge/loss_words.hpp"
 #include "harness/verdict/report/escape.hpp"
+#include "history/assert.hpp"
 
 namespace squall::harness::report {
 namespace {
@@ -192,8 +192,8 @@ std::string reproduce_command(const Results& results) {
     if (!results.replay_script.empty()) {
         return results.replay_script;
     }
-    if (plan.system == state_machine_system && !plan.program.empty()) {
-        return plan.program.front();
+    if (!plan.own_replay().empty()) {
+        return plan.own_replay();
     }
     if (results.command == "check") {
         return fmt::format("{} check --model {} {}{}{}",
@@ -279,7 +279,7 @@ std::span<const std::string> further_details(const checker::Check& check) {
 std::vector<std::string> evidence_lines(const checker::Check& check,
                                         std::size_t most,
                                         const char* rest) {
-    assert(most > 0);
+    SQUALL_ASSERT(most > 0);
     std::vector<std::string> lines;
     std::size_t first_log_end = 0;
     for (std::size_t index = 0; const std::string& detail : further_details(check)) {

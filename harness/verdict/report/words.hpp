@@ -15,10 +15,6 @@
 
 namespace squall::harness::report {
 
-/// The system of a run of squall::testing. Only the user's test can repeat it, so Plan::program
-/// holds that shell command.
-inline constexpr std::string_view state_machine_system = "state-machine";
-
 /// "interrupted after 7 of 20 s"; empty: it was not.
 [[nodiscard]] std::string interruption_words(const Results& results);
 

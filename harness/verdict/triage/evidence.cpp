@@ -147,7 +147,7 @@ Evidence evidence_of(const Results& results,
     evidence.faults = faults_of(results.plan);
     if (const Check* violation = nearest_violation(results)) {
         // Triage needs all messages, including those of clients, and knows only our own Raft's.
-        const bool known = traits_of(results.plan).own_core && results.command != "run";
+        const bool known = results.plan.has(Ability::full_record) && results.command != "run";
         const bool later = is_later_check(*violation);
         Cause cause =
             later
@@ -163,7 +163,7 @@ Evidence evidence_of(const Results& results,
         evidence.account = std::move(cause.account);
         evidence.shape = way_of(*violation);
         // The groups of raft-node must be the same on both tiers.
-        if (later && !traits_of(results.plan).raft_node) {
+        if (later && !results.plan.has(Ability::own_raft)) {
             evidence.shape = violation->rule;
         }
         evidence.sentence = shape_of(former_title(*violation));

@@ -1,13 +1,13 @@
 #include "harness/verdict/triage/groups.hpp"
 
 #include <algorithm>
-#include <cassert>
 #include <tuple>
 
 #include <nlohmann/json.hpp>
 
 #include "checker/catalogue.hpp"
 #include "harness/verdict/triage/group_names.hpp"
+#include "history/assert.hpp"
 
 namespace squall::harness::triage {
 namespace {
@@ -43,7 +43,7 @@ bool is_outage(const FailureRow* row) {
 /// Chooses the run to replay. An outage's signature also covers runs in which a broken safety rule
 /// caused it. If the latest suite has such a run, a plain outage may be another defect.
 const FailureRow& best_example(const Rows& rows) {
-    assert(!rows.empty());
+    SQUALL_ASSERT(!rows.empty());
     const store::RowId latest = std::ranges::max(rows, {}, &FailureRow::suite)->suite;
     const bool unsafe = std::ranges::any_of(
         rows, [latest](const FailureRow* row) { return row->suite == latest && !is_outage(row); });

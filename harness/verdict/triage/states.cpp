@@ -79,8 +79,8 @@ bool led_on_unheard(const Results& results, const NodesSaid& nodes) {
 }
 
 bool lacked_votes(const Results& results, const TraceView& traces) {
-    const Traits traits = traits_of(results.plan);
-    if (!(results.command == "sim" ? traits.own_core : traits.raft_node)) {
+    if (!results.plan.has(results.command == "sim" ? Ability::full_record
+                                                   : Ability::strict_traces)) {
         // Another Raft may trace no votes, or change its members without tracing them.
         if (!traces.has<checker::TraceHardState>() ||
             (changes_members(results.plan) && !traces.has<checker::TraceConfiguration>())) {

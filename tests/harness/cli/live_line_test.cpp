@@ -2,7 +2,7 @@
 
 #include <gtest/gtest.h>
 
-#include "harness/cli/sweep_progress.hpp"
+#include "harness/jobs/campaign/work/sweep_progress.hpp"
 
 namespace squall::harness::cli {
 namespace {
@@ -15,9 +15,9 @@ TEST(LiveLine, LosesItsWideGapsBeforeItsEnd) {
 }
 
 TEST(LiveLine, ASweepTellsHowFarItIsAndHowLongItTakes) {
-    EXPECT_EQ(sweep_progress({.done = 1200, .seeds = 5000, .unknown = 0, .seconds = 12}),
+    EXPECT_EQ(campaign::sweep_progress({.done = 1200, .seeds = 5000, .unknown = 0, .seconds = 12}),
               "1200 of 5000 seeds, 100 per second, 0:38 left");
-    EXPECT_EQ(sweep_progress(
+    EXPECT_EQ(campaign::sweep_progress(
                   {.done = 50, .seeds = 1000000, .unknown = 3, .seconds = 5, .seconds_left = 85}),
               "50 seeds, 10 per second, 1:25 left; 3 unknown");
 }

@@ -1,8 +1,7 @@
-#include "harness/cli/seed_tally.hpp"
-
 #include <gtest/gtest.h>
 
-#include "harness/cli/search_tally.hpp"
+#include "harness/run/deadlines.hpp"
+#include "harness/verdict/judge/run_tally.hpp"
 
 namespace squall::harness::cli {
 namespace {
@@ -17,33 +16,53 @@ Results of(RunVerdict verdict) {
     return results;
 }
 
+// campaign.records covers the output, and runs that the user interrupts.
 class Tally : public ::testing::Test {
   protected:
-    SeedTally::Next add(RunVerdict verdict, bool stopped = false) {
-        ++tally_.begun;
-        return tally_.count(of(verdict), exit_code(verdict), stopped);
-    }
+    bool stops(RunVerdict verdict) { return stops_after(tally_.policy, tally_.add(of(verdict))); }
 
-    SeedTally tally_{.first = 7, .wanted = 5};
+    RunTally tally_{.policy = policies::real_seeds};
 };
 
 TEST_F(Tally, GoesOnUntilSomethingIsBad) {
-    EXPECT_EQ(add(RunVerdict::valid), SeedTally::Next::go_on);
-    EXPECT_EQ(tally_.exit_code(), 0);
-    EXPECT_EQ(add(RunVerdict::unknown), SeedTally::Next::go_on);
-    EXPECT_EQ(tally_.exit_code(), 2);
-    EXPECT_EQ(add(RunVerdict::invalid), SeedTally::Next::end);
-    EXPECT_EQ(add(RunVerdict::void_run), SeedTally::Next::end);
+    EXPECT_FALSE(stops(RunVerdict::valid));
+    EXPECT_EQ(tally_.verdict(), RunVerdict::valid);
+    EXPECT_FALSE(stops(RunVerdict::unknown));
+    EXPECT_EQ(tally_.verdict(), RunVerdict::unknown);
+    EXPECT_TRUE(stops(RunVerdict::invalid));
+    EXPECT_TRUE(stops(RunVerdict::void_run));
 }
 
 TEST_F(Tally, ARunThatWasCutShortTellsNothingUnlessItFailed) {
-    EXPECT_EQ(add(RunVerdict::valid), SeedTally::Next::go_on);
-    EXPECT_EQ(add(RunVerdict::void_run, true), SeedTally::Next::go_on);
-    EXPECT_EQ(tally_.exit_code(), 0);
-    EXPECT_EQ(
-        tally_.summary(),
-        "VALID: 1 seeds from 7, 0 s, 20 ok operations; 0 unknown (interrupted in run 2 of 5)");
-    EXPECT_EQ(add(RunVerdict::invalid, true), SeedTally::Next::end);
+    const auto omitted = [this](Results run) {
+        run.interrupted_after = std::chrono::seconds(1);
+        return tally_.is_too_short(run);
+    };
+    Results uncovered = of(RunVerdict::unknown);
+    uncovered.checks.front().name = "coverage";
+    EXPECT_FALSE(stops(RunVerdict::valid));
+    EXPECT_TRUE(omitted(uncovered));
+    EXPECT_FALSE(tally_.is_too_short(uncovered));
+    EXPECT_FALSE(omitted(of(RunVerdict::valid)));
+
+    tally_.runs_wanted = 2;
+    EXPECT_TRUE(omitted(of(RunVerdict::valid)));
+    for (const RunVerdict bad : {RunVerdict::invalid, RunVerdict::unknown, RunVerdict::void_run}) {
+        EXPECT_FALSE(omitted(of(bad)));
+    }
+}
+
+TEST(CampaignDeadlines, RecoveryGetsTwiceItsBoundOrTwoThirdsOfTheTime) {
+    using std::chrono::seconds;
+    Plan plan;
+    plan.timing.election_max = seconds(2);
+    const Deadlines::Moment now;
+
+    const Deadlines ample = deadlines_of(now, now + seconds(600), plan);
+    EXPECT_EQ(ample.last_start, now + seconds(576));
+    EXPECT_EQ(ample.heal, now + seconds(544));
+    EXPECT_EQ(ample.end, now + seconds(612));
+    EXPECT_EQ(deadlines_of(now, now + seconds(18), plan).heal, now + seconds(10));
 }
 
 TEST_F(Tally, CoverageCountsOverAllRuns) {
@@ -53,18 +72,17 @@ TEST_F(Tally, CoverageCountsOverAllRuns) {
     run.plan.fault_classes = {"kill", "pause"};
 
     run.faults = {{"kill", {.effect = {{"down_ms", 5}}}}};
-    tally_.count(run, 2, false);
-    EXPECT_EQ(tally_.exit_code(), 2);
-    EXPECT_TRUE(tally_.summary().ends_with("no pause took effect in any seed"));
+    tally_.add(run);
+    EXPECT_EQ(exit_code(tally_.verdict()), 2);
+    EXPECT_TRUE(tally_.explanation().ends_with("no pause took effect in any seed"));
 
     run.faults = {{"pause", {.effect = {{"paused_ms", 5}}}}};
-    tally_.count(run, 2, false);
-    EXPECT_EQ(tally_.exit_code(), 0);
+    tally_.add(run);
+    EXPECT_EQ(exit_code(tally_.verdict()), 0);
 }
 
 TEST_F(Tally, NothingJudgedIsUnknown) {
-    EXPECT_EQ(add(RunVerdict::unknown, true), SeedTally::Next::go_on);
-    EXPECT_EQ(tally_.exit_code(), 2);
+    EXPECT_EQ(exit_code(tally_.verdict()), 2);
 }
 
 Results served_run(RunVerdict verdict, const char* check = "", int lag_seconds = 0) {
@@ -78,10 +96,10 @@ Results served_run(RunVerdict verdict, const char* check = "", int lag_seconds =
 }
 
 /// Returns the tally of 20 runs, of which `times` are `odd`.
-SearchTally search_with(int times, const Results& odd) {
-    SearchTally tally;
+RunTally search_with(int times, const Results& odd) {
+    RunTally tally{.policy = policies::real_search};
     for (int run = 0; run < 20; ++run) {
-        tally.count(run < times ? odd : served_run(RunVerdict::valid));
+        tally.add(run < times ? odd : served_run(RunVerdict::valid));
     }
     return tally;
 }
@@ -92,8 +110,8 @@ TEST(SearchVerdict, OnlyAFewRunsMayStallOrBeVoid) {
         EXPECT_EQ(search_with(2, odd).verdict(), valid);
         EXPECT_EQ(search_with(3, odd).verdict(), unknown);
     }
-    EXPECT_FALSE(search_with(3, of(void_run)).hopeless());
-    EXPECT_TRUE(search_with(20, of(void_run)).hopeless());
+    EXPECT_EQ(search_with(3, of(void_run)).add(of(void_run)), RunRank::void_run);
+    EXPECT_EQ(search_with(20, of(void_run)).add(of(void_run)), RunRank::fatal);
     EXPECT_EQ(search_with(20, of(void_run)).verdict(), void_run);
 }
 
@@ -115,7 +133,7 @@ TEST(SearchVerdict, AnUndecidedCheckIsNeverValid) {
 }
 
 TEST(SearchVerdict, NeedsServiceAndTheRequestedFaults) {
-    EXPECT_EQ(SearchTally().verdict(), RunVerdict::unknown);
+    EXPECT_EQ(RunTally{.policy = policies::real_search}.verdict(), RunVerdict::unknown);
     EXPECT_EQ(search_with(11, of(RunVerdict::valid)).verdict(), RunVerdict::unknown);
 
     Results slow = served_run(RunVerdict::valid);
@@ -127,7 +145,7 @@ TEST(SearchVerdict, NeedsServiceAndTheRequestedFaults) {
     killed.faults = {{"packet", {.effect = {{"messages_delayed", 5}}}}};
     EXPECT_EQ(search_with(1, killed).verdict(), RunVerdict::unknown);
     killed.faults = {{"kill", {.effect = {{"down_ms", 5}}}}};
-    SearchTally tally = search_with(1, killed);
+    RunTally tally = search_with(1, killed);
     EXPECT_EQ(tally.verdict(), RunVerdict::valid);
     tally.runs_wanted = 21;
     EXPECT_EQ(tally.gap(), "only 20 of 21 runs were completed");
@@ -138,13 +156,13 @@ TEST(SearchVerdict, NeedsServiceAndTheRequestedFaults) {
 TEST(SearchAfterFirstStart, AClusterThatHangsIsNotSetAside) {
     Results results;
     results.verdict = RunVerdict::void_run;
-    SearchTally search{.total = {.runs = 100}};
-    EXPECT_EQ(search.count(results), SearchTally::Kind::void_run);
+    RunTally search{.policy = policies::real_search, .runs = 100};
+    EXPECT_EQ(search.add(results), RunRank::void_run);
 
     results.plan.faults = {
         {.name = "power",
          .when = nemesis::Trigger{.event = nemesis::TriggerEvent::start, .node = 1}}};
-    EXPECT_EQ(search.count(results), SearchTally::Kind::undecided);
+    EXPECT_EQ(search.add(results), RunRank::undecided);
     EXPECT_TRUE(search.gap().ends_with("first start"));
 }
 

@@ -115,6 +115,12 @@ class Commands(unittest.TestCase):
         self.assertEqual(json.loads((self.folder / "s.json").read_text())["verdict"], "invalid")
         self.squall(1, re.search(r"reproduce .* (run --plan .* --until-failure)", output)[1])
 
+    def test_a_budget_ends_the_faults_of_a_long_run_but_skips_no_check(self):
+        self.squall(0, "run --seed 1 --seeds 1 --nodes 3 --faults none --time-limit 1h --min-ok 20 --budget 9s --out a")
+        results = json.loads((self.folder / "a/1/results.json").read_text())
+        self.assertIn("interrupted", results)
+        self.assertNotIn("the replicas were not compared", json.dumps(results))
+
     def test_a_search_ends_if_the_program_cannot_start(self):
         output = self.squall(3, "run --search --for 1h --seed 1 --bin false --faults none --out a")
         self.assertIn("ended at the start", output)

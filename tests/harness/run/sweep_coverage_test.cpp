@@ -1,7 +1,7 @@
 // Runs of a sweep supply each other's coverage, and nothing else.
-#include "harness/verdict/judge/sweep_coverage.hpp"
-
 #include <gtest/gtest.h>
+
+#include "harness/verdict/judge/run_tally.hpp"
 
 namespace squall::harness {
 namespace {
@@ -23,11 +23,12 @@ Results swept_run(const std::string& effective,
 std::string gap_of(const std::vector<Results>& runs) {
     Plan plan;
     plan.fault_classes = {"kill", "transfer"};
-    SweepCoverage total;
+    RunTally total;
+    total.require_coverage_of(plan);
     for (const Results& run : runs) {
         total.add(run);
     }
-    return total.gap(plan);
+    return total.gap();
 }
 
 TEST(SweepCoverage, EachClassMayTakeEffectInADifferentRun) {
@@ -64,14 +65,14 @@ TEST(SweepCoverage, AnotherRunOfAHostMaySupplyTraceEvents) {
 }
 
 TEST(SweepCoverage, ARuleCountsIfAnyRunCheckedIt) {
-    SweepCoverage total;
+    RunTally total;
     Results results;
     for (const char* missing : {"known voters", "", "known voters"}) {
         results.basis.emplace().rules = {{"a", missing}, {"b", "reads"}};
         total.add(results);
     }
 
-    EXPECT_EQ(total.explanation({}),
+    EXPECT_EQ(total.explanation(),
               "\n  rules: 1 of 2 rules for Raft's messages checked; 1 needs reads");
 }
 

@@ -85,6 +85,9 @@ class Wiring {
 
     [[nodiscard]] virtual Stop stop_method() const { return {}; }
 
+    /// Whether a node that is asked to stop may exit with any code.
+    [[nodiscard]] virtual bool any_exit_code() const { return false; }
+
     /// With `wait`, it blocks until the hook has ended, and returns its problem, if any.
     virtual std::string run_stop_hook(NodeId /*node*/, bool /*wait*/) { return {}; }
 

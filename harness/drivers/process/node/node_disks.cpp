@@ -21,6 +21,7 @@
 #include "harness/support/failure.hpp"
 #include "harness/support/os/timer.hpp"
 #include "history/random.hpp"
+#include "history/visible_text.hpp"
 
 namespace squall::harness::process {
 namespace {
@@ -40,11 +41,6 @@ bool is_program_error(const std::string& how) {
 
 std::string disk_library() {
     return own_library("libsquall_disk.so");
-}
-
-/// raft-node syncs only with fsync and fdatasync, and uses nothing that the mounted disk lacks.
-bool runs_only_raft_node(const Plan& plan) {
-    return traits_of(plan).raft_node;
 }
 
 bool user_trusts_syncs() {
@@ -68,7 +64,7 @@ NodeDisks::NodeDisks(boost::asio::io_context& io, const Plan& plan, std::string 
       needed_(has_disk_faults(plan) ||
               (std::ranges::any_of(plan.faults, awaits_disk) && obstacle_to_fuse().empty())),
       program_(std::move(program)),
-      trusts_syncs_(user_trusts_syncs() || runs_only_raft_node(plan)),
+      trusts_syncs_(user_trusts_syncs() || plan.has(Ability::plain_io)),
       mounted_(needed_) {}
 
 void NodeDisks::add(NodeId node, const std::string& directory) {
@@ -267,7 +263,7 @@ std::vector<std::string> NodeDisks::remarks(bool node_failed) const {
         remarks.emplace_back(
             "faults that wait for a disk call were skipped, because they need FUSE");
     }
-    if (mounted_ && node_failed && !runs_only_raft_node(plan_)) {
+    if (mounted_ && node_failed && !plan_.has(Ability::plain_io)) {
         remarks.emplace_back(
             "the data directory was a FUSE mount point; if a node failed with EXDEV, EBUSY or an "
             "unsupported file operation, set SQUALL_FUSE=off to get a plain directory");

@@ -178,6 +178,8 @@ class ServiceWiring final : public Wiring {
         std::ranges::copy(rejoin_[node], std::back_inserter(command.arguments));
     }
 
+    [[nodiscard]] bool any_exit_code() const override { return true; }
+
     [[nodiscard]] Stop stop_method() const override {
         const auto& stop = service_.stop;
         return stop ? Stop{stop->hook.command.empty() ? stop->signal : 0, stop->hook.timeout}

@@ -1,11 +1,11 @@
 #include "harness/drivers/process/stdio/stdio_links.hpp"
 
 #include <algorithm>
-#include <cassert>
 #include <chrono>
 #include <string>
 
 #include "harness/support/os/timer.hpp"
+#include "history/assert.hpp"
 
 namespace squall::harness::process {
 
@@ -27,7 +27,7 @@ void StdioLinks::send(nemesis::Link link,
                       std::string_view line,
                       const LinkQueue::OnEnd& on_end) {
     Lane& lane = lanes_.at(link);
-    assert(!lane.queue.full());
+    SQUALL_ASSERT(!lane.queue.full());
     const auto now = std::chrono::steady_clock::now();
     lane.queue.arrive(
         line, now, on_end, lane.state.needs_kinds() ? nemesis::json_message_kind(type, line) : "");

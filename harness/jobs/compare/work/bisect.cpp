@@ -194,7 +194,7 @@ class Search {
     void repeat(const Commit& commit,
                 std::uint64_t expected,
                 const std::function<bool(TrialVerdict)>& more) {
-        if (plan_.hosted()) {
+        if (!plan_.has(Ability::processes)) {
             std::uint64_t number = 1;
             while (more(simulate(commit, number))) {
                 ++number;
@@ -300,7 +300,7 @@ int bisect(const BisectOptions& options, const Plan& plan, const std::atomic<int
         {.node_binary = scratch.path() + "/bisect/build/release/bin/raft-node"});
     if (plan.loopback) {
         remark("squall: {}\n", process::loopback_remark);
-    } else if (abilities.has(Ability::definition)) {
+    } else if (abilities.has(Ability::namespaces)) {
         os::enter_user_namespace();
     }
     ThreadPerRun real(processes);

@@ -1,7 +1,6 @@
 #include "harness/jobs/compare/work/object_reuse.hpp"
 
 #include <algorithm>
-#include <cassert>
 #include <chrono>
 #include <filesystem>
 #include <fstream>
@@ -12,6 +11,7 @@
 #include "harness/support/failure.hpp"
 #include "harness/support/os/files.hpp"
 #include "harness/support/os/tool.hpp"
+#include "history/assert.hpp"
 
 namespace squall::harness::compare::work {
 namespace {
@@ -65,7 +65,7 @@ bool stage_object(const std::string& object,
                   const compare::FinishedBuild& donor,
                   const compare::FinishedBuild& wanted,
                   fs::file_time_type since) {
-    assert(!inputs.empty());
+    SQUALL_ASSERT(!inputs.empty());
     std::string rule = object + ":";
     for (const std::string& input : inputs) {
         if (!equals_counterpart(input, donor, wanted)) {

@@ -75,8 +75,7 @@ CompareOptions with_system(CompareOptions options) {
     const systems::Machine& machine = experiment::this_machine();
     if (options.plan.has("like")) {
         const Plan like = machine.read_plan(options.plan.text("like"));
-        const std::string given =
-            std::exchange(options.system, like.service.empty() ? like.system : like.service_file);
+        const std::string given = std::exchange(options.system, like.system_argument());
         if (given != CompareOptions().system && given != options.system) {
             machine.warn("--system: is ignored, because --like names the system");
         }
@@ -131,7 +130,7 @@ void check_compare_options(const CompareOptions& options) {
         throw UsageError("--tier: is neither sim, process nor both");
     }
     if (!options.simulates() && !options.runs_processes()) {
-        throw UsageError(options.simulates_programs()
+        throw UsageError(options.tier == "process"
                              ? "a host runs only in the simulator: leave out --tier process"
                              : "your own program cannot be simulated unless it is a host "
                                "(docs/guides/simulate.md): leave out --tier sim or --system");

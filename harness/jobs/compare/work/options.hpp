@@ -54,9 +54,7 @@ struct CompareOptions {
     [[nodiscard]] bool own_revisions() const { return !commands() && has(Ability::own_raft); }
 
     /// Whether the sides simulate themselves, instead of being built into Squall's simulator.
-    [[nodiscard]] bool simulates_programs() const {
-        return has(Ability::simulation) && has(Ability::program);
-    }
+    [[nodiscard]] bool simulates_programs() const { return has(Ability::lockstep); }
 
     [[nodiscard]] bool simulates() const {
         return tier != "process" && (own_revisions() || simulates_programs());

@@ -12,7 +12,7 @@
 #include "harness/jobs/compare/work/losses.hpp"
 #include "harness/jobs/compare/work/session.hpp"
 #include "harness/jobs/compare/work/suspicion.hpp"
-#include "harness/verdict/judge/sweep_coverage.hpp"
+#include "harness/verdict/judge/run_tally.hpp"
 
 namespace squall::harness::compare::work {
 
@@ -80,7 +80,7 @@ class RealPairs {
     /// One entry for each failure under suspicion, so that plans that fail often are repeated more.
     std::vector<Suspect> suspects_;
     std::uint64_t repeats_ = 0;
-    SweepCoverage covered_;
+    RunTally covered_;
     std::uint64_t judged_ = 0;  ///< Plans.
 };
 

@@ -19,7 +19,9 @@
 #include "harness/support/failure.hpp"
 #include "harness/support/os/child.hpp"
 #include "harness/support/os/descriptor.hpp"
+#include "harness/support/os/files.hpp"
 #include "harness/support/os/tool.hpp"
+#include "history/assert.hpp"
 #include "history/text_input.hpp"
 #include "nemesis/mistake.hpp"
 #include "workloads/workload.hpp"
@@ -259,6 +261,12 @@ SimulatedHead CompareRunner::await() {
         line = pipes_->read_line();
     } catch (const Gone&) {
         head.died = pipes_->describe_end();
+        // A failed assertion of the harness is not a crash of the tested Raft.
+        const std::string output = os::content_of(log_);
+        if (const std::size_t at = output.rfind(history::assertion_prefix);
+            at != std::string::npos) {
+            throw Failure(program_ + ": " + output.substr(at, output.find('\n', at) - at));
+        }
         launch();
         return head;
     } catch (const Late&) {

@@ -32,8 +32,7 @@ campaign::NodeProgram with_samples(campaign::NodeProgram side, const Plan& like,
         return side;
     }
     const auto command_of = [](const Plan& defined) {
-        const auto service = services::definition_of(defined);
-        return service ? service->command : std::vector<std::string>();
+        return services::definition_of(defined).value_or(services::Description()).command;
     };
     Plan own = side.applied_to(like);
     const std::vector<std::string> before = command_of(own);

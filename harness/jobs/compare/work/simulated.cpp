@@ -138,7 +138,7 @@ JudgedPair SimulatedPairs::run_pair(campaign::Executor& base,
                                     PairOutcome outcome,
                                     Plan plan) const {
     // A replay asks about one plan, which may fail with no other seed.
-    outcome.by_groups = !traits_of(plan).own_core && !replaying_;
+    outcome.by_groups = plan.has(Ability::program) && !replaying_;
     JudgedPair pair =
         simulate_pair(base, patch, std::move(outcome), std::move(plan), sides_.host_coverage.get());
     pair.outcome.base.groups = session_.groups_of(pair.base.trial);
@@ -200,7 +200,7 @@ void SimulatedPairs::take(JudgedPair& pair) {
     if (const auto check = session_.found.decider.suspicious(pair.outcome)) {
         PairResults results{pair.base.trial.results(), patched.results()};
         for (const triage::Symptom& symptom : patched.symptoms()) {
-            if (symptom.check == *check && !traits_of(pair.plan).own_core) {
+            if (symptom.check == *check && pair.plan.has(Ability::program)) {
                 results.group = symptom.group;
             }
         }
@@ -232,7 +232,7 @@ void SimulatedPairs::keep(JudgedPair& pair, bool patch) {
         return;
     }
     KeptFailure& failure = session_.found.failures.back();
-    if (!traits_of(pair.plan).own_core && trial.verdict() == TrialVerdict::failed) {
+    if (pair.plan.has(Ability::program) && trial.verdict() == TrialVerdict::failed) {
         // Only stored failures are worth complete logs and the determinism check.
         campaign::Trial again = start(patch)->run(pair.plan, {.traces = true});
         note_unrepeatable(again.results(), patch);

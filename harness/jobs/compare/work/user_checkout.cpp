@@ -14,6 +14,7 @@
 #include "harness/support/failure.hpp"
 #include "harness/support/os/tool.hpp"
 #include "harness/support/remark.hpp"
+#include "harness/systems/services/launch.hpp"
 
 namespace squall::harness::compare::work {
 
@@ -174,7 +175,7 @@ bool UserCheckout::runs_own_files(const std::string& flag, const Plan& plan) con
                 file.string()));
         }
     }
-    return std::ranges::any_of(experiment::node_words(current), [this](const std::string& word) {
+    return std::ranges::any_of(services::node_words(current), [this](const std::string& word) {
         return word.find(tree_) != word.npos;
     });
 }
@@ -185,7 +186,7 @@ void UserCheckout::refuse(const std::string& flag, const Plan& plan) {
                     "same; name the built files by their path{}",
                     flag,
                     plan.program.front(),
-                    plan.service.empty() ? "" : ", such as {folder}/build/server"));
+                    plan.facts().build_path_hint));
 }
 
 std::string UserCheckout::git(std::vector<std::string> words, const std::string& problem) {

@@ -103,7 +103,7 @@ void build_revision(const CompareOptions& options,
         asked.add("bin", library_host_in(options, checkout));
         return;
     }
-    if (!options.has(Ability::definition)) {
+    if (options.has(Ability::command)) {
         // A bare name may be an interpreter in PATH.
         const std::string built = checkout.moved(asked.text("bin"));
         if (asked.text("bin").find('/') != std::string::npos || fs::exists(built, ignored)) {
@@ -208,7 +208,7 @@ campaign::NodeProgram user_side(const CompareOptions& options,
         }
         if (checkout) {
             plan = checkout->moved(std::move(plan));
-            const char* flag = options.has(Ability::definition) ? "--system" : "--bin";
+            const std::string flag(plan.facts().build_flag);
             // The definition itself may be the patch.
             const bool as_base =
                 sides.real_base.program == plan.program && sides.real_base.service == plan.service;
@@ -226,7 +226,7 @@ campaign::NodeProgram user_side(const CompareOptions& options,
         // A stored plan has the command of the side that failed.
         if (program.program.empty() && sides.like) {
             program.program =
-                options.has(Ability::definition) ? sides.like->program : bin_command(options);
+                options.has(Ability::command) ? bin_command(options) : sides.like->program;
         }
         return program;
     }
@@ -246,8 +246,7 @@ campaign::NodeProgram user_side(const CompareOptions& options,
 std::string name_of(const CompareOptions& options, const SideFlags& side) {
     std::vector<std::string> parts{side.revision, side.command};
     if (side.revision.empty() && side.command.empty()) {
-        parts.push_back(options.has(Ability::definition) ? options.system
-                                                         : options.plan.text("bin"));
+        parts.push_back(options.has(Ability::command) ? options.plan.text("bin") : options.system);
     }
     parts.insert(parts.end(), side.settings.begin(), side.settings.end());
     std::erase(parts, "");

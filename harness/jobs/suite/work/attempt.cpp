@@ -20,6 +20,7 @@
 #include "harness/jobs/suite/sweep_summary.hpp"
 #include "harness/jobs/suite/work/failure.hpp"
 #include "harness/jobs/suite/work/measured.hpp"
+#include "harness/run/deadlines.hpp"
 #include "harness/support/exit_code.hpp"
 #include "harness/support/failure.hpp"
 #include "harness/support/os/child.hpp"
@@ -184,13 +185,14 @@ std::vector<std::string> arguments_of(const AttemptOrder& order) {
             add({"--until-check", "linearizable"});
         }
     } else {
-        // The last plans of a real search end after its deadline.
-        const double tail_s = simulated ? 0 : std::min(cell.run_s, order.what.for_s / 2);
+        // A real search may heal after a third of its time, and one whole plan must fit before.
+        const double least_s =
+            simulated ? 0 : 3 * cell.run_s - history::to_seconds(Deadlines::overtime);
         if (simulated) {
             add({"--jobs", "1"});
         }
         add({"--for",
-             fmt::format("{:.3f}s", order.what.for_s - tail_s),
+             fmt::format("{:.3f}s", std::max(order.what.for_s, least_s)),
              "--sweep-summary",
              order.directory + "/sweep.json"});
         if (order.what.seeds_max > 0) {

@@ -6,7 +6,7 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
-#include "harness/verdict/judge/sweep_coverage.hpp"
+#include "harness/verdict/judge/run_tally.hpp"
 
 namespace squall::harness::suite::work {
 
@@ -29,7 +29,7 @@ std::int64_t recovery_ms(const Results& results, std::span<const history::Event>
 store::Measured measured_on_processes(const Results& results,
                                       std::span<const history::Event> events) {
     store::Measured measured;
-    SweepCoverage run;
+    RunTally run;
     run.add(results);
     measured.undecided = run.unknown;
     measured.hollow = run.uncovered;

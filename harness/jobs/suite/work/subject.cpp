@@ -30,7 +30,7 @@ namespace fs = std::filesystem;
 
 /// Other cells run inside squall itself.
 bool starts_programs(const suite::Cell& cell) {
-    return cell.tier == Tier::processes || cell.like.hosted();
+    return cell.tier == Tier::processes || cell.like.has(Ability::program);
 }
 
 std::string version_said(const suite::Program& program, const std::string& suite_path) {

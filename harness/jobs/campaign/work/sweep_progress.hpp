@@ -1,4 +1,4 @@
-// The progress line and the summary file of a sweep over seeds, on both tiers.
+// The progress line of a sweep over seeds, on both tiers.
 #pragma once
 
 #include <chrono>
@@ -6,10 +6,9 @@
 #include <optional>
 #include <string>
 
-#include "harness/jobs/suite/sweep_summary.hpp"
-#include "harness/verdict/judge/sweep_coverage.hpp"
+#include "harness/verdict/judge/run_tally.hpp"
 
-namespace squall::harness::cli {
+namespace squall::harness::campaign {
 
 struct SweepProgress {
     std::uint64_t done = 0;
@@ -27,24 +26,15 @@ struct SweepMeter {
     using Clock = std::chrono::steady_clock;
 
     std::uint64_t seeds = 0;                             ///< Asked for.
-    Clock::time_point until = Clock::time_point::max();  ///< No seed starts later.
+    Clock::time_point until = Clock::time_point::max();  ///< The end of --for.
     Clock::time_point begun = Clock::now();
     Clock::time_point shown = begun;
 
     /// Prints at most four times a second on a terminal, and otherwise twice a minute.
-    void show(const SweepCoverage& total, unsigned clusters = 0);
+    void show(const RunTally& total, unsigned clusters = 0);
 
     /// Removes the line from a terminal.
     static void clear();
 };
 
-[[nodiscard]] suite::SweepSummary summary_of(const SweepCoverage& total,
-                                             std::uint64_t first_seed,
-                                             Duration elapsed,
-                                             RunVerdict verdict);
-
-/// Does nothing for an empty path. Reports an error and returns false, because the sweep's failure
-/// must still be stored.
-[[nodiscard]] bool write_sweep_summary(const std::string& path, const suite::SweepSummary& summary);
-
-}  // namespace squall::harness::cli
+}  // namespace squall::harness::campaign

@@ -1,17 +1,16 @@
-#include "harness/cli/keep_going.hpp"
+#include "harness/jobs/campaign/work/keep_going.hpp"
 
 #include <algorithm>
 #include <ctime>
 #include <filesystem>
 
-#include <CLI/CLI.hpp>
 #include <fmt/chrono.h>
 #include <fmt/format.h>
 
-#include "harness/cli/stop_signals.hpp"
-#include "harness/cli/sweep_progress.hpp"
 #include "harness/jobs/campaign/group_outputs.hpp"
 #include "harness/jobs/campaign/shrink_run.hpp"
+#include "harness/jobs/campaign/work/report_run.hpp"
+#include "harness/jobs/campaign/work/sweep_progress.hpp"
 #include "harness/jobs/compare/pair_plans.hpp"
 #include "harness/jobs/experiment/called_as.hpp"
 #include "harness/jobs/experiment/read_files.hpp"
@@ -23,10 +22,10 @@
 #include "harness/support/remark.hpp"
 #include "harness/verdict/report/words.hpp"
 
-namespace squall::harness::cli {
+namespace squall::harness::campaign {
 namespace {
 
-void describe_example(const Results& results, campaign::FailureGroup::Example& example) {
+void describe_example(const Results& results, FailureGroup::Example& example) {
     example.directory = results.directory;
     example.replay = report::reproduce_command(results);
     for (const checker::Check& check : results.checks) {
@@ -45,18 +44,6 @@ bool names_program(std::string_view cell, std::string_view prefix) {
 }
 
 }  // namespace
-
-void add_keep_going_flags(CLI::App& command, KeepGoingFlags& flags) {
-    command
-        .add_flag(
-            "--keep-going", flags.given, "Continue after failures, and store one run of each group")
-        ->excludes("--plan");
-    command
-        .add_option("--quarantine",
-                    flags.quarantine,
-                    "Known failures, which do not count; implies --keep-going")
-        ->excludes("--plan");
-}
 
 std::vector<suite::Quarantine> read_entries(const std::string& path) {
     if (path.empty()) {
@@ -93,23 +80,21 @@ triage::Excuse read_excuses(const std::string& path, const std::string& system) 
     };
 }
 
-KeepGoing::KeepGoing(const KeepGoingFlags& flags,
-                     const std::string& system,
-                     const std::string& out,
-                     campaign::Executor& executor)
-    : excuse_(read_excuses(flags.quarantine, system)),
+KeepGoing::KeepGoing(const Campaign& campaign)
+    : campaign_(campaign),
+      excuse_(read_excuses(campaign.options.quarantine, campaign.planner.request().text("system"))),
       directory_(experiment::make_output_directory(
-          fmt::format("{:%Y%m%dT%H%M%S}-groups", fmt::gmtime(std::time(nullptr))), out)),
-      executor_(executor) {}
+          fmt::format("{:%Y%m%dT%H%M%S}-groups", fmt::gmtime(std::time(nullptr))),
+          campaign.options.out)) {}
 
-void KeepGoing::add_failure(campaign::Trial& trial) {
+void KeepGoing::add_failure(Trial& trial) {
     const Results& results = trial.results();
     const bool simulated = executor_.deterministic();
     bool stored = false;
     groups_.add_run(results.plan, true);
     for (const triage::Symptom& symptom : trial.symptoms()) {
         const std::string excuse = excuse_(simulated ? Tier::simulation : Tier::processes, symptom);
-        campaign::FailureGroup& group = groups_.add(results.plan, symptom, excuse);
+        FailureGroup& group = groups_.add(results.plan, symptom, excuse);
         if (group.failures == 1) {
             SweepMeter::clear();
             remark("squall: run {}: group {}{}: {}\n",
@@ -129,9 +114,9 @@ void KeepGoing::add_failure(campaign::Trial& trial) {
     }
 }
 
-void KeepGoing::store(campaign::FailureGroup& group, campaign::Trial& trial, bool stored_before) {
+void KeepGoing::store(FailureGroup& group, Trial& trial, bool stored_before) {
     // The search saves the time for complete logs and for the determinism check.
-    std::optional<campaign::Trial> again;
+    std::optional<Trial> again;
     if (executor_.deterministic()) {
         again = executor_.run(trial.results().plan, {.traces = true});
         const bool same = again->shows(group.example.symptom.group);
@@ -140,7 +125,7 @@ void KeepGoing::store(campaign::FailureGroup& group, campaign::Trial& trial, boo
             again.reset();
         }
     }
-    campaign::Trial& kept = again ? *again : trial;
+    Trial& kept = again ? *again : trial;
     Results& results = kept.results();
     const std::string before =
         std::exchange(results.directory, fmt::format("{}/{}", directory_, group.number));
@@ -156,14 +141,14 @@ void KeepGoing::store(campaign::FailureGroup& group, campaign::Trial& trial, boo
     describe_example(results, group.example);
 }
 
-void KeepGoing::shrink_group(campaign::FailureGroup& group, campaign::ShrinkOptions options) {
-    campaign::FailureGroup::Example& example = group.example;
+void KeepGoing::shrink_group(FailureGroup& group, ShrinkOptions options) {
+    FailureGroup::Example& example = group.example;
     const auto end = std::chrono::steady_clock::now() + options.budget;
     options.budget -= groups_.absent_values(group).empty() ? Duration{} : options.budget / 5;
     options.group = example.symptom.group;
     options.quiet = true;
-    const auto run = campaign::read_failed_run(example.directory, example.symptom.check);
-    const shrink::Shrunk shrunk = campaign::shrink_run(executor_, run.value(), options);
+    const auto run = read_failed_run(example.directory, example.symptom.check);
+    const shrink::Shrunk shrunk = shrink_run(executor_, run.value(), options);
     const std::string directory = example.directory + "/shrunk";
     if (std::error_code ignored; !std::filesystem::exists(directory + "/results.json", ignored)) {
         return;
@@ -181,7 +166,7 @@ void KeepGoing::shrink_group(campaign::FailureGroup& group, campaign::ShrinkOpti
     try_settings(group, shrunk.plan, end - std::chrono::steady_clock::now());
 }
 
-void KeepGoing::try_settings(campaign::FailureGroup& group, const Plan& shrunk, Duration budget) {
+void KeepGoing::try_settings(FailureGroup& group, const Plan& shrunk, Duration budget) {
     const auto end = std::chrono::steady_clock::now() + budget;
     // Another value may merely shift the schedule, so other seeds get a chance, too.
     const auto fails = [&](const Plan& plan) {
@@ -196,7 +181,7 @@ void KeepGoing::try_settings(campaign::FailureGroup& group, const Plan& shrunk, 
     };
     for (const auto& [setting, values] : groups_.absent_values(group)) {
         for (const std::string& value : values) {
-            if (std::chrono::steady_clock::now() >= end || watch_stop_signals() > 0) {
+            if (std::chrono::steady_clock::now() >= end || campaign_.interruptions() > 0) {
                 return;
             }
             Plan plan = shrunk;
@@ -209,27 +194,27 @@ void KeepGoing::try_settings(campaign::FailureGroup& group, const Plan& shrunk, 
 
 void KeepGoing::write(RunVerdict verdict) const {
     std::string entries;
-    for (const campaign::FailureGroup& group : groups_.all()) {
+    for (const FailureGroup& group : groups_.all()) {
         entries = suite::with_quarantine(
             std::move(entries),
             {.group = group.name, .reason = group.quarantined() ? group.excuse : "not examined"});
     }
-    experiment::write_file(directory_ + "/groups.json", campaign::groups_json(groups_, verdict));
-    experiment::write_file(directory_ + "/junit.xml", campaign::groups_junit(groups_, verdict));
+    experiment::write_file(directory_ + "/groups.json", groups_json(groups_, verdict));
+    experiment::write_file(directory_ + "/junit.xml", groups_junit(groups_, verdict));
     experiment::write_file(directory_ + "/quarantine.toml", entries);
 }
 
-int KeepGoing::conclude(int code, const std::optional<campaign::ShrinkOptions>& shrinking) {
+int KeepGoing::conclude(int code, const RunTally& tally) {
     constexpr std::ptrdiff_t budgets_max = 10;
-    const auto shrinks = [](const campaign::FailureGroup& group) {
+    const auto shrinks = [](const FailureGroup& group) {
         return !group.quarantined() && group.example.repeats && !group.example.directory.empty();
     };
     const std::ptrdiff_t count = std::ranges::count_if(groups_.all(), shrinks);
-    for (campaign::FailureGroup& group : groups_.all()) {
-        if (!shrinking || !shrinks(group) || watch_stop_signals() > 0) {
+    for (FailureGroup& group : groups_.all()) {
+        if (!campaign_.options.shrink || !shrinks(group) || campaign_.interruptions() > 0) {
             continue;
         }
-        campaign::ShrinkOptions options = *shrinking;
+        ShrinkOptions options = shrink_options(campaign_, std::chrono::minutes(1));
         options.budget = options.budget / count * std::min(count, budgets_max);
         remark("squall: shrinking group {} for up to {:.0f} s (--shrink-budget)\n",
                group.number,
@@ -242,10 +227,10 @@ int KeepGoing::conclude(int code, const std::optional<campaign::ShrinkOptions>& 
     }
     using enum RunVerdict;
     const RunVerdict verdict = failed() || code == exit_code(invalid) ? invalid
-                               : code == exit_code(valid)   ? (mostly_failed() ? unknown : valid)
-                               : code == exit_code(unknown) ? unknown
-                                                            : void_run;
-    if (verdict == unknown && mostly_failed()) {
+                               : code == exit_code(valid)             ? valid
+                               : code == exit_code(unknown)           ? unknown
+                                                                      : void_run;
+    if (verdict == unknown && tally.mostly_failed()) {
         print_out(
             "UNKNOWN: known failures ended {} of {} runs, and could hide a new one; avoid them "
             "with --set, --faults or --ignore-check\n",
@@ -253,9 +238,9 @@ int KeepGoing::conclude(int code, const std::optional<campaign::ShrinkOptions>& 
             groups_.runs());
     }
     print_out("{}\ngroups.json, junit.xml and quarantine.toml are in {}\n",
-              campaign::groups_table(groups_),
+              groups_table(groups_),
               directory_);
     return experiment::exit_after_writing(exit_code(verdict), [&] { write(verdict); });
 }
 
-}  // namespace squall::harness::cli
+}  // namespace squall::harness::campaign

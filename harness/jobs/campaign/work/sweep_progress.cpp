@@ -1,15 +1,14 @@
-#include "harness/cli/sweep_progress.hpp"
+#include "harness/jobs/campaign/work/sweep_progress.hpp"
 
 #include <algorithm>
 
 #include <fmt/format.h>
 
 #include "harness/jobs/experiment/live_line.hpp"
-#include "harness/jobs/experiment/run_directory.hpp"
 #include "harness/jobs/suite/work/progress.hpp"
 #include "harness/support/remark.hpp"
 
-namespace squall::harness::cli {
+namespace squall::harness::campaign {
 
 std::string sweep_progress(const SweepProgress& progress) {
     const double speed = static_cast<double>(progress.done) / std::max(progress.seconds, 1e-3);
@@ -27,7 +26,7 @@ std::string sweep_progress(const SweepProgress& progress) {
                        progress.unknown == 0 ? "" : fmt::format("; {} unknown", progress.unknown));
 }
 
-void SweepMeter::show(const SweepCoverage& total, unsigned clusters) {
+void SweepMeter::show(const RunTally& total, unsigned clusters) {
     const auto now = Clock::now();
     const bool terminal = experiment::on_terminal();
     if (now - shown < std::chrono::milliseconds(terminal ? 250 : 30'000)) {
@@ -56,27 +55,4 @@ void SweepMeter::clear() {
     }
 }
 
-suite::SweepSummary summary_of(const SweepCoverage& total,
-                               std::uint64_t first_seed,
-                               Duration elapsed,
-                               RunVerdict verdict) {
-    suite::SweepSummary summary;
-    summary.first_seed = first_seed;
-    summary.seeds = total.runs;
-    summary.unknown = total.unknown;
-    summary.hollow = total.hollow();
-    summary.rules = total.rules;
-    summary.ok_operations = total.ok_operations;
-    summary.effective = total.effective;
-    summary.simulated_s = history::to_seconds(elapsed);
-    summary.verdict = to_string(verdict);
-    return summary;
-}
-
-bool write_sweep_summary(const std::string& path, const suite::SweepSummary& summary) {
-    return path.empty() || experiment::exit_after_writing(0, [&] {
-                               experiment::write_file(path, suite::to_json(summary));
-                           }) == 0;
-}
-
-}  // namespace squall::harness::cli
+}  // namespace squall::harness::campaign

@@ -1,0 +1,137 @@
+#include "harness/jobs/campaign/work/summary.hpp"
+
+#include <algorithm>
+#include <cctype>
+
+#include <fmt/format.h>
+
+#include "harness/verdict/judge/ignored_checks.hpp"
+#include "harness/verdict/report/words.hpp"
+
+namespace squall::harness::campaign {
+namespace {
+
+std::string simulated_figures(const RunTally& tally,
+                              const Effort& effort,
+                              const std::string& notes) {
+    const double simulated = history::to_seconds(tally.elapsed);
+    const double cpu = std::max(effort.cpu_seconds, 1e-6);
+    return fmt::format(
+        "{:.0f} simulated seconds, {} ok operations (at least {} in each); {} unknown{}\n  speed: "
+        "{:.0f} simulated seconds and {:.0f} steps of the Raft core per second of CPU time\n",
+        simulated,
+        tally.ok_operations,
+        tally.runs > 0 ? tally.ok_operations_min : 0,
+        tally.unknown,
+        notes,
+        simulated / cpu,
+        static_cast<double>(effort.core_steps) / cpu);
+}
+
+std::string repeat_counts_text(const RunTally& tally) {
+    return fmt::format("the plan failed in {} of {}; {} valid, {} unknown, {} void",
+                       tally.invalid,
+                       report::counted(tally.runs, "run"),
+                       tally.runs - tally.invalid - tally.unknown - tally.voids,
+                       tally.unknown,
+                       tally.voids);
+}
+
+}  // namespace
+
+std::string of_total(const CampaignOptions& options) {
+    return options.runs == unlimited_runs ? "" : fmt::format(" of {}", options.runs);
+}
+
+std::string closing_text(const Campaign& campaign,
+                         const RunTally& tally,
+                         const Effort& effort,
+                         RunRank worst) {
+    const CampaignOptions& options = campaign.options;
+    std::string verdict = to_string(tally.verdict());
+    std::ranges::transform(verdict, verdict.begin(), ::toupper);
+    const std::string interrupted = effort.interrupted ? "; interrupted" : "";
+    const std::string cut =
+        effort.cut_short > 0 ? fmt::format("; {} more cut short", effort.cut_short) : "";
+    const std::string ignored =
+        ignored_words(campaign.planner.common().ignored_checks, tally.ignored_violations);
+    const std::string notes = ignored + tally.explanation();
+    if (tally.policy.standard == CampaignPolicy::Standard::every_run) {
+        const bool late = !effort.interrupted && !tally.failed && tally.runs < options.runs;
+        return "\n" + repeat_counts_text(tally) + (late ? "; the time ran out" : interrupted) +
+               ignored + "\n";
+    }
+    if (tally.policy.races) {
+        const std::string runs =
+            report::counted(tally.finished(), "run") + " of the " +
+            (options.search ? fmt::format("search with seed {}", campaign.first_seed) : "plan");
+        if (worst == RunRank::failed) {
+            const char* when = tally.finished() == 0 ? ", while measuring elections" : "";
+            return fmt::format(
+                "found a failure after {:.1f} s and {}{}:\n", effort.seconds, runs, when);
+        }
+        return fmt::format("{}: {} in {:.0f} s, {} ok operations{}\n",
+                           verdict,
+                           runs,
+                           effort.seconds,
+                           tally.ok_operations,
+                           cut + interrupted + notes);
+    }
+    if (worst >= RunRank::fatal) {
+        return "";  // The report of that run is the result.
+    }
+    const std::string seeds =
+        fmt::format("{}: {} seeds from {}, ", verdict, tally.runs, campaign.first_seed);
+    if (campaign.executor.deterministic()) {
+        return seeds + simulated_figures(tally, effort, cut + interrupted + notes);
+    }
+    if (tally.failed || tally.mostly_failed()) {
+        return "";  // The table of groups is the result.
+    }
+    const std::string stopped =
+        effort.interrupted && tally.runs < options.runs
+            ? fmt::format(
+                  " (interrupted in run {}{})", tally.runs + effort.cut_short, of_total(options))
+            : cut;
+    return fmt::format("\n{}{:.0f} s, {} ok operations; {} unknown{}\n",
+                       seeds,
+                       history::to_seconds(tally.elapsed),
+                       tally.ok_operations,
+                       tally.unknown,
+                       stopped + notes);
+}
+
+std::string example_heading(const Campaign& campaign,
+                            std::uint64_t number,
+                            const Results& results) {
+    const char* how = results.verdict != RunVerdict::unknown ? "failed"
+                      : experiment::is_unrepeatable(results) ? "does not repeat"
+                                                             : "is undecided";
+    const std::string place = std::to_string(number + 1) + of_total(campaign.options);
+    const std::uint64_t seed = campaign.first_seed;
+    return campaign.options.search
+               ? fmt::format("plan {} of the search with seed {} {}:\n", place, seed, how)
+               : fmt::format("seed {} (number {}) {}:\n", seed + number, place, how);
+}
+
+suite::SweepSummary summary_of(const Campaign& campaign,
+                               const RunTally& tally,
+                               const Effort& effort) {
+    // These runs used their seeds, but prove nothing.
+    const std::uint64_t wasted = tally.set_aside + effort.cut_short;
+    // Version 1 of the format calls a simulated sweep invalid if a void run ended it.
+    const bool bad =
+        campaign.executor.deterministic() && campaign.options.repeat == 0 && tally.voids > 0;
+    return {.first_seed = campaign.first_seed,
+            .seeds = std::max<std::uint64_t>(tally.runs + wasted, tally.failed ? 1 : 0),
+            .unknown = tally.unknown + wasted,
+            .hollow = tally.hollow() + wasted - tally.unrecovered,
+            .ok_operations = tally.ok_operations,
+            .simulated_s = history::to_seconds(tally.elapsed),
+            .verdict = to_string(bad ? RunVerdict::invalid : tally.verdict()),
+            .covered = effort.covered,
+            .effective = tally.effective,
+            .rules = tally.rules};
+}
+
+}  // namespace squall::harness::campaign

@@ -1,0 +1,67 @@
+#include "harness/systems/facts.hpp"
+
+#include "nemesis/replacement.hpp"
+
+namespace squall::harness {
+
+const SystemFacts& systems::facts_of(std::string_view system) {
+    using enum Ability;
+    // clang-format off
+    static constexpr SystemFacts of_raft_node{
+        .abilities = {simulation, processes, own_raft, procedures, snapshots, members, transfers,
+                      links, delays, clocks, disks, traces, positions, messages, tuning,
+                      known_elections, check_quorum, leader_hints, high_load, duplicates,
+                      named_keys, fail_stop, quick_restarts, plain_io, strict_traces, full_record},
+        .first_client = 0,
+        .build_flag = ""};
+    static constexpr SystemFacts of_program{
+        .abilities = {processes, program, command, stdio, links, delays, clocks, disks, messages,
+                      measured_elections, quick_restarts}};
+    static constexpr SystemFacts of_service{
+        .abilities = {processes, program, definition, settings, links, delays, clocks, disks,
+                      namespaces, member_hooks, optional_requests, named_keys},
+        .adapt_fault = nemesis::with_empty_disks,
+        .build_flag = "--system",
+        .build_placeholder = "FILE",
+        .build_path_hint = ", such as {folder}/build/server",
+        .replicas_hint = "; see local reads and digests in docs/reference/services.md"};
+    static constexpr SystemFacts of_host{
+        .abilities = {simulation, program, command, settings, snapshots, links, clocks, disks,
+                      name_rules, messages, lockstep, declarations, fail_stop, quick_restarts},
+        .adapt_fault = nemesis::without_procedure,
+        // Most libraries use this range. Those that count in ticks need all of its width.
+        .election_ratio = 2,
+        .dense_percent = 25,
+        // If the messages are opaque, no other fault makes responses outlive their term.
+        .ramps_percent = 6,
+        .heavy_traffic_bytes = std::uint64_t{4} << 20U};
+    // clang-format on
+    static constexpr SystemFacts of_state_machine{
+        .abilities = {simulation, state_machine, messages, quick_restarts, full_record},
+        .build_flag = ""};
+    return system == "raft-node"            ? of_raft_node
+           : system == host_system          ? of_host
+           : system == "service"            ? of_service
+           : system == state_machine_system ? of_state_machine
+                                            : of_program;
+}
+
+const SystemFacts& Plan::facts() const {
+    if (!service.empty()) {
+        return systems::facts_of("service");
+    }
+    // A plan may name a program and leave `system` at its default. Nothing is known about it then.
+    const SystemFacts& named = systems::facts_of(system);
+    return !program.empty() && named.abilities.has(Ability::own_raft) ? systems::facts_of("")
+                                                                      : named;
+}
+
+std::string Plan::own_replay() const {
+    return system == state_machine_system && !program.empty() ? program.front() : "";
+}
+
+const std::string& Plan::system_argument() const {
+    return service_file.empty() ? system : service_file;
+}
+
+}  // namespace squall::harness
