@@ -52,6 +52,10 @@ def words(page):
     return len(page.read_text().split())
 
 
+def harness_readmes():
+    return {file for file in files(ROOT) if file.name == "README.md" and ROOT / "harness" in file.parents}
+
+
 class Manual(unittest.TestCase):
     maxDiff = None
 
@@ -69,11 +73,17 @@ class Manual(unittest.TestCase):
     def test_size_limits(self):
         readme, guides = ROOT / "README.md", list(ROOT.glob("docs/guides/*.md"))
         generated = {ROOT / "docs/reference/commands.md", ROOT / "docs/reference/support.md"}
-        pages = {readme, *ROOT.glob("docs/**/*.md")} - generated
+        pages = {readme, *ROOT.glob("docs/**/*.md"), *harness_readmes()} - generated
         self.assertLessEqual(len(readme.read_text().splitlines()), 110)
         self.assertLessEqual(len(guides), 10)
         self.assertEqual([guide.name for guide in guides if words(guide) > 1200], [])
-        self.assertLessEqual(sum(map(words, pages)), 42000)
+        self.assertLessEqual(sum(map(words, pages)), 49000)
+
+    def test_each_layer_has_one_short_readme(self):
+        harness, readmes = ROOT / "harness", harness_readmes()
+        layers = [path for path in harness.iterdir() if path.is_dir() and path.name not in GENERATED]
+        self.assertEqual(readmes, {directory / "README.md" for directory in (harness, *layers)})
+        self.assertEqual([readme for readme in readmes if words(readme) > 400], [])
 
 
 if __name__ == "__main__":
