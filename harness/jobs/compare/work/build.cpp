@@ -155,13 +155,16 @@ class Builder {
     void write_sources(const std::string& tree) {
         checkout_.write_tree(tree, source_.string(), (tree_ / "index").string());
         // The simulator links the report's page but never uses it. An empty one needs no npm.
-        const fs::path web = source_ / "harness/verdict/report/web";
-        if (fs::exists(web / "empty_bundle.cpp")) {
-            fs::copy_file(web / "empty_bundle.cpp",
-                          web / "web_bundle.cpp",
-                          fs::copy_options::update_existing);
-        } else {
-            fs::remove(web / "web_bundle.cpp");
+        // Revisions up to 0.3.0 have it in the second place.
+        for (const char* place : {"harness/verdict/report/web", "harness/report/web"}) {
+            const fs::path web = source_ / place;
+            if (fs::exists(web / "empty_bundle.cpp")) {
+                fs::copy_file(web / "empty_bundle.cpp",
+                              web / "web_bundle.cpp",
+                              fs::copy_options::update_existing);
+            } else {
+                fs::remove(web / "web_bundle.cpp");
+            }
         }
     }
 
