@@ -64,7 +64,7 @@ MAY_INCLUDE = {
     "harness/search": RUN | {"checker/trace"},
     "harness/verdict/store": {"checker", "harness/support"},
     "harness/verdict/triage": RUN | {"checker/trace", "harness/verdict/store"},
-    "harness/jobs/suite": JUDGED | {"harness/run/plan", "harness/verdict/judge", "harness/verdict/report", "harness/verdict/store", "harness/support/toml",
+    "harness/jobs/suite": RUN | {"harness/verdict/report", "harness/verdict/store", "harness/support/toml",
                                "harness/jobs/request", "harness/systems", "harness/verdict/triage"},
     "harness/jobs/compare": RUN | {"checker/trace", "harness/verdict/report", "harness/search"},
     "harness/jobs/compare/runner": RUN | {"harness/jobs/compare", "harness/drivers/sim"},

@@ -8,6 +8,7 @@
 
 #include <fmt/format.h>
 
+#include "harness/run/deadlines.hpp"
 #include "harness/verdict/judge/run_tally.hpp"
 #include "history/random.hpp"
 
@@ -99,7 +100,8 @@ NextStep next_step(const Cell& cell,
     const bool first = verdict.empty();
     const bool enough = (cell.seeds_max != 0 && seeds >= cell.seeds_max) || voids > 0 ||
                         failures >= limits.failures_max;
-    const bool fits = cell.tier == Tier::processes ? left_s >= longest_s : left_s >= worth_s;
+    const bool fits =
+        left_s >= (cell.tier == Tier::processes ? std::max(longest_s, cell.attempt_s()) : worth_s);
     if (first || (!enough && fits)) {
         return Again{next_seed, left_s, cell.seeds_max == 0 ? 0 : cell.seeds_max - seeds};
     }
@@ -117,6 +119,15 @@ NextStep next_step(const Cell& cell,
         reason += fmt::format(" (and {} more)", failures - 1);
     }
     return store::CellEnd{store::CellState::done, verdict, reason};
+}
+
+double real_search_s(const Cell& cell, double share_s, double cell_timeout_s) {
+    const double overtime_s = history::to_seconds(Deadlines::overtime);
+    // A second overtime is left for judging and storing the last runs.
+    const double needed_s = cell_timeout_s > 0
+                                ? std::min(cell.attempt_s(), cell_timeout_s - overtime_s)
+                                : cell.attempt_s();
+    return std::max(std::max(share_s, needed_s) - overtime_s, 1.0);
 }
 
 std::uint64_t first_seed_of(std::uint64_t suite_seed, const std::string& cell) {

@@ -49,4 +49,8 @@ using NextStep = std::variant<Again, store::CellEnd>;
 /// First seed of a cell, by its name: the same whatever else is in the suite. Below 2^31.
 [[nodiscard]] std::uint64_t first_seed_of(std::uint64_t suite_seed, const std::string& cell);
 
+/// Returns the `--for` of a search on real processes. With its overtime, the search takes the share
+/// or the time for one attempt, whichever is longer. A timeout, if positive, limits the latter.
+[[nodiscard]] double real_search_s(const Cell& cell, double share_s, double cell_timeout_s);
+
 }  // namespace squall::harness::suite

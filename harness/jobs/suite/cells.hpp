@@ -28,6 +28,10 @@ struct Cell {
 
     /// Returns whether an attempt runs many seeds, for a given time.
     [[nodiscard]] bool sweeps() const { return tier == Tier::simulation || search; }
+
+    /// Returns the time that one attempt needs. A real search may heal after a third of its time,
+    /// and one whole plan must fit before that.
+    [[nodiscard]] double attempt_s() const { return search ? 3 * run_s : run_s; }
 };
 
 /// A combination that cannot be, or that was not wanted.

@@ -210,7 +210,7 @@ RunRank RunTally::add(const Results& results) {
 }
 
 bool RunTally::is_too_short(const Results& results) const {
-    if (!results.interrupted_after) {
+    if (!results.interrupted_after || results.ended_at_violation) {
         return false;
     }
     if (runs_wanted > 0) {

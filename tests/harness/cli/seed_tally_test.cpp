@@ -59,10 +59,32 @@ TEST(CampaignDeadlines, RecoveryGetsTwiceItsBoundOrTwoThirdsOfTheTime) {
     const Deadlines::Moment now;
 
     const Deadlines ample = deadlines_of(now, now + seconds(600), plan);
-    EXPECT_EQ(ample.last_start, now + seconds(576));
+    EXPECT_EQ(ample.last_start, now + seconds(510));
+    EXPECT_EQ(deadlines_of(ample.last_start, now + seconds(600), plan).heal, ample.heal);
     EXPECT_EQ(ample.heal, now + seconds(544));
     EXPECT_EQ(ample.end, now + seconds(612));
     EXPECT_EQ(deadlines_of(now, now + seconds(18), plan).heal, now + seconds(10));
+}
+
+TEST(CampaignDeadlines, AShortBudgetReservesAQuarterOrTheUsualRecovery) {
+    using std::chrono::seconds;
+    Plan plan;
+    plan.timing.election_max = seconds(2);
+    const Deadlines::Moment now;
+
+    EXPECT_EQ(deadlines_of(now, now + seconds(188), plan).last_start, now + seconds(150));
+    EXPECT_EQ(deadlines_of(now, now + seconds(88), plan).last_start, now + seconds(64));
+}
+
+TEST_F(Tally, ARunThatEndedAtAnUnconfirmedViolationCounts) {
+    Results run = of(RunVerdict::unknown);
+    run.checks.front().name = "coverage";
+    run.interrupted_after = std::chrono::seconds(1);
+    tally_.runs_wanted = 2;
+    EXPECT_TRUE(tally_.is_too_short(run));
+
+    run.ended_at_violation = true;
+    EXPECT_FALSE(tally_.is_too_short(run));
 }
 
 TEST_F(Tally, CoverageCountsOverAllRuns) {

@@ -38,6 +38,18 @@ NextStep next(const Cell& cell, const std::vector<AttemptRow>& attempts, double 
     return next_step(cell, attempts, {.share_s = left_s, .budget_s = 3600}, seed, limits_of_tests);
 }
 
+TEST(CellCourse, ARealSearchStaysWithinItsShareOrOneAttempt) {
+    Cell search = on_processes();
+    search.search = true;
+    search.run_s = 40;
+
+    EXPECT_EQ(real_search_s(search, 600, 0), 588);
+    EXPECT_EQ(real_search_s(search, 40, 0), 108);
+    EXPECT_EQ(real_search_s(search, 40, 100), 76);
+    EXPECT_TRUE(std::holds_alternative<Again>(next(search, {ended("valid", seed, 5)}, 120)));
+    EXPECT_FALSE(std::holds_alternative<Again>(next(search, {ended("valid", seed, 5)}, 119)));
+}
+
 TEST(CellCourse, BeginsWithItsFirstSeed) {
     const auto again = std::get<Again>(next(simulated(), {}, 30));
 

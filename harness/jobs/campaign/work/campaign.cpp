@@ -103,10 +103,8 @@ class CampaignLoop {
             tally_.require_coverage_of(campaign.planner.plan(campaign.first_seed));
         }
         if (options_.time) {
-            const auto until = meter_.until = options_.begun + *options_.time;
-            deadlines_ = simulated_
-                             ? Deadlines{.last_start = until, .end = until + Deadlines::overtime}
-                             : deadlines_of(meter_.begun, until, campaign.planner.common());
+            meter_.until = options_.begun + *options_.time;
+            deadlines_ = simulated_ ? Deadlines{.last_start = meter_.until} : real_deadlines();
         }
     }
 
@@ -143,6 +141,18 @@ class CampaignLoop {
     [[nodiscard]] const RunTally& tally() const { return tally_; }
 
   private:
+    /// A search varies the timeouts, and its last runs must have time for the slowest of them.
+    [[nodiscard]] Deadlines real_deadlines() const {
+        constexpr std::uint64_t samples = 16;
+        Deadlines deadlines = deadlines_of(meter_.begun, meter_.until, campaign_.planner.common());
+        for (std::uint64_t number = 0; options_.search && number < samples; ++number) {
+            const Plan plan = campaign_.planner.searched(campaign_.first_seed + number);
+            deadlines.last_start = std::min(
+                deadlines.last_start, deadlines_of(meter_.begun, meter_.until, plan).last_start);
+        }
+        return deadlines;
+    }
+
     void run_plans() {
         const unsigned threads = options_.jobs > 0 ? options_.jobs : clusters_max();
         const std::uint64_t ahead = !transient_       ? threads
@@ -198,13 +208,13 @@ class CampaignLoop {
         const search::Proposal next = plans_.propose(number);
         ++started_;
         std::optional<Trial> trial =
-            transient_ ? run_in_memory(next.plan, number) : run_on_disk(next.plan, number);
+            transient_ ? run_in_memory(next.plan) : run_on_disk(next.plan, number);
         if (!trial) {
             return nullptr;
         }
         auto run = std::make_shared<FinishedRun>();
         run->number = number;
-        run->overdue = !simulated_ && SweepMeter::Clock::now() >= deadlines_.end;
+        run->overdue = SweepMeter::Clock::now() >= deadlines_.end;
         run->seen = plans_.observe(next.method, *trial);
         run->core_steps = simulated_ ? trial->simulation()->core_steps : 0;
         if (!options_.summary.empty()) {
@@ -219,19 +229,16 @@ class CampaignLoop {
         return run;
     }
 
-    std::optional<Trial> run_in_memory(const Plan& plan, std::uint64_t number) {
+    std::optional<Trial> run_in_memory(const Plan& plan) {
         using experiment::SelfCheck;
         bool cancelled = false;
         TrialOptions wanted{
             .self_check = options_.keep_going ? SelfCheck::periodic : SelfCheck::sampled,
             .records = options_.search || options_.keep_going,
             .messages = options_.keep_going};
-        wanted.cutoff.cancellation = [&] { return cancelled = number > 0 && stop_ >= abandoned; };
+        // The time budget cancels no simulation, because the slowest one may be a livelock.
+        wanted.cutoff.cancellation = [&] { return cancelled = decided_; };
         Trial trial = campaign_.execute(plan, wanted);
-        if (cancelled && !decided_ && trial.results().verdict == RunVerdict::invalid) {
-            wanted.cutoff = {};  // The deadline must not discard a violation.
-            return campaign_.execute(plan, wanted);
-        }
         return cancelled ? std::nullopt : std::optional(std::move(trial));
     }
 
@@ -243,8 +250,7 @@ class CampaignLoop {
             experiment::ProcessRunOptions process{.stop_requests =
                                                       alone ? &interruptions_ : &stop_};
             if (options_.time) {
-                process.deadlines =
-                    deadlines_of(SweepMeter::Clock::now(), options_.begun + *options_.time, plan);
+                process.deadlines = deadlines_of(SweepMeter::Clock::now(), meter_.until, plan);
             }
             Trial done = campaign_.execute(
                 plan, {.directory = directory, .traces = true, .process = process});

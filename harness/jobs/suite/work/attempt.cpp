@@ -20,7 +20,6 @@
 #include "harness/jobs/suite/sweep_summary.hpp"
 #include "harness/jobs/suite/work/failure.hpp"
 #include "harness/jobs/suite/work/measured.hpp"
-#include "harness/run/deadlines.hpp"
 #include "harness/support/exit_code.hpp"
 #include "harness/support/failure.hpp"
 #include "harness/support/os/child.hpp"
@@ -164,7 +163,7 @@ void prepare_attempt(const AttemptOrder& order) {
     }
 }
 
-std::vector<std::string> arguments_of(const AttemptOrder& order) {
+std::vector<std::string> arguments_of(const AttemptOrder& order, double cell_timeout_s) {
     const Cell& cell = order.cell;
     const bool simulated = cell.tier == Tier::simulation;
     std::vector<std::string> arguments = {simulated ? "sim" : "run"};
@@ -185,14 +184,13 @@ std::vector<std::string> arguments_of(const AttemptOrder& order) {
             add({"--until-check", "linearizable"});
         }
     } else {
-        // A real search may heal after a third of its time, and one whole plan must fit before.
-        const double least_s =
-            simulated ? 0 : 3 * cell.run_s - history::to_seconds(Deadlines::overtime);
         if (simulated) {
             add({"--jobs", "1"});
         }
         add({"--for",
-             fmt::format("{:.3f}s", std::max(order.what.for_s, least_s)),
+             fmt::format("{:.3f}s",
+                         simulated ? order.what.for_s
+                                   : real_search_s(order.cell, order.what.for_s, cell_timeout_s)),
              "--sweep-summary",
              order.directory + "/sweep.json"});
         if (order.what.seeds_max > 0) {

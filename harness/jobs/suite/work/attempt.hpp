@@ -22,7 +22,8 @@ struct AttemptOrder {
 void prepare_attempt(const AttemptOrder& order);
 
 /// Of `squall`.
-[[nodiscard]] std::vector<std::string> arguments_of(const AttemptOrder& order);
+[[nodiscard]] std::vector<std::string> arguments_of(const AttemptOrder& order,
+                                                    double cell_timeout_s);
 
 /// How long the command may take.
 [[nodiscard]] std::chrono::milliseconds timeout_of(const AttemptOrder& order,

@@ -116,7 +116,7 @@ void SuiteWork::start(std::uint32_t ordinal, suite::Again what, double left_s) {
     prepare_attempt(order);
     children_.start(ordinal,
                     task,
-                    arguments_of(order),
+                    arguments_of(order, file_.cell_timeout_s),
                     order.directory + "/output.log",
                     timeout_of(order, file_.cell_timeout_s));
 }
