@@ -83,7 +83,10 @@ void name_replays(const compare::work::CompareOptions& options,
             return (value.option->works_with & request::replay) == 0 ||
                    value.option->apply != nullptr;  // The plan has the others.
         });
-        again.tier = real && options.own_revisions() ? "process" : "both";
+        again.tier = "both";
+        if (real && again.simulates()) {
+            again.tier = "process";
+        }
         // What was really injected, where that and the plan are two things.
         const bool as_injected = real && failure.shrunk.empty();
         again.plan_file = directory + (as_injected ? "/realised.json" : "/plan.json");
@@ -158,8 +161,9 @@ int compare_sides(const compare::work::CompareOptions& options,
     }
     const std::string place = scratch ? scratch->path() : "";
     const compare::work::ComparedSides sides =
-        options.own_revisions() ? compare::work::build_sides(options, place, session)
-                                : compare::work::user_sides(options, place, session);
+        !options.commands() && options.has(Ability::own_raft)
+            ? compare::work::build_sides(options, place, session)
+            : compare::work::user_sides(options, place, session);
     session.found.build_seconds = experiment::seconds_since(begun);
     if (!nothing_to_compare(session)) {
         remark("squall: comparing for {}\n", options.budget);
@@ -167,7 +171,7 @@ int compare_sides(const compare::work::CompareOptions& options,
         compare::work::run_course(options, session, sides);
         session.found.interrupted |= session.stop_requests > 0;
         session.found.compare_seconds = experiment::seconds_since(session.begun);
-        if (options.commands() && options.has(Ability::own_raft) &&
+        if (options.commands() && !sides.real_base.node_binary.empty() &&
             session.found.decider.total().pairs + session.found.decider.total().patch_only == 0) {
             session.found.remarks.emplace_back(
                 "both programs were started with the flags of raft-node; if they use Maelstrom's "

@@ -56,7 +56,7 @@ int run(const Options& options) {
         remark("squall: {}\n", process::loopback_remark);
     }
     std::unique_ptr<campaign::Executor> executor = std::make_unique<campaign::Simulator>();
-    if (failed->command != "sim" || failed->observed.plan.has(Ability::program)) {
+    if (failed->observed.plan.starts_programs(asked.tier)) {
         os::live_under_a_reaper();
     }
     if (failed->command != "sim") {

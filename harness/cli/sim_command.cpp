@@ -32,7 +32,7 @@ int run(SimOptions options, const CLI::App& command) {
     const std::uint64_t seed = experiment::fresh_seed(options.plan);
     const request::Planner planner(options.plan, experiment::this_machine());
     const Plan first = planner.plan(seed);
-    if (first.has(Ability::program)) {
+    if (first.starts_programs(Tier::simulation)) {
         static_cast<void>(watch_stop_signals());
         os::live_under_a_reaper();
     }

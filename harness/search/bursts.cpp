@@ -47,21 +47,6 @@ constexpr std::array process_shapes{"leader",
 constexpr std::array joint_shapes{"remove", "remove", "replace", "shrink", "shrink", "leader"};
 constexpr std::array procedure_shapes{
     "replace", "replace", "replace", "alone", "wipe", "move", "settings", "absent-joiner"};
-constexpr std::array<std::string_view, 13> own_message_types{"vote_request",
-                                                             "vote_reply",
-                                                             "append_request",
-                                                             "append_reply",
-                                                             "heartbeat",
-                                                             "heartbeat_reply",
-                                                             "snapshot_chunk",
-                                                             "snapshot_reply",
-                                                             "timeout_now",
-                                                             "read_request",
-                                                             "read_reply",
-                                                             "forward",
-                                                             "forward_reply"};
-/// Those before it occur in every configuration.
-constexpr std::size_t first_follower_type = 9;
 
 /// TCP never duplicates a message, so a real program may rely on that.
 bool may_duplicate(const Plan& plan, const Scope& scope) {
@@ -196,11 +181,11 @@ class BurstWriter {
         fault.shape = draws_.percent(50)             ? "hold"
                       : copies && draws_.percent(50) ? "duplicate"
                                                      : "drop";
-        if (plan_.has(Ability::own_raft) && draws_.percent(85)) {
-            const auto types = message_types();
-            fault.shape += fmt::format(
-                ":{}",
-                draws_.one_of(plan_.followers_serve ? types : types.first(first_follower_type)));
+        const auto types = plan_.facts().message_types;
+        if (!types.empty() && draws_.percent(85)) {
+            const std::size_t unused =
+                plan_.followers_serve ? 0 : plan_.facts().follower_message_types;
+            fault.shape += fmt::format(":{}", draws_.one_of(types.first(types.size() - unused)));
         }
         fault.nodes = {focus_};
         fault.duration = draws_.share(plan_.timing.election_max, 110, 400);
@@ -290,10 +275,6 @@ void tidy_faults(Plan& plan) {
     }
     std::ranges::stable_sort(plan.faults, {}, &PlannedFault::at);
     plan.ordered_journal = plan.has(Ability::name_rules) && has_disk_faults(plan);
-}
-
-std::span<const std::string_view> message_types() {
-    return own_message_types;
 }
 
 }  // namespace squall::harness::search

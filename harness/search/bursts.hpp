@@ -31,7 +31,4 @@ void tidy_faults(Plan& plan);
 /// Returns the classes of the possible faults, and "duplicate" if messages may be copied.
 [[nodiscard]] std::vector<std::string> usable_classes(const Plan& plan, const Scope& scope);
 
-/// The message types of raft-node. For a host, a fault takes the type of the next message.
-[[nodiscard]] std::span<const std::string_view> message_types();
-
 }  // namespace squall::harness::search

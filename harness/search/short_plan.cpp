@@ -321,10 +321,10 @@ void draw_faults(Draws& draws,
     if (mixture.faults.empty()) {
         return;
     }
-    // A real search has no swarm plans, which give the simulator most of its long faults.
-    const bool often =
-        features.has(Feature::mistakes) || (scope.real_time && plan.has(Ability::known_elections));
-    if (plan.faults.empty() && draws.percent(often ? 20 : 6)) {
+    const unsigned lasting_percent = features.has(Feature::mistakes) ? 20
+                                     : scope.real_time               ? plan.facts().lasting_percent
+                                                                     : 6;
+    if (plan.faults.empty() && draws.percent(lasting_percent)) {
         draw_lasting_fault(draws, mixture.faults, possible, scope, plan);
         return;
     }

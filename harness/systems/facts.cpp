@@ -7,12 +7,20 @@ namespace squall::harness {
 const SystemFacts& systems::facts_of(std::string_view system) {
     using enum Ability;
     // clang-format off
+    static constexpr std::array<std::string_view, 13> raft_messages{
+        "vote_request", "vote_reply", "append_request", "append_reply", "heartbeat",
+        "heartbeat_reply", "snapshot_chunk", "snapshot_reply", "timeout_now",
+        "read_request", "read_reply", "forward", "forward_reply"};
     static constexpr SystemFacts of_raft_node{
         .abilities = {simulation, processes, own_raft, procedures, snapshots, members, transfers,
                       links, delays, clocks, disks, traces, positions, messages, tuning,
                       known_elections, check_quorum, leader_hints, high_load, duplicates,
                       named_keys, fail_stop, quick_restarts, plain_io, strict_traces, full_record},
         .first_client = 0,
+        // A real search has no swarm plans, which give the simulator most of its long faults.
+        .lasting_percent = 20,
+        .message_types = raft_messages,
+        .follower_message_types = 4,
         .build_flag = ""};
     static constexpr SystemFacts of_program{
         .abilities = {processes, program, command, stdio, links, delays, clocks, disks, messages,
@@ -54,6 +62,10 @@ const SystemFacts& Plan::facts() const {
     const SystemFacts& named = systems::facts_of(system);
     return !program.empty() && named.abilities.has(Ability::own_raft) ? systems::facts_of("")
                                                                       : named;
+}
+
+bool Plan::starts_programs(Tier tier) const {
+    return tier == Tier::processes || has(Ability::program);
 }
 
 std::string Plan::own_replay() const {

@@ -42,6 +42,8 @@ class LockstepHost final : public System {
                 {Ability::actions, "declare `actions` in hello_ok"}};
     }
 
+    [[nodiscard]] bool takes_node_names() const override { return false; }
+
     void configure(Plan& plan,
                    bool is_new,
                    const std::vector<std::string>& settings,

@@ -24,6 +24,8 @@ class Maelstrom final : public System {
              "write them to $SQUALL_TRACE_DIR (--leader-pattern is enough for election-safety)"}};
     }
 
+    [[nodiscard]] bool declares_members() const override { return false; }
+
     /// A program declares nothing, so a run finds out whether it responds to `members`.
     void refine(Profile& profile) const override {
         for (const Ability ability : {Ability::members, Ability::transfers}) {

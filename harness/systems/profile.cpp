@@ -4,6 +4,8 @@
 
 #include <fmt/format.h>
 
+#include "harness/support/failure.hpp"
+
 namespace squall::harness::systems {
 
 namespace {
@@ -28,6 +30,21 @@ Abilities abilities_on(const System& system, Tier tier) {
     // The mounted disk serves any process.
     abilities.set(Ability::name_rules, real || abilities.has(Ability::name_rules));
     return abilities;
+}
+
+void System::begin_plan(Plan& plan, const std::string& /*place*/) const {
+    if (plan.program.empty()) {
+        throw UsageError("--bin: is missing; name the program that each node runs");
+    }
+    plan.timing = timing_for(std::chrono::seconds(1));
+}
+
+void System::assign_clients(Plan& plan) const {
+    // One client for each node, but half of the clients at most: the others find the leader.
+    // With --availability, a retry on another node would hide a refusal that Maelstrom counts.
+    plan.pinned_clients =
+        plan.availability > 0 ? plan.concurrency : std::min(plan.nodes, plan.concurrency / 2);
+    plan.leader_by_writes = plan.leader_pattern.empty();
 }
 
 bool System::is_usual(const nemesis::FaultClass& fault, const Profile& /*profile*/) const {

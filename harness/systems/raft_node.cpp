@@ -305,6 +305,19 @@ class RaftNode : public SocketSystem {
         return "Squall's own Raft key-value server";
     }
 
+    void begin_plan(Plan& /*plan*/, const std::string& /*place*/) const override {}
+
+    /// Its refusals name the leader, so no client is pinned to a node.
+    void assign_clients(Plan& /*plan*/) const override {}
+
+    [[nodiscard]] bool takes_node_names() const override { return false; }
+
+    void prepare_previous_version(Plan& plan) const override {
+        if (plan.upgrade_from.size() > 1 && plan.program.empty()) {
+            throw UsageError("Squall sets the arguments of raft-node; name only the program");
+        }
+    }
+
     [[nodiscard]] bool is_usual(const nemesis::FaultClass& fault,
                                 const Profile& profile) const override {
         if (profile.tier == Tier::processes && fault.name() == "power") {

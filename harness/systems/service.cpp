@@ -7,6 +7,7 @@
 
 #include "harness/support/failure.hpp"
 #include "harness/systems/profile.hpp"
+#include "harness/systems/services/description_fields.hpp"
 #include "harness/systems/services/offers.hpp"
 #include "harness/systems/services/settings.hpp"
 
@@ -29,6 +30,39 @@ class Service final : public System {
                 {Ability::traces, "write them to the directory {trace}"},
                 {Ability::positions,
                  "set client.position, or return `position` from a client program"}};
+    }
+
+    void begin_plan(Plan& plan, const std::string& place) const override {
+        if (plan.service_file.empty()) {
+            throw UsageError(
+                place +
+                ": service needs a service definition; name its file, such as ./my-service.toml");
+        }
+    }
+
+    /// A definition may ask for more time to recover than follows from the timeout.
+    void set_operation_timeout(Plan& plan, Duration timeout) const override {
+        const Duration defined = plan.recovery_bound;
+        set_patience(plan, timeout);
+        plan.recovery_bound = std::max(plan.recovery_bound, defined);
+    }
+
+    void prepare_previous_version(Plan& plan) const override {
+        const auto service = services::definition_of(plan).value_or(services::Description());
+        std::vector<std::string>& words = plan.upgrade_from;
+        words.front() = services::fill(words.front(), {{"folder", service.folder}});
+        for (const std::string& word : words) {
+            if (const auto name =
+                    services::unknown_name(word, services::names_of_a_node(service))) {
+                throw UsageError(
+                    fmt::format("there is no {{{}}}; use the placeholders of node.command", *name));
+            }
+        }
+    }
+
+    [[nodiscard]] std::vector<std::string> paths(const Plan& plan) const override {
+        const bool relative = plan.service.find("{folder}") != std::string::npos;
+        return relative ? std::vector{plan.service_file} : std::vector<std::string>();
     }
 
     void configure(Plan& plan,

@@ -89,6 +89,32 @@ class System {
 
     [[nodiscard]] virtual std::vector<Addition> additions() const { return {}; }
 
+    /// Begins a new plan. Throws UsageError if the request did not name what to run; `place` is
+    /// where it chose the system. By default, the nodes run a program of the user.
+    virtual void begin_plan(Plan& plan, const std::string& place) const;
+
+    /// Derives the clients' nodes from the numbers of both.
+    virtual void assign_clients(Plan& plan) const;
+
+    /// Also sets the time to recover that follows from the timeout.
+    virtual void set_operation_timeout(Plan& plan, Duration timeout) const {
+        set_patience(plan, timeout);
+    }
+
+    /// Validates `plan.upgrade_from`, and fills the placeholders of its program. Throws UsageError.
+    virtual void prepare_previous_version(Plan& /*plan*/) const {}
+
+    /// Returns the words of a stored plan that may be paths of files which its nodes need.
+    [[nodiscard]] virtual std::vector<std::string> paths(const Plan& plan) const {
+        return plan.program;
+    }
+
+    /// Whether the nodes can be called n0, n1, ... instead of n1, n2, ...
+    [[nodiscard]] virtual bool takes_node_names() const { return true; }
+
+    /// Whether a plan knows before its run if the system can change members.
+    [[nodiscard]] virtual bool declares_members() const { return true; }
+
     /// Gives a new plan, which has only its `program` or `service_file`, the system's defaults, and
     /// any plan the `settings`, each NAME=VALUE. Throws UsageError.
     virtual void configure(Plan& /*plan*/,
@@ -97,8 +123,8 @@ class System {
                            const Machine& /*machine*/) const {}
 
     /// Draws values for the system's settings from the plan's seed, except for the `fixed` ones,
-    /// each
-    /// NAME=VALUE. Timeouts that options have not changed follow the values. Throws UsageError.
+    /// each NAME=VALUE. Timeouts that options have not changed follow the values. Throws
+    /// UsageError.
     virtual void sample_settings(Plan& /*plan*/,
                                  const std::vector<std::string>& /*fixed*/,
                                  const Machine& /*machine*/) const {}

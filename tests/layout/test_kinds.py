@@ -4,16 +4,16 @@ import re
 import sys
 from pathlib import Path
 
-# Names, and the abilities and fields that identify one kind.
-KIND = re.compile(r"(plan_?|like|common_)(\.|->)service\.empty\(\)|hosted\(\)|traits_of|over_sockets\(\)"
+# Names of kinds, and the abilities that stand for one kind or a group of kinds.
+KIND = re.compile(r"hosted\(\)|traits_of|over_sockets\(\)|options_?\.service\(\)"
                   r'|(system|(system|kind)(\.|->)name\(\))\s+[!=]=\s+("|[\w:]+_system\b|&?systems::|Plan\(\))'
-                  r"|options_?\.service\(\)"
-                  r"|has\(\s*(Ability::)?(own_raft|definition|stdio|lockstep|declarations|state_machine)\)")
+                  r"|has\(\s*(Ability::)?"
+                  r"(own_raft|program|command|definition|stdio|lockstep|declarations|state_machine)\)")
 KIND_LINES_MAX = 40
-# Tests for a program or a definition, and modes of `compare`. Most stand in for the kind; some guard optional data.
-INDIRECT = re.compile(r"(plan_?|like|common_|located|named)(\.|->)(program|service_file)\.empty\(\)|definition_of\("
-                      r"|has\(\s*(Ability::)?(program|command)\)|own_revisions\(\)|simulates_programs\(\)")
-INDIRECT_LINES_MAX = 61
+# Tests for a program or a definition before it is read. They could hide a question about the kind, so they are capped.
+GUARD = re.compile(r"(plan_?|like|common_|located|named)(\.|->)(program|service|service_file)\.empty\(\)"
+                   r"|definition_of\(")
+GUARD_LINES_MAX = 29
 PARSE = re.compile(r"read_description\(\s*[\w.>-]*(plan|like)")
 
 
@@ -24,7 +24,8 @@ def places(pattern: re.Pattern[str], texts: dict[str, str]) -> list[str]:
 
 
 def main() -> int:
-    assert places(KIND, {"a": "\nplan.hosted() || plan_.service.empty()"}) == ["a:2"]
+    assert places(KIND, {"a": "\nplan.hosted() || plan.has(Ability::program)"}) == ["a:2"]
+    assert places(GUARD, {"a": "\nplan_.service.empty()"}) == ["a:2"]
     for spelling in ("plan.has(Ability::own_raft)", "plan.system ==\n host_system", 'system.name() != "host"'):
         assert KIND.search(spelling), spelling
     assert not KIND.search("plan.has(Ability::links) || system == nullptr")
@@ -32,13 +33,14 @@ def main() -> int:
     texts = {file.relative_to(root).as_posix(): file.read_text() for file in root.glob("harness/**/*.[ch]pp")}
     outside = {path: text for path, text in texts.items() if not path.startswith("harness/systems/")}
     kinds = places(KIND, outside)
-    indirect = [place for place in places(INDIRECT, outside) if place not in kinds]
+    guards = [place for place in places(GUARD, outside) if place not in kinds]
     parses = places(PARSE, texts)
     problems = []
-    for found, limit, how in ((kinds, KIND_LINES_MAX, "directly"), (indirect, INDIRECT_LINES_MAX, "indirectly")):
-        print(f"{len(found)} lines ask {how} for the kind of system; the limit is {limit}")
+    for found, limit, what in ((kinds, KIND_LINES_MAX, "ask for the kind of system"),
+                               (guards, GUARD_LINES_MAX, "test for a program or a definition")):
+        print(f"{len(found)} lines {what}; the limit is {limit}")
         if len(found) > limit:
-            problems += ["state the property that matters in harness/systems/facts.cpp instead:", *found]
+            problems += ["move the behaviour into systems::System, or state the property in facts.cpp:", *found]
     if len(parses) != 1:
         problems += ["only services::definition_of may parse a plan's definition:", *parses]
     print("\n".join(problems))

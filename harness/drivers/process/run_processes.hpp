@@ -22,17 +22,20 @@ inline constexpr const char* loopback_remark =
     "ramp); --network netns gives each node a network of its own";
 
 struct ProcessOptions {
-    std::string run_directory;  ///< Exists. history.jsonl and nodes/<id>/{log,trace,data} go here.
-    std::string node_binary;    ///< Path of raft-node.
+    std::string run_directory =
+        {};  ///< Exists. history.jsonl and nodes/<id>/{log,trace,data} go here.
+    std::string node_binary = {};  ///< Path of raft-node.
     /// For clock faults; empty: libsquall_clock.so beside this program.
     std::string clock_shim = {};
     bool show_logs = false;  ///< Nodes' errors also go to ours; systems on standard I/O.
     /// Called about twice a second with the run's progress, and at every change of phase.
-    std::function<void(Time, const Progress&)> on_progress;
+    std::function<void(Time, const Progress&)> on_progress = {};
     /// What the user should know at once; the record's remarks say it again.
     std::function<void(const std::string&)> on_remark = [](const std::string&) {};
     /// Called at the end with what nodes said to each other, where Squall carries and can read it.
     std::function<void(std::vector<NodeMessage>)> on_messages = {};
+    /// Called by experiment::run_on_processes when the nodes are gone and the judging begins.
+    std::function<void()> on_judging = [] {};
     /// Set from a signal handler: heal, settle, finish early.
     const std::atomic<int>* stop_requests = nullptr;
     Deadlines deadlines = {};

@@ -78,7 +78,8 @@ void Trial::explain() {
 }
 
 void Trial::identify(const std::string& directory) {
-    if (!results().tested && (simulation() == nullptr || record().plan.has(Ability::program))) {
+    const Tier tier = simulation() == nullptr ? Tier::processes : Tier::simulation;
+    if (!results().tested && record().plan.starts_programs(tier)) {
         results().tested = experiment::find_tested_system(record().plan, directory).tested;
     }
 }

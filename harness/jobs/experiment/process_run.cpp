@@ -89,21 +89,12 @@ ProcessRun run_on_processes(const Plan& plan,
         }
         options.on_finding(finding);
     };
-    run.record = process::run_processes(
-        plan,
-        {.run_directory = directory,
-         .node_binary = node_command(plan, options.node_binary).front(),
-         .show_logs = options.show_logs,
-         .on_progress = options.on_progress,
-         .on_remark = options.on_remark,
-         .on_messages =
-             [&run](std::vector<NodeMessage> messages) { run.messages = std::move(messages); },
-         .stop_requests = options.stop_requests,
-         .deadlines = options.deadlines,
-         .on_finding = options.on_finding ? note_finding : options.on_finding,
-         .until_violation = options.until_violation,
-         .until_check = options.until_check,
-         .environment = options.environment});
+    ProcessRunOptions driver = options;
+    driver.run_directory = directory;
+    driver.node_binary = node_command(plan, options.node_binary).front();
+    driver.on_messages = [&run](std::vector<NodeMessage> all) { run.messages = std::move(all); };
+    driver.on_finding = options.on_finding ? note_finding : options.on_finding;
+    run.record = process::run_processes(plan, driver);
     options.on_judging();
     show_mapping(run.record);
     if (const auto service = services::definition_of(plan); service && service->checker) {

@@ -20,6 +20,7 @@
 #include "harness/systems/services/launch.hpp"
 #include "harness/systems/services/secrets.hpp"
 #include "harness/systems/services/settings.hpp"
+#include "harness/systems/system.hpp"
 #include "history/text_input.hpp"
 #include "history/visible_text.hpp"
 #include "nemesis/restart.hpp"
@@ -188,7 +189,9 @@ exit "$({ { "$0" "$@" 2>&1 4>&-; echo $? >&4; } | head -c 1000000 >&3; } 4>&1)")
 
 [[nodiscard]] std::string library_of(const Plan& plan) {
     try {
-        return plan.has(Ability::declarations) ? this_machine().ask_host(plan).library : "";
+        const systems::System* system = systems::find_system(plan.system);
+        const HostOffer* offer = system != nullptr ? system->offer(plan, this_machine()) : nullptr;
+        return offer != nullptr ? offer->library : "";
     } catch (const std::runtime_error&) {
         return {};  // The run reports a host that does not start.
     }

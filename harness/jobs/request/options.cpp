@@ -13,7 +13,6 @@
 #include "harness/support/shell_word.hpp"
 #include "harness/systems/dialect/mapping.hpp"
 #include "harness/systems/maelstrom/leader_pattern.hpp"
-#include "harness/systems/services/description_fields.hpp"
 #include "harness/verdict/judge/ignored_checks.hpp"
 #include "nemesis/restart.hpp"
 
@@ -23,10 +22,9 @@ namespace {
 
 using systems::Machine;
 
-/// Only the nodes of the user's own processes can have other names than n1, n2, ...
 void set_nodes(std::uint32_t nodes, bool from_zero, Plan& plan) {
     plan.nodes = nodes;
-    plan.nodes_from_zero = from_zero && plan.has(Ability::program) && plan.has(Ability::processes);
+    plan.nodes_from_zero = from_zero && systems::find_system(plan.system)->takes_node_names();
 }
 
 void apply_nodes(const Given& value, Plan& plan, const Machine& machine) {
@@ -64,10 +62,7 @@ void apply_bug(const Given& value, Plan& plan, const Machine& /*machine*/) {
 }
 
 void apply_operation_timeout(const Given& value, Plan& plan, const Machine& /*machine*/) {
-    // A definition may ask for more time to recover than follows from the timeout.
-    const Duration defined = plan.service.empty() ? Duration{} : plan.recovery_bound;
-    set_patience(plan, value.seconds());
-    plan.recovery_bound = std::max(plan.recovery_bound, defined);
+    systems::find_system(plan.system)->set_operation_timeout(plan, value.seconds());
 }
 
 void apply_leader_pattern(const Given& value, Plan& plan, const Machine& /*machine*/) {
@@ -88,18 +83,7 @@ void apply_message_mapping(const Given& value, Plan& plan, const Machine& machin
 
 void apply_upgrade(const Given& value, Plan& plan, const Machine& machine) {
     std::vector<std::string>& words = plan.upgrade_from = split_command(value.place, value.text);
-    if (words.size() > 1 && !plan.has(Ability::program)) {
-        refuse("Squall sets the arguments of {}; name only the program", plan.system);
-    }
-    if (const auto service = services::definition_of(plan)) {
-        words.front() = services::fill(words.front(), {{"folder", service->folder}});
-        for (const std::string& word : words) {
-            if (const auto name =
-                    services::unknown_name(word, services::names_of_a_node(*service))) {
-                refuse("there is no {{{}}}; use the placeholders of node.command", *name);
-            }
-        }
-    }
+    systems::find_system(plan.system)->prepare_previous_version(plan);
     const std::string found = machine.find_program(words.front());
     if (found.empty()) {
         refuse(R"(there is no program "{}")", words.front());

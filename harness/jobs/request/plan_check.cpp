@@ -277,7 +277,7 @@ void check_plan(const std::string& source,
     if (profile.abilities.has(Ability::program) && plan.program.empty()) {
         refuse("{}: program: must name the program of a node", source);
     }
-    if (plan.nodes_from_zero && !profile.obstacle({Ability::program, Ability::processes}).empty()) {
+    if (plan.nodes_from_zero && !profile.system.takes_node_names()) {
         refuse("{}: nodes_from_zero: nodes of {} are called n1, n2, ...", source, plan.system);
     }
     at_place(source + ": ignored_checks",

@@ -203,7 +203,7 @@ FaultLayout Planner::layout_of(const Plan& plan) const {
 }
 
 void Planner::leave_out_clocks() {
-    if (request_.tier == Tier::processes && abilities_.has(Ability::program) &&
+    if (request_.tier == Tier::processes && !common_.program.empty() &&
         std::ranges::count(common_.fault_classes, "clock") > 0) {
         if (const std::string why = machine_->obstacle_to_clocks(common_.program.front());
             !why.empty()) {
@@ -299,7 +299,7 @@ void Planner::vary(Plan& plan) const {
             left.pop_back();
         }
     }
-    assign_clients(plan);
+    systems::find_system(plan.system)->assign_clients(plan);
     choose_audit(plan);
 }
 
@@ -338,8 +338,8 @@ void Planner::draw_faults(Plan& plan) const {
 
 std::vector<std::string> Planner::arguments(std::uint64_t seed) const {
     if (request_.has("plan") || request_.has("like") || request_.has("upgrade-from") ||
-        request_.has("message-mapping") || offer_ != nullptr ||
-        abilities_.has(Ability::definition) || (reduced_ && request_.has("swarm"))) {
+        request_.has("message-mapping") || abilities_.has(Ability::settings) ||
+        (reduced_ && request_.has("swarm"))) {
         return {};
     }
     Request again = request_;

@@ -34,11 +34,7 @@ void choose_network(const Request& request, const Machine& machine, Plan& plan) 
 
 /// A node that cannot open its script would only exit, without a remedy.
 void note_missing_files(const Plan& plan, const Machine& machine) {
-    std::vector<std::string> paths = plan.program;
-    if (plan.has(Ability::definition)) {
-        paths.assign(plan.service.find("{folder}") == std::string::npos ? 0 : 1, plan.service_file);
-    }
-    for (const std::string& word : paths) {
+    for (const std::string& word : systems::find_system(plan.system)->paths(plan)) {
         const std::string folder = std::filesystem::path(word).parent_path();
         if (word.starts_with('/') && !machine.exists(folder)) {
             machine.warn(fmt::format(
@@ -127,17 +123,7 @@ Plan describe(const Request& request, const Machine& machine) {
     at_place(place_of_system(request), [&] { require_system(plan.system, machine, request.tier); });
     const Request admitted = admit(request, plan, machine);
     const systems::System& system = *systems::find_system(plan.system);
-    if (system.abilities().has(Ability::definition) && plan.service_file.empty()) {
-        refuse("{}: {} needs a service definition; name its file, such as ./my-service.toml",
-               place_of_system(request),
-               plan.system);
-    }
-    if (system.abilities().has(Ability::command)) {
-        if (plan.program.empty()) {
-            refuse("--bin: is missing; name the program that each node runs");
-        }
-        plan.timing = timing_for(std::chrono::seconds(1));
-    }
+    system.begin_plan(plan, place_of_system(request));
     if (const Given* nodes = admitted.find("nodes");
         nodes != nullptr && nodes->rank == Rank::flag && admitted.has("node-count")) {
         machine.warn("--nodes: is ignored, because --node-count is given");
@@ -153,18 +139,8 @@ Plan describe(const Request& request, const Machine& machine) {
                                                      !system.abilities().has(Ability::traces);
     apply_options(admitted, machine, plan);
     choose_network(admitted, machine, plan);
-    assign_clients(plan);
+    system.assign_clients(plan);
     return plan;
-}
-
-void assign_clients(Plan& plan) {
-    if (systems::find_system(plan.system)->abilities().has(Ability::program)) {
-        // One client for each node, but half of the clients at most: the others find the leader.
-        // With --availability, a retry on another node would hide a refusal that Maelstrom counts.
-        plan.pinned_clients =
-            plan.availability > 0 ? plan.concurrency : std::min(plan.nodes, plan.concurrency / 2);
-        plan.leader_by_writes = plan.leader_pattern.empty();
-    }
 }
 
 void replace_system(const Request& request, const Machine& machine, Plan& plan) {

@@ -23,9 +23,6 @@ void apply_options(const Request& request, const systems::Machine& machine, Plan
 /// Returns a new plan with its system, network and clients, but without faults.
 [[nodiscard]] Plan describe(const Request& request, const systems::Machine& machine);
 
-/// Derives the clients' nodes from the numbers of both.
-void assign_clients(Plan& plan);
-
 /// Gives a stored plan the requested program or definition: to try a fix, or because the stored one
 /// is gone. Operations, faults, timeouts and chosen settings stay.
 void replace_system(const Request& request, const systems::Machine& machine, Plan& plan);

@@ -21,8 +21,7 @@ std::vector<std::string> searched_classes(const Request& request, const systems:
         return classes;
     }
     std::vector<std::string> further = {"power", "message", "operator"};
-    // A Maelstrom program does not declare whether it can change members.
-    if (!profile.abilities.has(Ability::stdio)) {
+    if (profile.system.declares_members()) {
         further.insert(further.end(), {"member", "transfer"});
     }
     for (const std::string& name : further) {
@@ -69,7 +68,7 @@ void keep_given(const Request& request, const Plan& given, Plan& plan) {
     if (request.has("concurrency") && request.text("concurrency").ends_with('n')) {
         plan.concurrency = given.concurrency / given.nodes * plan.nodes;
     }
-    // See assign_clients. Otherwise one client at least has to find the leader.
+    // See System::assign_clients. Otherwise one client at least has to find the leader.
     plan.pinned_clients = plan.availability > 0
                               ? plan.concurrency
                               : std::min(plan.pinned_clients, plan.concurrency - 1);

@@ -16,7 +16,7 @@
 #include "harness/support/shell_word.hpp"
 #include "harness/support/tier.hpp"
 #include "harness/support/toml/fields.hpp"
-#include "harness/systems/maelstrom.hpp"
+#include "harness/systems/system.hpp"
 #include "history/text_input.hpp"
 
 namespace squall::harness::suite {
@@ -203,7 +203,8 @@ void read_system(TomlFields& fields, const Context& context, Program& program) {
     for (const Placed& argument : arguments) {
         add("arguments", argument.text);
     }
-    program.members = !system.empty() && system != systems::maelstrom().name();
+    const systems::System* kind = systems::find_system(system);
+    program.members = kind != nullptr ? kind->declares_members() : !system.empty();
 }
 
 /// A flag applies to every system that takes it, and causes a warning for the others.

@@ -9,6 +9,7 @@
 #include <map>
 #include <optional>
 #include <set>
+#include <span>
 #include <string>
 #include <utility>
 #include <vector>
@@ -46,8 +47,12 @@ struct SystemFacts {
     /// In swarm plans, the longest election timeout as a multiple of the shortest. 0: random.
     int election_ratio = 0;
     unsigned dense_percent = 10;  ///< Of the plans of a simulated search: few classes, many faults.
-    unsigned ramps_percent = 0;   ///< Of the same plans: only latency ramps.
+    unsigned lasting_percent = 6;           ///< Of the plans of a real search: one long fault.
+    unsigned ramps_percent = 0;             ///< Of the same plans: only latency ramps.
     std::uint64_t heavy_traffic_bytes = 0;  ///< For those plans; see Plan::heavy_traffic_bytes.
+    /// The types at which message faults can aim. Empty: a fault takes that of the next message.
+    std::span<const std::string_view> message_types{};
+    std::size_t follower_message_types = 0;  ///< This many at the end need `followers_serve`.
     /// The flag that selects another build, and its placeholder. Empty: there is none.
     std::string_view build_flag = "--bin";
     std::string_view build_placeholder = "PROGRAM";
@@ -250,6 +255,9 @@ struct Plan {
     [[nodiscard]] bool has(Ability ability) const { return facts().abilities.has(ability); }
 
     [[nodiscard]] bool needs_namespaces() const { return !loopback && has(Ability::namespaces); }
+
+    /// Whether a run on this tier has child processes.
+    [[nodiscard]] bool starts_programs(Tier tier) const;
 
     /// Returns the user's command that repeats the run, or nothing if Squall can repeat it.
     [[nodiscard]] std::string own_replay() const;

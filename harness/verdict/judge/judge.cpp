@@ -440,9 +440,7 @@ Results judge(const RunRecord& record, const JudgeOptions& options) {
     const NodeNames names(record.plan);
     for (Check& check : results.checks) {
         call_nodes_by_name(names, check);
-        if (record.plan.has(Ability::definition)) {
-            name_definite_rules(record.events, check);
-        }
+        name_definite_rules(record.events, check);
     }
     ignore_checks(record.plan.ignored_checks, results.checks);
     const Timeouts timeouts = timeouts_of(record);

@@ -100,7 +100,7 @@ std::vector<std::string_view> raft_message_types(std::index_sequence<index...> /
 
 TEST(MessageRule, TheSearchKnowsEveryTypeOfOurRaft) {
     EXPECT_THAT(raft_message_types(std::make_index_sequence<std::variant_size_v<raft::Message>>()),
-                ::testing::ElementsAreArray(search::message_types()));
+                ::testing::ElementsAreArray(Plan().facts().message_types));
 }
 
 std::vector<std::string> cuts_of(const char* shape, NodeId leader) {

@@ -286,12 +286,13 @@ int bisect(const BisectOptions& options, const Plan& plan, const std::atomic<int
     UserCheckout repository(scratch.path() + "/bisect", stop_requests);
     const Plan moved = repository.moved(plan);
     const Abilities abilities = systems::find_system(plan.system)->abilities();
-    if (abilities.has(Ability::program) && moved.program == plan.program &&
+    const bool builds_program = abilities.has(Ability::program);
+    if (builds_program && moved.program == plan.program &&
         moved.service_file == plan.service_file) {
         throw UsageError(
             fmt::format("--plan: its program {} is not in this repository", plan.program.front()));
     }
-    if (abilities.has(Ability::program) && options.build.empty()) {
+    if (builds_program && options.build.empty()) {
         throw UsageError(
             "--build: is missing; name the command that builds the program, or true if nothing has "
             "to be built");
@@ -314,7 +315,7 @@ int bisect(const BisectOptions& options, const Plan& plan, const std::atomic<int
             [&](const Commit& commit) {
                 simulated.renew();
                 std::optional<std::string> problem = repository.build(commit, command);
-                if (!problem && abilities.has(Ability::program) &&
+                if (!problem && builds_program &&
                     commit.id == repository.commit("BAD", options.bad).id &&
                     !repository.runs_own_files("--plan", moved)) {
                     UserCheckout::refuse("--plan", plan);

@@ -20,7 +20,7 @@ namespace squall::harness::compare::work {
 
 namespace {
 
-void check_revisions(const CompareOptions& options) {
+void check_revisions(const CompareOptions& options, bool takes_bin, bool takes_build) {
     if (options.base.empty() || options.patch.empty()) {
         throw UsageError(options.base.empty()
                              ? "--base: is missing; name the revision that the patch was made for"
@@ -29,10 +29,10 @@ void check_revisions(const CompareOptions& options) {
     if (!options.library_host.empty()) {
         return;
     }
-    if (options.has(Ability::command) && !options.plan.has("bin")) {
+    if (takes_bin && !options.plan.has("bin")) {
         throw UsageError("--bin: is missing; name the program that --build makes");
     }
-    if (!options.own_revisions() && options.build.empty()) {
+    if (takes_build && options.build.empty()) {
         throw UsageError(
             "--build: is missing; name the command that builds the program, or true if nothing has "
             "to be built");
@@ -42,6 +42,8 @@ void check_revisions(const CompareOptions& options) {
 void check_sides(const CompareOptions& options) {
     const bool commands = !options.base_command.empty() || !options.patch_command.empty();
     const bool settings = !options.base_settings.empty() || !options.patch_settings.empty();
+    const bool takes_bin = options.has(Ability::command);
+    const bool takes_build = !options.commands() && options.has(Ability::program);
     if (options.commands() ? !commands && !settings : commands) {
         throw UsageError(
             "name either two revisions, --base REV --patch REV|FILE, or two programs, "
@@ -50,19 +52,19 @@ void check_sides(const CompareOptions& options) {
     if (settings && !options.has(Ability::settings)) {
         throw UsageError("--base-set and --patch-set are for a service; name it with --system");
     }
-    if (options.plan.has("bin") && !options.has(Ability::command)) {
+    if (options.plan.has("bin") && !takes_bin) {
         throw UsageError("--bin: does not work with a service; its definition names the program");
     }
-    if (!options.build.empty() && (options.commands() || options.own_revisions())) {
+    if (!options.build.empty() && !takes_build) {
         throw UsageError(
             "--build: is for revisions of your own repository; add --base and --patch, and "
             "--system or --bin");
     }
     if (!options.commands()) {
-        check_revisions(options);
+        check_revisions(options, takes_bin, takes_build);
     }
     // A definition or --bin supplies the command of a side that has none.
-    const bool has_usual = options.has(Ability::definition) || options.plan.has("bin");
+    const bool has_usual = !options.definition.empty() || options.plan.has("bin");
     if (commands && !has_usual && (options.base_command.empty() || options.patch_command.empty())) {
         throw UsageError(options.base_command.empty() ? "--base-cmd: is missing"
                                                       : "--patch-cmd: is missing");
@@ -93,6 +95,7 @@ CompareOptions with_system(CompareOptions options) {
     }
     const Plan located = request::locate(asked, machine);
     options.kind = systems::find_system(located.system);
+    options.definition = located.service_file;
     options.system = located.service_file.empty() ? located.system : options.system;
     if (!options.plan.has("bin") && !located.program.empty()) {
         options.plan.set_command(located.program);  // That of a shipped host.
@@ -135,14 +138,14 @@ void check_compare_options(const CompareOptions& options) {
                              : "your own program cannot be simulated unless it is a host "
                                "(docs/guides/simulate.md): leave out --tier sim or --system");
     }
-    if (options.plan.has("swarm") && !options.simulates_programs()) {
+    if (options.plan.has("swarm") && !options.has(Ability::lockstep)) {
         throw UsageError("--search: applies only to a host with --tier sim; leave it out");
     }
     if (options.simulates() && options.plan.has("upgrade-from")) {
         throw UsageError("--upgrade-from: needs real processes; add --tier process");
     }
     if (!options.pair.empty()) {
-        if (!options.simulates() || options.simulates_programs() || !options.plan_file.empty()) {
+        if (!options.simulates() || options.described() || !options.plan_file.empty()) {
             throw UsageError(
                 "--pair: repeats a simulated pair; leave out --plan, --tier process and commands");
         }
@@ -179,7 +182,7 @@ request::Request plan_options(const CompareOptions& options) {
                (value.option->works_with & request::swarm) != 0;
     });
     if (options.has(Ability::program) && !plan.has("like") && !plan.has("swarm") &&
-        (open || !options.simulates_programs())) {
+        (open || plan.tier == Tier::processes)) {
         plan.add("swarm", "");
     }
     return plan;

@@ -20,6 +20,7 @@ struct CompareOptions {
     std::vector<std::string> patch_settings;
     std::string build;  ///< For the shell, in the root of each revision of the user's repository.
     std::string system = "raft-node";
+    std::string definition = {};  ///< The file of a service; from `with_system`.
     /// The shipped host that is built against each revision of its library; from `with_system`.
     std::string library_host = {};
     std::vector<std::string> allowed_losses = {};  ///< Names of capabilities.
@@ -50,14 +51,10 @@ struct CompareOptions {
     /// Whether the sides are commands or settings, instead of revisions.
     [[nodiscard]] bool commands() const { return base.empty() && patch.empty(); }
 
-    /// Whether the sides are revisions of Squall's own Raft.
-    [[nodiscard]] bool own_revisions() const { return !commands() && has(Ability::own_raft); }
-
-    /// Whether the sides simulate themselves, instead of being built into Squall's simulator.
-    [[nodiscard]] bool simulates_programs() const { return has(Ability::lockstep); }
-
+    /// Commands of Squall's own Raft contain no simulator, but a user's program may be one.
     [[nodiscard]] bool simulates() const {
-        return tier != "process" && (own_revisions() || simulates_programs());
+        return tier != "process" && has(Ability::simulation) &&
+               (!commands() || has(Ability::program));
     }
 
     [[nodiscard]] bool runs_processes() const { return tier != "sim" && has(Ability::processes); }

@@ -10,7 +10,7 @@
 namespace squall::harness::compare::work {
 
 bool share_samples(const CompareOptions& options, const ComparedSides& sides) {
-    if (!options.has(Ability::definition) || !sides.like) {
+    if (!sides.like || sides.like->service.empty()) {
         return false;
     }
     const Plan& like = *sides.like;

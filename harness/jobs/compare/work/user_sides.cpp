@@ -11,7 +11,6 @@
 #include "harness/jobs/compare/work/sides.hpp"
 #include "harness/jobs/compare/work/user_checkout.hpp"
 #include "harness/jobs/experiment/output_file.hpp"
-#include "harness/jobs/experiment/service.hpp"
 #include "harness/jobs/experiment/this_machine.hpp"
 #include "harness/support/failure.hpp"
 #include "harness/support/os/find_program.hpp"
@@ -103,7 +102,7 @@ void build_revision(const CompareOptions& options,
         asked.add("bin", library_host_in(options, checkout));
         return;
     }
-    if (options.has(Ability::command)) {
+    if (asked.has("bin")) {
         // A bare name may be an interpreter in PATH.
         const std::string built = checkout.moved(asked.text("bin"));
         if (asked.text("bin").find('/') != std::string::npos || fs::exists(built, ignored)) {
@@ -111,13 +110,12 @@ void build_revision(const CompareOptions& options,
         }
         return;
     }
-    const std::string definition = experiment::find_description(options.system);
-    const std::string moved = checkout.moved(definition);
+    const std::string moved = checkout.moved(options.definition);
     asked.add("system", moved);
     // A revision that lacks the definition gets the one of the working copy.
     if (!fs::exists(moved, ignored)) {
         fs::create_directories(fs::path(moved).parent_path(), ignored);
-        fs::copy_file(definition, moved, ignored);
+        fs::copy_file(options.definition, moved, ignored);
     }
 }
 
@@ -215,7 +213,7 @@ campaign::NodeProgram user_side(const CompareOptions& options,
             if (!checkout->runs_own_files(flag, plan) && as_base) {
                 UserCheckout::refuse(flag, plan);
             }
-            if (&side.revision == &options.patch && options.simulates_programs()) {
+            if (&side.revision == &options.patch && options.simulates()) {
                 start_host_coverage(plan, *checkout, session, sides);
             }
         }
@@ -225,8 +223,7 @@ campaign::NodeProgram user_side(const CompareOptions& options,
     if (side.command.empty()) {
         // A stored plan has the command of the side that failed.
         if (program.program.empty() && sides.like) {
-            program.program =
-                options.has(Ability::command) ? bin_command(options) : sides.like->program;
+            program.program = options.plan.has("bin") ? bin_command(options) : sides.like->program;
         }
         return program;
     }
@@ -246,7 +243,7 @@ campaign::NodeProgram user_side(const CompareOptions& options,
 std::string name_of(const CompareOptions& options, const SideFlags& side) {
     std::vector<std::string> parts{side.revision, side.command};
     if (side.revision.empty() && side.command.empty()) {
-        parts.push_back(options.has(Ability::command) ? options.plan.text("bin") : options.system);
+        parts.push_back(options.plan.has("bin") ? options.plan.text("bin") : options.system);
     }
     parts.insert(parts.end(), side.settings.begin(), side.settings.end());
     std::erase(parts, "");
@@ -266,7 +263,7 @@ ComparedSides user_sides(const CompareOptions& options,
     sides.real_base = user_side(options, base, scratch, session, sides);
     sides.real_patch = user_side(options, patch, scratch, session, sides);
     sides.sampled = share_samples(options, sides);
-    if (options.simulates_programs() && sides.like) {
+    if (options.simulates() && sides.like) {
         start_hosts(options, *sides.like, sides);
         if (const std::string type = lost_trace(*sides.like, sides); !type.empty()) {
             session.obstacle_to_pass =

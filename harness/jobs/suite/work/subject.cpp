@@ -28,11 +28,6 @@ namespace {
 
 namespace fs = std::filesystem;
 
-/// Other cells run inside squall itself.
-bool starts_programs(const suite::Cell& cell) {
-    return cell.tier == Tier::processes || cell.like.has(Ability::program);
-}
-
 std::string version_said(const suite::Program& program, const std::string& suite_path) {
     constexpr auto patience = std::chrono::seconds(30);
     constexpr std::size_t shown_max = 300;
@@ -63,7 +58,7 @@ Subject subject_of(const suite::SuiteFile& file,
     std::set<Words> commands;
     std::set<std::tuple<Words, Words, std::string>> programs;
     for (const suite::Cell& cell : cells) {
-        if (starts_programs(cell)) {
+        if (cell.like.starts_programs(cell.tier)) {
             commands.insert(experiment::node_command(cell.like, ""));
             if (programs.emplace(cell.like.program, cell.like.upgrade_from, cell.like.service)
                     .second) {
@@ -103,7 +98,7 @@ std::string identity_of(const suite::Cell& cell,
                         const std::string& version,
                         const std::string& said) {
     std::string all = version + "\n" + said + "\n" + cell.like.bug + "\n" + cell.like.service;
-    const std::vector<std::string> words = starts_programs(cell)
+    const std::vector<std::string> words = cell.like.starts_programs(cell.tier)
                                                ? experiment::node_command(cell.like, "")
                                                : std::vector{os::own_program()};
     for (const auto& [name, value] : cell.like.host_settings) {
@@ -135,12 +130,12 @@ JudgedProgram judged_program(const suite::Cell& cell,
             program.folder = fs::absolute(word).parent_path().string();
         }
     }
-    if (!cell.like.service.empty() && cell.like.program.size() > 1 &&
+    if (!cell.like.service_file.empty() && cell.like.program.size() > 1 &&
         cell.like.program[1].starts_with("{folder}")) {
         program.folder = fs::path(cell.like.service_file).parent_path().string();
     }
     program.tested.version = experiment::version_line(said);
-    if (program.tested.version.empty() && starts_programs(cell)) {
+    if (program.tested.version.empty() && cell.like.starts_programs(cell.tier)) {
         const auto found = experiment::find_tested_system(cell.like, directory).tested;
         program.tested.version = found ? found->version : "";
     }
