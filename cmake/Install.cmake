@@ -140,7 +140,7 @@ function(squall_install_package)
   install(DIRECTORY hosts DESTINATION share/squall ${sources_only})
   if(SQUALL_HARNESS)
     install(DIRECTORY scripts/suites scripts/examples DESTINATION share/squall ${sources_only} PATTERN hosts EXCLUDE)
-    # The paths of 0.3 are links in a checkout. Installing their targets keeps `cp -r` and upgrades in place working.
+    # Most paths of 0.3 are links in a checkout. Installing their targets keeps `cp -r` and upgrades in place working.
     file(GLOB links scripts/examples/hosts/[a-z]*)
     foreach(link IN LISTS links)
       file(REAL_PATH ${link} source)

@@ -14,6 +14,8 @@ set_tests_properties(layout.fmt_headers PROPERTIES LABELS unit)
 add_test(NAME layout.kinds
          COMMAND ${Python3_EXECUTABLE} ${CMAKE_CURRENT_SOURCE_DIR}/test_kinds.py ${PROJECT_SOURCE_DIR})
 set_tests_properties(layout.kinds PROPERTIES LABELS unit)
+add_test(NAME layout.released_hosts COMMAND ${PROJECT_SOURCE_DIR}/scripts/refresh-released-hosts --check)
+set_tests_properties(layout.released_hosts PROPERTIES LABELS unit)
 add_test(NAME layout.assertions
          COMMAND ${Python3_EXECUTABLE} ${CMAKE_CURRENT_SOURCE_DIR}/test_assertions.py ${PROJECT_SOURCE_DIR})
 set_tests_properties(layout.assertions PROPERTIES LABELS unit)

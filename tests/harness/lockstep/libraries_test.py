@@ -146,6 +146,12 @@ class ReleasedPaths(Case):
              "squall_store.h", "squall_trace.h", "squallhost/go.mod", "squallhost/sim/sim.go", "squall-host/src/lib.rs",
              "etcd-raft/build", "hashicorp-raft/build", "libraft/build", "tokio-raft/build")
 
+    def test_copied_as_the_released_guides_say(self):
+        names = ("squallhost", "squall-host", "tokio-raft", "squall_host.py")
+        subprocess.run(["cp", "-r", *(EXAMPLES / "hosts" / name for name in names), self.folder], check=True)
+        for file in ("squallhost/sim/sim.go", "tokio-raft/../squall-host/src/lib.rs", "squall_host.py"):
+            self.assertTrue((self.folder / file).is_file(), file)
+
     def test_in_place_and_copied(self):
         subprocess.run(["cp", "-rL", EXAMPLES / "hosts", self.folder], check=True)
         for hosts in (EXAMPLES / "hosts", self.folder / "hosts"):

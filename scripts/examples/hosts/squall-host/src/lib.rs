@@ -1,0 +1,87 @@
+//! A host for Squall's simulator (docs/reference/rust.md, docs/reference/lockstep.md).
+//!
+//! Implement [`Node`] and call [`serve()`], or enable the feature `tokio` and use that module.
+//! Each incarnation of a node has its own thread, and only one of them runs at a time. The
+//! functions of this crate act for the node of the calling thread, and panic on other threads.
+#![allow(unknown_lints, unexpected_cfgs)] // Cargo 1.63 cannot declare `tokio_unstable`.
+
+pub mod base64;
+mod entropy;
+mod life;
+mod log;
+mod serve;
+mod store;
+#[cfg(feature = "tokio")]
+pub mod tokio;
+pub mod trace;
+
+use std::collections::BTreeMap;
+use std::time::Duration;
+
+pub use life::{effect, now, random, reply, send, send_on, stalled, sync, sync_directory, write};
+pub use log::Log;
+pub use serde_json::{json, Value};
+pub use serve::serve;
+pub use store::{error, Store};
+
+/// One incarnation of a node. It is dropped when Squall kills it, and its effects are then ignored.
+pub trait Node {
+    /// Handles messages from peers, clients and Squall, and then the timers that are due.
+    /// Returns the time, by [`now`], at which it needs another step.
+    fn step(&mut self, inbox: Vec<Message>) -> Option<Duration>;
+}
+
+#[derive(Clone, Debug)]
+pub struct Start {
+    pub name: String,
+    /// The founders of the cluster.
+    pub nodes: Vec<String>,
+    /// The files that earlier incarnations left.
+    pub files: BTreeMap<String, Vec<u8>>,
+    pub settings: Value,
+    /// The other fields of `start`, such as `life` and `join`.
+    pub body: Value,
+}
+
+impl Start {
+    /// Returns `heartbeat_ms`, `election_min_ms` or `election_max_ms`.
+    pub fn timing(&self, field: &str) -> Duration {
+        Duration::from_millis(integer(&self.body, field))
+    }
+}
+
+#[derive(Clone, Debug)]
+pub struct Message {
+    pub src: String,
+    /// The connection that the message belongs to.
+    pub conn: Option<String>,
+    pub body: Value,
+}
+
+impl Message {
+    /// Returns the body's `type`, or an empty string.
+    pub fn kind(&self) -> &str {
+        self.body["type"].as_str().unwrap_or_default()
+    }
+
+    fn is_control(&self, kind: &str) -> bool {
+        self.src == "squall" && self.kind() == kind
+    }
+}
+
+/// Returns the number by which traces name a node: 3 for "n3".
+pub fn number(name: &str) -> u64 {
+    let number = name.strip_prefix('n').and_then(|rest| rest.parse().ok());
+    number.unwrap_or_else(|| panic!("{name:?} is not the name of a node"))
+}
+
+fn integer(object: &Value, field: &str) -> u64 {
+    let value = object[field].as_u64();
+    value.unwrap_or_else(|| panic!("{field} must be a whole number in {object}"))
+}
+
+/// Continues an FNV-1a hash. The inversions keep a run of zeros from hashing to zero.
+fn hash(previous: u64, bytes: &[u8]) -> u64 {
+    let mix = |hash: u64, byte: &u8| (hash ^ u64::from(*byte)).wrapping_mul(0x100_0000_01b3);
+    !bytes.iter().fold(!previous, mix)
+}

@@ -1,0 +1,73 @@
+// build-go adds this file to package sync. It makes locks scheduling points, and gives each node its
+// own content of every Pool. go_overlay.py gives the original methods the prefix "real".
+
+package sync
+
+import (
+	"internal/runtime/sys"
+	"runtime"
+	"unsafe"
+)
+
+func (m *Mutex) Lock() {
+	runtime.SimLockPoint(unsafe.Pointer(m), sys.GetCallerPC())
+	m.realLock()
+}
+
+func (m *Mutex) Unlock() {
+	m.realUnlock()
+	runtime.SimLockPoint(unsafe.Pointer(m), sys.GetCallerPC())
+}
+
+func (m *RWMutex) Lock() {
+	runtime.SimLockPoint(unsafe.Pointer(m), sys.GetCallerPC())
+	m.realLock()
+}
+
+func (m *RWMutex) Unlock() {
+	m.realUnlock()
+	runtime.SimLockPoint(unsafe.Pointer(m), sys.GetCallerPC())
+}
+
+func (m *RWMutex) RLock() {
+	runtime.SimLockPoint(unsafe.Pointer(m), sys.GetCallerPC())
+	m.realRLock()
+}
+
+func (m *RWMutex) RUnlock() {
+	m.realRUnlock()
+	runtime.SimLockPoint(unsafe.Pointer(m), sys.GetCallerPC())
+}
+
+// simItems returns the current node's items, or nil outside of nodes.
+func (p *Pool) simItems() *[]any {
+	local := runtime.SimLocal(unsafe.Pointer(p))
+	if local == nil {
+		return nil
+	}
+	if *local == nil {
+		*local = new([]any)
+	}
+	return (*local).(*[]any)
+}
+
+func (p *Pool) Put(item any) {
+	if items := p.simItems(); items == nil {
+		p.realPut(item)
+	} else if item != nil && len(*items) < 64 {
+		*items = append(*items, item)
+	}
+}
+
+func (p *Pool) Get() (item any) {
+	switch items := p.simItems(); {
+	case items == nil:
+		item = p.realGet()
+	case len(*items) > 0:
+		last := len(*items) - 1
+		item, *items = (*items)[last], (*items)[:last]
+	case p.New != nil:
+		item = p.New()
+	}
+	return item
+}

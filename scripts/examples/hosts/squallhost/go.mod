@@ -1,0 +1,3 @@
+module squallhost
+
+go 1.19
