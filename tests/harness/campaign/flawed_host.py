@@ -4,7 +4,6 @@ Another salt moves the defects to other seeds, as a harmless patch that shifts s
 """
 import random
 import sys
-import time
 from pathlib import Path
 
 sys.path.insert(0, str(Path(__file__).resolve().parents[3] / "scripts/examples"))
@@ -27,9 +26,6 @@ class Store:
 
     def receive(self, request):
         self.requests += 1
-        if self.defect == "slow":
-            time.sleep(1)
-            assert self.requests < 24
         if self.defect in ("abort", "crash") and self.requests > 1:
             return host.reply(request, maelstrom.error(14 if self.defect == "abort" else 13, "stuck"))
         result = maelstrom.execute(self.values, maelstrom.operation(request["body"]))

@@ -48,10 +48,10 @@ class Short(Case):
         self.assertTrue(index["shrunk"])
         self.assertIn("IndexError", self.squall(1, "", *index["replay"].split()[1:]))
 
-    def test_the_time_budget_does_not_discard_a_slow_run_that_fails(self):
-        output = self.squall(1, f"sim --seed 1 --seeds 2 --for 10s --jobs 2 --no-shrink {SMALL} --bin", HOST[0], "--",
-                             *HOST[1:], "i", "slow=50")
-        self.assertIn("seed 2 (number 2 of 2) failed", output)
+    def test_a_run_that_outlasts_the_time_budget_counts(self):
+        output = self.squall(1, f"sim --seed 1 --seeds 2 --for 1ms --no-shrink {SMALL} --bin", HOST[0], "--",
+                             *HOST[1:], "a", "term=100")
+        self.assertIn("seed 1 (number 1 of 2) failed", output)
 
     def test_a_correct_system_has_no_groups(self):
         self.assertEqual(self.sim(0, "out", f"{SMALL} --seeds 3", ""), [])

@@ -1,6 +1,6 @@
 squall_test(
   command_sim_tests
-  SOURCES options_test.cpp searched_test.cpp
+  SOURCES deadlines_test.cpp options_test.cpp searched_test.cpp
   DEPS squall_harness_cli CLI11::CLI11)
 target_compile_definitions(command_sim_tests PRIVATE REQUEST_FIXTURES="${CMAKE_CURRENT_SOURCE_DIR}")
 

@@ -15,7 +15,6 @@
 #include "harness/jobs/campaign/work/sweep_progress.hpp"
 #include "harness/jobs/experiment/stopwatch.hpp"
 #include "harness/jobs/request/plan_check.hpp"
-#include "harness/run/deadlines.hpp"
 #include "harness/support/exit_code.hpp"
 #include "harness/support/failure.hpp"
 #include "harness/support/remark.hpp"
@@ -104,7 +103,6 @@ class CampaignLoop {
         }
         if (options_.time) {
             meter_.until = options_.begun + *options_.time;
-            deadlines_ = simulated_ ? Deadlines{.last_start = meter_.until} : real_deadlines();
         }
     }
 
@@ -141,18 +139,6 @@ class CampaignLoop {
     [[nodiscard]] const RunTally& tally() const { return tally_; }
 
   private:
-    /// A search varies the timeouts, and its last runs must have time for the slowest of them.
-    [[nodiscard]] Deadlines real_deadlines() const {
-        constexpr std::uint64_t samples = 16;
-        Deadlines deadlines = deadlines_of(meter_.begun, meter_.until, campaign_.planner.common());
-        for (std::uint64_t number = 0; options_.search && number < samples; ++number) {
-            const Plan plan = campaign_.planner.searched(campaign_.first_seed + number);
-            deadlines.last_start = std::min(
-                deadlines.last_start, deadlines_of(meter_.begun, meter_.until, plan).last_start);
-        }
-        return deadlines;
-    }
-
     void run_plans() {
         const unsigned threads = options_.jobs > 0 ? options_.jobs : clusters_max();
         const std::uint64_t ahead = !transient_       ? threads
@@ -431,7 +417,7 @@ class CampaignLoop {
     /// Whether runs get no directory until the example is known.
     const bool transient_ = simulated_ && policy_.keeps == Keeps::one_example;
     std::string root_ = options_.out;  ///< The parent of the runs. Empty: runs/.
-    Deadlines deadlines_;
+    const Deadlines deadlines_ = campaign_deadlines(campaign_, SweepMeter::Clock::now());
     PlanSource plans_{campaign_};
     std::atomic<int> stop_ = 0;  ///< The runs obey this counter instead of the user's.
     std::atomic<bool> decided_ = false;
@@ -449,6 +435,26 @@ class CampaignLoop {
 };
 
 }  // namespace
+
+Deadlines campaign_deadlines(const Campaign& campaign, Deadlines::Moment now) {
+    const CampaignOptions& options = campaign.options;
+    if (!options.time) {
+        return {};
+    }
+    const Deadlines::Moment until = options.begun + *options.time;
+    if (campaign.executor.deterministic()) {
+        return {.last_start = until};
+    }
+    Deadlines deadlines = deadlines_of(now, until, campaign.planner.common());
+    // A search varies the timeouts, and its last runs must have time for the slowest of them.
+    constexpr std::uint64_t samples = 16;
+    for (std::uint64_t number = 0; options.search && number < samples; ++number) {
+        const Plan plan = campaign.planner.searched(campaign.first_seed + number);
+        deadlines.last_start =
+            std::min(deadlines.last_start, deadlines_of(now, until, plan).last_start);
+    }
+    return deadlines;
+}
 
 int run_campaign(Campaign campaign, std::optional<Trial> calibration) {
     CampaignOptions& options = campaign.options;

@@ -12,6 +12,7 @@
 
 #include "harness/jobs/campaign/executor.hpp"
 #include "harness/jobs/request/planner.hpp"
+#include "harness/run/deadlines.hpp"
 
 namespace squall::harness::campaign {
 
@@ -51,6 +52,10 @@ struct Campaign {
     /// Returns the count of the user's interruptions. Until its first call, they end the process.
     std::function<const std::atomic<int>&()> interruptions;
 };
+
+/// Returns the deadlines of a campaign whose first run starts `now`. Simulations get only a last
+/// start, because a slow one may be a livelock.
+[[nodiscard]] Deadlines campaign_deadlines(const Campaign& campaign, Deadlines::Moment now);
 
 /// Runs, prints and stores the campaign, and returns the exit code. `calibration` is a failed run
 /// that measured elections.
