@@ -1,0 +1,42 @@
+// A host that runs etcd's raft library in Squall's simulator (docs/reference/lockstep.md).
+package main
+
+import "squallhost"
+
+func main() {
+	offerWorkarounds()
+	offerNewerOptions()
+	squallhost.Serve(squallhost.Hello{
+		Workloads: squallhost.StoreWorkloads,
+		Traces: []string{"init", "hard_state", "role", "append", "durable", "commit", "apply", "snapshot",
+			"configuration"},
+		Features: map[string]any{
+			"pre_vote":     map[string]any{"pre_vote": true},
+			"check_quorum": map[string]any{"check_quorum": true},
+			"stickiness":   map[string]any{"check_quorum": true},
+			"read_index":   true,
+			"leases":       map[string]any{"read_only": "lease"},
+			"responses":    true,
+		},
+		Faults: []string{"partition", "packet", "ramp", "pause", "clock", "kill",
+			"power", "disk", "member", "transfer", "duplicate", "heal-quorum"},
+		Stalls:          []string{"storage", "apply"},
+		Actions:         actions,
+		Procedures:      true,
+		Settings:        choices,
+		SettingScopes:   scopes,
+		SettingExcludes: exclusions,
+	}, newNode)
+}
+
+// must makes an unexpected error a crash of the node.
+func must(err error) {
+	if err != nil {
+		panic(err)
+	}
+}
+
+func checked[T any](value T, err error) T {
+	must(err)
+	return value
+}

@@ -1,0 +1,146 @@
+package main
+
+import (
+	"time"
+
+	"go.etcd.io/etcd/raft"
+	pb "go.etcd.io/etcd/raft/raftpb"
+	"squallhost"
+)
+
+// node is one life of a server: it feeds a RawNode and carries out what that asks for.
+type node struct {
+	env              *squallhost.Env
+	id               uint64
+	settings         settings
+	fix              workarounds
+	snapshotInterval uint64
+
+	raft   *raft.RawNode
+	ticker ticker
+	log    wal
+
+	batch                    *batch     // Between Ready and Advance.
+	batchMemory              batch      // Saves an allocation for each Ready.
+	lagged                   bool       // The library got input while a batch waited.
+	committed                []pb.Entry // From a Ready, and not yet applied.
+	storageStall, applyStall stall
+
+	// What the library may hold although no Ready has shown it.
+	receivedSnapshot uint64
+	proposedChange   bool
+
+	// The state as of the last applied entry.
+	store       squallhost.Store
+	members     pb.ConfState
+	applied     uint64
+	appliedTerm uint64
+
+	proposals      proposals
+	reads          reads
+	transfers      []snapshotTransfer
+	snapshotWanted bool
+	windows        map[uint64][]uint64 // See watchWindows.
+
+	tracer        *squallhost.Tracer
+	tracedRole    role
+	tracedEntries []pb.Entry // Of the latest batch that had any.
+	priorCommit   uint64     // The commit index when the membership last changed.
+}
+
+func newNode(env *squallhost.Env, start squallhost.Start) squallhost.Node {
+	n := &node{
+		env:              env,
+		id:               squallhost.ID(env.Name),
+		snapshotInterval: start.SnapshotInterval,
+		log:              openWAL(env, start.Files),
+		windows:          map[uint64][]uint64{},
+		tracer:           squallhost.NewTracer(env),
+	}
+	n.settings, n.fix = readSettings(start.Settings)
+	n.ticker = newTicker(env, start, n.settings.HeartbeatTicks)
+	n.proposals.last = firstSerial(n.id, start.Life)
+	n.reads = reads{last: n.proposals.last, seen: map[serial]bool{}}
+	founds := !start.Join && checked(n.log.LastIndex()) == 0
+	if founds && n.settings.Bootstrap == "snapshot" {
+		n.foundBySnapshot(start.Founders)
+	}
+	n.log.rewrite()
+	n.restore(checked(n.log.Snapshot()))
+	n.traceInit()
+	state := n.log.hardState()
+	if known := n.log.between(n.applied, state.Commit); n.settings.ResumeApplied && !hasConfChange(known) {
+		n.committed = append(n.committed, known...)
+		n.apply()
+	}
+	lendRand(env.Rand)
+	n.startRaft()
+	n.tracer.Commit(state.Commit, state.Term)
+	if founds && n.settings.Bootstrap == "entries" {
+		n.foundByEntries(start.Founders)
+	}
+	n.drain()
+	return n
+}
+
+// foundBySnapshot gives all founders the same first snapshot, as the library recommends. Later
+// members learn the membership from a snapshot too, because the log begins after it.
+func (n *node) foundBySnapshot(founders []string) {
+	first := pb.SnapshotMetadata{Index: 1, Term: 1}
+	for _, name := range founders {
+		first.ConfState.Voters = append(first.ConfState.Voters, squallhost.ID(name))
+	}
+	n.log.remember(pb.Snapshot{Metadata: first}, pb.HardState{Term: 1, Commit: 1}, nil)
+}
+
+// foundByEntries begins the log with a change for each founder, as raft.StartNode does.
+func (n *node) foundByEntries(founders []string) {
+	peers := make([]raft.Peer, len(founders))
+	for i, name := range founders {
+		peers[i].ID = squallhost.ID(name)
+	}
+	must(n.raft.Bootstrap(peers))
+}
+
+// Step stores the results of all messages with one sync, unless the role changes between them.
+func (n *node) Step(inbox []squallhost.Message) time.Duration {
+	lendRand(n.env.Rand)
+	// Ticks come first, because those that a follower slept through preceded the messages.
+	for ticks := n.ticker.due(n.env.Now); ticks > 0; ticks-- {
+		if n.ticker.silent++; n.mayCampaign() {
+			n.raft.Tick()
+		} else {
+			n.raft.TickQuiesced()
+		}
+		n.expireTransfers()
+		n.drainIfRoleChanged()
+		n.leaveJoint()
+	}
+	for _, m := range inbox {
+		switch {
+		case m.Src == "squall":
+			n.operate(m)
+		case m.Src[0] == 'n':
+			n.receive(m)
+		case m.Type == "read":
+			n.serveRead(m)
+		default:
+			n.serveMutation(m)
+		}
+		n.drainIfRoleChanged()
+	}
+	n.propose()
+	n.requestReadIndex()
+	n.drain()
+	n.expireProposals()
+	return n.ticker.deadline(n.leads() || len(n.reads.waiting) > 0)
+}
+
+func (n *node) leads() bool { return n.raft.BasicStatus().RaftState == raft.StateLeader }
+
+// drainIfRoleChanged keeps traces complete: a Ready shows only the last of several roles.
+func (n *node) drainIfRoleChanged() {
+	if n.role() != n.tracedRole {
+		n.drain()
+	}
+}

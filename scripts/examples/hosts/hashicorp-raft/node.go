@@ -1,0 +1,164 @@
+// Starting and restarting the library.
+
+package main
+
+import (
+	"errors"
+	"net"
+	"os"
+	"time"
+
+	"github.com/hashicorp/go-hclog"
+	"github.com/hashicorp/raft"
+	"squallhost"
+	"squallhost/sim"
+)
+
+// node is one life of a server.
+type node struct {
+	*sim.Node
+	settings  settings
+	logger    hclog.Logger
+	tracer    *squallhost.Tracer
+	traced    traced
+	logs      *logStore
+	votes     *stableStore
+	snapshots *snapshotStore
+	listener  net.Listener
+	accepted  chan net.Conn
+	current   *instance // Nil while the library starts.
+}
+
+// instance is the library from NewRaft to Shutdown.
+type instance struct {
+	*raft.Raft
+	private
+	machine    *machine
+	transport  *transport
+	stopped    chan struct{} // Closed when the shutdown is complete.
+	stopping   bool
+	readyTerm  uint64 // As leader of this term, it has applied all earlier entries.
+	changing   int    // The number of unfinished membership changes.
+	lastCommit uint64 // The commit index when the host last looked.
+}
+
+func startNode(env *sim.Node) sim.Handler {
+	n := &node{Node: env, tracer: squallhost.NewTracer(env.Env)}
+	n.settings = readSettings(env.Start.Settings)
+	// Reports quote the warnings, with Squall's own times.
+	logging := hclog.LoggerOptions{Output: os.Stderr, Level: hclog.Warn, TimeFormat: " "}
+	if n.settings.Verbose {
+		logging = hclog.LoggerOptions{Name: n.Name, Output: os.Stderr, Level: hclog.Debug}
+	}
+	n.logger = hclog.New(&logging)
+	n.openStores()
+	n.snapshots = openSnapshots(n)
+	n.traceInit()
+	n.AfterStep = n.traceState
+	n.listen()
+	n.startLibrary()
+	return n.handle
+}
+
+func (n *node) handle(m squallhost.Message) {
+	running := n.current != nil && n.current.State() != raft.Shutdown
+	switch {
+	case m.Src != "squall" && running:
+		n.serve(n.current, m)
+	case m.Src != "squall":
+		n.fail(m, unavailable, raft.ErrRaftShutdown)
+	case running:
+		n.operate(n.current, m)
+	}
+}
+
+func (n *node) startLibrary() {
+	r := &instance{machine: &machine{node: n}, transport: newTransport(n), stopped: make(chan struct{})}
+	config := n.config()
+	if n.settings.Notify {
+		config.NotifyCh = n.watchLeadership()
+	}
+	if !n.settings.RestoreOnStart {
+		r.machine.restore(n.snapshots.newest())
+	}
+	var logs raft.LogStore = n.logs
+	if n.settings.LogCache > 0 {
+		logs = checked(raft.NewLogCache(n.settings.LogCache, logs))
+	}
+	if !n.Start.Join {
+		n.bootstrap(config, r.transport)
+	}
+	// The library's goroutines must not run before the host can trace them.
+	n.Atomically(func() {
+		r.Raft = checked(raft.NewRaft(config, r.machine.variant(), logs, n.votes, n.snapshots, r.transport))
+		r.private = privateState(r.Raft)
+		r.RegisterObserver(raft.NewObserver(nil, false, func(*raft.Observation) bool {
+			n.traceState()
+			if r.State() == raft.Shutdown && !r.stopping {
+				go n.restart(r)
+			}
+			return false
+		}))
+		n.current = r
+	})
+	n.traceState()
+	if !n.Start.Join && n.settings.Bootstrap == "live" {
+		go r.BootstrapCluster(n.founders())
+	}
+}
+
+func (n *node) founders() (c raft.Configuration) {
+	for _, name := range n.Start.Founders {
+		c.Servers = append(c.Servers, raft.Server{ID: raft.ServerID(name), Address: raft.ServerAddress(name)})
+	}
+	return c
+}
+
+func (n *node) bootstrap(config *raft.Config, transport raft.Transport) {
+	var votes raft.StableStore = n.votes
+	switch n.settings.Bootstrap {
+	case "live":
+		return
+	case "resumable":
+		// After a crash between its two writes, BootstrapCluster would see the term and refuse.
+		if n.votes.term() == 0 {
+			must(n.votes.SetUint64([]byte(termKey), 1))
+		}
+		votes = raft.NewInmemStore()
+	}
+	err := raft.BootstrapCluster(config, n.logs, votes, n.snapshots, transport, n.founders())
+	if !errors.Is(err, raft.ErrCantBootstrap) {
+		must(err)
+	}
+}
+
+// watchLeadership returns a NotifyCh whose reader stalls with the state machine.
+func (n *node) watchLeadership() chan<- bool {
+	changes := make(chan bool)
+	go func() {
+		for range changes {
+			n.Apply.Wait()
+		}
+	}()
+	return changes
+}
+
+// restart shuts the library down, unless it has done so itself, and starts it on the same stores.
+func (n *node) restart(r *instance) {
+	if r.stopping {
+		return
+	}
+	r.stopping = true
+	must(r.Shutdown().Error())
+	// Only the first call of Shutdown returns a future that waits.
+	if n.settings.FixSecondShutdown {
+		r.goroutines.Wait()
+	}
+	must(r.transport.Close())
+	n.traceState()
+	n.current = nil
+	close(r.stopped)
+	// Squall does not know that the node forgets its leader, and still expects it to refuse votes.
+	time.Sleep(timeout)
+	n.startLibrary()
+}

@@ -1,0 +1,79 @@
+// The library's NetworkTransport on simulated connections.
+
+package main
+
+import (
+	"net"
+	"time"
+
+	"github.com/hashicorp/raft"
+	"squallhost/sim"
+)
+
+// transport can decline the two features that the Transport interface makes optional.
+type transport struct {
+	*raft.NetworkTransport
+	node *node
+}
+
+func newTransport(n *node) *transport {
+	s := &n.settings
+	config := &raft.NetworkTransportConfig{Stream: &streams{n, make(chan struct{})}, Logger: n.logger,
+		MaxPool: s.MaxPool, Timeout: milliseconds(s.RPCMs)}
+	setOption(config, "MaxRPCsInFlight", s.MaxInFlight)
+	return &transport{raft.NewNetworkTransportWithConfig(config), n}
+}
+
+func (t *transport) SetHeartbeatHandler(handle func(raft.RPC)) {
+	if t.node.settings.FastPath {
+		t.NetworkTransport.SetHeartbeatHandler(handle)
+	}
+}
+
+func (t *transport) AppendEntriesPipeline(id raft.ServerID, to raft.ServerAddress) (raft.AppendPipeline, error) {
+	if !t.node.settings.Pipeline {
+		return nil, raft.ErrPipelineReplicationNotSupported
+	}
+	return t.NetworkTransport.AppendEntriesPipeline(id, to)
+}
+
+// listen opens the node's port, which outlives each instance's transport.
+func (n *node) listen() {
+	n.Label, n.Observe = label, observe
+	n.listener, n.accepted = n.Listen(), make(chan net.Conn)
+	go func() {
+		for {
+			n.accepted <- checked(n.listener.Accept())
+		}
+	}()
+}
+
+// streams is the StreamLayer of one instance.
+type streams struct {
+	node   *node
+	closed chan struct{}
+}
+
+func (s *streams) Addr() net.Addr { return s.node.listener.Addr() }
+
+func (s *streams) Close() error {
+	close(s.closed)
+	return nil
+}
+
+func (s *streams) Accept() (net.Conn, error) {
+	select {
+	case conn := <-s.node.accepted:
+		return newWire(s.node, conn.(*sim.Conn)), nil
+	case <-s.closed:
+		return nil, net.ErrClosed
+	}
+}
+
+func (s *streams) Dial(to raft.ServerAddress, limit time.Duration) (net.Conn, error) {
+	conn, err := s.node.Dial(string(to), limit)
+	if err != nil {
+		return nil, err
+	}
+	return newWire(s.node, conn.(*sim.Conn)), nil
+}
