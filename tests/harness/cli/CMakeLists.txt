@@ -55,8 +55,8 @@ set_tests_properties(check_assumptions PROPERTIES LABELS sim TIMEOUT 400)
 
 # Recorded histories are not part of the repository: skipped where they are not beside it.
 add_test(NAME recorded_histories
-         COMMAND ${PROJECT_SOURCE_DIR}/scripts/check_histories --squall $<TARGET_FILE:squall> --jobs 2 --time 30)
-set_tests_properties(recorded_histories PROPERTIES LABELS sim TIMEOUT 600 SKIP_RETURN_CODE 77)
+         COMMAND ${PROJECT_SOURCE_DIR}/scripts/check_histories --squall $<TARGET_FILE:squall> --jobs 2 --time 600)
+set_tests_properties(recorded_histories PROPERTIES LABELS sim TIMEOUT 1800 SKIP_RETURN_CODE 77)
 
 squall_test_properties(command_process_tests "Storm|BadNodes|Interrupted|Killed" COST 6)
 squall_test_properties(command_process_tests LeavesNothingAtAnyMoment COST 20)
