@@ -192,6 +192,13 @@ build_locked() {
   CCACHE_DEPEND=1 NINJA_STATUS='[%f/%t] ' with_huge_pages cmake --build "$directory" "${targets[@]}" 2>&1 |
     tee "$log" | show_progress "$preset"
   if [ "${PIPESTATUS[0]}" -ne 0 ]; then
+    # Ninja misses the headers of an upgraded package, because they keep their dates, but clang does not.
+    if grep -q 'please rebuild precompiled header' "$log" && [ -z "${rebuilds_header:-}" ]; then
+      echo "squall: system headers have changed, so the tests are compiled again" >&2
+      find "$directory" -name '*.pch' -delete
+      rebuilds_header=yes build_locked "$preset" "${setting[@]}" "$@"
+      return
+    fi
     tail -n 60 "$log" >&2
     echo "squall: the build failed; all of its output is in build/$preset.log" >&2
     return 3

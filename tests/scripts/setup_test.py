@@ -56,6 +56,17 @@ class Setup(unittest.TestCase):
         # Configured once, built twice, never two at once.
         self.assertEqual(self.calls.read_text().split(), ["begin", "end"] * 3)
 
+    def test_an_outdated_precompiled_header_is_rebuilt_once(self):
+        header = self.root / "build/release/tests.pch"
+        header.parent.mkdir(parents=True)
+        refuse = "{ echo note: please rebuild precompiled header; exit 1; }"
+        for condition, code in ((f"[ ! -e {header} ]", 0), ("false", 3)):
+            header.touch()
+            (self.calls.parent / "tools/cmake").write_text(
+                f'#!/bin/sh\n[ "$1" != --build ] || {condition} || {refuse}\n')
+            build = self.build()
+            self.assertEqual((build.communicate()[1].count("system headers"), build.returncode), (1, code))
+
     @unittest.skipUnless(os.geteuid() == 0, "only root can become somebody who may not write here")
     def test_who_may_not_write_runs_what_is_built(self):
         refused = self.build(user=NOBODY)
