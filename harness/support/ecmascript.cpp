@@ -181,6 +181,39 @@ std::optional<Translation> translate(const std::string& pattern) {
     return result;
 }
 
+std::string_view first_ambiguous_token(std::string_view pattern) {
+    const auto is_multibyte = [](char byte) { return static_cast<unsigned char>(byte) >= 0x80; };
+    // ECMAScript takes these escapes for letters, or for a zero byte followed by digits.
+    const auto differs = [](std::string_view escape) {
+        return escape.size() > 1 && escape[0] == '\\' &&
+               (std::string_view("ACEPQapz").find(escape[1]) != std::string_view::npos ||
+                (escape[1] == '0' && escape.find_first_of("01234567", 2) == 2));
+    };
+    for (std::string_view rest = pattern; !rest.empty();) {
+        const std::string_view here = rest;
+        const std::string_view token = take_token(rest);
+        if (differs(here)) {
+            return token;
+        }
+        // RE2 repeats and lists whole UTF-8 characters, but ECMAScript single bytes.
+        if (is_multibyte(token.front()) && rest.find_first_of("*+?{") == 0) {
+            return "a repeated non-ASCII character";
+        }
+        if (!token.starts_with('[')) {
+            continue;
+        }
+        if (token == "[]" || token == "[^]" || std::ranges::any_of(token, is_multibyte)) {
+            return token;
+        }
+        for (std::size_t at = 0; at < token.size(); at += token[at] == '\\' ? 2U : 1U) {
+            if (differs(token.substr(at))) {
+                return token;
+            }
+        }
+    }
+    return {};
+}
+
 Backtracked backtrack(const std::regex& metered, std::string_view text, std::int64_t steps) {
     // A thread usually has 8 MiB.
     constexpr std::uintptr_t stack_bytes_max = std::uintptr_t{6} << 20U;

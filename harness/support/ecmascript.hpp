@@ -23,6 +23,9 @@ struct Translation {
 /// Returns nothing if the pattern is not valid ECMAScript. Throws BadPattern if it is too large.
 [[nodiscard]] std::optional<Translation> translate(const std::string& pattern);
 
+/// Returns the first part of the pattern to which RE2 gives another meaning, or an empty string.
+[[nodiscard]] std::string_view first_ambiguous_token(std::string_view pattern);
+
 struct Backtracked {
     std::optional<Pattern::Match> match;
     bool exhausted = false;  ///< The search ran out of steps or stack.

@@ -51,6 +51,19 @@ std::string plain_line(std::string_view line) {
     return plain;
 }
 
+std::string dialect_warning(const std::string& text) {
+    const std::string_view token = ecmascript::first_ambiguous_token(text);
+    re2::RE2::Options options;
+    options.set_log_errors(false);
+    if (token.empty() || !ecmascript::translate(text) || !re2::RE2(text, options).ok()) {
+        return "";
+    }
+    return fmt::format(
+        "this pattern is read as ECMAScript, in which {} has another meaning than in RE2; begin "
+        "the pattern with (?-i) to select RE2",
+        history::visible_line(token));
+}
+
 struct Pattern::Compiled {
     std::string source;
     ecmascript::Translation translation;

@@ -29,6 +29,10 @@ class PatternExhausted : public Failure {
 /// Returns the line without carriage returns and without colour codes or similar sequences.
 [[nodiscard]] std::string plain_line(std::string_view line);
 
+/// Returns a warning if the text is valid in both dialects and has different meanings, or else an
+/// empty string. The text must be a valid Pattern.
+[[nodiscard]] std::string dialect_warning(const std::string& text);
+
 /// Every search covers the whole text, and may throw PatternExhausted.
 class Pattern {
   public:

@@ -143,6 +143,9 @@ class Service final : public System {
         if (!service) {
             return;
         }
+        for (const std::string& warning : service->warnings) {
+            profile.machine.warn("warning: " + warning);
+        }
         // Releases have differed in whether such a rule overrides a 2xx response.
         const auto rule =
             std::ranges::find_if(service->definite, [](const services::Definite& one) {

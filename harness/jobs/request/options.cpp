@@ -65,11 +65,14 @@ void apply_operation_timeout(const Given& value, Plan& plan, const Machine& /*ma
     systems::find_system(plan.system)->set_operation_timeout(plan, value.seconds());
 }
 
-void apply_leader_pattern(const Given& value, Plan& plan, const Machine& /*machine*/) {
+void apply_leader_pattern(const Given& value, Plan& plan, const Machine& machine) {
     try {
         static_cast<void>(maelstrom::LeaderPattern(value.text));
     } catch (const Failure& failure) {
         throw UsageError(failure.what());
+    }
+    if (const std::string warning = dialect_warning(value.text); !warning.empty()) {
+        machine.warn(fmt::format("warning: {}: {}", value.place, warning));
     }
     plan.leader_pattern = value.text;
     plan.leader_by_writes = false;

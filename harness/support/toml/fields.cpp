@@ -21,6 +21,12 @@ using Kind = TomlNode::Kind;
 TomlFields::TomlFields(const TomlNode& table, std::string file, std::string path)
     : table_(&table), file_(std::move(file)), path_(std::move(path)) {}
 
+TomlFields TomlFields::inner(const TomlNode& table, std::string path) const {
+    TomlFields fields(table, file_, std::move(path));
+    fields.warnings_ = warnings_;
+    return fields;
+}
+
 std::string TomlFields::full(const std::string& field) const {
     return path_.empty() ? field : (field.empty() ? path_ : path_ + "." + field);
 }
@@ -210,7 +216,7 @@ void TomlFields::read_whole_list(const std::string& field,
 }
 
 TomlFields TomlFields::table(const std::string& field) {
-    return {*expect(field, Kind::table), file_, full(field)};
+    return inner(*expect(field, Kind::table), full(field));
 }
 
 std::vector<TomlFields> TomlFields::tables(const std::string& field, std::size_t most) {
@@ -228,7 +234,7 @@ std::vector<TomlFields> TomlFields::tables(const std::string& field, std::size_t
         fail(field, fmt::format("there are {}, more than {}", node->elements.size(), most));
     }
     for (const TomlNode& element : node->elements) {
-        found.emplace_back(element, file_, fmt::format("{}[{}]", full(field), found.size()));
+        found.push_back(inner(element, fmt::format("{}[{}]", full(field), found.size())));
     }
     return found;
 }
@@ -249,8 +255,8 @@ std::vector<std::pair<std::string, TomlFields>> TomlFields::named_tables(const s
                  fmt::format(
                      "must be a table; begin it with [{}.{}]", full(field), printable(member.key)));
         }
-        found.emplace_back(
-            member.key, TomlFields(member.value, file_, full(field) + "." + printable(member.key)));
+        found.emplace_back(member.key,
+                           inner(member.value, full(field) + "." + printable(member.key)));
     }
     return found;
 }

@@ -4,6 +4,7 @@
 #pragma once
 
 #include <cstdint>
+#include <memory>
 #include <optional>
 #include <set>
 #include <string>
@@ -33,6 +34,13 @@ class TomlFields {
     /// Returns `file:line:column: field`, for a message that comes later.
     [[nodiscard]] std::string place(const std::string& field) const;
     [[nodiscard]] std::string place(const Placed& value) const;
+
+    /// Adds a warning about a `place`. A table shares its warnings with the tables in it.
+    void warn(const std::string& place, const std::string& problem) {
+        warnings_->push_back(place + ": " + problem);
+    }
+
+    [[nodiscard]] const std::vector<std::string>& warnings() const { return *warnings_; }
 
     /// The field, marked as known; null when it is absent.
     [[nodiscard]] const TomlNode* find(const std::string& field);
@@ -85,6 +93,7 @@ class TomlFields {
     [[nodiscard]] TomlPosition position() const { return table_->position; }
 
   private:
+    [[nodiscard]] TomlFields inner(const TomlNode& table, std::string path) const;
     [[nodiscard]] std::string full(const std::string& field) const;
     [[nodiscard]] const TomlNode* expect(const std::string& field, TomlNode::Kind kind);
 
@@ -92,6 +101,8 @@ class TomlFields {
     std::string file_;
     std::string path_;
     std::set<std::string> known_;
+    std::shared_ptr<std::vector<std::string>> warnings_ =
+        std::make_shared<std::vector<std::string>>();
 };
 
 /// Reads the optional version of a document's format, and refuses one after `known`. Call it

@@ -45,6 +45,9 @@ void read_pattern(TomlFields& fields,
     } catch (const BadPattern& error) {
         fields.fail(field, fmt::format("is not a regular expression: {}", error.what()));
     }
+    if (const std::string warning = dialect_warning(text); !warning.empty()) {
+        fields.warn(fields.place(field), warning);
+    }
 }
 
 void read_pointer(TomlFields& fields, const std::string& field, std::string& target) {

@@ -70,6 +70,7 @@ class Reader {
         }
         read_cluster_hooks(root_, described_);
         root_.finish();
+        described_.warnings = root_.warnings();
         return std::move(described_);
     }
 
@@ -113,6 +114,9 @@ class Reader {
                 }
             } catch (const BadPattern& error) {
                 log.fail(failure, fmt::format("is not a regular expression: {}", error.what()));
+            }
+            if (const std::string warning = dialect_warning(failure.text); !warning.empty()) {
+                log.warn(log.place(failure), warning);
             }
         }
         log.finish();

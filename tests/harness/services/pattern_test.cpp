@@ -9,6 +9,27 @@
 
 namespace squall::harness {
 
+TEST(Patterns, WarnExactlyWhereBothDialectsHaveAMeaning) {
+    // Each pattern comes with a text that only its RE2 meaning matches.
+    for (const auto& [source, text] : {std::pair<std::string, std::string>(R"(\Qa [7]\E)", "a [7]"),
+                                       {R"(\pL)", "x"},
+                                       {R"(\Ax)", "x"},
+                                       {R"(x\z)", "x"},
+                                       {R"([\pN])", "1"},
+                                       {R"(\011)", "\t"},
+                                       {"[]x]", "x"},
+                                       {"^[é]$", "é"},
+                                       {"^é{2}$", "éé"}}) {
+        EXPECT_FALSE(Pattern(source).fits(text)) << source;
+        EXPECT_NE(dialect_warning(source), "") << source;
+        EXPECT_TRUE(Pattern("(?-i)" + source).fits(text)) << source;
+        EXPECT_EQ(dialect_warning("(?-i)" + source), "") << source;
+    }
+    for (const char* same : {"", R"(a\.b\d+\s\[7\])", R"(\\Q[\\p])", "été", R"(a(?!b)\z)"}) {
+        EXPECT_EQ(dialect_warning(same), "") << same;
+    }
+}
+
 TEST(Patterns, KeepTheirEcmascriptMeaning) {
     for (const char* source : {"a.b",
                                R"(a\sb)",
