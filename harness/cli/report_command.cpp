@@ -8,6 +8,7 @@
 
 #include "harness/cli/commands.hpp"
 #include "harness/cli/plan_flags.hpp"
+#include "harness/cli/stop_signals.hpp"
 #include "harness/jobs/experiment/bundle.hpp"
 #include "harness/jobs/experiment/cause.hpp"
 #include "harness/jobs/experiment/partial_run.hpp"
@@ -16,6 +17,7 @@
 #include "harness/jobs/experiment/stored_verdict.hpp"
 #include "harness/support/failure.hpp"
 #include "harness/support/os/reaper.hpp"
+#include "harness/support/os/tool.hpp"
 #include "harness/support/remark.hpp"
 #include "harness/support/shell_word.hpp"
 #include "harness/verdict/judge/judge.hpp"
@@ -37,10 +39,15 @@ int pack(const Results& results, const ReportOptions& options) {
     const std::string archive =
         options.archive.empty() ? experiment::without_latest(options.directory) + "/bundle.tar.gz"
                                 : options.archive;
-    const std::string contents = experiment::write_bundle(results, archive);
+    std::string contents;
+    try {
+        contents = experiment::write_bundle(results, archive, watch_stop_signals());
+    } catch (const os::Interrupted&) {
+        throw Failure("interrupted, so " + archive + " was not written");
+    }
     print_out("{} has the run {}:\n{}", archive, results.directory, contents);
     print_out(
-        "Read the files before you publish them: only secrets of the usual forms are removed.\n"
+        "Read the files before you publish them: Squall finds only secrets of the usual forms.\n"
         "To replay: tar xf {} && squall-bundle/replay\n",
         as_shell_word(archive));
     return 0;
@@ -50,6 +57,7 @@ int run(const ReportOptions& options) {
     std::error_code ignored;
     const bool packs = options.bundle;
     if (packs) {
+        static_cast<void>(watch_stop_signals());
         os::live_under_a_reaper();
     }
     const std::string directory =

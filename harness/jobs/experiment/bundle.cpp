@@ -26,6 +26,7 @@
 #include "harness/verdict/report/results_json.hpp"
 #include "harness/verdict/report/words.hpp"
 #include "history/jsonl.hpp"
+#include "history/visible_text.hpp"
 
 namespace squall::harness::experiment {
 namespace {
@@ -40,6 +41,25 @@ std::string size_in_words(std::uintmax_t bytes) {
                              : fmt::format("{:.1f} MB", static_cast<double>(bytes) / 1e6);
 }
 
+/// In code, `password = args[1]` names no secret, so only string literals are searched.
+bool is_code(const fs::path& place, std::string_view text) {
+    const std::set<std::string> configuration{".conf",
+                                              ".cfg",
+                                              ".ini",
+                                              ".json",
+                                              ".yml",
+                                              ".yaml",
+                                              ".toml",
+                                              ".hcl",
+                                              ".properties",
+                                              ".xml",
+                                              ".env",
+                                              ".sh"};
+    const bool shell = text.starts_with("#!") && text.substr(0, text.find('\n')).ends_with("sh");
+    return place.extension() == ".html" ||
+           (*place.begin() == "system" && !shell && !configuration.contains(place.extension()));
+}
+
 class BundleWriter {
   public:
     BundleWriter(const Results& results, fs::path stage)
@@ -51,6 +71,12 @@ class BundleWriter {
 
     /// Returns the list of contents.
     std::string fill() {
+        // Every file must get the same substitutes, so all secrets are collected first.
+        for (const fs::path& name : logs_and_traces()) {
+            if (name.filename() == "log" || name.extension() == ".log") {
+                secrets_.collect_likely(os::part_of(run_ / name, 0, bundled_bytes_max), false);
+            }
+        }
         copy_user_files();
         const Plan plan = portable_plan(results_.plan);
         put("plan.json", to_json(plan));
@@ -88,22 +114,10 @@ class BundleWriter {
                 texts[place] = os::part_of(file, 0, bundled_bytes_max);
             }
         }
-        // In code, `password = args[1]` names no secret, so only configuration files and shell
-        // scripts are searched.
-        const std::set<std::string> configuration{".conf",
-                                                  ".cfg",
-                                                  ".ini",
-                                                  ".json",
-                                                  ".yml",
-                                                  ".yaml",
-                                                  ".toml",
-                                                  ".hcl",
-                                                  ".properties",
-                                                  ".xml",
-                                                  ".env",
-                                                  ".sh"};
         for (const auto& [place, text] : texts) {
-            if (configuration.contains(place.extension())) {
+            if (is_code(place, text)) {
+                secrets_.collect_likely(text, true);
+            } else {
                 secrets_.collect(text);
             }
         }
@@ -153,9 +167,28 @@ class BundleWriter {
         }
         return fmt::format(
             "#!/bin/sh\n# Repeats the run with the squall in PATH, or with $SQUALL. Exit code 1 "
-            "means that it failed.\ncd \"$(dirname \"$0\")\" && exec \"${{SQUALL:-squall}}\"{} "
+            "means that it failed.\n# Warning: it runs the sender's commands with your rights. "
+            "Read them first:\n{}cd \"$(dirname \"$0\")\" && exec \"${{SQUALL:-squall}}\"{} "
             "\"$@\"\n",
+            executed_files(plan, "#   "),
             as_shell_words(words));
+    }
+
+    /// Lists what a replay executes or may execute, one line each.
+    [[nodiscard]] std::string executed_files(const Plan& plan, const std::string& indent) const {
+        std::vector<std::string> lines{"plan.json, with its command" +
+                                       as_shell_words(plan.program)};
+        if (!files_.definition.empty()) {
+            lines.push_back(files_.definition.string() + ", with all its commands and hooks");
+        }
+        for (const auto& [file, place] : files_.places) {
+            lines.push_back(place);
+        }
+        std::string text;
+        for (const std::string& line : lines) {
+            text += indent + history::visible_line(line) + "\n";
+        }
+        return text;
     }
 
     void copy_history(const char* name) const {
@@ -176,7 +209,7 @@ class BundleWriter {
     }
 
     /// Data directories and generated configuration stay behind: they may hold keys.
-    void copy_logs_and_traces() {
+    [[nodiscard]] std::vector<fs::path> logs_and_traces() const {
         std::vector<fs::path> names{"messages.jsonl", "mapping.toml", "nodes/clients.log"};
         std::error_code ignored;
         for (const auto& node : fs::directory_iterator(run_ / "nodes", ignored)) {
@@ -186,10 +219,18 @@ class BundleWriter {
                 names.push_back(directory / "trace" / trace.path().filename());
             }
         }
+        std::erase_if(names, [&](const fs::path& name) {
+            return !fs::is_regular_file(fs::symlink_status(run_ / name, ignored));
+        });
+        std::ranges::sort(names);
+        return names;
+    }
+
+    void copy_logs_and_traces() {
+        const std::vector<fs::path> names = logs_and_traces();
+        std::error_code ignored;
         for (const fs::path& name : names) {
-            if (fs::is_regular_file(fs::symlink_status(run_ / name, ignored))) {
-                put(name, os::part_of(run_ / name, 0, bundled_bytes_max));
-            }
+            put(name, os::part_of(run_ / name, 0, bundled_bytes_max));
         }
         // `log-times` has offsets into the original logs, so they are read before they change.
         traces_ = load_node_traces(stage_, NodeNames(results_.plan));
@@ -237,7 +278,10 @@ class BundleWriter {
             needed.emplace_back(
                 "replacements for the keys and files that contents.txt lists as left out");
         }
-        put("issue.md", report::issue_text(own, material, needed));
+        put("issue.md",
+            report::issue_text(own, material, needed) +
+                "\nA replay runs the sender's commands with your rights. Read these first:\n\n" +
+                executed_files(plan, "    "));
     }
 
     [[nodiscard]] std::string list_contents() const {
@@ -266,7 +310,30 @@ class BundleWriter {
         if (!files_.needed.empty()) {
             text += fmt::format("  needs     {}\n", fmt::join(files_.needed, ", "));
         }
-        return text;
+        return text + list_suspicious_lines();
+    }
+
+    /// Searches every file as it will be packed, including pages and programs.
+    [[nodiscard]] std::string list_suspicious_lines() const {
+        constexpr std::size_t listed_max = 10;
+        std::set<std::string> found;
+        for (const auto& entry : fs::recursive_directory_iterator(stage_)) {
+            const fs::path name = entry.path().lexically_relative(stage_);
+            const std::string text =
+                entry.is_regular_file() ? os::part_of(entry.path(), 0, SIZE_MAX) : "";
+            const std::set<std::size_t> lines =
+                secrets_.suspicious_lines(text, is_code(name, text));
+            if (lines.empty()) {
+                continue;
+            }
+            const std::size_t listed = std::min(lines.size(), listed_max);
+            found.insert(fmt::format(
+                "  review    {}, line {}{}: may hold a secret\n",
+                name.string(),
+                fmt::join(lines.begin(), std::next(lines.begin(), std::ptrdiff_t(listed)), ", "),
+                listed < lines.size() ? fmt::format(" and {} more", lines.size() - listed) : ""));
+        }
+        return fmt::format("{}", fmt::join(found, ""));
     }
 
     const Results& results_;
@@ -279,7 +346,9 @@ class BundleWriter {
 
 }  // namespace
 
-std::string write_bundle(const Results& results, const std::string& archive) {
+std::string write_bundle(const Results& results,
+                         const std::string& archive,
+                         const std::atomic<int>& stop_requests) {
     OutputFile output(archive);
     const os::ScratchDirectory scratch("");
     std::string contents;
@@ -289,23 +358,42 @@ std::string write_bundle(const Results& results, const std::string& archive) {
         throw Failure(
             fmt::format("cannot pack {}: {}", error.path1().string(), error.code().message()));
     }
+    const auto run = [&](std::vector<std::string> words, const char* problem) {
+        const os::ToolResult tool = os::run_tool({.words = std::move(words),
+                                                  .log = scratch.path() + "/tool.log",
+                                                  .limit = std::chrono::minutes(10),
+                                                  .stop_requests = &stop_requests});
+        if (stop_requests > 0) {
+            throw os::Interrupted();
+        }
+        if (tool.code != 0) {
+            throw Failure(fmt::format("{} {}: {}", problem, archive, tool.output.substr(0, 1000)));
+        }
+    };
     const std::string packed = scratch.path() + "/bundle.tar.gz";
-    const os::ToolResult tar = os::run_tool({.words = {"tar",
-                                                       "--owner=0",
-                                                       "--group=0",
-                                                       "--numeric-owner",
-                                                       "--mode=u+rw,go=rX",
-                                                       "-czf",
-                                                       packed,
-                                                       "-C",
-                                                       scratch.path(),
-                                                       bundle_name},
-                                             .log = scratch.path() + "/tar.log",
-                                             .limit = std::chrono::minutes(10)});
-    if (tar.code != 0) {
-        throw Failure("tar could not write the bundle: " + tar.output);
+    run({"tar",
+         "--owner=0",
+         "--group=0",
+         "--numeric-owner",
+         "--mode=u+rw,go=rX",
+         "-czf",
+         packed,
+         "-C",
+         scratch.path(),
+         bundle_name},
+        "tar could not write");
+    // Inserting a stream buffer would not report a partial write.
+    const std::string bytes = os::part_of(packed, 0, SIZE_MAX);
+    if (!output.stream().write(bytes.data(), std::ssize(bytes)).flush()) {
+        throw Failure(
+            fmt::format("cannot write {}: {}", archive, std::generic_category().message(errno)));
     }
-    output.stream() << std::ifstream(packed, std::ios::binary).rdbuf();
+    const os::ScratchDirectory unpacked(scratch.path());
+    const std::string written =
+        output.temporary().empty() ? packed : fs::absolute(output.temporary()).string();
+    run({"tar", "-xzf", written, "-C", unpacked.path()}, "cannot read back");
+    run({"diff", "-rq", scratch.path() + "/" + bundle_name, unpacked.path() + "/" + bundle_name},
+        "the files are not intact in");
     output.commit();
     return contents;
 }

@@ -20,6 +20,9 @@ class OutputFile {
 
     [[nodiscard]] std::ostream& stream() { return file_; }
 
+    /// Returns the file that holds the output until `commit`; it is empty for a device or pipe.
+    [[nodiscard]] const std::string& temporary() const { return beside_; }
+
     /// Puts the file in its place. Throws Failure when not all of it could be written.
     void commit();
 

@@ -187,12 +187,52 @@ bool refers_to_secret(std::string_view value) {
         value == "true" || value == "false" || value == "simple" || value == "jwt") {
         return true;
     }
-    const bool variable = value.front() == '$' && value.find_first_of("-!@%+") == nowhere;
-    return variable || value.starts_with("${") || value.starts_with("$(") ||
+    const auto has = [value](const char* letters) {
+        return value.find_first_of(letters) != nowhere;
+    };
+    const bool mixed =
+        has("0123456789") && has("ABCDEFGHIJKLMNOPQRSTUVWXYZ") && has("abcdefghijklmnopqrstuvwxyz");
+    const bool variable = value.front() == '$' && !has("-!@%+") && !mixed;
+    const std::string_view name = value.substr(0, value.find('='));
+    const bool flag = value.front() == '-' &&
+                      (name.size() == 2 || name.starts_with("--") ||
+                       name.find_first_not_of("abcdefghijklmnopqrstuvwxyz-_.") == nowhere);
+    return variable || flag || value.starts_with("${") || value.starts_with("$(") ||
            (value.front() == '/' && !looks_generated(value)) ||
-           std::string_view("{-[(`|").find(value.front()) != nowhere ||
-           value.find("(.") != nowhere || value.find("(\\") != nowhere ||
-           value.find("([") != nowhere || value.find(uncaptured) != nowhere;
+           std::string_view("{[`|").find(value.front()) != nowhere ||
+           (value.front() == '(' && !mixed) || value.find("(.") != nowhere ||
+           value.find("(\\") != nowhere || value.find("([") != nowhere ||
+           value.find(uncaptured) != nowhere;
+}
+
+/// Judges by the quotes before it on its line. Generated lines can be very long, and their first
+/// quotes are then not seen.
+bool is_in_literal(std::string_view text, std::size_t offset) {
+    constexpr std::size_t line_bytes_max = 1000;
+    std::string_view before =
+        text.substr(0, offset).substr(offset - std::min(offset, line_bytes_max));
+    before.remove_prefix(before.rfind('\n') + 1);
+    char open = 0;
+    for (std::size_t i = 0; i < before.size(); i += before[i] == '\\' ? 2U : 1U) {
+        if (before[i] == open || (open == 0 && (before[i] == '"' || before[i] == '\''))) {
+            open = open == 0 ? before[i] : '\0';
+        }
+    }
+    return open != 0;
+}
+
+/// Returns the values that could be secrets. Numbers are usually fencing tokens or request ids.
+std::vector<SecretPlace> possible_secrets(std::string_view text, bool is_code) {
+    std::vector<SecretPlace> places = secret_places(text);
+    std::erase_if(places, [&](const SecretPlace& place) {
+        const std::string_view value = text.substr(place.begin, place.size);
+        return !place.certain || (is_code && !is_in_literal(text, place.begin)) ||
+               value.starts_with(substitute_prefix) ||
+               value.find_first_not_of("0123456789") == nowhere || value == "null" ||
+               value == "true" || value == "false" || value.starts_with('{') ||
+               value.starts_with("${") || value.starts_with("$(");
+    });
+    return places;
 }
 
 bool could_be_ordinary(std::string_view secret) {
@@ -307,6 +347,52 @@ void Secrets::collect(std::string_view original) {
             add(value);
         }
     }
+}
+
+void Secrets::collect_likely(std::string_view text, bool is_code) {
+    // Each secret costs a pass over every file. Further ones are listed as suspicious.
+    constexpr std::size_t secrets_max = 100;
+    constexpr std::size_t size_min = 6;
+    for (const SecretPlace& place : possible_secrets(text, is_code)) {
+        const std::string value(text.substr(place.begin, place.size));
+        // A word may be a name that the program needs.
+        const bool word = std::ranges::none_of(value, [](char c) {
+            return std::string_view("0123456789!#$%&*+=?@^~").find(c) != nowhere;
+        });
+        const bool format = is_code && value.find_first_of("%{") != nowhere;
+        if (count_ < secrets_max && value.size() >= size_min && !word && !format &&
+            !refers_to_secret(value) && !is_substitute(value)) {
+            add(value);
+        }
+    }
+}
+
+std::set<std::size_t> Secrets::suspicious_lines(std::string_view text, bool is_code) const {
+    std::set<std::size_t> offsets;
+    for (const SecretPlace& place : possible_secrets(text, is_code)) {
+        if (!is_substitute(text.substr(place.begin, place.size))) {
+            offsets.insert(place.begin);
+        }
+    }
+    for (const auto& [secret, substitute] : substitutes_) {
+        std::size_t at = could_be_ordinary(secret) ? nowhere : text.find(secret);
+        for (; at != nowhere; at = text.find(secret, at + secret.size())) {
+            offsets.insert(at);
+        }
+    }
+    if (const std::optional<SecretPlace> key = first_private_key(text)) {
+        offsets.insert(key->begin);
+    }
+    std::set<std::size_t> lines;
+    std::size_t line = 1;
+    std::size_t counted = 0;
+    for (const std::size_t offset : offsets) {
+        line += static_cast<std::size_t>(
+            std::ranges::count(text.substr(counted, offset - counted), '\n'));
+        counted = offset;
+        lines.insert(line);
+    }
+    return lines;
 }
 
 bool Secrets::is_substitute(std::string_view value) const {

@@ -4,6 +4,7 @@
 
 #include <functional>
 #include <map>
+#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -19,6 +20,13 @@ class Secrets {
 
     /// Adds the values that follow names such as `password` or `token`, or stand in a URL.
     void collect(std::string_view original);
+
+    /// The same for a log or for source code, where most such values are no secrets. It takes only
+    /// those that look like one, and in code only string literals.
+    void collect_likely(std::string_view text, bool is_code);
+
+    /// Returns the numbers of the lines that may still hold a secret.
+    [[nodiscard]] std::set<std::size_t> suspicious_lines(std::string_view text, bool is_code) const;
 
     /// Also removes PEM blocks of private keys. A secret that could be an ordinary word or number
     /// is replaced only where `collect` would look.

@@ -3,7 +3,7 @@ squall_test(
   SOURCES definition_test.cpp plans_test.cpp program_files_test.cpp
   DEPS squall_harness_experiment squall_harness_compare_work)
 
-foreach(case IN ITEMS Steps Broken Faults Owners Upgrades Security Users Patches)
+foreach(case IN ITEMS Steps Broken Faults Owners Bundles Upgrades Security Users Patches)
   add_test(NAME hooks.${case} COMMAND ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/hooks_test.py
                                       $<TARGET_FILE:squall> ${case})
   set_tests_properties(hooks.${case} PROPERTIES LABELS process TIMEOUT 600 COST 50 SKIP_RETURN_CODE 77)

@@ -281,6 +281,45 @@ class Owners(Service):
         self.assertEqual(replay.returncode, 1, replay.stdout + replay.stderr)
 
 
+class Bundles(Service):
+    def setUp(self):
+        super().setUp()
+        with (self.directory / "hooked_store.py").open("a") as code:
+            code.write('API_TOKEN = "In-Code-1"\n')
+        self.define("[log]\nfailure = ['\\Qpanic [7]\\E']\n")
+        self.expect(0, "--faults none", "log.failure[0]: this pattern is read as ECMAScript", seconds="1")
+
+    def add_to_log(self, text):
+        with (self.out / "nodes/1/log").open("a") as log:
+            log.write(text)
+
+    def test_the_archive_is_searched_and_names_its_programs(self):
+        self.add_to_log("WARN: login with password=In-Log-1\nWARN: password=plain\n")
+        self.squall(0, "report", self.out, "--bundle", "--out", "b.tar.gz",
+                    words=[f"review    nodes/1/log, line {len(self.log(1).splitlines())}:"])
+        self.assertNotRegex(self.output, r"review +(report|nodes/2)")
+        packed = subprocess.check_output(["tar", "-xOf", "b.tar.gz"], cwd=self.directory, text=True)
+        self.assertNotRegex(packed, "In-(Log|Code)-1")
+        for name in ("issue.md", "replay"):
+            text = subprocess.check_output(["tar", "-xOf", "b.tar.gz", f"squall-bundle/{name}"], cwd=self.directory)
+            self.assertRegex(text.decode(), r"(?s)with your rights.*system/hooked_store.py")
+
+    def test_a_failed_or_interrupted_bundle_changes_nothing(self):
+        (self.directory / "b.tar.gz").write_text("earlier")
+        for name in ("tools", "stage"):
+            (self.directory / name).mkdir()
+        tar = self.directory / "tools/tar"
+        environment = ["env", f"PATH={tar.parent}:{os.environ['PATH']}", f"TMPDIR={self.directory}/stage"]
+        for words, script in (("cannot read back", f'{shutil.which("tar")} "$@" && truncate -cs 5000 "$6"'),
+                              ("interrupted", "kill $PPID; sleep 600")):
+            tar.write_text(f"#!/bin/sh\n{script}\n")
+            tar.chmod(0o755)
+            self.squall(3, "report", self.out, "--bundle", "--out", "b.tar.gz", prefix=environment, words=[words])
+            self.assertEqual((self.directory / "b.tar.gz").read_text(), "earlier")
+            self.assertEqual([*self.directory.glob("stage/*"), *self.directory.glob("b.tar.gz.*")], [])
+        self.squall(3, "report", self.out, "--bundle", "--out", "/dev/full", words=["No space left"])
+
+
 class Upgrades(Service):
     node = NODE.replace(STORE, ", ".join([*map(json.dumps, DEFER_SIGNALS.split()), STORE]))
 

@@ -45,6 +45,48 @@ TEST(Secrets, OrdinaryWordsAndPlaceholdersStay) {
               "password = \"redacted1\"\nuser = \"root\"\ntoken = \"{token}\"");
 }
 
+TEST(Secrets, MayBeginLikeAFlagOrAVariable) {
+    for (const std::string value : {"-MadeUp1", "$MadeUp1", "(MadeUp1"}) {
+        EXPECT_EQ(without_secrets("token = \"" + value + "\""), "token = \"redacted1\"");
+    }
+    for (const std::string text :
+         {"--token --http2", "psql --no-password -U me", "token=$API_TOKEN", "token = '(\\w+)'"}) {
+        EXPECT_EQ(without_secrets(text), text);
+    }
+}
+
+TEST(Secrets, LogsAndCodeKeepTheirNumbersAndNames) {
+    const std::string log =
+        "granted token=1234567\nlogin with password=Made-Up-1\npassword=plain\n";
+    const std::string code = "password = args1[0]\nTOKEN = \"Made-Up-2\"\nsecret = 'msg_id'\n";
+    Secrets secrets{Plan{}};
+    secrets.collect_likely(log, false);
+    secrets.collect_likely(code, true);
+
+    EXPECT_EQ(secrets.hidden_in(log),
+              "granted token=1234567\nlogin with password=redacted1\npassword=plain\n");
+    EXPECT_EQ(secrets.hidden_in(code),
+              "password = args1[0]\nTOKEN = \"redacted2\"\nsecret = 'msg_id'\n");
+    EXPECT_EQ(secrets.suspicious_lines(secrets.hidden_in(log), false), std::set<std::size_t>{3});
+    EXPECT_EQ(secrets.suspicious_lines(secrets.hidden_in(code), true), std::set<std::size_t>{3});
+    EXPECT_EQ(secrets.suspicious_lines("a\nit read Made-Up-2", true), std::set<std::size_t>{2});
+}
+
+TEST(Secrets, CodeChangesOnlyWithinLiterals) {
+    const auto hidden = [](const std::string& code) {
+        Secrets secrets{Plan{}};
+        secrets.collect_likely(code, true);
+        return secrets.hidden_in(code);
+    };
+
+    for (const char* code : {R"x(log("token="+str(token1)))x", R"(token = "%s-%d-%d")"}) {
+        EXPECT_EQ(hidden(code), code);
+    }
+    EXPECT_EQ(hidden(R"({"Authorization": "Bearer abc123XYZ"})"),
+              R"({"Authorization": "Bearer redacted1"})");
+    EXPECT_EQ(hidden("url = 'pg://u:hunter22@db'"), "url = 'pg://u:redacted1@db'");
+}
+
 TEST(Secrets, ParsedValuesAreReplacedWhole) {
     Plan plan;
     plan.service_file = "s.toml";
