@@ -143,8 +143,11 @@ SimulatedRun Hosts::run_once(Plan plan,
         }
     }
     // This version of the host may have settings that the plan does not know.
+    std::vector<std::string> added;
     for (const auto& [name, values] : host->offer().settings) {
-        plan.host_settings.try_emplace(name, values.front());
+        if (plan.host_settings.try_emplace(name, values.front()).second) {
+            added.push_back(name + "=" + values.front());
+        }
     }
     lockstep::HostSession session{
         .host = *host, .offer = host->offer(), .unbatched = when == SelfCheck::always};
@@ -153,6 +156,12 @@ SimulatedRun Hosts::run_once(Plan plan,
     done.simulation.digest = session.transcript.digest();
     RunRecord& record = done.simulation.record;
     show_mapping(record);
+    if (!added.empty()) {
+        record.remarks.push_back(fmt::format(
+            "the plan lacks settings of this host, so the run used {}, and may differ from the "
+            "recorded one; to choose other values, add them to host_settings in the plan",
+            fmt::join(added, ", ")));
+    }
     if (const auto cut = session.transcript.cut()) {
         record.remarks.push_back(*cut);
     }

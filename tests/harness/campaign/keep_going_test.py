@@ -53,6 +53,14 @@ class Short(Case):
                              *HOST[1:], "a", "term=100")
         self.assertIn("seed 1 (number 1 of 2) failed", output)
 
+    def test_a_replay_names_the_settings_that_its_plan_lacks(self):
+        self.squall(0, f"sim --seed 1 --out first {SMALL} --bin", HOST[0], "--", *HOST[1:], "a")
+        self.assertNotIn("lacks settings", self.squall(0, "sim --plan first/plan.json"))
+        plan = json.loads((self.folder / "first/plan.json").read_text())
+        del plan["host_settings"]["cache"]
+        (self.folder / "old.json").write_text(json.dumps(plan))
+        self.assertRegex(self.squall(0, "sim --plan old.json"), r"lacks settings[\s\w,]*cache=true")
+
     def test_a_correct_system_has_no_groups(self):
         self.assertEqual(self.sim(0, "out", f"{SMALL} --seeds 3", ""), [])
 
