@@ -47,6 +47,7 @@ squall_library(
           models/register.cpp
           models/set.cpp
           models/unordered_queue.cpp
+          models/versioned_register.cpp
           rules/cluster.cpp
           rules/findings.cpp
           rules/leases.cpp
@@ -105,3 +106,6 @@ squall_library(
           rules/leases.hpp rules/promises.hpp rules/reads.hpp rules/replication.hpp rules/requests.hpp rules/voting.hpp)
 
 add_subdirectory(transactions)
+if(SQUALL_HARNESS)
+  add_subdirectory(etcd)
+endif()

@@ -45,6 +45,9 @@ struct ModelTraits {
     /// that a value is absent.
     bool unobserved_unknowns_removable = false;
     ObjectShape shape = ObjectShape::other;
+    /// Whether `apply` reads the operation's client. Otherwise the search takes operations that
+    /// differ only in their client for equal.
+    bool uses_client = false;
 };
 
 /// What an operation tests and leaves behind, where the model's operations do nothing but test and

@@ -5,7 +5,8 @@
 set(squall_quick_core squall_raft squall_raft_checksum squall_raft_replica squall_raft_runtime squall_raft_server
                       squall_raft_storage)
 set(squall_quick_node squall_raft_maelstrom squall_raft_net squall_raft_node squall_raft_node_control)
-set(squall_quick_checkers squall_checker squall_checker_transactions squall_history squall_history_formats faults)
+set(squall_quick_checkers squall_checker squall_checker_etcd squall_checker_transactions squall_history
+                          squall_history_formats faults)
 set(squall_quick_runs runs engines squall_harness_dialect simulator)
 set(squall_quick_systems systems experiments)
 

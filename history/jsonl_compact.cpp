@@ -12,7 +12,8 @@ namespace {
 
 class CompactReader {
   public:
-    void add(std::string_view line, std::uint64_t index) {
+    /// Returns false if the line was unusual, and may have unknown fields.
+    bool add(std::string_view line, std::uint64_t index) {
         // An index of 2^32 - 1 would mean "never".
         if (index >= never_completed) {
             throw Malformed{"", "more than 2^32 events"};
@@ -25,6 +26,7 @@ class CompactReader {
             throw Malformed{"client", *problem};
         }
         ++events_;
+        return scanned;
     }
 
     [[nodiscard]] std::uint64_t events() const { return events_; }
@@ -75,12 +77,23 @@ class CompactReader {
 
 }  // namespace
 
-LoadedCompact load_compact(std::istream& in, std::string_view name) {
+LoadedCompact load_compact(std::istream& in,
+                           std::string_view name,
+                           const std::function<void(const std::string&, std::size_t)>& unknown) {
     LoadedCompact loaded;
     CompactReader reader;
+    bool usual = false;
     loaded.error = read_event_lines(
-        in, name, loaded.warnings, [&](std::string_view line, std::uint64_t index) {
-            reader.add(line, index);
+        in,
+        name,
+        loaded.warnings,
+        [&](std::string_view line, std::uint64_t index) { usual = reader.add(line, index); },
+        [&](std::string_view line, std::size_t number) {
+            if (unknown && !usual) {
+                for (const std::string& field : unknown_fields(line)) {
+                    unknown(field, number);
+                }
+            }
         });
     loaded.events = reader.events();
     loaded.history = reader.take();

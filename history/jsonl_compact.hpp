@@ -3,6 +3,7 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <iosfwd>
 #include <optional>
 #include <string>
@@ -21,7 +22,10 @@ struct LoadedCompact {
     std::vector<std::string> warnings;
 };
 
-/// `name` is only for messages.
-[[nodiscard]] LoadedCompact load_compact(std::istream& in, std::string_view name);
+/// `name` is only for messages. `unknown` gets each field that the format lacks, with its line.
+[[nodiscard]] LoadedCompact load_compact(
+    std::istream& in,
+    std::string_view name,
+    const std::function<void(const std::string& field, std::size_t line)>& unknown = {});
 
 }  // namespace squall::history

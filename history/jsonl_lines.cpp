@@ -258,14 +258,34 @@ Event event_of_line(std::string_view line, std::uint64_t expected_index, Time be
     return event;
 }
 
+std::vector<std::string> unknown_fields(std::string_view line) {
+    const Json json = json_of(line);
+    const Json* type = find(json, "type");
+    std::string known = " client node f key value applied error position final index time type ";
+    if (json.contains("squall_history")) {
+        known = " squall_history ";
+    } else if (type != nullptr && (*type == "fault" || *type == "note")) {
+        known = *type == "fault" ? " fault index time type " : " text index time type ";
+    }
+    std::vector<std::string> unknown;
+    for (const auto& [field, value] : json.items()) {
+        if (field.find(' ') != std::string::npos ||
+            known.find(" " + field + " ") == std::string::npos) {
+            unknown.push_back(field);
+        }
+    }
+    return unknown;
+}
+
 namespace {
 
 /// Takes the lines in their order: the header, then an event each.
 class EventLines {
   public:
-    explicit EventLines(const EventLine& event_line) : event_line_(event_line) {}
+    EventLines(const EventLine& event_line, const AcceptedLine& accepted)
+        : event_line_(event_line), accepted_(accepted) {}
 
-    void add(std::string_view line) {
+    void add(std::string_view line, std::size_t number) {
         if (is_blank_line(line)) {
             return;
         }
@@ -275,6 +295,9 @@ class EventLines {
             throw Malformed{"", "more than 2^32 events"};
         } else {
             event_line_(line, index_++);
+        }
+        if (accepted_) {
+            accepted_(line, number);
         }
     }
 
@@ -287,6 +310,7 @@ class EventLines {
 
   private:
     const EventLine& event_line_;
+    const AcceptedLine& accepted_;
     bool has_header_ = false;
     std::uint64_t index_ = 0;
 };
@@ -296,19 +320,20 @@ class EventLines {
 std::optional<ParseError> read_event_lines(std::istream& in,
                                            std::string_view name,
                                            std::vector<std::string>& warnings,
-                                           const EventLine& event_line) {
+                                           const EventLine& event_line,
+                                           const AcceptedLine& accepted) {
     LineReader reader(in, max_line_bytes);
-    EventLines lines(event_line);
+    EventLines lines(event_line, accepted);
     try {
         for (;;) {
             switch (reader.next()) {
                 case LineReader::Got::line:
-                    lines.add(reader.line());
+                    lines.add(reader.line(), reader.number());
                     break;
                 case LineReader::Got::unterminated:
                     // Whole JSON was not cut off: only its newline is missing.
                     if (why_not_json(reader.line()).empty()) {
-                        lines.add(reader.line());
+                        lines.add(reader.line(), reader.number());
                         break;
                     }
                     lines.finish();

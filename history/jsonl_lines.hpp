@@ -25,6 +25,12 @@ struct Malformed {
 /// Strict. Throws Malformed.
 [[nodiscard]] Event event_of_line(std::string_view line, std::uint64_t expected_index, Time before);
 
+/// Returns the fields of a well-formed header or event that the format does not define for it.
+[[nodiscard]] std::vector<std::string> unknown_fields(std::string_view line);
+
+/// Gets each accepted line, including the header, with its number.
+using AcceptedLine = std::function<void(std::string_view line, std::size_t number)>;
+
 /// Gets a line and the index that its event must have. Throws Malformed.
 using EventLine = std::function<void(std::string_view line, std::uint64_t index)>;
 
@@ -32,6 +38,7 @@ using EventLine = std::function<void(std::string_view line, std::uint64_t index)
 [[nodiscard]] std::optional<ParseError> read_event_lines(std::istream& in,
                                                          std::string_view name,
                                                          std::vector<std::string>& warnings,
-                                                         const EventLine& event_line);
+                                                         const EventLine& event_line,
+                                                         const AcceptedLine& accepted = {});
 
 }  // namespace squall::history

@@ -94,9 +94,14 @@ class Explainer {
         if (operation.function == "txn") {
             return fmt::format("{} returned {}", name_of(operation), value);
         }
-        return reads(operation)
-                   ? did(operation, "read " + value)
-                   : fmt::format("{} did not apply and returned {}", name_of(operation), value);
+        if (reads(operation)) {
+            return did(operation, "read " + value);
+        }
+        if (operation.applied == false) {
+            return fmt::format("{} did not apply and returned {}", name_of(operation), value);
+        }
+        return name_of(operation) + (operation.applied ? " applied" : " succeeded") +
+               (operation.result.is_null() ? "" : " and returned " + value);
     }
 
     /// Whatever the model calls it; a cas that did not apply is none.

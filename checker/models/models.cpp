@@ -12,6 +12,7 @@
 #include "checker/models/register.hpp"
 #include "checker/models/set.hpp"
 #include "checker/models/unordered_queue.hpp"
+#include "checker/models/versioned_register.hpp"
 
 namespace squall::checker {
 
@@ -38,7 +39,8 @@ std::span<const Model* const> models() {
                        CounterModel,
                        QueueModel,
                        UnorderedQueueModel,
-                       MutexModel>();
+                       MutexModel,
+                       VersionedRegisterModel>();
 }
 
 const Model* find_model(std::string_view name) {

@@ -36,6 +36,7 @@ struct SearchInput::KindKey {
     bool any_result = false;
     bool pair = false;
     bool crashed = false;
+    history::ClientId client = 0;
 
     friend bool operator==(const KindKey&, const KindKey&) = default;
 };
@@ -48,7 +49,8 @@ struct SearchInput::KindHash {
                                     std::uint64_t{key.crashed} << 12U;
         const std::uint64_t values =
             history::mix((std::uint64_t{key.argument} << 32U) | key.second);
-        return history::mix(values ^ ((small << 32U) | key.result));
+        return history::mix(values ^ ((small << 32U) | key.result)) +
+               static_cast<std::uint64_t>(key.client);
     }
 };
 
@@ -85,7 +87,8 @@ void SearchInput::add(OperationId id, Kinds& known) {
                 operation.applied,
                 operation.any_result,
                 operation.pair,
-                crashed};
+                crashed,
+                uses_client_ ? problem_.history.clients[id] : 0};
     if (crashed) {
         key.result = history::null_value;
         key.applied = Applied::unsaid;

@@ -116,6 +116,7 @@ class SearchInput {
     void assign_slots_and_lanes();
 
     const KeyProblem& problem_;
+    const bool uses_client_ = problem_.model.traits().uses_client;
     StateTable states_;
     TransitionTable transitions_;
     PrefixFacts prefixes_;

@@ -1,5 +1,7 @@
+#include <algorithm>
 #include <cmath>
 #include <memory>
+#include <thread>
 #include <vector>
 
 #include <CLI/CLI.hpp>
@@ -19,6 +21,7 @@
 #include "harness/support/exit_code.hpp"
 #include "harness/support/failure.hpp"
 #include "harness/support/remark.hpp"
+#include "harness/support/shell_word.hpp"
 #include "harness/verdict/judge/ignored_checks.hpp"
 #include "harness/verdict/judge/results.hpp"
 #include "harness/verdict/report/terminal.hpp"
@@ -33,12 +36,14 @@ namespace {
 struct CheckCommand {
     std::vector<std::string> files;
     std::string model;
+    std::optional<std::string> model_program;
     std::string consistency;
     FormatOptions format;
     std::string initial;
     std::string engine = "auto";
     double time_s = 0;
-    std::size_t jobs = 1;
+    /// Each job may use all of --bytes, so the default stays small.
+    std::size_t jobs = std::clamp(std::thread::hardware_concurrency(), 1U, 4U);
     bool json = false;
     bool negative_balances = false;
     std::string page;
@@ -64,6 +69,14 @@ check::CheckFileOptions file_options(const CheckCommand& command) {
     }
     check::CheckFileOptions options;
     options.model = command.model;
+    if (command.model_program) {
+        if (!command.model.empty() || !command.consistency.empty() || !command.initial.empty()) {
+            throw UsageError(
+                "--model-program: defines the model and its initial state; leave out "
+                "--model, --consistency-model and --init");
+        }
+        options.model_program = split_command("--model-program", *command.model_program);
+    }
     options.ignored = command.ignored;
     options.negative_balances = command.negative_balances;
     if (!command.consistency.empty() && !check::choose_consistency(command.consistency, options)) {
@@ -154,6 +167,9 @@ void print(const check::CheckedFile& checked) {
     } else if (!checked.model.empty()) {
         print_out("  format {}, model {}\n", checked.format, checked.model);
     }
+    if (!checked.interpretation.empty()) {
+        print_out("  read as: {}\n", checked.interpretation);
+    }
 }
 
 int run(const CheckCommand& command) {
@@ -200,6 +216,9 @@ void add_check_command(CLI::App& app, Command* chosen) {
         options->model,
         "Sequential model (see squall list), list-append, rw-register, bank, unique-ids, lock, "
         "fenced-lock, watch or election; default: inferred from the file");
+    command->add_option("--model-program",
+                        options->model_program,
+                        "Command of your own model (docs/reference/model-programs.md)");
     command->add_option(
         "--consistency-model,--consistency-models",
         options->consistency,
@@ -219,8 +238,10 @@ void add_check_command(CLI::App& app, Command* chosen) {
                      options->engine,
                      "Search engine for every key; auto chooses the fastest one for each key")
         ->capture_default_str();
-    command->add_option("--jobs", options->jobs, "Number of files checked in parallel")
-        ->capture_default_str();
+    command->add_option(
+        "--jobs",
+        options->jobs,
+        "Number of files checked in parallel; default: one for each core, at most 4");
     takes_time(
         command->add_option("--time", options->time_s, "Time limit for each file; 0: no limit"))
         ->capture_default_str();

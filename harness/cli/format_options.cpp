@@ -3,6 +3,7 @@
 #include <CLI/CLI.hpp>
 #include <fmt/format.h>
 
+#include "harness/jobs/check/history_mapping.hpp"
 #include "harness/support/failure.hpp"
 #include "history/text_input.hpp"
 
@@ -11,11 +12,12 @@ namespace squall::harness::cli {
 namespace formats = history::formats;
 
 void add_format_options(CLI::App& command, FormatOptions& options) {
-    command.add_option("--format",
-                       options.format,
-                       "jsonl, jepsen-edn, jepsen-json, knossos-edn, porcupine-kv, jepsen-log, "
-                       "jepsen-txt or hist-v1; "
-                       "default: detected from the content");
+    command.add_option(
+        "--format",
+        options.format,
+        "jsonl, jepsen-edn, jepsen-json, knossos-edn, porcupine-kv, porcupine-json, jepsen-log, "
+        "jepsen-txt or hist-v1; "
+        "default: detected from the content");
     command.add_option(
         "--failed-cas",
         options.failed_cas,
@@ -25,6 +27,10 @@ void add_format_options(CLI::App& command, FormatOptions& options) {
                        options.keyed,
                        "Whether every value of a Jepsen history is a pair [key value], as with "
                        "jepsen.independent: yes or no; default: detected from the reads");
+    command.add_option("--mapping",
+                       options.mapping,
+                       "TOML file that names or ignores fields of the history "
+                       "(docs/reference/formats.md#mappings)");
 }
 
 formats::ReadOptions read_options(const FormatOptions& options) {
@@ -47,6 +53,9 @@ formats::ReadOptions read_options(const FormatOptions& options) {
         read.keyed = options.keyed == "yes";
     } else if (!options.keyed.empty()) {
         throw UsageError("--keyed: must be yes or no");
+    }
+    if (!options.mapping.empty()) {
+        read.mapping = check::read_history_mapping(options.mapping);
     }
     return read;
 }

@@ -15,6 +15,7 @@ struct FormatOptions {
     std::string format;
     std::string failed_cas;
     std::string keyed;
+    std::string mapping;
 };
 
 void add_format_options(CLI::App& command, FormatOptions& options);

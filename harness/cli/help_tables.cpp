@@ -92,10 +92,10 @@ constexpr std::array command_helps{
 
 /// The titles are the placeholders.
 constexpr std::array placeholders{
-    FlagGroup{"FILE", "plan node-binary sweep-summary html store file quarantine"},
+    FlagGroup{"FILE", "plan node-binary sweep-summary html store file quarantine mapping"},
     FlagGroup{"DIRECTORY", "out"},
     FlagGroup{"DURATION", "budget shrink-budget for limit time"},
-    FlagGroup{"COMMAND", "build base-cmd patch-cmd"},
+    FlagGroup{"COMMAND", "build base-cmd patch-cmd model-program"},
     FlagGroup{"NAME", "system consistency-model bug until-check check model format engine to"},
     FlagGroup{"CHOICE", "failed-cas keyed tier start disks executor"},
     FlagGroup{"NAME=VALUE", "base-set patch-set"},

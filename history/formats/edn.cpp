@@ -107,8 +107,8 @@ int EdnReader::take() {
     if (c == '\n') {
         ++line_;
     }
-    if (++form_bytes_ > edn_form_bytes_max) {
-        fail(fmt::format("one form longer than {} bytes", edn_form_bytes_max));
+    if (++form_bytes_ > form_bytes_max_) {
+        fail(fmt::format("one form longer than {} bytes", form_bytes_max_));
     }
     return c;
 }

@@ -33,7 +33,11 @@ struct Edn {
         tagged  ///< `text` is the tag, the only item what is tagged.
     };
 
+    /// How far a reader has accounted for the form (unused_input.hpp).
+    enum class Use : std::uint8_t { none, entered, whole };
+
     Kind kind = Kind::nil;
+    mutable Use use = Use::none;
     bool boolean = false;
     std::int64_t integer = 0;
     std::string text;
@@ -85,6 +89,9 @@ class EdnReader {
           begun_(outermost == Outermost::is_a_form),
           json_(notation == Notation::json) {}
 
+    /// Raises the bound on the size of one form.
+    void allow_forms_of(std::size_t bytes) { form_bytes_max_ = bytes; }
+
     /// The next form; nothing at the end. Throws NotEdn.
     [[nodiscard]] std::optional<Edn> next();
 
@@ -108,6 +115,7 @@ class EdnReader {
     std::streambuf& in_;
     std::size_t line_;
     std::size_t form_bytes_ = 0;
+    std::size_t form_bytes_max_ = edn_form_bytes_max;
     char close_ = 0;  ///< What ends the vector or list that was entered.
     bool begun_;
     bool json_;

@@ -47,8 +47,9 @@ LogPosition position_of(const Edn& edn) {
 
 class EdnHistory {
   public:
-    EdnHistory(Format format, const ReadOptions& options)
-        : importer_(options.failed_cas.value_or(FailedCas::drop)),
+    EdnHistory(Format format, const ReadOptions& options, UnusedInput& unused)
+        : unused_(unused),
+          importer_(options.failed_cas.value_or(FailedCas::drop), options.verbatim),
           events_(importer_,
                   format == Format::porcupine_kv ? std::optional(false) : options.keyed,
                   options.single_operations) {}
@@ -125,6 +126,13 @@ class EdnHistory {
         if (const Edn* time = map.find("time")) {
             check_time(event, *time);
         }
+        const bool needs_value =
+            event.function != "acquire" && event.function != "release" &&
+            event.type == (is_read(event.function) ? EventType::ok : EventType::invoke);
+        for (std::size_t i = 0; i < map.items.size(); i += 2) {
+            unused_.add_jepsen_field(
+                map.items[i].text, map.line, needs_value && !written.has_value);
+        }
         return written;
     }
 
@@ -164,6 +172,7 @@ class EdnHistory {
         index_ = index->integer;
     }
 
+    UnusedInput& unused_;
     Importer importer_;
     KeyedEvents events_;
     Processes processes_;
@@ -178,12 +187,12 @@ void read_edn(std::streambuf& in, const ReadOptions& options, Imported& imported
                      EdnReader::Outermost::is_entered,
                      1,
                      json ? EdnReader::Notation::json : EdnReader::Notation::edn);
-    EdnHistory history(imported.format, options);
+    EdnHistory history(imported.format, options, imported.unused);
     while (std::optional<Edn> form = reader.next()) {
         history.add(std::move(*form));
     }
     history.finish(imported);
-    if (imported.format == Format::porcupine_kv) {
+    if (imported.format == Format::porcupine_kv && !options.verbatim) {
         imported.history.initial = Value(std::string());
     }
 }

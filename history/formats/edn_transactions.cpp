@@ -40,6 +40,8 @@ struct TransactionEvent {
     std::optional<std::int64_t> index;
     std::string_view time;
     bool has_key = false;
+    bool has_value = false;
+    std::vector<std::string_view> others;  ///< The names of the fields that were skipped.
     std::optional<LogPosition> position;
     std::optional<EdnScanner::Mark> value;  ///< Where it begins, if it was passed over.
 };
@@ -196,6 +198,7 @@ class EdnTransactions {
         } else if (name == ":position") {
             read_position();
         } else if (name == ":value") {
+            event_.has_value = true;
             if (event_.type && event_.function == "txn") {
                 read_steps();
             } else {
@@ -204,6 +207,7 @@ class EdnTransactions {
             }
         } else {
             event_.has_key |= name == ":key";
+            event_.others.push_back(name_in(name));
             (void)text_.skip();
         }
     }
@@ -480,6 +484,10 @@ class EdnTransactions {
         }
         if (event_.has_key) {
             caveats_.add(Caveat::transaction_key, line_);
+        }
+        const bool has_steps = type == EventType::invoke || type == EventType::ok;
+        for (const std::string_view name : event_.others) {
+            imported_.unused.add_jepsen_field(name, line_, has_steps && !event_.has_value);
         }
         ++imported_.events;
     }

@@ -1,56 +1,15 @@
 #include "history/formats/etcd_operations.hpp"
 
 #include <algorithm>
-#include <span>
+#include <map>
+#include <set>
 
-#include <fmt/format.h>
-
+#include "history/assert.hpp"
 #include "history/formats/import.hpp"
-#include "history/number_text.hpp"
-#include "history/text_input.hpp"
 
 namespace squall::history::formats {
 
 namespace {
-
-// Go omits some fields that have their zero value.
-std::string go_string(const Edn* object, const char* name) {
-    const Edn* found = json_scalar(object, name, Edn::Kind::string);
-    return found == nullptr ? "" : found->text;
-}
-
-std::int64_t go_integer(const Edn* object, const char* name) {
-    const Edn* found = json_scalar(object, name, Edn::Kind::integer);
-    return found == nullptr ? 0 : found->integer;
-}
-
-bool go_bool(const Edn* object, const char* name) {
-    const Edn* found = json_scalar(object, name, Edn::Kind::boolean);
-    return found != nullptr && found->boolean;
-}
-
-std::span<const Edn> go_slice(const Edn* object, const char* name) {
-    const Edn* found = json_member(object, name);
-    if (found != nullptr && !found->is_sequence()) {
-        throw BadInput{found->line, name, "not an array"};
-    }
-    return found == nullptr ? std::span<const Edn>() : found->items;
-}
-
-const Edn& go_struct(const Edn& object, const char* name) {
-    const Edn* found = json_member(&object, name);
-    if (found == nullptr || found->kind != Edn::Kind::map) {
-        throw BadInput{object.line, name, "missing; the type of the request requires this object"};
-    }
-    return *found;
-}
-
-/// Long values are recorded as hashes.
-Value stored_value(const Edn* holder) {
-    const Edn* value = json_member(holder, "value");
-    const std::int64_t hash = go_integer(value, "hash");
-    return hash != 0 ? Value(hash) : Value(go_string(value, "value"));
-}
 
 Value batch_step(const char* function, std::string key, Value argument, Value result) {
     return Value::List{
@@ -74,196 +33,188 @@ void simplify_batch(TimedOperation& operation) {
     }
 }
 
-}  // namespace
-
-bool EtcdOperations::is_request(const Edn& input) {
-    return input.find("Type") != nullptr &&
-           (input.find("Txn") != nullptr || input.find("Range") != nullptr ||
-            input.find("LeaseGrant") != nullptr || input.find("LeaseRevoke") != nullptr ||
-            input.find("Compact") != nullptr || input.find("Defragment") != nullptr);
-}
-
-void EtcdOperations::add(TimedOperation timed, const Edn& input, const Edn* output) {
-    const std::string type = go_string(&input, "type");
-    timed.function = "batch";
-    timed.revision =
-        static_cast<std::uint64_t>(std::max<std::int64_t>(0, go_integer(output, "revision")));
-    if (output == nullptr || !go_string(output, "error").empty() ||
-        !go_string(output, "clienterror").empty() || go_bool(output, "persisted") ||
-        go_bool(output, "partialresponse")) {
-        timed.outcome = Outcome::info;
-    }
-    if (type == "range") {
-        add_range(std::move(timed), go_struct(input, "range"), output);
-    } else if (type == "txn") {
-        add_transaction(std::move(timed), go_struct(input, "txn"), output);
-    } else if (type == "leaseRevoke") {
-        revocations_.emplace_back(go_integer(&go_struct(input, "leaserevoke"), "leaseid"), timed);
-    } else if (type != "leaseGrant" && type != "compact" && type != "defragment") {
-        throw BadInput{input.line,
-                       "Type",
-                       fmt::format("the effect of \"{}\" on keys is not known", printable(type))};
-    }
-}
-
-void EtcdOperations::add_range(TimedOperation timed, const Edn& request, const Edn* output) {
-    if (timed.outcome != Outcome::ok) {
-        return;
-    }
-    const Edn* result = json_member(output, "range");
-    if (result == nullptr || go_bool(&request, "keysonly") || go_bool(&request, "countonly")) {
-        ++ignored_;
-        return;
-    }
-    Value::List steps;
-    steps.push_back(range_step(request, result, go_integer(&request, "revision")));
-    timed.result = std::move(steps);
-    operations_.push_back(std::move(timed));
-}
-
-void EtcdOperations::add_transaction(TimedOperation timed, const Edn& request, const Edn* output) {
-    Value::List possible;
-    for (const char* branch : {"operationsonsuccess", "operationsonfailure"}) {
-        for (const Edn& step : go_slice(&request, branch)) {
-            if (go_string(&step, "type") != "range-operation") {
-                possible.push_back(step_of(step, nullptr, 0));
-            }
-        }
-    }
-    timed.argument = std::move(possible);
-    if (timed.outcome == Outcome::ok) {
-        const Edn* response = &go_struct(*output, "txn");
-        const bool failed = go_bool(response, "failure");
-        const auto steps =
-            go_slice(&request, failed ? "operationsonfailure" : "operationsonsuccess");
-        const auto results = go_slice(response, "results");
-        if (results.size() != steps.size()) {
-            throw BadInput{response->line, "Results", "must have one entry for each operation"};
-        }
-        Value::List done;
-        for (std::size_t i = 0; i < steps.size(); ++i) {
-            done.push_back(step_of(steps[i], &results[i], timed.revision));
-        }
-        timed.result = std::move(done);
-        for (const Edn& condition : go_slice(failed ? nullptr : &request, "conditions")) {
-            if (go_integer(&condition, "expectedversion") == 0) {
-                conditions_.push_back({operations_.size(),
-                                       go_string(&condition, "key"),
-                                       go_integer(&condition, "expectedrevision")});
-            }
-        }
-    }
-    operations_.push_back(std::move(timed));
-}
-
-Value EtcdOperations::step_of(const Edn& request, const Edn* result, std::uint64_t revision) {
-    const std::string type = go_string(&request, "type");
-    if (type == "range-operation") {
-        return range_step(go_struct(request, "range"), result, 0);
-    }
-    if (type == "delete-operation") {
-        return batch_step("delete",
-                          go_string(&go_struct(request, "delete"), "key"),
-                          {},
-                          result == nullptr ? Value() : Value(go_integer(result, "deleted")));
-    }
-    if (type != "put-operation") {
-        throw BadInput{request.line,
-                       "Type",
-                       fmt::format("the effect of \"{}\" on keys is not known", printable(type))};
-    }
-    const Edn* put = &go_struct(request, "put");
-    const std::string key = go_string(put, "key");
-    if (const std::int64_t lease = go_integer(put, "leaseid"); lease != 0) {
-        leased_keys_[lease].insert(key);
-    }
-    if (revision > 0) {
-        versions_[{key, static_cast<std::int64_t>(revision)}] = stored_value(put);
-    }
-    return batch_step("write", key, stored_value(put), {});
-}
-
-Value EtcdOperations::range_step(const Edn& request, const Edn* result, std::int64_t revision) {
-    std::string key = go_string(&request, "start");
-    const std::string end = go_string(&request, "end");
+Value range_step(const etcd::Step& step, const etcd::Result& result, std::int64_t revision) {
     Value::List entries;
-    for (const Edn& entry : go_slice(result, "kvs")) {
-        const std::string name = go_string(&entry, "key");
-        // A put is the better witness of a revision's value than a read that is being checked.
-        versions_.try_emplace({name, go_integer(&entry, "modrevision")}, stored_value(&entry));
-        entries.emplace_back(Value::List{name, stored_value(&entry)});
+    for (const auto& [key, entry] : result.entries) {
+        entries.emplace_back(Value::List{key, entry.value});
     }
-    if (end.empty() && revision <= 0 && entries.size() <= 1) {
+    if (step.end.empty() && revision <= 0 && entries.size() <= 1) {
         return batch_step(
-            "read", std::move(key), {}, entries.empty() ? Value() : entries[0].as_list()->back());
+            "read", step.key, {}, entries.empty() ? Value() : entries[0].as_list()->back());
     }
-    // In etcd, an empty end selects one key, and a zero byte all further keys.
     const std::string zero(1, '\0');
-    Value argument = end == zero ? Value() : Value(end.empty() ? key + zero : end);
-    if (const std::int64_t limit = go_integer(&request, "limit"); limit > 0 || revision > 0) {
+    Value argument =
+        step.end == zero ? Value() : Value(step.end.empty() ? step.key + zero : step.end);
+    if (step.limit > 0 || revision > 0) {
         argument = Value::List{
-            argument, std::max<std::int64_t>(limit, 0), std::max<std::int64_t>(revision, 0)};
+            argument, std::max<std::int64_t>(step.limit, 0), std::max<std::int64_t>(revision, 0)};
     }
-    return batch_step("range", std::move(key), std::move(argument), std::move(entries));
+    return batch_step("range", step.key, std::move(argument), std::move(entries));
 }
 
-/// The keys of a lease at its revocation depend on the order, so any that it ever had may vanish.
-void EtcdOperations::add_revocations(std::vector<TimedOperation>& all) const {
-    constexpr std::size_t deletes_max = 1'000'000;
-    std::size_t deletes = 0;
-    for (const auto& [lease, revocation] : revocations_) {
-        const auto keys = leased_keys_.find(lease);
-        if (keys == leased_keys_.end()) {
-            continue;
+Value mutation_step(const etcd::Step& step, Value deleted) {
+    return step.kind == etcd::Step::Kind::put
+               ? batch_step("write", step.key, step.value, {})
+               : batch_step("delete", step.key, {}, std::move(deleted));
+}
+
+class EtcdTranslation {
+  public:
+    explicit EtcdTranslation(const etcd::Report& report) {
+        for (const etcd::Call& call : report.calls) {
+            Lease& lease = leases_[call.request.lease];
+            if (call.request.kind == etcd::Request::Kind::revoke) {
+                lease.revoked = std::min(lease.revoked, call.called);
+            } else if (call.response.kind == etcd::Response::Kind::complete) {
+                lease.granted = std::min(lease.granted, call.returned);
+            }
         }
-        deletes += keys->second.size();
-        if (deletes > deletes_max) {
-            throw BadInput{revocation.line, "", "revocations concern more than a million keys"};
+        for (const etcd::Call& call : report.calls) {
+            const std::vector<etcd::Step>* executed = executed_steps(call);
+            for (const auto* branch : {&call.request.on_success, &call.request.on_failure}) {
+                for (const etcd::Step& step : *branch) {
+                    note_put(step, branch == executed ? call.response.revision : std::nullopt);
+                }
+            }
+            for (const etcd::Result& result : call.response.results) {
+                note_read(result);
+            }
         }
-        for (const std::string& key : keys->second) {
-            TimedOperation& removal = all.emplace_back(revocation);
+    }
+
+    void add(const etcd::Call& call, TimedOperation timed, std::vector<TimedOperation>& all) {
+        const etcd::Request& request = call.request;
+        const std::vector<etcd::Step>* executed = executed_steps(call);
+        timed.function = "batch";
+        timed.outcome = executed == nullptr ? Outcome::info : Outcome::ok;
+        timed.revision = static_cast<std::uint64_t>(
+            std::max<std::int64_t>(0, call.response.revision.value_or(0)));
+        if (request.kind == etcd::Request::Kind::revoke) {
+            return add_revocation(request.lease, timed, all);
+        }
+        if (request.kind == etcd::Request::Kind::transaction) {
+            timed.argument = possible_mutations(request);
+        } else if (request.kind != etcd::Request::Kind::range || executed == nullptr ||
+                   executed->front().keys_only) {
+            return;
+        }
+        if (executed != nullptr) {
+            timed.result = steps_with_results(call, *executed);
+        }
+        simplify_batch(all.emplace_back(std::move(timed)));
+    }
+
+  private:
+    struct Lease {
+        std::int64_t granted = INT64_MAX;  ///< It certainly exists between these times.
+        std::int64_t revoked = INT64_MAX;
+        std::set<std::string> keys;
+    };
+
+    /// Returns the steps that took effect, or null if the response does not show them. In etcd's
+    /// model, a put with a missing lease succeeds without any effect.
+    const std::vector<etcd::Step>* executed_steps(const etcd::Call& call) {
+        const auto& steps =
+            call.response.failed ? call.request.on_failure : call.request.on_success;
+        const auto has_effect = [&](const etcd::Step& step) {
+            const Lease& lease = leases_[step.lease];
+            return step.lease == 0 ||
+                   (lease.granted < call.called && call.returned < lease.revoked);
+        };
+        return call.response.kind == etcd::Response::Kind::complete &&
+                       call.response.results.size() == steps.size() &&
+                       std::ranges::all_of(steps, has_effect)
+                   ? &steps
+                   : nullptr;
+    }
+
+    /// A put is the better witness of a value than a read that is being checked.
+    void note_read(const etcd::Result& result) {
+        for (const auto& [key, entry] : result.entries) {
+            if (entry.value != Value(std::string())) {
+                values_.try_emplace({key, entry.modified}, entry.value);
+            }
+        }
+    }
+
+    void note_put(const etcd::Step& step, std::optional<std::int64_t> revision) {
+        if (step.lease != 0) {
+            leases_[step.lease].keys.insert(step.key);
+        }
+        if (step.kind == etcd::Step::Kind::put && revision) {
+            values_[{step.key, *revision}] = step.value;
+        }
+    }
+
+    static Value::List possible_mutations(const etcd::Request& request) {
+        Value::List possible;
+        for (const auto* branch : {&request.on_success, &request.on_failure}) {
+            for (const etcd::Step& step : *branch) {
+                if (step.kind != etcd::Step::Kind::range) {
+                    possible.push_back(mutation_step(step, {}));
+                }
+            }
+        }
+        return possible;
+    }
+
+    [[nodiscard]] Value::List steps_with_results(const etcd::Call& call,
+                                                 const std::vector<etcd::Step>& steps) const {
+        Value::List done;
+        // A comparison that holds is a read of the value that its revision wrote.
+        for (const auto& [key, modified, version] : call.request.comparisons) {
+            const auto value = values_.find({key, modified});
+            if (!call.response.failed && version == 0 &&
+                (modified == 0 || value != values_.end())) {
+                done.push_back(
+                    batch_step("read", key, {}, modified == 0 ? Value() : value->second));
+            }
+        }
+        for (std::size_t i = 0; i < steps.size(); ++i) {
+            const etcd::Result& result = call.response.results[i];
+            if (steps[i].kind != etcd::Step::Kind::range) {
+                done.push_back(mutation_step(steps[i], result.deleted));
+            } else if (!steps[i].keys_only) {
+                done.push_back(range_step(steps[i], result, call.request.revision));
+            }
+        }
+        return done;
+    }
+
+    /// The keys of a lease depend on the order, so any key that it ever had may vanish.
+    void add_revocation(std::int64_t lease,
+                        const TimedOperation& timed,
+                        std::vector<TimedOperation>& all) {
+        constexpr std::size_t deletes_max = 1'000'000;
+        for (const std::string& key : leases_[lease].keys) {
+            if (++deletes_ > deletes_max) {
+                throw BadInput{timed.line, "", "revocations concern more than a million keys"};
+            }
+            TimedOperation& removal = all.emplace_back(timed);
             removal.function = "delete";
             removal.key = key;
             removal.outcome = Outcome::info;
         }
     }
-}
 
-void EtcdOperations::finish(std::vector<TimedOperation>& all, Imported& imported) {
-    for (const auto& [operation, key, revision] : conditions_) {
-        const auto version = versions_.find({key, revision});
-        if (revision == 0 || version != versions_.end()) {
-            Value::List steps = *operations_[operation].result.as_list();
-            steps.insert(steps.begin(),
-                         batch_step("read", key, {}, revision == 0 ? Value() : version->second));
-            operations_[operation].result = std::move(steps);
-        }
+    std::map<std::pair<std::string, std::int64_t>, Value> values_;  ///< By key and revision.
+    std::map<std::int64_t, Lease> leases_;
+    std::size_t deletes_ = 0;
+};
+
+}  // namespace
+
+std::vector<TimedOperation> translate_etcd_calls(const etcd::Report& report,
+                                                 const std::vector<TimedOperation>& times) {
+    SQUALL_ASSERT(times.size() == report.calls.size());
+    EtcdTranslation translation(report);
+    std::vector<TimedOperation> operations;
+    for (std::size_t i = 0; i < times.size(); ++i) {
+        TimedOperation timed = times[i];
+        timed.etcd_call = i;
+        translation.add(report.calls[i], std::move(timed), operations);
     }
-    std::uint64_t uncertain = 0;
-    for (TimedOperation& operation : operations_) {
-        simplify_batch(operation);
-        uncertain += operation.function == "batch" && operation.outcome == Outcome::info &&
-                             !operation.argument.as_list()->empty()
-                         ? 1U
-                         : 0U;
-        all.push_back(std::move(operation));
-    }
-    add_revocations(all);
-    if (uncertain > 0) {
-        imported.warnings.push_back(
-            fmt::format("{}: did not check the atomicity of {} with an unknown outcome",
-                        imported.name,
-                        counted(uncertain, "transaction")));
-    }
-    if (!revocations_.empty()) {
-        imported.warnings.push_back(fmt::format("{}: did not check that keys vanish after {}",
-                                                imported.name,
-                                                counted(revocations_.size(), "lease revocation")));
-    }
-    if (ignored_ > 0) {
-        imported.warnings.push_back(fmt::format(
-            "{}: ignored {} without values", imported.name, counted(ignored_, "range response")));
-    }
+    return operations;
 }
 
 }  // namespace squall::history::formats

@@ -329,7 +329,7 @@ Exported convert_file(const std::string& path, const ExportOptions& options, std
     const std::string file = history_in(path);
     ReadOptions read = options.read;
     read.split_drains = false;  // The dequeues of one drain overlap, which no format allows.
-    const Imported imported = read_history_file(file, read);
+    const Imported imported = read_history_file(path, read);
     exported.warnings = imported.warnings;
     exported.error = imported.error;
     if (exported.error) {
@@ -338,6 +338,14 @@ Exported convert_file(const std::string& path, const ExportOptions& options, std
     if (options.key && !imported.history.keys.find(*options.key)) {
         exported.warnings.push_back(
             fmt::format("{}: no operation has the key {}", imported.name, printable(*options.key)));
+    }
+    for (const Doubt& doubt : imported.doubts) {
+        exported.warnings.push_back(doubt.problem + "; " + doubt.remedy);
+    }
+    if (imported.etcd) {
+        exported.warnings.emplace_back(
+            "the output omits etcd's watches, leases, versions and failed comparisons; check the "
+            "original report");
     }
     if (imported.nemesis_events > 0) {
         exported.warnings.push_back("the output omits " +

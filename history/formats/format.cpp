@@ -12,6 +12,7 @@
 #include "history/formats/beginning.hpp"
 #include "history/formats/gzip.hpp"
 #include "history/formats/import.hpp"
+#include "history/formats/other_files.hpp"
 #include "history/formats/porcupine.hpp"
 #include "history/formats/shapes.hpp"
 #include "history/input_file.hpp"
@@ -102,7 +103,10 @@ std::string names() {
 }
 
 void read_jsonl(std::istream& in, std::string_view name, Imported& imported) {
-    LoadedCompact loaded = load_compact(in, name);
+    // Later versions of the format may add optional fields, so these never matter.
+    LoadedCompact loaded = load_compact(in, name, [&](const std::string& field, std::size_t line) {
+        imported.unused.add(UnusedInput::Kind::field, field, line, false);
+    });
     imported.history = std::move(loaded.history);
     imported.events = loaded.events;
     imported.error = std::move(loaded.error);
@@ -141,7 +145,7 @@ void read_as(Format format,
         case Format::hist_v1:
             return read_hist_v1(in, options, imported);
         case Format::porcupine_json:
-            return read_timed_operations(source, imported);
+            return read_timed_operations(source, options, imported);
     }
 }
 
@@ -159,6 +163,13 @@ void refuse_what_is_ignored(Format format, const ReadOptions& options, Imported&
                        fmt::format("--keyed applies only to Jepsen's formats; {} stores keys "
                                    "separately, so leave it out",
                                    to_string(format))};
+    }
+    if (!(options.mapping.fields.empty() && options.mapping.functions.empty()) &&
+        (format != Format::porcupine_json || options.verbatim)) {
+        throw BadInput{0,
+                       "",
+                       "a mapping names fields and operations only for porcupine-json with a "
+                       "built-in model; keep only its list `ignore`"};
     }
     if (options.failed_cas && (format == Format::jsonl || format == Format::porcupine_json)) {
         imported.warnings.push_back(
@@ -216,7 +227,8 @@ void read_plain(std::streambuf& source,
     if (options.initial) {
         imported.history.initial = options.initial;
     }
-    if (is_jepsens(*format) && imported.model == "cas-register" && !imported.error) {
+    if (is_jepsens(*format) && imported.model == "cas-register" && !imported.error &&
+        !options.verbatim) {
         settle_beginning(imported);
     }
 }
@@ -248,6 +260,68 @@ void read_source(std::streambuf& source,
     if (!gzip.problem().empty()) {
         imported.error = ParseError{std::string(name), 0, "", gzip.problem()};
     }
+}
+
+Imported begin_import(std::string_view name, const ReadOptions& options) {
+    Imported imported;
+    imported.name = name;
+    imported.unused.ignore(options.mapping.ignored);
+    imported.unused.enter(imported.name);
+    return imported;
+}
+
+void read_stream(std::istream& in, const ReadOptions& options, Imported& imported) {
+    const auto fail = [&](std::size_t line, std::string field, std::string problem) {
+        imported.error = ParseError{imported.name, line, std::move(field), std::move(problem)};
+    };
+    try {
+        read_source(*in.rdbuf(), imported.name, options, imported);
+    } catch (const BadInput& bad) {
+        fail(bad.line, bad.field, bad.problem);
+    } catch (const NotEdn& bad) {
+        fail(bad.line, "", bad.problem);
+    } catch (const std::ios_base::failure&) {
+        fail(0, "", "an error occurred while reading the file");
+    }
+}
+
+void read_path(const std::string& file, const ReadOptions& options, Imported& imported) {
+    if (!client_files_in(file).empty()) {
+        read_etcd_report(file, options, imported);
+        add_files_of_etcd_report(file, imported.unused);
+        imported.history.initial = options.initial;
+        return;
+    }
+    // Without the writes of the other clients, its reads would look invalid.
+    if (const std::filesystem::path given(file);
+        given.filename() == "operations.json" &&
+        client_files_in(given.parent_path() / "..").size() > 1) {
+        imported.error = ParseError{
+            imported.name, 0, "", "has the operations of one client; name the report's directory"};
+        return;
+    }
+    InputFile input(file, InputFile::Gzip::is_passed_on);
+    if (input.problem().empty()) {
+        read_stream(input.stream(), options, imported);
+        const std::filesystem::path report = std::filesystem::path(file).parent_path() / "..";
+        if (imported.etcd && file.ends_with("operations.json") &&
+            !client_files_in(report, "watch.json").empty()) {
+            imported.doubts.push_back(
+                {.if_invalid = false,
+                 .problem = imported.name + ": the watches of this report are not checked",
+                 .remedy = "name the report's directory"});
+        }
+        return;
+    }
+    std::error_code ignored;
+    const bool has_none = std::filesystem::is_directory(file, ignored);
+    imported.error = ParseError{
+        imported.name,
+        0,
+        "",
+        has_none
+            ? "there is no history.jsonl, history.edn, history.txt or jepsen.log in this directory"
+            : input.problem()};
 }
 
 }  // namespace
@@ -328,53 +402,20 @@ std::optional<Format> sniff(std::string_view beginning) {
 }
 
 Imported read_history(std::istream& in, std::string_view name, const ReadOptions& options) {
-    Imported imported;
-    imported.name = name;
-    const auto fail = [&](std::size_t line, std::string field, std::string problem) {
-        imported.error = ParseError{std::string(name), line, std::move(field), std::move(problem)};
-    };
-    try {
-        read_source(*in.rdbuf(), name, options, imported);
-    } catch (const BadInput& bad) {
-        fail(bad.line, bad.field, bad.problem);
-    } catch (const NotEdn& bad) {
-        fail(bad.line, "", bad.problem);
-    } catch (const std::ios_base::failure&) {
-        fail(0, "", "an error occurred while reading the file");
-    }
+    Imported imported = begin_import(name, options);
+    read_stream(in, options, imported);
+    imported.unused.report(imported.warnings, imported.doubts);
     return imported;
 }
 
 Imported read_history_file(const std::string& path, const ReadOptions& options) {
     const std::string file = history_in(path);
-    Imported imported;
-    imported.name = name_of_input(file);
-    if (const std::vector<std::string> clients = client_files_in(file); !clients.empty()) {
-        read_etcd_report(clients, imported);
-        imported.history.initial = options.initial;
-        return imported;
+    Imported imported = begin_import(name_of_input(file), options);
+    read_path(file, options, imported);
+    if (file != path) {
+        add_files_beside_history(file, imported.unused);
     }
-    // Without the writes of the other clients, its reads would look invalid.
-    if (const std::filesystem::path given(file);
-        given.filename() == "operations.json" &&
-        client_files_in(given.parent_path() / "..").size() > 1) {
-        imported.error = ParseError{
-            imported.name, 0, "", "has the operations of one client; name the report's directory"};
-        return imported;
-    }
-    InputFile input(file, InputFile::Gzip::is_passed_on);
-    if (input.problem().empty()) {
-        return read_history(input.stream(), name_of_input(file), options);
-    }
-    std::error_code ignored;
-    const bool has_none = std::filesystem::is_directory(file, ignored);
-    imported.error = ParseError{
-        imported.name,
-        0,
-        "",
-        has_none
-            ? "there is no history.jsonl, history.edn, history.txt or jepsen.log in this directory"
-            : input.problem()};
+    imported.unused.report(imported.warnings, imported.doubts);
     return imported;
 }
 

@@ -4,12 +4,16 @@
 
 #include <cstdint>
 #include <iosfwd>
+#include <map>
+#include <memory>
 #include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
 
 #include "history/compact_history.hpp"
+#include "history/etcd_report.hpp"
+#include "history/formats/unused_input.hpp"
 #include "history/jsonl.hpp"
 #include "history/transactions.hpp"
 
@@ -55,6 +59,13 @@ enum class FailedCas : std::uint8_t {
     drop     ///< Nothing.
 };
 
+/// The user's description of a file, which overrides any guess.
+struct FieldMapping {
+    std::map<std::string, std::string> fields;     ///< By role (go_structs.hpp).
+    std::map<std::string, std::string> functions;  ///< By the value of the field `input.op`.
+    std::vector<std::string> ignored;              ///< Fields and files.
+};
+
 struct ReadOptions {
     std::optional<Format> format;         ///< Nothing: sniffed.
     std::optional<FailedCas> failed_cas;  ///< Nothing: as the format's own tool has it.
@@ -69,6 +80,10 @@ struct ReadOptions {
     bool single_operations = false;
     /// A `drain` becomes one dequeue for each element.
     bool split_drains = true;
+    /// The user's model interprets the operations, so arguments and results stay as written. Those
+    /// of `porcupine-json` are the JSON texts of `Input` and `Output`.
+    bool verbatim = false;
+    FieldMapping mapping{};
 };
 
 struct Imported {
@@ -87,6 +102,13 @@ struct Imported {
     std::vector<std::string> warnings;
     std::uint64_t nemesis_events = 0;  ///< They are skipped without a warning.
     std::uint64_t skipped_events = 0;  ///< Events of other processes that are not clients.
+    UnusedInput unused;                ///< Already reported in `warnings` and `doubts`.
+    std::vector<Doubt> doubts;
+    std::string interpretation;  ///< One line about the meaning that the fields were given.
+    /// The file's client for each one that was added because operations of a client overlap.
+    std::map<ClientId, ClientId> renumbered_clients;
+    /// The whole of an etcd report, of which `history` expresses only a part.
+    std::shared_ptr<const etcd::Report> etcd;
 };
 
 /// Reads a history in any of the formats, also compressed by gzip. `name` is only for messages.

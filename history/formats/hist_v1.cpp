@@ -20,7 +20,8 @@ constexpr std::size_t columns = 6;
 class HistReader {
   public:
     HistReader(const ReadOptions& options, Imported& imported)
-        : importer_(options.failed_cas.value_or(FailedCas::strict)), imported_(imported) {}
+        : importer_(options.failed_cas.value_or(FailedCas::strict), options.verbatim),
+          imported_(imported) {}
 
     /// False: it was no event.
     bool add(std::string_view line, std::size_t number) {
@@ -104,6 +105,10 @@ class HistReader {
             event_.value = Value::List{value(column[4], "a"), value(column[5], "b")};
         } else {
             event_.value = value(column[4], "a");
+        }
+        if (!column[5].empty() && !is_cas(event_.function)) {
+            const bool counts = event_.type == EventType::invoke || event_.type == EventType::ok;
+            imported_.unused.add(UnusedInput::Kind::field, "column b", event_.line, counts);
         }
         importer_.add(event_);
     }

@@ -63,7 +63,10 @@ void Importer::finish(Imported& imported) {
     }
     imported.events = events_;
     imported.history = builder_.take();
-    observe_empty_queues(imported);
+    if (!verbatim_) {
+        observe_empty_queues(imported);
+    }
+    doubt_changed_writes(imported);
     caveats_.report(imported);
     if (imported.model.empty()) {
         imported.model = implied_model(imported.history);
@@ -146,6 +149,42 @@ bool Importer::changes_argument(const ImportedEvent& completion) const {
     return value != values.value(open->argument);
 }
 
+/// Whether the completion repeats [nil x] as [version x].
+bool Importer::adds_version(const ImportedEvent& completion) const {
+    const Value::List* pair = completion.value.as_list();
+    const CompactOperation* open = builder_.open(completion.client);
+    if (pair == nullptr || pair->size() != 2 || pair->front().as_int() == nullptr ||
+        open == nullptr) {
+        return false;
+    }
+    const ValueTable& values = builder_.history().values;
+    return open->pair ? open->argument == null_value && values.value(open->second) == pair->back()
+                      : values.value(open->argument) == Value(Value::List{Value(), pair->back()});
+}
+
+/// If a read returned a value that only a completion has, the completion told what was written.
+void Importer::doubt_changed_writes(Imported& imported) const {
+    if (changed_.empty()) {
+        return;
+    }
+    std::map<ValueId, std::size_t> unwritten = changed_;
+    for (const CompactOperation& operation : imported.history.operations) {
+        unwritten.erase(operation.pair ? operation.second : operation.argument);
+    }
+    for (const CompactOperation& operation : imported.history.operations) {
+        if (const auto found = unwritten.find(operation.result); found != unwritten.end()) {
+            imported.doubts.push_back(
+                {.if_valid = false,
+                 .problem = fmt::format("{}:{}: a read returns the value of this completion, which "
+                                        "differs from that of its invocation",
+                                        imported.name,
+                                        found->second),
+                 .remedy = "record the written value in the invocation, or use --model-program"});
+            return;
+        }
+    }
+}
+
 void Importer::append(const ImportedEvent& event) {
     if (events_ >= never_completed) {
         throw BadInput{event.line, "", "more than 2^32 events"};
@@ -156,7 +195,8 @@ void Importer::append(const ImportedEvent& event) {
         ++events_;
         return;
     }
-    const Value argument = is_read(event.function) ? Value{} : event.value;
+    const bool dropped = is_read(event.function) && !verbatim_ && !lacks_version(event.value);
+    const Value argument = dropped ? Value{} : event.value;
     if (const auto problem =
             builder_.invoke(index,
                             {.client = event.client,
@@ -177,10 +217,14 @@ void Importer::complete(const ImportedEvent& event, EventIndex index) {
     if (event.type == EventType::fail && event.found_empty && event.function == "dequeue") {
         found_empty_.push_back(index);
     }
+    const bool keeps_value = event.type == EventType::ok && (verbatim_ || adds_version(event));
     if (event.any_result && is_read(event.function)) {
         caveats_.add(Caveat::missing_result, event.line);
-    } else if (event.type == EventType::ok && changes_argument(event)) {
+    } else if (event.type == EventType::ok && !keeps_value && changes_argument(event)) {
         caveats_.add(Caveat::changed_argument, event.line);
+        if (event.function == "write" || event.function == "put") {
+            changed_.try_emplace(builder_.values().intern(event.value), event.line);
+        }
     }
     const bool cas = is_cas(event.function);
     if (event.type == EventType::fail && cas && !event.explained &&
@@ -191,7 +235,8 @@ void Importer::complete(const ImportedEvent& event, EventIndex index) {
         completion.any_result = true;
     } else if (event.type == EventType::ok && cas) {
         completion.applied = Applied::yes;
-    } else if (event.type == EventType::ok && !returns_nothing(event.function)) {
+    }
+    if (keeps_value || (event.type == EventType::ok && !cas && !returns_nothing(event.function))) {
         completion.any_result = event.any_result;
         completion.result = event.any_result ? null_value : builder_.values().intern(event.value);
     }
@@ -253,6 +298,11 @@ bool returns_nothing(std::string_view function) {
     constexpr std::array<std::string_view, 8> known{
         "write", "put", "append", "delete", "add", "enqueue", "acquire", "release"};
     return std::find(known.begin(), known.end(), function) != known.end();
+}
+
+bool lacks_version(const Value& value) {
+    const Value::List* pair = value.as_list();
+    return pair != nullptr && pair->size() == 2 && pair->front().is_null();
 }
 
 Value value_of(const Edn& edn, const char* field) {

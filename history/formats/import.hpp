@@ -5,6 +5,7 @@
 #include <cstdint>
 #include <functional>
 #include <iosfwd>
+#include <map>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -45,7 +46,8 @@ void split_drains(Imported& imported);
 /// Takes events in their order. Throws BadInput.
 class Importer {
   public:
-    explicit Importer(FailedCas failed_cas) : failed_cas_(failed_cas) {}
+    /// `verbatim` is that of ReadOptions.
+    Importer(FailedCas failed_cas, bool verbatim) : failed_cas_(failed_cas), verbatim_(verbatim) {}
 
     void add(const ImportedEvent& event);
 
@@ -61,8 +63,12 @@ class Importer {
     void append_completions();
     void observe_empty_queues(Imported& imported) const;
     [[nodiscard]] bool changes_argument(const ImportedEvent& completion) const;
+    [[nodiscard]] bool adds_version(const ImportedEvent& completion) const;
+    void doubt_changed_writes(Imported& imported) const;
 
     FailedCas failed_cas_;
+    bool verbatim_;
+    std::map<ValueId, std::size_t> changed_;  ///< Ignored values of completions, with their lines.
     CompactBuilder builder_;
     Caveats caveats_;
     std::uint64_t events_ = 0;
@@ -89,6 +95,9 @@ void read_lines(std::istream& in,
 
 /// Whether a successful completion only repeats the argument.
 [[nodiscard]] bool returns_nothing(std::string_view function);
+
+/// Whether the value is [nil x], with which Jepsen's versioned registers leave the version open.
+[[nodiscard]] bool lacks_version(const Value& value);
 
 /// Null, integers, strings, lists; keywords, symbols and booleans as strings; sets as sorted lists.
 /// Throws BadInput for what cannot be one, naming the field.

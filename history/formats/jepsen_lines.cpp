@@ -78,7 +78,8 @@ bool may_be_operation(std::string_view line, bool log) {
 
 std::optional<WrittenEvent> event_of(std::string_view line,
                                      std::size_t number,
-                                     Processes& processes) {
+                                     Processes& processes,
+                                     UnusedInput& unused) {
     std::optional<ClientId> client = process_of(line);
     if (!client && line.starts_with(':') && is_printed_operation(line)) {
         const std::string_view name = word(line).substr(1);
@@ -112,6 +113,11 @@ std::optional<WrittenEvent> event_of(std::string_view line,
         // A keyword in place of a value, or anything behind it, says why there is none.
         const std::optional<Edn> error = value->kind == Edn::Kind::keyword ? value : reader.next();
         event.explained = error.has_value();
+        // Only an operation that did not succeed has a reason after its value.
+        if (error && value->kind != Edn::Kind::keyword &&
+            (event.type == EventType::invoke || event.type == EventType::ok)) {
+            unused.add(UnusedInput::Kind::field, "column 5", number, false);
+        }
         event.found_empty = error && says_empty(*error);
         written.value = std::move(*value);
         written.has_value = true;
@@ -135,14 +141,16 @@ bool is_printed_operation(std::string_view line) {
 
 void read_jepsen_lines(std::istream& in, const ReadOptions& options, Imported& imported) {
     const bool log = imported.format == Format::jepsen_log;
-    Importer importer(options.failed_cas.value_or(log ? FailedCas::strict : FailedCas::drop));
+    Importer importer(options.failed_cas.value_or(log ? FailedCas::strict : FailedCas::drop),
+                      options.verbatim);
     KeyedEvents events(importer, options.keyed, options.single_operations);
     Processes processes;
     read_lines(
         in,
         imported,
         [&](std::string_view line, std::size_t number) {
-            auto event = event_of(log ? behind_logger(line) : line, number, processes);
+            auto event =
+                event_of(log ? behind_logger(line) : line, number, processes, imported.unused);
             if (event && log) {
                 // Threads log slightly out of order, so only whole seconds are compared.
                 constexpr std::size_t up_to_seconds = 19;

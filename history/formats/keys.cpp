@@ -46,7 +46,13 @@ std::optional<bool> tells(const WrittenEvent& written) {
         return std::nullopt;
     }
     if (has_no_argument(written.event.function)) {
-        return is_pair(written.value) && written.value.items[1].kind == Edn::Kind::nil;
+        // The read of a versioned register has the value [nil nil].
+        const auto is_blank = [](const Edn& edn) {
+            return is_pair(edn) && edn.items[0].kind == Edn::Kind::nil &&
+                   edn.items[1].kind == Edn::Kind::nil;
+        };
+        return is_pair(written.value) && !is_blank(written.value) &&
+               (written.value.items[1].kind == Edn::Kind::nil || is_blank(written.value.items[1]));
     }
     return is_cas(written.event.function) && !is_cas_on_key(written) ? std::optional(false)
                                                                      : std::nullopt;

@@ -25,26 +25,20 @@ struct TimedOperation {
     Value argument{};
     Value result{};
     std::optional<bool> applied{};
-    std::uint64_t revision = 0;  ///< 0: none was reported.
+    std::uint64_t revision = 0;              ///< 0: none was reported.
+    std::optional<std::size_t> etcd_call{};  ///< Its origin in an etcd report.
 };
-
-/// Returns the member of a JSON object, ignoring case and underscores in its name. Returns null if
-/// it is absent or null, or if `object` is null. `name` is in lower case.
-[[nodiscard]] const Edn* json_member(const Edn* object, std::string_view name);
-
-/// Like `json_member`, but throws BadInput unless the member is of this kind: a boolean, an integer
-/// or a string. Any other would read as the zero value, which can change the verdict.
-[[nodiscard]] const Edn* json_scalar(const Edn* object, const char* name, Edn::Kind kind);
 
 [[nodiscard]] bool has_timed_operations(std::string_view beginning);
 
-/// Returns the files `client-*/operations.json` of a report of etcd's robustness tests.
-[[nodiscard]] std::vector<std::string> client_files_in(const std::string& directory);
+/// Returns the files `client-*/NAME` of a report of etcd's robustness tests.
+[[nodiscard]] std::vector<std::string> client_files_in(const std::string& directory,
+                                                       const char* name = "operations.json");
 
 /// Throws BadInput and NotEdn.
-void read_timed_operations(std::streambuf& in, Imported& imported);
+void read_timed_operations(std::streambuf& in, const ReadOptions& options, Imported& imported);
 
-/// Reads the files of all clients as one history. Sets `imported.error` on failure.
-void read_etcd_report(const std::vector<std::string>& files, Imported& imported);
+/// Reads the operations and watches of all clients. Sets `imported.error` on failure.
+void read_etcd_report(const std::string& directory, const ReadOptions& options, Imported& imported);
 
 }  // namespace squall::history::formats

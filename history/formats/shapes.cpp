@@ -71,6 +71,22 @@ std::string model_of_reads_and_writes(const CompactHistory& history) {
     return balances ? "bank" : "cas-register";
 }
 
+/// A versioned register is read with [nil nil], and its writes complete with their version.
+bool has_versions(const CompactHistory& history) {
+    const auto has_list = [&](const CompactOperation& operation) {
+        return history.values.kind(operation.argument) == ValueKind::list;
+    };
+    const auto fills_version = [&](const CompactOperation& write) {
+        return history.values.kind(write.result) == ValueKind::list &&
+               lacks_version(history.values.value(write.argument));
+    };
+    // The registers of other models have either read and write, or get and put.
+    const bool conditional =
+        history.functions.find("read") && has_operation(history, "put", has_list);
+    return conditional || has_operation(history, "read", has_list) ||
+           has_operation(history, "write", fills_version);
+}
+
 /// The transfers of Squall's workload `bank` begin with a comparison.
 bool has_conditional_transactions(const CompactHistory& history) {
     const ValueTable& values = history.values;
@@ -112,6 +128,9 @@ bool is_steps_under_key(const Edn& value) {
 }
 
 std::string implied_model(const CompactHistory& history) {
+    if (has_only(history, {"read", "write", "cas", "put"}) && has_versions(history)) {
+        return "versioned-register";
+    }
     if (has_only(history, {"read", "write"})) {
         return model_of_reads_and_writes(history);
     }

@@ -34,11 +34,12 @@ TEST(Models, AllAreInTheRegistryUnderTheirNames) {
                              "counter",
                              "queue",
                              "unordered-queue",
-                             "mutex"}) {
+                             "mutex",
+                             "versioned-register"}) {
         ASSERT_NE(find_model(name), nullptr) << name;
         EXPECT_EQ(find_model(name)->name(), name);
     }
-    EXPECT_EQ(models().size(), 10U);
+    EXPECT_EQ(models().size(), 11U);
 }
 
 TEST(AppendListModel, KeepsTheOrder) {

@@ -66,8 +66,21 @@ class Drawing {
         return names[below(Size)];
     }
 
+    void draw_versioned_function(Operation& operation) {
+        operation.function = any_of(std::array{"read", "read", "write", "cas", "put"});
+        if (operation.function == "cas") {
+            operation.argument = Value::List{Value(), Value::List{value(), value()}};
+        } else if (operation.function != "read") {
+            operation.argument =
+                Value::List{operation.function == "put" ? value() : Value(), value()};
+        }
+    }
+
     void draw_function(Operation& operation) {
         const std::string_view name = model_.name();
+        if (name == "versioned-register") {
+            return draw_versioned_function(operation);
+        }
         if (name == "queue" || name == "unordered-queue") {
             operation.function = any_of(std::array{"enqueue", "dequeue"});
         } else if (name == "mutex") {
@@ -131,7 +144,8 @@ class Drawing {
             all.push_back(std::move(answer));
         };
         const std::string& function = operation.function;
-        if (function == "cas" || function == "acquire" || function == "release") {
+        if (function == "cas" || function == "acquire" || function == "release" ||
+            (function == "put" && model_.name() == "versioned-register")) {
             add({}, true);
             add(function == "cas" ? state_ : Value{}, false);
         } else if (function == "delete") {

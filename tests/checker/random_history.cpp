@@ -28,7 +28,8 @@ std::vector<std::string> functions_of(const Model& model) {
         {"counter", {"add", "add", "read"}},
         {"queue", {"enqueue", "dequeue"}},
         {"unordered-queue", {"enqueue", "dequeue"}},
-        {"mutex", {"acquire", "release"}}};
+        {"mutex", {"acquire", "release"}},
+        {"versioned-register", {"write", "cas", "put", "read", "read"}}};
     return all.at(name);
 }
 
@@ -94,7 +95,9 @@ class AtomicObjects {
         operation.client = next_client_++;
         operation.function = functions_[chance_.below(functions_.size())];
         operation.key = std::string(1, static_cast<char>('a' + chance_.below(shape_.keys)));
-        if (is_cas(operation)) {
+        if (shape_.model->name() == "versioned-register") {
+            operation.argument = versioned_argument(operation);
+        } else if (is_cas(operation)) {
             const Value now = state_of(operation);
             operation.argument =
                 Value::List{chance_.one_in(3) ? any_value(false) : now, any_value(true)};
@@ -107,6 +110,31 @@ class AtomicObjects {
         }
         open_.push_back({operations_.size(), false});
         operations_.push_back(std::move(operation));
+    }
+
+    Value versioned_argument(const Operation& operation) {
+        const Value::List now = *state_of(operation).as_list();
+        if (operation.function == "read") {
+            return {};
+        }
+        const Value value = any_value(true);
+        return Value::List{operation.function == "put" ? now.front() : Value(),
+                           is_cas(operation) ? Value::List{now.back(), value} : value};
+    }
+
+    static void answer_with_version(Operation& operation, const Value::List& state) {
+        if (operation.function == "read") {
+            operation.result = state;
+            return;
+        }
+        const Value::List& argument = *operation.argument.as_list();
+        if (operation.function == "write") {
+            operation.result = Value::List{*state.front().as_int() + 1, argument.back()};
+        } else {
+            operation.applied = is_cas(operation)
+                                    ? argument.back().as_list()->front() == state.back()
+                                    : argument.front() == state.front();
+        }
     }
 
     static bool takes_argument(const std::string& function) {
@@ -150,6 +178,9 @@ class AtomicObjects {
     }
 
     void answer(Operation& operation, const Value& state) {
+        if (shape_.model->name() == "versioned-register") {
+            return answer_with_version(operation, *state.as_list());
+        }
         if (is_cas(operation)) {
             const bool applies = state == operation.argument.as_list()->front() ||
                                  (operation.function == "cas-or-create" && state.is_null());
@@ -254,7 +285,8 @@ RandomShape draw_shape(const Model& model, std::uint64_t seed) {
         const std::string_view name = model.name();
         if (name == "kv") {
             shape.initial = std::string();
-        } else if (name.ends_with("register") || name == "counter") {
+        } else if ((name.ends_with("register") && name != "versioned-register") ||
+                   name == "counter") {
             shape.initial = 1;
         } else if (name == "append-list" || name == "set") {
             shape.initial = chance.one_in(2) ? Value{} : Value{Value::List{Value{-1}}};

@@ -29,6 +29,7 @@ MAY_INCLUDE = {
                   "raft/zoo"},
     # The face puts the parts together; none of them knows another.
     "checker": {"history", "checker/explain", "checker/models", "checker/search", "checker/zones"},
+    "checker/etcd": {"history", "checker", "checker/explain"},
     "checker/explain": {"history", "checker"},
     "checker/models": {"history", "checker"},
     "checker/rules": {"history", "checker", "checker/trace"},
@@ -85,7 +86,9 @@ MAY_INCLUDE["harness/jobs/experiment"] = RUN | {
     "harness/jobs/request", "harness/drivers/sim", "harness/systems/services", "harness/systems", "harness/verdict/triage",
 }
 WITH_EXPERIMENTS = MAY_INCLUDE["harness/jobs/experiment"] | {"harness/jobs/experiment"}
-MAY_INCLUDE["harness/jobs/check"] = WITH_EXPERIMENTS | {"checker/transactions", "history/formats"}
+MAY_INCLUDE["harness/jobs/check"] = WITH_EXPERIMENTS | {
+    "checker/etcd", "checker/explain", "checker/models", "checker/transactions", "harness/support/toml",
+    "history/formats"}
 MAY_INCLUDE["harness/jobs/campaign"] = WITH_EXPERIMENTS | {"harness/search", "harness/search/shrink"}
 WITH_CAMPAIGNS = MAY_INCLUDE["harness/jobs/campaign"] | {"harness/jobs/campaign"}
 MAY_INCLUDE["harness/jobs/scorecard"] = WITH_CAMPAIGNS | {"raft/zoo"}
@@ -102,7 +105,7 @@ SHARED_BY_THE_CHECKER = {f"checker/{name}.hpp" for name in
 ABOVE_THE_CHECKER = {("checker/transactions", "checker/linearizability.hpp")}
 INCLUDE = re.compile(r'^\s*#\s*include\s+"([^"]+)"')
 # Deciders: no clock, thread, socket or randomness may be named in them.
-PURE = {"history", "raft", "raft/maelstrom", "raft/replica", "raft/server", "checker", "checker/explain",
+PURE = {"history", "raft", "raft/maelstrom", "raft/replica", "raft/server", "checker", "checker/etcd", "checker/explain",
         "checker/models", "checker/rules", "checker/search", "checker/trace", "checker/transactions", "checker/zones", "workloads", "nemesis", "harness/support",
         "harness/run/plan", "harness/run", "harness/verdict/judge", "harness/systems/maelstrom", "harness/systems/services", "harness/support/toml", "harness/drivers/sim", "harness/search/explore",
         "harness/verdict/report", "harness/search", "harness/search/shrink", "harness/jobs/suite", "harness/verdict/triage", "harness/jobs/compare", "harness/drivers/disk", "harness/drivers/lockstep",

@@ -10,13 +10,16 @@
 
 #include "checker/bank.hpp"
 #include "checker/claimed_order.hpp"
+#include "checker/etcd/check.hpp"
 #include "checker/model.hpp"
+#include "checker/models/versioned_register.hpp"
 #include "harness/jobs/check/check_page.hpp"
 #include "harness/jobs/check/check_transactions.hpp"
 #include "harness/jobs/check/check_workload.hpp"
 #include "harness/jobs/check/collections.hpp"
 #include "harness/jobs/check/initial_value.hpp"
 #include "harness/jobs/check/observed.hpp"
+#include "harness/jobs/check/program_model.hpp"
 #include "harness/jobs/experiment/read_files.hpp"
 #include "harness/support/failure.hpp"
 #include "harness/verdict/judge/ignored_checks.hpp"
@@ -164,6 +167,11 @@ std::optional<Plan> plan_of_run(const std::string& file, std::vector<std::string
 
 /// With what the run promised, where no flag says anything else.
 CheckFileOptions completed(CheckFileOptions options, const std::optional<Plan>& run) {
+    if (!options.model_program.empty()) {
+        options.model = "program";
+        options.read.verbatim = true;
+        options.read.transactions = options.read.split_drains = false;
+    }
     if (run && options.model.empty() && !options.consistency && !options.sessions) {
         static_cast<void>(choose_consistency(run->consistency_model, options));
     }
@@ -182,8 +190,24 @@ CheckFileOptions completed(CheckFileOptions options, const std::optional<Plan>& 
             }
         }
     }
-    options.read.single_operations = checker::find_model(options.model) != nullptr;
+    options.read.single_operations =
+        options.read.verbatim || checker::find_model(options.model) != nullptr;
     return options;
+}
+
+/// Replaces a verdict that would rest on a guess of the reader.
+void withhold_if_in_doubt(const CheckedFile& checked, checker::Check& check) {
+    for (const formats::Doubt& doubt : checked.doubts) {
+        if ((doubt.if_valid || check.verdict == checker::Verdict::invalid) &&
+            (doubt.if_invalid || check.verdict == checker::Verdict::valid)) {
+            check = {.name = check.name,
+                     .detector = check.detector,
+                     .verdict = checker::Verdict::unknown,
+                     .reason = doubt.problem,
+                     .details = {doubt.remedy}};
+            return;
+        }
+    }
 }
 
 void take_over(checker::Check check,
@@ -191,6 +215,7 @@ void take_over(checker::Check check,
                const CheckFileOptions& options,
                CheckedFile& checked) {
     checked.ignore({&check, 1});
+    withhold_if_in_doubt(checked, check);
     checked.verdict = check.verdict;
     if (!options.page.empty()) {
         write_check_page(options.page, checked, history, check);
@@ -287,11 +312,16 @@ void check_by_model(formats::Imported& imported,
         take_writes_for_adds(imported.history);
     }
     checked.initial = initial_of(imported.history, model);
+    if (model.name() == "versioned-register" &&
+        !checker::is_versioned(imported.history.initial.value_or(model.initial()))) {
+        checked.error = imported.name + ": --init: give [version value], such as '[0 nil]'";
+        return;
+    }
     progress(checked);
     checker::Check check = judge(imported, model, options.check, checked.warnings, [&] {
         CheckedFile convicted = checked;
         convicted.verdict = checker::Verdict::invalid;
-        if (std::ranges::count(checked.ignored, "linearizable") == 0) {
+        if (std::ranges::count(checked.ignored, "linearizable") == 0 && checked.doubts.empty()) {
             progress(convicted);
         }
     });
@@ -302,15 +332,48 @@ void check_by_model(formats::Imported& imported,
     take_over(std::move(check), imported.history, options, checked);
 }
 
+/// etcd's own model decides. The translated history only gives a shorter explanation.
+checker::Check check_etcd(const WorkloadJudge& translated,
+                          const formats::Imported& imported,
+                          const checker::Budget& budget,
+                          CheckedFile& checked) {
+    std::vector<checker::Check> checks = checker::etcd::check_report(*imported.etcd, budget);
+    const bool requests_valid = checks.front().verdict == checker::Verdict::valid;
+    checked.ignore(checks);
+    checker::Check worst = *std::ranges::max_element(checks, {}, &checker::Check::verdict);
+    if (!requests_valid && !checker::etcd::shows_earlier_data(*imported.etcd)) {
+        // An ignored violation ended the exact search, so only the translation can still decide.
+        checker::Check other = check_workload(translated, imported, checked);
+        if (other.verdict == checker::Verdict::invalid ||
+            worst.verdict == checker::Verdict::valid) {
+            return other;
+        }
+    } else if (std::ranges::all_of(imported.etcd->calls,
+                                   [](const history::etcd::Call& call) {
+                                       return call.response.kind ==
+                                              history::etcd::Response::Kind::unknown;
+                                   }) &&
+               imported.etcd->watches.empty()) {
+        worst.verdict = checker::Verdict::unknown;
+        worst.reason = "no request has a response, so nothing was checked";
+    }
+    return worst;
+}
+
 /// Selects the checks of a history that is not judged by the dependencies of transactions.
 void check_operations(formats::Imported& imported,
                       const CheckFileOptions& options,
                       const std::function<void(const CheckedFile&)>& progress,
                       CheckedFile& checked) {
+    const std::unique_ptr<checker::Model> program =
+        options.model_program.empty()
+            ? nullptr
+            : start_program_model(options.model_program, options.check.budget.bytes, imported);
     checked.operations = imported.history.operations.size();
     checked.keys = imported.history.keys.size();
     checked.model = options.model.empty() ? imported.model : options.model;
-    if (const checker::Model* model = checker::find_model(checked.model)) {
+    if (const checker::Model* model =
+            program ? program.get() : checker::find_model(checked.model)) {
         return check_by_model(imported, *model, options, progress, checked);
     }
     progress(checked);
@@ -333,7 +396,12 @@ void check_operations(formats::Imported& imported,
                                    ": only fencing is checked; --model lock adds mutual exclusion");
     }
     warn_of_unused_operations(imported, checked);
-    take_over(check_workload(*workload, imported, checked), imported.history, options, checked);
+    take_over(imported.etcd && checked.model == imported.model
+                  ? check_etcd(*workload, imported, options.check.budget, checked)
+                  : check_workload(*workload, imported, checked),
+              imported.history,
+              options,
+              checked);
 }
 
 }  // namespace
@@ -361,7 +429,7 @@ CheckedFile check_file(const std::string& path,
     const CheckFileOptions options = completed(asked, run);
     checked.ignored = options.ignored;
     const Clock::time_point begin = Clock::now();
-    formats::Imported imported = formats::read_history_file(checked.file, options.read);
+    formats::Imported imported = formats::read_history_file(path, options.read);
     checked.read_ms = milliseconds_since(begin);
     checked.warnings.insert(
         checked.warnings.end(), imported.warnings.begin(), imported.warnings.end());
@@ -374,7 +442,25 @@ CheckedFile check_file(const std::string& path,
         return checked;
     }
     checked.format = formats::to_string(imported.format);
-    if (imported.transactions) {
+    checked.interpretation = imported.interpretation;
+    checked.doubts = imported.doubts;
+    if (imported.etcd && (options.consistency || options.sessions ||
+                          (!options.model.empty() && options.model != imported.model))) {
+        checked.interpretation.clear();
+        checked.warnings.push_back(
+            imported.name +
+            ": with this model, etcd's watches, leases and versions are not checked");
+    }
+    if ((imported.transactions || options.consistency || options.sessions) &&
+        !checked.doubts.empty()) {
+        take_over({.name = "consistency",
+                   .verdict = checker::Verdict::unknown,
+                   .reason = checked.doubts.front().problem,
+                   .details = {checked.doubts.front().remedy}},
+                  imported.history,
+                  options,
+                  checked);
+    } else if (imported.transactions) {
         check_transactions(*imported.transactions, options, progress, checked);
     } else if (options.consistency || options.sessions) {
         check_registers(imported, options, progress, checked);

@@ -32,6 +32,7 @@ struct CheckFileOptions {
     std::string page;                    ///< Not empty: where a page of the history is written.
     bool negative_balances = false;      ///< Whether the accounts of a bank may be overdrawn.
     std::vector<std::string> ignored{};  ///< Checks that do not affect the verdict.
+    std::vector<std::string> model_program{};  ///< If not empty, this command replaces `model`.
 };
 
 struct CheckedFile {
@@ -57,6 +58,8 @@ struct CheckedFile {
 
     std::vector<std::string> ignored{};  ///< By the options or by the plan of the run.
     std::set<std::string> ignored_violations{};
+    std::string interpretation{};  ///< The meaning that the reader gave to the fields.
+    std::vector<history::formats::Doubt> doubts{};  ///< Not part of the JSON.
 
     /// Excludes the ignored ones among `checks` from the verdict, and notes their violations.
     void ignore(std::span<checker::Check> checks);

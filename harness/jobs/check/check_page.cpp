@@ -42,7 +42,7 @@ std::vector<OperationId> shown(const history::CompactHistory& history,
     const std::optional<OperationId> first = first_evidence(history, check);
     std::vector<OperationId> same_key;
     std::size_t place = 0;
-    const bool several_keys = check.detector == "key-value";
+    const bool several_keys = check.detector == "key-value" || check.detector == "etcd";
     for (OperationId id = 0; id < history.operations.size(); ++id) {
         if (!first || several_keys ||
             history.operations[id].key == history.operations[*first].key) {
@@ -113,6 +113,9 @@ void write_check_page(const std::string& path,
     }
     results.checks = {check};
     results.remarks = checked.warnings;
+    if (!checked.interpretation.empty()) {
+        results.remarks.push_back("read as: " + checked.interpretation);
+    }
     if (history.initial) {
         results.remarks.push_back("the initial value is " + checked.initial);
     }

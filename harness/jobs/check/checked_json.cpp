@@ -24,6 +24,7 @@ void checked_fields(auto& checked, const auto& field) {
     field("details", checked.details);
     field("warnings", checked.warnings);
     field("check", checked.check);
+    field("interpretation", checked.interpretation);
 }
 
 }  // namespace

@@ -53,6 +53,12 @@ add_test(NAME check_assumptions COMMAND ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT
                                         $<TARGET_FILE:squall>)
 set_tests_properties(check_assumptions PROPERTIES LABELS sim TIMEOUT 400)
 
+foreach(test IN ITEMS imports etcd_report)
+  add_test(NAME check_${test} COMMAND ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/${test}_test.py
+                                      $<TARGET_FILE:squall>)
+  set_tests_properties(check_${test} PROPERTIES LABELS sim TIMEOUT 600)
+endforeach()
+
 # Recorded histories are not part of the repository: skipped where they are not beside it.
 add_test(NAME recorded_histories
          COMMAND ${PROJECT_SOURCE_DIR}/scripts/check_histories --squall $<TARGET_FILE:squall> --jobs 2 --time 600)

@@ -1,0 +1,25 @@
+// A model that a user's program implements (docs/reference/model-programs.md).
+//
+// A step may have several results. The state of this model is therefore the set of all states that
+// the program could be in, which makes it deterministic. The program is asked once for each pair of
+// a state and an operation.
+#pragma once
+
+#include <memory>
+#include <string>
+#include <vector>
+
+#include "checker/model.hpp"
+#include "history/formats/format.hpp"
+
+namespace squall::harness::check {
+
+/// Starts the program, and rewrites the history for it. The model's functions throw Failure if the
+/// program breaks the protocol, and std::bad_alloc when its responses exceed `bytes`. They must not
+/// be called concurrently.
+[[nodiscard]] std::unique_ptr<checker::Model> start_program_model(
+    const std::vector<std::string>& command,
+    std::uint64_t bytes,
+    history::formats::Imported& imported);
+
+}  // namespace squall::harness::check
