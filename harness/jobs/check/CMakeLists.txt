@@ -1,12 +1,14 @@
 squall_library(
   squall_harness_check COLD UNIT commands
-  SOURCES check_file.cpp
+  SOURCES check_etcd.cpp
+          check_file.cpp
           check_jobs.cpp
           check_page.cpp
           check_transactions.cpp
           check_workload.cpp
           checked_json.cpp
           collections.cpp
+          doubts.cpp
           history_mapping.cpp
           initial_value.cpp
           model_process.cpp

@@ -10,13 +10,14 @@
 
 #include "checker/bank.hpp"
 #include "checker/claimed_order.hpp"
-#include "checker/etcd/check.hpp"
 #include "checker/model.hpp"
 #include "checker/models/versioned_register.hpp"
+#include "harness/jobs/check/check_etcd.hpp"
 #include "harness/jobs/check/check_page.hpp"
 #include "harness/jobs/check/check_transactions.hpp"
 #include "harness/jobs/check/check_workload.hpp"
 #include "harness/jobs/check/collections.hpp"
+#include "harness/jobs/check/doubts.hpp"
 #include "harness/jobs/check/initial_value.hpp"
 #include "harness/jobs/check/observed.hpp"
 #include "harness/jobs/check/program_model.hpp"
@@ -24,7 +25,6 @@
 #include "harness/support/failure.hpp"
 #include "harness/verdict/judge/ignored_checks.hpp"
 #include "harness/verdict/judge/workload_checks.hpp"
-#include "history/formats/beginning.hpp"
 #include "history/formats/import.hpp"
 #include "history/text_input.hpp"
 
@@ -41,23 +41,6 @@ double milliseconds_since(Clock::time_point begin) {
 
 std::string initial_of(const history::CompactHistory& history, const checker::Model& model) {
     return history::to_text(history.initial.value_or(model.initial()));
-}
-
-/// Another beginning would explain what the first operations found.
-std::string hint_of_beginning(const formats::Imported& imported, const checker::Model& model) {
-    const checker::ObjectShape shape = model.traits().shape;
-    if (shape != checker::ObjectShape::cell && shape != checker::ObjectShape::text) {
-        return "";
-    }
-    const history::CompactHistory& history = imported.history;
-    const history::Value initial = history.initial.value_or(model.initial());
-    for (const history::ValueId found : formats::found_before_written(history)) {
-        const history::Value value = history.values.value(found);
-        if (value != initial) {
-            return hint_of_initial(value);
-        }
-    }
-    return "";
 }
 
 /// `convicted` is called when it is certain that the history is invalid.
@@ -116,38 +99,6 @@ void add_claimed_order(const history::CompactHistory& history,
     }
 }
 
-/// What the verdict rests on beside the operations, for whoever knows better.
-void add_doubts(const formats::Imported& imported,
-                const checker::Model& model,
-                const CheckFileOptions& options,
-                checker::Check& check) {
-    if (check.verdict != checker::Verdict::invalid) {
-        if (imported.open_line != 0) {
-            check.details.push_back(fmt::format(
-                "line {} has no newline and was assumed to be complete", imported.open_line));
-        }
-        return;
-    }
-    if (imported.open_line != 0 && !check.evidence.empty() &&
-        check.evidence.back() + 1 == imported.events) {
-        check.details.push_back(
-            fmt::format("this verdict depends only on line {}, the last one; it has no newline and "
-                        "may be incomplete",
-                        imported.open_line));
-    }
-    if (options.model.empty() && model.traits().shape == checker::ObjectShape::queue) {
-        check.details.insert(check.details.begin(),
-                             "if the queue may deliver in any order, add --model unordered-queue");
-    }
-    // Squall's own runs know what their objects begin with.
-    if (options.read.initial || imported.format == formats::Format::jsonl) {
-        return;
-    }
-    if (std::string hint = hint_of_beginning(imported, model); !hint.empty()) {
-        check.details.insert(check.details.begin(), std::move(hint));
-    }
-}
-
 /// The plan of the run that the history is part of; nothing when it is part of none.
 std::optional<Plan> plan_of_run(const std::string& file, std::vector<std::string>& warnings) {
     const fs::path plan = fs::path(file).parent_path() / "plan.json";
@@ -193,21 +144,6 @@ CheckFileOptions completed(CheckFileOptions options, const std::optional<Plan>& 
     options.read.single_operations =
         options.read.verbatim || checker::find_model(options.model) != nullptr;
     return options;
-}
-
-/// Replaces a verdict that would rest on a guess of the reader.
-void withhold_if_in_doubt(const CheckedFile& checked, checker::Check& check) {
-    for (const formats::Doubt& doubt : checked.doubts) {
-        if ((doubt.if_valid || check.verdict == checker::Verdict::invalid) &&
-            (doubt.if_invalid || check.verdict == checker::Verdict::valid)) {
-            check = {.name = check.name,
-                     .detector = check.detector,
-                     .verdict = checker::Verdict::unknown,
-                     .reason = doubt.problem,
-                     .details = {doubt.remedy}};
-            return;
-        }
-    }
 }
 
 void take_over(checker::Check check,
@@ -330,34 +266,6 @@ void check_by_model(formats::Imported& imported,
     require_observations(imported, model.traits().shape, check, checked);
     add_doubts(imported, model, options, check);
     take_over(std::move(check), imported.history, options, checked);
-}
-
-/// etcd's own model decides. The translated history only gives a shorter explanation.
-checker::Check check_etcd(const WorkloadJudge& translated,
-                          const formats::Imported& imported,
-                          const checker::Budget& budget,
-                          CheckedFile& checked) {
-    std::vector<checker::Check> checks = checker::etcd::check_report(*imported.etcd, budget);
-    const bool requests_valid = checks.front().verdict == checker::Verdict::valid;
-    checked.ignore(checks);
-    checker::Check worst = *std::ranges::max_element(checks, {}, &checker::Check::verdict);
-    if (!requests_valid && !checker::etcd::shows_earlier_data(*imported.etcd)) {
-        // An ignored violation ended the exact search, so only the translation can still decide.
-        checker::Check other = check_workload(translated, imported, checked);
-        if (other.verdict == checker::Verdict::invalid ||
-            worst.verdict == checker::Verdict::valid) {
-            return other;
-        }
-    } else if (std::ranges::all_of(imported.etcd->calls,
-                                   [](const history::etcd::Call& call) {
-                                       return call.response.kind ==
-                                              history::etcd::Response::Kind::unknown;
-                                   }) &&
-               imported.etcd->watches.empty()) {
-        worst.verdict = checker::Verdict::unknown;
-        worst.reason = "no request has a response, so nothing was checked";
-    }
-    return worst;
 }
 
 /// Selects the checks of a history that is not judged by the dependencies of transactions.
