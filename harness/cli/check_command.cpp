@@ -49,7 +49,29 @@ struct CheckCommand {
     std::string page;
     checker::Budget budget;
     std::vector<std::string> ignored;
+    std::vector<std::string> arguments;
 };
+
+/// Returns the arguments that repeat the check of one file. Only the flags that cannot affect the
+/// verdict are named here, so that a new flag is repeated by default.
+std::vector<std::string> arguments_to_repeat(const CLI::App& command, const std::string& file) {
+    std::vector<std::string> words;
+    for (const CLI::Option* option : command.get_options()) {
+        const std::string name = option->get_name();
+        if (option->get_positional() || name == "--html" || name == "--json" || name == "--jobs") {
+            continue;
+        }
+        for (const std::string& value : option->results()) {
+            if (option->get_expected_min() > 0) {
+                words.insert(words.end(), {name, value});
+            } else if (option->as<bool>()) {
+                words.push_back(name);
+            }
+        }
+    }
+    words.push_back(file.starts_with('-') && file != "-" ? "./" + file : file);
+    return words;
+}
 
 bool is_model(const std::string& name) {
     using history::TransactionKind;
@@ -103,6 +125,7 @@ check::CheckFileOptions file_options(const CheckCommand& command) {
         throw UsageError("--html: a page shows one history; name only one file");
     }
     options.page = command.page;
+    options.arguments = command.arguments;
     experiment::refuse_to_replace(
         history::formats::history_in(command.files.front()), "--html", command.page);
     return options;
@@ -254,7 +277,10 @@ void add_check_command(CLI::App& app, Command* chosen) {
                         "Write an HTML report of the history to this file; for one history only");
     add_ignore_flag(*command, options->ignored);
     command->add_flag("--json", options->json, "Print one JSON object for each file");
-    command->callback([chosen, options] { *chosen = [options] { return run(*options); }; });
+    command->callback([chosen, options, command] {
+        options->arguments = arguments_to_repeat(*command, options->files.front());
+        *chosen = [options] { return run(*options); };
+    });
 }
 
 }  // namespace squall::harness::cli

@@ -154,7 +154,7 @@ void take_over(checker::Check check,
     withhold_if_in_doubt(checked, check);
     checked.verdict = check.verdict;
     if (!options.page.empty()) {
-        write_check_page(options.page, checked, history, check);
+        write_check_page(options, checked, history, check);
     }
     checked.check = std::move(check.name);
     checked.engine = std::move(check.detector);
@@ -166,14 +166,14 @@ void take_over(checker::Check check,
 void add_audit(const Plan& plan,
                const std::string& directory,
                const history::CompactHistory& history,
-               const std::string& page,
+               const CheckFileOptions& options,
                CheckedFile& checked) {
     try {
         std::optional<checker::Check> audit = check_audit(plan, directory, checked);
         if (audit && audit->verdict > checked.verdict) {
-            if (!page.empty()) {
+            if (!options.page.empty()) {
                 audit->evidence.clear();  // These events belong to the audit's history.
-                write_check_page(page, checked, history, *audit);
+                write_check_page(options, checked, history, *audit);
             }
             checked.verdict = audit->verdict;
             checked.check = audit->name;
@@ -378,7 +378,7 @@ CheckedFile check_file(const std::string& path,
         checked.check_ms = milliseconds_since(judging);
     }
     if (audited && checked.error.empty() && checked.verdict != checker::Verdict::invalid) {
-        add_audit(*run, path, imported.history, options.page, checked);
+        add_audit(*run, path, imported.history, options, checked);
     }
     return checked;
 }

@@ -33,6 +33,8 @@ struct CheckFileOptions {
     bool negative_balances = false;      ///< Whether the accounts of a bank may be overdrawn.
     std::vector<std::string> ignored{};  ///< Checks that do not affect the verdict.
     std::vector<std::string> model_program{};  ///< If not empty, this command replaces `model`.
+    std::vector<std::string>
+        arguments{};  ///< Of the command with which the page repeats the check.
 };
 
 struct CheckedFile {

@@ -94,7 +94,7 @@ RunVerdict verdict_of(checker::Verdict verdict) {
 
 }  // namespace
 
-void write_check_page(const std::string& path,
+void write_check_page(const CheckFileOptions& options,
                       const CheckedFile& checked,
                       const history::CompactHistory& history,
                       const checker::Check& check) {
@@ -103,6 +103,7 @@ void write_check_page(const std::string& path,
     Results results;
     results.version = experiment::version();
     results.command = "check";
+    results.arguments = options.arguments;
     results.squall = experiment::called_as();
     results.plan.program = {checked.file};
     results.plan.workload = checked.model;
@@ -132,7 +133,7 @@ void write_check_page(const std::string& path,
         operations.size(),
         history.operations.size());
     material.whole = operations.size() < operations_max && !history.initial;
-    experiment::write_file(path, report::html(results, material));
+    experiment::write_file(options.page, report::html(results, material));
 }
 
 }  // namespace squall::harness::check

@@ -11,8 +11,8 @@ namespace squall::harness::check {
 
 /// Draws the operations of the failing key around the counterexample, or, where there is none, the
 /// first of the history: at most 2000. A second of its axis is a thousand events. Throws Failure
-/// when it cannot be written.
-void write_check_page(const std::string& path,
+/// when `options.page` cannot be written.
+void write_check_page(const CheckFileOptions& options,
                       const CheckedFile& checked,
                       const history::CompactHistory& history,
                       const checker::Check& check);

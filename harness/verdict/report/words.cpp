@@ -196,12 +196,7 @@ std::string reproduce_command(const Results& results) {
         return plan.own_replay();
     }
     if (results.command == "check") {
-        return fmt::format("{} check --model {} {}{}{}",
-                           as_shell_word(results.squall),
-                           plan.workload,
-                           as_shell_word(plan.program.front()),
-                           plan.ignored_checks.empty() ? "" : " --ignore-check ",
-                           fmt::join(plan.ignored_checks, ","));
+        return as_shell_word(results.squall) + " check" + as_shell_words(results.arguments);
     }
     const std::string kept = results.directory.empty() ? "" : results.directory + "/";
     std::vector<std::string> words = replay_flags(results);

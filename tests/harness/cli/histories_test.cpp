@@ -184,7 +184,7 @@ TEST_F(Histories, APageShowsWhatIsWrong) {
     EXPECT_NE(page.find("<h1 class=\"verdict invalid\">"), std::string::npos);
     EXPECT_NE(page.find("\"linearization\":[\"nil\",[[0,\"1\"],[2,\"2\"]],[[4,"),
               std::string::npos);
-    EXPECT_NE(page.find("scripts/squall check --model"), std::string::npos);
+    EXPECT_NE(page.find("scripts/squall check stale.log"), std::string::npos);
     EXPECT_NE(read("good.html").find("<h1 class=\"verdict valid\">"), std::string::npos);
     expect_usage_error(squall("check --html two.html stale.log good.log"), "--html");
     const Outcome nowhere = squall("check --html no/where.html good.log");

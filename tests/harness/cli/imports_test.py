@@ -2,6 +2,8 @@
 import copy
 import json
 import random
+import re
+import shlex
 import sys
 import unittest
 from pathlib import Path
@@ -230,6 +232,23 @@ class UnknownNames(CheckedFiles):
         fields = {f"F{i}": 1 for i in range(1000)}
         result = self.expect("unknown", sequential(({"Op": "get", **fields}, {})))
         self.assertEqual(len(result["warnings"]), 21)
+
+
+class Pages(CheckedFiles):
+    def test_the_command_on_the_page_repeats_the_check(self) -> None:
+        register = edn((0, "read", "nil", 7))
+        for history, flags in (
+                (register, []),
+                ({"history.edn": register}, ["--model-program", REGISTER]),
+                (sequential(({"Op": "get"}, {"Res": "x"})), ["--mapping", self.write('output.value = "Res"')]),
+                (register, ["--model", "register", "--format", "jepsen-edn", "--failed-cas", "strict", "--keyed", "no",
+                            "--init", '"a b"', "--allow-negative-balances", "--engine", "search", "--time", "300",
+                            "--steps", "9000", "--bytes", "9000000", "--ignore-check", "claimed-order"])):
+            file = self.expect("invalid", history, *flags, "--jobs", "1", "--html", "page.html")["file"]
+            command = re.findall(r'"[^"]*squall check (?:[^"\\]|\\.)*"', (self.folder / "page.html").read_text())[0]
+            words = shlex.split(json.loads(command))[1:]
+            self.assertEqual(words, ["check", *flags, file.split("/")[0]])
+            self.assertEqual(self.squall(*words).returncode, 1)
 
 
 class ModelPrograms(CheckedFiles):
