@@ -245,6 +245,32 @@ void read_header(std::string_view line) {
     }
 }
 
+/// `known` has the fields of the object, or of each object in the array, between blanks.
+void add_unknown_fields(const Json& json,
+                        const std::string& path,
+                        std::string_view known,
+                        std::vector<std::string>& unknown) {
+    constexpr std::array<std::pair<std::string_view, std::string_view>, 4> nested{
+        {{"position", " term index "},
+         {"fault", " id name phase detail targets effect lost "},
+         {"targets", " node role "},
+         {"lost", " node file kind ranges "}}};
+    for (const auto& [field, value] : json.items()) {
+        if (json.is_array()) {
+            add_unknown_fields(value, path, known, unknown);
+        } else if (field.find(' ') != std::string::npos ||
+                   known.find(" " + field + " ") == std::string::npos) {
+            unknown.push_back(path + field);
+        } else {
+            for (const auto& [parent, fields] : nested) {
+                if (field == parent) {
+                    add_unknown_fields(value, path + field + ".", fields, unknown);
+                }
+            }
+        }
+    }
+}
+
 }  // namespace
 
 Event event_of_line(std::string_view line, std::uint64_t expected_index, Time before) {
@@ -268,12 +294,7 @@ std::vector<std::string> unknown_fields(std::string_view line) {
         known = *type == "fault" ? " fault index time type " : " text index time type ";
     }
     std::vector<std::string> unknown;
-    for (const auto& [field, value] : json.items()) {
-        if (field.find(' ') != std::string::npos ||
-            known.find(" " + field + " ") == std::string::npos) {
-            unknown.push_back(field);
-        }
-    }
+    add_unknown_fields(json, "", known, unknown);
     return unknown;
 }
 

@@ -32,7 +32,7 @@ std::string keyword(const Edn& map, const char* field) {
 }
 
 /// 7, or {:term 2, :index 7}.
-LogPosition position_of(const Edn& edn) {
+LogPosition position_of(const Edn& edn, UnusedInput& unused) {
     const auto number = [&](const Edn* part) {
         if (part == nullptr || part->kind != Edn::Kind::integer || part->integer < 0) {
             throw BadInput{edn.line, "position", "neither a number nor {:term 2, :index 7}"};
@@ -42,6 +42,9 @@ LogPosition position_of(const Edn& edn) {
     if (edn.kind != Edn::Kind::map) {
         return {0, number(&edn)};
     }
+    accept_whole(edn.find("term"));
+    accept_whole(edn.find("index"));
+    unused.add_members(edn, "position", false);
     return {edn.find("term") == nullptr ? 0 : number(edn.find("term")), number(edn.find("index"))};
 }
 
@@ -105,7 +108,7 @@ class EdnHistory {
         if (const Edn* position = map.find("position");
             position != nullptr && position->kind != Edn::Kind::nil) {
             if (event.function == "txn" || event.function.empty()) {
-                event.position = position_of(*position);
+                event.position = position_of(*position, unused_);
             } else {
                 importer_.caveats().add(Caveat::position, map.line);
             }

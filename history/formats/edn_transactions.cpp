@@ -42,6 +42,7 @@ struct TransactionEvent {
     bool has_key = false;
     bool has_value = false;
     std::vector<std::string_view> others;  ///< The names of the fields that were skipped.
+    std::vector<std::string_view> others_in_position;
     std::optional<LogPosition> position;
     std::optional<EdnScanner::Mark> value;  ///< Where it begins, if it was passed over.
 };
@@ -229,11 +230,20 @@ class EdnTransactions {
             }
             position.index = number();
         } else {
+            bool has_index = false;
             text_.take();
             while (text_.first() != '}') {
-                const std::string_view name = text_.skip();
-                (void)text_.first();
-                (name == ":term" ? position.term : position.index) = number();
+                const std::string_view name = name_in(text_.skip());
+                if (name == "term" || name == "index") {
+                    has_index |= name == "index";
+                    (name == "term" ? position.term : position.index) = number();
+                } else {
+                    event_.others_in_position.push_back(name);
+                    (void)text_.skip();
+                }
+            }
+            if (!has_index) {
+                fail("position", "neither a number nor {:term 2, :index 7}");
             }
             text_.take();
         }
@@ -488,6 +498,9 @@ class EdnTransactions {
         const bool has_steps = type == EventType::invoke || type == EventType::ok;
         for (const std::string_view name : event_.others) {
             imported_.unused.add_jepsen_field(name, line_, has_steps && !event_.has_value);
+        }
+        for (const std::string_view name : event_.others_in_position) {
+            imported_.unused.add_jepsen_field("position." + std::string(name), line_, false);
         }
         ++imported_.events;
     }

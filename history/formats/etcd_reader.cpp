@@ -185,6 +185,9 @@ etcd::Response etcd_response(const Edn* output, etcd::Request::Kind kind, etcd::
     } else if (kind == etcd::Request::Kind::range && go_pointer(output, "range") != nullptr) {
         response.results.push_back(etcd_result(go_pointer(output, "range"), report));
     }
+    for (const char* empty_struct : {"leasegrant", "leaserevoke", "compact", "defragment"}) {
+        go_pointer(output, empty_struct);
+    }
     accept_zero_members(output, etcd_union_members);
     if (output == nullptr || !error.empty()) {
         return {.kind = Kind::unknown};
@@ -240,8 +243,10 @@ bool read_etcd_call(const std::string& file,
     const Edn* output = go_pointer(&form, "output");
     const std::string type = go_string(&input, "type");
     if (type == "defragment") {
-        accept_whole(&input);  // It changes nothing that a client can see.
-        accept_whole(output);
+        // It changes nothing that a client can see, so its fields are only marked as known.
+        go_pointer(&input, "defragment");
+        accept_zero_members(&input, etcd_union_members);
+        static_cast<void>(etcd_response(output, etcd::Request::Kind::compact, report));
         return false;
     }
     etcd::Call call{.place = fmt::format("{}:{}", file, timed.line),

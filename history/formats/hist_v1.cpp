@@ -62,12 +62,37 @@ class HistReader {
         if (!line.starts_with(begin) || at == std::string_view::npos) {
             fail("", "the first line is \"#hist-v1 model=M init=V\"");
         }
-        const std::string_view model = line.substr(begin.size(), at - begin.size());
+        std::string_view model = line.substr(begin.size(), at - begin.size());
+        model = before_fields(model, model.find_first_of(" \t"));
         texts_ = model == "kv";
         imported_.model = model == "reg"   ? "register"
                           : model == "cas" ? "cas-register"
                                            : std::string(model);
-        initial_ = value(trimmed(line.substr(at + before_initial.size())), "init");
+        const std::string_view rest = trimmed(line.substr(at + before_initial.size()));
+        // The value may have blanks, so it ends only before a word of the form name=value.
+        const bool enclosed = !texts_ && (rest.starts_with('"') || rest.starts_with('['));
+        const std::size_t end = enclosed ? rest.find_last_of("\"]") : 0;
+        const std::size_t equals = rest.find('=', rest.find_first_of(" \t", end));
+        if (texts_ && equals != rest.npos) {
+            imported_.warnings.push_back(
+                fmt::format("{}:{}: all of \"{}\" is read as the initial text; --init overrides it",
+                            imported_.name,
+                            event_.line,
+                            printable(rest)));
+        }
+        const bool whole = texts_ || equals == rest.npos;
+        initial_ =
+            value(whole ? rest : before_fields(rest, rest.find_last_of(" \t", equals)), "init");
+    }
+
+    /// Reports the words from `first` on as fields of the header, and returns the text before them.
+    std::string_view before_fields(std::string_view text, std::size_t first) {
+        for (std::size_t at = text.find_first_not_of(" \t", first); at != text.npos;
+             at = text.find_first_not_of(" \t", text.find_first_of(" \t", at))) {
+            const std::string name(text.substr(at, text.find_first_of("= \t", at) - at));
+            imported_.unused.add(UnusedInput::Kind::field, name, event_.line, true);
+        }
+        return trimmed(text.substr(0, first));
     }
 
     void event(std::string_view line) {

@@ -76,6 +76,18 @@ bool may_be_operation(std::string_view line, bool log) {
     return false;
 }
 
+/// `rest` follows the value. Only an operation that did not succeed has a reason there.
+void add_further_columns(std::string_view rest, const ImportedEvent& event, UnusedInput& unused) {
+    const bool has_reason = event.type == EventType::fail || event.type == EventType::info;
+    if (has_reason) {
+        rest.remove_prefix(std::min(rest.find('\t', rest.find_first_not_of(" \t")), rest.size()));
+    }
+    if (!is_blank_line(rest)) {
+        unused.add(
+            UnusedInput::Kind::field, has_reason ? "column 6" : "column 5", event.line, false);
+    }
+}
+
 std::optional<WrittenEvent> event_of(std::string_view line,
                                      std::size_t number,
                                      Processes& processes,
@@ -110,15 +122,16 @@ std::optional<WrittenEvent> event_of(std::string_view line,
         if (!value) {
             throw BadInput{number, "value", "missing; nil is written as nil"};
         }
+        const std::string_view rest =
+            line.substr(line.size() - static_cast<std::size_t>(text.in_avail()));
         // A keyword in place of a value, or anything behind it, says why there is none.
-        const std::optional<Edn> error = value->kind == Edn::Kind::keyword ? value : reader.next();
-        event.explained = error.has_value();
-        // Only an operation that did not succeed has a reason after its value.
-        if (error && value->kind != Edn::Kind::keyword &&
-            (event.type == EventType::invoke || event.type == EventType::ok)) {
-            unused.add(UnusedInput::Kind::field, "column 5", number, false);
+        if (value->kind == Edn::Kind::keyword || !rest.empty()) {
+            const std::optional<Edn> error =
+                value->kind == Edn::Kind::keyword ? value : reader.next();
+            event.explained = error.has_value();
+            event.found_empty = error && says_empty(*error);
+            add_further_columns(rest, event, unused);
         }
-        event.found_empty = error && says_empty(*error);
         written.value = std::move(*value);
         written.has_value = true;
     } catch (const NotEdn& error) {

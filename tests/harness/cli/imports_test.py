@@ -1,11 +1,12 @@
 """No verdict of `squall check` rests on a guess about the fields of a file: imports_test.py SQUALL"""
-import copy
+import itertools
 import json
 import random
 import re
 import shlex
 import sys
 import unittest
+from collections.abc import Iterable, Iterator
 from pathlib import Path
 
 from checked_files import SEED, CheckedFiles, edn, sequential
@@ -146,7 +147,7 @@ class VersionedRegisters(CheckedFiles):
 
 
 class UnknownNames(CheckedFiles):
-    """Adds a field or a file with a random name at a random place of a valid input."""
+    """Adds a field, column or file with a random name at every place of a valid input."""
 
     def setUp(self):
         super().setUp()
@@ -155,38 +156,67 @@ class UnknownNames(CheckedFiles):
     def name(self):
         return "zq" + "".join(self.chance.choices("abcdefghijklmnopqrstuvwxyz", k=self.chance.randint(1, 8)))
 
-    def with_member(self, forms, name):
+    def with_member(self, forms: list) -> Iterator[tuple[str, list]]:
         def objects(part):
             children = part.values() if isinstance(part, dict) else part if isinstance(part, list) else ()
             return [part] * isinstance(part, dict) + [found for child in children for found in objects(child)]
 
-        forms = copy.deepcopy(forms)
-        self.chance.choice(objects(forms))[name] = self.chance.choice([1, "text", True, [1], {"a": 2}])
-        return forms
+        for place, value in itertools.product(range(len(objects(forms))), (1, "text", True, [1], {"a": 2})):
+            name, spoiled = self.name(), json.loads(json.dumps(forms))
+            objects(spoiled)[place][name] = value
+            yield name, spoiled
 
-    def with_keyword(self, text, name):
-        lines = text.splitlines(keepends=True)
-        place = self.chance.randrange(len(lines))
-        lines[place] = lines[place].replace(self.chance.choice([":process", ":f", ":value"]), f":{name} 1, \0", 1)
-        missing = next(word for word in (":process", ":f", ":value") if word not in lines[place].replace(name, ""))
-        return "".join(lines).replace("\0", missing)
+    def with_text(self, text: str, places: str, *additions: str) -> Iterator[tuple[str, str]]:
+        """Inserts each addition, with a name in place of NAME, before each match of `places`."""
+        for place, addition in itertools.product(re.finditer(places, text), additions):
+            name = self.name()
+            yield name, text[:place.start()] + addition.replace("NAME", name) + text[place.start():]
 
-    def expect_reported(self, valid, spoil, verdict):
-        self.assertEqual(self.expect("valid", valid)["warnings"], [])
-        names = [self.name() for _ in range(25)]
-        for name, result in zip(names, self.check_all([spoil(valid, name) for name in names]), strict=True):
-            self.assertIn(name, " ".join(result["warnings"]), result)
+    def with_file(self, files: dict, *paths: str) -> Iterator[tuple[str, dict]]:
+        for path in paths:
+            name = self.name()
+            yield name, {**files, path.replace("NAME", name): ""}
+
+    def expect_reported(self, valid: object, spoiled: Iterable[tuple], verdict: str | None, words: str = "") -> None:
+        """A message must have `words`, or else the added name."""
+        names, inputs = zip(*spoiled, strict=True)
+        original, *results = self.check_all([valid, *inputs])
+        self.assertEqual((original["verdict"], original["warnings"]), ("valid", []), original)
+        for name, result in zip(names, results, strict=True):
+            self.assertIn(words or name, " ".join(result["warnings"]) + result.get("error", ""), result)
             self.assertEqual(result["verdict"], verdict, result)
 
-    def test_fields_of_jepsen_and_squall_are_reported(self):
+    def test_fields_of_jepsen_are_reported(self) -> None:
         register = edn((0, "write", 1, 1), (1, "read", "nil", 1))
-        for text in (register, f"[{register.strip()}]", edn((0, "txn", "[[:w 1 1] [:r 1 nil]]", "[[:w 1 1] [:r 1 1]]")),
+        steps = edn((0, "txn", "[[:w 1 1]]", "[[:w 1 1]] :position {:term 1, :index 2}"),
+                    (0, "txn", "[[:r 1 nil]]", "[[:r 1 1]] :position {:term 1, :index 3}"))
+        for text in (register, f"[{register.strip()}]", register.replace("{", "#jepsen.history.Op{"), steps,
+                     steps.replace(":process 0,", ""),
                      edn((0, "put", '"a" :key "k"', '"a" :key "k"'), (1, "get", 'nil :key "k"', '"a" :key "k"'))):
-            self.expect_reported(text, self.with_keyword, "valid")
-        events = [{"type": kind, "f": "read", "value": None} for kind in ("invoke", "ok")]
-        self.expect_reported([{"process": 0, **event} for event in events], self.with_member, "valid")
-        self.expect_reported([{"squall_history": 1}, *({"index": i, "time": i, "client": 0, **event}
-                                                       for i, event in enumerate(events))], self.with_member, "valid")
+            self.expect_reported(text, self.with_text(text, "(?<={)|:value|}", " :NAME 1 ", " :NAME [:a] "), "valid")
+        for fields in ({"f": "read", "value": None}, {"value": [["r", 1, None]], "position": {"index": 1}}):
+            events = [{"process": 0, "type": kind, **fields} for kind in ("invoke", "ok")]
+            self.expect_reported(events, self.with_member(events), "valid")
+
+    def test_fields_of_squall_are_reported(self) -> None:
+        fault = {"id": 1, "name": "power", "phase": "begin", "detail": "", "targets": [{"node": 1, "role": "leader"}],
+                 "lost": [{"node": 1, "file": "log", "kind": "tail", "ranges": [[0, 1]]}]}
+        events = [{"type": "fault", "fault": fault}, {"type": "note", "text": "a"}]
+        for client, outcome in enumerate(({"type": "ok", "position": {"term": 1, "index": 1}}, {"type": "fail"},
+                                          {"type": "info", "error": "timeout"})):
+            events += [{"client": client, "type": "invoke", "f": "read"}, {"client": client, **outcome}]
+        history = [{"squall_history": 1}, *({"index": i, "time": i, **event} for i, event in enumerate(events))]
+        self.expect_reported(history, self.with_member(history), "valid")
+        fault["effect"] = {self.name(): 1}  # The format leaves the names of these counters open.
+        self.assertEqual(self.expect("valid", history)["warnings"], [])
+
+    def test_fields_of_a_hist_header_are_reported(self) -> None:
+        for initial in ("0", "", "a b", '"a b=c"', "[1 2]"):
+            text = f"#hist-v1 model=cas init={initial}\nI\t0\tread\tk\nO\t0\tread\tk\t{initial}\n"
+            self.expect_reported(text, self.with_text(text, " init|\nI", " NAME=1", "\ta=1 NAME=b"), "unknown")
+            self.expect("valid", text.replace("\n", " seed=1\n", 1), "--mapping", self.write('ignore = ["seed"]'))
+        text = "#hist-v1 model=kv init=a b\nI\t0\tput\tk\tc\nO\t0\tput\tk\nI\t0\tget\tk\nO\t0\tget\tk\tc\n"
+        self.expect_reported(text, self.with_text(text, "(?<=a b)", " NAME=1"), "valid")
 
     def test_a_field_in_place_of_the_value_withholds_the_verdict(self):
         misnamed = edn((0, "write", 1, 1), (1, "read", "nil", 2)).replace(":value 2", ":result 2")
@@ -197,36 +227,57 @@ class UnknownNames(CheckedFiles):
     def test_a_lock_needs_no_value(self):
         self.expect("invalid", edn((0, "acquire", 1, 1), (1, "acquire", 1, 1)).replace(":value", ":thread"))
 
-    def test_further_columns_are_reported(self):
-        for text in ("0\t:invoke\t:read\tnil\n0\t:ok\t:read\tnil\t5\n",
-                     "INFO jepsen.util - 0\t:invoke\t:read\tnil\nINFO jepsen.util - 0\t:ok\t:read\tnil\t5\n",
-                     "#hist-v1 model=cas init=0\nI\t0\tread\tk\nO\t0\tread\tk\t0\t5\n"):
-            self.assertIn('the field "column', self.check_all([text])[0]["warnings"][0])
+    def test_further_columns_are_reported(self) -> None:
+        lines = ("invoke write :a", "ok write :a", "invoke write 1", "fail write 1 :busy", "invoke read nil",
+                 "ok read :a", "invoke write 2", "info write 2 :timeout")
+        for logger in ("", "INFO jepsen.util - "):
+            text = "".join(logger + "0\t:" + line.replace(" ", " :", 1).replace(" ", "\t") + "\n" for line in lines)
+            self.expect_reported(text, self.with_text(text, "\n", "\tNAME", "\t:NAME"), "valid", 'field "column')
+        text = "#hist-v1 model=cas init=nil\nI\t0\twrite\tk\t1\nO\t0\twrite\tk\t1\nI\t0\tread\tk\nO\t0\tread\tk\t1\n"
+        self.expect_reported(text, self.with_text(text, "(?<=1)\n", "\tNAME"), "unknown", '"column b"')
+        self.expect_reported(text, self.with_text(text, "(?<=1)\n", "\t\tNAME"), None, "more than 6 columns")
 
-    def test_fields_of_go_structs_withhold_the_verdict(self):
-        self.expect_reported(sequential(one_struct("put", Value="x"), one_struct("get", returned="x")),
-                             self.with_member, "unknown")
+    def test_fields_of_go_structs_withhold_the_verdict(self) -> None:
+        for history in (sequential(one_struct("put", Value="x"), one_struct("cas", From="x", To="y"),
+                                   one_struct("get", returned="y")),
+                        sequential(lab(1, "a"), lab(0, returned=("a", 1)))):
+            self.expect_reported(history, self.with_member(history), "unknown")
 
     def test_fields_and_files_of_an_etcd_report_withhold_the_verdict(self):
         entry = {"Key": "a", "Value": {"Value": "1"}, "ModRevision": 2, "Version": 1}
         put = {"Type": "put-operation", "Put": {"Key": "a", "Value": {"Value": "1"}}}
+        steps = [put, {"Type": "range-operation", "Range": {"Start": "a"}}]
+        delete = {"Type": "delete-operation", "Delete": {"Key": "a"}}
+        events = [{"Type": "put-operation", "Key": "a", "Value": {"Value": "1"}, "Revision": 2, "IsCreate": True},
+                  {"Type": "delete-operation", "Key": "a", "Revision": 3,
+                   "PrevValue": {"Value": {"Value": "1"}, "ModRevision": 2, "Version": 1}}]
         report = {"client-1/operations.json": sequential(
-            ({"Type": "txn", "Txn": {"Conditions": [{"Key": "a"}], "OperationsOnSuccess": [put]}},
-             {"Txn": {"Results": [{}]}, "Revision": 2}),
-            ({"Type": "range", "Range": {"Start": "a"}}, {"Range": {"KVs": [entry]}, "Revision": 2})),
-            "client-2/watch.json": [{"Request": {"Key": "a"}, "Responses": [{"Events": [
-                {"Type": "put-operation", "Key": "a", "Value": {"Value": "1"}, "Revision": 2, "IsCreate": True}]}]}],
-            "history.html": "", "traffic.json": "{}", "server-1/member": ""}
-        for file in list(report)[:2]:
-            self.expect_reported(report, lambda valid, name, file=file: {
-                **valid, file: self.with_member(valid[file], name)}, "unknown")
-        self.expect_reported(report, lambda valid, name: {**valid, f"client-1/{name}": ""}, "unknown")
-        self.expect_reported(report, lambda valid, name: {**valid, f"{name}.json": ""}, "unknown")
-        self.expect_reported(report, lambda valid, name: {**valid, name: ""}, "valid")
+            ({"Type": "txn", "Txn": {"Conditions": [{"Key": "a"}], "OperationsOnSuccess": steps,
+                                     "OperationsOnFailure": [delete]}},
+             {"Txn": {"Results": [{}, {"KVs": [entry]}]}, "Revision": 2}),
+            ({"Type": "range", "Range": {"Start": "a"}}, {"Range": {"KVs": [entry]}, "Revision": 2}),
+            ({"Type": "leaseGrant", "LeaseGrant": {"LeaseID": 1}}, {"LeaseGrant": {}, "Revision": 2}),
+            ({"Type": "leaseRevoke", "LeaseRevoke": {"LeaseID": 1}}, {"LeaseRevoke": {}, "Revision": 2}),
+            ({"Type": "compact", "Compact": {"Revision": 1}}, {"Compact": {}, "Revision": -1}),
+            ({"Type": "defragment", "Defragment": {}}, {"Defragment": {}, "Revision": -1}),
+            ({"Type": "txn", "Txn": {"OperationsOnSuccess": [delete]}}, {"Error": "timeout"})),
+            "client-2/watch.json": [{"Request": {"Key": "a", "WithPrevKV": True}, "Responses": [{"Events": events}]}]}
+        for file, forms in report.items():
+            spoiled = ((name, {**report, file: changed}) for name, changed in self.with_member(forms))
+            self.expect_reported(report, spoiled, "unknown")
+        report |= {"history.html": "", "traffic.json": "{}", "server-1/member": ""}
+        self.expect_reported(report, self.with_file(report, "client-1/NAME", "client-3/NAME/a", "NAME.json"), "unknown")
+        self.expect_reported(report, self.with_file(report, "NAME", "NAME/operations.json"), "valid")
+        events[1]["Value"] = {self.name(): 1}  # A deletion uses no value, so all of it is reported.
+        self.expect("unknown", report, words='"Responses.Events.Value" is not used')
 
     def test_files_beside_a_history_are_reported(self):
-        test = {"history.edn": edn((0, "read", "nil", "nil")), "results.edn": "", "n1/etcd.log": "", "rate.png": ""}
-        self.expect_reported(test, lambda valid, name: {**valid, f"{name}.edn": ""}, "valid")
+        lines = "0\t:invoke\t:read\tnil\n0\t:ok\t:read\tnil\n"
+        for name, text in (("history.edn", edn((0, "read", "nil", "nil"))), ("history.txt", lines),
+                           ("jepsen.log", lines.replace("0", "INFO jepsen.util - 0")),
+                           ("history.jsonl", self.squall("convert", self.write(lines), "--to", "jsonl").stdout)):
+            test = {name: text, "results.edn": "", "n1/etcd.log": "", "rate.png": ""}
+            self.expect_reported(test, self.with_file(test, "NAME", "NAME.edn", "NAME.jsonl", "NAME.txt"), "valid")
 
     def test_the_number_of_warnings_is_bounded(self):
         fields = {f"F{i}": 1 for i in range(1000)}
