@@ -5,6 +5,12 @@
 // response still needs it, and a request that only observes is taken as soon as it fits. The choice
 // that remains is which request without a response created a revision that no response claims.
 // Reads of earlier revisions and watch events are compared when the store reaches their revision.
+//
+// The memo keeps a 64-bit hash of each state, because a state includes the whole store (hash
+// compaction: Wolper and Leroy 1993). *Valid* is exact, since the order was executed. A collision
+// can hide an order and so give a false *invalid*. With uniform hashes, its probability among n
+// states is below n^2 / 2^65. Each state costs at least 8 steps, so that is below one in a million
+// for both searches of a check within the default budget.
 #pragma once
 
 #include "checker/check.hpp"
