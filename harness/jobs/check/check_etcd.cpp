@@ -3,8 +3,38 @@
 #include <algorithm>
 
 #include "checker/etcd/check.hpp"
+#include "checker/etcd/findings.hpp"
+#include "checker/explain/explain.hpp"
 
 namespace squall::harness::check {
+namespace {
+
+/// Lists the cited operations, and the writes that created the revisions just before theirs.
+void list_etcd_operations(const history::formats::Imported& imported, checker::Check& check) {
+    constexpr std::int64_t earlier_revisions = 3;
+    std::set<std::uint64_t> listed(check.evidence.begin(), check.evidence.end());
+    std::int64_t last = 0;
+    for (const history::etcd::Call& call : imported.etcd->calls) {
+        if (call.event && listed.contains(*call.event)) {
+            last = std::max(last, call.response.revision.value_or(0));
+        }
+    }
+    for (const history::etcd::Call& call : imported.etcd->calls) {
+        if (call.event && checker::etcd::created_revision(call) && call.response.revision <= last &&
+            call.response.revision >= last - earlier_revisions) {
+            listed.insert(*call.event);
+        }
+    }
+    for (history::OperationId id = 0; id < imported.history.operations.size(); ++id) {
+        if (listed.contains(imported.history.operations[id].invoked)) {
+            const history::Operation operation = imported.history.expand(id);
+            check.details.push_back(operation.key + (operation.key.empty() ? "" : ": ") +
+                                    checker::line_of(operation));
+        }
+    }
+}
+
+}  // namespace
 
 checker::Check check_etcd(const WorkloadJudge& translated,
                           const history::formats::Imported& imported,
@@ -29,6 +59,9 @@ checker::Check check_etcd(const WorkloadJudge& translated,
                imported.etcd->watches.empty()) {
         worst.verdict = checker::Verdict::unknown;
         worst.reason = "no request has a response, so nothing was checked";
+    }
+    if (worst.verdict == checker::Verdict::invalid) {
+        list_etcd_operations(imported, worst);
     }
     return worst;
 }

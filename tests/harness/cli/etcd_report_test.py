@@ -198,7 +198,8 @@ class EtcdReports(CheckedFiles):
         calls[2]["Output"]["Range"]["KVs"].reverse()
         self.expect("invalid", report(calls))
         correct[3]["Output"]["Txn"]["Failure"] = True
-        self.expect("invalid", report(correct), words="operations.json:4) failed, although its comparisons hold")
+        result = self.expect("invalid", report(correct), words="json:4) failed, although its comparisons hold")
+        self.assertEqual([line.split()[0] for line in result["details"]], ["#2..#3", "#6..#7"])
 
     def test_each_guarantee_of_a_watch(self):
         calls, (a, b, c, d) = answered(txn(put("a", "1"), put("b", "2")), txn(delete("a")), txn(put("b", "3")))
