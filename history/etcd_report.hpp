@@ -106,6 +106,7 @@ struct Report {
     std::vector<Call> calls;
     std::vector<Watch> watches;
     bool has_versions = false;  ///< Older reports do not record them.
+    bool has_creations = true;  ///< False if the report is older than `WatchEvent::created`.
 };
 
 }  // namespace squall::history::etcd

@@ -158,7 +158,7 @@ bool WatchedEvents::agree(const Span& span,
         }
         const WatchEvent& event = *next->event;
         if (event.key != expected.key || event.value != expected.value ||
-            event.created != expected.created) {
+            (report_.has_creations && event.created != expected.created)) {
             return refuse([&] {
                 return fmt::format(
                     "delivered {} instead of {}", event_text(event), event_text(expected));

@@ -216,6 +216,12 @@ etcd::WatchEvent etcd_event(const Edn& event, etcd::Report& report) {
     const std::string type = go_string(&event, "type");
     if (type == "put-operation") {
         read.value = etcd_value(&event);
+        // etcd began to omit a false IsCreate and the unused half of a value at the same time. An
+        // event with both halves therefore lacks IsCreate only if it predates that field.
+        const Edn* value = go_pointer(&event, "value");
+        report.has_creations &= json_name(&event, "iscreate") != nullptr ||
+                                json_name(value, "value") == nullptr ||
+                                json_name(value, "hash") == nullptr;
     } else if (type != "delete-operation") {
         refuse_etcd_type(event, type);
     }

@@ -136,6 +136,7 @@ class TimedHistory {
                                                    counted(etcd_.calls.size(), "request"),
                                                    etcd_.watches.size(),
                                                    etcd_.watches.size() == 1 ? "" : "es");
+            imported_.interpretation += etcd_.has_creations ? "" : ", which predate IsCreate";
             imported_.etcd = std::make_shared<etcd::Report>(std::move(etcd_));
         }
     }

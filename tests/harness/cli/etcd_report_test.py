@@ -226,6 +226,13 @@ class EtcdReports(CheckedFiles):
         ignored = self.expect("valid", report(calls, {"Events": [c]}), "--ignore-check", "watch")
         self.assertEqual(ignored["ignored_violations"], ["watch"])
 
+    def test_a_report_from_before_is_create(self) -> None:
+        calls, _ = answered(txn(put("a", "1")))
+        old = {"Type": "put-operation", "Key": "a", "Value": {"Value": "1", "Hash": 0}, "Revision": 2}
+        self.assertIn("IsCreate", self.expect("valid", report(calls, {"Events": [old]}))["interpretation"])
+        for wrong in ({"IsCreate": False}, {"Value": {"Value": "1"}}, {"Key": "b"}):
+            self.expect("invalid", report(calls, {"Events": [old | wrong]}), words="instead of the creation")
+
     def test_a_store_that_did_not_begin_empty_is_unknown(self):
         calls = sequential((txn(put("a", "1")), {"Txn": {"Results": [{}]}, "Revision": 50}))
         self.expect("unknown", report(calls), words="began empty")
