@@ -183,6 +183,13 @@ void GoStructs::read_function(const Edn& input, TimedOperation& timed) {
     // These are the numbers of Porcupine's own example, and of MIT's labs.
     constexpr std::array<std::string_view, 3> numbered{"read", "write", "append"};
     const Edn* op = take(&input, Role::op);
+    if (const auto mapped = mapping_.fields.find("input.op");
+        op == nullptr && mapped != mapping_.fields.end() && !mapping_.functions.contains("")) {
+        throw BadInput{input.line,
+                       "Input",
+                       fmt::format("lacks the field \"{}\", which the mapping names as input.op",
+                                   printable(mapped->second))};
+    }
     const std::string written = op == nullptr ? "" : key_of(value_of(*op, "Op"));
     if (const auto given = mapping_.functions.find(written); given != mapping_.functions.end()) {
         timed.function = given->second;

@@ -273,6 +273,12 @@ void read_etcd_report(const std::string& directory,
             if (!input.problem().empty()) {
                 throw BadInput{0, "", input.problem()};
             }
+            // etcd writes no empty files. The lost requests may explain or contradict the others.
+            if (input.stream().peek() == std::istream::traits_type::eof()) {
+                imported.doubts.push_back(
+                    {.problem = file + ": the file is empty, so the report may be incomplete",
+                     .remedy = "restore the file, or remove it if the client did nothing"});
+            }
             (history.*reader)(*input.stream().rdbuf(), file);
         }
     };

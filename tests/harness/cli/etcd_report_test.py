@@ -233,6 +233,10 @@ class EtcdReports(CheckedFiles):
         for wrong in ({"IsCreate": False}, {"Value": {"Value": "1"}}, {"Key": "b"}):
             self.expect("invalid", report(calls, {"Events": [old | wrong]}), words="instead of the creation")
 
+    def test_an_empty_file_withholds_the_verdict(self) -> None:
+        for name in ("operations.json", "watch.json"):
+            self.expect("unknown", report(answered()[0]) | {f"client-3/{name}": ""}, words=f"{name}: the file is empty")
+
     def test_a_store_that_did_not_begin_empty_is_unknown(self):
         calls = sequential((txn(put("a", "1")), {"Txn": {"Results": [{}]}, "Revision": 50}))
         self.expect("unknown", report(calls), words="began empty")

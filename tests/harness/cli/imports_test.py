@@ -76,6 +76,7 @@ class GoStructs(CheckedFiles):
     def test_a_wrong_mapping_is_refused(self):
         history = sequential(one_struct("put", Value="x"))
         self.expect(None, history, *self.mapping('input.key = "Kye"'), words='no operation has the field "Kye"')
+        self.expect(None, history, *self.mapping('input.op = "Po"'), words='lacks the field "Po"')
         self.expect(None, edn((0, "read", "nil", "nil")), *self.mapping('input.key = "k"'), words="porcupine-json")
         for text, problem in (('input.kye = "Key"', ":1:7"), ('ops.0 = "fetch"', "must be get")):
             done = self.squall("check", self.write(history), *self.mapping(text))
