@@ -37,6 +37,9 @@ struct EngineResult {
     /// For invalid, where the engine knows: a few operations that cannot be together.
     std::vector<history::OperationId> conflict;
     Spent spent;
+    /// For invalid, where the engine knows: the event that it could not get past. This is only a
+    /// hint for the shortest bad prefix, because an engine may prune by later events.
+    history::EventIndex stuck_at = history::never_completed;
 };
 
 }  // namespace squall::checker

@@ -1,6 +1,7 @@
 #include "checker/explain/counterexample.hpp"
 
 #include <algorithm>
+#include <set>
 #include <span>
 #include <tuple>
 #include <unordered_set>
@@ -53,7 +54,7 @@ class Finder {
             }
         }
         const EventIndex before = cut_;
-        shorten_prefix();
+        shorten_prefix(found.stuck_at);
         if (cut_ != before) {
             conflict = judge(problem_.part.operations, cut_).conflict;
         }
@@ -150,8 +151,8 @@ class Finder {
     }
 
     /// Moves the cut to the first completion by which the history is bad. Badness lasts, so that it
-    /// can be bisected; it is sought near the cut first.
-    void shorten_prefix() {
+    /// can be bisected; it is sought at the engines' hints and near the cut first.
+    void shorten_prefix(EventIndex hint) {
         std::vector<EventIndex> cuts;
         for (const OperationId id : problem_.part.operations) {
             if (at(id).outcome == Outcome::ok && at(id).completed <= cut_) {
@@ -163,12 +164,24 @@ class Finder {
         cuts.erase(repeated.begin(), repeated.end());
         std::size_t bad = cuts.size() - 1;
         std::size_t good = 0;  // all before it are not known to be bad
-        for (std::size_t step = 1; step <= bad; step *= 2) {
-            if (!is_bad(problem_.part.operations, cuts[bad - step])) {
-                good = bad - step + 1;
+        int hints_left = 4;    // Each may gain only one completion, so their number is bounded.
+        for (std::size_t step = 1; good + step <= bad;) {
+            const auto hinted =
+                static_cast<std::size_t>(std::ranges::lower_bound(cuts, hint) - cuts.begin());
+            const bool jumps = hinted >= good && hinted < bad && hints_left-- > 0;
+            const std::size_t next = jumps ? hinted : bad - step;
+            const EngineResult result = judge(problem_.part.operations, cuts[next]);
+            if (result.verdict == Verdict::invalid) {
+                bad = next;
+                step = jumps ? 1 : 2 * step;
+                hint = result.conflict.empty() ? result.stuck_at : last_completion(result.conflict);
+                continue;
+            }
+            good = next + 1;
+            if (!jumps) {
                 break;
             }
-            bad -= step;
+            hint = cuts[good];
         }
         while (good < bad && !spent_) {
             const std::size_t middle = (good + bad) / 2;
@@ -185,6 +198,10 @@ class Finder {
     void leave_out(Ids& core, std::uint64_t steps_max) {
         const Ids fixed = needed_by(core, std::vector<bool>(core.size(), false));
         const auto is_fixed = [&](OperationId id) { return std::ranges::binary_search(fixed, id); };
+        std::set<Ids> tried;  // Different groups often leave the same rest.
+        const auto is_new = [&](const Ids& rest) {
+            return rest.size() > listed_whole_max || tried.insert(rest).second;
+        };
         for (std::size_t group = std::max<std::size_t>(core.size() / 2, 1); group > 0 && !spent_;) {
             bool smaller = false;
             for (std::size_t start = 0; start < core.size() && !spent_ && steps_ < steps_max;) {
@@ -196,7 +213,7 @@ class Finder {
                 std::vector<bool> wanted(core.size(), true);
                 std::fill_n(wanted.begin() + static_cast<std::ptrdiff_t>(start), size, false);
                 Ids rest = needed_by(core, wanted);
-                if (rest.size() < core.size() && is_bad(rest, cut_)) {
+                if (rest.size() < core.size() && is_new(rest) && is_bad(rest, cut_)) {
                     core = std::move(rest);
                     smaller = true;
                 } else {

@@ -174,6 +174,9 @@ EngineResult search(const KeyProblem& problem, const Budget& budget, SearchMetho
     result.spent = {race.spent().steps + others.steps, std::max(race.spent().bytes, others.bytes)};
     if (!verdict) {
         result.reason = what_ran_out(input, race, result.spent, budget);
+    } else if (verdict == Verdict::invalid && race.explained() > 0) {
+        // The layered search has already moved past the completion that emptied its layer.
+        result.stuck_at = input.events[race.explained() - 1].index;
     }
     return result;
 }
