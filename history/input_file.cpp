@@ -46,10 +46,16 @@ constexpr std::array marks{
 
 }  // namespace
 
-BlockBuffer::BlockBuffer(std::streambuf& source) : source_(source), block_(block_bytes, '\0') {
+BlockBuffer::BlockBuffer(std::streambuf& source) : source_(source), block_(block_bytes / 8, '\0') {
     constexpr std::string_view mark = "\xef\xbb\xbf";
-    const auto held = static_cast<std::size_t>(
+    auto held = static_cast<std::size_t>(
         source_.sgetn(block_.data(), static_cast<std::streamsize>(block_.size())));
+    // Clearing a whole block would take a noticeable part of the time for a small file.
+    if (held == block_.size()) {
+        block_.resize(block_bytes);
+        held += static_cast<std::size_t>(
+            source_.sgetn(block_.data() + held, static_cast<std::streamsize>(block_bytes - held)));
+    }
     beginning_ = std::string_view(block_).substr(0, held);
     const std::size_t skipped = beginning_.starts_with(mark) ? mark.size() : 0;
     beginning_.remove_prefix(skipped);

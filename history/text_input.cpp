@@ -138,8 +138,11 @@ bool LineReader::refill() {
     scanned_ -= begin_;
     begin_ = 0;
     const std::size_t held = buffer_.size();
-    buffer_.resize(held + text_block_bytes);
-    in_.read(buffer_.data() + held, static_cast<std::streamsize>(text_block_bytes));
+    // Blocks grow with the buffer, so that a small file does not pay for clearing a large one.
+    const std::size_t block =
+        std::clamp(buffer_.capacity(), text_block_bytes / 8, text_block_bytes);
+    buffer_.resize(held + block);
+    in_.read(buffer_.data() + held, static_cast<std::streamsize>(block));
     buffer_.resize(held + static_cast<std::size_t>(in_.gcount()));
     return buffer_.size() > held;
 }

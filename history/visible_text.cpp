@@ -29,7 +29,9 @@ constexpr std::array hidden{
 };
 
 std::string shown(std::string_view text, std::string_view kept) {
-    if (std::ranges::all_of(text, [](char c) { return c >= ' ' && c <= '~'; })) {
+    if (std::ranges::all_of(text, [kept](char c) {
+            return (c >= ' ' && c <= '~') || kept.find(c) != std::string_view::npos;
+        })) {
         return std::string(text);
     }
     std::string out;

@@ -40,7 +40,7 @@ Value pairs_of(const Edn& edn, const char* field) {
 }  // namespace
 
 void Importer::add(const ImportedEvent& event) {
-    const bool transaction = event.function == "txn";
+    const bool transaction = std::string_view(event.function) == "txn";
     if (transaction && event.type == EventType::invoke && !completions_.empty()) {
         const ImportedEvent& first = completions_.front();
         throw BadInput{first.line, "process", OpenOperations::not_begun(first.client)};

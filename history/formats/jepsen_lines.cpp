@@ -9,22 +9,51 @@
 #include "history/formats/import.hpp"
 #include "history/formats/keys.hpp"
 #include "history/formats/processes.hpp"
+#include "history/number_text.hpp"
 #include "history/text_input.hpp"
 
 namespace squall::history::formats {
 
 namespace {
 
-std::string_view word(std::string_view& rest) {
-    const std::size_t begin = rest.find_first_not_of(" \t\r");
-    if (begin == std::string_view::npos) {
-        rest = {};
-        return {};
+/// Takes the leading bytes that are among `Bytes`, or those that are not. It replaces
+/// `find_first_of`, which calls memchr for each byte.
+template <bool Among, char... Bytes>
+std::string_view take_leading(std::string_view& rest) {
+    std::size_t end = 0;
+    while (end < rest.size() && ((rest[end] == Bytes) || ...) == Among) {
+        ++end;
     }
-    const std::size_t end = std::min(rest.find_first_of(" \t\r", begin), rest.size());
-    const std::string_view found = rest.substr(begin, end - begin);
+    const std::string_view taken(rest.data(), end);
     rest.remove_prefix(end);
-    return found;
+    return taken;
+}
+
+std::string_view word(std::string_view& rest) {
+    take_leading<true, ' ', '\t', '\r'>(rest);
+    return take_leading<false, ' ', '\t', '\r'>(rest);
+}
+
+/// Reads a value without the EDN reader if all of `text` is nil, an integer or a pair of these.
+bool read_simple_value(std::string_view text, std::size_t line, Edn& value) {
+    const auto atom = [line](std::string_view token, Edn& made) {
+        const std::optional<std::int64_t> number = parse_number<std::int64_t>(token);
+        made.line = line;
+        made.kind = number ? Edn::Kind::integer : Edn::Kind::nil;
+        made.integer = number.value_or(0);
+        return number || token == "nil";
+    };
+    const std::string_view first = word(text);
+    const std::string_view second = word(text);
+    if (second.empty()) {
+        return atom(first, value);
+    }
+    value.line = line;
+    value.kind = Edn::Kind::vector;
+    value.items.resize(2);
+    return text.empty() && first.starts_with('[') && second.ends_with(']') &&
+           atom(first.substr(1), value.items[0]) &&
+           atom(second.substr(0, second.size() - 1), value.items[1]);
 }
 
 /// Takes a process's number and the blank behind it off the line; nothing when another word is
@@ -48,8 +77,9 @@ std::string_view behind_logger(std::string_view line) {
     if (at == std::string_view::npos) {
         return {};
     }
-    line.remove_prefix(std::min(line.find_first_of(" :\t", at), line.size()));
-    line.remove_prefix(std::min(line.find_first_not_of(" :-\t"), line.size()));
+    line.remove_prefix(at + logger.size());
+    take_leading<false, ' ', ':', '\t'>(line);
+    take_leading<true, ' ', ':', '-', '\t'>(line);
     return line;
 }
 
@@ -115,6 +145,10 @@ std::optional<WrittenEvent> event_of(std::string_view line,
         throw BadInput{number, "f", "not a keyword such as :read"};
     }
     event.function = function.substr(1);
+    written.has_value = true;
+    if (read_simple_value(line, number, written.value)) {
+        return written;
+    }
     TextBuffer text(line);
     EdnReader reader(text, EdnReader::Outermost::is_a_form, number);
     try {
@@ -133,7 +167,6 @@ std::optional<WrittenEvent> event_of(std::string_view line,
             add_further_columns(rest, event, unused);
         }
         written.value = std::move(*value);
-        written.has_value = true;
     } catch (const NotEdn& error) {
         throw BadInput{number, "value", error.problem};
     }
@@ -164,8 +197,9 @@ void read_jepsen_lines(std::istream& in, const ReadOptions& options, Imported& i
         [&](std::string_view line, std::size_t number) {
             auto event =
                 event_of(log ? behind_logger(line) : line, number, processes, imported.unused);
-            if (event && log) {
-                // Threads log slightly out of order, so only whole seconds are compared.
+            if (event && log && line.front() <= '9') {
+                // A line that begins with a letter has no time. Threads log slightly out of order,
+                // so only whole seconds are compared.
                 constexpr std::size_t up_to_seconds = 19;
                 importer.caveats().add_time(
                     event->event.type, line.substr(0, up_to_seconds), number);

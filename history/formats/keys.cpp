@@ -69,10 +69,11 @@ bool look_keyed(const std::deque<WrittenEvent>& events) {
 }  // namespace
 
 bool says_empty(const Edn& reason) {
-    return reason.text == "empty" || reason.text == "exhausted";
+    const std::string_view text = reason.text;
+    return text == "empty" || text == "exhausted";
 }
 
-void KeyedEvents::add(WrittenEvent written) {
+void KeyedEvents::add(WrittenEvent&& written) {
     if (keyed_ == false && tells(written) == true && !is_tuple(written.value)) {
         if (guessed_) {
             throw BadInput{written.event.line,
@@ -83,7 +84,7 @@ void KeyedEvents::add(WrittenEvent written) {
         importer_.caveats().add(Caveat::late_key, written.event.line);
     }
     if (keyed_) {
-        import(std::move(written));
+        import(written);
         return;
     }
     const std::optional<bool> known = tells(written);
@@ -102,7 +103,7 @@ void KeyedEvents::finish() {
     import_undecided();
 }
 
-void KeyedEvents::import(WrittenEvent written) {
+void KeyedEvents::import(WrittenEvent& written) {
     ImportedEvent& event = written.event;
     const bool tuple = is_tuple(written.value);
     // What comes with a failure or a doubt is no result, and may be anything.
@@ -141,7 +142,7 @@ void KeyedEvents::name_transaction(WrittenEvent& written) {
 
 void KeyedEvents::import_undecided() {
     for (; !undecided_.empty(); undecided_.pop_front()) {
-        import(std::move(undecided_.front()));
+        import(undecided_.front());
     }
 }
 

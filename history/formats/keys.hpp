@@ -30,13 +30,13 @@ class KeyedEvents {
     KeyedEvents(Importer& importer, std::optional<bool> keyed, bool single_operations)
         : importer_(importer), keyed_(keyed), single_operations_(single_operations) {}
 
-    void add(WrittenEvent event);
+    void add(WrittenEvent&& written);
 
     /// Hands on what waited for an event that tells: there was none.
     void finish();
 
   private:
-    void import(WrittenEvent written);
+    void import(WrittenEvent& written);
     void import_undecided();
     void name_transaction(WrittenEvent& written);
 

@@ -225,6 +225,9 @@ class TimedHistory {
 }  // namespace
 
 bool has_timed_operations(std::string_view beginning) {
+    if (beginning.find('"') == std::string_view::npos) {
+        return false;  // This spares most other formats the cost of an exception.
+    }
     TextBuffer text(beginning);
     EdnReader reader(text, EdnReader::Outermost::is_entered, 1, EdnReader::Notation::json);
     try {
