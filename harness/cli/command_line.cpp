@@ -65,6 +65,8 @@ int run_command_line(int argc, char** argv) {
         // A simulation takes milliseconds, so declaring the other commands' flags would show.
         add_sim_command(app, &chosen);
         os::prefer_huge_pages();
+    } else if (argc > 1 && std::string_view(argv[1]) == "check") {
+        add_check_command(app, &chosen);  // So does the check of a small history.
     } else {
         add_all_commands(app, chosen);
     }

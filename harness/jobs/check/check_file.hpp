@@ -77,8 +77,9 @@ struct CheckedFile {
 /// One line.
 [[nodiscard]] std::string to_json(const CheckedFile& checked);
 
-/// Of what `to_json` wrote.
-[[nodiscard]] CheckedFile checked_file_of(std::string_view json);
+/// The form in which a child process sends the result to its parent, which is the same program.
+[[nodiscard]] std::string to_bytes(const CheckedFile& checked);
+[[nodiscard]] CheckedFile checked_file_of(std::string_view bytes);
 
 /// Judges by the consistency model of this name, which may be one for registers. False: there is
 /// none.

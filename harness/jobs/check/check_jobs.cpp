@@ -42,16 +42,17 @@ struct Batch {
 struct Job {
     Batch files;
     pid_t process = -1;
-    /// The read end of the pipe: lines of JSON, each after one letter that says what it is.
+    /// The read end of the pipe: each message follows a line with its kind and size.
     os::Descriptor results;
     Clock::time_point begun;  ///< With the file that it judges now.
-    std::string text;         ///< What it said of that file.
+    std::string text;         ///< The beginning of its next message.
     bool out_of_time = false;
+    std::string progress{};  ///< Its last message about that file.
 };
 
-/// Lines that tell how far a file is; and the last one about it.
-constexpr char progress_line = 'p';
-constexpr char result_line = 'r';
+/// Messages that tell how far a file is; and the last one about it.
+constexpr char progress_message = 'p';
+constexpr char result_message = 'r';
 
 /// To start a process takes longer than to judge a small file. So many of them share one.
 constexpr std::size_t batch_max = 64;
@@ -69,9 +70,10 @@ double peak_mb(const rusage& usage) {
     return static_cast<double>(usage.ru_maxrss) / 1024;
 }
 
-void write_line(int descriptor, char kind, const CheckedFile& checked) {
-    const std::string line = kind + to_json(checked) + '\n';
-    std::string_view rest = line;
+void send_checked(int descriptor, char kind, const CheckedFile& checked) {
+    const std::string bytes = to_bytes(checked);
+    const std::string message = kind + std::to_string(bytes.size()) + '\n' + bytes;
+    std::string_view rest = message;
     while (!rest.empty()) {
         const ssize_t wrote = ::write(descriptor, rest.data(), rest.size());
         if (wrote < 0 && errno != EINTR) {
@@ -86,7 +88,7 @@ void judge(const std::string& file, const CheckFileOptions& options, int results
     try {
         checked = check_file(file, options, [&](const CheckedFile& so_far) {
             checked = so_far;  // A violation stands even if its explanation runs out of memory.
-            write_line(results, progress_line, so_far);
+            send_checked(results, progress_message, so_far);
         });
     } catch (const std::bad_alloc&) {
         checked.file = file;
@@ -98,7 +100,7 @@ void judge(const std::string& file, const CheckFileOptions& options, int results
     rusage usage{};
     ::getrusage(RUSAGE_SELF, &usage);
     checked.peak_mb = peak_mb(usage);
-    write_line(results, result_line, checked);
+    send_checked(results, result_message, checked);
 }
 
 /// All that the child does.
@@ -158,8 +160,8 @@ class Jobs {
             return left;
         }
         Batch batch{begun_, begun_ + 1};
-        const std::size_t share = (files_.size() - begun_ + jobs_.at_once - 1) / jobs_.at_once;
-        const std::size_t most = std::min(share, batch_max);
+        const std::size_t share = (files_.size() + jobs_.at_once - 1) / jobs_.at_once;
+        const std::size_t most = std::min({share, batch_max, files_.size() - begun_});
         if (is_small(files_[batch.next])) {
             while (batch.end - batch.next < most && is_small(files_[batch.end])) {
                 ++batch.end;
@@ -217,7 +219,7 @@ class Jobs {
     }
 
     void receive(std::size_t at) {
-        std::array<char, 65536> block{};
+        std::array<char, 8192> block{};
         Job& job = running_[at];
         const ssize_t got = ::read(job.results.number(), block.data(), block.size());
         if (got > 0) {
@@ -250,17 +252,18 @@ class Jobs {
 
     /// Of all files that the process is done with.
     void take_results(Job& job) {
-        std::size_t begin = 0;
         for (std::size_t end = job.text.find('\n'); end != std::string::npos;
-             end = job.text.find('\n', begin)) {
-            const std::string_view line = std::string_view(job.text).substr(begin, end - begin);
-            begin = end + 1;
-            if (line.front() == result_line) {
-                results_[job.files.next++] = checked_file_of(line.substr(1));
-                job.text.erase(0, begin);
-                job.begun = Clock::now();
-                begin = 0;
+             end = job.text.find('\n')) {
+            const std::size_t size = std::stoull(job.text.substr(1, end));
+            if (job.text.size() < end + 1 + size) {
+                return;
             }
+            job.progress = job.text.substr(end + 1, size);
+            if (job.text.front() == result_message) {
+                results_[job.files.next++] = checked_file_of(std::exchange(job.progress, {}));
+                job.begun = Clock::now();
+            }
+            job.text.erase(0, end + 1 + size);
         }
     }
 
@@ -268,11 +271,9 @@ class Jobs {
     [[nodiscard]] CheckedFile result_of_interrupted(const Job& job, int status) const {
         CheckedFile checked;
         checked.file = files_[job.files.next];
-        std::string_view text = job.text;
-        text = text.substr(0, text.rfind('\n') == text.npos ? 0 : text.rfind('\n'));
-        const bool read = !text.empty();
+        const bool read = !job.progress.empty();
         if (read) {
-            checked = checked_file_of(text.substr(text.rfind('\n') + 1).substr(1));
+            checked = checked_file_of(job.progress);
         }
         const bool convicted = checked.verdict == checker::Verdict::invalid;
         const double seconds = std::chrono::duration<double>(Clock::now() - job.begun).count();

@@ -1,7 +1,11 @@
-// The JSON form of a `CheckedFile`, which `--json` prints and child processes send to their parent.
+// The forms of a `CheckedFile`: JSON for `--json`, and bytes for the pipe from a child process.
+#include <cstring>
+#include <type_traits>
+
 #include <nlohmann/json.hpp>
 
 #include "harness/jobs/check/check_file.hpp"
+#include "history/assert.hpp"
 
 namespace squall::harness::check {
 
@@ -27,6 +31,51 @@ void checked_fields(auto& checked, const auto& field) {
     field("interpretation", checked.interpretation);
 }
 
+void piped_fields(auto& checked, const auto& field) {
+    checked_fields(checked, [&](const char* /*name*/, auto& value) { field(value); });
+    field(checked.file);
+    field(checked.error);
+    field(checked.verdict);
+    field(checked.consistency);
+    field(checked.transactions);
+    field(checked.ignored);
+    field(checked.ignored_violations);
+}
+
+/// Appends a scalar, a string, or a collection of strings.
+template <typename Field>
+void put_piped(std::string& bytes, const Field& field) {
+    if constexpr (std::is_scalar_v<Field>) {
+        bytes.resize(bytes.size() + sizeof field);
+        std::memcpy(&bytes[bytes.size() - sizeof field], &field, sizeof field);
+    } else if constexpr (put_piped(bytes, field.size()); std::is_same_v<Field, std::string>) {
+        bytes += field;
+    } else {
+        for (const std::string& text : field) {
+            put_piped(bytes, text);
+        }
+    }
+}
+
+template <typename Field>
+Field take_piped(std::string_view& bytes) {
+    Field field{};
+    if constexpr (std::is_scalar_v<Field>) {
+        SQUALL_ASSERT(bytes.size() >= sizeof field);
+        std::memcpy(&field, bytes.data(), sizeof field);
+        bytes.remove_prefix(sizeof field);
+    } else if constexpr (auto size = take_piped<std::size_t>(bytes);
+                         std::is_same_v<Field, std::string>) {
+        field = bytes.substr(0, size);
+        bytes.remove_prefix(field.size());
+    } else {
+        for (; size > 0; --size) {
+            field.insert(field.end(), take_piped<std::string>(bytes));
+        }
+    }
+    return field;
+}
+
 }  // namespace
 
 std::string to_json(const CheckedFile& checked) {
@@ -48,29 +97,16 @@ std::string to_json(const CheckedFile& checked) {
     return json.dump(-1, ' ', false, Json::error_handler_t::replace);
 }
 
-CheckedFile checked_file_of(std::string_view text) {
-    const Json json = Json::parse(text);
+std::string to_bytes(const CheckedFile& checked) {
+    std::string bytes;
+    piped_fields(checked, [&](const auto& field) { put_piped(bytes, field); });
+    return bytes;
+}
+
+CheckedFile checked_file_of(std::string_view bytes) {
     CheckedFile checked;
-    checked.file = json.at("file").get<std::string>();
-    checked.error = json.value("error", "");
-    const std::string verdict = json.at("verdict").is_string() ? json.at("verdict") : "unknown";
-    for (const checker::Verdict candidate :
-         {checker::Verdict::valid, checker::Verdict::unknown, checker::Verdict::invalid}) {
-        if (verdict == checker::to_string(candidate)) {
-            checked.verdict = candidate;
-        }
-    }
-    checked_fields(checked, [&](const char* name, auto& value) { json.at(name).get_to(value); });
-    checked.ignored = json.value("ignored_checks", checked.ignored);
-    checked.ignored_violations = json.value("ignored_violations", checked.ignored_violations);
-    if (json.contains("consistency_model")) {
-        checked.consistency = json.at("consistency_model").get<std::string>();
-        Json more;
-        for (const char* field : {"consistency_model", "findings", "violated", "may_hold"}) {
-            more[field] = json.at(field);
-        }
-        checked.transactions = more.dump();
-    }
+    piped_fields(checked, [&]<typename Field>(Field& field) { field = take_piped<Field>(bytes); });
+    SQUALL_ASSERT(bytes.empty());
     return checked;
 }
 

@@ -303,6 +303,17 @@ class Pages(CheckedFiles):
             self.assertEqual(self.squall(*words).returncode, 1)
 
 
+class Jobs(CheckedFiles):
+    def test_uneven_batches_and_long_results_arrive_in_order(self) -> None:
+        value = json.dumps("x" * 60)
+        long = edn(*[(0, "write", value, "nil")] * 150, (0, "write", 2, 2), (0, "read", "nil", value))
+        short = edn((0, "read", "nil", "nil"))
+        for jobs in (1, 2, 4):
+            results = self.check_all([long, short] * 2 + [long], "--jobs", jobs)
+            self.assertEqual([result["verdict"] for result in results], ["invalid", "valid"] * 2 + ["invalid"])
+            self.assertGreater(len("".join(results[-1]["details"])), 8192)  # This exceeds one read of the pipe.
+
+
 class ModelPrograms(CheckedFiles):
     def program(self, body):
         """`body` is an expression of the request `r`, which gives the response."""
