@@ -24,6 +24,14 @@ needs_speed() {
   "$needs"
 }
 
+# only_raft_changed: whether C++ files in raft/ are the only sources that are newer than the optimized program.
+only_raft_changed() (
+  cd "$squall_root" && is_built release || exit
+  newer=$(find CMakeLists.txt cmake raft checker harness history nemesis workloads -type f ! -name '*.md' \
+    -newer build/release/bin/squall 2>/dev/null)
+  [ -n "$newer" ] && ! grep -qv '^raft/.*pp$' <<<"$newer"
+)
+
 # choose_preset ARGS...: prints the preset that runs these arguments. Returns 64 for a wrong SQUALL_BUILD.
 choose_preset() {
   if [[ ${SQUALL_BUILD:-} =~ ^(quick|release)$ ]]; then

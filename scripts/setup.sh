@@ -171,6 +171,14 @@ link_quick_programs() {
   done
 }
 
+# copy_built_sources DIRECTORY: keeps raft/ as it was built. After an edit, `compare` can then still take the objects of
+# its base from this build.
+copy_built_sources() {
+  [ -d "$squall_root/raft" ] && [ "$1/.ninja_deps" -nt "$1/built-from/stamp" ] || return 0
+  rm -rf "$1/built-from"
+  mkdir "$1/built-from" && cp -Rp "$squall_root/raft" "$1/built-from" && touch "$1/built-from/stamp"
+}
+
 build_locked() {
   local preset=$1 setting=()
   shift
@@ -204,6 +212,7 @@ build_locked() {
     return 3
   fi
   touch "$directory/.built"
+  [ "$preset" != release ] || copy_built_sources "$directory"
   if [ -s "$directory/$npm_status" ]; then
     echo "squall: report.html is text only: $(<"$directory/$npm_status")." >&2
     echo "squall: terminal, Markdown and JUnit reports are complete. To try again: rm $directory/$npm_status" >&2

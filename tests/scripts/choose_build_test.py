@@ -64,6 +64,13 @@ class ChooseBuild(unittest.TestCase):
         self.assertEqual(self.call("scripts/squall list; FAIL=1 scripts/squall zoo").returncode, 3)
         self.assertEqual(self.call("build/release/bin/squall; scripts/squall list").stdout, "quick\nquick\n")
 
+    def test_a_comparison_of_revisions_does_not_build_an_edited_raft(self):
+        self.call("mkdir raft; scripts/squall zoo; touch -d tomorrow raft/types.hpp")
+        for command, builds in (("scripts/squall compare --base a", False), ("scripts/squall zoo", True),
+                                ("scripts/squall compare --base-cmd a", True),
+                                ("touch -d tomorrow harness/a.cpp; scripts/squall compare --base a", True)):
+            self.assertEqual(self.call(f"export FAIL=1; {command}").returncode, 3 if builds else 0, command)
+
     def test_an_unknown_build_is_refused(self):
         done = self.call("SQUALL_BUILD=fast scripts/squall list")
         self.assertEqual(done.returncode, 64)

@@ -38,6 +38,8 @@ FILES = {
 }
 CHANGE_CORE = "sed -i s/1/2/ raft/core.cpp"
 CHANGE_HEADER = "sed -i s/10/20/ raft/log.hpp"
+SETUP = Path(__file__).resolve().parents[3] / "scripts/setup.sh"
+COPY_SOURCES = f"bash -c '. \"{SETUP}\"; squall_root=$PWD; copy_built_sources build/release'"
 
 
 class Reuse(unittest.TestCase):
@@ -89,6 +91,16 @@ class Reuse(unittest.TestCase):
     def test_an_outdated_object_is_not_reused(self):
         reverted = f"{CHANGE_HEADER}; ninja -C build/release; git checkout -q .; touch CMakeLists.txt"
         self.assertEqual(self.compare(CHANGE_CORE, reverted), ({"1 10", "2 10"}, {"core": 1, "log": 1}))
+
+    def test_an_edit_that_is_not_built_leaves_the_base_its_objects(self):
+        self.assertEqual(self.compare(CHANGE_HEADER, f"{COPY_SOURCES}; {CHANGE_HEADER}"),
+                         ({"1 10", "1 20"}, {"log": 1}))
+
+    def test_the_copy_of_the_sources_vouches_only_for_the_objects_of_its_time(self):
+        reverted = f"{CHANGE_HEADER}; ninja -C build/release; git checkout -q ."
+        for before in (f"{COPY_SOURCES}; {reverted}", f"{reverted}; {COPY_SOURCES}"):
+            self.assertEqual(self.compare(CHANGE_CORE, f"rm -rf ../cache; {before}"),
+                             ({"1 10", "2 10"}, {"core": 1, "log": 1}))
 
     def test_a_missing_object_costs_only_itself(self):
         self.assertEqual(self.compare(CHANGE_CORE, "ninja -C build/release -t clean raft/liblog.a"),

@@ -20,6 +20,10 @@ namespace fs = std::filesystem;
 
 constexpr const char* optimized_build = "/build/release";
 
+/// Within that build: the copy of raft/ that scripts/setup.sh makes, and the file that dates it.
+constexpr const char* built_sources = "/built-from";
+constexpr const char* built_stamp = "/built-from/stamp";
+
 constexpr const char* launcher_script = R"(for word; do
     case $previous in
         -o) object=$word ;;
@@ -37,18 +41,20 @@ void write_build_file(const fs::path& file, const std::string& text) {
     }
 }
 
+/// `file` has the content that the donor has compiled as `input`.
 bool equals_counterpart(const std::string& input,
+                        const std::string& file,
                         const compare::FinishedBuild& donor,
                         const compare::FinishedBuild& wanted) {
     const std::string counterpart = compare::relocated(input, donor, wanted);
     if (counterpart == input) {
         return true;
     }
-    std::string ours = os::content_of(input);
+    std::string ours = os::content_of(file);
     const std::string theirs = os::content_of(counterpart);
     // The sizes differ if a file is missing, or too large to be read whole.
     std::error_code ignored;
-    if (ours.size() != fs::file_size(input, ignored) ||
+    if (ours.size() != fs::file_size(file, ignored) ||
         theirs.size() != fs::file_size(counterpart, ignored)) {
         return false;
     }
@@ -58,20 +64,45 @@ bool equals_counterpart(const std::string& input,
     return ours == theirs;
 }
 
-/// Ninja found the object up to date after `since`. The user may edit or build meanwhile, so the
-/// times of all files are checked after they have been read.
+/// Returns the inputs as they were when an outdated object was compiled, or nothing. The copy of
+/// raft/ keeps the times of its files, so it qualifies if they precede the object and it does not.
+std::vector<std::string> earlier_inputs(const std::string& object,
+                                        std::vector<std::string> inputs,
+                                        const compare::FinishedBuild& donor) {
+    const auto in_order = [](const std::string& earlier, const std::string& later) {
+        std::error_code first;
+        std::error_code second;
+        return fs::last_write_time(earlier, first) < fs::last_write_time(later, second) && !first &&
+               !second;
+    };
+    const std::string file = donor.build + "/" + object;
+    for (std::string& input : inputs) {
+        if (compare::below(input, donor.root + "/raft")) {
+            input.replace(0, donor.root.size(), donor.build + built_sources);
+        }
+    }
+    // A newer manifest may have another command.
+    const bool known =
+        in_order(donor.build + "/build.ninja", file) && in_order(file, donor.build + built_stamp) &&
+        std::ranges::all_of(inputs, [&](const auto& input) { return in_order(input, file); });
+    return known ? inputs : std::vector<std::string>();
+}
+
+/// After `since`, `files` were found to hold the object's inputs. The user may edit or build
+/// meanwhile, so the times of all files are checked after they have been read.
 bool stage_object(const std::string& object,
                   const std::vector<std::string>& inputs,
+                  const std::vector<std::string>& files,
                   const compare::FinishedBuild& donor,
                   const compare::FinishedBuild& wanted,
                   fs::file_time_type since) {
-    SQUALL_ASSERT(!inputs.empty());
+    SQUALL_ASSERT(!inputs.empty() && inputs.size() == files.size());
     std::string rule = object + ":";
-    for (const std::string& input : inputs) {
-        if (!equals_counterpart(input, donor, wanted)) {
+    for (std::size_t i = 0; i < inputs.size(); ++i) {
+        if (!equals_counterpart(inputs[i], files[i], donor, wanted)) {
             return false;
         }
-        rule += " " + compare::relocated(input, donor, wanted);
+        rule += " " + compare::relocated(inputs[i], donor, wanted);
     }
     const fs::path original = fs::path(donor.build) / object;
     const fs::path copy = fs::path(wanted.build) / "staged" / object;
@@ -81,7 +112,7 @@ bool stage_object(const std::string& object,
         return fs::last_write_time(file, error) < since && !error;
     };
     if (!fs::copy_file(original, copy, error) || !untouched(original) ||
-        !std::ranges::all_of(inputs, untouched)) {
+        !std::ranges::all_of(files, untouched)) {
         return false;
     }
     // The launcher uses only objects that have this file.
@@ -152,7 +183,9 @@ std::size_t stage_objects(const std::string& root,
     const compare::ByObject outdated = compare::compilations(pending.output);
     std::size_t staged = 0;
     for (const auto& [object, inputs] : alike) {
-        if (!outdated.contains(object) && stage_object(object, inputs, donor, wanted, since)) {
+        const auto files =
+            outdated.contains(object) ? earlier_inputs(object, inputs, donor) : inputs;
+        if (!files.empty() && stage_object(object, inputs, files, donor, wanted, since)) {
             ++staged;
         }
     }
