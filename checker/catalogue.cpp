@@ -255,6 +255,13 @@ constexpr std::array check_entries{
         .meaning = "Link faults must take effect, unless the nodes need no messages to each "
                    "other.",
         .needs = {stdio}, .condition = "nodes that need no links"},
+    CheckEntry{.name = "kills", .kind = coverage,
+        .meaning = "The default faults kill nodes only if the program writes to its data "
+                   "directory.",
+        .needs = {stdio}, .condition = "empty data directories"},
+    CheckEntry{.name = "local-reads", .kind = coverage,
+        .meaning = "A leader that serves reads without a round of messages needs leases.",
+        .needs = {messages, program}, .condition = "leaders that read locally"},
     CheckEntry{.name = "capabilities", .kind = coverage,
         .meaning = "The machine allows the mechanisms that the planned faults need.",
         .needs = {processes}, .condition = "a refused mechanism"},

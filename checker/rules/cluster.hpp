@@ -155,6 +155,9 @@ struct Cluster {
         return setup.node_of == nullptr ? server : setup.node_of(server);
     }
 
+    /// Returns the program's number for the index.
+    [[nodiscard]] std::int64_t own(Index index) const { return own_index(index, setup.origin); }
+
     /// Without steps, the configuration in force at a decision is unknown, so any one will do.
     template <typename Test>
     [[nodiscard]] bool any_configuration(const Test& test) const {

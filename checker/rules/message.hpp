@@ -71,6 +71,9 @@ struct Message {
     Time sent{};                   ///< On the clock of the run.
     /// The original, abridged, for quotes. Null: findings describe the fields above.
     std::shared_ptr<const std::string> text{};
+    /// An entry that it names although none can exist: only one of index and term is 0.
+    std::optional<LogId> impossible{};
+    std::int64_t origin = 0;  ///< As Setup::origin, for diagrams.
 };
 
 /// Returns whether only a leader sends it.

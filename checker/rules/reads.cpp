@@ -15,17 +15,18 @@ void check_read(Cluster& cluster,
     cluster.findings.gain(Evidence::reads);
     cluster.findings.gain(Evidence::read_positions, index.has_value());
     const auto report = [&](Rule rule, const std::string& reason, const Claim& claim = {}) {
-        cluster.report(
-            rule,
-            node,
-            fmt::format(
-                "served a read {}{}", index ? fmt::format("at index {} ", *index) : "", reason),
-            {response == nullptr ? nullptr : keep(*response), claim});
+        cluster.report(rule,
+                       node,
+                       fmt::format("served a read {}{}",
+                                   index ? fmt::format("at index {} ", cluster.own(*index)) : "",
+                                   reason),
+                       {response == nullptr ? nullptr : keep(*response), claim});
     };
     const Process& process = node.process;
     if (index && *index < read.committed) {
         report(Rule::read_committed,
-               fmt::format("although index {} was committed before it arrived", read.committed),
+               fmt::format("although index {} was committed before it arrived",
+                           cluster.own(read.committed)),
                read.committed_by);
         return;
     }

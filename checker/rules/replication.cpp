@@ -93,7 +93,7 @@ bool Replication::record_entries(const Node& node,
                 Rule::stable_entries,
                 node,
                 fmt::format("sent two different entries for index {} as leader of term {}",
-                            index,
+                            cluster_.own(index),
                             request.term),
                 {claim, known.claim});
             break;
@@ -104,7 +104,7 @@ bool Replication::record_entries(const Node& node,
         known = {entry, claim, true};
         if (before != 0) {
             event = event ? *event : cluster_.as_event(claim);
-            logs_.follows(*event, index, entry.term, before);
+            logs_.follows(*event, index, entry.term, before, cluster_.setup.origin);
         }
         if (const auto author = leaderships_.lower_bound({entry.term, 0});
             author != leaderships_.end() && author->first.first == entry.term) {
@@ -115,7 +115,7 @@ bool Replication::record_entries(const Node& node,
                                 node,
                                 fmt::format("sent an entry {} of term {} that differs from the one "
                                             "of that term's leader",
-                                            index,
+                                            cluster_.own(index),
                                             entry.term),
                                 {claim, original->second.claim});
             }
@@ -183,7 +183,7 @@ void Replication::check_commit(const Node& node,
                 own == Support::none ? Rule::commit_quorum : Rule::commit_own_term,
                 node,
                 fmt::format("committed index {} in term {}, although no quorum had acknowledged {}",
-                            commit,
+                            cluster_.own(commit),
                             claim->term,
                             own == Support::none ? "that index" : "an entry of that term"),
                 {claim, best == leadership.matches.end() ? nullptr : best->second.claim});
@@ -323,7 +323,7 @@ void Replication::check_acceptance(Node& node, const Claim& response, const Requ
                 node,
                 fmt::format(
                     "acknowledged a log with entry {} of term {}, which it had never received",
-                    held.index,
+                    cluster_.own(held.index),
                     held.term),
                 {response, request.log ? request.latest : nullptr});
             return;
@@ -365,8 +365,8 @@ void Replication::check_rejection(const Node& node,
                         node,
                         fmt::format("rejected an append after entry {}, although it had "
                                     "acknowledged entry {} to the same leader{}",
-                                    index,
-                                    before.entry.index,
+                                    cluster_.own(index),
+                                    cluster_.own(before.entry.index),
                                     before.before_restart ? " before a restart" : ""),
                         {keep(response), request.latest, before.claim});
     }

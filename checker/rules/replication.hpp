@@ -13,7 +13,9 @@ namespace squall::checker::rules {
 /// Reconstructs each leader's log from its requests, for sources without steps.
 class Replication {
   public:
-    explicit Replication(Cluster& cluster) : cluster_(cluster) {}
+    explicit Replication(Cluster& cluster) : cluster_(cluster) {
+        completeness_.set_origin(cluster.setup.origin);
+    }
 
     void request_sent(Node& node, const Message& request);
     void response_sent(Node& node, const Message& response);

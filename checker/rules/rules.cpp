@@ -5,6 +5,8 @@
 #include <utility>
 #include <variant>
 
+#include <fmt/format.h>
+
 #include "checker/rules/cluster.hpp"
 #include "checker/rules/participation.hpp"
 #include "checker/rules/parts.hpp"
@@ -69,6 +71,18 @@ void RuleChecker::Parts::infer_from_sent(Node& node, const Message& message) {
         message.sent - std::exchange(node.last_sent, std::max(node.last_sent, message.sent));
     node.now +=
         node.clock_fault ? Duration{} : std::clamp(gap, Duration{}, cluster.setup.election_min / 2);
+    if (const std::optional<LogId>& entry = message.impossible) {
+        const bool vote = message.kind == Kind::vote_request;
+        cluster.report(vote ? Rule::candidate_log : Rule::matching_entries,
+                       node,
+                       fmt::format("{} entry {} of term {}, but {}",
+                                   vote ? "requested votes with" : "sent a log with",
+                                   cluster.own(entry->index),
+                                   entry->term,
+                                   entry->term == 0 ? "no leader has had that term"
+                                                    : "that index means an empty log"),
+                       {keep(message)});
+    }
     // A follower may send a snapshot on behalf of its leader, and report the result to it.
     if (message.kind == Kind::unknown ||
         (message.kind == Kind::snapshot && !node.led.contains(message.term))) {
@@ -209,8 +223,17 @@ void RuleChecker::Parts::configured(const TraceConfiguration& members) {
     }
 }
 
+bool uses_trace(const TraceRecord& record) {
+    const TraceBody& body = record.body;
+    return std::holds_alternative<TraceInit>(body) ||
+           std::holds_alternative<TraceHardState>(body) ||
+           std::holds_alternative<TraceDurable>(body) ||
+           std::holds_alternative<TraceSnapshot>(body) ||
+           std::holds_alternative<TraceConfiguration>(body);
+}
+
 void RuleChecker::traced(const TraceRecord& record) {
-    if (!parts_->suspended.empty()) {
+    if (!parts_->suspended.empty() || !uses_trace(record)) {
         return;
     }
     Node& node = parts_->cluster.node(record.node);

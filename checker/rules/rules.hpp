@@ -73,6 +73,9 @@ class RuleChecker {
     std::unique_ptr<Parts> parts_;
 };
 
+/// Returns whether RuleChecker::traced uses this kind of event.
+[[nodiscard]] bool uses_trace(const TraceRecord& record);
+
 /// Adds `more` to `checks`. Of two with one name, the new one replaces an idle one, and as a
 /// violation any other than a violation.
 void merge_checks(std::vector<Check>& checks, std::vector<Check> more);

@@ -42,6 +42,8 @@ struct Setup {
     NodeId (*node_of)(NodeId server) = nullptr;
     /// The configuration names the leader of term 1, which therefore needs no votes.
     bool appointed_leader = false;
+    /// The program's index before its first entry. Findings use the program's numbers.
+    std::int64_t origin = 0;
 };
 
 }  // namespace squall::checker::rules

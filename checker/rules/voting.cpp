@@ -83,12 +83,13 @@ void Voting::request_sent(Node& node, const Message& request) {
 
 void Voting::check_candidate_log(const Node& node, const Claim& request, LogId last) {
     const auto report = [&](Rule rule, const std::string& fact, const Claim& other) {
-        cluster_.report(
-            rule,
-            node,
-            fmt::format(
-                "requested votes with entry {} of term {}, but {}", last.index, last.term, fact),
-            {request, other});
+        cluster_.report(rule,
+                        node,
+                        fmt::format("requested votes with entry {} of term {}, but {}",
+                                    cluster_.own(last.index),
+                                    last.term,
+                                    fact),
+                        {request, other});
     };
     if (const Step* step = cluster_.step) {
         // A request waits for the disk. Meanwhile, only a follower's log can change.
@@ -107,8 +108,9 @@ void Voting::check_candidate_log(const Node& node, const Claim& request, LogId l
     if (const Acknowledgement* owed = node.owes(request->term);
         owed != nullptr && last < owed->entry && (!request->pre_vote || owed->before_restart)) {
         report(owed->before_restart ? Rule::persistent_log : Rule::candidate_log,
-               fmt::format(
-                   "it had acknowledged entry {} of term {}", owed->entry.index, owed->entry.term),
+               fmt::format("it had acknowledged entry {} of term {}",
+                           cluster_.own(owed->entry.index),
+                           owed->entry.term),
                owed->claim);
     } else if (!cluster_.may_hold(node, last)) {
         report(Rule::candidate_log, "it had neither received nor created that entry", {});

@@ -21,7 +21,7 @@ void LeaderCompleteness::elected(const TraceEventId& event,
                             "committed in term {}",
                             event.node,
                             term,
-                            what.index,
+                            own_index(what.index, origin_),
                             what.entry_term,
                             what.event.node,
                             committed_in));
@@ -45,11 +45,11 @@ void LeaderCompleteness::committed(const TraceEventId& event,
                 fmt::format("n{} committed index {} in term {}, but n{} led term {} with a log "
                             "that ended at {}",
                             event.node,
-                            index,
+                            own_index(index, origin_),
                             term,
                             leader->second.event.node,
                             leader->first,
-                            leader->second.last));
+                            own_index(leader->second.last, origin_)));
         }
     }
 }

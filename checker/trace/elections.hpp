@@ -18,6 +18,9 @@ class LeaderCompleteness {
   public:
     using TermAt = std::function<std::optional<std::uint64_t>(std::uint64_t index)>;
 
+    /// See `own_index`.
+    void set_origin(std::int64_t origin) { origin_ = origin; }
+
     /// `last` and `term_at`: of the log with which the node became leader of the term.
     void elected(const TraceRecord& record,
                  std::uint64_t term,
@@ -61,6 +64,7 @@ class LeaderCompleteness {
     TraceInvariant invariant_{"leader-completeness", "Leader Completeness (§5.4)", "leader"};
     std::map<std::uint64_t, Leader> leaders_;  ///< By term; the first of each.
     std::map<std::uint64_t, Commit> commits_;  ///< By term, the furthest of each.
+    std::int64_t origin_ = 0;
 };
 
 /// Bounded term growth: no node begins one term after the other in which nobody else takes part,

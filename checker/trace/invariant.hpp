@@ -12,6 +12,11 @@
 
 namespace squall::checker {
 
+/// Returns the number of an entry in a program whose first entry follows `origin`.
+[[nodiscard]] constexpr std::int64_t own_index(std::uint64_t index, std::int64_t origin) {
+    return static_cast<std::int64_t>(index + static_cast<std::uint64_t>(origin));
+}
+
 class TraceInvariant {
   public:
     /// `property` is the paper's or dissertation's name for it, with the section. `wanted` names

@@ -94,7 +94,8 @@ void LogInvariants::current_term(const TraceRecord& record,
 void LogInvariants::follows(const TraceEventId& event,
                             std::uint64_t index,
                             std::uint64_t term,
-                            std::uint64_t before) {
+                            std::uint64_t before,
+                            std::int64_t origin) {
     matching_.seen();
     const auto [known, first] =
         predecessors_.try_emplace({index, term}, Predecessor{before, event});
@@ -103,7 +104,7 @@ void LogInvariants::follows(const TraceEventId& event,
                           known->second.event,
                           fmt::format("entry {} of term {} follows an entry of term {} on n{} but "
                                       "of term {} on n{}",
-                                      index,
+                                      own_index(index, origin),
                                       term,
                                       before,
                                       event.node,
@@ -113,7 +114,7 @@ void LogInvariants::follows(const TraceEventId& event,
         matching_.violate(
             event,
             fmt::format("entry {} of term {} follows an entry of the later term {} on n{}",
-                        index,
+                        own_index(index, origin),
                         term,
                         before,
                         event.node),

@@ -102,11 +102,13 @@ class LogInvariants {
     /// The node commits as the leader of `term`.
     void still_leads(const TraceRecord& record, TracedLife& life, std::uint64_t term);
 
-    /// The entry at `index` has `term`, and its predecessor has the term `before`.
+    /// The entry at `index` has `term`, and its predecessor has the term `before`. See
+    /// `own_index` for `origin`.
     void follows(const TraceEventId& event,
                  std::uint64_t index,
                  std::uint64_t term,
-                 std::uint64_t before);
+                 std::uint64_t before,
+                 std::int64_t origin = 0);
 
     [[nodiscard]] const TraceInvariant& matching() const { return matching_; }
 

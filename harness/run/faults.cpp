@@ -6,6 +6,7 @@
 #include <fmt/format.h>
 
 #include "checker/coverage.hpp"
+#include "harness/run/plan/crash_points.hpp"
 #include "harness/run/plan/limits.hpp"
 #include "harness/run/plan/permanent_fault.hpp"
 #include "harness/support/failure.hpp"
@@ -94,14 +95,16 @@ void FaultBook::schedule(std::vector<PlannedFault> faults) {
 
 std::vector<std::string> FaultBook::classes_without_effect() const {
     std::vector<std::string> missing = plan_.fault_classes;
-    std::erase_if(missing, [this](const std::string& name) { return effective_.contains(name); });
+    std::erase_if(missing, [this](const std::string& name) {
+        return effective_.contains(name) || (spares_nodes() && kills_nodes(name));
+    });
     return missing;
 }
 
 void FaultBook::break_for_ever(const std::vector<NodeId>& nodes) {
     for (const NodeId node : nodes) {
         const PermanentFault way = permanent_fault(plan_.seed, node);
-        if (way == PermanentFault::down) {
+        if (way == PermanentFault::down && !spares_nodes()) {
             inject_for_ever(
                 fmt::format("n{} down for ever", node), node, nemesis::KillFault{{node}});
             continue;
@@ -313,7 +316,27 @@ void FaultBook::skip(const PlannedFault& planned, std::string reason) {
     waiting_.disarm(planned.id);
 }
 
+/// A local read is stale only if its leader is isolated until a successor has committed a write.
+/// Every second partition or pause keeps its shape, so that other defects are still found.
+void FaultBook::aim_at_local_reads(PlannedFault& planned) {
+    const bool open =
+        !planned.action && !planned.when && !planned.continues && planned.nodes.empty();
+    if (open && (planned.name == "partition" || planned.name == "pause") &&
+        watch_.likely_leader(down()) != 0 && aimable_++ % 2 == 0) {
+        planned.shape = "leader";
+        planned.duration = std::max(planned.duration, 3 * plan_.timing.election_max);
+    }
+}
+
 void FaultBook::inject(PlannedFault planned, std::string cause) {
+    // A disk event is itself a use of the directory.
+    if (spares_nodes() && kills_nodes(planned.name) && !awaits_disk(planned)) {
+        skip(planned, "no node has written to its data directory");
+        return;
+    }
+    if (plan_.aims_at_local_reads && watch_.reads_locally()) {
+        aim_at_local_reads(planned);
+    }
     if (planned.continues) {
         take_over(planned);
     }

@@ -61,6 +61,11 @@ class FaultBook {
     /// Returns whether any membership change has completed.
     [[nodiscard]] bool members_changed() const { return members_changed_; }
 
+    /// Whether Plan::kills_need_data keeps nodes from being killed now.
+    [[nodiscard]] bool spares_nodes() const {
+        return plan_.kills_need_data && !watch_.stores_data();
+    }
+
     [[nodiscard]] bool undisturbed() const { return latest_targets_.empty(); }
 
     void triggered(const Triggered& event) { waiting_.triggered(event); }
@@ -108,6 +113,7 @@ class FaultBook {
     [[nodiscard]] std::optional<nemesis::Fault> resolve(const nemesis::PlannedFault& planned) const;
     [[nodiscard]] FaultId unused_id() const;
     void inject(nemesis::PlannedFault planned, std::string cause = {});
+    void aim_at_local_reads(nemesis::PlannedFault& planned);
     void skip(const nemesis::PlannedFault& planned, std::string reason);
     /// Gives the entry the nodes of the one before it, and ends that one.
     void take_over(nemesis::PlannedFault& planned);
@@ -131,6 +137,7 @@ class FaultBook {
     FaultId latest_unplanned_ = 0;
     FaultId failover_ = 0;
     std::map<NodeId, Time> disk_errors_;
+    std::uint32_t aimable_ = 0;  ///< The faults that could have been aimed at local reads.
     bool members_changed_ = false;
     std::set<NodeId> rotten_;
     nemesis::ActiveFaults active_;

@@ -205,6 +205,7 @@ NodeMessage message_from(std::string_view line) {
     message.name = json.at("name").get<std::string>();
     message.term = integer<std::uint64_t>(json, "term");
     message.index = integer<std::uint64_t>(json, "index");
+    message.origin = integer<std::int64_t>(json, "origin");
     message.entries = integer<std::uint64_t>(json, "entries");
     message.agreed = json.value("agreed", false);
     message.pre_vote = json.value("pre_vote", false);
@@ -250,6 +251,7 @@ std::string to_line(const NodeMessage& message, bool first) {
     put_if(message.client != -1, R"(,"client":)", message.client);
     put_if(message.term != 0, R"(,"term":)", message.term);
     put_if(message.index != 0, R"(,"index":)", message.index);
+    put_if(message.origin != 0, R"(,"origin":)", message.origin);
     put_if(message.entries != 0, R"(,"entries":)", message.entries);
     put_if(message.agreed, R"(,"agreed":true)");
     put_if(message.pre_vote, R"(,"pre_vote":true)");

@@ -42,8 +42,9 @@ struct NodeMessage {
     std::uint64_t entries = 0;  ///< append_request: how many.
     bool agreed = false;        ///< vote_reply: granted; append_reply: success; reply: ok.
     bool pre_vote = false;
-    bool copy = false;  ///< The second of two that a fault made of one.
-    std::string word;   ///< reply: the node's word for what is not ok.
+    bool copy = false;        ///< The second of two that a fault made of one.
+    std::string word;         ///< reply: the node's word for what is not ok.
+    std::int64_t origin = 0;  ///< The program's own number for an index is higher by this.
 
     /// Whether it is between nodes of another Raft, so that only its name is known.
     [[nodiscard]] bool opaque() const { return client < 0 && term == 0 && !pre_vote; }

@@ -115,6 +115,7 @@ class Run::Impl {
         plan.retry_faults = false;  // The retries are among its faults.
         plan.faults_wait = false;   // They have the times at which they began.
         plan.probes_failover = false;
+        plan.kills_need_data = faults_.spares_nodes();  // Kills that happened must repeat.
         if (phase_ > Phase::main) {
             plan.time_limit =
                 retries_.deadline() ? main_ended_ : std::min(plan.time_limit, main_ended_);

@@ -92,6 +92,8 @@ struct Observed {
     std::optional<SeenMembers> members{};  ///< Where nodes say who belongs to the cluster.
     Offers offers{};
     std::optional<std::uint64_t> applied{};  ///< The index, if the node reports it.
+    bool stores_data = false;    ///< Some node has a file. Known only with Plan::kills_need_data.
+    bool reads_locally = false;  ///< Leaders serve reads without a round of messages.
 };
 
 /// A node ended though nobody ended it.

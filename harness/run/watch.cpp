@@ -25,6 +25,8 @@ bool ClusterWatch::observe(Time now, const Observed& observed) {
     offers_ = {offers_.keys || observed.offers.keys,
                offers_.local_reads || observed.offers.local_reads,
                offers_.digests || observed.offers.digests};
+    stores_data_ = stores_data_ || observed.stores_data;
+    reads_locally_ = reads_locally_ || observed.reads_locally;
     seen.last = observed;
     seen.at = now;
     seen.applied = observed.applied ? observed.applied : seen.applied;

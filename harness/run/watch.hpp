@@ -62,6 +62,11 @@ class ClusterWatch {
     /// Everything that any node has offered.
     [[nodiscard]] const Offers& offers() const { return offers_; }
 
+    /// Both say whether any observation has had that member.
+    [[nodiscard]] bool stores_data() const { return stores_data_; }
+
+    [[nodiscard]] bool reads_locally() const { return reads_locally_; }
+
     /// How often another node was seen to become the leader.
     [[nodiscard]] std::uint64_t leader_changes() const { return leader_changes_; }
 
@@ -76,6 +81,8 @@ class ClusterWatch {
 
     std::vector<Seen> nodes_;  ///< By id - 1.
     bool roles_told_ = false;
+    bool stores_data_ = false;
+    bool reads_locally_ = false;
     NodeId writer_ = 0;
     Offers offers_;
     NodeId latest_leader_ = 0;

@@ -7,13 +7,14 @@ import unittest
 from pathlib import Path
 
 SQUALL, RAFT, CASE = sys.argv[1:]
+EXAMPLE = Path(__file__).resolve().parents[2] / "scripts/examples/raft.py"
 
 
 class Case(unittest.TestCase):
-    def squall(self, code, words, *arguments, run="out"):
+    def squall(self, code, words, *arguments, run="out", program=RAFT):
         with tempfile.TemporaryDirectory() as folder:
-            done = subprocess.run([SQUALL, *words.split(), "--out", "out", "--bin", RAFT, "--", *arguments], cwd=folder,
-                                  text=True, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, check=False)
+            done = subprocess.run([SQUALL, *words.split(), "--out", "out", "--bin", program, "--", *arguments],
+                                  cwd=folder, text=True, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, check=False)
             self.assertEqual(done.returncode, code, done.stdout[-5000:])
             return json.loads(Path(folder, run, "results.json").read_text())
 
@@ -31,6 +32,11 @@ class Simulated(Case):
             with self.subTest(dialect):
                 self.assert_only_the_bug_breaks("commit-quorum", words, dialect, "matches-own-log")
 
+    def test_local_reads_get_a_warning(self):
+        words = "sim --seed 1 --nodes 3 --time-limit 3 --rate 50 --faults none"
+        self.assertIn("read_index", str(self.squall(0, words, "minimal", "reads-locally")["remarks"]))
+        self.assertNotIn("read_index", str(self.squall(0, words, "minimal").get("remarks")))
+
     def test_shrinking_preserves_the_cause(self):
         words = "sim --swarm --seed 1"
         shrunk = self.squall(1, words, "demo", "matches-own-log", run="out/shrunk")
@@ -43,6 +49,14 @@ class Real(Case):
         words = ("run --seed 1 --nodes 3 --faults none --time-limit 1 --min-ok 100 --rate 300 --concurrency 30 "
                  "--latency 10 --write-once-rate 0 --election-timeout 0.3")
         self.assert_only_the_bug_breaks("commit-quorum", words, "demo", "matches-own-log")
+
+    def test_only_a_program_with_files_is_killed_by_default(self):
+        words = "run --seed 1 --nodes 1 --time-limit 2 --min-ok 50 --rate 50 --election-timeout 0.1"
+        for arguments in (["--forget"], []):
+            results = self.squall(0, words, "--election-ms", "50", *arguments, program=EXAMPLE)
+            self.assertEqual(results["faults"]["kill"]["injected"] == 0, bool(arguments))
+            self.assertEqual("no node was killed" in str(results.get("remarks")), bool(arguments))
+        self.squall(1, words + " --faults kill", "--election-ms", "50", "--forget", program=EXAMPLE)
 
 
 if __name__ == "__main__":

@@ -13,7 +13,7 @@ void HeldRequests::arrived(history::NodeId node, std::string_view line) {
         return;
     }
     Held held{.node = node};
-    if (rules_ != nullptr && request.type == "read") {
+    if (request.type == "read") {
         held.read = ++reads_;
         rules_->read_began(node, held.read);
     }

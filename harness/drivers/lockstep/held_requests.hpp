@@ -15,7 +15,7 @@ namespace squall::harness::lockstep {
 
 class HeldRequests {
   public:
-    /// `rules` must outlive it. Null: the rules need no reads.
+    /// `rules` must outlive it.
     explicit HeldRequests(dialect::DeferredRules* rules) : rules_(rules) {}
 
     /// `line` is a request that Squall wrote.

@@ -146,6 +146,8 @@ class HostedCluster final : public sim::VirtualWorld {
         return held_.any_at(members_[id - 1].node.server());
     }
 
+    [[nodiscard]] bool reads_locally() const override { return observer_.reads_locally(); }
+
     [[nodiscard]] bool declares(std::string_view feature) const;
     [[nodiscard]] checker::rules::Setup rule_setup() const;
     [[nodiscard]] checker::Check unanswered_check(std::span<const NodeId> without);

@@ -16,6 +16,7 @@ squall_library(
           netns/packet_switch.cpp
           node/clock_control.cpp
           node/clock_support.cpp
+          node/data_directories.cpp
           node/leader_claims.cpp
           node/log_tail.cpp
           node/mounted_disk.cpp

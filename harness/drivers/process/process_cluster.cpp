@@ -17,6 +17,7 @@
 #include "harness/drivers/process/first_start.hpp"
 #include "harness/drivers/process/node/clock_control.hpp"
 #include "harness/drivers/process/node/clock_support.hpp"
+#include "harness/drivers/process/node/data_directories.hpp"
 #include "harness/drivers/process/node/node_disks.hpp"
 #include "harness/drivers/process/node/node_logs.hpp"
 #include "harness/drivers/process/node/node_process.hpp"
@@ -93,6 +94,9 @@ class WiredCluster final : public ProcessCluster, private FaultSurface {
         for (NodeId node = 1; node <= plan.nodes; ++node) {
             const std::string directory = directory_of(node);
             make_directories(directory);
+            if (plan.kills_need_data) {
+                data_.add(directory + "/data");
+            }
             disks_.add(node, directory);
             if (bends_clocks(plan)) {
                 const bool in_user_namespace = plan.needs_namespaces() && ::geteuid() != 0;
@@ -183,6 +187,9 @@ class WiredCluster final : public ProcessCluster, private FaultSurface {
         std::vector<checker::Check> checks = wiring_->checks();
         if (std::optional<checker::Check> missing = disks_.missing_capabilities()) {
             checks.push_back(std::move(*missing));
+        }
+        if (std::optional<checker::Check> unused = data_.check(); unused && started_) {
+            checks.push_back(std::move(*unused));
         }
         return checks;
     }
@@ -384,7 +391,8 @@ class WiredCluster final : public ProcessCluster, private FaultSurface {
 
     void report(const Input& input) override { report_(input); }
 
-    void on_observed(const Observed& observed) {
+    void on_observed(Observed observed) {
+        observed.stores_data = data_.look();
         observed_[observed.node] = observed;
         if (observed.up) {
             disks_.serves(observed.node);
@@ -407,6 +415,7 @@ class WiredCluster final : public ProcessCluster, private FaultSurface {
     CpuWaits waits_;
     Clock::time_point waits_read_ = Clock::now();
     std::unique_ptr<Wiring> wiring_;
+    DataDirectories data_;
     NodeDisks disks_;
     FaultInjector injector_;
     FirstStart first_start_;

@@ -104,6 +104,7 @@ void VirtualWorld::tell(Seat& owner) {
     }
     if (observed.up) {
         observed.applied = owner.machine->applied();
+        observed.reads_locally = reads_locally();
     }
     inputs_.emplace_back(std::move(observed));
 }

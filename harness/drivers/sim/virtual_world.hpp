@@ -159,6 +159,9 @@ class VirtualWorld : public Cluster {
     /// completes the observations of Run outside of the history, also for plans that have none.
     [[nodiscard]] checker::Check converge(const RunRecord& record, std::span<const NodeId> without);
 
+    /// See Observed::reads_locally.
+    [[nodiscard]] virtual bool reads_locally() const { return false; }
+
     /// Returns whether the node holds a client's request to which it has not responded.
     [[nodiscard]] virtual bool owes_answers(NodeId /*id*/) const { return false; }
 

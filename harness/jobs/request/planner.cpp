@@ -339,7 +339,7 @@ void Planner::draw_faults(Plan& plan) const {
 std::vector<std::string> Planner::arguments(std::uint64_t seed) const {
     if (request_.has("plan") || request_.has("like") || request_.has("upgrade-from") ||
         request_.has("message-mapping") || abilities_.has(Ability::settings) ||
-        (reduced_ && request_.has("swarm"))) {
+        (reduced_ && (request_.has("swarm") || common_.kills_need_data))) {
         return {};
     }
     Request again = request_;

@@ -137,6 +137,8 @@ Plan describe(const Request& request, const Machine& machine) {
     plan.leader_by_messages = offer != nullptr ? !offer->traces.contains("role")
                                                : system.abilities().has(Ability::messages) &&
                                                      !system.abilities().has(Ability::traces);
+    plan.aims_at_local_reads = offer != nullptr || system.abilities().has(Ability::stdio);
+    plan.kills_need_data = system.abilities().has(Ability::stdio) && !admitted.has("faults");
     apply_options(admitted, machine, plan);
     choose_network(admitted, machine, plan);
     system.assign_clients(plan);

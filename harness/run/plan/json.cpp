@@ -220,6 +220,8 @@ void map_optional_fields(PlanFields& fields, Plan& plan) {
     fields.if_set("leader_by_messages", plan.leader_by_messages);
     fields.if_set("message_mapping", plan.message_mapping);
     fields.if_set("clients_back_off", plan.clients_back_off);
+    fields.if_set("kills_need_data", plan.kills_need_data);
+    fields.if_set("aims_at_local_reads", plan.aims_at_local_reads);
     fields.if_set("mix_period_ms", plan.mix_period);
     fields.if_set("followers_serve", plan.followers_serve);
     fields.if_set("lease_ms", plan.lease);

@@ -248,6 +248,10 @@ struct Plan {
     bool clients_back_off = false;
     /// The mix of operations is redrawn for each node at this period. 0: it never changes.
     Duration mix_period{};
+    /// Faults that end a process are skipped while all data directories are empty.
+    bool kills_need_data = false;
+    /// Once leaders are seen to serve reads without a round of messages, more faults isolate them.
+    bool aims_at_local_reads = false;
 
     /// Returns the facts of `system`. It compares names, so hot paths keep the result.
     [[nodiscard]] const SystemFacts& facts() const;
@@ -316,6 +320,11 @@ enum class FaultLayout : std::uint8_t {
 void materialise_faults(Plan& plan,
                         Tier tier = Tier::simulation,
                         FaultLayout layout = FaultLayout::narrow);
+
+/// Whether Plan::kills_need_data applies to this class of faults.
+[[nodiscard]] constexpr bool kills_nodes(std::string_view fault_class) {
+    return fault_class == "kill" || fault_class == "power";
+}
 
 /// Whether any fault of the plan acts on disks, a power loss included.
 [[nodiscard]] bool has_disk_faults(const Plan& plan);

@@ -446,6 +446,7 @@ void fit_to_host(const HostOffer& host, Draws& draws, Plan& plan) {
     plan.ordered_journal = has_disk_faults(plan);
     plan.leader_by_writes = !host.traces.contains("role");
     plan.leader_by_messages = plan.leader_by_writes;
+    plan.aims_at_local_reads = true;
     plan.recovery_bound = std::max(plan.recovery_bound, 16 * plan.timing.election_max);
 }
 

@@ -68,6 +68,7 @@ class Guesser {
         doubt_bare_positions();
         if (const Samples appends = of_kind(Kind::append_request); !appends.empty()) {
             appointed_ = value_of(shape(*appends.front()).term, appends.front()->body) == 0;
+            read_results(appends);
             lay_out_entries(appends);
             place_log(appends);
             place_commit(appends);
@@ -81,6 +82,8 @@ class Guesser {
             });
             place_snapshots(shape(*appends.front()));
             adjust_terms();
+        } else {
+            place_votes();
         }
         return std::move(shapes_);
     }
@@ -134,6 +137,52 @@ class Guesser {
                 each = {.kind = Kind::unknown, .when = each.when, .term = each.term};
             }
         });
+    }
+
+    /// Returns the value of `path` that let the sender of `success` win or commit, or "". It must
+    /// also be the usual value.
+    [[nodiscard]] std::string_view success_value(std::size_t type,
+                                                 const std::string& path,
+                                                 const Sample& success) const {
+        const auto position = static_cast<std::size_t>(&success - samples_.data());
+        std::vector<std::string_view> values;
+        std::string_view deciding;
+        for (const Sample& sample : samples_) {
+            if (sample.type == type) {
+                values.push_back(unquoted(sample.body[path]));
+                const bool seen =
+                    sample.delivered <= position && sample.message->to == success.message->from;
+                deciding = seen ? values.back() : deciding;
+            }
+        }
+        return 2 * std::ranges::count(values, deciding) > std::ssize(values) ? deciding : "";
+    }
+
+    /// Maps a result that is an enumeration, or a flag with an unusual name.
+    void read_results(const Samples& appends) {
+        const auto commit = std::ranges::find_if(appends, [&](const Sample* append) {
+            return read(*append, &Shape::commit) > read(*appends.front(), &Shape::commit);
+        });
+        for (std::size_t type = 0; type < shapes_.size(); ++type) {
+            const auto [kind, field] = types_[type].unread_result();
+            const auto success = kind == Kind::vote_response     ? appends.begin()
+                                 : kind == Kind::append_response ? commit
+                                                                 : appends.end();
+            if (field.path.empty() || success == appends.end()) {
+                continue;
+            }
+            const std::string_view value = success_value(type, field.path, **success);
+            if (value.empty() || value.starts_with('{') || value.starts_with('[')) {
+                continue;
+            }
+            Shape& each = shapes_[type];
+            each.kind = kind;
+            each.granted = {.path = field.path, .value = std::string(value)};
+            // Any other value of an enumeration may also be a success, so it stays unknown.
+            if (field.form != MessageType::Form::flag) {
+                each.when.push_back(each.granted);
+            }
+        }
     }
 
     /// The position without a term is the one before the first entry.

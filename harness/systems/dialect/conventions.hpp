@@ -25,9 +25,10 @@ struct Sample {
                                               std::span<const Sample> samples);
 
 struct Validation {
-    std::string doubt{};     ///< A clause. Empty: the shapes may be used.
-    bool too_early = false;  ///< The doubt is only a lack of messages.
-    bool ample = false;      ///< Further samples would add nothing.
+    std::string doubt{};      ///< A clause. Empty: the shapes may be used.
+    bool too_early = false;   ///< The doubt is only a lack of messages.
+    bool ample = false;       ///< Further samples would add nothing.
+    bool empty_logs = false;  ///< The doubt concerns only entries, and no message suggests any.
 };
 
 /// Tests only whether the shapes read the messages correctly. It does not apply Raft's rules,

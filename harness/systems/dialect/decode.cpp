@@ -6,6 +6,9 @@
 namespace squall::harness::dialect {
 namespace {
 
+constexpr std::string_view empty_or_not =
+    "its log index and log term disagree on whether the log is empty";
+
 /// Programs write "none" as 0 or -1, whatever their first index is.
 std::optional<std::uint64_t> natural(std::optional<std::int64_t> number) {
     return number ? std::optional(static_cast<std::uint64_t>(std::max<std::int64_t>(0, *number)))
@@ -25,6 +28,9 @@ std::string_view decode_entries(const Shape& shape, const Body& body, Message& m
         const auto own = integer_of(bare ? entry : value_at(entry, shape.entry_term));
         const auto term = natural(own ? std::optional(*own + shape.log_term.offset) : own);
         if ((++index <= 0) != (term == 0U)) {
+            if (index > 1) {
+                message.impossible = {.term = 0, .index = static_cast<std::uint64_t>(index)};
+            }
             return "an entry has index 0 or term 0";
         }
         if (index <= 0) {
@@ -55,11 +61,22 @@ std::string_view decode_log(const Shape& shape, const Body& body, Message& messa
     if (index == 0U && !omitted && !value_at(body[shape.entries], "0").empty()) {
         term = 0;
     }
-    if ((index > 0U) != (term > 0U)) {
-        return "its log index and log term disagree on whether the log is empty";
+    const checker::rules::LogId stated{.term = term.value_or(0), .index = index.value_or(0)};
+    if ((index > 0U) == (term > 0U)) {
+        message.log = stated;
+        return decode_entries(shape, body, message);
     }
-    message.log = {.term = term.value_or(0), .index = index.value_or(0)};
-    return decode_entries(shape, body, message);
+    // Index 1 may be a dummy entry, and a follower may ignore the position of a heartbeat.
+    const bool append = message.kind == Kind::append_request;
+    if (!omitted && term && (!append || is_set(body[shape.entries])) &&
+        (index > 1U || (index == 0U && message.kind == Kind::vote_request))) {
+        message.impossible = stated;
+    }
+    if (append) {
+        message.log = {.term = 0, .index = stated.index};
+    }
+    const std::string_view problem = append ? decode_entries(shape, body, message) : "";
+    return problem.empty() ? empty_or_not : problem;
 }
 
 std::string_view decode_as(Kind kind, const Shape& shape, const Body& body, Message& message) {
@@ -120,7 +137,13 @@ const Shape* shape_of(std::span<const Shape> shapes, const Body& body) {
 }
 
 std::string_view decode(const Shape& shape, const Body& body, Message& message) {
-    return decode_as(shape.kind.value_or(Kind::unknown), shape, body, message);
+    const auto problem = decode_as(shape.kind.value_or(Kind::unknown), shape, body, message);
+    if (!problem.empty() && problem != empty_or_not) {
+        message.kind = message.impossible ? message.kind : Kind::unknown;
+        message.log.reset();
+        message.entries.clear();
+    }
+    return problem;
 }
 
 bool is_standard(const Body& raft) {
@@ -161,6 +184,10 @@ bool decode_standard(const Body& raft, Message& message) {
     }
     const bool usable =
         decode_as(named.kind.value_or(Kind::unknown), standard, raft, message).empty();
+    // Libraries state term 0 for a position that they have compacted.
+    if (message.kind != Kind::vote_request) {
+        message.impossible.reset();
+    }
     if (!usable && message.term == 0) {
         message.kind = Kind::unknown;
     }

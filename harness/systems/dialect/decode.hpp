@@ -15,7 +15,8 @@ namespace squall::harness::dialect {
 [[nodiscard]] const Shape* shape_of(std::span<const Shape> shapes, const Body& body);
 
 /// Fills in all but the link, time and text. Returns "", or a clause about a value that no Raft
-/// sends, which shows that the shape is wrong.
+/// sends. Either the shape or the program is wrong then. For the second case, the message keeps
+/// what is certain, and names any `impossible` entry.
 [[nodiscard]] std::string_view decode(const Shape& shape, const Body& body, Message& message);
 
 /// Whether the value of a body's field `raft` consists of standard fields only.

@@ -20,12 +20,18 @@ void DeferredRules::pass(Event event) {
     }
 }
 
+template <typename Event>
+void DeferredRules::pass_to_all(Event event) {
+    pass([event](Readings& readings) { readings.apply(event); });
+}
+
 void DeferredRules::sent(const std::shared_ptr<Message>& message) {
-    pass([this, message](Checker& rules) {
+    reads_.sent(*message);
+    pass([this, message](Readings& rules) {
         if (message->kind == Kind::vote_response) {
             mark_pre_vote(*message);
         }
-        rules.sent(*message);
+        rules.sent(message);
     });
 }
 
@@ -46,68 +52,71 @@ void DeferredRules::mark_pre_vote(Message& response) {
 }
 
 void DeferredRules::delivered(const std::shared_ptr<const Message>& message) {
-    pass([this, message](Checker& rules) {
+    reads_.delivered(message->to);
+    pass([this, message](Readings& rules) {
         const Message& read = *message;
         if (read.kind == Kind::vote_request && read.token && !responses_mark_pre_votes_) {
             ++ballots_[{read.to, read.from, *read.token}].at(read.pre_vote ? 1 : 0);
         }
-        rules.delivered(read);
+        rules.delivered(message);
     });
 }
 
 void DeferredRules::started(NodeId node) {
-    reads_.erase(node);
-    pass([this, node](Checker& rules) {
+    reads_.forget(node);
+    pass([this, node](Readings& readings) {
         std::erase_if(ballots_,
                       [node](const auto& each) { return std::get<0>(each.first) == node; });
-        rules.started(node);
+        readings.apply([node](Checker& rules) { rules.started(node); });
     });
 }
 
 void DeferredRules::lost_state(NodeId node) {
-    pass([node](Checker& rules) { rules.lost_state(node); });
+    pass_to_all([node](Checker& rules) { rules.lost_state(node); });
 }
 
 void DeferredRules::clock_fault(NodeId node, bool active) {
-    pass([node, active](Checker& rules) { rules.clock_fault(node, active); });
+    pass_to_all([node, active](Checker& rules) { rules.clock_fault(node, active); });
 }
 
 void DeferredRules::traced(const checker::TraceRecord& record) {
-    if (!checker_) {
-        pass([this, record](Checker& rules) {
+    if (checker::rules::uses_trace(record)) {
+        pass_to_all([this, record](Checker& rules) {
             if (with_traces_) {
                 rules.traced(record);
             }
         });
-    } else if (with_traces_) {
-        checker_->traced(record);
     }
 }
 
 void DeferredRules::read_began(NodeId node, std::uint64_t id) {
-    reads_[node].insert(id);
-    pass([node, id](Checker& rules) { rules.read_began(node, id); });
+    reads_.began(node, id);
+    if (checks_reads_) {
+        pass_to_all([node, id](Checker& rules) { rules.read_began(node, id); });
+    }
 }
 
 void DeferredRules::read_ended(NodeId node, std::uint64_t id, bool served) {
-    const bool local = reads_[node].erase(id) > 0;
-    pass([=](Checker& rules) { rules.read_ended(node, id, served && local); });
+    const bool itself = reads_.ended(node, id, served);
+    if (checks_reads_) {
+        pass_to_all([=](Checker& rules) { rules.read_ended(node, id, itself); });
+    }
 }
 
 void DeferredRules::suspend(const std::string& missing) {
     queue_.clear();
-    missing_ = missing_.empty() ? missing : missing_;
-    if (checker_) {
-        checker_->suspend(missing_);
+    if (checker_ && missing_.empty()) {
+        checker_->apply([missing](Checker& rules) { rules.suspend(missing); });
     }
+    missing_ = missing_.empty() ? missing : missing_;
 }
 
-void DeferredRules::release(checker::rules::Setup setup, bool with_traces) {
+void DeferredRules::release(checker::rules::Setup setup, bool with_traces, bool guessed) {
     SQUALL_ASSERT(!checker_);
     with_traces_ = with_traces;
-    Checker& rules = checker_.emplace(std::move(setup));
+    Readings& rules = checker_.emplace(std::move(setup), guessed);
     if (!missing_.empty()) {
-        rules.suspend(missing_);
+        suspend(std::exchange(missing_, ""));
     }
     for (const auto& event : std::exchange(queue_, {})) {
         event(rules);

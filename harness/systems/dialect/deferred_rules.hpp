@@ -7,12 +7,12 @@
 #include <map>
 #include <memory>
 #include <optional>
-#include <set>
 #include <string>
 #include <tuple>
 #include <vector>
 
-#include "checker/rules/rules.hpp"
+#include "harness/systems/dialect/open_reads.hpp"
+#include "harness/systems/dialect/readings.hpp"
 
 namespace squall::harness::dialect {
 
@@ -20,6 +20,9 @@ class DeferredRules {
   public:
     using Message = checker::rules::Message;
     using NodeId = history::NodeId;
+
+    /// `checks_reads`: the rules need the reads.
+    explicit DeferredRules(bool checks_reads) : checks_reads_(checks_reads) {}
 
     // These have the contracts of RuleChecker. A message may change until `release`.
     void sent(const std::shared_ptr<Message>& message);
@@ -33,28 +36,31 @@ class DeferredRules {
     void suspend(const std::string& missing);
 
     /// The node may have forwarded its open reads, and then need not confirm them itself.
-    void may_have_forwarded(NodeId node) { reads_.erase(node); }
+    void may_have_forwarded(NodeId node) { reads_.forget(node); }
+
+    [[nodiscard]] const OpenReads& reads() const { return reads_; }
 
     /// Starts the checking. Call it once.
-    void release(checker::rules::Setup setup, bool with_traces);
+    void release(checker::rules::Setup setup, bool with_traces, bool guessed);
 
     /// Empty before `release`.
-    [[nodiscard]] const std::optional<checker::rules::RuleChecker>& checker() const {
-        return checker_;
-    }
+    [[nodiscard]] std::optional<Readings>& checker() { return checker_; }
 
   private:
     using Checker = checker::rules::RuleChecker;
 
     template <typename Event>
     void pass(Event event);
+    template <typename Event>
+    void pass_to_all(Event event);
     void mark_pre_vote(Message& response);
 
-    std::optional<Checker> checker_;
-    std::vector<std::function<void(Checker&)>> queue_;
+    std::optional<Readings> checker_;
+    std::vector<std::function<void(Readings&)>> queue_;
     std::string missing_;
     bool with_traces_ = true;
-    std::map<NodeId, std::set<std::uint64_t>> reads_;
+    bool checks_reads_;
+    OpenReads reads_;
     bool responses_mark_pre_votes_ = false;
     /// The unanswered requests for votes and for pre-votes, by voter, candidate and token.
     std::map<std::tuple<NodeId, NodeId, std::uint64_t>, std::array<int, 2>> ballots_;

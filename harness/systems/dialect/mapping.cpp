@@ -155,15 +155,15 @@ std::string toml_condition(const Condition& condition) {
                                    condition.value));
 }
 
-std::string toml_sum(const Number& number) {
+}  // namespace
+
+std::string to_toml(const Number& number) {
     std::string text = number.addend.empty() ? number.path : number.path + " + " + number.addend;
     if (number.offset != 0) {
         text += fmt::format(" {} {}", number.offset < 0 ? '-' : '+', std::abs(number.offset));
     }
     return toml_string(text);
 }
-
-}  // namespace
 
 std::string_view name_of(std::optional<Kind> kind) {
     return kind ? kind_names.at(static_cast<std::size_t>(*kind)) : "other";
@@ -222,7 +222,7 @@ std::string to_toml(const Shape& shape) {
                     when.size() == 1 ? when.front() : fmt::format("[{}]", fmt::join(when, ", ")));
     for (const auto& [key, member] : number_keys) {
         if (!(shape.*member).path.empty()) {
-            text += fmt::format(", {} = {}", key, toml_sum(shape.*member));
+            text += fmt::format(", {} = {}", key, to_toml(shape.*member));
         }
     }
     const bool decides = shape.kind == Kind::vote_response || shape.kind == Kind::append_response;

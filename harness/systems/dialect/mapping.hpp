@@ -70,6 +70,7 @@ void add_features(const checker::rules::Features& more, checker::rules::Features
 
 /// Throws UsageError with the file and line.
 [[nodiscard]] Mapping read_mapping(const std::string& text, const std::string& file);
+[[nodiscard]] std::string to_toml(const Number& number);
 [[nodiscard]] std::string to_toml(const Shape& shape);
 [[nodiscard]] std::string to_toml(const checker::rules::Features& features);
 

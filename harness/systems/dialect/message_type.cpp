@@ -183,7 +183,11 @@ std::vector<Condition> selector_of(const Body& body) {
             group || (text ? is_among(name, tag_words) : name == "type" && form == Form::number);
         const bool wrapper = json.starts_with('{') && contains_any(name, family_parts);
         const bool snapshot = name.starts_with("snap") && form != Form::number;
-        if ((tag && (path == "type" || !is_among(value, client_types))) || means_pre_vote(value)) {
+        // If all responses share a name, the flag of a vote separates them.
+        const bool ballot = form == Form::flag && is_among(name, vote_flag_words) &&
+                            is_among(letters_of(body["type"]), "ok reply response res resp result");
+        if ((tag && (path == "type" || !is_among(value, client_types))) || means_pre_vote(value) ||
+            ballot) {
             selector.push_back({.path = path, .value = std::string(unquoted(json))});
         } else if (is_set(json) && (wrapper || snapshot || means_pre_vote(name))) {
             selector.push_back({.path = path});
@@ -193,8 +197,8 @@ std::vector<Condition> selector_of(const Body& body) {
     return selector;
 }
 
-MessageType::MessageType(const Body& first)
-    : shape_{.when = selector_of(first)}, prefix_(shared_prefix(first)) {
+MessageType::MessageType(const Body& first, Debut debut)
+    : shape_{.when = selector_of(first)}, prefix_(shared_prefix(first)), debut_(debut) {
     for (const Condition& condition : shape_.when) {
         name_ +=
             (condition.value.empty() ? leaf_of(condition.path) : letters_of(condition.value)) + ' ';
@@ -204,6 +208,12 @@ MessageType::MessageType(const Body& first)
         return name == "key" || (name == "type" && is_among(letters_of(field.json), client_types));
     });
     add(first);
+}
+
+void MessageType::relate(const Relation& relation) {
+    if (std::exchange(relation_, relation) != relation) {
+        shape_ = infer();
+    }
 }
 
 bool MessageType::add(const Body& body) {
@@ -264,7 +274,9 @@ bool MessageType::concerns_votes() const {
         return false;
     }
     return name_.starts_with("rv") || !find(vote_flag_words, Form::flag).empty() ||
-           (!find(last_term_words).empty() && !find("candidateid candidate", Form::other).empty());
+           (!find(last_term_words).empty() && std::ranges::any_of(fields_, [](const Field& field) {
+               return is_among(field.word, "candidateid candidate");
+           }));
 }
 
 bool MessageType::is_response() const {
@@ -310,6 +322,90 @@ Kind MessageType::infer_response(Kind kind, Shape& shape) const {
                                                                                 : Kind::unknown;
 }
 
+Kind MessageType::infer_request(Kind kind, Shape& shape) const {
+    if (kind == Kind::vote_request) {
+        find_log(last_index_words, last_term_words, shape);
+        shape.transfer.path = find("transfer leadershiptransfer leadertransfer force", Form::flag);
+    } else if (kind == Kind::snapshot) {
+        find_log("lastincludedindex lastincludedlen snapshotindex lastindex",
+                 "lastincludedterm snapshotterm lastterm",
+                 shape);
+    } else {
+        shape.commit.path = find(commit_words);
+        shape.entries = find(entries_words, Form::list);
+        shape.entries = shape.entries.empty() ? find(entries_words, Form::null) : shape.entries;
+    }
+    return kind;
+}
+
+/// Returns the fields other than the type, the term, ids and the objects around them.
+std::vector<MessageType::Field> MessageType::payload() const {
+    const std::string term = find(term_words) + '.';
+    std::vector<Field> rest = fields_;
+    std::erase_if(rest, [&](const Field& field) {
+        return term.starts_with(field.path + '.') || names_token(field.word) ||
+               is_among(field.word, "from to src dest leader leaderid") ||
+               std::ranges::count(shape_.when, field.path, &Condition::path) > 0;
+    });
+    return rest;
+}
+
+Kind MessageType::response_kind() const {
+    if (!relation_.by_id && find(term_words).empty()) {
+        return Kind::unknown;
+    }
+    const Kind request = relation_.request;
+    if (request == Kind::vote_request && (relation_.by_id || precedes_leaders())) {
+        return Kind::vote_response;
+    }
+    if (request == Kind::snapshot) {
+        return Kind::snapshot_response;
+    }
+    // With a result, the same type may later acknowledge appends.
+    if (request == Kind::heartbeat && payload().empty()) {
+        return Kind::heartbeat_response;
+    }
+    return is_leader_request(request) ? Kind::append_response : Kind::unknown;
+}
+
+std::pair<Kind, MessageType::Field> MessageType::unread_result() const {
+    std::vector<Field> rest = payload();
+    if (rest.size() != 1 || rest.front().form != Form::flag) {
+        std::erase_if(rest, [](const Field& field) {
+            return !contains_any(field.word, "result status outcome answer decision code err");
+        });
+    }
+    const bool unread = shape_.kind == Kind::unknown && rest.size() == 1;
+    return {response_kind(), unread ? rest.front() : Field{}};
+}
+
+/// Ignores the type's name.
+Kind MessageType::infer_from_structure(Shape& shape) const {
+    if (const Kind kind = response_kind(); kind != Kind::unknown) {
+        return infer_response(kind, shape);
+    }
+    if (shape.term.path.empty() || relation_.by_id || !find("success ok", Form::flag).empty() ||
+        !find(vote_flag_words, Form::flag).empty()) {
+        return Kind::unknown;
+    }
+    find_log(previous_index_words, previous_term_words, shape);
+    const bool commits = !find(commit_words).empty();
+    if (!shape.log_term.path.empty() || !find(entries_words, Form::list).empty()) {
+        const bool whole = !shape.log_term.path.empty() && commits && precedes_leaders();
+        return whole ? infer_request(Kind::append_request, shape) : Kind::unknown;
+    }
+    if (!find("lastincludedterm snapshotterm").empty() && !is_response()) {
+        return infer_request(Kind::snapshot, shape);
+    }
+    // Later, a follower may report its last entry with the same fields.
+    if (precedes_leaders() && !(find(last_term_words) + find("last lastid", Form::list)).empty()) {
+        return infer_request(Kind::vote_request, shape);
+    }
+    // Only within the samples does validation test that a leader sends it.
+    const bool beats = commits && payload().size() == 1 && debut_ != Debut::later;
+    return beats && !is_response() ? infer_request(Kind::heartbeat, shape) : Kind::unknown;
+}
+
 std::optional<Kind> MessageType::infer_kind(Shape& shape) const {
     const bool response = is_response();
     const bool has_term = !shape.term.path.empty();
@@ -321,21 +417,17 @@ std::optional<Kind> MessageType::infer_kind(Shape& shape) const {
         return infer_response(Kind::vote_response, shape);
     }
     if (concerns_votes()) {
-        find_log(last_index_words, last_term_words, shape);
-        shape.transfer.path = find("transfer leadershiptransfer leadertransfer force", Form::flag);
-        return Kind::vote_request;
+        return infer_request(Kind::vote_request, shape);
     }
     if (contains_any(name_, "snap")) {
         if (response) {
             return infer_response(Kind::snapshot_response, shape);
         }
-        find_log("lastincludedindex lastincludedlen snapshotindex lastindex",
-                 "lastincludedterm snapshotterm lastterm",
-                 shape);
         // Without either sign, it may be a follower's request for a snapshot.
         const bool from_leader =
             !find("lastincludedterm").empty() || contains_any(name_, "install");
-        return has_term && !has_entries && from_leader ? Kind::snapshot : Kind::unknown;
+        return has_term && !has_entries && from_leader ? infer_request(Kind::snapshot, shape)
+                                                       : Kind::unknown;
     }
     const bool heartbeat = contains_any(name_, "heartbeat");
     if (response && heartbeat) {
@@ -352,9 +444,7 @@ std::optional<Kind> MessageType::infer_kind(Shape& shape) const {
     }
     const bool has_log = !shape.log_term.path.empty();
     if (has_term && !response && (has_log || (heartbeat && !has_entries))) {
-        shape.commit.path = find(commit_words);
-        shape.entries = find(entries_words, has_entries ? Form::list : Form::null);
-        return has_log ? Kind::append_request : Kind::heartbeat;
+        return infer_request(has_log ? Kind::append_request : Kind::heartbeat, shape);
     }
     if (has_term && !response && contains_any(name_, "timeoutnow")) {
         return Kind::transfer;
@@ -371,9 +461,21 @@ std::optional<Kind> MessageType::infer_kind(Shape& shape) const {
 Shape MessageType::infer() const {
     Shape shape{.when = shape_.when, .term = {.path = find(term_words)}};
     shape.kind = infer_kind(shape);
-    shape.pre_vote.negated = any_word(name_, means_pre_vote);
+    const Kind proven = relation_.by_id ? response_kind() : Kind::unknown;
+    const bool misnamed = shape.kind && proven != Kind::unknown &&
+                          (shape.kind == Kind::vote_response) != (proven == Kind::vote_response);
+    if (shape.kind == Kind::unknown || misnamed) {
+        shape = {.when = shape.when, .term = shape.term};
+        shape.kind = infer_from_structure(shape);
+    }
+    shape.pre_vote.negated = any_word(name_, means_pre_vote) || relation_.pre_vote;
     if (shape.kind.value_or(Kind::unknown) == Kind::unknown) {
-        return {.kind = shape.kind, .when = shape.when, .term = shape.term};
+        const bool ballot =
+            response_kind() == Kind::vote_response;  // Its result may be read later.
+        return {.kind = shape.kind,
+                .when = shape.when,
+                .term = shape.term,
+                .pre_vote = ballot ? shape.pre_vote : Condition{}};
     }
     return shape;
 }

@@ -1,9 +1,11 @@
-// Infers what a type of message is from its name and the names of its fields. Names cannot show
-// where a log starts or how responses are paired; conventions.hpp adds that.
+// Infers what a type of message is from its fields and from the request to which it responds. Its
+// name separates types that have the same fields. conventions.hpp adds where a log starts and how
+// single responses are paired.
 #pragma once
 
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include "harness/systems/dialect/body.hpp"
@@ -32,7 +34,27 @@ class MessageType {
         Form form = Form::null;
     };
 
-    explicit MessageType(const Body& first);
+    /// The part of the run in which a type first appears.
+    enum class Debut : std::uint8_t { first_election, samples, later };
+
+    /// What the traffic shows about a type (replies.hpp).
+    struct Relation {
+        Kind request = Kind::unknown;  ///< To which it responds.
+        bool by_id = false;            ///< An id proves that.
+        bool pre_vote = false;
+
+        friend bool operator==(const Relation&, const Relation&) = default;
+    };
+
+    MessageType(const Body& first, Debut debut);
+
+    void relate(const Relation& relation);
+
+    [[nodiscard]] bool precedes_leaders() const { return debut_ == Debut::first_election; }
+
+    /// For a response without a known flag: its kind, and the only field that can hold its result.
+    /// The path is empty if there is no such field.
+    [[nodiscard]] std::pair<Kind, Field> unread_result() const;
 
     /// Returns whether the body changes the shape. Any field may be absent from earlier bodies.
     bool add(const Body& body);
@@ -52,6 +74,10 @@ class MessageType {
     [[nodiscard]] Shape infer() const;
     [[nodiscard]] std::optional<Kind> infer_kind(Shape& shape) const;
     [[nodiscard]] Kind infer_response(Kind kind, Shape& shape) const;
+    [[nodiscard]] Kind infer_request(Kind kind, Shape& shape) const;
+    [[nodiscard]] Kind infer_from_structure(Shape& shape) const;
+    [[nodiscard]] Kind response_kind() const;
+    [[nodiscard]] std::vector<Field> payload() const;
     [[nodiscard]] bool is_response() const;
     void find_log(std::string_view indices, std::string_view terms, Shape& shape) const;
     bool order_pair(const Body& body);
@@ -60,6 +86,8 @@ class MessageType {
     std::string name_;    ///< The words of the selector, joined.
     std::string prefix_;  ///< That the names of its fields share.
     std::vector<Field> fields_;
+    Debut debut_;
+    Relation relation_;
     bool carries_request_ = false;
     /// Within a pair such as [term, index], once a body has shown which is which.
     std::string pair_index_;

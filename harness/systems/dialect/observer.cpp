@@ -4,6 +4,8 @@
 #include <map>
 #include <utility>
 
+#include <fmt/format.h>
+
 #include "harness/systems/dialect/decode.hpp"
 #include "harness/systems/dialect/recognizer.hpp"
 
@@ -33,11 +35,15 @@ struct Observer::Parts {
     Parts(const Plan& plan, const Mapping& mapping, Setup declared)
         : setup(std::move(declared)),
           recognizer(mapping),
+          rules(setup.features.read_index || mapping.features.read_index),
           planned_members(setup_for(plan).members),
           decodes(mapping.decode),
           guesses(mapping.shapes.empty()) {
         add_features(mapping.features, setup.features);
         setup.reads = setup.features.read_index;
+        // A single voter needs no messages, and a weaker model allows stale reads.
+        expects_read_rounds = !setup.reads && !setup.features.leases && plan.nodes > 1 &&
+                              planned_members == Members::fixed && plan.consistency_model.empty();
         if (mapping.election_max > 0) {
             setup.election_min = history::from_seconds(mapping.election_min);
             setup.election_max = history::from_seconds(mapping.election_max);
@@ -47,8 +53,8 @@ struct Observer::Parts {
         }
     }
 
-    void settle() {
-        recognizer.settle();
+    void settle(bool ended) {
+        recognizer.settle(ended);
         if (!standard && !recognizer.doubt().empty()) {
             rules.suspend(recognizer.too_early() ? "enough peer messages to recognize them"
                                                  : unrecognized);
@@ -62,7 +68,8 @@ struct Observer::Parts {
             setup.traces_durable = setup.traces_hard_state = false;
             setup.members = planned_members;
         }
-        rules.release(setup, with_traces);
+        setup.origin = standard ? 0 : recognizer.origin();
+        rules.release(setup, with_traces, guesses && !standard);
     }
 
     /// Returns false if the message is harmless.
@@ -70,7 +77,7 @@ struct Observer::Parts {
         const bool open = !rules.checker();
         standard = standard || (open && guesses && is_standard(Body(value_at(json, "raft"))));
         if (open && (standard || recognizer.ripe())) {
-            settle();
+            settle(false);
         }
         const bool relevant = standard ? decode_standard(Body(value_at(json, "raft")), *message)
                                        : recognizer.read(json, message);
@@ -80,6 +87,33 @@ struct Observer::Parts {
             rules.suspend(unrecognized);
         }
         return relevant;
+    }
+
+    /// Returns the final checks, and records in the mapping what they say about its offsets.
+    std::vector<checker::Check> final_checks(Readings& readings) {
+        if (const std::string sum = recognizer.adjust(readings.conclude()); !sum.empty()) {
+            recognizer.note(fmt::format(
+                "Idle leaders state one more than their last index, so that is a count: {}.", sum));
+        }
+        auto [checks, doubted] = readings.outcome();
+        const std::string sum = recognizer.adjust(doubted);
+        for (checker::Check& check : checks) {
+            if (check.verdict == checker::Verdict::unknown) {
+                recognizer.note(
+                    fmt::format("Confirm {}. Without that offset, {}.", sum, check.reason));
+                check = {.name = check.name,
+                         .detector = check.detector,
+                         .verdict = check.verdict,
+                         .reason = fmt::format(
+                             "one constant offset explains every violation: {}; confirm or correct "
+                             "it in the run's mapping.toml, and pass that with --message-mapping",
+                             sum),
+                         .details = check.details};
+            } else if (check.verdict == checker::Verdict::invalid && setup.appointed_leader) {
+                check.details.emplace_back("the program's term 0 is called term 1 here");
+            }
+        }
+        return checks;
     }
 
     void follow_role(const Message& message) {
@@ -108,6 +142,7 @@ struct Observer::Parts {
     std::map<NodeId, Standing> standings;
     bool decodes;
     bool guesses;
+    bool expects_read_rounds = false;
     bool standard = false;
     bool trusts_roles = false;
 };
@@ -157,8 +192,8 @@ DeferredRules& Observer::rules() {
     return parts_->rules;
 }
 
-bool Observer::wants_reads() const {
-    return parts_->setup.reads;
+bool Observer::reads_locally() const {
+    return parts_->expects_read_rounds && parts_->trusts_roles && parts_->rules.reads().are_local();
 }
 
 Standing Observer::standing(NodeId node) const {
@@ -167,22 +202,32 @@ Standing Observer::standing(NodeId node) const {
 }
 
 bool Observer::holds() const {
-    const auto& rules = parts_->rules.checker();
-    return !rules || rules->holds();
+    return checker::worst(checks()) != checker::Verdict::invalid;
 }
 
 std::vector<checker::Check> Observer::checks() const {
     const auto& rules = parts_->rules.checker();
-    return rules ? rules->checks() : std::vector<checker::Check>();
+    return rules ? rules->outcome().checks : std::vector<checker::Check>();
 }
 
 void Observer::conclude(RunRecord& record) {
-    const auto& rules = parts_->rules.checker();
+    auto& rules = parts_->rules.checker();
     if (!rules) {
-        parts_->settle();
+        parts_->settle(true);
     }
-    checker::rules::merge_checks(record.trace_checks, checks());
-    record.rules = rules ? rules->statuses() : record.rules;
+    if (rules) {
+        checker::rules::merge_checks(record.trace_checks, parts_->final_checks(*rules));
+        record.rules = rules->statuses();
+    }
+    if (reads_locally()) {
+        record.trace_checks.push_back(
+            {.name = std::string(local_reads_check),
+             .detector = "messages",
+             .idle = true,
+             .details = {"leaders serve reads without a round of messages, which is safe only with "
+                         R"(leases; put features = ["read_index"] into a --message-mapping file )"
+                         R"(to check each read, or ["leases"] if the program has them)"}});
+    }
     record.guessed_mapping = parts_->standard ? "" : parts_->recognizer.report();
 }
 
@@ -204,6 +249,7 @@ void annotate(NodeMessage& logged, const Decoded& decoded) {
     logged.term = message.term;
     logged.index =
         message.log ? message.log->index : message.index.value_or(message.commit.value_or(0));
+    logged.origin = message.origin;
     logged.entries = message.entries.size();
     logged.agreed = message.granted;
     logged.pre_vote = message.pre_vote;

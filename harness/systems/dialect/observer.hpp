@@ -44,11 +44,12 @@ class Observer {
 
     /// Takes all other events: traces, lost state, clock faults and reads.
     [[nodiscard]] DeferredRules& rules();
-    /// Whether `read_index` is declared, so that the source must report reads.
-    [[nodiscard]] bool wants_reads() const;
+    /// Whether leaders serve reads without a round of messages, and no feature accounts for that.
+    [[nodiscard]] bool reads_locally() const;
 
     [[nodiscard]] Standing standing(NodeId node) const;
     [[nodiscard]] bool holds() const;
+    /// A violation that may come from a wrong guess is *unknown* until `conclude` decides.
     [[nodiscard]] std::vector<checker::Check> checks() const;
 
     /// Merges the findings into `trace_checks`, and fills `rules` and `guessed_mapping`.

@@ -1,7 +1,6 @@
 #include "harness/systems/dialect/recognizer.hpp"
 
 #include <algorithm>
-#include <stdexcept>
 #include <utility>
 
 #include <fmt/format.h>
@@ -17,16 +16,25 @@ constexpr std::size_t sample_bytes_max = std::size_t{8} << 20U;
 constexpr std::size_t types_max = 64;
 constexpr std::size_t layouts_max = 1000;
 
-std::string doubt_about_votes(std::span<const MessageType> types) {
+std::string doubt_about_votes(std::span<const MessageType> types, std::span<const Shape> shapes) {
     int requests = 0;
-    for (const MessageType& type : types) {
-        const Shape& shape = type.shape();
+    for (std::size_t type = 0; type < types.size(); ++type) {
+        const Shape& shape = shapes[type];
         requests += shape.kind == Kind::vote_request && !shape.pre_vote.negated ? 1 : 0;
-        if (requests > 1 || (type.concerns_votes() && shape.kind == Kind::unknown)) {
+        if (requests > 1 || (types[type].concerns_votes() && shape.kind == Kind::unknown)) {
             return "the role of a message in elections is unclear";
         }
     }
     return {};
+}
+
+/// In a sum such as "first - 1", the offset says nothing about the numbers of entries.
+std::int64_t origin_of(std::span<const Shape> shapes) {
+    const auto append = std::ranges::find(shapes, Kind::append_request, &Shape::kind);
+    return append != shapes.end() && (append->log_index.offset == append->commit.offset ||
+                                      contains_any(word_of(append->log_index.path), "prev"))
+               ? -append->log_index.offset
+               : 0;
 }
 
 }  // namespace
@@ -39,6 +47,12 @@ bool Recognizer::read(std::string_view json, const std::shared_ptr<Message>& mes
     const Body body(text ? *text : json);
     const std::size_t type = settled_ && is_familiar(body) ? types_max : learn(body);
     const Shape* shape = shape_of(mapping_.shapes, body);
+    if (!given_ && (type < types_max || shape != nullptr)) {
+        // A guess has one shape for each type.
+        const auto known =
+            type < types_max ? type : static_cast<std::size_t>(shape - mapping_.shapes.data());
+        replies_.sent(types_, known, body, *message);
+    }
     if (!settled_ && type < types_max &&
         (given_ && shape != nullptr ? shape->kind : types_[type].shape().kind)) {
         sample_bytes_ += json.size();
@@ -52,12 +66,17 @@ bool Recognizer::read(std::string_view json, const std::shared_ptr<Message>& mes
     if (shape == nullptr) {
         return type == types_max || types_[type].shape().kind.has_value();
     }
-    const std::string_view problem = decode(*shape, body, *message);
-    if (settled_ && !problem.empty() && doubt().empty()) {
-        validation_ = {
-            .doubt = fmt::format("a message does not fit {}: {}", name_of(shape->kind), problem)};
-    }
+    decode_and_note(*shape, body, *message);
     return shape->kind.has_value();
+}
+
+void Recognizer::decode_and_note(const Shape& shape, const Body& body, Message& message) {
+    const std::string_view problem = decode(shape, body, message);
+    if (settled_ && !problem.empty()) {
+        note(fmt::format(
+            "Some {} was read only in part, because {}.", name_of(shape.kind), problem));
+    }
+    message.origin = origin_;
 }
 
 bool Recognizer::is_familiar(const Body& body) {
@@ -88,7 +107,16 @@ std::size_t Recognizer::learn(const Body& body) {
     if (types_.size() == types_max) {
         return types_max;
     }
-    const Shape& added = types_.emplace_back(body).shape();
+    using enum MessageType::Debut;
+    const bool led = std::ranges::any_of(types_, [](const MessageType& type) {
+        return is_leader_request(type.shape().kind.value_or(Kind::unknown));
+    });
+    const Shape& added =
+        types_.emplace_back(body,
+                            settled_ ? later
+                            : led    ? samples
+                                     : first_election)
+            .shape();
     if (given_ && added.kind && shape_of(mapping_.shapes, body) == nullptr) {
         unmapped_.push_back({.kind = Kind::unknown, .when = selector});
     }
@@ -103,8 +131,10 @@ void Recognizer::review() {
         return;
     }
     if (!given_) {
+        replies_.relate(types_);
         mapping_.shapes = guess_shapes(types_, samples_);
     }
+    origin_ = origin_of(mapping_.shapes);
     validation_ = validate(mapping_.shapes, samples_);
     // Further messages cannot help if those so far were not understood.
     constexpr std::size_t plenty = 400;
@@ -112,7 +142,8 @@ void Recognizer::review() {
                          (given_ && samples_.size() >= plenty && !shifts(&Shape::term)) ||
                          std::ranges::count(mapping_.shapes, Kind::unknown, &Shape::kind) > 0;
     validation_.too_early = validation_.too_early && !strange;
-    if (std::string unclear = doubt_about_votes(types_); !given_ && !unclear.empty()) {
+    if (std::string unclear = given_ ? "" : doubt_about_votes(types_, mapping_.shapes);
+        !unclear.empty()) {
         validation_ = {.doubt = std::move(unclear)};
     }
 }
@@ -137,15 +168,33 @@ bool Recognizer::ripe() const {
            samples_.size() >= samples_max || sample_bytes_ >= sample_bytes_max;
 }
 
-void Recognizer::settle() {
+void Recognizer::settle(bool ended) {
     review();
+    if (ended && validation_.empty_logs && validation_.too_early) {
+        validation_ = {};
+        note("No entry was replicated, so this run tests only elections.");
+    }
     settled_ = true;
     for (const Sample& sample : samples_) {
         const Shape* shape = doubt().empty() ? shape_of(mapping_.shapes, sample.body) : nullptr;
-        if (!decode(shape != nullptr ? *shape : Shape{}, sample.body, *sample.message).empty()) {
-            throw std::logic_error("a validated mapping does not decode its samples");
-        }
+        decode_and_note(shape != nullptr ? *shape : Shape{}, sample.body, *sample.message);
     }
+}
+
+std::string Recognizer::adjust(const Offsets& offsets) {
+    std::string changed;
+    const auto add = [&changed](const char* key, Number& number, std::int64_t amount) {
+        if (amount != 0 && !number.path.empty()) {
+            number.offset += amount;
+            changed = fmt::format("{} = {}", key, to_toml(number));
+        }
+    };
+    for (Shape& shape : mapping_.shapes) {
+        add("commit", shape.commit, offsets.commit);
+        add("log_index", shape.log_index, shape.kind == Kind::vote_request ? offsets.candidate : 0);
+        add("log_index", shape.log_index, shape.kind == Kind::snapshot ? offsets.snapshot : 0);
+    }
+    return changed;
 }
 
 bool Recognizer::shifts(Number Shape::*number) const {
@@ -156,7 +205,7 @@ bool Recognizer::shifts(Number Shape::*number) const {
 
 /// Returns comments on values that a guess leaves out, or that a given mapping never finds.
 std::string Recognizer::notes() const {
-    std::set<std::string> lines;
+    std::set<std::string> lines = notes_;
     for (const Shape& shape : mapping_.shapes) {
         std::vector<const Body*> bodies;
         for (const Sample& sample : samples_) {
@@ -178,6 +227,11 @@ std::string Recognizer::notes() const {
                 lines.insert(
                     fmt::format("# No early {} has the field {}.\n", name_of(shape.kind), path));
             }
+        }
+        if (!given_ && std::ranges::count(shape.when, shape.granted) > 0) {
+            lines.insert(fmt::format(
+                "# Other values of {} are unknown; if all are refusals, remove it from `when`.\n",
+                shape.granted.path));
         }
         const auto lacks = [&](Kind kind, const std::string& path, const char* key) {
             if (!given_ && shape.kind == kind && path.empty()) {

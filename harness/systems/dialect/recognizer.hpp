@@ -1,5 +1,6 @@
 // Finds or validates the mapping of one run, and decodes by it. It keeps the first messages as
-// samples, and their decoding is provisional until `settle`. Later it learns only new names.
+// samples, and their decoding is provisional until `settle`. Later it learns only new types and
+// fields, and a value that contradicts the conventions is the program's defect.
 #pragma once
 
 #include <memory>
@@ -8,6 +9,8 @@
 #include <vector>
 
 #include "harness/systems/dialect/conventions.hpp"
+#include "harness/systems/dialect/readings.hpp"
+#include "harness/systems/dialect/replies.hpp"
 
 namespace squall::harness::dialect {
 
@@ -21,8 +24,8 @@ class Recognizer {
 
     /// Whether the samples suffice, or have reached their limit.
     [[nodiscard]] bool ripe() const;
-    /// Fixes the conventions, and decodes the samples again.
-    void settle();
+    /// Fixes the conventions, and decodes the samples again. `ended`: no message follows.
+    void settle(bool ended);
 
     /// Returns why the mapping must not be used, or "". After `settle`, a doubt is permanent.
     [[nodiscard]] const std::string& doubt() const { return validation_.doubt; }
@@ -31,6 +34,16 @@ class Recognizer {
 
     /// Whether this number of an append is decoded with an offset.
     [[nodiscard]] bool shifts(Number Shape::*number) const;
+
+    /// Returns the program's index before its first entry.
+    [[nodiscard]] std::int64_t origin() const { return origin_; }
+
+    /// Adds the offsets to the mapping, for the report. Returns a changed sum as TOML, or "".
+    std::string adjust(const Offsets& offsets);
+
+    /// Adds a comment to the report.
+    void note(const std::string& sentence) { notes_.insert("# " + sentence + '\n'); }
+
     /// Returns commented TOML, or "" if the user has nothing to review.
     [[nodiscard]] std::string report() const;
 
@@ -39,12 +52,16 @@ class Recognizer {
     std::size_t learn(const Body& body);
     [[nodiscard]] bool is_familiar(const Body& body);
     void review();
+    void decode_and_note(const Shape& shape, const Body& body, Message& message);
     [[nodiscard]] std::string notes() const;
 
     Mapping mapping_;
     bool given_;                   ///< The user wrote the shapes.
     std::vector<Shape> unmapped_;  ///< The types that those lack.
     std::vector<MessageType> types_;
+    Replies replies_;
+    std::set<std::string> notes_;
+    std::int64_t origin_ = 0;
     std::set<std::uint64_t> layouts_;
     std::vector<Sample> samples_;
     std::size_t sample_bytes_ = 0;

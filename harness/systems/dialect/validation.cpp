@@ -22,6 +22,26 @@ struct Reading {
     Message message{};
 };
 
+bool follows_an_entry(const Reading& reading) {
+    const Message& message = reading.message;
+    return message.kind == Kind::append_request && message.log && message.log->index > 0;
+}
+
+/// Whether the readings have shown that the shape fits. A misfit is then the program's.
+bool is_established(const Shape& shape, std::span<const Reading> readings) {
+    return shape.kind == Kind::vote_request
+               ? std::ranges::count(readings, &shape, &Reading::shape) > 0
+               : std::ranges::any_of(readings, follows_an_entry);
+}
+
+/// Returns the readings before the first election that disturbs a replicating leader.
+std::span<const Reading> undisturbed(std::span<const Reading> readings) {
+    return {readings.begin(),
+            std::find_if(std::ranges::find_if(readings, follows_an_entry),
+                         readings.end(),
+                         [](const auto& each) { return each.message.kind == Kind::vote_request; })};
+}
+
 /// A pre-vote that is taken for a vote would look like a second vote in its term.
 std::string hidden_pre_vote(std::span<const Reading> readings) {
     std::map<std::tuple<NodeId, NodeId, Term>, const Body*> asked;
@@ -60,7 +80,7 @@ std::string relayed_append(std::span<const Reading> readings) {
     std::set<std::pair<NodeId, Term>> following;
     std::set<NodeId> leaders;
     std::map<NodeId, std::set<Term>> campaigns;
-    for (const auto& [shape, body, message] : readings) {
+    for (const auto& [shape, body, message] : undisturbed(readings)) {
         if (message.kind == Kind::vote_request && !message.pre_vote) {
             campaigns[message.from].insert(message.term);
         } else if (message.kind == Kind::append_request) {
@@ -101,7 +121,7 @@ std::string clamped_index(std::span<const Reading> readings) {
     bool term_at_zero = false;
     bool shifted = false;
     bool overlap = false;
-    for (const auto& [shape, body, message] : readings) {
+    for (const auto& [shape, body, message] : undisturbed(readings)) {
         if (!message.log || message.entries.empty()) {
             continue;
         }
@@ -157,7 +177,15 @@ Validation continuity(std::span<const Reading> readings) {
                 .too_early = !ends.empty() && ends.size() < ample_links};
     }
     if (!anchored || ends.empty()) {
-        return {.doubt = "no append_request shows the first entry", .too_early = links.empty()};
+        const bool empty_logs = std::ranges::all_of(readings, [](const Reading& each) {
+            const Message& message = each.message;
+            return (!message.log || message.log->index == 0) && message.entries.empty() &&
+                   !message.impossible && message.commit.value_or(0) == 0 &&
+                   message.index.value_or(0) == 0;
+        });
+        return {.doubt = "no append_request shows the first entry",
+                .too_early = links.empty(),
+                .empty_logs = empty_logs};
     }
     return {.ample = commits && (advanced ? links.size() : ends.size() / 4) >= ample_links};
 }
@@ -217,9 +245,10 @@ Validation validate(std::span<const Shape> shapes, std::span<const Sample> sampl
         if (reading.shape == nullptr || !reading.shape->kind) {
             continue;
         }
-        if (const auto problem = decode(*reading.shape, sample.body, message); !problem.empty()) {
+        if (const auto problem = decode(*reading.shape, sample.body, message);
+            !problem.empty() && !is_established(*reading.shape, readings)) {
             return {.doubt = fmt::format(
-                        "a message does not fit {}: {}", name_of(message.kind), problem)};
+                        "a message does not fit {}: {}", name_of(reading.shape->kind), problem)};
         }
         const bool decides =
             message.kind == Kind::vote_response || message.kind == Kind::append_response;
@@ -235,7 +264,8 @@ Validation validate(std::span<const Shape> shapes, std::span<const Sample> sampl
             campaigns.emplace(message.from, message.term);
         }
         // It may be a failure detector's, or a response with the type of its request.
-        if (message.kind == Kind::heartbeat && !campaigns.contains({message.from, message.term})) {
+        if (message.kind == Kind::heartbeat && !campaigns.contains({message.from, message.term}) &&
+            undisturbed(readings).size() == readings.size()) {
             return {.doubt = "a heartbeat comes from a node that was no candidate in its term"};
         }
         readings.push_back(std::move(reading));

@@ -43,11 +43,10 @@ std::vector<std::string> remarks(const ProgramHabits& habits, const NodeNames& n
         }
     }
     if (!forgetful.empty() && !keeps_state_in_stores(habits)) {
-        said.push_back(
-            fmt::format("SQUALL_DATA_DIR is empty, so killed nodes lose their state ({}); unlike "
-                        "Maelstrom, Squall kills nodes by default: keep the state there, or use "
-                        "--nemesis partition or --nemesis none",
-                        fmt::join(forgetful, ", ")));
+        said.push_back(fmt::format(
+            "SQUALL_DATA_DIR is empty, so killed nodes lose their state ({}); keep "
+            "the state there, or choose faults without kills, as in --nemesis partition",
+            fmt::join(forgetful, ", ")));
     }
     for (const auto& [node, seen] : habits.nodes) {
         if (seen.deaf_since) {

@@ -325,8 +325,9 @@ void call_nodes_by_name(const NodeNames& names, Check& check) {
 /// qualify the verdict.
 void remark_on_allowed_anomalies(Results& results) {
     for (const Check& check : results.checks) {
-        if (check.detector == "transactions" && check.verdict == Verdict::valid &&
-            !results.plan.consistency_model.empty()) {
+        if (qualifies_verdict(check) ||
+            (check.detector == "transactions" && check.verdict == Verdict::valid &&
+             !results.plan.consistency_model.empty())) {
             results.remarks.insert(
                 results.remarks.end(), check.details.begin(), check.details.end());
         }

@@ -55,7 +55,8 @@ std::string lack_of_upgrades(const RunRecord& record) {
                : "";
 }
 
-/// The requested classes, without those of links if the nodes need none.
+/// The requested classes, without those of links if the nodes need none, and without kills if
+/// the nodes were spared.
 std::vector<std::string> classes_required(const RunRecord& record) {
     std::vector<std::string> classes = record.plan.fault_classes;
     if (std::ranges::count(record.wiring_checks, unused_links_check, &Check::name) > 0) {
@@ -63,6 +64,9 @@ std::vector<std::string> classes_required(const RunRecord& record) {
             const nemesis::FaultClass* found = nemesis::find_fault_class(name);
             return found != nullptr && found->needs().abilities.has(Ability::links);
         });
+    }
+    if (std::ranges::count(record.wiring_checks, no_kills_check, &Check::name) > 0) {
+        std::erase_if(classes, kills_nodes);
     }
     return classes;
 }

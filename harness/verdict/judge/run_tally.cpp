@@ -64,6 +64,13 @@ bool tally_checks(RunTally& tally, const Results& results) {
         for (const std::string& deviation : check.deviations) {
             ++tally.deviations[deviation];
         }
+        if (qualifies_verdict(check) && !check.details.empty() &&
+            (check.name != no_kills_check || tally.runs == 1)) {
+            tally.notes[check.name] = check.details.front();
+        }
+    }
+    if (std::ranges::count(results.checks, no_kills_check, &checker::Check::name) == 0) {
+        tally.notes.erase(std::string(no_kills_check));
     }
     tally.untraced += lacks_only_traces ? 1U : 0U;
     tally.untraced_only += lacks_only_traces && covered ? 1U : 0U;
@@ -91,11 +98,16 @@ std::string too_few_runs(const RunTally& tally) {
     return fmt::format("only {} of {} runs were completed", tally.finished(), tally.runs_wanted);
 }
 
+bool lacks_class(const RunTally& tally, const std::string& name) {
+    return !tally.effective.contains(name) &&
+           !(kills_nodes(name) && tally.notes.contains(no_kills_check));
+}
+
 std::string gap_of_seeds(const RunTally& tally, std::uint64_t ok_wanted) {
     std::vector<std::string> missing;
     const char* where = tally.faults_wait ? "on a serving cluster " : "";
     for (const std::string& name : tally.required) {
-        if (!tally.effective.contains(name)) {
+        if (lacks_class(tally, name)) {
             missing.push_back(fmt::format("no {} took effect {}in any seed", name, where));
         }
     }
@@ -115,7 +127,7 @@ std::string gap_of_search(const RunTally& tally) {
         return "coverage: " + too_few_operations(tally, tally.ok_wanted);
     }
     for (const std::string& name : tally.required) {
-        if (!tally.effective.contains(name)) {
+        if (lacks_class(tally, name)) {
             return fmt::format("coverage: no {} took effect in any run", name);
         }
     }
@@ -297,6 +309,9 @@ std::string RunTally::explanation() const {
     }
     if (!rules.empty()) {
         text += "\n  rules: " + rules_summary(rules);
+    }
+    for (const auto& [check, note] : notes) {
+        text += "\n  note: " + note;
     }
     for (const auto& [deviation, count] : deviations) {
         text += fmt::format(

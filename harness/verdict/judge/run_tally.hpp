@@ -71,6 +71,8 @@ struct RunTally {
     std::map<std::string, bool> traced = {};      ///< By trace check: whether some run decided it.
     std::vector<checker::RuleStatus> rules = {};  ///< A rule counts if some run checked it.
     std::map<std::string, std::uint64_t> deviations = {};  ///< The number of runs with each.
+    /// By check: a sentence that qualifies the verdict. That about kills holds for all runs.
+    std::map<std::string, std::string, std::less<>> notes = {};
 
     void require_coverage_of(const Plan& plan);
     RunRank add(const Results& results);

@@ -5,6 +5,7 @@
 
 #include <fmt/format.h>
 
+#include "checker/trace/invariant.hpp"
 #include "harness/verdict/report/message_sequence.hpp"
 
 namespace squall::harness::report {
@@ -224,23 +225,23 @@ std::string message_label(const NodeMessage& message) {
         return fmt::format(
             "{}{}{}", message.pre_vote ? "pre-" : "", message.agreed ? "vote" : "no vote", term);
     }
+    const auto own = [&message](std::uint64_t later) {
+        return checker::own_index(message.index + later, message.origin);
+    };
     if (message.name == "append_request") {
-        return message.entries == 0   ? fmt::format("probe #{}{}", message.index, term)
-               : message.entries == 1 ? fmt::format("append #{}{}", message.index + 1, term)
-                                      : fmt::format("append #{}-{}{}",
-                                                    message.index + 1,
-                                                    message.index + message.entries,
-                                                    term);
+        return message.entries == 0 ? fmt::format("probe #{}{}", own(0), term)
+               : message.entries == 1
+                   ? fmt::format("append #{}{}", own(1), term)
+                   : fmt::format("append #{}-{}{}", own(1), own(message.entries), term);
     }
     if (message.name == "append_reply") {
-        return fmt::format("{} #{}{}", message.agreed ? "has" : "no, after", message.index, term);
+        return fmt::format("{} #{}{}", message.agreed ? "has" : "no, after", own(0), term);
     }
     if (message.name == "snapshot_chunk") {
-        return fmt::format("snapshot #{}{}", message.index, term);
+        return fmt::format("snapshot #{}{}", own(0), term);
     }
     if (message.name == "snapshot_reply") {
-        return fmt::format(
-            "{} #{}{}", message.agreed ? "installed" : "got part", message.index, term);
+        return fmt::format("{} #{}{}", message.agreed ? "installed" : "got part", own(0), term);
     }
     if (message.name == "reply") {
         return !message.agreed      ? message.word

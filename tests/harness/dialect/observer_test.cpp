@@ -33,6 +33,17 @@ struct Speech {
     int origin = 0;
 };
 
+std::string renamed(const std::string& body, const std::string& type) {
+    return "'type':'" + type + "'" + body.substr(body.find(','));
+}
+
+Speech nameless() {
+    return {.ask = renamed(Speech().ask, "a"),
+            .grant = "'type':'b','term':$T,'ok':true",
+            .append = renamed(Speech().append, "c"),
+            .accept = "'type':'d','term':$T,'ok':true,'match':$M"};
+}
+
 std::vector<Speech> known_speeches() {
     return {
         {},
@@ -56,6 +67,19 @@ std::vector<Speech> known_speeches() {
                    ":$I,'term':$L},'entries':[$E]}}",
          .accept = "'type':'raft','m':{'AppendResult':{'seq':$K,'term':$T,'reject':false}}"},
         {.pre_ask = Speech().ask + ",'preVote':true", .pre_grant = Speech().grant},
+        // No name of a type says anything, or it misleads.
+        nameless(),
+        {.ask = renamed(Speech().ask, "attack"),
+         .grant = "'type':'ack_log','in_reply_to':$K,'term':$T,'success':true",
+         .append = renamed(Speech().append, "book"),
+         .accept = "'type':'d','in_reply_to':$K,'term':$T,'granted':true"},
+        {.ask = nameless().ask,
+         .grant = nameless().grant,
+         .pre_ask = renamed(Speech().ask, "p"),
+         .pre_grant = renamed(nameless().grant, "q")},
+        {.grant = renamed(Speech().grant, "reply"), .accept = renamed(Speech().accept, "reply")},
+        {.grant = "'type':'b','in_reply_to':$K,'term':$T,'veto':false",
+         .accept = "'type':'d','in_reply_to':$K,'reply':{'Term':$T,'Result':2}"},
     };
 }
 
@@ -94,7 +118,19 @@ class Talk {
     }
 
     /// n1 becomes leader and replicates to n2. `lead` makes its commit index premature.
-    Talk& open(int lead = 0) {
+    Talk& open(int lead = 0) { return replicate(lead).idle(entries); }
+
+    /// n1 has replicated all entries, and sends heartbeats.
+    Talk& idle(int commit) {
+        for (int beat = 0; beat < 2; ++beat) {
+            prepare(1, entries, commit);
+            values_["$E"] = "";
+            say(1, 2, speech_.append);
+        }
+        return *this;
+    }
+
+    Talk& replicate(int lead) {
         elect(1, 1, 0);
         for (int previous = 0; previous < entries; ++previous) {
             say(3, 1, "'type':'write','key':1,'value':2");
@@ -108,7 +144,8 @@ class Talk {
         observer.conclude(record);
         std::string rules = record.trace_checks.empty() ? "not checked" : "";
         for (const checker::Check& check : record.trace_checks) {
-            rules += check.rule;
+            rules += check.verdict == checker::Verdict::unknown ? "unknown" : check.rule;
+            reasons += check.reason;
         }
         return rules;
     }
@@ -117,6 +154,7 @@ class Talk {
 
     Observer observer;
     RunRecord record;
+    std::string reasons;
 
   private:
     static Plan plan_with(const std::string& mapping) {
@@ -162,6 +200,138 @@ TEST(Dialect, ABugInTheFirstMessagesIsAFindingAndNotADoubt) {
     for (const Speech& speech : known_speeches()) {
         EXPECT_EQ(Talk(speech).open(1).result(), "commit-quorum") << speech.accept;
     }
+}
+
+TEST(Dialect, AnOffsetThatExplainsEveryViolationMustBeConfirmed) {
+    Talk talk;
+    EXPECT_TRUE(talk.replicate(1).observer.holds());
+    EXPECT_EQ(talk.result(), "unknown");
+    EXPECT_THAT(talk.reasons, HasSubstr(R"(commit = "leader_commit - 1")"));
+
+    std::string mapping = talk.record.guessed_mapping;
+    EXPECT_EQ(Talk({}, mapping).replicate(1).result(), "");
+    EXPECT_EQ(Talk({}, mapping.erase(mapping.rfind(" - 1"), 4)).replicate(1).result(),
+              "commit-quorum");
+    EXPECT_EQ(Talk().replicate(2).result(), "commit-quorum");
+    EXPECT_EQ(Talk().replicate(2).idle(Talk::entries + 2).result(), "unknown");
+}
+
+TEST(Dialect, AnIdleLeaderShowsThatItsCommitFieldCounts) {
+    Talk correct;
+    EXPECT_EQ(correct.replicate(1).idle(Talk::entries + 1).result(), "");
+    EXPECT_THAT(correct.record.guessed_mapping, HasSubstr(R"(commit = "leader_commit - 1", )"));
+
+    EXPECT_EQ(Talk().replicate(2).idle(Talk::entries + 1).result(), "commit-quorum");
+}
+
+TEST(Dialect, ADoubtHidesNoOtherViolation) {
+    Talk talk;
+    talk.replicate(1).elect(1, 2, Talk::entries - 1);
+
+    EXPECT_FALSE(talk.observer.holds());
+    EXPECT_EQ(talk.result(), "vote-up-to-dateunknown");
+}
+
+TEST(Dialect, CandidatesAndSnapshotsMayCountDifferently) {
+    for (const auto& [excess, result] :
+         std::map<int, std::string>{{0, ""}, {1, "unknown"}, {2, "candidate-log"}}) {
+        const std::string last = std::to_string(Talk::entries + excess);
+        Talk vote;
+        vote.open().say(
+            2, 3, "'type':'request_vote','term':2,'last_log_term':1,'last_log_index':" + last);
+        EXPECT_EQ(vote.result(), result);
+
+        Talk snapshot(nameless());
+        snapshot.open().say(1,
+                            3,
+                            "'type':'e','term':1,'last_included_term':1,'last_included_index':" +
+                                std::to_string(Talk::entries - excess));
+        snapshot.say(3, 1, "'type':'f','term':1");
+        snapshot.say(3, 1, "'type':'a','term':2,'last_log_term':1,'last_log_index':$I");
+        EXPECT_EQ(snapshot.result(), result);
+        EXPECT_THAT(snapshot.record.guessed_mapping,
+                    HasSubstr(R"("snapshot_response", when = "type=f")"));
+    }
+}
+
+TEST(Dialect, AContradictionOfEstablishedConventionsIsAFinding) {
+    const std::string vote = "'type':'request_vote','msg_id':99,'term':2,";
+    const std::string append = "'type':'append_entries','msg_id':99,'term':1,'prev_log_index':3,";
+    const std::map<std::string, std::string> results{
+        {vote + "'last_log_index':3,'last_log_term':1", ""},
+        {vote + "'last_log_index':3,'last_log_term':0", "candidate-log"},
+        {vote + "'last_log_index':0,'last_log_term':1", "candidate-log"},
+        {append + "'prev_log_term':0,'entries':[]", ""},
+        {append + "'prev_log_term':0,'entries':[$E]", "matching-entries"},
+        {append + "'prev_log_term':1,'entries':[{'term':0}]", "matching-entries"},
+        {"'type':'snapshot','term':1,'last_included_index':3,'last_included_term':0",
+         "matching-entries"},
+        {append + "'prev_log_term':1,'entries':'?'", ""}};
+    for (const auto& [body, result] : results) {
+        for (const int appends : {3, Talk::entries}) {  // Within the samples, and after them.
+            Talk talk;
+            talk.elect(1, 1, 0);
+            for (int previous = 0; previous < appends; ++previous) {
+                talk.append(previous, previous);
+            }
+            talk.say(1, 3, body);
+            EXPECT_EQ(talk.result(), result) << appends << body;
+        }
+    }
+}
+
+TEST(Dialect, AnUnseenValueOfAnEnumerationIsNoRefusal) {
+    for (const bool responds : {false, true}) {
+        Talk talk({.accept = "'type':'d','in_reply_to':$K,'term':$T,'status':'stored'"});
+        talk.open();
+        if (responds) {
+            talk.say(3, 1, "'type':'d','in_reply_to':$K,'term':1,'status':'duplicate'");
+        }
+        talk.append(Talk::entries, Talk::entries + 1);
+
+        EXPECT_EQ(talk.result(), responds ? "" : "commit-quorum");
+    }
+}
+
+TEST(Dialect, FindingsUseTheProgramsNumbers) {
+    for (const int origin : {-1, 0, 1}) {
+        Talk talk({.origin = origin});
+        talk.open().append(Talk::entries, 25);
+
+        EXPECT_EQ(talk.result(), "commit-quorum");
+        EXPECT_THAT(talk.reasons, HasSubstr("committed index " + std::to_string(25 + origin)));
+    }
+}
+
+TEST(Dialect, ElectionsAreCheckedWithoutAnyEntry) {
+    for (const int term : {1, 2}) {
+        Talk talk({.entry = ""});
+        talk.elect(1, 1, 0);
+        talk.append(0, 0);
+        talk.elect(3, term, 0);
+
+        EXPECT_EQ(talk.result(), term == 1 ? "one-vote" : "");
+    }
+}
+
+TEST(Dialect, OnlyUndeclaredLocalReadsOfALeaderGetAWarning) {
+    const auto warns = [](NodeId server, bool round, const std::string& mapping) {
+        Talk talk({}, mapping);
+        talk.open();
+        for (int read = 0; read < 3; ++read) {
+            talk.observer.rules().read_began(server, 1);
+            if (round) {
+                talk.append(Talk::entries + read, Talk::entries);
+            }
+            talk.observer.rules().read_ended(server, 1, true);
+        }
+        EXPECT_EQ(talk.result(), "");
+        return std::ranges::any_of(talk.record.trace_checks, qualifies_verdict);
+    };
+    EXPECT_TRUE(warns(1, false, ""));
+    EXPECT_FALSE(warns(1, true, ""));
+    EXPECT_FALSE(warns(2, false, ""));
+    EXPECT_FALSE(warns(1, false, "features = ['leases']"));
 }
 
 TEST(Dialect, AReplicatedDummyEntryIsNotCounted) {
@@ -214,7 +384,7 @@ TEST(Dialect, ADelayedFirstAppendDoesNotTurnACountIntoAPrematureCommit) {
             talk.append(previous, previous + 1);
         }
 
-        EXPECT_EQ(talk.result(), no_op ? "commit-quorum" : "");
+        EXPECT_EQ(talk.idle(Talk::entries).result(), no_op ? "commit-quorum" : "");
     }
 }
 

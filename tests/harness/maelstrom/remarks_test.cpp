@@ -54,7 +54,7 @@ TEST(Remarks, KilledNodesThatLeaveNothingForget) {
                 ElementsAre(::testing::AllOf(
                     ::testing::StartsWith(
                         "SQUALL_DATA_DIR is empty, so killed nodes lose their state (n1, n0)"),
-                    ::testing::HasSubstr("--nemesis none"))));
+                    ::testing::HasSubstr("--nemesis partition"))));
 }
 
 TEST(Remarks, ANodeThatReadsNothingIsNamedWithTheMoment) {

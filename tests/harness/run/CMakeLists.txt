@@ -16,7 +16,7 @@ squall_test(
           members_test.cpp
           mix_test.cpp
           node_message_test.cpp
-          node_names_test.cpp
+          node_names_test.cpp observed_defaults_test.cpp
           plan_test.cpp
           quotes_test.cpp
           recovery_test.cpp

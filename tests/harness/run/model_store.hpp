@@ -43,6 +43,8 @@ struct StoreTraits {
     Duration promotion{};  ///< Of the member that fault 2 takes away.
     Time stop = Time::max();
     bool deposed_reads = false;  ///< A leader that is cut off reads locally until it gets a write.
+    bool reads_locally = false;
+    Time first_file = Time::max();
 };
 
 /// Applies each operation at once, a millisecond before its response.
@@ -100,6 +102,8 @@ class ModelStore {
         for (NodeId node = 1; node <= nodes; ++node) {
             Observed seen{.node = node, .up = !is_paused(node), .role = "unknown"};
             seen.offers = traits_.offers;
+            seen.reads_locally = traits_.reads_locally;
+            seen.stores_data = now_ >= traits_.first_file;
             if (traits_.tells_applied) {
                 seen.applied = node == traits_.halted ? 0 : keys_.size();
             }

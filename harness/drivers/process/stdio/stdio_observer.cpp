@@ -75,7 +75,7 @@ LinkQueue::OnEnd StdioObserver::carry(nemesis::Link link,
 }
 
 void StdioObserver::request_written(const maelstrom::Exchange::Send& request) {
-    if (wants_reads() && dialect::value_at(request.line, "body.type") == R"("read")") {
+    if (dialect::value_at(request.line, "body.type") == R"("read")") {
         request_ended(request.op, false);
         reads_[request.op] = request.node;
         rules().read_began(request.node, request.op);

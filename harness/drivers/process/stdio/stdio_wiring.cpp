@@ -379,6 +379,7 @@ class StdioWiring final : public Wiring {
             observed.term = standing.term;
             observed.role = standing.role;
         }
+        observed.reads_locally = observer_.reads_locally();
         news_.observed(observed);
     }
 

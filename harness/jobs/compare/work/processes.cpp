@@ -40,6 +40,9 @@ void RealPairs::go(CompareSession::Clock::time_point until, const MixOf& mix_of)
         run_jobs(pacing_.overtime_pairs, CompareSession::Clock::time_point::max(), nullptr);
     }
     close_suspicions(true);
+    for (const auto& [check, note] : covered_.notes) {
+        session_.found.remarks.push_back("in the runs of the patch, " + note);
+    }
 }
 
 bool RealPairs::awaits_repeat() const {
@@ -114,6 +117,8 @@ std::shared_ptr<RealPairs::Runs> RealPairs::choose(std::uint64_t number, const M
     } else {
         return nullptr;
     }
+    // A patch must not escape kills by losing its persistence.
+    runs->plan.kills_need_data = runs->plan.kills_need_data && !base_stores_data_;
     return runs;
 }
 
@@ -217,6 +222,7 @@ void RealPairs::take(Runs& runs) {
     }
     campaign::Trial& base = *runs.base;
     campaign::Trial& patch = *runs.patch;
+    base_stores_data_ = base_stores_data_ || !base.record().realised.kills_need_data;
     // Code with counters is not optimised, so its speed would mislead.
     if (outcome.base_run == compare::BaseRun::planned && !runs.repeat &&
         runs.coverage.counts.empty() && !base.results().ended_at_violation &&

@@ -79,6 +79,7 @@ class RealPairs {
     std::vector<Suspicion> suspicions_;
     /// One entry for each failure under suspicion, so that plans that fail often are repeated more.
     std::vector<Suspect> suspects_;
+    bool base_stores_data_ = false;
     std::uint64_t repeats_ = 0;
     RunTally covered_;
     std::uint64_t judged_ = 0;  ///< Plans.

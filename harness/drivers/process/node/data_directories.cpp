@@ -1,0 +1,45 @@
+#include "harness/drivers/process/node/data_directories.hpp"
+
+#include <cerrno>
+#include <system_error>
+
+#include "harness/run/record.hpp"
+#include "harness/support/failure.hpp"
+
+namespace squall::harness::process {
+
+void DataDirectories::add(const std::string& directory) {
+    DIR* opened = ::opendir(directory.c_str());
+    if (opened == nullptr) {
+        throw Failure(directory + ": " + std::generic_category().message(errno));
+    }
+    directories_.emplace_back(opened, ::closedir);
+}
+
+bool DataDirectories::look() {
+    for (std::size_t i = 0; i < directories_.size() && !used_; ++i) {
+        ::rewinddir(directories_[i].get());
+        int entries = 0;
+        // NOLINTNEXTLINE(concurrency-mt-unsafe): no other thread has this stream.
+        while (entries <= 2 && ::readdir(directories_[i].get()) != nullptr) {
+            ++entries;
+        }
+        // An empty directory has "." and "..", and one that the program has replaced has neither.
+        used_ = entries != 2;
+    }
+    return used_;
+}
+
+std::optional<checker::Check> DataDirectories::check() const {
+    if (used_ || directories_.empty()) {
+        return std::nullopt;
+    }
+    return checker::Check{
+        .name = std::string(no_kills_check),
+        .detector = "coverage",
+        .idle = true,
+        .details = {"no node was killed, because the program never wrote to $SQUALL_DATA_DIR; "
+                    "durability is not tested; --faults all kills nodes anyway"}};
+}
+
+}  // namespace squall::harness::process
