@@ -84,6 +84,7 @@ MAY_INCLUDE["harness/drivers/process/stdio"] = MAY_INCLUDE["harness/drivers/proc
 MAY_INCLUDE["harness/jobs/experiment"] = RUN | {
     "checker/trace", "harness/drivers/lockstep", "harness/systems/maelstrom", "harness/support/os", "harness/drivers/process", "harness/drivers/process/node", "harness/verdict/report",
     "harness/jobs/request", "harness/drivers/sim", "harness/systems/services", "harness/systems", "harness/verdict/triage",
+    "checker/explain",
 }
 WITH_EXPERIMENTS = MAY_INCLUDE["harness/jobs/experiment"] | {"harness/jobs/experiment"}
 MAY_INCLUDE["harness/jobs/check"] = WITH_EXPERIMENTS | {

@@ -11,9 +11,7 @@ squall_library(
           doubts.cpp
           history_mapping.cpp
           initial_value.cpp
-          model_process.cpp
           observed.cpp
-          program_model.cpp
           transactions_page.cpp
   DEPS squall_checker_etcd squall_checker_transactions squall_harness_toml squall_history_formats squall_harness_experiment
   THIRD_PARTY fmt::fmt nlohmann_json::nlohmann_json)

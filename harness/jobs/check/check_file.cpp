@@ -20,7 +20,7 @@
 #include "harness/jobs/check/doubts.hpp"
 #include "harness/jobs/check/initial_value.hpp"
 #include "harness/jobs/check/observed.hpp"
-#include "harness/jobs/check/program_model.hpp"
+#include "harness/jobs/experiment/program_model.hpp"
 #include "harness/jobs/experiment/read_files.hpp"
 #include "harness/support/failure.hpp"
 #include "harness/verdict/judge/ignored_checks.hpp"
@@ -273,10 +273,17 @@ void check_operations(formats::Imported& imported,
                       const CheckFileOptions& options,
                       const std::function<void(const CheckedFile&)>& progress,
                       CheckedFile& checked) {
-    const std::unique_ptr<checker::Model> program =
-        options.model_program.empty()
-            ? nullptr
-            : start_program_model(options.model_program, options.check.budget.bytes, imported);
+    std::unique_ptr<checker::Model> program;
+    if (!options.model_program.empty()) {
+        program =
+            experiment::start_program_model(options.model_program,
+                                            options.check.budget.bytes,
+                                            imported.history,
+                                            {imported.name,
+                                             imported.format == formats::Format::porcupine_json,
+                                             imported.renumbered_clients});
+        imported.model = program->name();
+    }
     checked.operations = imported.history.operations.size();
     checked.keys = imported.history.keys.size();
     checked.model = options.model.empty() ? imported.model : options.model;

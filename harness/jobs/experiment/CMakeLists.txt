@@ -20,11 +20,13 @@ squall_library(
           host_process.cpp
           hosts.cpp
           live_line.cpp
+          model_process.cpp
           node_log.cpp
           output_file.cpp
           partial_run.cpp
           process_run.cpp
           program_files.cpp
+          program_model.cpp
           read_files.cpp
           run_directory.cpp
           service.cpp

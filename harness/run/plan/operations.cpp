@@ -12,6 +12,7 @@
 #include "harness/run/plan/client_slots.hpp"
 #include "harness/run/plan/json_fields.hpp"
 #include "harness/run/plan/limits.hpp"
+#include "harness/support/value_json.hpp"
 
 namespace squall::harness {
 namespace {
@@ -36,23 +37,6 @@ constexpr std::array known_functions{
     Function{"acquire", 1}, Function{"release", 1},      Function{"txn", 1},
     Function{"watch", 2},   Function{"delete", 0},       Function{"range", 1},
     Function{"cas", 2},     Function{"cas-or-create", 2}};
-
-Json write_value(const Value& value) {
-    if (const auto* number = value.as_int()) {
-        return *number;
-    }
-    if (const auto* text = value.as_string()) {
-        return *text;
-    }
-    Json list = Json::array();
-    if (const auto* elements = value.as_list()) {
-        for (const Value& element : *elements) {
-            list.push_back(write_value(element));
-        }
-        return list;
-    }
-    return nullptr;
-}
 
 class OperationReader {
   public:
@@ -209,7 +193,7 @@ Json operations_to_json(const std::vector<PlannedOperation>& operations) {
                    {"function", operation.request.function},
                    {"key", operation.request.key}};
         if (!operation.request.value.is_null()) {
-            entry["value"] = write_value(operation.request.value);
+            entry["value"] = value_as_json<Json>(operation.request.value);
         }
         if (operation.pinned) {
             entry["pinned"] = true;

@@ -1,4 +1,4 @@
-#include "harness/jobs/check/model_process.hpp"
+#include "harness/jobs/experiment/model_process.hpp"
 
 #include <array>
 #include <csignal>
@@ -11,7 +11,7 @@
 #include "checker/explain/abridged.hpp"
 #include "history/assert.hpp"
 
-namespace squall::harness::check {
+namespace squall::harness::experiment {
 namespace {
 
 constexpr time_t response_seconds_max = 60;
@@ -95,4 +95,4 @@ void ModelProcess::fail(const std::string& problem, const std::string& request) 
         "the model program {}; the request was {}", problem, checker::abridged_text(request)));
 }
 
-}  // namespace squall::harness::check
+}  // namespace squall::harness::experiment

@@ -1,4 +1,4 @@
-#include "harness/jobs/check/program_model.hpp"
+#include "harness/jobs/experiment/program_model.hpp"
 
 #include <algorithm>
 #include <map>
@@ -10,11 +10,11 @@
 #include <fmt/ranges.h>
 #include <nlohmann/json.hpp>
 
-#include "harness/jobs/check/model_process.hpp"
-#include "history/formats/import.hpp"
+#include "harness/jobs/experiment/model_process.hpp"
+#include "harness/support/value_json.hpp"
 #include "history/text_input.hpp"
 
-namespace squall::harness::check {
+namespace squall::harness::experiment {
 namespace {
 
 using history::Operation;
@@ -25,17 +25,6 @@ constexpr std::size_t model_json_depth_max = 64;
 
 std::string canonical_text(const nlohmann::json& json) {
     return json.dump(-1, ' ', false, nlohmann::json::error_handler_t::replace);
-}
-
-nlohmann::json as_json(const Value& value) {
-    if (const Value::List* list = value.as_list()) {
-        nlohmann::json array = nlohmann::json::array();
-        std::ranges::transform(*list, std::back_inserter(array), as_json);
-        return array;
-    }
-    return value.as_int() != nullptr      ? nlohmann::json(*value.as_int())
-           : value.as_string() != nullptr ? nlohmann::json(*value.as_string())
-                                          : nlohmann::json();
 }
 
 /// An object becomes a list of pairs, as in the readers. Different JSON may give equal values.
@@ -101,11 +90,9 @@ class ProgramModel final : public checker::Model {
         }
     }
 
-    void adopt(history::formats::Imported& imported) {
-        history::CompactHistory& history = imported.history;
-        has_structs_ = imported.format == history::formats::Format::porcupine_json;
-        imported.model = name();
-        renumbered_ = imported.renumbered_clients;
+    void adopt(history::CompactHistory& history, const HistoryOrigin& origin) {
+        has_structs_ = origin.has_structs;
+        renumbered_ = origin.renumbered_clients;
         const bool partitions = features_.contains("partition");
         const bool has_keys = history.keys.size() > (history.keys.find("") ? 1U : 0U);
         key_in_argument_ = partitions && has_keys;
@@ -113,8 +100,8 @@ class ProgramModel final : public checker::Model {
         for (history::OperationId id = 0; id < history.operations.size(); ++id) {
             Operation operation = history.expand(id);
             if (has_structs_) {
-                operation.argument = struct_label(operation.argument, imported.name);
-                operation.result = struct_label(operation.result, imported.name);
+                operation.argument = struct_label(operation.argument, origin.file);
+                operation.result = struct_label(operation.result, origin.file);
             }
             if (key_in_argument_) {
                 operation.argument = Value::List{operation.key, operation.argument};
@@ -190,7 +177,8 @@ class ProgramModel final : public checker::Model {
     [[nodiscard]] std::string text_of(const Operation& operation) const {
         const bool ok = operation.outcome == history::Outcome::ok;
         const auto json_text = [this](const Value& value) {
-            return has_structs_ ? *structs_.texts(value).begin() : canonical_text(as_json(value));
+            return has_structs_ ? *structs_.texts(value).begin()
+                                : canonical_text(value_as_json<nlohmann::json>(value));
         };
         std::string text = fmt::format(R"({{"outcome":"{}")", ok ? "ok" : "unknown");
         if (!has_structs_) {
@@ -275,10 +263,11 @@ class ProgramModel final : public checker::Model {
 
 std::unique_ptr<checker::Model> start_program_model(const std::vector<std::string>& command,
                                                     std::uint64_t bytes,
-                                                    history::formats::Imported& imported) {
+                                                    history::CompactHistory& history,
+                                                    const HistoryOrigin& origin) {
     auto model = std::make_unique<ProgramModel>(command, bytes);
-    model->adopt(imported);
+    model->adopt(history, origin);
     return model;
 }
 
-}  // namespace squall::harness::check
+}  // namespace squall::harness::experiment

@@ -7,7 +7,7 @@
 
 #include "harness/support/os/descriptor.hpp"
 
-namespace squall::harness::check {
+namespace squall::harness::experiment {
 
 class ModelProcess {
   public:
@@ -30,4 +30,4 @@ class ModelProcess {
     os::Descriptor socket_;
 };
 
-}  // namespace squall::harness::check
+}  // namespace squall::harness::experiment

@@ -5,14 +5,22 @@
 // a state and an operation.
 #pragma once
 
+#include <map>
 #include <memory>
 #include <string>
 #include <vector>
 
 #include "checker/model.hpp"
-#include "history/formats/format.hpp"
+#include "history/compact_history.hpp"
 
-namespace squall::harness::check {
+namespace squall::harness::experiment {
+
+/// Describes a history that was imported from another tool.
+struct HistoryOrigin {
+    std::string file;
+    bool has_structs = false;  ///< Arguments and results are JSON texts.
+    std::map<history::ClientId, history::ClientId> renumbered_clients;
+};
 
 /// Starts the program, and rewrites the history for it. The model's functions throw Failure if the
 /// program breaks the protocol, and std::bad_alloc when its responses exceed `bytes`. They must not
@@ -20,6 +28,7 @@ namespace squall::harness::check {
 [[nodiscard]] std::unique_ptr<checker::Model> start_program_model(
     const std::vector<std::string>& command,
     std::uint64_t bytes,
-    history::formats::Imported& imported);
+    history::CompactHistory& history,
+    const HistoryOrigin& origin = {});
 
-}  // namespace squall::harness::check
+}  // namespace squall::harness::experiment
