@@ -97,6 +97,8 @@ struct RunRecord {
     bool void_after_run = false;
     std::string void_reason;  ///< Not empty: the harness failed, the run is void; what there is, is
                               ///< judged all the same.
+    /// The result of `plan.model_program`, if that has run.
+    std::optional<checker::Check> model_check{};
 };
 
 }  // namespace squall::harness

@@ -32,6 +32,9 @@ struct Machine {
     std::function<Plan(const std::string& file)> read_plan;
     /// Applies the definition in `service`, or else that in `service_file`, with these settings.
     std::function<void(Plan& plan, const std::vector<std::string>& settings)> apply_definition;
+    /// Resolves the paths of a model program against a directory, and checks that it starts.
+    std::function<std::vector<std::string>(std::vector<std::string>, const std::string&)>
+        load_model{};
     std::function<const HostOffer&(const Plan& plan)> ask_host;
     std::function<void(const std::string& text)> warn;  ///< Shows each text once.
     Lookup<std::string> read_text{};                    ///< The content of a small file.

@@ -78,6 +78,14 @@ class Service final : public System {
                 service && service->queue && !service->has_reads() ? "queue" : "register";
             return;
         }
+        if (defined.model_program != plan.model_program) {
+            // The model follows the settings, unless a flag has replaced the definition's.
+            Plan before = plan;
+            machine.apply_definition(before, {});
+            if (plan.model_program.empty() || plan.model_program == before.model_program) {
+                plan.model_program = defined.model_program;
+            }
+        }
         // The timeouts and the previous version stay, because flags may have set them.
         plan.service = defined.service;
         plan.service_file = defined.service_file;
@@ -112,6 +120,7 @@ class Service final : public System {
         follow(&Plan::service,
                &Plan::program,
                &Plan::upgrade_from,
+               &Plan::model_program,
                &Plan::hook_time,
                &Plan::leader_pattern,
                &Plan::timing,

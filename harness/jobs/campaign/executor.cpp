@@ -9,6 +9,7 @@
 
 #include "harness/drivers/sim/trace_files.hpp"
 #include "harness/jobs/experiment/called_as.hpp"
+#include "harness/jobs/experiment/program_model.hpp"
 #include "harness/jobs/experiment/run_directory.hpp"
 #include "harness/jobs/experiment/tested_system.hpp"
 #include "harness/jobs/experiment/version.hpp"
@@ -146,6 +147,7 @@ Trial Simulator::run(const Plan& plan, const TrialOptions& options) {
                                         {.keep_traces = options.traces || options.records,
                                          .assertions_off = assertions_off_,
                                          .keep_messages = options.traces || options.messages});
+        experiment::run_model_program(budget_, done.simulation.record);
         done.results = judge(done.simulation.record, judging);
     }
     Trial trial(std::move(done));

@@ -23,10 +23,12 @@
 #include "harness/jobs/experiment/program_model.hpp"
 #include "harness/jobs/experiment/read_files.hpp"
 #include "harness/support/failure.hpp"
+#include "harness/support/shell_word.hpp"
 #include "harness/verdict/judge/ignored_checks.hpp"
 #include "harness/verdict/judge/workload_checks.hpp"
 #include "history/formats/import.hpp"
 #include "history/text_input.hpp"
+#include "history/visible_text.hpp"
 
 namespace squall::harness::check {
 namespace {
@@ -114,6 +116,25 @@ std::optional<Plan> plan_of_run(const std::string& file, std::vector<std::string
             error.what()));
         return std::nullopt;
     }
+}
+
+/// Uses the run's model program unless a flag chooses a model. `run` gets the result, because its
+/// audit depends on it.
+CheckFileOptions with_model_of_run(CheckFileOptions options, Plan& run, CheckedFile& checked) {
+    if (!run.model_program.empty() && options.model_program.empty() && options.model.empty() &&
+        !options.consistency && !options.sessions) {
+        if (options.read.initial) {
+            throw UsageError(
+                "--init: the run's model program defines the initial state; leave it out");
+        }
+        // The paths in a bundle are relative to its directory.
+        options.model_program = experiment::load_model_program(
+            run.model_program, fs::absolute(checked.file).parent_path());
+        checked.warnings.push_back("ran the model program of plan.json:" +
+                                   history::visible_line(as_shell_words(options.model_program)));
+    }
+    run.model_program = options.model_program;
+    return options;
 }
 
 /// With what the run promised, where no flag says anything else.
@@ -262,7 +283,10 @@ void check_by_model(formats::Imported& imported,
         }
     });
     checked.initial = initial_of(imported.history, model);
-    add_claimed_order(imported.history, model, options.check.budget, check, checked);
+    // Reads share log positions, and a program need not say which operations are reads.
+    if (options.model_program.empty()) {
+        add_claimed_order(imported.history, model, options.check.budget, check, checked);
+    }
     require_observations(imported, model.traits().shape, check, checked);
     add_doubts(imported, model, options, check);
     take_over(std::move(check), imported.history, options, checked);
@@ -340,8 +364,9 @@ CheckedFile check_file(const std::string& path,
                        const std::function<void(const CheckedFile&)>& progress) {
     CheckedFile checked;
     checked.file = formats::history_in(path);
-    const std::optional<Plan> run = plan_of_run(checked.file, checked.warnings);
-    const CheckFileOptions options = completed(asked, run);
+    std::optional<Plan> run = plan_of_run(checked.file, checked.warnings);
+    const CheckFileOptions options =
+        completed(run ? with_model_of_run(asked, *run, checked) : asked, run);
     checked.ignored = options.ignored;
     const Clock::time_point begin = Clock::now();
     formats::Imported imported = formats::read_history_file(path, options.read);

@@ -84,6 +84,9 @@ std::optional<checker::Check> check_audit(const Plan& plan,
     record.events = experiment::read_history(directory + "/history.jsonl");
     record.audit_events = experiment::read_history(file);
     std::vector<checker::Check> checks = judge_audit(record, {}, true).checks;
+    if (checks.empty()) {
+        return std::nullopt;
+    }
     checked.ignore(checks);
     checker::Check worst = *std::ranges::max_element(checks, {}, &checker::Check::verdict);
     const NodeNames names(plan);

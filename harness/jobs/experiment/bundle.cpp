@@ -148,6 +148,7 @@ class BundleWriter {
     [[nodiscard]] Plan portable_plan(Plan plan) const {
         plan.program = portable_words(plan.program);
         plan.upgrade_from = portable_words(plan.upgrade_from);
+        plan.model_program = portable_words(plan.model_program);
         plan.version_command = files_.relocated(secrets_.hidden_in(plan.version_command));
         plan.service = files_.relocated(secrets_.hidden_in(plan.service), /*in_definition=*/true);
         plan.service_file = files_.definition;
@@ -178,6 +179,10 @@ class BundleWriter {
     [[nodiscard]] std::string executed_files(const Plan& plan, const std::string& indent) const {
         std::vector<std::string> lines{"plan.json, with its command" +
                                        as_shell_words(plan.program)};
+        if (!plan.model_program.empty()) {
+            lines.push_back("its model program, which squall check also runs:" +
+                            as_shell_words(plan.model_program));
+        }
         if (!files_.definition.empty()) {
             lines.push_back(files_.definition.string() + ", with all its commands and hooks");
         }

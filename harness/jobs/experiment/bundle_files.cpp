@@ -45,6 +45,7 @@ bool comes_with_machine(const fs::path& file, const Plan& plan) {
     }
     return belongs_to_system(file) ||
            (!beside && std::ranges::count(plan.upgrade_from, file.string()) == 0 &&
+            std::ranges::count(plan.model_program, file.string()) == 0 &&
             plan.service.find("/" + file.filename().string()) == std::string::npos);
 }
 

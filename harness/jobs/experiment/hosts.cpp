@@ -9,6 +9,7 @@
 #include "harness/drivers/lockstep/hosted_cluster.hpp"
 #include "harness/jobs/experiment/guessed_mapping.hpp"
 #include "harness/jobs/experiment/host_process.hpp"
+#include "harness/jobs/experiment/program_model.hpp"
 #include "harness/jobs/experiment/violation_watch.hpp"
 #include "harness/support/failure.hpp"
 
@@ -165,6 +166,7 @@ SimulatedRun Hosts::run_once(Plan plan,
     if (const auto cut = session.transcript.cut()) {
         record.remarks.push_back(*cut);
     }
+    run_model_program(options.budget, record);
     done.results = judge(record, options);
     const bool skipped = when == SelfCheck::never || cutoff.cancelled();
     const bool thorough = !skipped && (!checked_.exchange(true) || when == SelfCheck::always);

@@ -42,6 +42,7 @@ ModelProcess::ModelProcess(const std::vector<std::string>& command) {
         throw Failure("cannot create a process: " + std::generic_category().message(errno));
     }
     if (process_ == 0) {
+        ::setpgid(0, 0);  // A run that the user interrupts is still checked.
         ::prctl(PR_SET_PDEATHSIG, SIGKILL);
         ::dup2(other.number(), STDIN_FILENO);
         ::dup2(other.number(), STDOUT_FILENO);

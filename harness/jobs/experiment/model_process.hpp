@@ -11,8 +11,7 @@ namespace squall::harness::experiment {
 
 class ModelProcess {
   public:
-    /// Starts the command, which inherits stderr and dies with this process. Call it before any
-    /// thread exists. Throws Failure.
+    /// Starts the command, which inherits stderr and dies with the calling thread. Throws Failure.
     explicit ModelProcess(const std::vector<std::string>& command);
     ~ModelProcess();
     ModelProcess(const ModelProcess&) = delete;

@@ -14,6 +14,7 @@
 #include "harness/jobs/experiment/cause.hpp"
 #include "harness/jobs/experiment/guessed_mapping.hpp"
 #include "harness/jobs/experiment/partial_run.hpp"
+#include "harness/jobs/experiment/program_model.hpp"
 #include "harness/jobs/experiment/run_directory.hpp"
 #include "harness/jobs/experiment/version.hpp"
 #include "harness/support/os/own_program.hpp"
@@ -101,6 +102,7 @@ ProcessRun run_on_processes(const Plan& plan,
         write_file(directory + "/realised.json", to_json(run.record.realised));
     }
     process::run_user_checker(directory, options.stop_requests, run.record);
+    run_model_program({}, run.record);
     run.results = judge(run.record, {.version = version(), .command = "run"});
     run.results.squall = called_as();
     if (run.results.verdict == RunVerdict::invalid || run.results.verdict == RunVerdict::unknown) {

@@ -163,6 +163,7 @@ std::vector<fs::path> program_files(const Plan& plan) {
     for (const std::vector<std::string>& command : inventory.helpers) {
         collector.add_command(command);
     }
+    collector.add_command(plan.model_program);
     return collector.take();
 }
 

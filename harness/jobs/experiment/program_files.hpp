@@ -13,7 +13,7 @@ namespace squall::harness::experiment {
 
 /// Returns the files that node_words names, also behind an interpreter, after `=` or inside `sh
 /// -c`, and the code that those scripts name or import from their directory. For a service, the
-/// files of its client program and its hooks follow.
+/// files of its client program and its hooks follow. Those of a model program come last.
 [[nodiscard]] std::vector<std::filesystem::path> program_files(const Plan& plan);
 
 }  // namespace squall::harness::experiment

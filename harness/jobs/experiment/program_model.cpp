@@ -1,7 +1,9 @@
 #include "harness/jobs/experiment/program_model.hpp"
 
 #include <algorithm>
+#include <filesystem>
 #include <map>
+#include <mutex>
 #include <new>
 #include <set>
 #include <unordered_map>
@@ -10,9 +12,13 @@
 #include <fmt/ranges.h>
 #include <nlohmann/json.hpp>
 
+#include "checker/linearizability.hpp"
 #include "harness/jobs/experiment/model_process.hpp"
+#include "harness/support/os/find_program.hpp"
 #include "harness/support/value_json.hpp"
+#include "history/assert.hpp"
 #include "history/text_input.hpp"
+#include "history/visible_text.hpp"
 
 namespace squall::harness::experiment {
 namespace {
@@ -268,6 +274,58 @@ std::unique_ptr<checker::Model> start_program_model(const std::vector<std::strin
     auto model = std::make_unique<ProgramModel>(command, bytes);
     model->adopt(history, origin);
     return model;
+}
+
+std::vector<std::string> load_model_program(std::vector<std::string> command,
+                                            const std::string& directory) {
+    SQUALL_ASSERT(!command.empty());
+    const std::string program = os::find_program(command.front(), directory);
+    if (program.empty()) {
+        throw UsageError(fmt::format(
+            R"(there is no executable model program "{}"; correct its path, or name its interpreter first)",
+            history::visible_line(command.front())));
+    }
+    command.front() = program;
+    for (std::string& word : command) {
+        const std::filesystem::path path = std::filesystem::absolute(directory) / word;
+        if (std::error_code ignored; word.find_first_of("./") != std::string::npos &&
+                                     std::filesystem::exists(path, ignored)) {
+            word = path.lexically_normal();
+        }
+    }
+    // Suites and searches make many plans with one model.
+    static std::mutex mutex;
+    static std::set<std::vector<std::string>> working;
+    const std::scoped_lock lock(mutex);
+    try {
+        if (!working.contains(command)) {
+            const ProgramModel started(command, 0);
+            working.insert(command);
+        }
+    } catch (const Failure& failure) {
+        throw UsageError(fmt::format("{} (docs/reference/model-programs.md)", failure.what()));
+    }
+    return command;
+}
+
+void run_model_program(const checker::Budget& budget, RunRecord& record) {
+    if (record.plan.model_program.empty()) {
+        return;
+    }
+    try {
+        history::CompactHistory history = history::compact(history::pair(record.events).operations);
+        const auto model = start_program_model(record.plan.model_program, budget.bytes, history);
+        record.model_check = checker::linearizability_check(history, *model, {.budget = budget});
+    } catch (const std::bad_alloc&) {
+        record.remarks.emplace_back(
+            "the states of the model program exceed the memory budget; use squall check with a "
+            "larger --bytes");
+    } catch (const Failure& failure) {
+        if (record.void_reason.empty()) {
+            record.void_reason = failure.what();
+            record.void_after_run = true;
+        }
+    }
 }
 
 }  // namespace squall::harness::experiment

@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "checker/model.hpp"
+#include "harness/run/record.hpp"
 #include "history/compact_history.hpp"
 
 namespace squall::harness::experiment {
@@ -30,5 +31,13 @@ struct HistoryOrigin {
     std::uint64_t bytes,
     history::CompactHistory& history,
     const HistoryOrigin& origin = {});
+
+/// Makes the program absolute, and each argument that has a dot or a slash and exists relative to
+/// `directory`. Throws UsageError unless the program starts and responds to `init`.
+[[nodiscard]] std::vector<std::string> load_model_program(std::vector<std::string> command,
+                                                          const std::string& directory);
+
+/// Sets `model_check` if the plan has a model program. If that program fails, the run becomes void.
+void run_model_program(const checker::Budget& budget, RunRecord& record);
 
 }  // namespace squall::harness::experiment

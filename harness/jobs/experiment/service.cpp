@@ -7,7 +7,9 @@
 
 #include <fmt/format.h>
 
+#include "harness/jobs/experiment/program_model.hpp"
 #include "harness/jobs/experiment/read_files.hpp"
+#include "harness/jobs/request/plan_check.hpp"
 #include "harness/support/failure.hpp"
 #include "harness/support/os/find_program.hpp"
 #include "harness/support/os/own_program.hpp"
@@ -130,6 +132,13 @@ void apply_description(Plan& plan, const std::vector<std::string>& settings) {
         previous = services::fill(previous, {{"folder", folder}});
         const std::string path = os::find_program_or_own(previous, folder);
         previous = path.empty() ? previous : path;
+    }
+    if (std::vector<std::string> words = service.model; !words.empty()) {
+        for (std::string& word : words) {
+            word = services::fill(word, {{"folder", folder}});
+        }
+        request::at_place(service.model_place,
+                          [&] { plan.model_program = load_model_program(words, folder); });
     }
     plan.rollback = service.rollback;
     plan.user_faults.clear();

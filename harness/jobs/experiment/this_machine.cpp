@@ -13,6 +13,7 @@
 #include "harness/drivers/process/node/mounted_disk.hpp"
 #include "harness/drivers/process/run_processes.hpp"
 #include "harness/jobs/experiment/host_process.hpp"
+#include "harness/jobs/experiment/program_model.hpp"
 #include "harness/jobs/experiment/read_files.hpp"
 #include "harness/jobs/experiment/service.hpp"
 #include "harness/support/failure.hpp"
@@ -120,6 +121,7 @@ const systems::Machine& this_machine() {
         .first_exit_codes = wants_first_exit_codes,
         .read_plan = read_plan,
         .apply_definition = apply_description,
+        .load_model = load_model_program,
         .ask_host = ask_host,
         .warn = warn_once,
         .read_text =

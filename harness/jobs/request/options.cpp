@@ -94,6 +94,10 @@ void apply_upgrade(const Given& value, Plan& plan, const Machine& machine) {
     words.front() = found;
 }
 
+void apply_model_program(const Given& value, Plan& plan, const Machine& machine) {
+    plan.model_program = machine.load_model(split_command(value.place, value.text), ".");
+}
+
 void apply_rollback(const Given& value, Plan& plan, const Machine& /*machine*/) {
     if (plan.upgrade_from.empty()) {
         refuse("needs --upgrade-from");
@@ -406,6 +410,14 @@ constexpr auto option_table = std::to_array<Option>({
      .group = plan_group,
      .help = ignore_check_help,
      .apply = [](auto& value, Plan& plan, auto&) { add_ignored(value.text, plan.ignored_checks); }},
+    {.name = "model-program",
+     .key = "matrix.model_program",
+     .type = Type::command,
+     .form = "COMMAND",
+     .works_with = every_source,
+     .group = workload_group,
+     .help = "Check the history against your own model (docs/reference/model-programs.md)",
+     .apply = apply_model_program},
     {.name = "like",
      .form = "FILE",
      .works_with = like,

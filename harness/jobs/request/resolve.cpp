@@ -116,6 +116,11 @@ void apply_options(const Request& request, const Machine& machine, Plan& plan) {
             at_place(value.place, [&] { option.apply(value, plan, machine); });
         }
     }
+    if (!plan.model_program.empty() && !plan.consistency_model.empty()) {
+        const Given* given = request.find("consistency-model");
+        refuse("{}: a model program is checked for linearizability; leave out one of the two",
+               given != nullptr ? given->place : "the plan's consistency_model");
+    }
 }
 
 Plan describe(const Request& request, const Machine& machine) {
@@ -175,6 +180,10 @@ void amend(const Request& request, const Machine& machine, Plan& plan) {
     }
     apply_options(admitted, machine, plan);
     choose_network(admitted, machine, plan);
+    if (!plan.model_program.empty()) {
+        at_place("the plan's model_program (--model-program replaces it)",
+                 [&] { plan.model_program = machine.load_model(plan.model_program, "."); });
+    }
     if (plan.loopback) {
         check_plan("--network", plan, request.tier, machine);
     }

@@ -59,6 +59,7 @@ void keep_given(const Request& request, const Plan& given, Plan& plan) {
     keep("node-count", &Plan::nodes);
     keep("workload", &Plan::workload, &Plan::operations_per_key);
     keep("consistency-model", &Plan::workload, &Plan::operations_per_key);
+    keep("model-program", &Plan::workload, &Plan::operations_per_key);
     keep("time-limit", &Plan::time_limit);
     keep("rate", &Plan::rate);
     keep("keys", &Plan::keys);

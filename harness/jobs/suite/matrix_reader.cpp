@@ -53,6 +53,11 @@ std::vector<std::string> read_key(TomlFields& fields,
         fields.read_list(key, words, limits::list_max);
         std::ranges::transform(words, std::back_inserter(texts), &Placed::text);
         if (type == Type::command && !texts.empty()) {
+            if (option.name == "model-program") {
+                request::at_place(fields.place(key), [&] {
+                    texts = context.machine.load_model(texts, context.folder);
+                });
+            }
             const std::string beside = context.find_program(texts.front());
             texts.front() = beside.empty() ? texts.front() : beside;
             texts = {as_shell_words(texts)};

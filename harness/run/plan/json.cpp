@@ -226,6 +226,7 @@ void map_optional_fields(PlanFields& fields, Plan& plan) {
     fields.if_set("followers_serve", plan.followers_serve);
     fields.if_set("lease_ms", plan.lease);
     fields.if_set("consistency_model", plan.consistency_model);
+    fields.if_set("model_program", plan.model_program);
     fields.if_set("availability", plan.availability, {0, 1});
     fields.if_set("repeated_values", plan.repeated_values, {0, 100});
     fields.if_set("keep_level_1", plan.keep_level_1);

@@ -194,6 +194,9 @@ Duration usual_time_limit(const Plan& plan) {
 }
 
 double usual_write_once_rate(const Plan& plan) {
+    if (!plan.model_program.empty()) {
+        return 0;  // The model need not promise that a write can be read back.
+    }
     constexpr double lowest = 5;
     constexpr double keys_max = 6000;
     const double rate = plan.rate > 0 ? plan.rate : Plan().rate;
@@ -217,6 +220,7 @@ Plan with_single_operations(Plan plan) {
     if (asks_for_newer_operations(plan)) {
         plan.workload = "register";
         plan.consistency_model.clear();  // It was one for transactions.
+        plan.model_program.clear();
         plan.operations.reset();
     }
     return plan;

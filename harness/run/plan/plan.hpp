@@ -252,6 +252,8 @@ struct Plan {
     bool kills_need_data = false;
     /// Once leaders are seen to serve reads without a round of messages, more faults isolate them.
     bool aims_at_local_reads = false;
+    /// The command of the user's model, which replaces every check of the workload's semantics.
+    std::vector<std::string> model_program{};
 
     /// Returns the facts of `system`. It compares names, so hot paths keep the result.
     [[nodiscard]] const SystemFacts& facts() const;

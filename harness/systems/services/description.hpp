@@ -224,6 +224,8 @@ struct Description {
     std::optional<GracefulStop> stop;
     std::vector<std::string> upgrade_from;  ///< As in a plan.
     nemesis::Rollback rollback = nemesis::Rollback::none;
+    std::vector<std::string> model;  ///< The command of a model program.
+    std::string model_place;         ///< Its file and line, for errors.
     std::vector<SetupStep> setup;
     std::map<std::string, std::string> environment;
     std::map<std::string, NodeList> lists;

@@ -146,7 +146,12 @@ Inventory inventory_of(const Plan& plan) {
         return {};
     }
     const Names names{{"folder", service->folder}};
-    Inventory found{service->folder, {client_command(*service)}, {}};
+    Inventory found{
+        service->folder, {client_command(*service), words_of(service->model, names)}, {}};
+    // Unlike those of hooks, the model's paths are never relative to the working directory.
+    for (std::string& word : found.helpers.back()) {
+        word = std::filesystem::path(found.folder) / word;
+    }
     for (const Hook* hook : service->hooks()) {
         found.helpers.push_back(words_of(hook->command, names));
     }

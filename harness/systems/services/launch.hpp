@@ -69,7 +69,7 @@ struct Launch {
 /// The parts of a system besides its nodes. A plan without a definition has none.
 struct Inventory {
     std::string folder = ".";                       ///< The base of relative paths.
-    std::vector<std::vector<std::string>> helpers;  ///< Commands of the client program and hooks.
+    std::vector<std::vector<std::string>> helpers;  ///< Commands of the client, model and hooks.
     std::vector<std::string> tls_files;             ///< The private key is the last one.
 };
 

@@ -240,6 +240,12 @@ void read_cluster_hooks(TomlFields& root, Description& target) {
                                            {"folder", "run"},
                                            {.name = "checker", .timeout = std::chrono::minutes(1)});
     }
+    if (root.has("model")) {
+        TomlFields model = root.table("model");
+        target.model = read_command(model, "command", {"folder"});
+        target.model_place = model.place("command");
+        model.finish();
+    }
     if (root.has("upgrade")) {
         read_upgrade(root.table("upgrade"), target);
     }

@@ -276,6 +276,7 @@ Secrets::Secrets(const Plan& plan) {
     // settings, whatever those are called.
     add_arguments(plan.program);
     add_arguments(plan.upgrade_from);
+    add_arguments(plan.model_program);
     if (const auto service = definition_of(plan)) {
         if (!service->auth.empty()) {
             add(service->auth.back());

@@ -372,6 +372,14 @@ AuditVerdict judge_audit(const RunRecord& record,
         return {};
     }
     const std::vector<history::Operation> audit = history::pair(record.audit_events).operations;
+    if (!plan.model_program.empty()) {
+        // Only the model knows what a read may return, but digests must agree under any model.
+        ElementFates none;
+        const Check digests = replicas_check(record, audit, none);
+        const bool compared = complete && record.replicas.method == ReplicaMethod::digests;
+        return compared || digests.verdict == Verdict::invalid ? AuditVerdict{.checks = {digests}}
+                                                               : AuditVerdict{};
+    }
     const ElementRules rules{.reads_may_lag = !plan.consistency_model.empty(),
                              .patience = plan.recovery_bound};
     ElementFates fates;

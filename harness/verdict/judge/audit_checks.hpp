@@ -14,7 +14,7 @@
 namespace squall::harness {
 
 struct AuditVerdict {
-    std::vector<checker::Check> checks;  ///< Empty if the plan has no audit.
+    std::vector<checker::Check> checks;  ///< Empty if nothing was audited.
     std::uint64_t acknowledged = 0;      ///< Writes that can be verified individually.
     std::uint64_t verified = 0;
     std::vector<Time> verified_at{};  ///< See ElementFates.

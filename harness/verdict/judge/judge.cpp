@@ -43,6 +43,12 @@ using checker::Check;
 using checker::Verdict;
 
 std::vector<Check> linearizable(const Evidence& evidence) {
+    if (!evidence.record.plan.model_program.empty()) {
+        return {evidence.record.model_check.value_or(
+            Check{.name = "linearizable",
+                  .verdict = Verdict::unknown,
+                  .reason = "the model program gave no result"})};
+    }
     const std::string_view name = model_of(evidence.record.plan);
     if (name.empty()) {
         return {};

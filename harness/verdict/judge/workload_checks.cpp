@@ -92,7 +92,8 @@ std::string_view sequential_model(std::string_view workload) {
 
 /// By what each operation read of the others.
 bool is_judged_by_dependencies(const Plan& plan) {
-    return is_judged_as_transactions(plan.workload) || !plan.consistency_model.empty();
+    return plan.model_program.empty() &&
+           (is_judged_as_transactions(plan.workload) || !plan.consistency_model.empty());
 }
 
 JudgedRun judge_by_dependencies(std::string_view workload,
@@ -107,7 +108,9 @@ JudgedRun judge_by_dependencies(std::string_view workload,
 }  // namespace
 
 std::string_view model_of(const Plan& plan) {
-    return plan.consistency_model.empty() ? sequential_model(plan.workload) : std::string_view();
+    return plan.consistency_model.empty() && plan.model_program.empty()
+               ? sequential_model(plan.workload)
+               : std::string_view();
 }
 
 std::optional<WorkloadJudge> judge_of(const Plan& plan) {
@@ -119,7 +122,7 @@ std::optional<WorkloadJudge> judge_of(const Plan& plan) {
             }};
     }
     const Entry* found = find_entry(plan.workload);
-    return found == nullptr
+    return found == nullptr || !plan.model_program.empty()
                ? std::nullopt
                : std::optional(WorkloadJudge{found->detector, found->run, found->by_key});
 }

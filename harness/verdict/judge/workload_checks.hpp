@@ -25,7 +25,7 @@ struct WorkloadJudge {
 };
 
 /// The name of the sequential model by which linearizability is judged. Empty: `judge_of` has
-/// something else.
+/// something else, or the plan has a model program.
 [[nodiscard]] std::string_view model_of(const Plan& plan);
 
 /// Nothing: the plan has a model, or its workload does not exist.

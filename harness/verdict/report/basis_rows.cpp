@@ -4,6 +4,7 @@
 #include <fmt/ranges.h>
 
 #include "harness/run/node_names.hpp"
+#include "harness/support/shell_word.hpp"
 #include "harness/verdict/report/words.hpp"
 #include "nemesis/targets.hpp"
 
@@ -69,6 +70,10 @@ std::string timeout_words(const Plan& plan, const Timeouts& timeouts) {
 }
 
 std::string replica_words(const Plan& plan, const Basis& basis) {
+    if (!plan.model_program.empty() && basis.replica_method != ReplicaMethod::digests &&
+        basis.replica_method != ReplicaMethod::traces) {
+        return "not compared; with a model program, that needs digests or traces";
+    }
     const std::string share = fmt::format("{} of {}", basis.replicas.size(), plan.nodes);
     switch (basis.replica_method) {
         case ReplicaMethod::local_reads:
@@ -98,10 +103,12 @@ std::vector<BasisRow> basis_rows(const Results& results) {
         return {};
     }
     const Basis& basis = *results.basis;
+    const std::vector<std::string>& model = results.plan.model_program;
 
     std::vector<BasisRow> rows{
         {"serving", serving_words(results.plan, basis)},
-        {"verified", verified_words(results, basis)},
+        model.empty() ? BasisRow{"verified", verified_words(results, basis)}
+                      : BasisRow{"model", "the program" + as_shell_words(model)},
         {"replicas",
          results.ended_at_violation && basis.replica_method == ReplicaMethod::none
              ? "not compared"

@@ -39,7 +39,9 @@ Json page_linearization(const checker::PartialLinearization& order, std::size_t 
 Json page_orders(const Results& results,
                  const Material& material,
                  std::span<const history::Operation> operations) {
-    const checker::Model* model = material.whole ? checked_model(results.plan) : nullptr;
+    const checker::Model* model = material.whole && results.plan.model_program.empty()
+                                      ? checked_model(results.plan)
+                                      : nullptr;
     if (model == nullptr) {
         return Json::array();
     }

@@ -257,6 +257,15 @@ std::optional<Headline> headline_of(const Results& results,
     if (!severity) {
         return std::nullopt;
     }
+    // Words such as "stale" and "lost" assume the built-in semantics.
+    if (!results.plan.model_program.empty() && evidence.property == "linearizable") {
+        std::string name;
+        for (const std::string& word : results.plan.model_program) {
+            name += " " + word.substr(word.rfind('/') + 1);
+        }
+        return Headline{"No order of the operations satisfies the model" + excerpt(name),
+                        *severity};
+    }
     const NodeNames names(results.plan);
     std::string cause = cause_of(results, events, evidence, names);
     std::string harm = harm_of(results, events, evidence);

@@ -1,4 +1,4 @@
-"""A register with reads, writes and compare-and-set, as a program for `squall check --model-program`."""
+"""A register with reads, writes and compare-and-set, as a model program. With the argument `cache`, it may be reset."""
 import json
 import sys
 
@@ -17,9 +17,11 @@ def step(state, op):
 for line in sys.stdin:
     request = json.loads(line)
     if request["type"] == "init":
-        response = {"state": None, "features": ["read_only"]}
+        response = {"state": None, "features": [] if "cache" in sys.argv else ["read_only"]}
     elif request["type"] == "read_only":
         response = {"read_only": request["op"]["f"] == "read" or request["op"].get("applied") is False}
     else:
         response = {"states": step(request["state"], request["op"])}
+        if "cache" in sys.argv:
+            response["states"] += step(None, request["op"])
     print(json.dumps(response), flush=True)

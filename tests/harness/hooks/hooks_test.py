@@ -218,6 +218,12 @@ class Faults(Service):
             self.expect(code, "--faults none" + " --recovery-bound 2" * code, *["digests"] * code, seconds="1")
             self.assertLess((self.out / "audit.jsonl").stat().st_size, 1_000_000)
 
+    def test_the_definition_names_a_model(self) -> None:
+        self.define('[model]\ncommand = ["sed", "-uf", "model.sed"]\n')
+        self.expect(64, "--faults none", "s.toml:", "model.command: the model program exited")
+        (self.directory / "model.sed").write_text('c{"state": 0, "states": []}\n')
+        self.expect(1, "--faults none --min-ok 5", "satisfies the model sed -uf model.sed", seconds="1")
+
     def test_the_checker_gets_the_run_directory(self):
         for code, script in [(0, 'grep -q invoke "$0/history.jsonl"'), (1, "echo the sums differ; exit 1"),
                              (3, "echo checking; python3 -c 'import no_such_module'")]:

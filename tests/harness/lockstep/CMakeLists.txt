@@ -3,7 +3,7 @@ squall_test(
   SOURCES connections_test.cpp lines_test.cpp node_test.cpp plans_test.cpp transcript_test.cpp
   DEPS squall_harness_lockstep squall_harness_search nlohmann_json::nlohmann_json)
 
-foreach(case IN ITEMS Misbehaviour Determinism Store ExampleRaft Campaigns EtcdRaft Libraft PySyncObj)
+foreach(case IN ITEMS Misbehaviour Determinism Store Models ExampleRaft Campaigns EtcdRaft Libraft PySyncObj)
   add_test(NAME hosts.${case} COMMAND ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/hosts_test.py
                                       $<TARGET_FILE:squall> ${case})
   set_tests_properties(hosts.${case} PROPERTIES LABELS sim TIMEOUT 900 COST 20 SKIP_RETURN_CODE 77)

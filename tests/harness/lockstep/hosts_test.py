@@ -127,6 +127,47 @@ class Store(Case):
         self.squall(1, "sim --seed 1 --nodes 3 --time-limit 3 --no-shrink --bin", sys.executable, "--", "host.py")
 
 
+class Models(Case):
+    def setUp(self) -> None:
+        super().setUp()
+        (self.folder / "own").mkdir()
+        self.model = self.folder / "own/model.py"
+        self.model.write_text((ROOT / "tests/harness/cli/register_model.py").read_text())
+
+    def cache(self, code: int, arguments: str, flags: str = "") -> str:
+        return self.squall(code, f"sim --seed 1 --nodes 1 --time-limit 2 --rate 30 --keys 1 --faults none {flags}",
+                           "--model-program", f"{sys.executable} -S own/model.py {arguments}",
+                           "--bin", sys.executable, "--", STORE, "evicts")
+
+    def test_the_model_decides_in_the_run_and_afterwards(self) -> None:
+        self.assertRegex(self.cache(0, "cache", "--write-once-rate 5"), r"(?s)model +the program.*model.py\s+cache")
+        self.squall(0, "check runs/latest")
+        self.squall(1, "check runs/latest --model register")
+        self.squall(0, "report runs/latest --bundle --out b.tar.gz")
+        subprocess.run(["tar", "-xf", "b.tar.gz"], cwd=self.folder, check=True)
+        self.assertRegex((self.folder / "squall-bundle/replay").read_text(), "model program.* system/.*model.py cache")
+        self.model.unlink()
+        self.assertIn("--model-program replaces it", self.squall(64, "sim --plan runs/latest/plan.json"))
+        self.squall(0, "check squall-bundle")
+
+    def test_a_rejected_history(self) -> None:
+        self.assertRegex(self.cache(1, "", "--no-shrink"), "satisfies the model .* model.py")
+        self.squall(1, "check runs/latest")
+
+    def test_a_broken_model_gives_no_verdict(self) -> None:
+        self.assertIn("leave out one", self.cache(64, "", "--consistency-model sequential"))
+        self.model.write_text("""input(); print('{"state": 0}')""")
+        self.assertIn("the model program exited", self.cache(3, ""))
+
+    def test_a_suite_finds_the_model_beside_its_file(self) -> None:
+        (self.folder / "own/s.toml").write_text(
+            '[suite]\nname = "s"\nseed = 1\n[[matrix]]\nprofiles = "none"\nseeds = 1\ntime_limit = 2\n'
+            f'model_program = ["{sys.executable}", "model.py"]\n')
+        self.squall(0, "suite own/s.toml --budget 5m --out good")
+        self.model.write_text("print('hello')")
+        self.assertRegex(self.squall(64, "suite own/s.toml --out bad"), r"s.toml:8:.*the model program")
+
+
 class ExampleRaft(Case):
     def test_the_search_passes_and_names_missing_pairs(self):
         self.assertIn("pairs of features did not occur", self.raft(0, "--search --seeds 8 --sweep-summary s.json"))

@@ -35,6 +35,8 @@ class Store:
             return host.reply(request, maelstrom.error(11, "read-only"))
         if DEFECT == "slow-recovery" and self.life > 1 and host.now() < 25:
             return host.reply(request, maelstrom.error(11, "recovering"))
+        if DEFECT == "evicts" and self.steps % 10 == 0:
+            self.values.clear()
         self.journal.write(op)
         if not self.syncs:
             host.write("log", self.journal.unsynced.pop())

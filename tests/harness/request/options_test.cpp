@@ -56,6 +56,9 @@ const Sample* sample_of(const Option& option) {
         {"upgrade-from", {"/bin/false", "['/bin/false']"}},
         {"rollback", {"full", "'full'", "--upgrade-from /bin/false"}},
         {"ignore-check", {"term-growth,progress", "['term-growth', 'progress']"}},
+        {"model-program",
+         {R"x("sed -u 'c{"'"state":0,"states":[0]'"}'")x",
+          R"(['sed', '-u', 'c{"state":0,"states":[0]}'])"}},
         {"arguments", {"--fast 'a b'"}}};
     constexpr std::array choosing{"system", "bin", "like", "plan"};
     return std::ranges::count(choosing, option.name) > 0 ? nullptr : &samples.at(option.name);

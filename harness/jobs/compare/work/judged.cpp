@@ -5,6 +5,7 @@
 
 #include <fmt/format.h>
 
+#include "harness/jobs/experiment/program_model.hpp"
 #include "harness/jobs/experiment/read_files.hpp"
 #include "harness/jobs/experiment/run_directory.hpp"
 #include "harness/jobs/experiment/simulated_run.hpp"
@@ -40,6 +41,7 @@ JudgedRun judge_simulated(CompareRunner& runner, const SimulatedHead& head, cons
         return {campaign::Trial(std::move(run)), {}};
     }
     compare::RecordedRun recorded = compare::decode(runner.recording(), plan);
+    experiment::run_model_program(campaign::short_run_budget, recorded.record);
     run.results = judge(
         recorded.record,
         {.budget = campaign::short_run_budget, .version = experiment::version(), .command = "sim"});

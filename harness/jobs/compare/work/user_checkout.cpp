@@ -166,6 +166,7 @@ Plan UserCheckout::moved(Plan plan) const {
 bool UserCheckout::runs_own_files(const std::string& flag, const Plan& plan) const {
     Plan current = plan;
     current.upgrade_from.clear();
+    current.model_program.clear();  // One model checks all revisions.
     for (const fs::path& file : experiment::program_files(current)) {
         if (moved(file.string()) != file.string()) {
             throw UsageError(fmt::format(
