@@ -14,4 +14,8 @@ namespace squall::harness {
 /// Such a run has no recovery and no final reads, and nobody may miss them.
 [[nodiscard]] bool ended_at_violation(std::span<const history::Event> events);
 
+/// The same for a run that a limit of the simulator has ended.
+[[nodiscard]] history::Note stop_at_limit();
+[[nodiscard]] bool ended_at_limit(std::span<const history::Event> events);
+
 }  // namespace squall::harness

@@ -170,7 +170,7 @@ class Run::Impl {
                 [this](const Observed& seen) { observe(seen); },
                 [this](const NodeExited& exited) { lost_.exited_by_itself(exited); },
                 [this](const StopRequested& stop) { stop_early(stop); },
-                [this](const ViolationFound&) { end_at_violation(); },
+                [this](const ViolationFound& found) { end_at_violation(found.only_limit); },
             },
             input);
     }
@@ -196,10 +196,10 @@ class Run::Impl {
         }
     }
 
-    void end_at_violation() {
+    void end_at_violation(bool only_limit) {
         if (!violated_) {
             violated_ = true;
-            output_.note(stop_at_violation());
+            output_.note(only_limit ? stop_at_limit() : stop_at_violation());
         }
     }
 

@@ -115,7 +115,9 @@ struct StopRequested {
 
 /// The run has shown what it was to show: faults are undone, and it ends without recovery and final
 /// reads. harness/run/early_end.hpp reads that out of the history.
-struct ViolationFound {};
+struct ViolationFound {
+    bool only_limit = false;  ///< The run ends likewise, but at a limit of the simulator.
+};
 
 using nemesis::Triggered;
 

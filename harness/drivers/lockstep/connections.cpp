@@ -73,7 +73,8 @@ void Connections::dial(ServerId from, const PeerMessage& message) {
                    message);
     }
     if (dialed_.size() > connections_max) {
-        refuse_use("has more than 100000 connections; close both ends, or reset one", message);
+        throw HostFailure{.problem = "has more than 100000 connections",
+                          .remedy = "close both ends, or reset one"};
     }
     streams_[id] = {message.connection, from, message.to, Sender::open};
     streams_[opposite(id)] = {message.connection, message.to, from, Sender::listening};

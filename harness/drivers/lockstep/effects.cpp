@@ -190,6 +190,9 @@ Effect effect_for_squall(Json& body, std::uint32_t nodes, const HostOffer& offer
         return members_report(body, nodes);
     }
     if (type == "crashed") {
+        if (const auto limit = runtime_limit_in(text_field(body, "message"))) {
+            throw HostFailure(*limit);
+        }
         return CaughtPanic{std::move(text_field(body, "message"))};
     }
     if (std::ranges::count(trace_types, type) > 0) {
@@ -260,6 +263,10 @@ Effect read_checked(std::string_view line,
     }
     auto read = maelstrom::read_envelope(line);
     if (const auto* problem = std::get_if<std::string>(&read)) {
+        if (line.starts_with('{') && history::nests_deeper(line, maelstrom::depth_max)) {
+            throw HostFailure{.problem = "wrote a line that is " + *problem,
+                              .remedy = "flatten the message, or encode it as a string"};
+        }
         throw Malformed{"", *problem + "; logs belong on standard error"};
     }
     auto& envelope = std::get<maelstrom::Envelope>(read);
@@ -307,6 +314,29 @@ std::string quoted_line(std::string_view line) {
     constexpr std::size_t shown_max = 300;
     return history::visible_line(line.substr(0, shown_max)) +
            (line.size() > shown_max ? "..." : "");
+}
+
+std::optional<HostFailure> runtime_limit_in(std::string_view text) {
+    // These are texts instead of a field, because Go and Tokio write most of them, and users keep
+    // copies of released SDKs.
+    constexpr std::array<std::string_view, 6> marks{"fatal error: squall: ",
+                                                    " from outside bubble",
+                                                    " outside synctest bubble",
+                                                    " multiple synctest bubbles",
+                                                    "only Squall may move the clock",
+                                                    "context was found, but IO is disabled"};
+    for (const std::string_view mark : marks) {
+        if (const std::size_t at = text.find(mark); at != std::string_view::npos) {
+            text.remove_prefix(text.rfind('\n', at) + 1);
+            return HostFailure{
+                .problem = fmt::format("did something that its SDK cannot simulate ({})",
+                                       quoted_line(text.substr(0, text.find('\n')))),
+                .remedy =
+                    "avoid it in the host (docs/guides/simulate.md), or test real processes with "
+                    "squall run"};
+        }
+    }
+    return std::nullopt;
 }
 
 Effect read_effect(std::string_view line,

@@ -10,6 +10,7 @@
 #include <variant>
 
 #include "checker/trace/trace.hpp"
+#include "harness/drivers/lockstep/host.hpp"
 #include "harness/run/place.hpp"
 #include "harness/run/plan/host_offer.hpp"
 #include "harness/systems/maelstrom/envelope.hpp"
@@ -74,6 +75,10 @@ using Effect = std::variant<PeerMessage,
                             CaughtPanic,
                             UndeclaredTrace,
                             StepEnd>;
+
+/// Returns the limit if a panic or standard error says that the simulated runtime of an SDK cannot
+/// do what the node asked.
+[[nodiscard]] std::optional<HostFailure> runtime_limit_in(std::string_view text);
 
 /// Reads a line of the node `name` in a cluster of `nodes`. Throws HostFailure.
 [[nodiscard]] Effect read_effect(std::string_view line,

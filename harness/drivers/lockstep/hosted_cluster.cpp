@@ -6,6 +6,7 @@
 #include <fmt/format.h>
 
 #include "harness/support/overloaded.hpp"
+#include "history/assert.hpp"
 #include "history/notes.hpp"
 
 namespace squall::harness::lockstep {
@@ -189,13 +190,17 @@ void HostedCluster::receive(const Unsent& sent) {
     if (is_storm(traffic_.messages, invoked_, now_)) {
         throw HostFailure{
             .problem = fmt::format("has sent {} messages between nodes so far, which is a storm",
-                                   traffic_.messages)};
+                                   traffic_.messages),
+            .remedy =
+                "look for messages that trigger each other without end, or use fewer --nodes"};
     }
     if (trace_bytes_ > trace_bytes_max) {
-        throw HostFailure{.problem = "has traced more than 1 GiB in one run"};
+        throw HostFailure{.problem = "has traced more than 1 GiB in one run",
+                          .remedy = "lower --time-limit or --rate"};
     }
     if (bytes_in_flight_ + connections_.bytes() + node.waiting_bytes() > network_bytes_max) {
-        throw HostFailure{.problem = "has more than 256 MiB of messages and writes waiting"};
+        throw HostFailure{.problem = "has more than 256 MiB of messages and writes waiting",
+                          .remedy = "send smaller batches, or lower --rate"};
     }
 }
 
@@ -295,7 +300,16 @@ void HostedCluster::host_failed(Member& owner, const HostFailure& failure) {
     session_.transcript.add_errors(errors);
     const std::string words = fmt::format(
         "in {}, the host {}", session_.transcript.place(owner.node.id()), failure.problem);
-    if (failure.crash) {
+    const bool limit = !failure.remedy.empty();
+    SQUALL_ASSERT(!(limit && failure.crash));
+    if (limit) {
+        violation_ = {.name = "protocol",
+                      .detector = "protocol",
+                      .verdict = checker::Verdict::unknown,
+                      .reason = fmt::format(
+                          "a limit of the simulator was reached: {}; {}", words, failure.remedy),
+                      .node = owner.node.id()};
+    } else if (failure.crash) {
         crashed(owner, words, std::move(errors));
     } else {
         violation_ = {.name = "protocol",
@@ -304,7 +318,7 @@ void HostedCluster::host_failed(Member& owner, const HostFailure& failure) {
                       .reason = words,
                       .node = owner.node.id()};
     }
-    inputs_.emplace_back(ViolationFound{});
+    inputs_.emplace_back(ViolationFound{.only_limit = limit});
 }
 
 }  // namespace squall::harness::lockstep

@@ -178,7 +178,7 @@ class HostedCluster final : public sim::VirtualWorld {
     bool written_ = false;
 
     maelstrom::BreachLog breaches_;
-    std::optional<checker::Check> violation_;  ///< Of the protocol, which ended the run.
+    std::optional<checker::Check> violation_;  ///< The breach or the limit that ended the run.
 };
 
 }  // namespace squall::harness::lockstep

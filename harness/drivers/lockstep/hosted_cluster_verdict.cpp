@@ -89,9 +89,10 @@ void HostedCluster::excuse_untraced(checker::Check& check) const {
 }
 
 checker::Check HostedCluster::protocol_check() const {
-    return violation_.value_or(
+    const checker::Check breaches =
         breaches_.check(plan_.host_survives("duplicate") ||
-                        std::ranges::count(plan_.fault_classes, "duplicate") > 0));
+                        std::ranges::count(plan_.fault_classes, "duplicate") > 0);
+    return violation_ && violation_->verdict >= breaches.verdict ? *violation_ : breaches;
 }
 
 std::vector<checker::Check> HostedCluster::safety_checks() const {

@@ -25,7 +25,8 @@ void require_room(const DiskOperation& write, std::uint64_t bytes, std::size_t f
     if (std::max(bytes + write.text.size(), write.number.value_or(0)) > disk_bytes_max ||
         files > files_max) {
         throw HostFailure{
-            .problem = fmt::format("put more than 256 MiB or {} files on one disk", files_max)};
+            .problem = fmt::format("put more than 256 MiB or {} files on one disk", files_max),
+            .remedy = "preallocate less, remove old files, or lower --time-limit or --rate"};
     }
 }
 

@@ -185,10 +185,11 @@ void HostedNode::add(Effect&& effect) {
     if (life_.overdue >= overdue_max) {
         throw HostFailure{
             .problem = fmt::format("asked {} times in a row to be woken at a time that had passed "
-                                   "(wake {}, now {}); wake is a time in nanoseconds, not a delay",
+                                   "(wake {}, now {})",
                                    overdue_max,
                                    end->wake.count(),
-                                   life_.stepped_at.count())};
+                                   life_.stepped_at.count()),
+            .remedy = "set wake to a later time in nanoseconds, not to a delay"};
     }
 }
 

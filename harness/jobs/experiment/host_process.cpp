@@ -6,6 +6,7 @@
 #include <fcntl.h>
 #include <future>
 #include <poll.h>
+#include <sys/wait.h>
 #include <thread>
 #include <unistd.h>
 #include <utility>
@@ -90,10 +91,11 @@ HostProcess::HostProcess(std::vector<std::string> command,
         constexpr std::size_t shown_max = 1000;
         errors_.erase(0, errors_.size() - std::min(errors_.size(), shown_max));
         throw Failure(
-            fmt::format("{} {}{}{}\n  squall sim needs a host of the lock-step protocol "
+            fmt::format("{} {}{}{}{}\n  squall sim needs a host of the lock-step protocol "
                         "(docs/guides/simulate.md); squall run tests a plain Maelstrom program",
                         command_.front(),
                         failure.problem,
+                        failure.remedy.empty() ? "" : "; flush its output, or raise --init-timeout",
                         errors_.empty() ? "" : "; its standard error ends with:\n",
                         errors_));
     }
@@ -134,6 +136,7 @@ std::string_view HostProcess::receive() {
 }
 
 std::string HostProcess::take_errors() {
+    limit_.reset();
     return std::exchange(errors_, {});
 }
 
@@ -161,6 +164,7 @@ void HostProcess::read_errors() {
     }
     constexpr std::string_view mark = "[squall dropped earlier output of this step] ";
     if (errors_.size() > kept_errors_max + mark.size()) {
+        limit_ = limit_ ? limit_ : lockstep::runtime_limit_in(errors_);
         errors_.replace(0, errors_.size() - kept_errors_max, mark);
     }
 }
@@ -186,17 +190,20 @@ void HostProcess::pump() {
     if (step_bytes_ > step_bytes_max) {
         const std::string_view text = pipes[0].revents != 0 ? output_ : errors_;
         throw HostFailure{.problem = "wrote more than 64 MiB without ending the step, such as " +
-                                     lockstep::quoted_line(text.substr(0, text.find('\n')))};
+                                     lockstep::quoted_line(text.substr(0, text.find('\n'))),
+                          .remedy = "look for an endless loop, or write less in one step"};
     }
     if (waited_ > patience_) {
         throw HostFailure{
-            .crash = true,
             .problem = fmt::format(
-                "did not finish its response within {} s{}; it hangs, or has not flushed its "
-                "output",
+                "did not finish its response within {} s{}",
                 history::to_seconds(patience_),
                 output_.empty() ? ""
-                                : ", after the partial line " + lockstep::quoted_line(output_))};
+                                : ", after the partial line " + lockstep::quoted_line(output_)),
+            .remedy =
+                "if it is slow, raise --init-timeout; otherwise look for unflushed output, an "
+                "endless loop, real I/O, or a loop that polls an atomic or TryLock, which must "
+                "sleep because the simulator does not preempt it"};
     }
 }
 
@@ -204,7 +211,16 @@ void HostProcess::ended() {
     os::Child& child = process_->child();
     child.wait(std::chrono::seconds(1));
     read_errors();
+    if (const auto limit = limit_ ? limit_ : lockstep::runtime_limit_in(errors_)) {
+        throw HostFailure(*limit);
+    }
     const std::optional<int> status = child.status();
+    if (status && WIFSIGNALED(*status) && WTERMSIG(*status) == SIGKILL) {
+        throw HostFailure{
+            .problem = "was killed by SIGKILL",
+            .remedy =
+                "all nodes share one process, so if memory ran out, use fewer --nodes or --jobs"};
+    }
     throw HostFailure{.crash = true,
                       .problem = status ? "ended with " + os::describe_exit(*status)
                                         : "closed its standard output"};

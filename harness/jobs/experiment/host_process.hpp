@@ -6,6 +6,7 @@
 #include <chrono>
 #include <map>
 #include <memory>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -68,6 +69,7 @@ class HostProcess final : public lockstep::Host {
     std::string output_;
     std::size_t taken_ = 0;
     std::string errors_;
+    std::optional<lockstep::HostFailure> limit_;  ///< Found in the dropped part of `errors_`.
     std::size_t step_bytes_ = 0;
     history::Duration waited_{};
     std::vector<char> chunk_ = std::vector<char>(std::size_t{64} << 10U);

@@ -60,16 +60,17 @@ std::vector<Check> node_violations(const Plan& plan,
     return found;
 }
 
-Check coverage_of_ended_run(std::span<const Check> checks) {
+Check coverage_of_ended_run(std::span<const Check> checks, bool at_limit) {
     Check check{.name = "coverage", .detector = "coverage"};
-    if (checker::worst(checks) == Verdict::invalid) {
+    if (!at_limit && checker::worst(checks) == Verdict::invalid) {
         check.idle = true;
         check.details = {"not checked: the run was stopped at a violation"};
     } else {
         check.verdict = Verdict::unknown;
-        check.reason =
-            "the run was stopped at a violation that the final check of all its events does not "
-            "confirm";
+        check.reason = at_limit ? "the run ended early, at a limit of the simulator"
+                                : "the run was stopped at a violation that the final check of all "
+                                  "its events does not "
+                                  "confirm";
     }
     return check;
 }

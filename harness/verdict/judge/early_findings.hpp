@@ -21,7 +21,8 @@ namespace squall::harness {
 
 /// For a run that was ended at a violation: what only a complete run can show is not judged. Where
 /// no other check found a violation, the run has shown too little, and the check is *unknown*.
-[[nodiscard]] checker::Check coverage_of_ended_run(std::span<const checker::Check> checks);
+[[nodiscard]] checker::Check coverage_of_ended_run(std::span<const checker::Check> checks,
+                                                   bool at_limit = false);
 
 /// A sentence for each finding that no *invalid* check of the whole run repeats.
 [[nodiscard]] std::vector<std::string> unconfirmed(std::span<const LiveFinding> findings,

@@ -417,8 +417,9 @@ std::span<const Detector> detectors() {
 
 Results judge(const RunRecord& record, const JudgeOptions& options) {
     const history::Pairing pairing = history::pair(record.events);
-    const bool complete =
-        (record.void_reason.empty() || record.void_after_run) && !ended_at_violation(record.events);
+    const bool limited = record.plan.has(Ability::lockstep) && ended_at_limit(record.events);
+    const bool complete = !limited && (record.void_reason.empty() || record.void_after_run) &&
+                          !ended_at_violation(record.events);
     const AuditVerdict audit = judge_audit(record, pairing.operations, complete);
     const Evidence evidence{record, pairing.operations, options.budget, audit.checks};
     Results results;
@@ -441,8 +442,8 @@ Results judge(const RunRecord& record, const JudgeOptions& options) {
         }
     }
     keep_proven(record.live_findings, results.checks);
-    if (results.ended_at_violation) {
-        results.checks.push_back(coverage_of_ended_run(results.checks));
+    if (results.ended_at_violation || limited) {
+        results.checks.push_back(coverage_of_ended_run(results.checks, limited));
     }
     const NodeNames names(record.plan);
     for (Check& check : results.checks) {

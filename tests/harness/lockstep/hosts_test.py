@@ -49,21 +49,33 @@ class Case(unittest.TestCase):
 
 class Misbehaviour(Case):
     def test_each_kind_names_node_step_and_problem(self):
-        for defect, check, words in [("hang", "no-crash", "did not finish its response within 10 s"),
-                                     ("flood", "protocol", "more than 64 MiB"),
-                                     ("die", "no-crash", "ended with exit code 7"),
+        for defect, check, words in [("die", "no-crash", "ended with exit code 7"),
                                      ("print", "protocol", "logs belong on standard error): debugging"),
                                      ("raise", "no-crash", "ValueError: no such term")]:
             with self.subTest(defect):
-                limit = "--init-timeout 10" if defect == "hang" else ""
-                output = self.store(1, defect, f"--faults none --no-shrink {limit}")
+                output = self.store(1, defect, "--faults none --no-shrink")
                 self.assertIn("step 20 of n1", output)
                 self.assertIn(words, output)
                 self.assertIn(check, self.checks("invalid"))
                 self.assertIn("the twentieth step", self.read("nodes/1/log"))
 
-    def test_a_deadline_that_never_moves(self):
-        self.assertIn("a time that had passed", self.store(1, "spin", "--faults none --no-shrink"))
+    def test_a_limit_of_the_simulator_is_unknown(self) -> None:
+        for defect, words in [("hang", "raise --init-timeout"), ("flood", "more than 64 MiB"),
+                              ("spin", "a time that had passed"), ("preallocate", "on one disk"),
+                              ("killed", "if memory ran out"), ("go-fatal", "(fatal error: squall: no room)"),
+                              ("tokio-panic", "cannot simulate")]:
+            with self.subTest(defect):
+                output = self.store(2, defect)
+                self.assertRegex(output, r"limit of the simulator was reached: in step \d+ of n1")
+                self.assertIn(words, output)
+                self.assertNotIn("violation", output)
+        self.store(2, "preallocate", "--faults none --ignore-check protocol")
+        self.store(2, "preallocate", "--faults none --seeds 2")
+
+    def test_a_violation_before_a_limit_counts(self) -> None:
+        self.squall(1, "sim --seed 1 --nodes 3 --keys 1 --time-limit 3 --faults none --no-shrink --bin", sys.executable,
+                    "--", STORE, "preallocate")
+        self.assertIn("protocol", self.checks("unknown"))
 
     def test_a_death_is_shrunk(self):
         self.store(1, "die", "--faults kill --shrink-budget 3s")

@@ -62,6 +62,15 @@ class Store:
             time.sleep(600)
         while DEFECT == "flood":
             os.write(1, b"x" * 65536)
+        if DEFECT == "preallocate":
+            host.effect("write", file="log", data="x", offset=1 << 30)
+        if DEFECT == "killed":
+            os.kill(os.getpid(), 9)
+        if DEFECT == "go-fatal":
+            os.write(2, b"fatal error: squall: no room\n" + b"goroutine 1\n" * 20000)
+            os._exit(2)
+        if DEFECT == "tokio-panic":
+            raise ValueError("only Squall may move the clock")
         if DEFECT == "die":
             os._exit(7)
         if DEFECT == "print":
