@@ -21,9 +21,11 @@ static void describe(squall_buffer* hello, bool members) {
         "\"fix_barrier\":[true],\"fix_change\":[true],\"fix_own_term\":[true],"
         "\"fix_acks\":[true],\"fix_stored\":[true],\"fix_no_leader\":[true],"
         "\"fix_backtrack\":[true],\"fix_ahead\":[true],\"fix_first\":[true]%s},"
+        "\"settings_if_absent\":{\"fix_ahead\":false,\"fix_first\":false%s},"
         "\"library\":\"libraft 0.%d\"",
         members ? ",\"member\"" : "",
         workarounds_more_settings,
+        LIBRAFT_MINOR == 15 ? ",\"fix_pre_vote\":false" : "",
         LIBRAFT_MINOR);
     squall_put(hello, "", 1);
 }

@@ -201,5 +201,5 @@ class Replica(SyncObj):  # type: ignore[misc]
 
 syncobj.monotonicTime, syncobj.random = host.now, host.random
 host.serve(Replica, election_timeout_ms=1400, traces=TRACES, workloads=host.Store.WORKLOADS, connections=True,
-           library=f"PySyncObj {VERSION}", settings=SETTINGS,
+           library=f"PySyncObj {VERSION}", settings=SETTINGS, settings_if_absent={},
            setting_scopes={name: "start" for name, values in OPTIONS.items() if len(values) > 1})

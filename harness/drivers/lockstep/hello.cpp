@@ -239,6 +239,9 @@ HostOffer read_offer(std::string_view hello_ok, std::span<const std::string_view
     if (const auto settings = body.find("settings"); settings != body.end()) {
         read_settings(*settings, offer);
     }
+    if (const auto earlier = body.find("settings_if_absent"); earlier != body.end()) {
+        offer.settings_if_absent = read_by_setting("settings_if_absent", *earlier, offer);
+    }
     read_features(body, offer);
     read_further_faults(body, offer);
     read_scopes(body.value("setting_scopes", nlohmann::json::object()), offer);

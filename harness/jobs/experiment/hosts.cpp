@@ -45,6 +45,22 @@ checker::Check check_determinism(const Plan& plan,
     return check;
 }
 
+/// Adds the settings that are newer than the plan. Returns those that may change its behaviour.
+std::vector<std::string> complete_settings(const HostOffer& offer, Plan& plan) {
+    if (offer.settings_if_absent) {
+        plan.host_settings.insert(offer.settings_if_absent->begin(),
+                                  offer.settings_if_absent->end());
+    }
+    std::vector<std::string> guessed;
+    for (const auto& [name, values] : offer.settings) {
+        if (plan.host_settings.try_emplace(name, values.front()).second &&
+            !offer.settings_if_absent) {
+            guessed.push_back(name + "=" + values.front());
+        }
+    }
+    return guessed;
+}
+
 sim::Simulation simulate_host(const Plan& plan,
                               lockstep::HostSession& session,
                               const Cutoff& cutoff) {
@@ -143,13 +159,7 @@ SimulatedRun Hosts::run_once(Plan plan,
                 "{} does not declare the fault {} of the plan", plan.program.front(), needed));
         }
     }
-    // This version of the host may have settings that the plan does not know.
-    std::vector<std::string> added;
-    for (const auto& [name, values] : host->offer().settings) {
-        if (plan.host_settings.try_emplace(name, values.front()).second) {
-            added.push_back(name + "=" + values.front());
-        }
-    }
+    const std::vector<std::string> added = complete_settings(host->offer(), plan);
     lockstep::HostSession session{
         .host = *host, .offer = host->offer(), .unbatched = when == SelfCheck::always};
     SimulatedRun done;
@@ -160,7 +170,8 @@ SimulatedRun Hosts::run_once(Plan plan,
     if (!added.empty()) {
         record.remarks.push_back(fmt::format(
             "the plan lacks settings of this host, so the run used {}, and may differ from the "
-            "recorded one; to choose other values, add them to host_settings in the plan",
+            "recorded one; to choose other values, add them to host_settings in the plan, or "
+            "declare settings_if_absent in hello_ok",
             fmt::join(added, ", ")));
     }
     if (const auto cut = session.transcript.cut()) {

@@ -38,6 +38,9 @@ struct HostOffer {
     std::vector<SettingExclusion> exclusions{};
     bool connections = false;
     std::string library{};  ///< Its name and version, for reports.
+    /// The values that keep the behaviour from before a setting existed, where its default does
+    /// not. Nothing: the host does not say.
+    std::optional<std::map<std::string, std::string>> settings_if_absent{};
 };
 
 }  // namespace squall::harness

@@ -340,6 +340,15 @@ class Shipped(Case):
         self.assertIn(f"{name}/build ", self.squall(64, f"sim --seed 1 --system {name}"))
         self.environment["PATH"] += f":{ROOT}/build/hosts"
 
+    def settings_of_old_plan(self, known: str) -> dict[str, object]:
+        """Replays the start of the latest plan with only the settings that 0.2 had, and returns those of a node."""
+        plan = json.loads(self.read("plan.json"))
+        plan |= {"host_settings": {name: plan["host_settings"][name] for name in known.split()},
+                 "faults": [], "fault_classes": [], "heal_quorum_only": False, "time_limit_ms": 3000}
+        (self.folder / "old.json").write_text(json.dumps(plan))
+        self.assertNotIn("lacks settings", self.squall(0, "sim --plan old.json"))
+        return json.loads(self.read("nodes/1/input.jsonl").splitlines()[1])["body"]["settings"]
+
 
 class EtcdRaft(Shipped):
     def test_snapshots_members_and_lease_reads(self):
@@ -352,6 +361,11 @@ class EtcdRaft(Shipped):
         self.assertGreater(faults["transfer"]["effect"]["leaders_changed"], 0)
         self.assertTrue(any('"installed":true' in self.read(f"nodes/{node}/output.jsonl") for node in range(1, 6)))
         self.assert_replays_alone([ROOT / "build/hosts/etcd-raft-host"], 2)
+        self.assertIn('"workarounds":true', self.read("nodes/1/input.jsonl"))
+        old = self.settings_of_old_plan("pre_vote check_quorum max_inflight max_size_per_msg max_uncommitted_size "
+                                        "compaction_margin read_only verbose")
+        self.assertEqual({name for name in old if name.startswith(("fix_", "workarounds")) and old[name] is True},
+                         {"fix_removed_leader", "fix_window", "fix_new_member", "fix_change_commit"})
         self.squall(1, "sim --seed 1 --system etcd-raft --nodes 3 --faults partition,pause --interval 1 --rate 60 "
                        "--keys 1 --time-limit 10 --seeds 100 --set read_only=lease --no-shrink")
         self.assertEqual(self.checks("invalid"), {"linearizable"})
@@ -404,6 +418,11 @@ class Libraft(Shipped):
         snapshots = ("--system libraft --nodes 3 --time-limit 10 --faults disk,partition,packet --interval 1 "
                      "--snapshot-interval 10 --set trailing=1 --no-shrink")
         self.squall(0, f"sim {snapshots} --seed 1")
+        self.assertIn('"fix_ahead":true', self.read("nodes/1/input.jsonl"))
+        old = self.settings_of_old_plan("pre_vote trailing fix_own_term fix_acks fix_stored fix_no_leader "
+                                        "fix_backtrack")
+        self.assertEqual({name for name in old if name.startswith("fix_") and not old[name]},
+                         {"fix_ahead", "fix_first", "fix_pre_vote"} & set(old))
         # Only libraft 0.22 has this setting.
         if "fix_vote" in self.read("plan.json"):
             for setting, seed, check in (("fix_install", 3, "no-crash"), ("fix_commit", 114, "applied-hash"),

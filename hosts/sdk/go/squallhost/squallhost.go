@@ -58,6 +58,7 @@ type Hello struct {
 	Procedures       bool              `json:"procedures,omitempty"`
 	Connections      bool              `json:"connections,omitempty"`
 	IndependentSyncs bool              `json:"independent_syncs,omitempty"`
+	SettingsIfAbsent map[string]any    `json:"settings_if_absent,omitempty"` // For plans older than a setting.
 }
 
 // Exclusion names fault classes that a node with these settings need not survive.

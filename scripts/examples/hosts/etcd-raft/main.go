@@ -20,12 +20,13 @@ func main() {
 		},
 		Faults: []string{"partition", "packet", "ramp", "pause", "clock", "kill",
 			"power", "disk", "member", "transfer", "duplicate", "heal-quorum"},
-		Stalls:          []string{"storage", "apply"},
-		Actions:         actions,
-		Procedures:      true,
-		Settings:        choices,
-		SettingScopes:   scopes,
-		SettingExcludes: exclusions,
+		Stalls:           []string{"storage", "apply"},
+		Actions:          actions,
+		Procedures:       true,
+		Settings:         choices,
+		SettingScopes:    scopes,
+		SettingExcludes:  exclusions,
+		SettingsIfAbsent: ifAbsent,
 	}, newNode)
 }
 

@@ -43,8 +43,7 @@ type settings struct {
 	Unreachable      int    `json:"unreachable"`       // One in so many sends is reported as failed.
 }
 
-// choices has the default first, which plans without that setting get too. A repeated value is
-// sampled more often.
+// choices has the default first. A repeated value is sampled more often.
 var choices = map[string][]any{
 	"pre_vote":             {true, true, false, false, "mixed"},
 	"check_quorum":         {true, true, true, false},
@@ -74,6 +73,9 @@ var choices = map[string][]any{
 	"unreachable":          {0, 0, 10, 100},
 }
 
+// ifAbsent has the behaviour from before a setting existed, where that is not its default.
+var ifAbsent = map[string]any{"workarounds": false, "fix_removed_leader": true, "fix_window": true}
+
 // rarely suits a value that excludes most faults.
 func rarely(usual, rare any) (values []any) {
 	for len(values) < 24 {
@@ -102,7 +104,7 @@ var exclusions = []squallhost.Exclusion{
 		"pause", "clock", "disk", "stall", "member", "transfer", "action"}},
 }
 
-// readSettings supplies the defaults that a recorded input may lack, and refuses unknown words.
+// readSettings supplies the values that a recorded input may lack, and refuses unknown words.
 func readSettings(given []byte) (s settings, fix workarounds) {
 	all := append(make([]byte, 0, 2*len(given)), '{')
 	values := map[string]squallhost.JSON{}
@@ -115,7 +117,11 @@ func readSettings(given []byte) (s settings, fix workarounds) {
 	})
 	for name, listed := range choices {
 		if values[name] == nil {
-			all = fmt.Appendf(all, "%q:%s,", name, checked(json.Marshal(listed[0])))
+			value, differs := ifAbsent[name]
+			if !differs {
+				value = listed[0]
+			}
+			all = fmt.Appendf(all, "%q:%s,", name, checked(json.Marshal(value)))
 		}
 	}
 	all = append(all, given[1:]...)

@@ -41,7 +41,7 @@
 // if it has the argument `--members`.
 #include "node.h"
 
-/// An input that was recorded before a switch existed lacks it.
+/// For a workaround that may be older than its switch, which a recorded input then lacks.
 static bool is_on(squall_json settings, const char* name) {
     return squall_field(settings, name).size == 0 || squall_true_at(settings, name);
 }
@@ -50,9 +50,9 @@ void workarounds_open(struct node* node, squall_json settings) {
     node->workarounds =
         (struct workarounds){.barrier = is_on(settings, "fix_barrier"),
                              .early_change = is_on(settings, "fix_change"),
-                             .ahead = is_on(settings, "fix_ahead"),
-                             .first = is_on(settings, "fix_first"),
-                             .pre_vote = is_on(settings, "fix_pre_vote"),
+                             .ahead = squall_true_at(settings, "fix_ahead"),
+                             .first = squall_true_at(settings, "fix_first"),
+                             .pre_vote = squall_true_at(settings, "fix_pre_vote"),
                              .own_term = is_on(settings, "fix_own_term"),
                              .acks = is_on(settings, "fix_acks"),
                              .stored = is_on(settings, "fix_stored"),
