@@ -6,6 +6,8 @@
 #include <filesystem>
 #include <fstream>
 #include <set>
+#include <sys/file.h>
+#include <sys/stat.h>
 #include <system_error>
 
 #include <fmt/format.h>
@@ -34,6 +36,7 @@ namespace {
 namespace fs = std::filesystem;
 
 constexpr const char* bundle_name = "squall-bundle";
+constexpr const char* staging_prefix = "squall-staging-";
 constexpr std::size_t bundled_bytes_max = std::size_t{256} << 20U;
 
 std::string size_in_words(std::uintmax_t bytes) {
@@ -58,6 +61,30 @@ bool is_code(const fs::path& place, std::string_view text) {
     const bool shell = text.starts_with("#!") && text.substr(0, text.find('\n')).ends_with("sh");
     return place.extension() == ".html" ||
            (*place.begin() == "system" && !shell && !configuration.contains(place.extension()));
+}
+
+os::Descriptor open_staging(const fs::path& directory) {
+    return os::Descriptor(
+        ::open(directory.c_str(), O_RDONLY | O_DIRECTORY | O_NOFOLLOW | O_CLOEXEC));
+}
+
+/// Removes the staging directories of killed calls. A live call locks its own before it fills it.
+void remove_stale_staging() {
+    std::error_code ignored;
+    for (const auto& entry : fs::directory_iterator(fs::temp_directory_path(), ignored)) {
+        if (!entry.path().filename().string().starts_with(staging_prefix) ||
+            !fs::exists(entry.path() / bundle_name, ignored)) {
+            continue;
+        }
+        const os::Descriptor directory = open_staging(entry.path());
+
+        struct stat status {};
+
+        if (::fstat(directory.number(), &status) == 0 && status.st_uid == ::geteuid() &&
+            ::flock(directory.number(), LOCK_EX | LOCK_NB) == 0) {
+            fs::remove_all(entry.path(), ignored);
+        }
+    }
 }
 
 class BundleWriter {
@@ -355,7 +382,10 @@ std::string write_bundle(const Results& results,
                          const std::string& archive,
                          const std::atomic<int>& stop_requests) {
     OutputFile output(archive);
-    const os::ScratchDirectory scratch("");
+    remove_stale_staging();
+    const os::ScratchDirectory scratch(fs::temp_directory_path(), staging_prefix);
+    const os::Descriptor lock = open_staging(scratch.path());
+    ::flock(lock.number(), LOCK_EX);  // Without support for locks, no other call gets one either.
     std::string contents;
     try {
         contents = BundleWriter(results, fs::path(scratch.path()) / bundle_name).fill();
@@ -389,14 +419,17 @@ std::string write_bundle(const Results& results,
         "tar could not write");
     // Inserting a stream buffer would not report a partial write.
     const std::string bytes = os::part_of(packed, 0, SIZE_MAX);
-    if (!output.stream().write(bytes.data(), std::ssize(bytes)).flush()) {
+    if (bytes.size() != fs::file_size(packed) ||
+        !output.stream().write(bytes.data(), std::ssize(bytes)).flush()) {
         throw Failure(
             fmt::format("cannot write {}: {}", archive, std::generic_category().message(errno)));
     }
+    if (!output.temporary().empty() && os::part_of(output.temporary(), 0, SIZE_MAX) != bytes) {
+        throw Failure(
+            fmt::format("cannot read back {}: it differs from what was written", archive));
+    }
     const os::ScratchDirectory unpacked(scratch.path());
-    const std::string written =
-        output.temporary().empty() ? packed : fs::absolute(output.temporary()).string();
-    run({"tar", "-xzf", written, "-C", unpacked.path()}, "cannot read back");
+    run({"tar", "-xzf", packed, "-C", unpacked.path()}, "cannot read back");
     run({"diff", "-rq", scratch.path() + "/" + bundle_name, unpacked.path() + "/" + bundle_name},
         "the files are not intact in");
     output.commit();

@@ -31,7 +31,12 @@ OutputFile::OutputFile(const std::string& path) : path_(path) {
                 "{}: cannot be written: {}", path, std::generic_category().message(errno)));
         }
         beside_ = fmt::format("{}.new-{}", path_, ::getpid());
-        file_.open(beside_, std::ios::binary | std::ios::trunc);
+        unnamed_ = os::Descriptor(::open(
+            fs::absolute(beside_).parent_path().c_str(), O_TMPFILE | O_WRONLY | O_CLOEXEC, 0666));
+        if (::access(temporary().c_str(), W_OK) != 0) {
+            unnamed_ = os::Descriptor();  // /proc may be missing.
+        }
+        file_.open(temporary(), std::ios::binary | std::ios::trunc);
         if (!file_ && fs::exists(before)) {
             // The folder takes no other file, but this one may be written.
             beside_ =
@@ -47,7 +52,7 @@ OutputFile::OutputFile(const std::string& path) : path_(path) {
             fmt::format("{}: cannot be written: {}", path, std::generic_category().message(why)));
     }
     if (!beside_.empty() && fs::exists(before)) {
-        fs::permissions(beside_, before.permissions(), error);
+        fs::permissions(temporary(), before.permissions(), error);
     }
 }
 
@@ -56,6 +61,10 @@ OutputFile::~OutputFile() {
         std::error_code ignored;
         fs::remove(beside_, ignored);
     }
+}
+
+std::string OutputFile::temporary() const {
+    return unnamed_.number() < 0 ? beside_ : fmt::format("/proc/self/fd/{}", unnamed_.number());
 }
 
 void OutputFile::commit() {
@@ -70,6 +79,15 @@ void OutputFile::commit() {
         return;
     }
     std::error_code error;
+    if (unnamed_.number() >= 0) {
+        // A link cannot replace a file, so the output needs a name first.
+        fs::remove(beside_, error);
+        if (::linkat(AT_FDCWD, temporary().c_str(), AT_FDCWD, beside_.c_str(), AT_SYMLINK_FOLLOW) !=
+            0) {
+            throw Failure(
+                fmt::format("cannot write {}: {}", path_, std::generic_category().message(errno)));
+        }
+    }
     fs::rename(beside_, path_, error);
     if (!error) {
         beside_.clear();

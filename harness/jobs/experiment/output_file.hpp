@@ -6,6 +6,8 @@
 #include <ostream>
 #include <string>
 
+#include "harness/support/os/descriptor.hpp"
+
 namespace squall::harness::experiment {
 
 class OutputFile {
@@ -21,7 +23,8 @@ class OutputFile {
     [[nodiscard]] std::ostream& stream() { return file_; }
 
     /// Returns the file that holds the output until `commit`; it is empty for a device or pipe.
-    [[nodiscard]] const std::string& temporary() const { return beside_; }
+    /// Only this process can use the path.
+    [[nodiscard]] std::string temporary() const;
 
     /// Puts the file in its place. Throws Failure when not all of it could be written.
     void commit();
@@ -29,6 +32,8 @@ class OutputFile {
   private:
     std::string path_;    ///< Where links lead, if it is one.
     std::string beside_;  ///< Empty: there is nothing to rename.
+    /// Holds the output if the file system supports unnamed files, which even SIGKILL removes.
+    os::Descriptor unnamed_;
     std::ofstream file_;
 };
 

@@ -11,9 +11,9 @@
 
 namespace squall::harness::os {
 
-ScratchDirectory::ScratchDirectory(const std::string& parent)
+ScratchDirectory::ScratchDirectory(const std::string& parent, const std::string& prefix)
     : path_(parent.empty() ? (std::filesystem::temp_directory_path() / "squall-XXXXXX").string()
-                           : parent + "/trial-XXXXXX") {
+                           : parent + "/" + prefix + "XXXXXX") {
     if (::mkdtemp(path_.data()) == nullptr) {
         throw Failure("cannot create the directory " + path_ + ": " +
                       std::generic_category().message(errno));

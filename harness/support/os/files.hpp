@@ -14,8 +14,8 @@ class ScratchDirectory {
     ScratchDirectory() = default;
 
     /// Creates the directory in `parent`, or in the system's temporary directory if that is empty.
-    /// Throws Failure.
-    explicit ScratchDirectory(const std::string& parent);
+    /// In `parent`, its name begins with `prefix`. Throws Failure.
+    explicit ScratchDirectory(const std::string& parent, const std::string& prefix = "trial-");
 
     ~ScratchDirectory();
 

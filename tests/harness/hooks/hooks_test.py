@@ -324,6 +324,16 @@ class Bundles(Service):
             self.assertEqual((self.directory / "b.tar.gz").read_text(), "earlier")
             self.assertEqual([*self.directory.glob("stage/*"), *self.directory.glob("b.tar.gz.*")], [])
         self.squall(3, "report", self.out, "--bundle", "--out", "/dev/full", words=["No space left"])
+        tar.write_text("#!/bin/sh\nkill -9 $PPID\n")
+        bundle = ["report", self.out, "--bundle", "--out", "b.tar.gz"]
+        self.squall(3, *bundle, prefix=environment, words=["signal 9"])
+        self.assertEqual([*self.directory.glob("b.tar.gz.*")], [])
+        (stale,) = self.directory.glob("stage/*")
+        tar.unlink()
+        self.squall(0, *bundle, prefix=["flock", stale, *environment])
+        self.assertTrue(stale.exists())
+        self.squall(0, *bundle, prefix=environment)
+        self.assertEqual([*self.directory.glob("stage/*")], [])
 
 
 class Upgrades(Service):
