@@ -40,7 +40,9 @@ SideOutcome outcome_of(const Results& results) {
                 .push_back(check.name);
         }
     }
-    if (results.command == "sim" && results.verdict == RunVerdict::void_run) {
+    // A broken model program also makes a run void, which says nothing about the system.
+    if (results.command == "sim" && results.verdict == RunVerdict::void_run &&
+        results.plan.model_program.empty()) {
         outcome.service.emplace_back(never_ended);
     }
     outcome.judged =

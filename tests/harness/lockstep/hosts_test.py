@@ -245,6 +245,14 @@ class Campaigns(Case):
                              f"{sys.executable} {STORE} none", "--patch-cmd", f"{sys.executable} {STORE} unseeded")
         self.assertIn("the host of the patch is not deterministic", output)
 
+    def test_compare_neither_passes_nor_fails_an_unchecked_run(self) -> None:
+        flags = "compare --seed 1 --tier sim --nodes 1 --faults none --time-limit 1 --rate 60 --max-pairs 1"
+        for defect, *more in ["preallocate"], ["evicts", "--model-program", """sed -u 'c{"state":0}'"""]:
+            output = self.squall(2, f"{flags} --out {defect}", "--base-cmd", f"{sys.executable} {STORE} none",
+                                 "--patch-cmd", f"{sys.executable} {STORE} {defect}", *more)
+            self.assertIn("a run of the patch could not be checked", output)
+            self.assertEqual(json.loads((self.folder / defect / "compare.json").read_text())["failures"], [])
+
     def test_searches_keep_the_cluster_size(self):
         """The store is correct only as a single node."""
         store = f"{sys.executable} {STORE} none"

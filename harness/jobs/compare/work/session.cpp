@@ -22,7 +22,8 @@ constexpr std::ptrdiff_t patch_kept_max = 24;
 std::vector<FailedGroup> CompareSession::groups_of(const campaign::Trial& trial) const {
     const Tier tier = trial.results().command == "sim" ? Tier::simulation : Tier::processes;
     std::vector<triage::Symptom> symptoms = trial.symptoms();
-    if (tier == Tier::simulation && trial.results().verdict == RunVerdict::void_run) {
+    if (trial.results().verdict == RunVerdict::void_run &&
+        failed(outcome_of(trial.results()), never_ended)) {
         symptoms.push_back({never_ended, never_ended, {.property = never_ended}});
     }
     std::vector<FailedGroup> groups;

@@ -13,6 +13,7 @@
 #include "harness/run/plan/swarm.hpp"
 #include "harness/support/os/tool.hpp"
 #include "harness/support/tier.hpp"
+#include "history/assert.hpp"
 
 namespace squall::harness::compare::work {
 
@@ -177,7 +178,18 @@ void SimulatedPairs::go_once(const Plan& plan) {
     take(pair);
 }
 
-void SimulatedPairs::note_unrepeatable(const Results& results, bool patch) {
+void SimulatedPairs::note_obstacles(const Results& results, bool patch) {
+    // These runs prove no defect, but even a rare one may hide a hang or a wrong response.
+    const bool broken_model =
+        results.verdict == RunVerdict::void_run && !results.plan.model_program.empty();
+    const bool limited = std::ranges::any_of(results.checks, [](const checker::Check& check) {
+        return check.name == "protocol" && check.verdict == checker::Verdict::unknown;
+    });
+    if (patch && (broken_model || limited)) {
+        SQUALL_ASSERT(!results.reasons.empty());
+        session_.obstacle_to_pass =
+            "a run of the patch could not be checked: " + results.reasons.front();
+    }
     if (experiment::is_unrepeatable(results)) {
         session_.obstacle_to_pass = fmt::format(
             "the host of the {} is not deterministic; squall sim shows the first differing line",
@@ -193,9 +205,9 @@ void SimulatedPairs::take(JudgedPair& pair) {
         session_.add_metrics(Tier::simulation, pair.base.measured, pair.patch_measured);
     }
     session_.add_pair(pair.outcome, pair.coverage);
-    note_unrepeatable(pair.base.trial.results(), false);
+    note_obstacles(pair.base.trial.results(), false);
     if (pair.patch) {
-        note_unrepeatable(pair.patch->trial.results(), true);
+        note_obstacles(pair.patch->trial.results(), true);
     }
     if (const auto check = session_.found.decider.suspicious(pair.outcome)) {
         PairResults results{pair.base.trial.results(), patched.results()};
@@ -235,7 +247,7 @@ void SimulatedPairs::keep(JudgedPair& pair, bool patch) {
     if (pair.plan.has(Ability::program) && trial.verdict() == TrialVerdict::failed) {
         // Only stored failures are worth complete logs and the determinism check.
         campaign::Trial again = start(patch)->run(pair.plan, {.traces = true});
-        note_unrepeatable(again.results(), patch);
+        note_obstacles(again.results(), patch);
         if (patch && again.shows(failure.group)) {
             session_.found.decider.groups().add_repeat(failure.group);
         }

@@ -47,7 +47,7 @@ class SimulatedPairs {
                                  campaign::Executor& patch,
                                  std::uint64_t number) const;
     [[nodiscard]] std::shared_ptr<campaign::Executor> start(bool patch) const;
-    void note_unrepeatable(const Results& results, bool patch);
+    void note_obstacles(const Results& results, bool patch);
     [[nodiscard]] JudgedPair run_pair(campaign::Executor& base,
                                       campaign::Executor& patch,
                                       PairOutcome outcome,
