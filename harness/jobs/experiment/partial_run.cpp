@@ -6,7 +6,6 @@
 #include "checker/catalogue.hpp"
 #include "harness/jobs/experiment/called_as.hpp"
 #include "harness/jobs/experiment/cause.hpp"
-#include "harness/jobs/experiment/program_model.hpp"
 #include "harness/jobs/experiment/read_files.hpp"
 #include "harness/jobs/experiment/version.hpp"
 #include "harness/support/os/files.hpp"
@@ -14,9 +13,8 @@
 
 namespace squall::harness::experiment {
 
-Results judge_safety(RunRecord record, const checker::Budget& budget) {
+Results judge_safety(const RunRecord& record, const checker::Budget& budget) {
     using checker::Verdict;
-    run_model_program(budget, record);
     Results results = judge(record, {.budget = budget, .version = version()});
     results.squall = called_as();
     for (checker::Check& check : results.checks) {
@@ -58,7 +56,7 @@ Results judge_remains(const std::string& directory,
     if (!traces.records.empty()) {
         record.trace_checks = checker.results();
     }
-    Results results = judge_safety(std::move(record), budget);
+    Results results = judge_safety(record, budget);
     // The history does not show crashes or breaches of the protocol.
     constexpr std::size_t noted_bytes_max = 10'000;
     const std::string noted = os::part_of(directory + violation_file, 0, noted_bytes_max);

@@ -19,7 +19,7 @@ inline constexpr checker::Budget partial_run_budget{.steps = 5'000'000,
 
 /// As `judge`, but a violation that depends on timing is only *unknown*: such a run lacks the
 /// realised faults and the lag, or has timeouts that the user did not choose.
-[[nodiscard]] Results judge_safety(RunRecord record, const checker::Budget& budget);
+[[nodiscard]] Results judge_safety(const RunRecord& record, const checker::Budget& budget);
 
 /// Judges the files of a run that has no results. The verdict is *invalid* or *void*.
 [[nodiscard]] Results judge_remains(const std::string& directory,

@@ -66,10 +66,16 @@ std::string_view decode_log(const Shape& shape, const Body& body, Message& messa
         message.log = stated;
         return decode_entries(shape, body, message);
     }
-    // Index 1 may be a dummy entry, and a follower may ignore the position of a heartbeat.
     const bool append = message.kind == Kind::append_request;
-    if (!omitted && term && (!append || is_set(body[shape.entries])) &&
-        (index > 1U || (index == 0U && message.kind == Kind::vote_request))) {
+    if (append && !is_set(body[shape.entries])) {
+        message.kind = Kind::heartbeat;  // Its receiver may ignore the position.
+        return empty_or_not;
+    }
+    // Index 1 may be a dummy entry, and a leader may have compacted a committed position.
+    const std::uint64_t excused = append ? message.commit.value_or(stated.index) : 0;
+    if (!omitted && term &&
+        (index > std::max<std::uint64_t>(1, excused) ||
+         (index == 0U && message.kind == Kind::vote_request))) {
         message.impossible = stated;
     }
     if (append) {
@@ -184,7 +190,8 @@ bool decode_standard(const Body& raft, Message& message) {
     }
     const bool usable =
         decode_as(named.kind.value_or(Kind::unknown), standard, raft, message).empty();
-    // Libraries state term 0 for a position that they have compacted.
+    message.kind = named.kind.value_or(Kind::unknown);
+    // A host may state term 0 for any entry of a leader that it does not know.
     if (message.kind != Kind::vote_request) {
         message.impossible.reset();
     }

@@ -338,7 +338,12 @@ Kind MessageType::infer_request(Kind kind, Shape& shape) const {
     return kind;
 }
 
-/// Returns the fields other than the type, the term, ids and the objects around them.
+bool MessageType::has_fields_of(const MessageType& other) const {
+    return std::ranges::all_of(other.fields_, [this](const Field& field) {
+        return std::ranges::count(fields_, field.word, &Field::word) > 0;
+    });
+}
+
 std::vector<MessageType::Field> MessageType::payload() const {
     const std::string term = find(term_words) + '.';
     std::vector<Field> rest = fields_;
@@ -369,13 +374,17 @@ Kind MessageType::response_kind() const {
 }
 
 std::pair<Kind, MessageType::Field> MessageType::unread_result() const {
+    // Beside any other field that could hold the result, a status may only mean "delivered".
     std::vector<Field> rest = payload();
-    if (rest.size() != 1 || rest.front().form != Form::flag) {
-        std::erase_if(rest, [](const Field& field) {
-            return !contains_any(field.word, "result status outcome answer decision code err");
-        });
-    }
-    const bool unread = shape_.kind == Kind::unknown && rest.size() == 1;
+    const bool sole_flag = rest.size() == 1 && rest.front().form == Form::flag;
+    std::erase_if(rest, [this](const Field& field) {
+        return field.form == Form::number && response_kind() == Kind::append_response &&
+               contains_any(field.word, "index term len match");
+    });
+    const bool unread =
+        shape_.kind == Kind::unknown && rest.size() == 1 &&
+        (sole_flag ||
+         contains_any(rest.front().word, "result status outcome answer decision code err"));
     return {response_kind(), unread ? rest.front() : Field{}};
 }
 
@@ -401,8 +410,7 @@ Kind MessageType::infer_from_structure(Shape& shape) const {
     if (precedes_leaders() && !(find(last_term_words) + find("last lastid", Form::list)).empty()) {
         return infer_request(Kind::vote_request, shape);
     }
-    // Only within the samples does validation test that a leader sends it.
-    const bool beats = commits && payload().size() == 1 && debut_ != Debut::later;
+    const bool beats = commits && payload().size() == 1 && debut_ != Debut::unverified;
     return beats && !is_response() ? infer_request(Kind::heartbeat, shape) : Kind::unknown;
 }
 

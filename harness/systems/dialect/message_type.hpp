@@ -34,8 +34,12 @@ class MessageType {
         Form form = Form::null;
     };
 
-    /// The part of the run in which a type first appears.
-    enum class Debut : std::uint8_t { first_election, samples, later };
+    /// How a type first appears.
+    enum class Debut : std::uint8_t {
+        first_election,
+        verified,  ///< The leader sent it, or validation will test who did.
+        unverified,
+    };
 
     /// What the traffic shows about a type (replies.hpp).
     struct Relation {
@@ -64,6 +68,10 @@ class MessageType {
 
     [[nodiscard]] const std::vector<Field>& fields() const { return fields_; }
 
+    /// Returns the fields other than the type, the term, ids and the objects around them.
+    [[nodiscard]] std::vector<Field> payload() const;
+    [[nodiscard]] bool has_fields_of(const MessageType& other) const;
+
     /// Whether it concerns elections, even if its kind is unknown.
     [[nodiscard]] bool concerns_votes() const;
 
@@ -77,7 +85,6 @@ class MessageType {
     [[nodiscard]] Kind infer_request(Kind kind, Shape& shape) const;
     [[nodiscard]] Kind infer_from_structure(Shape& shape) const;
     [[nodiscard]] Kind response_kind() const;
-    [[nodiscard]] std::vector<Field> payload() const;
     [[nodiscard]] bool is_response() const;
     void find_log(std::string_view indices, std::string_view terms, Shape& shape) const;
     bool order_pair(const Body& body);

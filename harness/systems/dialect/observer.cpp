@@ -90,10 +90,15 @@ struct Observer::Parts {
     }
 
     /// Returns the final checks, and records in the mapping what they say about its offsets.
-    std::vector<checker::Check> final_checks(Readings& readings) {
+    std::vector<checker::Check> final_checks(Readings& readings,
+                                             std::vector<std::string>& remarks) {
         if (const std::string sum = recognizer.adjust(readings.conclude()); !sum.empty()) {
             recognizer.note(fmt::format(
                 "Idle leaders state one more than their last index, so that is a count: {}.", sum));
+            remarks.push_back(
+                fmt::format("the commit field is read as a count ({}); if followers take it for an "
+                            "index, leaders commit one entry too many",
+                            sum));
         }
         auto [checks, doubted] = readings.outcome();
         const std::string sum = recognizer.adjust(doubted);
@@ -216,7 +221,8 @@ void Observer::conclude(RunRecord& record) {
         parts_->settle(true);
     }
     if (rules) {
-        checker::rules::merge_checks(record.trace_checks, parts_->final_checks(*rules));
+        checker::rules::merge_checks(record.trace_checks,
+                                     parts_->final_checks(*rules, record.remarks));
         record.rules = rules->statuses();
     }
     if (reads_locally()) {

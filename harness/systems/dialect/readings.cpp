@@ -1,6 +1,7 @@
 #include "harness/systems/dialect/readings.hpp"
 
 #include <algorithm>
+#include <cstdlib>
 
 #include "history/assert.hpp"
 
@@ -32,6 +33,12 @@ const checker::Check* violation_of(const std::vector<checker::Check>& checks,
     return found != checks.end() && found->verdict == checker::Verdict::invalid ? &*found : nullptr;
 }
 
+auto rank_of(const std::vector<checker::Check>& checks, const Offsets& offsets) {
+    return std::pair(
+        std::ranges::count(checks, checker::Verdict::invalid, &checker::Check::verdict),
+        std::abs(offsets.commit) + std::abs(offsets.candidate) + std::abs(offsets.snapshot));
+}
+
 bool cite_same_message(const checker::Check& a, const checker::Check& b) {
     return a.messages.empty() || b.messages.empty() ||
            a.messages.front().text == b.messages.front().text;
@@ -44,6 +51,7 @@ Readings::Readings(checker::rules::Setup setup, bool guessed)
 
 void Readings::sent(const std::shared_ptr<const Message>& message) {
     if (is_leader_request(message->kind) && (journal_room_ > 0 || !others_.empty())) {
+        snapshots_ = snapshots_ || message->kind == checker::rules::Kind::snapshot;
         follow_idle_leader(*message);
     }
     const auto event = [message](Checker& rules, const Offsets& offsets) {
@@ -80,14 +88,23 @@ void Readings::try_offsets() {
         return;
     }
     // No candidate's index is too low, because the first election has shown that of the empty log.
-    for (Offsets offsets :
-         {Offsets{.commit = -excess_}, {.candidate = -1}, {.snapshot = -1}, {.snapshot = 1}}) {
-        if (!others_.contains(offsets)) {
-            Checker& other = others_.try_emplace(offsets, setup_).first->second;
-            offsets.commit += established_.commit;
-            for (const Step& step : journal_) {
-                step(other, offsets);
+    for (const std::int64_t commit : {std::int64_t{0}, concluded_ ? 0 : -excess_}) {
+        for (const int candidate : {0, -1}) {
+            for (const int snapshot : {0, -1, 1}) {
+                replay({.commit = commit,
+                        .candidate = candidate,
+                        .snapshot = snapshots_ ? snapshot : 0});
             }
+        }
+    }
+}
+
+void Readings::replay(Offsets offsets) {
+    if (offsets != Offsets{} && !others_.contains(offsets)) {
+        Checker& other = others_.try_emplace(offsets, setup_).first->second;
+        offsets.commit += established_.commit;
+        for (const Step& step : journal_) {
+            step(other, offsets);
         }
     }
 }
@@ -134,7 +151,7 @@ Offsets Readings::conclude() {
 /// A count also equals the last index while one entry lacks its quorum, so only the whole run can
 /// show that the field is an index. If logs start at 0, its first value has shown that.
 bool Readings::doubts_commit(const std::vector<checker::Check>& checks) const {
-    const bool is_index = setup_.origin < 0 || (concluded_ && idle_periods(0) > 0);
+    const bool is_index = concluded_ && (setup_.origin < 0 || idle_periods(0) > 0);
     return established_.commit == 0 &&
            (idle_periods(excess_) > 0 ||
             (!is_index && violation_of(checks, "commit-certificate") != nullptr));
@@ -142,29 +159,36 @@ bool Readings::doubts_commit(const std::vector<checker::Check>& checks) const {
 
 Readings::Outcome Readings::outcome() const {
     Outcome outcome{.checks = rules_.checks()};
+    std::vector<checker::Check>& checks = outcome.checks;
+    const bool commit_in_doubt = !others_.empty() && doubts_commit(checks);
+    // The best reading has the fewest violated checks, and then the smallest offsets.
+    std::vector<checker::Check> best = checks;
     for (const auto& [offsets, other] : others_) {
         SQUALL_ASSERT(offsets != Offsets{});
-        const std::vector<checker::Check> remaining = other.checks();
-        const bool adds_violations = std::ranges::any_of(remaining, [&](const auto& check) {
-            return check.verdict == checker::Verdict::invalid &&
-                   violation_of(outcome.checks, check.name) == nullptr;
-        });
-        if (offsets.commit != 0 ? offsets.commit != -excess_ || !doubts_commit(outcome.checks)
-                                : adds_violations) {
+        if (offsets.commit != 0 && (offsets.commit != -excess_ || !commit_in_doubt)) {
             continue;
         }
-        for (checker::Check& check : outcome.checks) {
+        std::vector<checker::Check> remaining = other.checks();
+        bool adds_violations = false;
+        for (checker::Check& check : checks) {
             const checker::Check* still = violation_of(remaining, check.name);
-            if (check.verdict == checker::Verdict::invalid && still == nullptr) {
-                check.verdict = checker::Verdict::unknown;
-                outcome.doubted = offsets;
-            } else if (still != nullptr && offsets.commit != 0 &&
+            if (still != nullptr && check.verdict != checker::Verdict::invalid) {
+                adds_violations = true;
+            } else if (still != nullptr && offsets == Offsets{.commit = -excess_} &&
                        !cite_same_message(check, *still)) {
-                check = *still;  // This one is true in both readings.
+                check =
+                    *still;  // A lower commit index claims less, so this holds in both readings.
             }
         }
-        if (outcome.doubted != Offsets{}) {
-            break;
+        if (!adds_violations && rank_of(remaining, offsets) < rank_of(best, outcome.doubted)) {
+            best = std::move(remaining);
+            outcome.doubted = offsets;
+        }
+    }
+    for (checker::Check& check : checks) {
+        if (check.verdict == checker::Verdict::invalid &&
+            violation_of(best, check.name) == nullptr) {
+            check.verdict = checker::Verdict::unknown;
         }
     }
     return outcome;

@@ -72,6 +72,7 @@ class Readings {
 
     void keep(Step step, std::size_t weight);
     void try_offsets();
+    void replay(Offsets offsets);
     void follow_idle_leader(const Message& request);
     [[nodiscard]] std::size_t idle_periods(std::int64_t excess) const;
     [[nodiscard]] bool doubts_commit(const std::vector<checker::Check>& checks) const;
@@ -82,6 +83,7 @@ class Readings {
     std::map<Offsets, Checker> others_;  ///< By the difference to `established_`.
     std::vector<Step> journal_;          ///< The whole run, or nothing once it has no room.
     std::size_t journal_room_;
+    bool snapshots_ = false;
     bool concluded_ = false;
 
     checker::rules::LogId end_;  ///< The newest leader's term, and the last index that it has sent.

@@ -21,7 +21,14 @@ std::string doubt_about_votes(std::span<const MessageType> types, std::span<cons
     for (std::size_t type = 0; type < types.size(); ++type) {
         const Shape& shape = shapes[type];
         requests += shape.kind == Kind::vote_request && !shape.pre_vote.negated ? 1 : 0;
-        if (requests > 1 || (types[type].concerns_votes() && shape.kind == Kind::unknown)) {
+        // The responses to an unknown pre-vote would pass for votes.
+        const auto resembles = [&](const MessageType& other) {
+            return other.shape().kind == Kind::vote_request && !other.payload().empty() &&
+                   types[type].has_fields_of(other);
+        };
+        if (requests > 1 ||
+            (shape.kind == Kind::unknown &&
+             (types[type].concerns_votes() || std::ranges::any_of(types, resembles)))) {
             return "the role of a message in elections is unclear";
         }
     }
@@ -45,7 +52,7 @@ Recognizer::Recognizer(Mapping mapping)
 bool Recognizer::read(std::string_view json, const std::shared_ptr<Message>& message) {
     auto text = settled_ ? nullptr : std::make_unique<const std::string>(json);
     const Body body(text ? *text : json);
-    const std::size_t type = settled_ && is_familiar(body) ? types_max : learn(body);
+    const std::size_t type = settled_ && is_familiar(body) ? types_max : learn(body, message->from);
     const Shape* shape = shape_of(mapping_.shapes, body);
     if (!given_ && (type < types_max || shape != nullptr)) {
         // A guess has one shape for each type.
@@ -77,6 +84,9 @@ void Recognizer::decode_and_note(const Shape& shape, const Body& body, Message& 
             "Some {} was read only in part, because {}.", name_of(shape.kind), problem));
     }
     message.origin = origin_;
+    if (message.kind != Kind::unknown) {
+        leads_[message.from] = is_leader_request(message.kind);
+    }
 }
 
 bool Recognizer::is_familiar(const Body& body) {
@@ -96,7 +106,7 @@ bool Recognizer::is_familiar(const Body& body) {
     return !layouts_.insert(layout).second;
 }
 
-std::size_t Recognizer::learn(const Body& body) {
+std::size_t Recognizer::learn(const Body& body, history::NodeId sender) {
     const std::vector<Condition> selector = selector_of(body);
     for (std::size_t type = 0; type < types_.size(); ++type) {
         if (types_[type].shape().when == selector) {
@@ -111,12 +121,8 @@ std::size_t Recognizer::learn(const Body& body) {
     const bool led = std::ranges::any_of(types_, [](const MessageType& type) {
         return is_leader_request(type.shape().kind.value_or(Kind::unknown));
     });
-    const Shape& added =
-        types_.emplace_back(body,
-                            settled_ ? later
-                            : led    ? samples
-                                     : first_election)
-            .shape();
+    const auto debut = settled_ && !leads_[sender] ? unverified : verified;
+    const Shape& added = types_.emplace_back(body, led ? debut : first_election).shape();
     if (given_ && added.kind && shape_of(mapping_.shapes, body) == nullptr) {
         unmapped_.push_back({.kind = Kind::unknown, .when = selector});
     }
@@ -182,11 +188,11 @@ void Recognizer::settle(bool ended) {
 }
 
 std::string Recognizer::adjust(const Offsets& offsets) {
-    std::string changed;
+    std::set<std::string> changed;
     const auto add = [&changed](const char* key, Number& number, std::int64_t amount) {
         if (amount != 0 && !number.path.empty()) {
             number.offset += amount;
-            changed = fmt::format("{} = {}", key, to_toml(number));
+            changed.insert(fmt::format("{} = {}", key, to_toml(number)));
         }
     };
     for (Shape& shape : mapping_.shapes) {
@@ -194,7 +200,7 @@ std::string Recognizer::adjust(const Offsets& offsets) {
         add("log_index", shape.log_index, shape.kind == Kind::vote_request ? offsets.candidate : 0);
         add("log_index", shape.log_index, shape.kind == Kind::snapshot ? offsets.snapshot : 0);
     }
-    return changed;
+    return fmt::format("{}", fmt::join(changed, " and "));
 }
 
 bool Recognizer::shifts(Number Shape::*number) const {

@@ -3,6 +3,7 @@
 // fields, and a value that contradicts the conventions is the program's defect.
 #pragma once
 
+#include <map>
 #include <memory>
 #include <set>
 #include <string>
@@ -38,7 +39,7 @@ class Recognizer {
     /// Returns the program's index before its first entry.
     [[nodiscard]] std::int64_t origin() const { return origin_; }
 
-    /// Adds the offsets to the mapping, for the report. Returns a changed sum as TOML, or "".
+    /// Adds the offsets to the mapping, for the report. Returns the changed sums as TOML, or "".
     std::string adjust(const Offsets& offsets);
 
     /// Adds a comment to the report.
@@ -49,7 +50,7 @@ class Recognizer {
 
   private:
     /// Returns the body's type, or the limit if there are too many.
-    std::size_t learn(const Body& body);
+    std::size_t learn(const Body& body, history::NodeId sender);
     [[nodiscard]] bool is_familiar(const Body& body);
     void review();
     void decode_and_note(const Shape& shape, const Body& body, Message& message);
@@ -62,6 +63,7 @@ class Recognizer {
     Replies replies_;
     std::set<std::string> notes_;
     std::int64_t origin_ = 0;
+    std::map<history::NodeId, bool> leads_;  ///< By the latest message of each node.
     std::set<std::uint64_t> layouts_;
     std::vector<Sample> samples_;
     std::size_t sample_bytes_ = 0;

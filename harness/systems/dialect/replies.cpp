@@ -12,11 +12,6 @@ std::uint64_t id_in(const Body& body, std::string_view field) {
     return is_set(body[field]) ? digest_of(body[field]) : 0;
 }
 
-bool have_same_fields(const MessageType& a, const MessageType& b) {
-    return std::ranges::is_permutation(
-        a.fields(), b.fields(), [](const auto& x, const auto& y) { return x.word == y.word; });
-}
-
 }  // namespace
 
 void Replies::sent(std::span<const MessageType> types,
@@ -34,7 +29,9 @@ void Replies::sent(std::span<const MessageType> types,
             return each.from == message.to && each.to == message.from && (id == 0 || id == each.id);
         };
         const auto found = std::find_if(unanswered_.rbegin(), unanswered_.rend(), [&](auto& each) {
-            return std::ranges::any_of(each.second, fits);
+            const bool needs_result = types[each.first].shape().kind == Kind::append_request;
+            return std::ranges::any_of(each.second, fits) &&
+                   (id != 0 || !needs_result || !types[type].payload().empty());
         });
         if (!request && found != unanswered_.rend()) {
             answered_[type] = {.type = found->first, .by_id = id != 0};
@@ -64,7 +61,7 @@ void Replies::relate(std::span<MessageType> types) const {
     const bool two_rounds = ballots.size() == 2 && types[ballots[1]].precedes_leaders() &&
                             !types[ballots[1]].shape().pre_vote.negated &&
                             types[ballots[1]].shape().when.size() == 1 &&
-                            have_same_fields(types[ballots[0]], types[ballots[1]]);
+                            types[ballots[1]].has_fields_of(types[ballots[0]]);
     if (two_rounds) {
         types[ballots[0]].relate({.pre_vote = true});
     }

@@ -220,6 +220,7 @@ TEST(Dialect, AnIdleLeaderShowsThatItsCommitFieldCounts) {
     Talk correct;
     EXPECT_EQ(correct.replicate(1).idle(Talk::entries + 1).result(), "");
     EXPECT_THAT(correct.record.guessed_mapping, HasSubstr(R"(commit = "leader_commit - 1", )"));
+    EXPECT_THAT(correct.record.remarks, ::testing::ElementsAre(HasSubstr("read as a count")));
 
     EXPECT_EQ(Talk().replicate(2).idle(Talk::entries + 1).result(), "commit-quorum");
 }
@@ -232,9 +233,29 @@ TEST(Dialect, ADoubtHidesNoOtherViolation) {
     EXPECT_EQ(talk.result(), "vote-up-to-dateunknown");
 }
 
+TEST(Dialect, TwoOffsetsAreDoubtedTogether) {
+    Talk talk;
+    talk.replicate(1).say(
+        2, 3, "'type':'request_vote','term':2,'last_log_term':1,'last_log_index':21");
+
+    EXPECT_EQ(talk.result(), "unknownunknown");
+}
+
+TEST(Dialect, ALateTypeIsJudgedByItsFieldsAndItsSender) {
+    for (const NodeId sender : {1U, 2U}) {
+        Talk talk;
+        talk.open().say(sender, 3, "'type':'x','term':1,'commit':25");
+        EXPECT_EQ(talk.result(), sender == 1 ? "commit-quorum" : "");
+    }
+    Talk pre_vote;
+    pre_vote.open().say(3, 2, renamed(Speech().ask, "x"));
+    pre_vote.say(2, 3, Speech().grant);
+    EXPECT_EQ(pre_vote.result(), "not checked");
+}
+
 TEST(Dialect, CandidatesAndSnapshotsMayCountDifferently) {
     for (const auto& [excess, result] :
-         std::map<int, std::string>{{0, ""}, {1, "unknown"}, {2, "candidate-log"}}) {
+         std::map<int, std::string>{{0, ""}, {1, "unknown"}, {3, "candidate-log"}}) {
         const std::string last = std::to_string(Talk::entries + excess);
         Talk vote;
         vote.open().say(
@@ -262,7 +283,8 @@ TEST(Dialect, AContradictionOfEstablishedConventionsIsAFinding) {
         {vote + "'last_log_index':3,'last_log_term':0", "candidate-log"},
         {vote + "'last_log_index':0,'last_log_term':1", "candidate-log"},
         {append + "'prev_log_term':0,'entries':[]", ""},
-        {append + "'prev_log_term':0,'entries':[$E]", "matching-entries"},
+        {append + "'prev_log_term':0,'entries':[$E],'leader_commit':2", "matching-entries"},
+        {append + "'prev_log_term':0,'entries':[$E],'leader_commit':3", ""},
         {append + "'prev_log_term':1,'entries':[{'term':0}]", "matching-entries"},
         {"'type':'snapshot','term':1,'last_included_index':3,'last_included_term':0",
          "matching-entries"},
@@ -409,6 +431,8 @@ TEST(Dialect, ALeaderOfTermZeroNeedsNoVotes) {
 TEST(Dialect, ADoubtfulGuessChecksNothingAndShowsTheMessages) {
     for (const Speech& speech : std::vector<Speech>{
              {.grant = "'type':'request_vote_ok','term':$T,'choice':'n1'"},
+             {.grant = "'type':'request_vote_ok','term':$T,'in_favor':true,'status':'ok'"},
+             {.accept = "'type':'d','in_reply_to':$K,'term':$T,'consistent':true,'code':0"},
              {.append = "'type':'append','term':$T,'prev_index':$I,'prev_term':$L,'batch':[$E]"},
              {.append = "'type':'append','term':$T,'prev_index':$I,'prev_term':0,'entries':[$E]"},
              {.pre_ask = Speech().ask + ",'trial':true", .pre_grant = Speech().grant},
