@@ -9,6 +9,7 @@
 
 #include "harness/run/transactions.hpp"
 #include "harness/support/failure.hpp"
+#include "harness/support/value_json.hpp"
 #include "harness/systems/maelstrom/errors.hpp"
 #include "harness/systems/maelstrom/exact_json.hpp"
 #include "history/number_text.hpp"
@@ -19,23 +20,6 @@ namespace {
 
 using Json = nlohmann::ordered_json;
 using history::Value;
-
-Json to_json(const Value& value) {
-    if (const auto* number = value.as_int()) {
-        return *number;
-    }
-    if (const auto* text = value.as_string()) {
-        return *text;
-    }
-    if (const auto* list = value.as_list()) {
-        Json array = Json::array();
-        for (const Value& element : *list) {
-            array.push_back(to_json(element));
-        }
-        return array;
-    }
-    return nullptr;
-}
 
 /// Lists within lists that a history can hold.
 constexpr int list_depth_max = 16;
@@ -196,29 +180,29 @@ std::string request_line(ClientId client,
         add("key", key_of(key));
     }
     if (function == "write") {
-        add("value", to_json(value));
+        add("value", value_as_json<Json>(value));
     } else if (function == "cas" || function == "cas-or-create") {
         const Value::List* both = value.as_list();
         if (both == nullptr || both->size() != 2) {
             throw Failure(fmt::format("{} of {}: expected [expected, new]", function, key));
         }
         add("key", key_of(key));
-        add("from", to_json(both->front()));
-        add("to", to_json(both->back()));
+        add("from", value_as_json<Json>(both->front()));
+        add("to", value_as_json<Json>(both->back()));
         if (function == "cas-or-create") {
             add("create_if_not_exists", true);
         }
     } else if (function == "add" || function == "append") {
         add("key", key_of(key));
-        add(object == workloads::Object::counter ? "delta" : "element", to_json(value));
+        add(object == workloads::Object::counter ? "delta" : "element", value_as_json<Json>(value));
     } else if (function == "txn") {
-        Json steps = to_json(value);
+        Json steps = value_as_json<Json>(value);
         for (Json& step : steps) {
             step[1] = key_of(step[1].get<std::string>());
         }
         add("txn", steps);
     } else if (function == "echo") {
-        add("echo", to_json(value));
+        add("echo", value_as_json<Json>(value));
     } else if (function != "read" && function != "leader" && function != "generate") {
         throw Failure(fmt::format("system maelstrom has no function '{}'", function));
     }
