@@ -118,23 +118,18 @@ std::optional<Plan> plan_of_run(const std::string& file, std::vector<std::string
     }
 }
 
-/// Uses the run's model program unless a flag chooses a model. `run` gets the result, because its
-/// audit depends on it.
-CheckFileOptions with_model_of_run(CheckFileOptions options, Plan& run, CheckedFile& checked) {
+/// A run's directory may come from anyone, so only a flag starts a program. `run` gets the chosen
+/// one, because its audit depends on that.
+void choose_model_program(const CheckFileOptions& options, const std::string& file, Plan& run) {
     if (!run.model_program.empty() && options.model_program.empty() && options.model.empty() &&
         !options.consistency && !options.sessions) {
-        if (options.read.initial) {
-            throw UsageError(
-                "--init: the run's model program defines the initial state; leave it out");
-        }
-        // The paths in a bundle are relative to its directory.
-        options.model_program = experiment::load_model_program(
-            run.model_program, fs::absolute(checked.file).parent_path());
-        checked.warnings.push_back("ran the model program of plan.json:" +
-                                   history::visible_line(as_shell_words(options.model_program)));
+        throw UsageError(fmt::format(
+            "{}: plan.json names a model program; if you trust it, add --model-program{}",
+            file,
+            history::visible_line(
+                as_shell_words(std::vector{as_shell_words(run.model_program).substr(1)}))));
     }
     run.model_program = options.model_program;
-    return options;
 }
 
 /// With what the run promised, where no flag says anything else.
@@ -365,8 +360,10 @@ CheckedFile check_file(const std::string& path,
     CheckedFile checked;
     checked.file = formats::history_in(path);
     std::optional<Plan> run = plan_of_run(checked.file, checked.warnings);
-    const CheckFileOptions options =
-        completed(run ? with_model_of_run(asked, *run, checked) : asked, run);
+    if (run) {
+        choose_model_program(asked, checked.file, *run);
+    }
+    const CheckFileOptions options = completed(asked, run);
     checked.ignored = options.ignored;
     const Clock::time_point begin = Clock::now();
     formats::Imported imported = formats::read_history_file(path, options.read);

@@ -207,8 +207,7 @@ class BundleWriter {
         std::vector<std::string> lines{"plan.json, with its command" +
                                        as_shell_words(plan.program)};
         if (!plan.model_program.empty()) {
-            lines.push_back("its model program, which squall check also runs:" +
-                            as_shell_words(plan.model_program));
+            lines.push_back("its model program:" + as_shell_words(plan.model_program));
         }
         if (!files_.definition.empty()) {
             lines.push_back(files_.definition.string() + ", with all its commands and hooks");

@@ -12,6 +12,7 @@
 #include "harness/drivers/process/run_processes.hpp"
 #include "harness/jobs/experiment/cause.hpp"
 #include "harness/jobs/experiment/partial_run.hpp"
+#include "harness/jobs/experiment/program_model.hpp"
 #include "harness/jobs/experiment/this_machine.hpp"
 #include "harness/support/failure.hpp"
 #include "harness/support/os/files.hpp"
@@ -135,6 +136,7 @@ RunRecord run_calibration(const Plan& plan,
                                 .until_violation = options.until_violation});
     record.plan = record.realised;  // Only that has the times of the pauses, for a replay.
     if (!failed) {
+        run_model_program(partial_run_budget, record);
         failed = judge_calibration(record, directory, std::move(scratch));
     }
     return record;

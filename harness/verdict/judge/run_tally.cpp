@@ -9,6 +9,7 @@
 #include "checker/catalogue.hpp"
 #include "harness/run/plan/crash_points.hpp"
 #include "harness/run/plan/quota.hpp"
+#include "harness/support/shell_word.hpp"
 #include "harness/verdict/judge/ignored_checks.hpp"
 #include "harness/verdict/judge/judge.hpp"
 #include "harness/verdict/judge/trial_verdict.hpp"
@@ -184,6 +185,9 @@ RunRank RunTally::add(const Results& results) {
         return set_run_aside(*this, results);
     }
     ++runs;
+    if (!plan.model_program.empty()) {
+        notes["linearizable"] = "the model is the program" + as_shell_words(plan.model_program);
+    }
     ignored_violations.merge(harness::ignored_violations(results.checks));
     effective.merge(effective_classes(results));
     const bool wrote = results.basis && results.basis->serving.with_writes > 0;

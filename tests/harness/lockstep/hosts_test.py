@@ -2,6 +2,7 @@
 import json
 import os
 import re
+import shlex
 import subprocess
 import sys
 import tempfile
@@ -151,20 +152,24 @@ class Models(Case):
                            "--model-program", f"{sys.executable} -S own/model.py {arguments}",
                            "--bin", sys.executable, "--", STORE, "evicts")
 
+    def check_with_suggested_model(self, code: int) -> None:
+        flag = self.squall(64, "check runs/latest").split("if you trust it, add ")[1].splitlines()[0]
+        self.squall(code, "check runs/latest", *shlex.split(flag))
+
     def test_the_model_decides_in_the_run_and_afterwards(self) -> None:
         self.assertRegex(self.cache(0, "cache", "--write-once-rate 5"), r"(?s)model +the program.*model.py\s+cache")
-        self.squall(0, "check runs/latest")
+        self.check_with_suggested_model(0)
         self.squall(1, "check runs/latest --model register")
         self.squall(0, "report runs/latest --bundle --out b.tar.gz")
         subprocess.run(["tar", "-xf", "b.tar.gz"], cwd=self.folder, check=True)
         self.assertRegex((self.folder / "squall-bundle/replay").read_text(), "model program.* system/.*model.py cache")
         self.model.unlink()
         self.assertIn("--model-program replaces it", self.squall(64, "sim --plan runs/latest/plan.json"))
-        self.squall(0, "check squall-bundle")
+        self.assertIn("system/", self.squall(64, "check squall-bundle"))
 
     def test_a_rejected_history(self) -> None:
         self.assertRegex(self.cache(1, "", "--no-shrink"), "satisfies the model .* model.py")
-        self.squall(1, "check runs/latest")
+        self.check_with_suggested_model(1)
 
     def test_a_broken_model_gives_no_verdict(self) -> None:
         self.assertIn("leave out one", self.cache(64, "", "--consistency-model sequential"))
