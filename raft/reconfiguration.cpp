@@ -75,6 +75,9 @@ void Core::Impl::adopt_configuration(Index last) {
         self->lease.rounds.clear();
         self->lease.until = {};
         know_peers(*self);
+    } else if (leader() != no_node && value_of(members.settings, Setting::lease_ms) != 0) {
+        // Once this entry is acknowledged, the leader counts even earlier heartbeats for its lease.
+        sticky_until_ = std::max(sticky_until_, now_ + promised());
     }
 }
 

@@ -90,6 +90,21 @@ TEST(Lease, WhoeverDoesNotHaveTheSettingDoesNotCount) {
     EXPECT_FALSE(served_at_once(host));
 }
 
+TEST(Lease, APromiseBeginsWithTheEntryThatSetsIt) {
+    Membership members{1, 2, 3};
+    members.level = newest_level;
+    members.settings = {{Setting::lease_ms, 1000}};
+    Host host(config_of());
+    host.step(2, Heartbeat{1, 0, 1});
+    host.step(2, AppendRequest{1, {}, {{1, 1, EntryKind::configuration, encode(members)}}, 0});
+    const VoteRequest request{2, {1, 1}, false};
+
+    EXPECT_TRUE(host.advance(ms(999)).sent<VoteRequest>().empty());
+    EXPECT_TRUE(host.step(3, request).messages.empty());
+    host.advance(ms(1));
+    EXPECT_EQ(host.step(3, request).sent<VoteReply>(3).size(), 1U);
+}
+
 TEST(Lease, APromiseOutlivesARestart) {
     Membership members{1, 2, 3};
     members.level = newest_level;
