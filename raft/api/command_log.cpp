@@ -22,7 +22,7 @@ namespace {
 
 [[nodiscard]] Config with_checked_core(Config config) {
     check_core_config(config.core);
-    warn_of_unspecified_threading(config.logger, config.core.id, config.log);
+    warn_of_incomplete_store(config.logger, config.core.id, config.log);
     return config;
 }
 

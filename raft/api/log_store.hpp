@@ -1,5 +1,5 @@
 // Where a node keeps what it must not forget. Shipped are a store on disk and one in memory. Your
-// own needs `recover` and `write`; `keep` says what a write means.
+// own needs `recover`, `write` and, to be safe, `disk`; `keep` says what a write means.
 #pragma once
 
 #include <cstdint>
@@ -39,9 +39,11 @@ class LogStore {
     /// time; `threading` says which.
     virtual void write(std::span<const Persist> writes) = 0;
 
-    /// Tells this disk from every other, so that a node that lost its own is noticed. 0: unknown.
-    /// Then a node that reuses an id must set CoreConfig::replaced, or it may vote as its
-    /// predecessor.
+    /// Tells this disk from every other, so that a node that lost its own is noticed: a random
+    /// number that is created with the store, and is durable before it is returned. It may be
+    /// called before `recover`. With 0, the node warns, because the cluster then gets no identity
+    /// and accepts an emptied or foreign store. A node that reuses an id must then set
+    /// CoreConfig::replaced, or it may vote as its predecessor.
     [[nodiscard]] virtual DiskId disk() const { return 0; }
 
     /// Opens sinks for the snapshots of a StreamingStateMachine; `write` then receives them in

@@ -30,7 +30,7 @@ namespace {
 [[nodiscard]] NodeParts checked(NodeParts parts) {
     check_node_parts(parts);
     parts.config.core.whole_envelopes |= parts.transport.guarantees().whole_envelopes;
-    warn_of_unspecified_threading(parts.logger, parts.config.core.id, parts.log);
+    warn_of_incomplete_store(parts.logger, parts.config.core.id, parts.log);
     return parts;
 }
 
@@ -169,6 +169,7 @@ Time Node::Impl::next_deadline() const {
 replica::Output Node::Impl::step(Time now, std::vector<replica::Input> inputs) {
     check_snapshot_sizes(replica_, inputs);
     requests_.add_inputs(now, removed_, inputs);
+    now = monotonic_now();  // A lease must hold at a time after each of these queries began.
     replica::Output output;
     output.replies.swap(spare_replies_);
     const Standing before = replica_.standing();

@@ -60,7 +60,7 @@ void check_node_parts(const NodeParts& parts) {
             "make_state_machine is empty; pass a function that returns a new state machine");
 }
 
-void warn_of_unspecified_threading(const Logger& logger, NodeId id, const LogStore& log) {
+void warn_of_incomplete_store(const Logger& logger, NodeId id, const LogStore& log) {
     if (log.threading() == LogStore::Threading::unspecified) {
         warn_visibly(
             logger,
@@ -68,6 +68,14 @@ void warn_of_unspecified_threading(const Logger& logger, NodeId id, const LogSto
             "LogStore::write runs concurrently with the state machine and the transport; override "
             "LogStore::threading to return `serial` if they share unlocked state, else "
             "`concurrent`");
+    }
+    if (log.disk() == 0) {
+        warn_visibly(
+            logger,
+            id,
+            "the log store has no identity, so an emptied or foreign store goes unnoticed and can "
+            "lose acknowledged writes; override LogStore::disk to return a random nonzero number "
+            "that is created and stored with the log");
     }
 }
 

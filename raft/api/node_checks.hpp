@@ -11,8 +11,8 @@ void check_node_parts(const NodeParts& parts);
 /// The part of that which concerns the core.
 void check_core_config(const CoreConfig& core);
 
-/// Warns if the store does not declare its threading; without a logger, on standard error.
-void warn_of_unspecified_threading(const Logger& logger, NodeId id, const LogStore& log);
+/// Warns if the store declares no threading or no identity; without a logger, on standard error.
+void warn_of_incomplete_store(const Logger& logger, NodeId id, const LogStore& log);
 
 /// Warns that a command which timed out is still retried. Without a logger, the warning goes to
 /// standard error, unless the program has chosen the timeout and therefore expects it.

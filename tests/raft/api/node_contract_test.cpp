@@ -239,6 +239,9 @@ class ThreadNotingStore final : public LogStore {
 
     [[nodiscard]] Threading threading() const override { return declared_; }
 
+    [[nodiscard]] DiskId disk() const override { return identity; }
+
+    DiskId identity = 7;
     std::thread::id writer;
     std::atomic<bool> has_snapshot = false;
 
@@ -261,6 +264,20 @@ TEST_F(NodeContract, OnlyASerialStoreIsWrittenOnTheThreadOfTheStateMachine) {
 
         EXPECT_EQ(testing::internal::GetCapturedStderr().empty(), declared != unspecified);
         EXPECT_EQ(store.writer == applier, declared == serial);
+    }
+}
+
+TEST_F(NodeContract, OnlyAStoreWithoutAnIdentityGetsAWarning) {
+    for (const DiskId identity : {0U, 7U}) {
+        ThreadNotingStore store(LogStore::Threading::serial);
+        store.identity = identity;
+        const NodeParts usual = cluster_.parts(1, {1});
+        testing::internal::CaptureStderr();
+
+        Node(NodeParts{usual.config, store, usual.transport, usual.make_state_machine}).stop();
+
+        const std::string errors = testing::internal::GetCapturedStderr();
+        EXPECT_EQ(errors.find("LogStore::disk") != std::string::npos, identity == 0);
     }
 }
 
