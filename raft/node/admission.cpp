@@ -1,5 +1,6 @@
 #include "raft/node/admission.hpp"
 
+#include <algorithm>
 #include <utility>
 
 #include <fmt/format.h>
@@ -24,6 +25,13 @@ namespace {
     const auto json = nlohmann::json::parse(status, nullptr, false);
     const nlohmann::json::json_pointer recorded(fmt::format("/members/disks/{}", node));
     return json.contains(recorded) && json.at(recorded) != disk;
+}
+
+[[nodiscard]] bool names_learner(const std::string& status, NodeId node) {
+    const auto json = nlohmann::json::parse(status, nullptr, false);
+    const nlohmann::json::json_pointer learners("/members/learners");
+    return json.contains(learners) &&
+           std::count(json.at(learners).begin(), json.at(learners).end(), node) > 0;
 }
 
 }  // namespace
@@ -86,7 +94,7 @@ bool Admission::take(std::string_view payload) {
     if (response->kind == MessageKind::status) {
         learn(response->json);
         const auto known = board_.read().members;
-        const std::optional<MemberChange> change =
+        std::optional<MemberChange> change =
             join_request(options_.id, to_string(own_), known ? known->members : Membership());
         if (admitted_ || !change) {
             admitted_ = true;
@@ -98,12 +106,17 @@ bool Admission::take(std::string_view payload) {
                 "another machine is a member under this id; remove it first, or choose another id");
             return false;
         }
+        // The operator has chosen that role, so the request only supplies the address.
+        learner_ = names_learner(response->json, options_.id);
+        change->to = learner_ ? MemberChange::To::learner : change->to;
         request_place(*change);
         return true;
     }
     const server::Reply& reply = response->reply;
     if (reply.status == server::ReplyStatus::ok) {
-        log_event(options_.id, "joined the cluster; becomes a voter once it has caught up");
+        log_event(options_.id,
+                  learner_ ? "joined the cluster as a learner"
+                           : "joined the cluster; becomes a voter once it has caught up");
         admitted_ = true;
         wait();
         return false;

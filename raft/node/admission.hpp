@@ -54,6 +54,7 @@ class Admission {
     std::shared_ptr<net::Connection> connection_;
     std::size_t next_ = 0;     ///< Of options_.join.
     std::string last_reason_;  ///< Said once, until it changes.
+    bool learner_ = false;     ///< The role in the latest request.
     bool admitted_ = false;
 };
 

@@ -195,6 +195,19 @@ TEST(Admin, APriorityChangesNoRoleAndAnAbsentJoinerBlocksNothing) {
     EXPECT_TRUE(await_members(cluster, 3, "learners", std::vector<NodeId>{3}));
 }
 
+TEST(Node, ThatWasAddedAsALearnerJoinsAsOne) {
+    TestCluster cluster(1, {});
+    cluster.start_all();
+    ASSERT_TRUE(await_cluster_level(cluster));
+    ASSERT_EQ(admin(cluster, {"--learner", "2"}).first, 0);
+
+    cluster.join(2);
+
+    EXPECT_TRUE(await_members(cluster, 2, "learners", std::vector<NodeId>{2}));
+    cluster.join(3);
+    EXPECT_TRUE(await_members(cluster, 3, "voters", std::vector<NodeId>{1, 3}));
+}
+
 TEST(Node, TellsPrometheusHowItIs) {
     TestCluster cluster(1, {"--listen-metrics", "127.0.0.1:0"});
     cluster.start(1);
