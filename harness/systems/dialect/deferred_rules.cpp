@@ -21,7 +21,7 @@ void DeferredRules::pass(Event event) {
 }
 
 template <typename Event>
-void DeferredRules::pass_to_all(Event event) {
+void DeferredRules::pass_to_all(const Event& event) {
     pass([event](Readings& readings) { readings.apply(event); });
 }
 

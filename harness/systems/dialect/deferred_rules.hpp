@@ -52,7 +52,7 @@ class DeferredRules {
     template <typename Event>
     void pass(Event event);
     template <typename Event>
-    void pass_to_all(Event event);
+    void pass_to_all(const Event& event);
     void mark_pre_vote(Message& response);
 
     std::optional<Readings> checker_;
