@@ -7,6 +7,9 @@ squall_library(squall_raft SOURCES
                membership.cpp
                core.cpp
                identity.cpp
+               lost_data.cpp
+               moving.cpp
+               timeouts.cpp
                image.cpp
                election.cpp
                replication.cpp

@@ -22,9 +22,7 @@ CoreConfig clamped(CoreConfig config) {
         std::clamp(config.snapshot_chunk_bytes, std::size_t{1}, payload_limit);
     std::ranges::sort(config.voters);
     config.begins_at = std::min(config.begins_at, newest_level);
-    if (config.disk == 0) {
-        config.level = std::min(config.level, newest_level);
-    }
+    config.level = std::min(config.level, config.disk == 0 ? newest_level : determinism_level);
     return config;
 }
 
@@ -100,7 +98,7 @@ Core::Impl::Impl(const CoreConfig& config, Recovered recovered, std::uint64_t ha
                     hash,
                     config_.replaced && log_.last().index == 0 && hard_state_ == HardState{}});
     trace_configuration();
-    if (value_of(members().settings, Setting::lease_ms) != 0 &&
+    if (value_of(settings(), Setting::lease_ms) != 0 &&
         !config_.bugs.has(zoo::Bug::lease_restart)) {
         // Whom it heard before is forgotten, but not what it promised then.
         sticky_until_ = now_ + promised();
@@ -130,6 +128,7 @@ void Core::Impl::tick(Time now) {
         tick_leader(*self);
     } else if (now_ >= stands_at() && stands_for_election()) {
         // §5.2: no leader for an election timeout, or an election without a winner.
+        note_timeout();
         start_pre_vote();
     }
     if (auto* self = std::get_if<Follower>(&role_)) {
@@ -146,6 +145,7 @@ void Core::Impl::tick_leader(Leader& self) {
         }
     }
     if (now_ >= self.heartbeat_at) {
+        note_stability();
         check_own_disk(self);
         if (!members().joining.empty() || !members().leaving.empty()) {
             advance_membership();  // A joiner may have become overdue, or a quorum reachable.
@@ -307,6 +307,7 @@ Status Core::Impl::status() const {
     status.members_committed = members_committed();
     status.displaced = displaced_;
     status.snapshots_rejected = snapshots_rejected_;
+    status.lost_data = lost_data_;
     return status;
 }
 
@@ -388,6 +389,14 @@ bool Core::members_settled() const {
 
 Membership Core::members_at(Index index) const {
     return impl_->members_of_snapshot(index);
+}
+
+Membership Core::first_deterministic_members() const {
+    return impl_->first_deterministic_members();
+}
+
+const std::vector<DiskId>& Core::disks() const {
+    return impl_->disks();
 }
 
 void Core::on_persisted(Time now, PersistId id) {

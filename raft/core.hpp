@@ -56,7 +56,7 @@ struct CoreConfig {
     /// that that one said binds it. Until it has caught up, it does not vote.
     bool replaced = false;
     /// The newest level that it announces to know. A lower one keeps older programs usable.
-    Level level = identity_level;
+    Level level = determinism_level;
     /// Of the disk that it writes on; told to the other members. 0: none.
     DiskId disk = 0;
     /// A leader raises the cluster's level as soon as every member has announced its own, so that
@@ -86,6 +86,19 @@ struct CoreConfig {
     /// The network carries every field of an Envelope, so a message without an identity comes from
     /// a server that has none.
     bool whole_envelopes = false;
+    /// The settings that this server logs if it is the leader that raises the cluster to
+    /// `determinism_level`. A Replica puts its session limits here.
+    Settings initial_settings{};
+    /// Random bits, different at every start, from which a server that has moved derives its new
+    /// disk id. The driver must store Persist::disks, and so must those of all other members.
+    /// 0: members keep their disk ids when they move.
+    std::uint64_t new_disk_seed = 0;
+    /// The ids that Persist::disks has stored, if any. They include `disk`.
+    std::vector<DiskId> disks{};
+    /// Uses the values above instead of the cluster's timeouts, lease and sizes, so that a setting
+    /// which stops the cluster can be cleared. With a lease, stop all members before starting one
+    /// this way, and start them all this way.
+    bool ignores_settings = false;
 };
 
 /// Longer commands are refused as overloaded: no message could carry them.
@@ -159,11 +172,14 @@ struct Status {
     /// The configuration is committed and not joint. On a leader, so is an entry of its own term.
     /// Unlike Core::members_settled, this holds while members wait to join or leave.
     bool members_committed = false;
-    /// It founded a cluster alone, although an existing one knows its id by another disk. It takes
-    /// no part until it restarts.
+    /// It founded a cluster, although an existing one knows its id by another disk. It takes no
+    /// part until it restarts.
     bool displaced = false;
     /// Snapshots that this server sent and a follower could not use.
     std::uint64_t snapshots_rejected = 0;
+    /// It has lost entries that it acknowledged, and neither votes nor serves until it has caught
+    /// up with a leader.
+    bool lost_data = false;
 };
 
 /// The part of a Status that drivers ask for at every step.
@@ -261,6 +277,13 @@ class Core {
     /// of it holds. No voters: a server that was added later learns that with the entry that added
     /// it, and takes no snapshot before.
     [[nodiscard]] Membership members_at(Index index) const;
+
+    /// Returns the earliest membership of `determinism_level` that the snapshot or the log holds.
+    /// members() has that level.
+    [[nodiscard]] Membership first_deterministic_members() const;
+
+    /// The ids by which this server may be addressed, oldest first. Valid until the next input.
+    [[nodiscard]] const std::vector<DiskId>& disks() const;
 
     /// `id` and everything before it is durable. Must come in order.
     void on_persisted(Time now, PersistId id);

@@ -57,6 +57,9 @@ class Core::Impl {
     [[nodiscard]] bool members_committed() const;
     [[nodiscard]] bool members_settled() const;
     [[nodiscard]] Membership members_of_snapshot(Index index) const;
+    [[nodiscard]] Membership first_deterministic_members() const;
+
+    [[nodiscard]] const std::vector<DiskId>& disks() const { return disks_; }
 
     [[nodiscard]] const Membership& members() const { return configuration_.members(); }
 
@@ -165,6 +168,7 @@ class Core::Impl {
     struct Requester {
         bool identified = false;
         DiskId disk = 0;
+        DiskId addressed = 0;  ///< The id of this disk that it named. 0: none.
     };
 
     /// What the invariants compare with after the next input.
@@ -255,18 +259,39 @@ class Core::Impl {
     void resume_campaign();
     void extend_election_timer();
 
+    // timeouts.cpp
+    [[nodiscard]] const Settings& settings() const;
+    void apply_settings();
+    void note_timeout();
+    void note_stability();
+
     // identity.cpp
     void recover_identity();
     [[nodiscard]] bool is_same_cluster(const Envelope& envelope) const;
     [[nodiscard]] bool admit(const Envelope& envelope);
     void note_responder(const Envelope& envelope);
     void address(Envelope& envelope) const;
-    void met_other_disk(const Message& message);
+    void met_other_disk(const Envelope& envelope);
     void end_catching_up(NodeId from, const AppendRequest& request, Index matched);
     [[nodiscard]] bool catching_up() const;
     [[nodiscard]] bool is_named_member() const;
     [[nodiscard]] bool abstains(const Envelope& envelope) const;
     [[nodiscard]] HardState as_stored(HardState state) const;
+
+    // lost_data.cpp
+    void note_lost_data(Index acknowledged);
+    void report_lost_data(NodeId leader);
+    void end_lost_data(const AppendRequest& request, Index matched);
+    void resend_lost_data(Progress& peer, Index last);
+
+    // moving.cpp
+    [[nodiscard]] bool owns(DiskId disk) const;
+    [[nodiscard]] DiskId disk_for(const Requester& requester) const;
+    [[nodiscard]] DiskId announced_disk() const;
+    void adopt_disk();
+    void mark_moves(const std::vector<MemberChange>& changes, Membership& next) const;
+    [[nodiscard]] std::optional<Membership> with_new_disks();
+    [[nodiscard]] bool wins(const std::vector<NodeId>& votes) const;
 
     // replication.cpp (§5.3)
     void handle(NodeId from, AppendRequest& request);
@@ -427,6 +452,18 @@ class Core::Impl {
     bool displaced_ = false;  ///< It founded a cluster although its id belongs to an existing one.
     Requester requester_;     ///< Of the message that is being handled.
     Requester followed_;      ///< Of the leader's latest request.
+
+    // See lost_data.cpp.
+    bool lost_data_ = false;  ///< Durable.
+    Index lost_to_ = 0;       ///< The highest index that a leader counted on, in this incarnation.
+
+    // See moving.cpp.
+    std::vector<DiskId> disks_;  ///< Never empty. `config_.disk` is the one that the log names.
+    DiskId new_disk_ = 0;        ///< The last id that this incarnation has chosen.
+
+    // See timeouts.cpp.
+    int timeouts_ = 0;
+    Time timed_out_at_{};
 
     ReadId reads_started_ = 0;
     ForwardId forwards_started_ = 0;

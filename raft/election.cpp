@@ -87,7 +87,7 @@ Time Core::Impl::stands_at() const {
         // in the future but finite, because drivers may move their clock to next_deadline().
         return std::max(election_at_, now_ + config_.heartbeat_interval);
     }
-    const bool bound = value_of(members().settings, Setting::lease_ms) != 0 &&
+    const bool bound = value_of(settings(), Setting::lease_ms) != 0 &&
                        !config_.bugs.has(zoo::Bug::lease_no_sticky);
     const Duration more = election_timeout_ - config_.election_timeout_min;
     return bound ? std::max(election_at_, sticky_until_ + more) : election_at_;
@@ -192,7 +192,7 @@ void Core::Impl::add_vote(NodeId voter) {
     if (std::find(self.votes.begin(), self.votes.end(), voter) == self.votes.end()) {
         self.votes.push_back(voter);
     }
-    if (!configuration_.has_quorum(self.votes)) {
+    if (!wins(self.votes)) {
         return;
     }
     if (self.pre_vote) {
@@ -235,6 +235,7 @@ void Core::Impl::check_quorum(Leader& self) {
         self.quorum_check_at = now_ + config_.election_timeout_max;
     }
     if (now_ >= self.quorum_check_at) {
+        note_timeout();
         become_follower(hard_state_.term, no_node);
     }
 }

@@ -10,6 +10,7 @@
 // * A server that begins without members is a newcomer until it has caught up with a leader. This
 //   covers configurations that record no disk. The state is durable as `joining_mark`, so it needs
 //   no support from the log store.
+#include <algorithm>
 #include <utility>
 
 #include "raft/core_impl.hpp"
@@ -18,7 +19,13 @@ namespace squall::raft {
 
 void Core::Impl::recover_identity() {
     const bool marked = hard_state_.voted_for == joining_mark && config_.id != joining_mark;
-    if (marked) {
+    // A member may have the mark as its id. The mark is then a vote, and does not outlast a
+    // restart.
+    lost_data_ = hard_state_.voted_for == lost_data_mark &&
+                 !std::ranges::binary_search(receivers(members_at(log_.last().index).second),
+                                             lost_data_mark);
+    disks_ = config_.disks.empty() ? std::vector{config_.disk} : config_.disks;
+    if (marked || lost_data_) {
         hard_state_.voted_for = no_node;
         durable_hard_state_ = hard_state_;
     }
@@ -31,6 +38,8 @@ void Core::Impl::recover_identity() {
 HardState Core::Impl::as_stored(HardState state) const {
     if (newcomer_ && state.voted_for == no_node) {
         state.voted_for = joining_mark;
+    } else if (lost_data_) {
+        state.voted_for = lost_data_mark;
     }
     return state;
 }
@@ -41,15 +50,17 @@ void Core::Impl::address(Envelope& envelope) const {
     const Message& message = envelope.message;
     envelope.disk = disk_of(envelope.to);
     bool identified = members().level >= identity_level;
+    DiskId own = config_.disk;
     if (is_from_follower(message)) {
         const bool unprompted = std::holds_alternative<ReadRequest>(message) ||
                                 std::holds_alternative<Forward>(message);
         const Requester& requester = unprompted ? followed_ : requester_;
         identified = requester.identified && !config_.bugs.has(zoo::Bug::old_machine_leads);
         envelope.disk = identified ? requester.disk : envelope.disk;
+        own = disk_for(requester);
     }
     if (identified) {
-        envelope.from_disk = config_.disk;
+        envelope.from_disk = own;
         envelope.cluster = members().cluster;
     }
 }
@@ -64,7 +75,7 @@ Mismatch Core::Impl::check_identity(const Envelope& envelope) const {
         return Mismatch::none;
     }
     const bool exact = !from_follower || envelope.identified() || config_.whole_envelopes;
-    if (exact && differ(envelope.disk, config_.disk)) {
+    if (exact && differ(envelope.disk, config_.disk) && !owns(envelope.disk)) {
         return Mismatch::receiver;
     }
     if (!is_same_cluster(envelope) && !config_.bugs.has(zoo::Bug::foreign_log_merged)) {
@@ -88,7 +99,7 @@ bool Core::Impl::is_same_cluster(const Envelope& envelope) const {
     }
     // Either log may lack the entry with the identity, or have one that was never committed. A disk
     // belongs to one cluster for life, so it suffices that one side knows the other's.
-    if ((envelope.disk != 0 && envelope.disk == config_.disk) ||
+    if (owns(envelope.disk) ||
         (envelope.from_disk != 0 && envelope.from_disk == disk_of(envelope.from))) {
         return true;
     }
@@ -104,7 +115,7 @@ bool Core::Impl::admit(const Envelope& envelope) {
         case Mismatch::receiver:
             ++refusals_.other_disk;
             if (!from_follower) {
-                met_other_disk(envelope.message);
+                met_other_disk(envelope);
             }
             return false;
         case Mismatch::sender:
@@ -116,7 +127,8 @@ bool Core::Impl::admit(const Envelope& envelope) {
         case Mismatch::none:
             break;
     }
-    requester_ = {envelope.identified(), envelope.from_disk};
+    requester_ = {
+        envelope.identified(), envelope.from_disk, owns(envelope.disk) ? envelope.disk : 0};
     if (from_follower) {
         note_responder(envelope);
     } else if (envelope.cluster != 0 && envelope.disk == 0 && log_.last().index == 0 &&
@@ -147,13 +159,18 @@ void Core::Impl::note_responder(const Envelope& envelope) {
 }
 
 /// A peer knows this id by another disk. A founder learns from it that its data was lost.
-void Core::Impl::met_other_disk(const Message& message) {
+void Core::Impl::met_other_disk(const Envelope& envelope) {
     // The rightful only server of a cluster hears this just from leaders that came before it.
-    const Term term = term_of(message);
-    const bool rival = std::holds_alternative<Heartbeat>(message) &&
-                       (term > hard_state_.term ||
-                        (term == hard_state_.term && hard_state_.voted_for == config_.id));
-    if (rival && !newcomer_ && receivers(members()) == std::vector{config_.id}) {
+    const Term term = term_of(envelope.message);
+    const bool later = term > hard_state_.term ||
+                       (term == hard_state_.term && hard_state_.voted_for == config_.id);
+    const bool alone = later && receivers(members()) == std::vector{config_.id};
+    // Several wiped founders can be a majority of their first configuration. Their cluster gets no
+    // identity, because the other founders refuse it, whereas a rightful successor has the
+    // sender's.
+    const bool refounded = envelope.cluster != 0 && members().cluster == 0 &&
+                           log_.last().index > 0 && !config_.voters.empty();
+    if (std::holds_alternative<Heartbeat>(envelope.message) && !newcomer_ && (alone || refounded)) {
         displaced_ = true;
         become_follower(hard_state_.term, no_node);
     } else if (log_.last().index == 0 && config_.voters.size() != 1) {
@@ -186,13 +203,14 @@ bool Core::Impl::is_named_member() const {
     }
     const DiskId recorded = disk_of(config_.id);
     const bool other_disk = recorded != 0 && config_.disk != 0 && recorded != config_.disk;
-    return !displaced_ && !other_disk && !catching_up();
+    return !displaced_ && !other_disk && !catching_up() && !lost_data_;
 }
 
 /// A candidate that does not address this server's disk may be asking for the predecessor's vote.
 bool Core::Impl::abstains(const Envelope& envelope) const {
     return std::holds_alternative<VoteRequest>(envelope.message) &&
-           (envelope.from == joining_mark || (successor_ && catching_up() && envelope.disk == 0));
+           (envelope.from == joining_mark || lost_data_ ||
+            (successor_ && catching_up() && envelope.disk == 0));
 }
 
 }  // namespace squall::raft

@@ -97,6 +97,8 @@ void Core::Impl::archive(Archive& archive, Self& self) {
     });
     archive(self.installing_);
     archive(self.newcomer_);
+    archive(self.lost_data_);
+    archive(self.lost_to_);
 }
 
 void Core::Impl::write_image(image::Writer& writer) const {

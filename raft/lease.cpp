@@ -21,13 +21,12 @@ constexpr std::size_t rounds_max = 256;
 
 /// For how long whoever hears a leader now votes for nobody else.
 Duration Core::Impl::promised() const {
-    const std::uint64_t lease = value_of(members().settings, Setting::lease_ms);
+    const std::uint64_t lease = value_of(settings(), Setting::lease_ms);
     return std::max<Duration>(config_.election_timeout_min, std::chrono::milliseconds(lease));
 }
 
 void Core::Impl::begin_lease_round(Leader& self) {
-    if (safe_lease(members().settings) > Duration::zero() &&
-        self.lease.rounds.size() < rounds_max) {
+    if (safe_lease(settings()) > Duration::zero() && self.lease.rounds.size() < rounds_max) {
         self.lease.rounds.push_back({++round_, now_});
     }
 }
@@ -46,7 +45,7 @@ void Core::Impl::renew_lease(Leader& self) {
         return peer->match >= agreed ? peer->round : std::uint64_t{0};
     });
     while (!lease.rounds.empty() && lease.rounds.front().number <= confirmed) {
-        lease.until = lease.rounds.front().begun + safe_lease(members().settings);
+        lease.until = lease.rounds.front().begun + safe_lease(settings());
         lease.rounds.pop_front();
     }
 }

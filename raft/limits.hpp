@@ -98,5 +98,11 @@ inline constexpr std::size_t recorded_value_bytes = 4096;
 /// A session used within so many log entries is not forgotten to make room for a new one, which is
 /// refused instead: several seconds of the highest throughput, longer than anybody re-sends.
 inline constexpr std::uint64_t session_guard_entries = 131072;
+/// The default size of the session table. A log that names no size means this one, and the same
+/// holds for the guard above, so neither can change.
+inline constexpr std::size_t default_max_sessions = 16384;
+
+/// The ids that a disk keeps. It gets a new one with every move.
+inline constexpr std::size_t disk_ids = 64;
 
 }  // namespace squall::raft::limits

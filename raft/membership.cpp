@@ -47,6 +47,7 @@ void forget_strangers(Membership& members) {
     std::erase_if(members.addresses, gone);
     std::erase_if(members.disks, gone);
     std::erase_if(members.priorities, gone);
+    std::erase_if(members.moving, [&all](NodeId node) { return !has(all, node); });
 }
 
 [[nodiscard]] Membership joint_step(Membership members, const Nodes& promoted, const Nodes& gone) {
@@ -251,6 +252,9 @@ void put(std::string& out, const Membership& members) {
         put(out, members.cluster);
         put_nodes(out, members.removed);
     }
+    if (members.level >= determinism_level) {
+        put_nodes(out, members.moving);
+    }
 }
 
 std::string encode(const Membership& members) {
@@ -286,6 +290,9 @@ Membership get_membership(ByteReader& reader) {
     if (members.level >= identity_level) {
         members.cluster = reader.get<ClusterId>();
         members.removed = get_nodes(reader);
+    }
+    if (members.level >= determinism_level) {
+        members.moving = get_nodes(reader);
     }
     if (members.voters.empty() || members.level < first_level ||
         receivers(members).size() > max_members || !problem_of(members.settings).empty() ||

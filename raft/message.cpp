@@ -31,6 +31,9 @@ constexpr std::uint8_t heartbeat_reply_with_disk = 35;
 constexpr std::uint8_t for_disk = 36;
 /// The same, with the sender's disk and cluster after the receiver's disk.
 constexpr std::uint8_t with_identity = 37;
+/// A StateHash precedes the fields, and in a reply so does the disk.
+constexpr std::uint8_t heartbeat_with_state = 38;
+constexpr std::uint8_t heartbeat_reply_with_state = 39;
 
 void fields(auto& archive, Like<LogId> auto& m) {
     archive(m.term, m.index);
@@ -311,6 +314,20 @@ std::optional<Message> decode_special(std::uint8_t tag, std::string_view rest) {
         if (reply.disk == 0) {
             return std::nullopt;
         }
+    } else if (tag == heartbeat_with_state) {
+        auto& heartbeat = message.emplace<Heartbeat>();
+        reader(heartbeat.state.index, heartbeat.state.hash);
+        fields(reader, heartbeat);
+        if (heartbeat.state.index == 0) {
+            return std::nullopt;
+        }
+    } else if (tag == heartbeat_reply_with_state) {
+        auto& reply = message.emplace<HeartbeatReply>();
+        reader(reply.state.index, reply.state.hash, reply.disk);
+        fields(reader, reply);
+        if (reply.state.index == 0) {
+            return std::nullopt;
+        }
     } else {
         return std::nullopt;
     }
@@ -342,7 +359,14 @@ std::uint8_t tag_of(const Message& message) {
     if (vote != nullptr && vote->transfer) {
         return vote_for_transfer;
     }
+    const auto* heartbeat = std::get_if<Heartbeat>(&message);
+    if (heartbeat != nullptr && heartbeat->state.index != 0) {
+        return heartbeat_with_state;
+    }
     const auto* reply = std::get_if<HeartbeatReply>(&message);
+    if (reply != nullptr && reply->state.index != 0) {
+        return heartbeat_reply_with_state;
+    }
     if (reply != nullptr && reply->disk != 0) {
         return heartbeat_reply_with_disk;
     }
@@ -383,9 +407,16 @@ const char* name_of(const Message& message) {
 
 std::string encode(const Message& message) {
     Writer writer;
-    writer(tag_of(message));
-    if (const auto* reply = std::get_if<HeartbeatReply>(&message); reply && reply->disk != 0) {
-        writer(reply->disk);
+    const std::uint8_t tag = tag_of(message);
+    writer(tag);
+    if (tag == heartbeat_with_state) {
+        const StateHash& state = std::get<Heartbeat>(message).state;
+        writer(state.index, state.hash);
+    } else if (tag == heartbeat_reply_with_state) {
+        const auto& reply = std::get<HeartbeatReply>(message);
+        writer(reply.state.index, reply.state.hash, reply.disk);
+    } else if (tag == heartbeat_reply_with_disk) {
+        writer(std::get<HeartbeatReply>(message).disk);
     }
     std::visit([&writer](const auto& m) { fields(writer, m); }, message);
     return writer.take();

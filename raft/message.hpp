@@ -51,7 +51,9 @@ struct AppendReply {
     /// success: previous.index + number of entries, or the commit index if that is more; durable
     /// here.
     Index match = 0;
-    LogId conflict;  ///< failure: term and first index to retry from (§5.3, fast backtracking).
+    /// failure: term and first index to retry from (§5.3, fast backtracking). With `previous` 0,
+    /// the sender has lost entries that it acknowledged, and its log ends before this index.
+    LogId conflict;
     friend bool operator==(const AppendReply&, const AppendReply&) = default;
 };
 
@@ -63,6 +65,8 @@ struct Heartbeat {
     Index commit = 0;
     std::uint64_t round = 0;  ///< Below 2^56.
     Level level = newest_level;
+    StateHash
+        state{};  ///< From `determinism_level` on: a state that a quorum is known to have had.
     friend bool operator==(const Heartbeat&, const Heartbeat&) = default;
 };
 
@@ -72,6 +76,7 @@ struct HeartbeatReply {
     std::uint64_t round = 0;
     Level level = newest_level;  ///< The newest that the sender knows.
     DiskId disk = 0;             ///< The sender's; told to leaders that know of them.
+    StateHash state{};           ///< From `determinism_level` on: the sender's latest.
     friend bool operator==(const HeartbeatReply&, const HeartbeatReply&) = default;
 };
 

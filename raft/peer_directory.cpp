@@ -86,7 +86,8 @@ bool PeerDirectory::prefers_accepted(NodeId node, DiskId disk, bool first_route)
 }
 
 bool PeerDirectory::turns_away(DiskId disk, DiskId own) const {
-    return disk != 0 && own != 0 && disk != own && !bugs_.has(zoo::Bug::old_machine_captures_link);
+    return disk != 0 && own != 0 && disk != own && std::ranges::count(own_disks_, disk) == 0 &&
+           !bugs_.has(zoo::Bug::old_machine_captures_link);
 }
 
 bool PeerDirectory::responds_on_accepted() const {

@@ -8,6 +8,7 @@
 
 #include <map>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "raft/types.hpp"
@@ -62,6 +63,9 @@ class PeerDirectory {
     /// `disk`, so that the sender tries its next route.
     [[nodiscard]] bool turns_away(DiskId disk, DiskId own) const;
 
+    /// Records further ids of this server's disk, for `turns_away`.
+    void own(std::vector<DiskId> disks) { own_disks_ = std::move(disks); }
+
     /// Returns whether connections with the same id are distinguished by their disks.
     [[nodiscard]] bool knows_identities() const { return knows_identities_; }
 
@@ -74,6 +78,7 @@ class PeerDirectory {
     std::map<NodeId, std::string> learned_;
     std::vector<NodeId> members_;
     std::map<NodeId, DiskId> disks_;
+    std::vector<DiskId> own_disks_;
     std::vector<NodeId> exclusive_;
     bool knows_identities_ = false;
 };

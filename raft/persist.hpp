@@ -26,6 +26,9 @@ struct Persist {
     std::vector<Entry> append;           ///< ...then append these, contiguous.
     std::optional<Index>
         compact_to;  ///< Entries up to here may be forgotten; a durable snapshot covers them.
+    /// If not empty, the ids of this disk from now on, oldest first. They are durable before the
+    /// other fields. Only with CoreConfig::new_disk_seed.
+    std::vector<DiskId> disks{};
 };
 
 /// What a start finds on disk.

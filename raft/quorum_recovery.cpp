@@ -23,7 +23,7 @@ QuorumRecovery plan_quorum_recovery(const Recovered& stored, NodeId self, DiskId
     const Membership& before = recovery.before;
 
     Membership alone{self};
-    alone.level = identity_level;
+    alone.level = std::max(identity_level, before.level);
     const std::uint64_t drawn = random_bits({disk});
     alone.cluster = before.cluster == 0 ? drawn | 1U : before.cluster ^ (1 + drawn % recovery_bits);
     alone.disks[self] = disk;

@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "raft/assert.hpp"
 #include "raft/core_impl.hpp"
 #include "raft/random.hpp"
 #include "raft/settings.hpp"
@@ -54,6 +55,19 @@ std::pair<Index, Membership> Core::Impl::members_at(Index index) const {
     return {0, std::move(first)};
 }
 
+Membership Core::Impl::first_deterministic_members() const {
+    ASSERT(members().level >= determinism_level);
+    std::pair<Index, Membership> first{configuration_index_, members()};
+    while (first.first > 0) {
+        std::pair<Index, Membership> before = members_at(first.first - 1);
+        if (before.second.level < determinism_level) {
+            break;
+        }
+        first = std::move(before);
+    }
+    return first.second;
+}
+
 void Core::Impl::adopt_configuration(Index last) {
     auto [index, members] = members_at(last);
     configuration_index_ = index;
@@ -64,18 +78,14 @@ void Core::Impl::adopt_configuration(Index last) {
     for (const NodeId node : receivers(members)) {
         departed_disks_.erase(node);
     }
-    const Duration longest = config_.election_timeout_max;
-    config_ = overruled(started_with_, members.settings);
-    if (config_.election_timeout_max != longest) {
-        draw_election_timeout();  // The old one may be shorter than what is between heartbeats now.
-        restart_election_timer();
-    }
+    apply_settings();
+    adopt_disk();
     if (Leader* self = leading()) {
         // What was promised under the members before says nothing about these.
         self->lease.rounds.clear();
         self->lease.until = {};
         know_peers(*self);
-    } else if (leader() != no_node && value_of(members.settings, Setting::lease_ms) != 0) {
+    } else if (leader() != no_node && value_of(settings(), Setting::lease_ms) != 0) {
         // Once this entry is acknowledged, the leader counts even earlier heartbeats for its lease.
         sticky_until_ = std::max(sticky_until_, now_ + promised());
     }
@@ -214,6 +224,7 @@ std::optional<MembersError> Core::Impl::change_members(Time now,
         return MembersError::unknown;
     }
     next->level = std::max(next->level, newest_level);
+    mark_moves(changes, *next);
     // With nobody to wait for, the first entry is the joint configuration itself.
     if (!next->joint()) {
         next = next_step(*next, [](NodeId) { return false; }).value_or(*next);
@@ -251,6 +262,9 @@ std::optional<MembersError> Core::Impl::change_settings(Time now,
         return MembersError::unknown;
     }
     next.level = std::max(next.level, newest_level);
+    if (next.level < level_for(next.settings)) {
+        return MembersError::unknown;
+    }
     append_configuration(std::move(next));
     *entry = log_.last();
     check_invariants();
@@ -341,20 +355,20 @@ Level Core::Impl::agreed_level(const Leader& self) const {
     if (!config_.raises_level || now.level >= config_.level) {
         return now.level;
     }
-    const auto ready = [&](const Progress& peer) {
+    Level common = configuration_.contains(config_.id) ? config_.level : first_level;
+    for (const Progress& peer : self.peers) {
         if (!std::ranges::binary_search(now.joining, peer.id)) {
-            return peer.level >= identity_level && now.disks.contains(peer.id);
+            common = std::min(common, now.disks.contains(peer.id) ? peer.level : first_level);
+        } else if (peer.responded ||
+                   now_ - peer.known_since < catch_up_timeouts * config_.election_timeout_max) {
+            // A joiner that never arrives must not leave the cluster without an identity.
+            common = std::min(common, peer.level);
         }
-        // A joiner that never arrives must not leave the cluster without an identity.
-        return peer.level >= identity_level ||
-               (!peer.responded &&
-                now_ - peer.known_since >= catch_up_timeouts * config_.election_timeout_max);
-    };
-    if (config_.level >= identity_level && configuration_.contains(config_.id) &&
-        std::ranges::all_of(self.peers, ready)) {
-        return identity_level;
     }
-    return all_know(self, newest_level, {}) ? newest_level : now.level;
+    if (common >= identity_level) {
+        return std::max(common, now.level);
+    }
+    return all_know(self, newest_level, {}) ? std::max(newest_level, now.level) : now.level;
 }
 
 void Core::Impl::advance_settled(Leader& self) {
@@ -370,13 +384,18 @@ void Core::Impl::advance_settled(Leader& self) {
     if (rises || new_disk) {
         Membership next = now;
         next.level = level;
-        if (rises && level == identity_level) {
+        if (now.level < determinism_level && level >= determinism_level) {
+            next.settings = with_settings(next.settings, config_.initial_settings);
+        }
+        if (now.level < identity_level && level >= identity_level) {
             next.cluster = cluster_id_of(disks_of(self, now));
             // A dead member prevents the rise, so it has often just been removed.
             record_removals(config_.voters, next);
             record_removals(members_at(std::max<Index>(configuration_index_, 1) - 1).second, next);
         }
         append_configuration(std::move(next));
+    } else if (std::optional<Membership> moved = with_new_disks()) {
+        append_configuration(std::move(*moved));
     } else if (!configuration_.contains(config_.id) &&
                !config_.bugs.has(zoo::Bug::removed_leader_stays)) {
         retire(self);

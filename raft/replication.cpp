@@ -87,6 +87,7 @@ bool Core::Impl::follow(NodeId from, Term term) {
         return false;
     }
     followed_ = requester_;
+    note_stability();
     become_follower(term, from);
     restart_election_timer();
     sticky_until_ = now_ + promised();
@@ -130,6 +131,7 @@ void Core::Impl::handle(NodeId from, AppendRequest& request) {
     reply.previous = request.previous.index;
     reply.match = std::max(matched, commit_);
     end_catching_up(from, request, reply.match);
+    end_lost_data(request, reply.match);
     send_after(everything_durable(), from, reply);
 }
 
@@ -211,6 +213,10 @@ Progress* Core::Impl::find_peer(NodeId node) {
 void Core::Impl::handle(NodeId from, const AppendReply& reply) {
     Progress* peer = heard_from(from, reply.term);
     if (peer == nullptr) {
+        return;
+    }
+    if (!reply.success && reply.previous == 0 && reply.conflict.index != 0) {
+        resend_lost_data(*peer, reply.conflict.index - 1);
         return;
     }
     if (!reply.success) {
@@ -325,14 +331,15 @@ void Core::Impl::handle(NodeId from, const Heartbeat& heartbeat) {
     if (!follow(from, heartbeat.term)) {
         return;
     }
-    if (heartbeat.commit <= log_.last().index) {
+    if (heartbeat.commit > log_.last().index) {
+        note_lost_data(heartbeat.commit);
+    } else if (!lost_data_) {
         advance_follower_commit(heartbeat.commit);
-    } else if (!newcomer_) {
-        ++refusals_.lost_entries;
     }
+    report_lost_data(from);
     // A leader that does not know of levels would take one for a part of the round.
     const Level level = heartbeat.level > first_level ? config_.level : first_level;
-    const DiskId disk = heartbeat.level > first_level ? config_.disk : 0;
+    const DiskId disk = heartbeat.level > first_level ? announced_disk() : 0;
     send_after(
         term_durable(), from, HeartbeatReply{hard_state_.term, heartbeat.round, level, disk});
 }

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <array>
 #include <chrono>
+#include <limits>
 
 namespace squall::raft {
 
@@ -16,6 +17,7 @@ struct Row {
 };
 
 constexpr std::uint64_t hour_ms = 3'600'000;
+constexpr std::uint64_t unlimited = std::numeric_limits<std::uint64_t>::max();
 constexpr std::uint64_t default_drift_permille = 50;
 
 constexpr std::array rows{
@@ -26,6 +28,8 @@ constexpr std::array rows{
     Row{Setting::clock_drift_permille, "clock-drift-permille", 1, 500},
     Row{Setting::max_append_bytes, "max-append-bytes", 1, max_message_bytes / 2},
     Row{Setting::max_uncommitted_bytes, "max-uncommitted-bytes", 1, std::uint64_t{1} << 32U},
+    Row{Setting::max_sessions, "max-sessions", 1, unlimited},
+    Row{Setting::session_guard, "session-guard", 1, unlimited},
 };
 
 [[nodiscard]] const Row* row_of(Setting setting) {
@@ -94,6 +98,11 @@ std::string problem_of(const Settings& settings) {
 std::uint64_t value_of(const Settings& settings, Setting setting) {
     const auto found = settings.find(setting);
     return found == settings.end() ? 0 : found->second;
+}
+
+Level level_for(const Settings& settings) {
+    return settings.lower_bound(Setting::max_sessions) == settings.end() ? newest_level
+                                                                         : determinism_level;
 }
 
 CoreConfig overruled(CoreConfig config, const Settings& settings) {

@@ -24,6 +24,9 @@ namespace squall::raft {
 /// 0: not agreed on.
 [[nodiscard]] std::uint64_t value_of(const Settings& settings, Setting setting);
 
+/// Returns the lowest level of a cluster whose members can all read these settings.
+[[nodiscard]] Level level_for(const Settings& settings);
+
 /// The configuration with which a server was started, overruled by what is agreed on.
 [[nodiscard]] CoreConfig overruled(CoreConfig config, const Settings& settings);
 

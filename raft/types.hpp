@@ -28,12 +28,22 @@ inline constexpr NodeId no_node = 0;
 /// Reserved. Stored as HardState::voted_for, it means "no vote, and still catching up after
 /// joining".
 inline constexpr NodeId joining_mark = ~NodeId{0};
+/// Stored likewise, it means "has lost acknowledged entries, and is still catching up". Earlier
+/// releases take it for a vote, which is safe.
+inline constexpr NodeId lost_data_mark = joining_mark - 1;
 
 /// Identifies an entry. Ordered by term, then index: exactly "at least as up-to-date" of §5.4.1.
 struct LogId {
     Term term = 0;
     Index index = 0;
     friend auto operator<=>(const LogId&, const LogId&) = default;
+};
+
+/// The running hash of a replica's state after it has applied the entry at `index`. Index 0: none.
+struct StateHash {
+    Index index = 0;
+    std::uint64_t hash = 0;
+    friend bool operator==(const StateHash&, const StateHash&) = default;
 };
 
 /// What must survive a restart beside the log (figure 2, "persistent state").
@@ -67,6 +77,9 @@ inline constexpr Level first_level = 1;   ///< The members are those that the cl
 inline constexpr Level newest_level = 2;  ///< They change. The newest at which a cluster can begin.
 /// The cluster has an identity, and messages name their sender's cluster and disk.
 inline constexpr Level identity_level = 3;
+/// The log holds the limits of the session table, replicas compare their states, and a member that
+/// moves gets a new disk id.
+inline constexpr Level determinism_level = 4;
 
 /// Tells a server's disk from every other, also from an empty one that takes its place. 0: none.
 using DiskId = std::uint64_t;
@@ -85,7 +98,11 @@ enum class Setting : std::uint8_t {
     lease_ms = 4,              ///< Whoever hears a leader votes for nobody else for so long.
     clock_drift_permille = 5,  ///< By how much a clock may run too fast or too slow, for leases.
     max_append_bytes = 6,
-    max_uncommitted_bytes = 7
+    max_uncommitted_bytes = 7,
+    // From `determinism_level` on. They take effect when their entry is applied, and their absence
+    // means the built-in default, whatever a server was started with.
+    max_sessions = 8,
+    session_guard = 9
 };
 using Settings = std::map<Setting, std::uint64_t>;
 
@@ -116,6 +133,8 @@ struct Membership {
     ClusterId cluster = 0;
     /// Up to 64 ids that were once removed, so that several machines may respond to them.
     std::vector<NodeId> removed;
+    /// From `determinism_level` on: members that got a new address and have no new disk id yet.
+    std::vector<NodeId> moving;
 
     [[nodiscard]] bool joint() const { return !outgoing.empty(); }
 

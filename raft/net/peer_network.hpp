@@ -52,6 +52,9 @@ class PeerNetwork {
     /// From now on, a peer that dials this node but means another disk is disconnected.
     void set_disk(DiskId disk) { disk_ = disk; }
 
+    /// The other ids that this node's disk has after a move.
+    void own_disks(std::vector<DiskId> disks) { directory_.own(std::move(disks)); }
+
     void send(NodeId to, std::string_view message);
     /// After the last message of several.
     void flush();

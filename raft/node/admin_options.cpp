@@ -86,7 +86,7 @@ struct Pair {
             return fmt::format(
                 "--set: '{}' is not NAME=NUMBER with one of the names heartbeat-ms, "
                 "election-min-ms, election-max-ms, lease-ms, clock-drift-permille, "
-                "max-append-bytes, max-uncommitted-bytes",
+                "max-append-bytes, max-uncommitted-bytes, max-sessions, session-guard",
                 text);
         }
         options.settings[*setting] = *number;

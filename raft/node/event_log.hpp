@@ -20,6 +20,8 @@ void log_raw(std::string_view line);
 
 /// The disk failed, holds what no crash can have left, or the trace cannot be written.
 inline constexpr int exit_disk = 3;
+/// The node's state differs from that of a majority.
+inline constexpr int exit_diverged = 4;
 /// Something that the start needs is taken or missing.
 inline constexpr int exit_cannot_start = 1;
 

@@ -124,11 +124,13 @@ Node::Node(Options options, const MakeNetwork& make_network)
         trace_.emplace(*options_.trace_directory, options_.id);
     }
     options_.server.core.disk = storage::identify(disk_, drawn_seed());
+    options_.server.core.disks = storage::disk_ids(disk_);
+    options_.server.core.new_disk_seed = drawn_seed() | 1U;
     options_.server.snapshots_aside = true;
     host_.emplace(
         options_.id,
         server::Server(options_.server, storage_.take_recovered(), runtime::monotonic_now()),
-        ServerHost::Parts{*network_, board_, metrics_});
+        ServerHost::Parts{*network_, board_, metrics_, options_.server.max_sessions});
 }
 
 /// Any exception but those of disk and trace is a bug, which `noexcept` turns into an abort.

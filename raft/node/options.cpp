@@ -31,6 +31,8 @@ struct Raw {
     std::vector<std::string> join;
     bool keep_level = false;
     bool keep_level_2 = false;
+    bool keep_level_3 = false;
+    bool ignore_settings = false;
     bool begins_at_newest = false;
     std::string listen_peer = "127.0.0.1:0";
     std::string listen_client = "127.0.0.1:0";
@@ -54,7 +56,7 @@ struct Raw {
     std::size_t max_append_bytes = std::size_t{256} << 10U;
     std::size_t snapshot_chunk_bytes = std::size_t{256} << 10U;
     std::size_t max_uncommitted_bytes = std::size_t{16} << 20U;
-    std::size_t max_sessions = 16384;
+    std::size_t max_sessions = limits::default_max_sessions;
     std::size_t max_waiting = 65536;
     std::size_t max_clients = 1024;
     std::uint64_t stop_grace_ms = 1000;
@@ -100,6 +102,26 @@ void add_stdio(CLI::App& app, Raw& raw) {
     }
 }
 
+void add_versions(CLI::App& app, Raw& raw) {
+    app.add_flag("--keep-level-1",
+                 raw.keep_level,
+                 "Stay at cluster version 1, so that a rollback to raft-node 0.1.0 is possible; "
+                 "membership changes are refused");
+    app.add_flag("--keep-level-2",
+                 raw.keep_level_2,
+                 "Stay at cluster version 2, so that earlier releases can join and a rollback is "
+                 "possible; the cluster gets no identity")
+        ->envname("RAFT_KEEP_LEVEL_2");
+    app.add_flag("--keep-level-3",
+                 raw.keep_level_3,
+                 "Stay at cluster version 3, so that a rollback to raft-node 0.3 is possible; "
+                 "--max-sessions must then never change, and a moved node keeps its disk id");
+    app.add_flag("--begin-at-level-2",
+                 raw.begins_at_newest,
+                 "Start a new cluster at cluster version 2; all members must support it")
+        ->excludes("--keep-level-1");
+}
+
 void add_identity(CLI::App& app, Raw& raw) {
     app.add_option("--id", raw.id, "This node's id, from 1; required without --stdio")
         ->check(integer(1, max_u32));
@@ -117,19 +139,7 @@ void add_identity(CLI::App& app, Raw& raw) {
                    "members (with TLS or --no-client-admin: their peer addresses). This node then "
                    "becomes a voter once it has caught up")
         ->delimiter(',');
-    app.add_flag("--keep-level-1",
-                 raw.keep_level,
-                 "Stay at cluster version 1, so that a rollback to raft-node 0.1.0 is possible; "
-                 "membership changes are refused");
-    app.add_flag("--keep-level-2",
-                 raw.keep_level_2,
-                 "Stay at cluster version 2, so that earlier releases can join and a rollback is "
-                 "possible; the cluster gets no identity")
-        ->envname("RAFT_KEEP_LEVEL_2");
-    app.add_flag("--begin-at-level-2",
-                 raw.begins_at_newest,
-                 "Start a new cluster at cluster version 2; all members must support it")
-        ->excludes("--keep-level-1");
+    add_versions(app, raw);
     app.add_option("--listen-peer",
                    raw.listen_peer,
                    "Address on which other nodes dial this one; port 0 lets the system choose")
@@ -200,6 +210,11 @@ void add_timing(CLI::App& app, Raw& raw) {
                    "Maximum election timeout; each timeout is sampled from [min, max)")
         ->capture_default_str()
         ->check(integer(1, day_ms));
+    app.add_flag("--ignore-settings",
+                 raw.ignore_settings,
+                 "Use this node's flags instead of the cluster's timeouts, lease and sizes, to "
+                 "clear a setting that stops the cluster. Stop all nodes first, and start all "
+                 "with this flag");
     app.add_option("--stop-grace-ms",
                    raw.stop_grace_ms,
                    "How long a SIGTERM waits for open requests to be answered")
@@ -248,7 +263,8 @@ void add_limits(CLI::App& app, Raw& raw) {
          integer(1, std::uint64_t{1} << 32U));
     size("--max-sessions",
          raw.max_sessions,
-         "Client sessions remembered; must be the same on every node",
+         "Client sessions remembered by a new cluster; the same on all founders. Fixed from "
+         "cluster version 4 on: change it with `raft-node admin --set max-sessions=N`",
          integer(1, max_u32));
     size("--max-waiting",
          raw.max_waiting,
@@ -383,7 +399,11 @@ void add_limits(CLI::App& app, Raw& raw) {
         std::sort(core.voters.begin(), core.voters.end());
     }
     core.replaced = !options.join.empty();
-    core.level = raw.keep_level ? first_level : raw.keep_level_2 ? newest_level : identity_level;
+    core.level = raw.keep_level     ? first_level
+                 : raw.keep_level_2 ? newest_level
+                 : raw.keep_level_3 ? identity_level
+                                    : determinism_level;
+    core.ignores_settings = raw.ignore_settings;
     core.whole_envelopes = true;
     core.raises_level = !raw.keep_level && !raw.stdio;
     core.begins_at = raw.begins_at_newest ? newest_level : first_level;
@@ -464,7 +484,7 @@ std::variant<Options, Usage> parse_options(int argc, const char* const* argv) {
         "Exit codes: 0 stopped by SIGTERM or SIGINT, 1 could not start (such as an address that "
         "is\n"
         "taken), 3 the disk failed, is corrupt, or is in use by another\n"
-        "process, 64 usage.");
+        "process, 4 the state differs from that of a majority, 64 usage.");
     Raw raw;
     add_identity(app, raw);
     add_access(app, raw);

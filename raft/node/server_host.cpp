@@ -10,6 +10,7 @@
 #include "raft/limits.hpp"
 #include "raft/message.hpp"
 #include "raft/node/event_log.hpp"
+#include "raft/settings.hpp"
 
 namespace squall::raft::node {
 
@@ -19,7 +20,11 @@ ServerHost::ServerHost(NodeId id, server::Server server, const Parts& parts)
 }
 
 server::Output ServerHost::step(Time now, std::vector<server::Input> inputs) {
-    return server_.step(now, std::move(inputs), reply_room());
+    try {
+        return server_.step(now, std::move(inputs), reply_room());
+    } catch (const replica::Diverged& error) {
+        fatal(exit_diverged, error.what());
+    }
 }
 
 void ServerHost::deliver(server::Output& output) {
@@ -39,16 +44,28 @@ void ServerHost::deliver(server::Output& output) {
 
 void ServerHost::publish() {
     const bool settled = server_.members_settled();
-    if (!members_ || members_->settled != settled || members_->members != server_.members()) {
-        members_ = std::make_shared<const MembersStatus>(MembersStatus{server_.members(), settled});
+    if (!members_ || members_->settled != settled || members_->members != server_.members() ||
+        members_->disks != server_.disks()) {
+        members_ = std::make_shared<const MembersStatus>(
+            MembersStatus{server_.members(), settled, server_.disks()});
+        warn_of_session_limit();
     }
     const Status status = server_.status();
-    if (status.refusals.lost_entries > 0 && !std::exchange(restored_, true)) {
+    if (std::exchange(restored_, status.lost_data) != status.lost_data) {
         log_event(id_,
-                  "entries that this node acknowledged are missing from its log; was it restored "
-                  "from a backup? It may also have forgotten votes. Stop it, remove it from the "
-                  "cluster (raft-node admin --remove), empty its data directory and start it with "
-                  "--join");
+                  status.lost_data
+                      ? "entries that this node acknowledged are missing from its log; was it "
+                        "restored from a backup? It neither votes nor serves until it has caught up"
+                      : "has caught up after its loss of data, and votes again");
+    }
+    if (auto differing = server_.differing_members(); differing != differing_) {
+        differing_ = std::move(differing);
+        if (!differing_.empty()) {
+            log_event(id_,
+                      fmt::format("warning: the state of node {} differs from this leader's; the "
+                                  "side without a majority stops once there is one",
+                                  fmt::join(differing_, ", ")));
+        }
     }
     // A node that was replaced properly still gets such messages from outdated candidates.
     const bool refused =
@@ -71,6 +88,21 @@ void ServerHost::publish() {
         log_event(id_, "a follower could not use this node's snapshot; it will get a new one");
     }
     parts_.status.publish({status, members_, server_.applied(), server_.applied_hash()});
+}
+
+void ServerHost::warn_of_session_limit() {
+    const Membership& members = server_.members();
+    const std::uint64_t logged = value_of(members.settings, Setting::max_sessions);
+    const std::uint64_t limit = logged == 0 ? limits::default_max_sessions : logged;
+    if (members.level >= determinism_level && parts_.max_sessions != limit &&
+        parts_.max_sessions != limits::default_max_sessions &&
+        !std::exchange(warned_of_sessions_, true)) {
+        log_event(id_,
+                  fmt::format("warning: --max-sessions {0} has no effect, because the cluster has "
+                              "agreed on {1}; run raft-node admin --set max-sessions={0}",
+                              parts_.max_sessions,
+                              limit));
+    }
 }
 
 std::size_t ServerHost::reply_room() const {

@@ -20,6 +20,7 @@ class ServerHost {
         Network& network;
         StatusBoard& status;
         Metrics& metrics;
+        std::size_t max_sessions = limits::default_max_sessions;  ///< From the command line.
     };
 
     ServerHost(NodeId id, server::Server server, const Parts& parts);
@@ -34,6 +35,7 @@ class ServerHost {
     [[nodiscard]] std::size_t reply_room() const;
     void note(const std::vector<TraceEvent>& events);
     void publish();
+    void warn_of_session_limit();
 
     NodeId id_;
     server::Server server_;
@@ -43,7 +45,9 @@ class ServerHost {
     std::uint64_t other_disk_ = 0;                  ///< Refusals::other_disk after the last step.
     bool met_other_cluster_ = false;
     std::uint64_t snapshots_rejected_ = 0;
-    bool restored_ = false;  ///< The warning about lost entries has been logged.
+    bool restored_ = false;  ///< Status::lost_data after the last step.
+    bool warned_of_sessions_ = false;
+    std::vector<NodeId> differing_;  ///< Replica::differing_members after the last step.
 };
 
 }  // namespace squall::raft::node

@@ -113,6 +113,7 @@ void SocketNetwork::carry(Outgoing outgoing) {
     if (auto members = board_.read().members; members != followed_) {
         followed_ = std::move(members);
         peers_.follow(followed_->members);
+        peers_.own_disks(followed_->disks);
     }
     for (const Outgoing::Message& message : outgoing.messages) {
         peers_.send(message.to, message.bytes);

@@ -7,6 +7,7 @@
 #include <memory>
 #include <mutex>
 #include <string>
+#include <vector>
 
 #include "raft/core.hpp"
 #include "raft/node/metrics.hpp"
@@ -16,6 +17,7 @@ namespace squall::raft::node {
 struct MembersStatus {
     Membership members;
     bool settled = false;
+    std::vector<DiskId> disks{};  ///< Of this node.
     friend bool operator==(const MembersStatus&, const MembersStatus&) = default;
 };
 

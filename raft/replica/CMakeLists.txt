@@ -7,7 +7,8 @@ squall_library(squall_raft_replica SOURCES
   reads.cpp
   replica.cpp
   sessions.cpp
+  state_comparison.cpp
   streaming_state_machine.cpp
   waiting.cpp
   DEPS squall_raft squall_raft_checksum
-  INSTALL raft INTERNAL replica_impl.hpp snapshot_buffers.hpp)
+  INSTALL raft INTERNAL replica_impl.hpp snapshot_buffers.hpp state_comparison.hpp)

@@ -4,9 +4,12 @@
 
 #include "raft/bytes.hpp"
 #include "raft/crc32c.hpp"
+#include "raft/limits.hpp"
+#include "raft/membership.hpp"
 #include "raft/replica/command.hpp"
 #include "raft/replica/snapshot_buffers.hpp"
 #include "raft/replica/streaming_state_machine.hpp"
+#include "raft/settings.hpp"
 
 namespace squall::raft::replica {
 
@@ -53,10 +56,26 @@ std::uint64_t mix(std::uint64_t hash, std::string_view bytes) {
 
 }  // namespace
 
+void AppliedState::follow(const Membership& members) {
+    if (members.level < determinism_level) {
+        return;
+    }
+    logged_limits_ = true;
+    const std::uint64_t limit = value_of(members.settings, Setting::max_sessions);
+    const std::uint64_t guard = value_of(members.settings, Setting::session_guard);
+    if (!bugs_.has(zoo::Bug::local_session_limit)) {
+        sessions_.set_limits(limit == 0 ? limits::default_max_sessions : limit,
+                             guard == 0 ? limits::session_guard_entries : guard);
+    }
+}
+
 Reply AppliedState::execute(const Entry& entry) {
     Reply reply;
     reply.position = entry.id();
     effect_ = {};
+    if (entry.kind == EntryKind::configuration) {
+        follow(decode_membership(entry.data).value_or(Membership()));
+    }
     if (entry.kind != EntryKind::command) {
         return reply;
     }
@@ -200,6 +219,7 @@ void AppliedState::save(SnapshotSink& sink) const {
 }
 
 bool AppliedState::load(const Snapshot& snapshot) {
+    follow(snapshot.members);
     const std::uint64_t size = snapshot_size(snapshot);
     const std::string start = read_snapshot(snapshot, 0, streamed_header_bytes);
     ByteReader header(start);
@@ -244,6 +264,7 @@ std::optional<AppliedState> AppliedState::copy() const {
     copied.hash_ = hash_;
     copied.effect_ = effect_;
     copied.remember_sessions_ = remember_sessions_;
+    copied.logged_limits_ = logged_limits_;
     return copied;
 }
 

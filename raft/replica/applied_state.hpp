@@ -40,6 +40,13 @@ class AppliedState {
     /// nothing and is answered `malformed`, on every replica.
     Reply apply(const Entry& entry);
 
+    /// Takes the session limits from a membership of `determinism_level`, and ignores others.
+    /// Configuration entries and snapshots do this by themselves.
+    void follow(const Membership& members);
+
+    /// Returns whether the session limits come from the log instead of the constructor.
+    [[nodiscard]] bool has_logged_limits() const { return logged_limits_; }
+
     /// What the last entry applied took effect as.
     [[nodiscard]] SessionEffect effect() const { return effect_; }
 
@@ -92,6 +99,7 @@ class AppliedState {
     SessionEffect effect_;
     [[no_unique_address]] zoo::Bugs bugs_;
     bool remember_sessions_ = true;
+    bool logged_limits_ = false;
 };
 
 }  // namespace squall::raft::replica

@@ -52,6 +52,13 @@ CoreConfig Replica::Impl::with_check(CoreConfig config) {
     } else if (config.open_snapshot_sink && config.max_snapshot_bytes == limits::snapshot_bytes) {
         config.max_snapshot_bytes = limits::streamed_snapshot_bytes;
     }
+    if (config_.max_sessions != limits::default_max_sessions) {
+        config.initial_settings[Setting::max_sessions] = config_.max_sessions;
+    }
+    if (config_.session_guard != limits::session_guard_entries) {
+        // No session is used twice by one entry, so 0 and 1 are the same guard.
+        config.initial_settings[Setting::session_guard] = std::max<Index>(config_.session_guard, 1);
+    }
     config_.core = config;
     config.usable_snapshot = [this](const Snapshot& snapshot) { return usable(snapshot); };
     return config;
@@ -90,6 +97,8 @@ void Replica::Impl::restore(const Snapshot& snapshot) {
     ASSERT(received_->last() == snapshot.last);
     state_ = std::move(*received_);
     received_.reset();
+    comparison_.applied({snapshot.last.index, state_.hash()});
+    session_height_.allow(state_.sessions());
     snapshot_index_ = snapshot.last.index;
     out_.trace.emplace_back(SnapshotTrace{true, snapshot.last, state_.hash()});
     if (snapshot.stream) {
@@ -118,9 +127,16 @@ void Replica::Impl::apply(const std::vector<Entry>& committed) {
     if (config_.core.bugs.has(zoo::Bug::dedup_local)) {
         state_.remember_sessions(core_.standing().role == Role::leader);
     }
+    // The first logged limits also hold for the entries before them, which a server may replay
+    // after it was started with others.
+    if (!state_.has_logged_limits() && core_.members().level >= determinism_level) {
+        state_.follow(core_.first_deterministic_members());
+    }
     for (const Entry& entry : committed) {
         ASSERT(config_.core.bugs.unchecked() || entry.index == state_.last().index + 1);
+        session_height_.allow(state_.session_table().limit());
         Reply reply = state_.apply(entry);
+        comparison_.applied({entry.index, state_.hash()});
         bytes_since_snapshot_ += entry.data.size();
         making_.entries += making_.ongoing ? 1 : 0;
         making_.bytes += making_.ongoing ? entry.data.size() : 0;

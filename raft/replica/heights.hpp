@@ -19,6 +19,9 @@ class Height {
         set_told(unremarkable);
     }
 
+    /// Raises the limit to at least this value.
+    void allow(std::uint64_t limit) { limit_ = std::max(limit_, limit); }
+
     void measure(std::uint64_t value, std::vector<TraceEvent>& trace) {
         if (value > silent_to_) {
             set_told(value);

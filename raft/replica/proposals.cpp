@@ -55,7 +55,7 @@ void Replica::Impl::refuse_change(RequestToken token, ForwardOutcome outcome) {
         case ForwardOutcome::unknown:
             refuse(token,
                    ReplyStatus::malformed,
-                   "a member runs a program that knows no changes of members, or was never up "
+                   "a member runs a program that does not know this change, or was never up "
                    "under this leader; upgrade or start it, or remove it with this change");
             break;
         case ForwardOutcome::appended:

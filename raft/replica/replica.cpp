@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <stdexcept>
+#include <string>
 #include <utility>
 
 #include "raft/hand_over.hpp"
@@ -15,6 +16,10 @@ namespace {
 /// Of applied entries, beyond the size of the last snapshot.
 constexpr std::size_t log_bytes_limit =
     limits::snapshot_after_bytes + limits::compaction_margin_bytes;
+
+[[nodiscard]] bool is_fenced(const Status& status) {
+    return status.lost_data || status.displaced;
+}
 
 [[nodiscard]] Snapshot write_snapshot(const SnapshotOrder& order) {
     if (order.open_sink) {
@@ -46,8 +51,10 @@ Replica::Impl::Impl(const ReplicaConfig& config,
       log_height_("log_entries", interval() + std::max(config.core.compaction_margin, found())),
       log_bytes_height_("log_bytes", log_bytes_limit, log_bytes_limit / 64),
       inflight_height_("inflight_appends", config.core.max_inflight_messages),
-      session_height_("sessions", config.max_sessions),
-      waiting_height_("waiting_requests", config.max_waiting) {}
+      session_height_("sessions", std::max(state_.session_table().limit(), state_.sessions())),
+      waiting_height_("waiting_requests", config.max_waiting) {
+    comparison_.applied({state_.last().index, state_.hash()});
+}
 
 void Replica::Impl::step(Time now,
                          std::span<Input> inputs,
@@ -92,8 +99,23 @@ void Replica::Impl::step(Time now,
         throw;
     }
     answer_lost_mutations();
+    compare_states();
     tell_heights(now);
     take_output(output);
+}
+
+/// Nothing of the step leaves a replica that has diverged.
+void Replica::Impl::compare_states() {
+    if (!config_.compares_states || config_.core.bugs.unchecked()) {
+        return;
+    }
+    if (comparison_.diverged_at() != 0) {
+        throw Diverged("the state of this node differs from that of a majority at index " +
+                       std::to_string(comparison_.diverged_at()) +
+                       ". Check that all nodes run the same, deterministic state machine; then "
+                       "remove this node, and add it again with an empty log");
+    }
+    comparison_.stamp(out_.messages, core_.members());
 }
 
 bool Replica::Impl::receive(Time now, Envelope&& envelope) {
@@ -106,6 +128,9 @@ bool Replica::Impl::receive(Time now, Envelope&& envelope) {
     }
     if (accepted && forward != nullptr) {
         make_room_for_sessions(now, forward->commands);
+    }
+    if (accepted) {
+        comparison_.receive(envelope, core_.standing(), core_.members());
     }
     core_.step(now, std::move(envelope));
     return accepted;
@@ -183,6 +208,9 @@ void Replica::Impl::take(ClientInput&& client,
         mutations.commands.push_back(std::move(proposal->command));
         mutations.tokens.push_back(client.token);
         mutations.forward.push_back(proposal->forward);
+    } else if (question != nullptr && question->freshness != Freshness::current &&
+               is_fenced(core_.status())) {
+        refuse(client.token, ReplyStatus::not_leader, "this node has lost data");
     } else if (question != nullptr && question->freshness == Freshness::stale) {
         answer(client.token, look_up(question->text), true);
     } else if (question != nullptr) {
@@ -283,6 +311,14 @@ const Membership& Replica::members() const {
 
 bool Replica::members_settled() const {
     return impl_->core().members_settled();
+}
+
+const std::vector<DiskId>& Replica::disks() const {
+    return impl_->core().disks();
+}
+
+std::vector<NodeId> Replica::differing_members() const {
+    return impl_->comparison().differing(standing().term);
 }
 
 const std::vector<Progress>& Replica::progress() const {

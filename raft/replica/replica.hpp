@@ -8,6 +8,7 @@
 #include <memory>
 #include <optional>
 #include <span>
+#include <stdexcept>
 #include <string>
 #include <string_view>
 #include <variant>
@@ -23,11 +24,12 @@ struct ReplicaConfig {
     CoreConfig core;
     /// Applied entries between snapshots.
     Index snapshot_interval = 10000;
-    /// Sessions remembered; the least recently used (by log position) goes first. The same on every
-    /// replica.
-    std::size_t max_sessions = 16384;
-    /// A session used within so many entries is not forgotten; a new one is refused instead. The
-    /// same on every replica.
+    /// Sessions remembered; the least recently used (by log position) goes first. It must be the
+    /// same on every replica until the cluster has `determinism_level`. The leader then logs its
+    /// value, and only Setting::max_sessions changes it.
+    std::size_t max_sessions = limits::default_max_sessions;
+    /// A session used within so many entries is not forgotten; a new one is refused instead. It is
+    /// logged like `max_sessions`.
     Index session_guard = limits::session_guard_entries;
     /// Requests waiting for an answer; more are refused as overloaded.
     std::size_t max_waiting = 65536;
@@ -37,6 +39,15 @@ struct ReplicaConfig {
     /// From `identity_level` on, a session that was idle for this long gives way to a new one, even
     /// within `session_guard`. Duration::max(): never.
     Duration session_idle_time = std::chrono::seconds(60);
+    /// From `determinism_level` on, `step` throws Diverged if a quorum got other results from the
+    /// same entries. Switch it off on all replicas if the results of `apply` may differ.
+    bool compares_states = true;
+};
+
+/// The replica's state differs from that of a quorum, so it must not continue.
+class Diverged : public std::runtime_error {
+  public:
+    using std::runtime_error::runtime_error;
 };
 
 class AppliedState;
@@ -174,6 +185,8 @@ class Replica {
     /// Valid until the next step.
     [[nodiscard]] const Membership& members() const;
     [[nodiscard]] bool members_settled() const;
+    /// As Core::disks.
+    [[nodiscard]] const std::vector<DiskId>& disks() const;
     /// As Core::progress.
     [[nodiscard]] const std::vector<Progress>& progress() const;
 
@@ -181,6 +194,10 @@ class Replica {
     [[nodiscard]] std::uint64_t applied_hash() const;
     [[nodiscard]] Index applied() const;
     [[nodiscard]] LogId applied_entry() const;
+
+    /// On a leader: the members whose latest state differs from its own, ascending. They stop only
+    /// if a quorum agrees with the leader.
+    [[nodiscard]] std::vector<NodeId> differing_members() const;
 
     /// The limit for a leader's snapshot. The default is raised if snapshots are streamed.
     [[nodiscard]] std::uint64_t max_snapshot_bytes() const;

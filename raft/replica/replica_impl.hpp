@@ -17,6 +17,7 @@
 #include "raft/replica/held_reads.hpp"
 #include "raft/replica/kept_bytes.hpp"
 #include "raft/replica/replica.hpp"
+#include "raft/replica/state_comparison.hpp"
 #include "raft/replica/waiting.hpp"
 
 namespace squall::raft::replica {
@@ -35,6 +36,8 @@ class Replica::Impl {
     [[nodiscard]] const Core& core() const { return core_; }
 
     [[nodiscard]] const AppliedState& state() const { return state_; }
+
+    [[nodiscard]] const StateComparison& comparison() const { return comparison_; }
 
     [[nodiscard]] const ReplicaConfig& config() const { return config_; }
 
@@ -101,6 +104,7 @@ class Replica::Impl {
         return snapshot_index_ > base ? snapshot_index_ - base : 0;
     }
 
+    void compare_states();
     void tell_heights(Time now);
     void take_output(Output& output);
 
@@ -126,6 +130,7 @@ class Replica::Impl {
     AppliedState state_;
     std::optional<AppliedState> received_;  ///< From the latest snapshot that was found usable.
     Core core_;
+    StateComparison comparison_{config_.core.id};
     WaitingMutations mutations_;
 
     struct Forwarded {

@@ -82,7 +82,8 @@ void Sessions::record(std::uint64_t session,
     }
     record.outcome = std::move(outcome);
     touch(session, record, position.index);
-    if (records_.size() > limit_) {
+    // After a lower limit, the surplus sessions may still be within their guard.
+    while (records_.size() > limit_ && position.index - by_use_.begin()->first >= guard_) {
         const auto oldest = by_use_.begin();
         records_.erase(oldest->second);
         by_use_.erase(oldest);

@@ -2,7 +2,7 @@
 // what it was answered. Part of the replicated state: every replica takes the same decisions at the
 // same log position, including whom to forget.
 //
-// Invariant: at most `limit` sessions; each is in both maps.
+// Invariant: each session is in both maps, and the table grows only while it is below `limit`.
 #pragma once
 
 #include <cstddef>
@@ -46,6 +46,14 @@ class Sessions {
 
     /// Only after `judge` said fresh. The least recently used session makes room for a new one.
     void record(std::uint64_t session, std::uint64_t sequence, LogId position, Outcome outcome);
+
+    /// A table above the new limit shrinks as its sessions become idle.
+    void set_limits(std::size_t limit, Index guard) {
+        limit_ = limit;
+        guard_ = guard;
+    }
+
+    [[nodiscard]] std::size_t limit() const { return limit_; }
 
     void expire(const SessionExpiry& expiry);
     /// Returns whether `expire` would forget a session.

@@ -4,8 +4,10 @@
 #include <memory>
 #include <string>
 
+#include "raft/assert.hpp"
 #include "raft/bytes.hpp"
 #include "raft/crc32c.hpp"
+#include "raft/limits.hpp"
 #include "raft/storage/recovery.hpp"
 #include "raft/storage/snapshot_file.hpp"
 #include "raft/storage/storage.hpp"
@@ -18,17 +20,27 @@ const std::string file_name = "disk-id";
 
 }  // namespace
 
+std::vector<DiskId> disk_ids(Disk& disk) {
+    if (!std::ranges::binary_search(disk.list(), file_name)) {
+        return {};
+    }
+    constexpr std::size_t checksum_bytes = 4;
+    const std::string bytes =
+        disk.open(file_name, false)->read(0, limits::disk_ids * sizeof(DiskId) + checksum_bytes);
+    ByteReader reader(bytes);
+    std::vector<DiskId> ids(std::max<std::size_t>(bytes.size() / sizeof(DiskId), 1));
+    std::ranges::generate(ids, [&reader] { return reader.get<DiskId>(); });
+    const auto checksum = reader.get<std::uint32_t>();
+    if (!reader.complete() || std::ranges::count(ids, 0) > 0 ||
+        checksum != crc32c(bytes.substr(0, ids.size() * sizeof(DiskId)))) {
+        throw Corruption(file_name + " at offset 0: damaged");
+    }
+    return ids;
+}
+
 DiskId identify(Disk& disk, DiskId drawn) {
-    const std::vector<std::string> names = disk.list();
-    if (std::binary_search(names.begin(), names.end(), file_name)) {
-        const std::string bytes = disk.open(file_name, false)->read(0, sizeof(DiskId) + 4);
-        ByteReader reader(bytes);
-        const auto id = reader.get<DiskId>();
-        const auto checksum = reader.get<std::uint32_t>();
-        if (!reader.complete() || id == 0 || checksum != crc32c(bytes.substr(0, sizeof(DiskId)))) {
-            throw Corruption(file_name + " at offset 0: damaged");
-        }
-        return id;
+    if (const std::vector<DiskId> ids = disk_ids(disk); !ids.empty()) {
+        return ids.back();
     }
     if (const auto header = newest_header(disk); header && header->version >= identity_level) {
         throw Corruption(file_name + ": missing");
@@ -49,8 +61,15 @@ Disk& with_its_log(Disk& disk) {
 }
 
 void set_disk_id(Disk& disk, DiskId id) {
+    set_disk_ids(disk, {id});
+}
+
+void set_disk_ids(Disk& disk, const std::vector<DiskId>& ids) {
+    ASSERT(!ids.empty() && ids.size() <= limits::disk_ids);
     std::string bytes;
-    put(bytes, id);
+    for (const DiskId id : ids) {
+        put(bytes, id);
+    }
     put(bytes, crc32c(bytes));
     const std::string temporary = file_name + std::string(temporary_suffix);
     {

@@ -2,6 +2,8 @@
 // so that it goes with the data. What was written before there were such files gets one, too.
 #pragma once
 
+#include <vector>
+
 #include "raft/storage/disk.hpp"
 #include "raft/types.hpp"
 
@@ -17,5 +19,10 @@ namespace squall::raft::storage {
 
 /// Replaces the id, which makes the disk another server. `id` is not 0.
 void set_disk_id(Disk& disk, DiskId id);
+
+/// Returns all ids, oldest first, for CoreConfig::disks. A disk gets another one when it moves, and
+/// `identify` returns the last. Throws Corruption when the file is damaged.
+[[nodiscard]] std::vector<DiskId> disk_ids(Disk& disk);
+void set_disk_ids(Disk& disk, const std::vector<DiskId>& ids);
 
 }  // namespace squall::raft::storage

@@ -15,9 +15,9 @@
 namespace squall::raft::storage {
 
 /// The second may hold configuration entries, which programs that know only the first would take
-/// for damage. The third may hold those of `identity_level`.
+/// for damage. Later ones may hold those of the level with their number.
 inline constexpr std::uint32_t first_segment_version = 1;
-inline constexpr std::uint32_t newest_segment_version = 3;
+inline constexpr std::uint32_t newest_segment_version = 4;
 
 /// Besides identifying the segment, restates what older segments said last, so that they can go.
 struct SegmentHeader {

@@ -82,6 +82,8 @@ enum class Bug : std::uint8_t {
     removal_without_quorum,
     snapshot_after_snapshot,
     joiner_chases_commit,
+    local_session_limit,
+    move_keeps_disk,
 };
 
 struct Description {
@@ -539,6 +541,18 @@ inline constexpr std::array catalogue{
                 "Squall c7d3d15",
                 "liveness",
                 "availability"},
+    Description{Bug::local_session_limit,
+                "local-session-limit",
+                "each node's own --max-sessions decides whether a committed command is applied",
+                "Squall 8d4b999",
+                "state machine safety",
+                "trace"},
+    Description{Bug::move_keeps_disk,
+                "move-keeps-disk",
+                "a moved node keeps its disk id, so the original machine is still a member",
+                "Squall 8d4b999",
+                "election safety",
+                "trace"},
 };
 #else
 inline constexpr std::array<Description, 0> catalogue{};

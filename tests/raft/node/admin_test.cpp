@@ -43,7 +43,7 @@ bool await_members(const TestCluster& cluster, NodeId node, const char* field, c
 /// All know of changes from then on.
 bool await_cluster_level(const TestCluster& cluster) {
     for (NodeId id = 1; id <= cluster.size(); ++id) {
-        if (!await_members(cluster, id, "level", identity_level)) {
+        if (!await_members(cluster, id, "level", determinism_level)) {
             return false;
         }
     }

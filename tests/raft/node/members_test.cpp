@@ -80,7 +80,7 @@ TEST(Members, ADeadNodeIsReplacedByANewOne) {
     TestCluster cluster(3, {});
     cluster.start_all();
     ASSERT_TRUE(call_any(cluster, put("k", "v")));
-    ASSERT_TRUE(await_level(cluster, 1, identity_level));
+    ASSERT_TRUE(await_level(cluster, 1, determinism_level));
 
     cluster.kill(3);
     ASSERT_TRUE(change_members(cluster, {{3, To::nobody}}));
@@ -95,7 +95,7 @@ TEST(Members, ALeaderThatIsRemovedLeavesTheOthersServing) {
     cluster.start_all();
     const NodeId leader = await_leader(cluster);
     ASSERT_NE(leader, no_node);
-    ASSERT_TRUE(await_level(cluster, leader, identity_level));
+    ASSERT_TRUE(await_level(cluster, leader, determinism_level));
 
     ASSERT_TRUE(change_members(cluster, {{leader, To::nobody}}));
 
@@ -110,7 +110,7 @@ TEST(Members, LeadershipGoesWhereItIsAsked) {
     cluster.start_all();
     const NodeId leader = await_leader(cluster);
     ASSERT_NE(leader, no_node);
-    ASSERT_TRUE(await_level(cluster, leader, identity_level));
+    ASSERT_TRUE(await_level(cluster, leader, determinism_level));
     const NodeId successor = leader == 3 ? 1 : 3;
 
     ASSERT_TRUE(change_members(cluster, {{successor, To::leader}}));
@@ -125,7 +125,7 @@ TEST(Members, FollowersServeReadsWhereTheCallerAllowsIt) {
     ASSERT_NE(leader, no_node);
     ASSERT_TRUE(call_any(cluster, put("k", "v")));
     const NodeId follower = leader == 1 ? 2 : 1;
-    ASSERT_TRUE(await_level(cluster, follower, identity_level));
+    ASSERT_TRUE(await_level(cluster, follower, determinism_level));
     TestClient client(cluster.host(follower), TestCluster::client_port);
 
     const auto refused = client.call(get("k"));
@@ -156,7 +156,7 @@ TEST(Members, StayAsTheyAreWhileOneKnowsNoChanges) {
     EXPECT_EQ(status_of(cluster, leader)->at("members").at("level"), first_level);
     cluster.kill(3);
     cluster.start(3);
-    EXPECT_TRUE(await_level(cluster, 3, identity_level));
+    EXPECT_TRUE(await_level(cluster, 3, determinism_level));
 }
 
 }  // namespace

@@ -72,7 +72,7 @@ TEST_F(Versions, OnceAllAreNewTheOldOneIsRefusedWithASentence) {
     cluster.start(3);
     ASSERT_TRUE(eventually([&] {
         const auto status = durable_status_of(cluster, 3);
-        return status && status->at("members").at("level") == identity_level;
+        return status && status->at("members").at("level") == determinism_level;
     }));
 
     cluster.kill(3);

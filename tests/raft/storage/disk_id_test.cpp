@@ -34,6 +34,25 @@ TEST(DiskId, DamagedIsSaid) {
     EXPECT_THROW(static_cast<void>(identify(disk, 8)), Corruption);
 }
 
+TEST(DiskId, FurtherOnesAreDurableWithTheirWriteAndCannotBeCutOff) {
+    MemoryDisk disk;
+    Storage storage(disk, {});
+    ASSERT_EQ(identify(disk, 7), 7U);
+    Persist write;
+    write.disks = {7, 9};
+    storage.write({&write, 1});
+    disk.crash({CrashPolicy::Unsynced::drop, 0});
+
+    EXPECT_EQ(disk_ids(disk), write.disks);
+    EXPECT_EQ(identify(disk, 8), 9U);
+    const std::string whole = disk.contents("disk-id");
+    for (std::size_t size = 0; size < whole.size(); ++size) {
+        disk.remove("disk-id");
+        disk.open("disk-id", true)->write(0, whole.substr(0, size));
+        EXPECT_THROW(static_cast<void>(disk_ids(disk)), Corruption) << size;
+    }
+}
+
 TEST(DiskId, WithoutALogIsRefused) {
     MemoryDisk disk;
     { const Storage storage(with_its_log(disk), {}); }
