@@ -62,6 +62,7 @@ squall_library(
           run/lost_nodes.cpp
           run/members.cpp
           run/mistakes.cpp
+          run/node_flags.cpp
           run/node_message.cpp
           run/operations.cpp
           run/quotes.cpp

@@ -155,12 +155,33 @@ enum class Mistake : std::uint8_t {
     old_machine,  ///< A directory that the node had before a replacement starts beside it.
     foreign,      ///< The directory of another cluster starts beside it, and may be added.
     damage,       ///< It restarts with one file truncated or deleted.
-    request       ///< An arbitrary administrative request, which stands until healed.
+    request,      ///< An arbitrary administrative request, which stands until healed.
+    original      ///< It moves with a copy of its directory, and the original starts again.
 };
 
 /// In files and as shapes, in the order of the enumerators.
-inline constexpr std::array<std::string_view, 5> mistake_names{
-    "none", "old-machine", "foreign", "damage", "request"};
+inline constexpr std::array<std::string_view, 6> mistake_names{
+    "none", "old-machine", "foreign", "damage", "request", "original"};
+
+/// A flag of raft-node with another value than the plan's.
+struct FlagChange {
+    std::string name;           ///< One of `flag_names`.
+    std::uint32_t percent = 0;  ///< Of the plan's value. The result is at least a usable minimum.
+    friend bool operator==(const FlagChange&, const FlagChange&) = default;
+};
+
+/// "timeouts" stands for the heartbeat interval and both election timeouts.
+inline constexpr std::array<std::string_view, 11> flag_names{"timeouts",
+                                                             "snapshot-interval",
+                                                             "compaction-margin",
+                                                             "segment-bytes",
+                                                             "max-inflight",
+                                                             "max-append-bytes",
+                                                             "snapshot-chunk-bytes",
+                                                             "max-uncommitted-bytes",
+                                                             "max-sessions",
+                                                             "max-waiting",
+                                                             "max-clients"};
 
 /// The steps that an operator adds to a change of members. Defaults mean no step.
 struct Procedure {
@@ -175,6 +196,8 @@ struct Procedure {
     std::uint32_t max_uncommitted_bytes = 0;
     Mistake mistake = Mistake::none;
     std::uint32_t choice = 0;  ///< Random bits for the details of the mistake.
+    /// The nodes restart with these flags one after another, and again without them when healed.
+    std::vector<FlagChange> flags{};
     friend bool operator==(const Procedure&, const Procedure&) = default;
 };
 

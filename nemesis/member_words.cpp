@@ -38,6 +38,8 @@ std::string describe_mistake(const std::string& nodes, Mistake mistake) {
             return "truncate or delete a file of " + nodes;
         case Mistake::request:
             return "send an arbitrary request about " + nodes;
+        case Mistake::original:
+            return "move " + nodes + " and start the original machine again";
         case Mistake::none:
             break;
     }
@@ -66,6 +68,11 @@ std::string describe(const MemberFault& fault) {
     add("clock-drift-permille", steps.clock_drift_permille);
     add("max-append-bytes", steps.max_append_bytes);
     add("max-uncommitted-bytes", steps.max_uncommitted_bytes);
+    for (const FlagChange& flag : steps.flags) {
+        words += flag.percent == 0
+                     ? fmt::format(", restart with the lowest {}", flag.name)
+                     : fmt::format(", restart with {} at {} %", flag.name, flag.percent);
+    }
     return mistake.empty() ? words : words + ", then " + mistake;
 }
 

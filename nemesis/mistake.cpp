@@ -1,6 +1,8 @@
 #include "nemesis/mistake.hpp"
 
 #include <array>
+#include <numeric>
+#include <optional>
 
 #include "history/random.hpp"
 #include "nemesis/member_words.hpp"
@@ -14,7 +16,59 @@ Mistake mistake_of(const PlannedFault& planned) {
     return member == nullptr ? Mistake::none : member->procedure.mistake;
 }
 
-std::vector<PlannedFault> draw_mistake(const PlannedFault& timing, NodeId node) {
+namespace {
+
+/// Changes a third of the flags, because a defect usually depends on one.
+[[nodiscard]] std::vector<FlagChange> draw_flags(std::uint64_t draw) {
+    constexpr std::array<std::uint32_t, 5> percents{0, 0, 50, 200, 1000};
+    const history::Stream stream(draw, "flags");
+    const std::uint64_t certain = stream.below(flag_names.size(), 0, 0);
+    std::vector<FlagChange> flags;
+    for (std::size_t i = 0; i < flag_names.size(); ++i) {
+        if (i == certain || stream.below(4, 1, i) == 0) {
+            flags.push_back(
+                {std::string(flag_names.at(i)), percents.at(stream.below(percents.size(), 2, i))});
+        }
+    }
+    return flags;
+}
+
+/// Returns a restart with other flags or a move that leaves the original, each for one draw in six.
+[[nodiscard]] std::optional<PlannedFault> draw_restart(const PlannedFault& timing,
+                                                       NodeId node,
+                                                       std::uint32_t nodes) {
+    const history::Stream stream(timing.draw, "restart");
+    const std::uint64_t kind = stream.below(6, 0, 0);
+    if (kind > 1) {
+        return std::nullopt;
+    }
+    MemberFault fault{{node}, MemberWay::voter};
+    if (kind == 0) {
+        fault.procedure = {.new_address = true, .mistake = Mistake::original};
+    } else {
+        fault.procedure.flags = draw_flags(timing.draw);
+        if (stream.below(3, 0, 1) == 0) {
+            fault.nodes.resize(nodes);
+            std::iota(fault.nodes.begin(), fault.nodes.end(), NodeId{1});
+        }
+    }
+    return PlannedFault{.name = "operator",
+                        .shape = kind == 0 ? "original" : "flags",
+                        .at = timing.at,
+                        .duration = timing.duration,
+                        .nodes = fault.nodes,
+                        .action = fault,
+                        .detail = describe(fault)};
+}
+
+}  // namespace
+
+std::vector<PlannedFault> draw_mistake(const PlannedFault& timing,
+                                       NodeId node,
+                                       std::uint32_t nodes) {
+    if (std::optional<PlannedFault> restart = draw_restart(timing, node, nodes)) {
+        return {std::move(*restart)};
+    }
     using enum Mistake;
     constexpr std::array kinds{
         old_machine, old_machine, old_machine, foreign, damage, request, request, request};
@@ -58,7 +112,9 @@ std::vector<PlannedFault> schedule_mistakes(const ScheduleParameters& parameters
          timetable.advance(parameters.election_timeout)) {
         const PlannedFault timing = entry_at(timetable, 0, "", "", timetable.duration("", {1, 3}));
         for (PlannedFault& entry :
-             draw_mistake(timing, static_cast<NodeId>(1 + timetable.draw(1) % parameters.nodes))) {
+             draw_mistake(timing,
+                          static_cast<NodeId>(1 + timetable.draw(1) % parameters.nodes),
+                          parameters.nodes)) {
             faults.push_back(std::move(entry));
         }
     }

@@ -10,9 +10,11 @@ namespace squall::nemesis {
 /// Returns the mistake of an entry.
 [[nodiscard]] Mistake mistake_of(const PlannedFault& planned);
 
-/// Returns the entries of one random action on `node`, at the time of `timing`. Their ids are
-/// unset.
-[[nodiscard]] std::vector<PlannedFault> draw_mistake(const PlannedFault& timing, NodeId node);
+/// Returns the entries of one random action on `node`, or on all `nodes` of the cluster, at the
+/// time of `timing`. Their ids are unset.
+[[nodiscard]] std::vector<PlannedFault> draw_mistake(const PlannedFault& timing,
+                                                     NodeId node,
+                                                     std::uint32_t nodes);
 
 /// Returns the actions of a whole run, which overlap. Their ids are unset.
 [[nodiscard]] std::vector<PlannedFault> schedule_mistakes(const ScheduleParameters& parameters);

@@ -193,11 +193,18 @@ bool MembersBook::advance(Away& away, NodeId node, const LeaderView& leader, New
     if (fault.way != MemberWay::voter && fault.way != MemberWay::wiped) {
         return fault.way != MemberWay::leader && place_of(leader, node) != Place::voter;
     }
-    if (fault.procedure.mistake != nemesis::Mistake::none || has_wiped_member() ||
+    const bool copies = fault.procedure.mistake == nemesis::Mistake::original;
+    if ((fault.procedure.mistake != nemesis::Mistake::none && !copies) || has_wiped_member() ||
         !missing_changes(leader).empty() || !missing_settings(leader).empty()) {
         return false;
     }
     NodeIdentity& next = nodes_[node - 1].identity;
+    if (!fault.procedure.flags.empty()) {
+        return change_flags(away, node, news);
+    }
+    if (copies && !mistakes_.copy_directory(node, leader, next)) {
+        return false;
+    }
     if (fault.way == MemberWay::wiped) {
         // The others must be able to remove it. A wiped single founder starts a new cluster, which
         // nothing can prevent while it is partitioned.
@@ -212,11 +219,39 @@ bool MembersBook::advance(Away& away, NodeId node, const LeaderView& leader, New
     if (fault.procedure.absent_joiner && !leader.places.contains(absent_server)) {
         return false;
     }
-    if (fault.procedure.new_address) {
+    if (fault.procedure.new_address || copies) {
         next.address = (next.address + 1) % addresses_per_node;
         news.moved.push_back(node);
     }
     return true;
+}
+
+/// Restarts one node at a time, each after a leader has been seen. Until a node's log has the
+/// cluster's identity, its own --max-sessions counts and must not change.
+bool MembersBook::change_flags(Away& away, NodeId node, News& news) {
+    std::vector<nemesis::FlagChange>& flags = nodes_[node - 1].identity.flags;
+    if (!news.moved.empty() || !flags.empty() || !mistakes_.is_established(node)) {
+        return false;
+    }
+    flags = away.fault.procedure.flags;
+    away.flagged.insert(node);
+    news.moved.push_back(node);
+    return true;
+}
+
+/// Restarts the next node with its usual flags. Returns whether all had them already.
+bool MembersBook::restore_flags(Away& away, News& news) {
+    if (away.flagged.empty()) {
+        return true;
+    }
+    if (news.moved.empty()) {
+        const NodeId node = away.flagged.extract(away.flagged.begin()).value();
+        // A replacement has the usual flags.
+        if (!std::exchange(nodes_[node - 1].identity.flags, {}).empty()) {
+            news.moved.push_back(node);
+        }
+    }
+    return false;
 }
 
 /// Gives the node its next identity, if it is to be replaced and has been removed.
@@ -306,7 +341,7 @@ void MembersBook::settle(const LeaderView& leader, News& news) {
     const bool restored =
         !has_wiped_member() && missing_changes(leader).empty() && missing_settings(leader).empty();
     for (auto away = away_.begin(); away != away_.end();) {
-        if (!away->second.healed || !restored) {
+        if (!away->second.healed || !restored || !restore_flags(away->second, news)) {
             ++away;
             continue;
         }

@@ -74,7 +74,8 @@ class MembersBook {
     struct Away {
         nemesis::MemberFault fault;
         bool healed = false;
-        std::set<NodeId> changed;  ///< Its nodes that were seen where it wanted them.
+        std::set<NodeId> changed;    ///< Its nodes that were seen where it wanted them.
+        std::set<NodeId> flagged{};  ///< Those that still run with its flags.
     };
 
     struct Node {
@@ -92,6 +93,8 @@ class MembersBook {
     [[nodiscard]] ClusterSettings missing_settings(const LeaderView& leader) const;
     [[nodiscard]] std::vector<PlaceChange> missing_changes(const LeaderView& leader) const;
     [[nodiscard]] bool advance(Away& away, NodeId node, const LeaderView& leader, News& news);
+    [[nodiscard]] bool change_flags(Away& away, NodeId node, News& news);
+    [[nodiscard]] bool restore_flags(Away& away, News& news);
     [[nodiscard]] std::vector<NodeIdentity> identities() const;
     void settle(const LeaderView& leader, News& news);
     void replace(NodeId node, const LeaderView& leader, News& news);

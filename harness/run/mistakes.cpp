@@ -55,7 +55,15 @@ FileDamage choose_damage(const std::map<std::string, std::uint64_t>& used, std::
     return {name, draws.between(0, bytes - 1)};
 }
 
-void Mistakes::see_node(NodeId node, Affiliation affiliation) {
+void Mistakes::see_node(NodeId node,
+                        Affiliation affiliation,
+                        const std::map<ServerId, std::string>& addresses) {
+    if (original_ && affiliation == Affiliation::durable) {
+        const auto address = addresses.find(original_->machine.server);
+        if (address != addresses.end() && address->second == original_->new_address) {
+            original_->informed.insert(node);
+        }
+    }
     // A restart makes a node forget that its identity was committed.
     Affiliation& known = nodes_.at(node - 1).affiliation;
     known = known == Affiliation::durable && affiliation != Affiliation::none ? known : affiliation;
@@ -109,6 +117,13 @@ std::optional<std::uint32_t> Mistakes::take_retired(NodeId node) {
     return std::exchange(nodes_.at(node - 1).retired, std::nullopt);
 }
 
+std::optional<std::uint32_t> Mistakes::take_copied(NodeId node) {
+    if (!original_ || original_->node != node || std::exchange(original_->copied, true)) {
+        return std::nullopt;
+    }
+    return original_->machine.directory;
+}
+
 std::optional<std::uint32_t> Mistakes::take_damage(NodeId node) {
     return std::exchange(nodes_.at(node - 1).damage, std::nullopt);
 }
@@ -123,7 +138,8 @@ void Mistakes::begin(FaultId id, NodeId node, const nemesis::Procedure& procedur
 /// Stray machines keep running, and an old one may still be waiting for its successor.
 void Mistakes::heal(FaultId id) {
     const auto over = [id](const Action& action) {
-        return action.id == id && action.kind != Mistake::old_machine;
+        return action.id == id && action.kind != Mistake::old_machine &&
+               action.kind != Mistake::original;
     };
     std::erase_if(pending_, over);
     std::erase_if(requests_, over);
@@ -148,8 +164,44 @@ void Mistakes::lose_directory(NodeId node) {
     nodes_.at(node - 1).damage.reset();
 }
 
+/// A run has one original or old machines, because together they could be a majority of an earlier
+/// configuration, which is a second cluster.
+bool Mistakes::copy_directory(NodeId node, const LeaderView& leader, const NodeIdentity& member) {
+    const auto place = leader.places.find(member.server);
+    if (has_copied_ || !is_established(node) || !leader.details.moving.empty() ||
+        place == leader.places.end() || place->second != Place::voter ||
+        std::ranges::any_of(nodes_, [](const Node& known) { return !known.former.empty(); })) {
+        return false;
+    }
+    has_copied_ = true;
+    original_ = {node,
+                 {++directories_,
+                  false,
+                  member.server,
+                  member.address,
+                  member.joins ? Stray::Command::joiner : Stray::Command::founder},
+                 address_of_(node, (member.address + 1) % addresses_per_node)};
+    return true;
+}
+
+/// The manual's move is complete once the others have the new address and the node has left
+/// `moving`. Before that, the original is a clone of a member, which no node can notice.
+bool Mistakes::start_original(const Action& action, const LeaderView& leader) {
+    if (!original_ || original_->node != action.node || !original_->copied ||
+        original_->informed.size() < nodes_.size() || !leader.details.committed ||
+        !leader.details.moving.empty()) {
+        return false;
+    }
+    const auto address = leader.details.addresses.find(original_->machine.server);
+    if (address == leader.details.addresses.end() || address->second != original_->new_address) {
+        return false;
+    }
+    nodes_.at(action.node - 1).stray = std::exchange(original_, std::nullopt)->machine;
+    return true;
+}
+
 bool Mistakes::has_identity(const LeaderView& leader) const {
-    return nodes_.at(leader.node - 1).affiliation == Affiliation::durable;
+    return is_established(leader.node);
 }
 
 bool Mistakes::start_old(const Action& action,
@@ -158,7 +210,7 @@ bool Mistakes::start_old(const Action& action,
     Node& known = nodes_.at(action.node - 1);
     // Dissertation §4.2.2: a removed server may rightly be elected until a later entry is
     // committed, such as the one that adds its successor.
-    if (known.former.empty() || !leader.details.committed ||
+    if (known.former.empty() || has_copied_ || !leader.details.committed ||
         !leader.places.contains(member.server)) {
         return false;
     }
@@ -197,6 +249,9 @@ void Mistakes::vacate(const std::vector<NodeIdentity>& identities) {
 std::vector<NodeId> Mistakes::advance(const LeaderView& leader,
                                       const std::vector<NodeIdentity>& identities) {
     std::vector<NodeId> damaged;
+    if (original_ && !leader.places.contains(original_->machine.server)) {
+        original_.reset();  // If the node is added again with its data, the original is a clone.
+    }
     if (!has_identity(leader)) {
         return damaged;
     }
@@ -204,6 +259,7 @@ std::vector<NodeId> Mistakes::advance(const LeaderView& leader,
         Node& known = nodes_.at(action.node - 1);
         const NodeIdentity& member = identities.at(action.node - 1);
         const bool done = action.kind == Mistake::old_machine ? start_old(action, leader, member)
+                          : action.kind == Mistake::original  ? start_original(action, leader)
                           : action.kind == Mistake::foreign
                               ? start_foreign(action, member)
                               : known.affiliation == Affiliation::durable;

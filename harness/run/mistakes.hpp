@@ -50,7 +50,10 @@ class Mistakes {
 
     // ---- for the tiers
 
-    void see_node(NodeId node, Affiliation affiliation);
+    /// `addresses` are those in the node's configuration.
+    void see_node(NodeId node,
+                  Affiliation affiliation,
+                  const std::map<ServerId, std::string>& addresses = {});
     /// `leader` is the node that the stray machine follows or is, or 0.
     void see_stray(NodeId node, bool leads, NodeId leader, Affiliation affiliation);
     /// A refusal to start is no crash.
@@ -63,6 +66,8 @@ class Mistakes {
 
     /// Returns the number under which the directory of a replaced node is to be kept, once.
     [[nodiscard]] std::optional<std::uint32_t> take_retired(NodeId node);
+    /// Likewise for a copy of the directory of a node that moves.
+    [[nodiscard]] std::optional<std::uint32_t> take_copied(NodeId node);
     /// Returns the argument of `choose_damage` for the node's next start, once. If the node refuses
     /// to start, the tier puts the file back.
     [[nodiscard]] std::optional<std::uint32_t> take_damage(NodeId node);
@@ -78,6 +83,15 @@ class Mistakes {
 
     void retire(NodeId node, const NodeIdentity& identity);
     void lose_directory(NodeId node);
+    /// The node is about to move to its next address. Returns false if no copy may be left now.
+    [[nodiscard]] bool copy_directory(NodeId node,
+                                      const LeaderView& leader,
+                                      const NodeIdentity& member);
+
+    /// Returns whether the cluster's identity is committed and durable on the node.
+    [[nodiscard]] bool is_established(NodeId node) const {
+        return nodes_.at(node - 1).affiliation == Affiliation::durable;
+    }
 
     [[nodiscard]] bool refuses(NodeId node) const {
         return nodes_.at(node - 1).affiliation == Affiliation::refuses;
@@ -114,11 +128,21 @@ class Mistakes {
         std::optional<Stray> foreign;  ///< It has founded its cluster.
     };
 
+    /// The machine that a move has left behind, until it starts.
+    struct Original {
+        NodeId node = 0;
+        Stray machine;
+        std::string new_address;
+        bool copied = false;
+        std::set<NodeId> informed{};  ///< The nodes on which the new address is durable.
+    };
+
     /// Each returns false if the action has to wait.
     [[nodiscard]] bool start_old(const Action& action,
                                  const LeaderView& leader,
                                  const NodeIdentity& member);
     [[nodiscard]] bool start_foreign(const Action& action, const NodeIdentity& member);
+    [[nodiscard]] bool start_original(const Action& action, const LeaderView& leader);
     [[nodiscard]] bool has_identity(const LeaderView& leader) const;
     void violate(NodeId node, const std::string& problem);
 
@@ -129,6 +153,8 @@ class Mistakes {
     std::set<FaultId>
         standing_;  ///< Their requests were sent, and are not repaired before they heal.
     std::set<FaultId> made_;
+    std::optional<Original> original_;
+    bool has_copied_ = false;
     std::uint32_t directories_ = 0;
     std::set<std::uint32_t> seen_running_;
     checker::Check check_{.name = "stray-machines", .detector = "trace"};

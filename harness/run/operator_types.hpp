@@ -37,9 +37,10 @@ inline constexpr std::uint32_t addresses_per_node = 4;
 /// The command line of a node's next start.
 struct NodeIdentity {
     ServerId server = 0;
-    std::uint32_t address = 0;  ///< Below `addresses_per_node`.
-    bool joins = false;         ///< It is no founder.
-    bool wiped = false;         ///< Its disk was emptied while it was a member.
+    std::uint32_t address = 0;                 ///< Below `addresses_per_node`.
+    bool joins = false;                        ///< It is no founder.
+    bool wiped = false;                        ///< Its disk was emptied while it was a member.
+    std::vector<nemesis::FlagChange> flags{};  ///< For `with_flags`.
 };
 
 using AddressOf = std::function<std::string(NodeId node, std::uint32_t address)>;

@@ -41,6 +41,7 @@ struct MemberDetails {
     std::map<ServerId, std::string> addresses;
     std::map<ServerId, std::uint32_t> priorities;
     ClusterSettings settings;
+    std::vector<ServerId> moving{};  ///< They have a new address, and no new disk id yet.
 };
 
 /// A node's knowledge of its cluster's identity.

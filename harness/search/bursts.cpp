@@ -87,7 +87,7 @@ class BurstWriter {
             return;
         } else if (kind == mistakes) {
             const NodeId node = draws_.percent(60) ? focus_ : draws_.one_of(all_);
-            for (PlannedFault& entry : nemesis::draw_mistake(fault, node)) {
+            for (PlannedFault& entry : nemesis::draw_mistake(fault, node, plan_.nodes)) {
                 append(std::move(entry));
             }
             return;

@@ -127,7 +127,8 @@ std::optional<SeenMembers> to_members(const nlohmann::json& json) {
                            nodes("leaving"),
                            by_server<std::string>(json, "addresses"),
                            by_server<std::uint32_t>(json, "priorities"),
-                           to_settings(json.value("settings", nlohmann::json::object()))};
+                           to_settings(json.value("settings", nlohmann::json::object())),
+                           json.value("moving", std::vector<ServerId>{})};
         return members;
     } catch (const nlohmann::json::exception&) {
         return std::nullopt;

@@ -49,7 +49,7 @@ bool is_leader_request(const raft::Message& message) {
 
 bool is_from_leader(const ObservedStep& step, const raft::Envelope& envelope) {
     return is_leader_request(envelope.message) && envelope.to == step.config.id &&
-           (envelope.disk == 0 || envelope.disk == step.config.disk);
+           (envelope.disk == 0 || step.has_disk(envelope.disk));
 }
 
 FoundOnDisk FoundOnDisk::of(const raft::Recovered& recovered) {

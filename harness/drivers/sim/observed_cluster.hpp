@@ -45,7 +45,12 @@ struct ObservedStep {
     raft::Standing standing;          ///< After the step.
     const raft::Membership& members;  ///< After the step.
     const FoundOnDisk& found;
-    bool damaged = false;  ///< A fault has corrupted the disk.
+    bool damaged = false;                   ///< A fault has corrupted the disk.
+    std::span<const raft::DiskId> disks{};  ///< Further ids of a node that has moved.
+
+    [[nodiscard]] bool has_disk(raft::DiskId disk) const {
+        return disk == config.disk || std::ranges::count(disks, disk) > 0;
+    }
 };
 
 /// Returns the term of a response to a leader, or 0 for any other message.

@@ -71,7 +71,7 @@ void RuleAudit::translate_inputs(const ObservedStep& step) {
             const raft::Envelope& envelope = peer->envelope;
             translate(envelope, step_.received.emplace_back());
             unaddressed = unaddressed || envelope.disk == 0;
-            if (envelope.disk != 0 && envelope.disk != step.config.disk &&
+            if (envelope.disk != 0 && !step.has_disk(envelope.disk) &&
                 !std::exchange(mistaken, true)) {
                 mistaken_.push_back(step.config.id);
             }

@@ -11,8 +11,10 @@ namespace squall::harness::sim {
 namespace {
 
 [[nodiscard]] raft::server::ServerConfig for_stray(raft::server::ServerConfig config,
-                                                   raft::DiskId disk) {
+                                                   raft::DiskId disk,
+                                                   std::vector<raft::DiskId> disks) {
     config.core.disk = disk;
+    config.core.disks = std::move(disks);
     config.core.traces = false;
     config.snapshots_aside = false;
     return config;
@@ -27,7 +29,9 @@ StrayMachine::StrayMachine(raft::storage::Disk& disk,
     : storage_(disk, storage),
       disk_id_(raft::storage::identify(disk, server.core.disk)),
       server_(raft::server::Server(
-          for_stray(std::move(server), disk_id_), storage_.take_recovered(), now)) {}
+          for_stray(std::move(server), disk_id_, raft::storage::disk_ids(disk)),
+          storage_.take_recovered(),
+          now)) {}
 
 std::vector<raft::Envelope> StrayMachine::step(raft::Time now, raft::server::Input input) {
     std::vector<raft::Envelope> messages;

@@ -24,6 +24,7 @@ VirtualCluster::VirtualCluster(const Plan& plan,
                    [](NodeId node, std::uint32_t address) {
                        return "n" + std::to_string(node) + "/" + std::to_string(address);
                    }),
+      planned_(plan),
       application_(application),
       members_change_(changes_members(plan)),
       founders_(founders_of(plan)),

@@ -69,6 +69,7 @@ class VirtualCluster final : public VirtualWorld, private HealthyCluster {
         /// Its latest response of each kind, and those of the server that it replaced.
         std::map<std::size_t, raft::Envelope> responses;
         std::vector<raft::Envelope> late_responses;
+        std::vector<nemesis::FlagChange> flags;  ///< Of its last start.
         std::optional<Stray> stray_started;
         std::unique_ptr<StrayMachine> stray;  ///< Null also if it refused to start.
     };
@@ -147,6 +148,9 @@ class VirtualCluster final : public VirtualWorld, private HealthyCluster {
         } catch (const NodeCrash& crash) {
             crashed(member, "signal 6 (Aborted)", crash.last_words);
             return false;
+        } catch (const raft::replica::Diverged& error) {
+            crashed(member, "exit code 4", error.what());
+            return false;
         }
     }
 
@@ -175,6 +179,7 @@ class VirtualCluster final : public VirtualWorld, private HealthyCluster {
     void update_stray(Member& member);
     void step_stray(Member& member, Time now, raft::server::Input input);
 
+    Plan planned_;
     Application* application_;
     bool members_change_;  ///< Otherwise every node can connect to every other.
     std::vector<NodeId> founders_;

@@ -78,7 +78,8 @@ LeaderView VirtualCluster::view_of(const Member& leader) const {
                           members.leaving,
                           members.addresses,
                           members.priorities,
-                          {}};
+                          {},
+                          members.moving};
     for (const auto& [setting, value] : members.settings) {
         details.settings[static_cast<std::uint8_t>(setting)] = value;
     }

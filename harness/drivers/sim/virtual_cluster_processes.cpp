@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "harness/drivers/sim/virtual_cluster.hpp"
+#include "harness/run/node_flags.hpp"
 
 namespace squall::harness::sim {
 
@@ -10,6 +11,13 @@ using raft::server::RequestToken;
 
 void VirtualCluster::start_node(NodeId id) {
     Member& owner = member(id);
+    if (const auto& flags = members_book_.identity(id).flags; flags != owner.flags) {
+        owner.flags = flags;
+        owner.node.configure(with_flags(planned_, flags));
+    }
+    if (const auto directory = members_book_.mistakes().take_copied(id)) {
+        owner.node.copy_files(directories_[*directory]);
+    }
     if (const auto choice = members_book_.mistakes().take_damage(id)) {
         owner.node.damage(*choice);
     }

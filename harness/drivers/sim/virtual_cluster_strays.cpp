@@ -25,7 +25,9 @@ void VirtualCluster::watch_machines() {
     for (Member& each : members_) {
         if (each.node.up()) {
             members_book_.mistakes().see_node(
-                each.node.id(), affiliation_of(each.node.status(), each.node.members()));
+                each.node.id(),
+                affiliation_of(each.node.status(), each.node.members()),
+                each.node.members().addresses);
         }
         if (each.stray) {
             step_stray(each, now_, raft::server::TickInput{});
@@ -81,12 +83,16 @@ void VirtualCluster::update_stray(Member& member) {
 
 void VirtualCluster::step_stray(Member& member, Time now, raft::server::Input input) {
     const NodeId id = member.node.id();
-    std::vector<raft::Envelope> messages;
+    std::optional<std::vector<raft::Envelope>> messages;
     try {
         const NodeCrashGuard guard;
         messages = member.stray->step(now, std::move(input));
     } catch (const NodeCrash& crash) {
         members_book_.mistakes().stray_crashed(id, crash.last_words);
+    } catch (const raft::replica::Diverged&) {
+        // It stops by itself, as it should.
+    }
+    if (!messages) {
         member.stray.reset();
         peers_.stop_stray(id);
         return;
@@ -98,7 +104,7 @@ void VirtualCluster::step_stray(Member& member, Time now, raft::server::Input in
                                        node_of(status.leader),
                                        affiliation_of(status, replica.members()));
     peers_.follow_stray(id, replica.members());
-    for (raft::Envelope& envelope : messages) {
+    for (raft::Envelope& envelope : *messages) {
         const VirtualPeers::Target target = peers_.route(now_, envelope, true);
         if (target != VirtualPeers::Target::nobody) {
             transmit(std::move(envelope), target == VirtualPeers::Target::stray);

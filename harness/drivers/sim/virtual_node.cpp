@@ -22,9 +22,6 @@ namespace {
 constexpr Duration service_min = microseconds(5);
 constexpr Duration service_max = microseconds(50);
 
-/// Small, so that a few hundred entries already meet the end of a segment.
-constexpr std::uint64_t segment_bytes = std::uint64_t{64} << 10U;
-
 /// What a node's random bits are used for; each counts its own ordinals.
 enum Draw : std::uint64_t { service, resume, core_seed, draws };
 
@@ -66,19 +63,7 @@ VirtualNode::VirtualNode(const Plan& plan, NodeId id, bool assertions_off, Appli
     raft::CoreConfig& core = server_config_.core;
     core.id = id;
     core.voters = founders_of(plan);
-    core.heartbeat_interval = plan.timing.heartbeat;
-    core.election_timeout_min = plan.timing.election_min;
-    core.election_timeout_max = plan.timing.election_max;
-    core.compaction_margin = plan.compaction_margin();
-    if (plan.limits) {
-        core.max_inflight_messages = plan.limits->max_inflight;
-        core.max_append_bytes = plan.limits->max_append_bytes;
-        core.snapshot_chunk_bytes = plan.limits->snapshot_chunk_bytes;
-        core.max_uncommitted_bytes = plan.limits->max_uncommitted_bytes;
-        server_config_.max_sessions = plan.limits->max_sessions;
-        server_config_.session_guard = plan.limits->session_guard;
-        server_config_.max_waiting = plan.limits->max_waiting;
-    }
+    configure(plan);
     core.bugs = bugs;
     core.whole_envelopes = true;
     if (plan.streamed_snapshots && application == nullptr) {
@@ -92,13 +77,31 @@ VirtualNode::VirtualNode(const Plan& plan, NodeId id, bool assertions_off, Appli
         // Transactions are served from the start, even if somebody never comes up.
         core.begins_at = raft::newest_level;
     }
-    server_config_.snapshot_interval = plan.snapshot_interval;
     server_config_.snapshots_aside = true;
+    // squall::testing compares the replicas itself, and explains a difference.
+    server_config_.compares_states = application == nullptr;
     storage_config_.node = id;
     storage_config_.cluster = 1;
-    storage_config_.segment_bytes = plan.limits ? plan.limits->segment_bytes : segment_bytes;
     storage_config_.salt_seed = history::Stream(plan.seed, "salt").bits(id, 0);
     storage_config_.bugs = bugs;
+}
+
+void VirtualNode::configure(const Plan& plan) {
+    raft::CoreConfig& core = server_config_.core;
+    core.heartbeat_interval = plan.timing.heartbeat;
+    core.election_timeout_min = plan.timing.election_min;
+    core.election_timeout_max = plan.timing.election_max;
+    core.compaction_margin = plan.compaction_margin();
+    const NodeLimits limits = plan.limits.value_or(NodeLimits{});
+    core.max_inflight_messages = limits.max_inflight;
+    core.max_append_bytes = limits.max_append_bytes;
+    core.snapshot_chunk_bytes = limits.snapshot_chunk_bytes;
+    core.max_uncommitted_bytes = limits.max_uncommitted_bytes;
+    server_config_.max_sessions = limits.max_sessions;
+    server_config_.session_guard = limits.session_guard;
+    server_config_.max_waiting = limits.max_waiting;
+    server_config_.snapshot_interval = plan.snapshot_interval;
+    storage_config_.segment_bytes = limits.segment_bytes;
 }
 
 std::optional<VirtualNode::Refusal> VirtualNode::start(Time now) {
@@ -112,6 +115,8 @@ std::optional<VirtualNode::Refusal> VirtualNode::start(Time now) {
             // A deleted id must not come back by chance.
             const raft::DiskId drawn = undamaged_ ? next_disk() : config.core.disk;
             server_config_.core.disk = config.core.disk = raft::storage::identify(disk_, drawn);
+            config.core.disks = raft::storage::disk_ids(disk_);
+            config.core.new_disk_seed = config.core.seed | 1U;
         }
         raft::Recovered recovered = storage_->take_recovered();
         found_ = FoundOnDisk::of(recovered);
@@ -225,7 +230,7 @@ raft::server::Output& VirtualNode::step(Time now) {
     for (const std::size_t dropped : output_.dropped_inputs) {
         const raft::Envelope& envelope =
             std::get<raft::server::PeerInput>(batch_[dropped]).envelope;
-        if (envelope.disk == 0 || envelope.disk == disk_id() ||
+        if (envelope.disk == 0 || has_disk(envelope.disk) ||
             raft::is_from_follower(envelope.message)) {
             batch_[dropped] = raft::server::TickInput{};
         }

@@ -8,6 +8,7 @@
 // A kill loses what was not yet handed to the disk; a loss of power also what was not synced.
 #pragma once
 
+#include <algorithm>
 #include <cstdint>
 #include <limits>
 #include <memory>
@@ -43,6 +44,9 @@ class VirtualNode final : public VirtualMachine {
         bool disk_error = false;  ///< A call failed: another start may succeed.
     };
 
+    /// Takes the timeouts and limits for the next start from the plan.
+    void configure(const Plan& plan);
+
     /// Only when not up. Why the node refuses to start; nothing when it runs.
     [[nodiscard]] std::optional<Refusal> start(Time now);
 
@@ -72,7 +76,13 @@ class VirtualNode final : public VirtualMachine {
     /// What the Raft calls it: another one since its disk was replaced.
     [[nodiscard]] raft::NodeId server() const { return server_config_.core.id; }
 
-    [[nodiscard]] raft::DiskId disk_id() const { return server_config_.core.disk; }
+    /// The newest, if the node has moved. Only when up.
+    [[nodiscard]] raft::DiskId disk_id() const { return server_->disks().back(); }
+
+    /// Only when up.
+    [[nodiscard]] bool has_disk(raft::DiskId disk) const {
+        return std::ranges::count(server_->disks(), disk) > 0;
+    }
 
     /// Only when up.
     [[nodiscard]] raft::Status status() const { return server_->status(); }
@@ -142,7 +152,8 @@ class VirtualNode final : public VirtualMachine {
                 .standing = server_->standing(),
                 .members = members(),
                 .found = found_,
-                .damaged = disk_.rotten()};
+                .damaged = disk_.rotten(),
+                .disks = server_->disks()};
     }
 
     /// What the last start found.

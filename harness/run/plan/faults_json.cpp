@@ -88,10 +88,20 @@ void map_procedure(PlanFields& fields, nemesis::Procedure& steps) {
             fields.text("mistake", spellings.at(static_cast<std::size_t>(steps.mistake))));
         fields.require(known != spellings.end(),
                        "mistake",
-                       "must be one of old-machine, foreign, damage and request");
+                       "must be one of old-machine, foreign, damage, request and original");
         steps.mistake = static_cast<nemesis::Mistake>(known - spellings.begin());
     }
     fields.if_set("choice", steps.choice);
+    if (fields.has("flags", !steps.flags.empty())) {
+        fields.list("flags", steps.flags, [](PlanFields& entry, nemesis::FlagChange& flag) {
+            entry.always("name", flag.name);
+            entry.require(std::ranges::count(nemesis::flag_names, flag.name) > 0,
+                          "name",
+                          fmt::format("must be one of {}", fmt::join(nemesis::flag_names, ", ")));
+            entry.always("percent", flag.percent, {0, 100'000});
+            entry.finish();
+        });
+    }
 }
 
 void map_message_rule(PlanFields fields, nemesis::MessageRule& rule) {

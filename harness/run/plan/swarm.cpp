@@ -369,8 +369,8 @@ void react_to_dead_node(Plan& plan) {
                     .draw = draws.bits()}};
     const nemesis::PlannedFault timing{
         .at = 6 * timeout, .duration = timeout, .draw = draws.bits()};
-    for (nemesis::PlannedFault& entry :
-         nemesis::draw_mistake(timing, static_cast<NodeId>(draws.between(1, plan.nodes)))) {
+    for (nemesis::PlannedFault& entry : nemesis::draw_mistake(
+             timing, static_cast<NodeId>(draws.between(1, plan.nodes)), plan.nodes)) {
         entry.id = plan.faults.size() + 1;
         plan.faults.push_back(std::move(entry));
     }

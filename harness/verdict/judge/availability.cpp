@@ -56,7 +56,8 @@ bool leaves_nodes_healthy(const nemesis::Action& action) {
     const auto* member = std::get_if<nemesis::MemberFault>(&action);
     return member != nullptr && member->way == nemesis::MemberWay::voter &&
            member->procedure.mistake != nemesis::Mistake::none &&
-           member->procedure.mistake != nemesis::Mistake::damage;
+           member->procedure.mistake != nemesis::Mistake::damage &&
+           member->procedure.mistake != nemesis::Mistake::original;
 }
 
 /// Walks through the history and measures for how long nobody was served though somebody could be.

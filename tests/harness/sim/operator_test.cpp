@@ -4,7 +4,9 @@
 #include <gtest/gtest.h>
 
 #include "harness/drivers/sim/simulate.hpp"
+#include "harness/run/node_flags.hpp"
 #include "harness/run/plan/swarm.hpp"
+#include "harness/systems/raft_node.hpp"
 #include "harness/verdict/judge/availability.hpp"
 #include "harness/verdict/judge/catch_up.hpp"
 #include "nemesis/member_words.hpp"
@@ -34,7 +36,10 @@ std::vector<MemberFault> all_procedures() {
              {.timing_percent = 150,
               .clock_drift_permille = 100,
               .max_append_bytes = 64,
-              .max_uncommitted_bytes = 512}}};
+              .max_uncommitted_bytes = 512}},
+            {{1, 2, 3, 4, 5},
+             MemberWay::voter,
+             {.flags = {{"timeouts", 200}, {"max-sessions", 0}, {"snapshot-interval", 10}}}}};
 }
 
 TEST(Procedures, TakeEffectAndSurviveThePlanFormat) {
@@ -55,6 +60,33 @@ TEST(Procedures, TakeEffectAndSurviveThePlanFormat) {
         EXPECT_EQ(end->effect.at("members_changed"), std::ssize(fault.nodes));
         EXPECT_EQ(founders_of(record.realised), founders_of(plan));
     }
+}
+
+TEST(Procedures, EveryFlagChangesTheCommandLineOfARealNode) {
+    Plan plan = calm_plan(1);
+    plan.limits.emplace();
+    const auto arguments = [&plan](const std::vector<nemesis::FlagChange>& flags) {
+        return systems::raft_node().arguments(with_flags(plan, flags), {});
+    };
+    for (const std::string_view name : nemesis::flag_names) {
+        EXPECT_EQ(arguments({{std::string(name), 100}}), arguments({})) << name;
+        EXPECT_NE(arguments({{std::string(name), 0}}), arguments({})) << name;
+        EXPECT_NE(arguments({{std::string(name), 200}}), arguments({})) << name;
+    }
+}
+
+TEST(Procedures, FlagsHoldUntilTheyAreHealed) {
+    const Simulation simulation = simulate(
+        plan_with("operator",
+                  MemberFault{{2}, MemberWay::voter, {.flags = {{"snapshot-interval", 0}}}}),
+        {.keep_traces = true});
+    std::map<std::uint64_t, int> snapshots;
+    for (const checker::TraceRecord& record : simulation.traces) {
+        if (record.node == 2 && std::holds_alternative<checker::TraceSnapshot>(record.body)) {
+            ++snapshots[record.incarnation];
+        }
+    }
+    EXPECT_GT(snapshots[2], 5 * (snapshots[1] + snapshots[3] + 1));
 }
 
 TEST(Procedures, APriorityMakesItsNodeTheLeader) {
@@ -139,7 +171,7 @@ TEST(SnapshotThread, DelaysEverySnapshot) {
 
 TEST(Mistakes, TakeEffectAndSurviveThePlanFormat) {
     using enum nemesis::Mistake;
-    for (const nemesis::Mistake mistake : {old_machine, foreign, damage, request}) {
+    for (const nemesis::Mistake mistake : {old_machine, foreign, damage, request, original}) {
         const MemberFault fault{{2},
                                 mistake == old_machine ? MemberWay::replaced : MemberWay::voter,
                                 {.id = ReplacementId::same, .mistake = mistake, .choice = 1}};
@@ -153,7 +185,7 @@ TEST(Mistakes, TakeEffectAndSurviveThePlanFormat) {
         EXPECT_THAT(problems(record), IsEmpty());
         EXPECT_EQ(find_fault(record, 1, history::FaultPhase::end)->effect.at("mistakes_made"), 1);
         EXPECT_EQ(std::ranges::count(record.trace_checks, "stray-machines", &checker::Check::name),
-                  mistake <= foreign ? 1 : 0);
+                  mistake <= foreign || mistake == original ? 1 : 0);
     }
 }
 
@@ -243,7 +275,9 @@ INSTANTIATE_TEST_SUITE_P(,
                                            "foreign-log-merged",
                                            "truncation-as-torn",
                                            "snapshot-after-snapshot",
-                                           "joiner-chases-commit"));
+                                           "joiner-chases-commit",
+                                           "local-session-limit",
+                                           "move-keeps-disk"));
 
 }  // namespace
 }  // namespace squall::harness::sim

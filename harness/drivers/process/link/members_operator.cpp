@@ -42,7 +42,8 @@ void MembersOperator::see(const Observed& observed) {
         return;
     }
     if (!gone_.contains(observed.node)) {
-        book_.mistakes().see_node(observed.node, observed.members->affiliation);
+        book_.mistakes().see_node(
+            observed.node, observed.members->affiliation, observed.members->details.addresses);
     }
     if (observed.members->knows_disks) {
         informed_.insert(observed.node);

@@ -70,6 +70,10 @@ void CarelessMachines::tamper(NodeId node,
         detach();
         std::filesystem::rename(data, stray_data(known, *retired));
     }
+    if (const auto copy = emptied ? std::nullopt : mistakes_.take_copied(node)) {
+        detach();
+        std::filesystem::copy(data, stray_data(known, *copy));
+    }
     if (const auto choice = mistakes_.take_damage(node);
         choice && !emptied && known.damaged.empty()) {
         detach();

@@ -10,6 +10,7 @@
 #include "harness/drivers/process/socket/link_proxy.hpp"
 #include "harness/drivers/process/socket/rule_feed.hpp"
 #include "harness/drivers/process/socket/status_poller.hpp"
+#include "harness/run/node_flags.hpp"
 
 namespace squall::harness::process {
 
@@ -113,7 +114,9 @@ class SocketWiring final : public Wiring {
                 }
             }
         }
-        return {node_binary_, system_.arguments(plan_, launch), directory + "/log"};
+        return {node_binary_,
+                system_.arguments(with_flags(plan_, identity.flags), launch),
+                directory + "/log"};
     }
 
     void spawning(NodeId node, os::Command& command) override {

@@ -37,7 +37,7 @@ namespace {
 /// The configuration may name a former server with the node's id.
 [[nodiscard]] bool may_be_mistaken(const ObservedStep& step, bool newcomer) {
     const auto disk = step.members.disks.find(step.config.id);
-    return disk == step.members.disks.end() ? newcomer : disk->second != step.config.disk;
+    return disk == step.members.disks.end() ? newcomer : !step.has_disk(disk->second);
 }
 
 [[nodiscard]] bool may_campaign(const ObservedStep& step,
@@ -115,7 +115,7 @@ void MemberRules::observe(const ObservedStep& step,
         ever_new_.insert(step.config.id);
     }
     const auto disk = step.members.disks.find(step.config.id);
-    const bool recorded = disk != step.members.disks.end() && disk->second == step.config.disk;
+    const bool recorded = disk != step.members.disks.end() && step.has_disk(disk->second);
     for (const raft::Persist& write : step.writes) {
         if (was_newcomer && newcomer && write.hard_state &&
             write.hard_state->voted_for == raft::no_node) {

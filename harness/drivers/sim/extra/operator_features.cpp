@@ -258,7 +258,7 @@ void try_operator_features(FeatureProbe& probe, Draws& draws) {
         "disk-identity", "the configuration lacks the disk of a member", [&](const Roles&) {
             return probe.everywhere([](const VirtualNode& node) {
                 const auto& disks = node.members().disks;
-                return disks.contains(node.server()) && disks.at(node.server()) == node.disk_id();
+                return disks.contains(node.server()) && node.has_disk(disks.at(node.server()));
             });
         });
     const std::uint64_t drift = draws.percent(50) ? 0 : draws.between(1, 200);

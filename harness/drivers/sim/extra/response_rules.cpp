@@ -130,7 +130,7 @@ void judge_hint(const ObservedStep& step, raft::Index previous, Findings& findin
     const auto* request = std::get_if<raft::VoteRequest>(&envelope.message);
     const bool addressed = envelope.disk == 0 ? step.members.level == raft::first_level &&
                                                     !step.config.replaced && node.last.index > 0
-                                              : envelope.disk == step.config.disk;
+                                              : step.has_disk(envelope.disk);
     return request != nullptr && request->term < node.before.term &&
            envelope.to == step.config.id && addressed;
 }
