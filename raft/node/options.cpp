@@ -49,7 +49,7 @@ struct Raw {
     std::uint64_t heartbeat_ms = 50;
     std::uint64_t election_min_ms = 300;
     std::uint64_t election_max_ms = 600;
-    std::uint64_t snapshot_interval = 10000;
+    std::uint64_t snapshot_interval = replica::snapshots_by_size;
     std::uint64_t compaction_margin = 1000;
     std::uint64_t segment_bytes = std::uint64_t{16} << 20U;
     std::size_t max_inflight = 64;
@@ -233,10 +233,11 @@ void add_limits(CLI::App& app, Raw& raw) {
                           const char* flag, auto& target, const char* help, CLI::Validator check) {
         app.add_option(flag, target, help)->capture_default_str()->check(std::move(check));
     };
-    size("--snapshot-interval",
-         raw.snapshot_interval,
-         "Entries applied between two snapshots",
-         integer(1, max_u64));
+    app.add_option("--snapshot-interval",
+                   raw.snapshot_interval,
+                   "Entries applied between two snapshots; default: 10000, or more until the log "
+                   "is as large as the previous snapshot")
+        ->check(integer(1, max_u64));
     size("--compaction-margin",
          raw.compaction_margin,
          "Entries kept behind a snapshot, so that slightly slow followers need none",

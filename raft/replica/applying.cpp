@@ -20,6 +20,8 @@ constexpr std::uint64_t canary_odds = 100;
 constexpr int snapshot_timeouts = 10;
 
 constexpr std::size_t streamed_log_fraction = 64;
+/// By default, the log of a streamed state may grow to this size even if the fraction is smaller.
+constexpr std::size_t streamed_log_bytes = limits::mib(64);
 
 template <typename Value>
 void move_to_back(std::vector<Value>& to, std::vector<Value>& from) {
@@ -101,8 +103,8 @@ void Replica::Impl::restore(const Snapshot& snapshot) {
     session_height_.allow(state_.sessions());
     snapshot_index_ = snapshot.last.index;
     out_.trace.emplace_back(SnapshotTrace{true, snapshot.last, state_.hash()});
-    if (snapshot.stream) {
-        snapshot_bytes_ = snapshot.stream->size();
+    if (snapshot.stream || by_size()) {
+        snapshot_bytes_ = snapshot_size(snapshot);
         bytes_since_snapshot_ = 0;
     }
     // The entries inside the snapshot are never applied here, so their results stay unknown.
@@ -186,14 +188,16 @@ bool Replica::Impl::snapshot_due() const {
         return true;
     }
     const bool many = entries >= interval();
+    const std::size_t logged = bytes_since_snapshot_ + entries * sizeof(Entry);
+    const std::size_t awaited = by_size() ? snapshot_bytes_ : 0;
     if (!config_.core.open_snapshot_sink) {
-        return many ||
+        return (many && logged >= awaited) ||
                bytes_since_snapshot_ >= std::max(limits::snapshot_after_bytes, snapshot_bytes_);
     }
     // A streamed state may exceed the memory, which holds the log. A fixed fraction of its size
     // bounds both the log and the write amplification.
-    const std::size_t worthwhile = snapshot_bytes_ / streamed_log_fraction;
-    const std::size_t logged = bytes_since_snapshot_ + entries * sizeof(Entry);
+    const std::size_t worthwhile =
+        std::max(snapshot_bytes_ / streamed_log_fraction, std::min(awaited, streamed_log_bytes));
     return logged >= worthwhile && (many || logged >= limits::snapshot_after_bytes / 2);
 }
 

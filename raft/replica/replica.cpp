@@ -42,8 +42,8 @@ Replica::Impl::Impl(const ReplicaConfig& config,
     : config_(config),
       make_state_machine_(std::move(make_state_machine)),
       snapshot_index_(recovered.snapshot ? recovered.snapshot->last.index : 0),
-      snapshot_bytes_(recovered.snapshot && recovered.snapshot->stream
-                          ? recovered.snapshot->stream->size()
+      snapshot_bytes_(recovered.snapshot && (recovered.snapshot->stream || by_size())
+                          ? snapshot_size(*recovered.snapshot)
                           : 0),
       state_(recover(recovered)),
       core_(with_check(config.core), std::move(recovered), state_.hash(), now),
@@ -168,8 +168,9 @@ void Replica::Impl::tell_heights(Time now) {
         const auto above = [](std::uint64_t value, std::uint64_t floor) {
             return value > floor ? value - floor : 0;
         };
-        log_height_.measure(above(extent.applied, extent.base + (in_time ? making_.entries : 0)),
-                            out_.trace);
+        const Index excused =
+            (in_time ? making_.entries : 0) + (by_size() ? snapshot_bytes_ / sizeof(Entry) : 0);
+        log_height_.measure(above(extent.applied, extent.base + excused), out_.trace);
         log_bytes_height_.measure(
             above(kept_.bytes(), snapshot_bytes_ + (in_time ? making_.bytes : 0)), out_.trace);
     }

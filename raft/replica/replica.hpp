@@ -20,10 +20,14 @@
 
 namespace squall::raft::replica {
 
+/// As a `snapshot_interval`: a snapshot is due after 10,000 entries, but not before the log is as
+/// large as the previous snapshot. The cost of a write is then independent of the state's size.
+inline constexpr Index snapshots_by_size = limits::numbers_end;
+
 struct ReplicaConfig {
     CoreConfig core;
     /// Applied entries between snapshots.
-    Index snapshot_interval = 10000;
+    Index snapshot_interval = snapshots_by_size;
     /// Sessions remembered; the least recently used (by log position) goes first. It must be the
     /// same on every replica until the cluster has `determinism_level`. The leader then logs its
     /// value, and only Setting::max_sessions changes it.

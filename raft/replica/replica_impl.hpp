@@ -96,7 +96,12 @@ class Replica::Impl {
         return mutations_.size() + held_reads_.size() + reads_.size() + forwarded_.size();
     }
 
-    [[nodiscard]] Index interval() const { return std::max<Index>(config_.snapshot_interval, 1); }
+    [[nodiscard]] bool by_size() const { return config_.snapshot_interval == snapshots_by_size; }
+
+    [[nodiscard]] Index interval() const {
+        constexpr Index least_by_size = 10000;
+        return by_size() ? least_by_size : std::max<Index>(config_.snapshot_interval, 1);
+    }
 
     /// Entries that the disk still had behind the snapshot: it forgets whole segments.
     [[nodiscard]] Index found() const {

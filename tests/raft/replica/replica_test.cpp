@@ -9,6 +9,7 @@
 #include <gtest/gtest.h>
 
 #include "raft/replica/command.hpp"
+#include "raft/replica/streaming_state_machine.hpp"
 
 namespace squall::raft::replica {
 namespace {
@@ -84,11 +85,21 @@ class Alone {
         return ask(Proposal{encode_command(id, number)});
     }
 
+    /// Commits `count` batches of a thousand commands with 256 bytes each.
+    void write_thousands(int count) {
+        for (int i = 0; i < count; ++i) {
+            const Proposal proposal{encode_command({}, std::string(256, 'x'))};
+            settle(std::vector<Input>(1000, ClientInput{1, proposal}));
+            replies_.clear();
+        }
+    }
+
     [[nodiscard]] const Recovered& disk() const { return disk_; }
 
     void wait_election_timeouts(int count) { now_ += count * config_.core.election_timeout_max; }
 
     bool log_exceeded_its_bound = false;
+    std::size_t snapshots_written = 0;
 
   private:
     void settle(std::vector<Input> inputs, std::size_t room = 1000) {
@@ -111,6 +122,7 @@ class Alone {
 
     void keep(const Persist& persist) {
         if (persist.snapshot) {
+            ++snapshots_written;
             disk_.snapshot = persist.snapshot;
             std::erase_if(disk_.entries, [&](const Entry& entry) {
                 return entry.index <= persist.snapshot->last.index;
@@ -189,6 +201,75 @@ class Echo final : public StateMachine {
 
     bool restore(std::string_view bytes) override { return bytes.empty(); }
 };
+
+/// A state of a constant size.
+class Ballast final : public StreamingStateMachine {
+  public:
+    explicit Ballast(std::size_t bytes) : bytes_(bytes) {}
+
+    std::optional<Outcome> apply(std::string_view) override { return Outcome{}; }
+
+    [[nodiscard]] std::optional<std::string> query(std::string_view) const override { return {}; }
+
+    void save(std::ostream& out) const override { out << std::string(bytes_, 's'); }
+
+    bool load(std::istream&) override { return true; }
+
+  private:
+    std::size_t bytes_;
+};
+
+class StringSnapshotFile final : public SnapshotSink, public SnapshotSource {
+  public:
+    void append(std::string_view bytes) override { data_ += bytes; }
+
+    [[nodiscard]] std::shared_ptr<const SnapshotSource> finish() override {
+        auto finished = std::make_shared<StringSnapshotFile>();
+        finished->data_ = std::move(data_);
+        return finished;
+    }
+
+    [[nodiscard]] std::uint64_t size() const override { return data_.size(); }
+
+    [[nodiscard]] std::string read(std::uint64_t offset, std::size_t count) const override {
+        return data_.substr(offset, count);
+    }
+
+  private:
+    std::string data_;
+};
+
+TEST(Replica, ByDefaultASnapshotWaitsUntilTheLogIsAsLargeAsThePreviousOne) {
+    ReplicaConfig streamed;
+    streamed.core.open_snapshot_sink = [](LogId, const Membership&) {
+        return std::make_unique<StringSnapshotFile>();
+    };
+    // About 25,000 entries have this size.
+    const auto make = [] { return std::make_unique<Ballast>(limits::mib(8)); };
+    for (const ReplicaConfig& config : {ReplicaConfig{}, streamed}) {
+        Alone alone(config.snapshot_interval, make, config);
+        alone.write_thousands(10);
+        EXPECT_EQ(alone.snapshots_written, 1U);
+
+        alone.write_thousands(12);
+        alone.start();
+        alone.write_thousands(10);
+        EXPECT_EQ(alone.snapshots_written, 1U);
+
+        alone.write_thousands(6);
+        EXPECT_EQ(alone.snapshots_written, 2U);
+        EXPECT_FALSE(alone.log_exceeded_its_bound);
+    }
+}
+
+TEST(Replica, ASmallStateAndAnExplicitIntervalCountOnlyEntries) {
+    Alone small(snapshots_by_size, [] { return std::make_unique<Ballast>(100); });
+    Alone counted(10000, [] { return std::make_unique<Ballast>(limits::mib(8)); });
+    for (Alone* alone : {&small, &counted}) {
+        alone->write_thousands(21);
+        EXPECT_EQ(alone->snapshots_written, 2U);
+    }
+}
 
 // "Overloaded" would say that nothing happened.
 TEST(Replica, ALogThatGrowsBehindASnapshotExceedsItsBoundOnceTheSnapshotIsOverdue) {
