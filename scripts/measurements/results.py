@@ -138,9 +138,9 @@ MEASUREMENTS = {
     "hashicorp-speed": Measurement(
         2, "scripts/measure hosts hashicorp-speed 40",
         {"searching hashicorp-raft, against etcd-raft": quoted(r"^--search: .*, ([\d.]+) of etcd-raft's")}),
-    "node-speed": Measurement(3, "scripts/bench-raft", {"`raft-node` with fsync, 32 writers": ratio("write", 32)}),
+    "node-speed": Measurement(6, "scripts/bench-raft", {"`raft-node` with fsync, 32 writers": ratio("write", 32)}),
     "library-speed": Measurement(
-        3, "scripts/bench-raft memory",
+        4, "scripts/bench-raft memory",
         {"`Node::submit` in memory, 64 writers": ratio("submit, raft.Node", 64),
          "`Node::propose`, which does not batch": ratio("propose, raft.Node", 64)}),
 }

@@ -1,8 +1,10 @@
-// Throughput of three api::Nodes in one process, with MemoryNetwork, MemoryLogStore and 8-byte
-// commands. A command is done when the leader has applied it; its callback then sends the client's
-// next one. Prints commands per second of wall time.
+// Throughput of three api::Nodes in one process, with MemoryNetwork and MemoryLogStore. A command
+// is done when the leader has applied it; its callback then sends the client's next one. Prints
+// commands per second of wall time.
 //
 //   api_node_bench [clients=64] [seconds=2] [0: propose, one entry per command; 1: submit]
+//                  [command bytes=8]
+#include <algorithm>
 #include <array>
 #include <atomic>
 #include <chrono>
@@ -47,7 +49,8 @@ class Sum final : public replica::StateMachine {
 
 class Cluster {
   public:
-    explicit Cluster(bool submits) : submits_(submits) {
+    Cluster(bool submits, std::size_t command_bytes)
+        : submits_(submits), command_(command_bytes, '1') {
         for (NodeId id = 1; id <= nodes_.size(); ++id) {
             replica::ReplicaConfig config;
             config.core.id = id;
@@ -87,13 +90,14 @@ class Cluster {
             }
         };
         if (submits_) {
-            leader_->submit("12345678", next);
+            leader_->submit(command_, next);
         } else {
-            leader_->propose("12345678", next);
+            leader_->propose(command_, next);
         }
     }
 
     bool submits_;
+    std::string command_;
     std::atomic<std::uint64_t> done_ = 0;
     std::atomic<bool> failed_ = false;
     api::MemoryNetwork network_;
@@ -108,7 +112,7 @@ int main(int argc, char** argv) {
     const auto argument = [&](int position, std::uint64_t fallback) {
         return argc > position ? std::strtoull(argv[position], nullptr, 10) : fallback;
     };
-    Cluster cluster(argument(3, 0) != 0);
+    Cluster cluster(argument(3, 0) != 0, std::max<std::size_t>(argument(4, 8), 1));
     const auto rate = cluster.measure(argument(1, 64), std::chrono::seconds(argument(2, 2)));
     if (!rate) {
         std::fputs("a command failed; repeat the measurement on an idle machine\n", stderr);

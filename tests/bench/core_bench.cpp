@@ -1,8 +1,9 @@
 // Throughput of the core alone, from `propose` to the leader's application: three nodes on one
-// thread, logs in memory, 8-byte commands and periodic snapshots. Each client has one command in
+// thread, logs in memory and periodic snapshots. Each client has one command in
 // flight, and all waiting commands share one call. Prints commands per second of wall time.
 //
-//   core_bench [clients=64] [seconds=2] [1: with traces]
+//   core_bench [clients=64] [seconds=2] [1: with traces] [command bytes=8]
+#include <algorithm>
 #include <array>
 #include <chrono>
 #include <cstdint>
@@ -129,16 +130,19 @@ class Cluster {
     Time now_{};
 };
 
-void propose(Core& leader, Time now, Index commands) {
+void propose(Core& leader, Time now, Index commands, const std::string& command) {
     LogId first;
-    if (leader.propose(now, std::vector<std::string>(commands, "12345678"), &first)) {
+    if (leader.propose(now, std::vector<std::string>(commands, command), &first)) {
         std::fputs("the leader refused a proposal\n", stderr);
         std::exit(1);
     }
 }
 
 /// Returns commands per second.
-double measure(Index clients, std::chrono::seconds duration, bool traces) {
+double measure(Index clients,
+               std::chrono::seconds duration,
+               bool traces,
+               const std::string& command) {
     using Clock = std::chrono::steady_clock;
     Cluster cluster(traces);
     Node& leader = cluster.leader();
@@ -148,7 +152,7 @@ double measure(Index clients, std::chrono::seconds duration, bool traces) {
     while (Clock::now() - begin < duration) {
         for (int rounds = 0; rounds < 100; ++rounds) {
             if (const Index idle = leader.applied() + clients - proposed; idle > 0) {
-                propose(leader.core(), cluster.now(), idle);
+                propose(leader.core(), cluster.now(), idle, command);
                 proposed += idle;
             }
             cluster.round();
@@ -165,5 +169,6 @@ int main(int argc, char** argv) {
         return argc > position ? std::strtoull(argv[position], nullptr, 10) : fallback;
     };
     const std::chrono::seconds duration(argument(2, 2));
-    std::printf("%.0f\n", measure(argument(1, 64), duration, argument(3, 0) != 0));
+    const std::string command(std::max<std::size_t>(argument(4, 8), 1), '1');
+    std::printf("%.0f\n", measure(argument(1, 64), duration, argument(3, 0) != 0, command));
 }

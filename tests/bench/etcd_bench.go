@@ -2,6 +2,7 @@
 // and a key of its own. Prints operations per second.
 //
 //	etcd_bench ENDPOINT CLIENTS SECONDS READS-IN-PERCENT VALUE-BYTES
+//	etcd_bench ENDPOINT MEGABYTES    only fills the store, as raft_node_bench does before it measures
 package main
 
 import (
@@ -57,9 +58,25 @@ func work(client *clientv3.Client, key string, reads int, value string, end time
 	return done, nil
 }
 
+// Fills the store with values that the measurement does not touch.
+func fill(endpoint string, megabytes int) {
+	value := strings.Repeat("s", 100000)
+	client := connect(endpoint, "k", "v")
+	for i := 0; i < megabytes*10; i++ {
+		if _, err := client.Put(context.Background(), fmt.Sprintf("stored%d", i), value); err != nil {
+			fmt.Fprintln(os.Stderr, err)
+			os.Exit(1)
+		}
+	}
+}
+
 func main() {
+	if len(os.Args) == 3 {
+		fill(os.Args[1], argument(2))
+		return
+	}
 	if len(os.Args) != 6 {
-		fmt.Fprintln(os.Stderr, "etcd_bench ENDPOINT CLIENTS SECONDS READS-IN-PERCENT VALUE-BYTES")
+		fmt.Fprintln(os.Stderr, "etcd_bench ENDPOINT CLIENTS SECONDS READS-IN-PERCENT VALUE-BYTES, or etcd_bench ENDPOINT MEGABYTES")
 		os.Exit(64)
 	}
 	clients, seconds, reads := argument(2), argument(3), argument(4)

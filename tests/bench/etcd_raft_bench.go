@@ -1,7 +1,6 @@
-// Throughput of etcd's raft library with three in-memory nodes in one process and 8-byte commands. Prints commands per
-// second of wall time.
+// Throughput of etcd's raft library with three in-memory nodes in one process. Prints commands per second of wall time.
 //
-//	etcd_raft_bench core|threads CLIENTS SECONDS
+//	etcd_raft_bench core|threads CLIENTS SECONDS COMMAND-BYTES
 //
 // "core" drives three RawNodes on one goroutine, as core_bench does. "threads" runs three raft.Nodes, as
 // api_node_bench does. A command is one entry and is done when the leader has applied it. Its client then proposes the
@@ -12,6 +11,7 @@
 package main
 
 import (
+	"bytes"
 	"context"
 	"encoding/binary"
 	"fmt"
@@ -95,7 +95,7 @@ func (r *replica) handle(ready *raft.Ready, onApplied func([]byte)) (commands in
 	return commands, elected
 }
 
-var command = []byte("12345678")
+var command []byte
 
 func proposal(commands int) pb.Message {
 	entries := make([]pb.Entry, commands)
@@ -252,14 +252,17 @@ func measureThreads(clients int, duration time.Duration) float64 {
 
 func main() {
 	modes := map[string]func(int, time.Duration) float64{"core": measureCore, "threads": measureThreads}
-	if len(os.Args) != 4 || modes[os.Args[1]] == nil {
-		fmt.Fprintln(os.Stderr, "etcd_raft_bench core|threads CLIENTS SECONDS")
+	if len(os.Args) != 5 || modes[os.Args[1]] == nil {
+		fmt.Fprintln(os.Stderr, "etcd_raft_bench core|threads CLIENTS SECONDS COMMAND-BYTES")
 		os.Exit(64)
 	}
 	clients, err := strconv.Atoi(os.Args[2])
 	check(err)
 	seconds, err := strconv.Atoi(os.Args[3])
 	check(err)
+	size, err := strconv.Atoi(os.Args[4])
+	check(err)
+	command = bytes.Repeat([]byte("1"), size)
 	debug.SetGCPercent(800)
 	fmt.Printf("%.0f\n", modes[os.Args[1]](clients, time.Duration(seconds)*time.Second))
 }

@@ -2,7 +2,7 @@
 // connections to the leader, each with one request open. Prints operations per second and latency.
 //
 //   raft_node_bench [nodes=3] [connections=32] [seconds=5] [reads in percent=0] [value bytes=16]
-//                   [0: at the leader, 1: reads at a follower]
+//                   [0: at the leader, 1: reads at a follower] [megabytes stored before=0]
 #include <algorithm>
 #include <chrono>
 #include <cstdlib>
@@ -34,6 +34,7 @@ struct Load {
     std::uint64_t read_percent = 0;
     std::size_t value_bytes = 16;
     bool at_follower = false;
+    std::size_t stored_megabytes = 0;
 };
 
 /// Processor time that the process has used so far.
@@ -113,10 +114,22 @@ class Caller {
     Clock::time_point asked_;
 };
 
+/// Fills the store with values that the measurement does not touch.
+[[nodiscard]] bool fill_store(TestCluster& cluster, std::size_t megabytes) {
+    const std::string value(100'000, 's');
+    for (std::size_t i = 0; i < megabytes * 10; ++i) {
+        if (!call_any(cluster, put(fmt::format("stored{}", i), value))) {
+            return false;
+        }
+    }
+    return true;
+}
+
 int run(const Load& load) {
     TestCluster cluster(load.nodes, {});
     cluster.start_all();
-    const NodeId leader = await_leader(cluster);
+    const NodeId leader =
+        fill_store(cluster, load.stored_megabytes) ? await_leader(cluster) : no_node;
     if (leader == no_node || !call_any(cluster, put("k", "v"))) {
         fmt::print("no leader\n");
         return 1;
@@ -184,5 +197,6 @@ int main(int argc, char** argv) {
     load.read_percent = argument(4, 0);
     load.value_bytes = argument(5, 16);
     load.at_follower = argument(6, 0) != 0;
+    load.stored_megabytes = argument(7, 0);
     return run(load);
 }
