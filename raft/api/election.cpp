@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <atomic>
 #include <functional>
+#include <map>
 #include <mutex>
 #include <optional>
 #include <set>
@@ -12,16 +13,21 @@
 
 #include <fmt/format.h>
 
+#include "raft/api/call_lane.hpp"
 #include "raft/api/drawn.hpp"
 #include "raft/api/elector.hpp"
 #include "raft/api/exclusive_use.hpp"
 #include "raft/api/monotonic_clock.hpp"
+#include "raft/bytes.hpp"
 #include "raft/runtime/clock.hpp"
 #include "raft/runtime/raft_loop.hpp"
 
 namespace squall::raft::api {
 
 namespace {
+
+/// The election whose messages the calling thread sends.
+thread_local const void* sending_election = nullptr;
 
 void require_id(NodeId id, NodeId ids_end) {
     if (id == no_node || id >= ids_end) {
@@ -47,6 +53,10 @@ void require_id(NodeId id, NodeId ids_end) {
     if (parts.election_timeout > std::chrono::years(10)) {
         throw std::invalid_argument(
             "the election timeout would overflow the clock: use at most ten years");
+    }
+    if (parts.message_timeout < Duration::zero()) {
+        throw std::invalid_argument(
+            "message_timeout is negative: use a positive one if `send` may block, or else 0");
     }
     if (parts.min_node > parts.max_node) {
         throw std::invalid_argument(
@@ -95,6 +105,9 @@ class Election::Impl {
 
     void queue(Change change);  ///< Under the mutex.
     void step(Time now, const std::vector<replica::Input>& inputs);
+    void send(const Envelope& envelope);
+    /// Runs on the thread of the lane to `to`.
+    void send_queued(NodeId to, const CallLane::Messages& messages);
     [[nodiscard]] HardState recover();
     void keep(const HardState& hard_state);
     void trace(const TraceEvent& event);
@@ -119,6 +132,7 @@ class Election::Impl {
     std::set<NodeId> others_;      ///< Once no change waits, those that the elector knows.
     ElectionStatus status_;
     Time leads_until_{};
+    std::map<NodeId, CallLane> lanes_;       ///< Only with a message timeout.
     std::optional<runtime::RaftLoop> loop_;  ///< Last: uses all of the above.
 };
 
@@ -175,7 +189,11 @@ void Election::Impl::start() {
 
 void Election::Impl::stop() {
     stopping_ = true;
-    loop_->stop();
+    if (sending_election == this) {
+        inbox_.close();  // The election's thread waits for this one.
+    } else {
+        loop_->stop();
+    }
 }
 
 bool Election::Impl::let_go() {
@@ -187,6 +205,7 @@ bool Election::Impl::let_go() {
         return false;
     }
     destroyed_ = true;
+    lanes_.clear();
     log_use_.reset();
     return true;
 }
@@ -254,6 +273,7 @@ void Election::Impl::step(Time now, const std::vector<replica::Input>& inputs) {
             elector_.add(node);
         } else {
             elector_.remove(node);
+            std::erase_if(lanes_, [](const auto& lane) { return lane.second.idle(); });
         }
     }
     for (const replica::Input& input : inputs) {
@@ -276,8 +296,44 @@ void Election::Impl::step(Time now, const std::vector<replica::Input>& inputs) {
     tell({leader, leader == no_node ? 0 : elector_.term(), false, {}}, elector_.leads_until());
     for (const Envelope& envelope : output.messages) {
         if (!stopping_) {
-            parts_.send(envelope.to, encode(envelope.message));
+            send(envelope);
         }
+    }
+}
+
+void Election::Impl::send(const Envelope& envelope) {
+    if (parts_.message_timeout == Duration::zero()) {
+        parts_.send(envelope.to, encode(envelope.message));
+        return;
+    }
+    std::string stamped;
+    put(stamped, static_cast<std::uint64_t>(monotonic_now().count()));
+    stamped += encode(envelope.message);
+    lanes_.try_emplace(envelope.to, std::bind_front(&Impl::send_queued, this, envelope.to))
+        .first->second.queue(std::move(stamped));
+}
+
+void Election::Impl::send_queued(NodeId to, const CallLane::Messages& messages) {
+    sending_election = this;
+    std::size_t dropped = 0;
+    for (const std::string& stamped : messages) {
+        ByteReader reader(stamped);
+        const Time queued(static_cast<Time::rep>(reader.get<std::uint64_t>()));
+        if (monotonic_now() - queued > parts_.message_timeout) {
+            ++dropped;
+        } else if (stopping_ ||
+                   !runtime::attempt(inbox_, [&] { parts_.send(to, reader.rest()); })) {
+            stopping_ = true;
+            return;
+        }
+    }
+    if (dropped > 0) {
+        report(parts_.logger,
+               LogLevel::warning,
+               fmt::format("node {}: dropped {} messages to node {} after message_timeout",
+                           name_of_(parts_.id),
+                           dropped,
+                           name_of_(to)));
     }
 }
 
@@ -307,10 +363,12 @@ void Election::Impl::tell(const ElectionStatus& status, Time leads_until) {
 }
 
 void Election::Impl::end(const std::string& failure) {
+    stopping_ = true;
     trace_.reset();
     log_use_.reset();
     // The election has ended already, so an exception from this last call changes nothing.
     runtime::attempt(inbox_, [&] { tell({no_node, 0, true, failure}, {}); });
+    lanes_.clear();  // Last, so that a blocked `send` does not delay that call.
 }
 
 void Election::Impl::log_change(const ElectionStatus& status) const {

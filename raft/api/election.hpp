@@ -44,7 +44,8 @@ struct ElectionParts {
     /// Without a leader for so long, or up to twice as long, a node stands for election.
     Duration election_timeout = std::chrono::milliseconds(300);
     Duration heartbeat_interval = std::chrono::milliseconds(50);
-    /// Must not block. What is sent may be lost, repeated, delayed and reordered.
+    /// Must not block, except with `message_timeout`. What is sent may be lost, repeated, delayed
+    /// and reordered.
     std::function<void(NodeId to, std::string_view bytes)> send;
     /// Whenever `status` has changed.
     std::function<void(const ElectionStatus&)> on_change{};
@@ -56,6 +57,10 @@ struct ElectionParts {
     /// Writes terms, votes and leaders to SQUALL_TRACE_DIR, if that is set, for Squall to check.
     /// The ids must be Squall's (docs/reference/trace-format.md).
     bool traces{};
+    /// If positive, `send` may block: it runs on one thread per peer, so a slow peer delays only
+    /// its own messages. A message that has waited this long is dropped, with a warning. `stop`
+    /// waits for the calls in progress. `send` may then stop the election, but not destroy it.
+    Duration message_timeout{};
 };
 
 class Election {

@@ -64,7 +64,8 @@ ElectionParts NamedElection::numbered(NamedElectionParts parts) const {
                          .heartbeat_interval = parts.heartbeat_interval,
                          .send = {},
                          .log = parts.log,
-                         .logger = std::move(parts.logger)};
+                         .logger = std::move(parts.logger),
+                         .message_timeout = parts.message_timeout};
     for (const std::string& node : parts.nodes) {
         result.nodes.push_back(names_->add(node));
     }

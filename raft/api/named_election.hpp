@@ -42,6 +42,7 @@ struct NamedElectionParts {
     /// A `DiskLogStore` takes any number as its id, but the same at every start.
     LogStore* log = nullptr;
     Logger logger{};
+    Duration message_timeout{};
 };
 
 class NamedElection {

@@ -2,8 +2,11 @@
 // what comes in the end. elector_test.cpp has the rules themselves.
 #include "raft/api/election.hpp"
 
+#include <atomic>
+#include <future>
 #include <map>
 #include <memory>
+#include <optional>
 #include <set>
 #include <stdexcept>
 #include <string>
@@ -102,6 +105,69 @@ TEST(Election, AnotherNodeLeadsWhenTheLeaderLeaves) {
 
     EXPECT_EQ(nodes[first].status().leader, no_node);
     EXPECT_NE(nodes.leader(), first);
+}
+
+TEST(Election, WithAMessageTimeoutABlockedSendDelaysOnlyItsOwnPeer) {
+    std::promise<void> release;
+    const std::shared_future<void> released = release.get_future();
+    std::atomic<bool> blocked = false;
+    std::atomic<int> sent_meanwhile = 0;
+    std::atomic<bool> warned = false;
+    ElectionParts parts = alone();
+    parts.nodes = {2, 3};
+    parts.message_timeout = 20ms;
+    parts.send = [&](NodeId to, std::string_view) {
+        if (to == 2) {
+            blocked = true;
+            released.wait();
+        } else if (blocked) {
+            ++sent_meanwhile;
+        }
+    };
+    parts.logger = [&](LogLevel, std::string_view line) {
+        if (line.ends_with("to node 2 after message_timeout")) {
+            warned = true;
+        }
+    };
+    const Election election(std::move(parts));
+
+    // Requests for votes are at least 15 ms apart, so the first ones to node 2 have expired by
+    // then.
+    while (sent_meanwhile < 8) {
+        std::this_thread::sleep_for(1ms);
+    }
+    release.set_value();
+    while (!warned) {
+        std::this_thread::sleep_for(1ms);
+    }
+    EXPECT_FALSE(election.status().ended);
+}
+
+TEST(Election, WithAMessageTimeoutSendMayStopTheElectionOrThrow) {
+    for (const std::string failure : {"", "no route"}) {
+        std::promise<std::string> ended;
+        ElectionParts parts = alone();
+        parts.min_node = 1;
+        parts.message_timeout = Duration::max();
+        std::optional<Election> election;
+        parts.send = [&](NodeId, std::string_view) {
+            if (!failure.empty()) {
+                throw std::runtime_error(failure);
+            }
+            election->stop();
+        };
+        parts.on_change = [&](const ElectionStatus& status) { ended.set_value(status.failure); };
+        election.emplace(std::move(parts)).add_node(2);
+
+        EXPECT_EQ(ended.get_future().get(), failure);
+        election->stop();
+    }
+}
+
+TEST(Election, RefusesANegativeMessageTimeout) {
+    ElectionParts parts = alone();
+    parts.message_timeout = -1ms;
+    EXPECT_THROW(Election{parts}, std::invalid_argument);
 }
 
 TEST(Election, TellsEachChange) {
