@@ -281,6 +281,58 @@ TEST_F(NodeContract, OnlyAStoreWithoutAnIdentityGetsAWarning) {
     }
 }
 
+/// The node checks commands while it takes its requests, so `decodes` can suspend it there.
+class SuspendingSum final : public StrictSum, public replica::CheckedCommands {
+  public:
+    explicit SuspendingSum(std::function<void()> suspend) : suspend_(std::move(suspend)) {}
+
+    [[nodiscard]] bool decodes(std::string_view command) const override {
+        if (command == "suspend") {
+            suspend_();
+        }
+        return command != "suspend";
+    }
+
+  private:
+    std::function<void()> suspend_;
+};
+
+TEST_F(NodeContract, ALeaseThatEndsWhileRequestsAreTakenServesNoQuery) {
+    constexpr std::uint64_t lease_ms = 300;
+    NodeCluster cluster([&] {
+        return std::make_unique<SuspendingSum>([&] {
+            cluster.lose([](const Envelope&) { return true; });
+            std::this_thread::sleep_for(std::chrono::milliseconds(lease_ms));
+        });
+    });
+    cluster.start_with_learners({2});
+    cluster.change({2, MemberChange::To::voter});
+    std::promise<Reply> answer;
+    await_condition([&] {
+        const auto change = [&](Done done) {
+            cluster[1].change_settings({{Setting::lease_ms, lease_ms}}, std::move(done));
+        };
+        return cluster[1].status().settled && future_of(change).get().status == ReplyStatus::ok;
+    });
+    // A round of heartbeats that begins under the new setting grants the lease.
+    std::atomic<int> heartbeats = 0;
+    cluster.lose([&](const Envelope& sent) {
+        heartbeats += std::holds_alternative<HeartbeatReply>(sent.message) ? 1 : 0;
+        return false;
+    });
+    await_condition([&] { return heartbeats >= 3; });
+
+    // The callback runs on the node's thread, so the next step takes both requests.
+    cluster[1].submit("1", [&](const Reply&) {
+        cluster[1].submit("suspend", {});
+        cluster[1].query(
+            "0", [&](const Reply& reply) { answer.set_value(reply); }, replica::Freshness::current);
+    });
+
+    EXPECT_EQ(answer.get_future().get().status, ReplyStatus::not_leader);
+    cluster.nodes.clear();
+}
+
 class CopyNotingSum final : public StrictSum {
   public:
     explicit CopyNotingSum(std::atomic<bool>& copied) : copied_(copied) {}
