@@ -64,6 +64,7 @@ struct NodeParts {
     /// `on_status` has reported a failure.
     LogStore& log;
     Transport& transport;
+    /// A state machine whose state outlives the node must implement replica::DurableState.
     replica::MakeStateMachine make_state_machine;
     /// Whenever role, term, leader or members have changed, and when the node stops by itself.
     std::function<void(const NodeStatus&)> on_status{};

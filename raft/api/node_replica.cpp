@@ -6,18 +6,40 @@
 #include <fmt/format.h>
 
 #include "raft/api/drawn.hpp"
+#include "raft/replica/resumption.hpp"
 
 namespace squall::raft::api {
 
 replica::MakeStateMachine batched_machines(replica::MakeStateMachine make,
                                            BatchMachine::OnCommand on_command) {
-    return [make = std::move(make), on_command = std::move(on_command)] {
+    return [make = std::move(make),
+            on_command = std::move(on_command),
+            shared = std::weak_ptr<replica::Resumption>()]() mutable
+           -> std::unique_ptr<replica::StateMachine> {
+        if (const auto resumption = shared.lock()) {
+            return resumption->make_proxy();
+        }
         std::unique_ptr<replica::StateMachine> machine = make();
         if (machine == nullptr) {
             throw std::invalid_argument("make_state_machine returned a null pointer");
         }
-        return std::make_unique<BatchMachine>(std::move(machine), on_command);
+        auto* durable = dynamic_cast<replica::DurableState*>(machine.get());
+        machine = std::make_unique<BatchMachine>(std::move(machine), on_command);
+        if (durable == nullptr) {
+            return machine;
+        }
+        const auto resumption = std::make_shared<replica::Resumption>(std::move(machine), *durable);
+        shared = resumption;
+        return resumption->make_proxy();
     };
+}
+
+const BatchMachine& batch_machine(const replica::Replica& own) {
+    const replica::StateMachine& machine = own.state_machine();
+    if (const auto* batches = dynamic_cast<const BatchMachine*>(&machine)) {
+        return *batches;
+    }
+    return dynamic_cast<const BatchMachine&>(replica::Resumption::of(machine)->machine());
 }
 
 replica::ReplicaConfig completed_config(replica::ReplicaConfig config, LogStore& log, bool traces) {

@@ -12,9 +12,7 @@ namespace squall::raft::api {
                                                          BatchMachine::OnCommand on_command);
 
 /// The replica must have been created with `batched_machines`.
-[[nodiscard]] inline const BatchMachine& batch_machine(const replica::Replica& own) {
-    return dynamic_cast<const BatchMachine&>(own.state_machine());
-}
+[[nodiscard]] const BatchMachine& batch_machine(const replica::Replica& own);
 
 [[nodiscard]] replica::ReplicaConfig completed_config(replica::ReplicaConfig config,
                                                       LogStore& log,

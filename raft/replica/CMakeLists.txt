@@ -6,9 +6,10 @@ squall_library(squall_raft_replica SOURCES
   proposals.cpp
   reads.cpp
   replica.cpp
+  resumption.cpp
   sessions.cpp
   state_comparison.cpp
   streaming_state_machine.cpp
   waiting.cpp
   DEPS squall_raft squall_raft_checksum
-  INSTALL raft INTERNAL replica_impl.hpp snapshot_buffers.hpp state_comparison.hpp)
+  INSTALL raft INTERNAL replica_impl.hpp resumption.hpp snapshot_buffers.hpp state_comparison.hpp)

@@ -45,6 +45,9 @@ AppliedState Replica::Impl::recover(const Recovered& recovered) const {
                                  std::to_string(recovered.snapshot->last.index) +
                                  " is not one of this state machine");
     }
+    if (Resumption* resumption = Resumption::of(state.machine())) {
+        resumption->recover(state, recovered);
+    }
     return state;
 }
 
@@ -79,6 +82,9 @@ bool Replica::Impl::usable(const Snapshot& snapshot) {
 void Replica::Impl::drain(Time now) {
     do {
         core_.take_ready(ready_);
+        if (resumption_ != nullptr) {
+            resumption_->note(ready_.persist);
+        }
         move_to_back(out_.persist, ready_.persist);
         move_to_back(out_.trace, ready_.trace);
         move_to_back(out_.messages, ready_.messages);
@@ -99,6 +105,9 @@ void Replica::Impl::restore(const Snapshot& snapshot) {
     ASSERT(received_->last() == snapshot.last);
     state_ = std::move(*received_);
     received_.reset();
+    if (resumption_ != nullptr) {
+        resumption_->adopt(state_, snapshot);
+    }
     comparison_.applied({snapshot.last.index, state_.hash()});
     session_height_.allow(state_.sessions());
     snapshot_index_ = snapshot.last.index;
@@ -136,8 +145,9 @@ void Replica::Impl::apply(const std::vector<Entry>& committed) {
     }
     for (const Entry& entry : committed) {
         ASSERT(config_.core.bugs.unchecked() || entry.index == state_.last().index + 1);
+        Reply reply =
+            resumption_ != nullptr ? resumption_->apply(state_, entry) : state_.apply(entry);
         session_height_.allow(state_.session_table().limit());
-        Reply reply = state_.apply(entry);
         comparison_.applied({entry.index, state_.hash()});
         bytes_since_snapshot_ += entry.data.size();
         making_.entries += making_.ongoing ? 1 : 0;
@@ -203,7 +213,7 @@ bool Replica::Impl::snapshot_due() const {
 
 bool Replica::Impl::take_snapshot(Time now) {
     const LogId last = state_.last();
-    if (making_.ongoing || !snapshot_due()) {
+    if (making_.ongoing || resuming() || !snapshot_due()) {
         return false;
     }
     Membership members = core_.members_at(last.index);

@@ -70,6 +70,9 @@ void Replica::Impl::step(Time now,
             }
         } else if (auto* persisted = std::get_if<PersistedInput>(&input)) {
             core_.on_persisted(now, persisted->id);
+            if (resumption_ != nullptr) {
+                resumption_->persisted(persisted->id);
+            }
         } else if (auto* client = std::get_if<ClientInput>(&input)) {
             take(std::move(*client), gathered_, reads);
         } else if (const auto* members = std::get_if<MembersInput>(&input)) {
@@ -164,7 +167,7 @@ void Replica::Impl::tell_heights(Time now) {
     }
     const bool in_time = making_.entries - making_.timely_entries <= patience * interval();
     // With streamed snapshots, the bound of the log depends on the state's size and on followers.
-    if ((!making_.ongoing || !in_time) && !config_.core.open_snapshot_sink) {
+    if ((!making_.ongoing || !in_time) && !config_.core.open_snapshot_sink && !resuming()) {
         const auto above = [](std::uint64_t value, std::uint64_t floor) {
             return value > floor ? value - floor : 0;
         };

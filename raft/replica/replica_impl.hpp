@@ -17,6 +17,7 @@
 #include "raft/replica/held_reads.hpp"
 #include "raft/replica/kept_bytes.hpp"
 #include "raft/replica/replica.hpp"
+#include "raft/replica/resumption.hpp"
 #include "raft/replica/state_comparison.hpp"
 #include "raft/replica/waiting.hpp"
 
@@ -109,6 +110,11 @@ class Replica::Impl {
         return snapshot_index_ > base ? snapshot_index_ - base : 0;
     }
 
+    /// A durable state is ahead of the applied entries, so it cannot become their snapshot.
+    [[nodiscard]] bool resuming() const {
+        return resumption_ != nullptr && resumption_->ahead_of(state_.last().index);
+    }
+
     void compare_states();
     void tell_heights(Time now);
     void take_output(Output& output);
@@ -133,6 +139,7 @@ class Replica::Impl {
 
     Making making_;
     AppliedState state_;
+    Resumption* resumption_ = Resumption::of(state_.machine());  ///< Null: no durable state.
     std::optional<AppliedState> received_;  ///< From the latest snapshot that was found usable.
     Core core_;
     StateComparison comparison_{config_.core.id};

@@ -81,7 +81,33 @@ class CheckedCommands {
     virtual ~CheckedCommands() = default;
 };
 
-/// Makes an empty one.
+/// A second base class for a state machine whose state outlives the node, for example in a
+/// database. api::Node then creates one instance, and applies no command that it already contains.
+/// `restore` or `load` replaces the state in place, but neither the applied index nor the receipts,
+/// which are not part of a snapshot. See "Durable state" in raft/api/README.md.
+class DurableState {
+  public:
+    /// Returns the index of the last commit; 0: there was none.
+    [[nodiscard]] virtual Index applied() const = 0;
+
+    /// Atomically stores `index`, `receipt`, and the changes of `apply` since the previous commit,
+    /// which must not be stored earlier. A crash may lose the latest commits, but no others.
+    virtual void commit(Index index, std::string_view receipt) = 0;
+
+    /// Returns the receipt that was committed with `index`.
+    [[nodiscard]] virtual std::optional<std::string> receipt(Index index) const = 0;
+
+    /// The receipts of lower indices are no longer needed.
+    virtual void discard_receipts(Index before) = 0;
+
+  protected:
+    DurableState() = default;
+    DurableState(const DurableState&) = default;
+    DurableState& operator=(const DurableState&) = default;
+    virtual ~DurableState() = default;
+};
+
+/// Makes an empty one, unless it has a DurableState.
 using MakeStateMachine = std::function<std::unique_ptr<StateMachine>()>;
 
 }  // namespace squall::raft::replica

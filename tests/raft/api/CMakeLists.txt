@@ -1,4 +1,4 @@
-squall_test(api_unit_tests SOURCES node_contract_test.cpp streamed_snapshot_test.cpp
+squall_test(api_unit_tests SOURCES durable_state_test.cpp node_contract_test.cpp streamed_snapshot_test.cpp
             DEPS squall_raft_api squall_raft_node_test_support)
 # Not a test: prints figures.
 add_executable(large_join_bench ${PROJECT_SOURCE_DIR}/tests/bench/large_join_bench.cpp)
@@ -77,13 +77,16 @@ if(TARGET text_store_leveldb)
   add_test(NAME raft.api.compose
            COMMAND ${Python3_EXECUTABLE} ${CMAKE_CURRENT_SOURCE_DIR}/compose_test.py
                    ${PROJECT_SOURCE_DIR}/raft/api/examples/compose.yaml $<TARGET_FILE:text_store_leveldb>)
-  add_dependencies(library_tests text_store_leveldb)
+  add_test(NAME raft.api.leveldb_counters
+           COMMAND ${Python3_EXECUTABLE} ${CMAKE_CURRENT_SOURCE_DIR}/leveldb_counters_test.py $<TARGET_FILE:leveldb_counters>)
+  add_dependencies(library_tests leveldb_counters text_store_leveldb)
 else()
-  foreach(test text_store_leveldb compose)
+  foreach(test leveldb_counters text_store_leveldb compose)
     add_test(NAME raft.api.${test} COMMAND sh -c "echo 'skipped: install libleveldb-dev and configure again'; exit 77")
   endforeach()
 endif()
-set_tests_properties(raft.api.text_store_leveldb raft.api.compose PROPERTIES LABELS "process;library" TIMEOUT 120 SKIP_RETURN_CODE 77)
+set_tests_properties(raft.api.leveldb_counters raft.api.text_store_leveldb raft.api.compose
+                     PROPERTIES LABELS "process;library" TIMEOUT 120 SKIP_RETURN_CODE 77)
 
 add_executable(api_node_bench ${PROJECT_SOURCE_DIR}/tests/bench/api_node_bench.cpp)
 add_dependencies(benchmarks api_node_bench)
