@@ -163,6 +163,12 @@ std::vector<PlaceChange> MembersBook::missing_changes(const LeaderView& leader) 
     return changes;
 }
 
+/// A member that still moves may be unable to vote, so it counts as away.
+bool MembersBook::is_as_wanted(const LeaderView& leader) const {
+    return leader.details.moving.empty() && missing_changes(leader).empty() &&
+           missing_settings(leader).empty();
+}
+
 void MembersBook::begin(FaultId id, const nemesis::Fault& fault) {
     active_.begin(id, fault);
     const auto& member = away_[id].fault = std::get<nemesis::MemberFault>(fault.action);
@@ -195,7 +201,7 @@ bool MembersBook::advance(Away& away, NodeId node, const LeaderView& leader, New
     }
     const bool copies = fault.procedure.mistake == nemesis::Mistake::original;
     if ((fault.procedure.mistake != nemesis::Mistake::none && !copies) || has_wiped_member() ||
-        !missing_changes(leader).empty() || !missing_settings(leader).empty()) {
+        !is_as_wanted(leader)) {
         return false;
     }
     NodeIdentity& next = nodes_[node - 1].identity;
@@ -338,8 +344,7 @@ void MembersBook::settle(const LeaderView& leader, News& news) {
     for (NodeId node = 1; node <= nodes_.size(); ++node) {
         replace(node, leader, news);
     }
-    const bool restored =
-        !has_wiped_member() && missing_changes(leader).empty() && missing_settings(leader).empty();
+    const bool restored = !has_wiped_member() && is_as_wanted(leader);
     for (auto away = away_.begin(); away != away_.end();) {
         if (!away->second.healed || !restored || !restore_flags(away->second, news)) {
             ++away;

@@ -92,6 +92,7 @@ class MembersBook {
     [[nodiscard]] bool has_wiped_member() const;
     [[nodiscard]] ClusterSettings missing_settings(const LeaderView& leader) const;
     [[nodiscard]] std::vector<PlaceChange> missing_changes(const LeaderView& leader) const;
+    [[nodiscard]] bool is_as_wanted(const LeaderView& leader) const;
     [[nodiscard]] bool advance(Away& away, NodeId node, const LeaderView& leader, News& news);
     [[nodiscard]] bool change_flags(Away& away, NodeId node, News& news);
     [[nodiscard]] bool restore_flags(Away& away, News& news);

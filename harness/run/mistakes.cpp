@@ -168,8 +168,8 @@ void Mistakes::lose_directory(NodeId node) {
 /// configuration, which is a second cluster.
 bool Mistakes::copy_directory(NodeId node, const LeaderView& leader, const NodeIdentity& member) {
     const auto place = leader.places.find(member.server);
-    if (has_copied_ || !is_established(node) || !leader.details.moving.empty() ||
-        place == leader.places.end() || place->second != Place::voter ||
+    if (has_copied_ || !is_established(node) || place == leader.places.end() ||
+        place->second != Place::voter ||
         std::ranges::any_of(nodes_, [](const Node& known) { return !known.former.empty(); })) {
         return false;
     }

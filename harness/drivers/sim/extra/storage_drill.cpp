@@ -96,6 +96,9 @@ class StorageDrill {
             result.calls_to_open = kernel.calls();
             for (const Batch& batch : batches) {
                 storage.write(batch);
+                for (const raft::Persist& write : batch) {
+                    result.id = write.disks.empty() ? result.id : write.disks.back();
+                }
                 result.calls = result.calls == 0 ? kernel.calls() : result.calls;
             }
             if (kernel.failed() != nullptr) {
