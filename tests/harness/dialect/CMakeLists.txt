@@ -1,4 +1,4 @@
 squall_test(
   run_unit_tests
-  SOURCES observer_test.cpp
+  SOURCES conventions_test.cpp mapping_test.cpp observer_test.cpp offsets_test.cpp recognition_test.cpp
   DEPS squall_harness_dialect)

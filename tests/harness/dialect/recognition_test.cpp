@@ -1,0 +1,126 @@
+// Which kind each type of message has, and when a guess is doubtful.
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include "talk.hpp"
+
+namespace squall::harness::dialect {
+namespace {
+
+using ::testing::HasSubstr;
+
+TEST(Dialect, AVoteIsJudgedToTheExactIndexAndThePrintedMappingAgrees) {
+    for (const Speech& speech : known_speeches()) {
+        Talk correct(speech);
+        correct.open().elect(1, 2, Talk::entries);
+        EXPECT_EQ(correct.result(), "") << correct.record.guessed_mapping;
+
+        for (const std::string& mapping : {std::string(), correct.record.guessed_mapping}) {
+            Talk broken(speech, mapping);
+            broken.open().elect(1, 2, Talk::entries - 1);
+            EXPECT_THAT(broken.result(), HasSubstr("vote-up-to-date"))
+                << correct.record.guessed_mapping;
+        }
+    }
+}
+
+TEST(Dialect, ABugInTheFirstMessagesIsAFindingAndNotADoubt) {
+    for (const Speech& speech : known_speeches()) {
+        EXPECT_EQ(Talk(speech).open(1).result(), "commit-quorum") << speech.accept;
+    }
+}
+
+TEST(Dialect, ALateTypeIsJudgedByItsFieldsAndItsSender) {
+    for (const NodeId sender : {1U, 2U}) {
+        Talk talk;
+        talk.open().say(sender, 3, "'type':'x','term':1,'commit':25");
+        EXPECT_EQ(talk.result(), sender == 1 ? "commit-quorum" : "");
+    }
+    Talk pre_vote;
+    pre_vote.open().say(3, 2, renamed(Speech().ask, "x"));
+    pre_vote.say(2, 3, Speech().grant);
+    EXPECT_EQ(pre_vote.result(), "not checked");
+}
+
+TEST(Dialect, AnUnseenValueOfAnEnumerationIsNoRefusal) {
+    for (const bool responds : {false, true}) {
+        Talk talk({.accept = "'type':'d','in_reply_to':$K,'term':$T,'status':'stored'"});
+        talk.open();
+        if (responds) {
+            talk.say(3, 1, "'type':'d','in_reply_to':$K,'term':1,'status':'duplicate'");
+        }
+        talk.append(Talk::entries, Talk::entries + 1);
+
+        EXPECT_EQ(talk.result(), responds ? "" : "commit-quorum");
+    }
+}
+
+TEST(Dialect, ADoubtfulGuessChecksNothingAndShowsTheMessages) {
+    for (const Speech& speech : std::vector<Speech>{
+             {.grant = "'type':'request_vote_ok','term':$T,'choice':'n1'"},
+             {.grant = "'type':'request_vote_ok','term':$T,'in_favor':true,'status':'ok'"},
+             {.accept = "'type':'d','in_reply_to':$K,'term':$T,'consistent':true,'code':0"},
+             {.append = "'type':'append','term':$T,'prev_index':$I,'prev_term':$L,'batch':[$E]"},
+             {.append = "'type':'append','term':$T,'prev_index':$I,'prev_term':0,'entries':[$E]"},
+             {.pre_ask = Speech().ask + ",'trial':true", .pre_grant = Speech().grant},
+             {.ask = Speech().ask + ",'shard':1",
+             .pre_ask = Speech().ask + ",'shard':2",
+             .pre_grant = Speech().grant}}) {
+        Talk talk(speech);
+
+        EXPECT_EQ(talk.open(1).result(), "not checked");
+        EXPECT_THAT(talk.record.guessed_mapping, HasSubstr(R"(# {"type":"request_vote",)"));
+    }
+}
+
+TEST(Dialect, RelayedAppendsAndSeveralGroupsCheckNothing) {
+    for (const bool candidate : {false, true}) {
+        Talk talk;
+        talk.elect(1, 1, 0);
+        if (candidate) {
+            talk.say(2, 3, talk.speech().ask);
+        }
+        talk.append(0, 0);
+        talk.say(2, 3, talk.speech().append);
+        EXPECT_THAT(talk.open().result(), HasSubstr(candidate ? "one-leader" : "not checked"));
+    }
+    for (const char* field : {",'key':4", ",'groupNo':0"}) {
+        EXPECT_EQ(Talk({.ask = Speech().ask + field}).open(1).result(), "not checked");
+    }
+}
+
+TEST(Dialect, ALateUnknownMessageMayAcknowledgeEntries) {
+    for (const bool unknown : {false, true}) {
+        Talk talk;
+        talk.open().say(3, 1, unknown ? "'type':'caught_up'" : "'type':'forward','term':1");
+        talk.append(Talk::entries, Talk::entries + 1);
+
+        EXPECT_EQ(talk.result(), unknown ? "" : "commit-quorum");
+    }
+}
+
+TEST(Dialect, AFollowersReportDoesNotMakeItALeader) {
+    for (const char* report : {"'type':'append_conflict','term':1,'prev_index':1,'prev_term':1",
+                               "'type':'snapshot_installed','term':1"}) {
+        Talk talk;
+        talk.open().say(2, 1, report);
+
+        EXPECT_EQ(talk.observer.standing(2).role, "follower") << report;
+        EXPECT_EQ(talk.result(), "") << report;
+    }
+    Talk echo;
+    echo.elect(1, 1, 0);
+    echo.say(2, 1, "'type':'heartbeat','term':1");
+    EXPECT_EQ(echo.open().result(), "not checked");
+}
+
+TEST(Dialect, AProgramThatIsNoRaftGetsNoAdvice) {
+    Talk talk;
+    talk.say(1, 2, "'type':'gossip','values':[1,2]");
+
+    EXPECT_EQ(talk.result(), "not checked");
+    EXPECT_EQ(talk.record.guessed_mapping, "");
+}
+
+}  // namespace
+}  // namespace squall::harness::dialect
