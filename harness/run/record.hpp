@@ -36,13 +36,16 @@ struct LagFacts {
 /// then have nothing to act on, and coverage does not require them.
 inline constexpr std::string_view unused_links_check = "links";
 
-/// Names of the checks that exist when Plan::kills_need_data has spared the nodes throughout, and
-/// when leaders serve reads locally. Their details qualify the verdict of a run or a campaign.
+/// Names of the checks that exist when Plan::kills_need_data has spared the nodes throughout, when
+/// leaders serve reads locally, and when their commit field is read as a count. Their details
+/// qualify the verdict of a run or a campaign.
 inline constexpr std::string_view no_kills_check = "kills";
 inline constexpr std::string_view local_reads_check = "local-reads";
+inline constexpr std::string_view commit_count_check = "commit-count";
 
 [[nodiscard]] inline bool qualifies_verdict(const checker::Check& check) {
-    return !check.ignored && (check.name == no_kills_check || check.name == local_reads_check);
+    return !check.ignored && (check.name == no_kills_check || check.name == local_reads_check ||
+                              check.name == commit_count_check);
 }
 
 /// Name of the check that exists, and is unknown, when this machine could only inject weaker faults

@@ -73,6 +73,7 @@ NextStep next_step(const Cell& cell,
     double longest_s = cell.run_s;
     std::string verdict;
     std::string reason;
+    std::string note;  // The reason of a valid attempt qualifies its verdict.
     for (const store::AttemptRow& attempt : attempts) {
         const bool is_void = attempt.verdict == "void";
         voids = is_void ? voids + 1 : 0;
@@ -87,6 +88,7 @@ NextStep next_step(const Cell& cell,
         if (!cell.sweeps()) {
             longest_s = std::max(longest_s, static_cast<double>(attempt.duration_ms) / 1000);
         }
+        note = note.empty() && attempt.verdict == "valid" ? attempt.reason : note;
         if (worse_verdict(verdict, attempt.verdict) != verdict) {
             verdict = attempt.verdict;
             reason = attempt.reason;
@@ -105,8 +107,9 @@ NextStep next_step(const Cell& cell,
     if (first || (!enough && fits)) {
         return Again{next_seed, left_s, cell.seeds_max == 0 ? 0 : cell.seeds_max - seeds};
     }
-    if (verdict == "unknown" && tally_of(cell, attempts).verdict() == RunVerdict::valid) {
-        return store::CellEnd{store::CellState::done, "valid", ""};
+    if (verdict == "valid" ||
+        (verdict == "unknown" && tally_of(cell, attempts).verdict() == RunVerdict::valid)) {
+        return store::CellEnd{store::CellState::done, "valid", note};
     }
     // A share may hold only one run, in which a fault can miss by chance. Further seeds can supply
     // coverage, but cannot decide a seed that is unknown for another reason.

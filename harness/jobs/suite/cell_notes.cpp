@@ -15,6 +15,7 @@ std::vector<CellNote> cell_notes(const SuiteSummary& summary) {
         }
     }
     std::vector<CellNote> notes;
+    std::map<std::string, std::vector<std::string>> qualified;  // Valid cells, by note.
     for (const CellLine& cell : summary.cells) {
         if (cell.state != store::CellState::done) {
             std::size_t& count = without_turn.at(cell.reason);
@@ -27,7 +28,14 @@ std::vector<CellNote> cell_notes(const SuiteSummary& summary) {
             count = 0;
         } else if (cell.verdict == "void" || cell.verdict == "unknown") {
             notes.push_back({cell.verdict, cell.name, cell.reason});
+        } else if (cell.verdict == "valid" && !cell.reason.empty()) {
+            qualified[cell.reason].push_back(cell.name);
         }
+    }
+    for (const auto& [note, cells] : qualified) {
+        notes.push_back({"valid",
+                         cells.size() == 1 ? cells.front() : fmt::format("{} cells", cells.size()),
+                         note});
     }
     return notes;
 }

@@ -267,7 +267,7 @@ class Page {
         std::size_t shown = 0;
         for (const CellNote& note : cell_notes(summary_)) {
             if (shown++ == 0) {
-                add("<h2>Other cells that are not valid</h2>\n<p class=\"dim\">unknown: no "
+                add("<h2>Notes on other cells</h2>\n<p class=\"dim\">unknown: no "
                     "violation was found, but some runs could not be decided, or a fault did not "
                     "take effect in them; void: the harness failed; not run: the suite ended "
                     "first</p>\n<div class=\"scroll\"><table class=\"rest\">\n");

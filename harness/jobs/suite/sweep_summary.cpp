@@ -32,6 +32,9 @@ std::string to_json(const SweepSummary& summary) {
     if (summary.missing_pairs) {
         json["missing_pairs"] = *summary.missing_pairs;
     }
+    if (!summary.note.empty()) {
+        json["note"] = summary.note;
+    }
     for (const checker::RuleStatus& status : summary.rules) {
         Json& rule = json["rules"].emplace_back(
             Json{{"rule", status.rule}, {"checked", status.missing.empty()}});
@@ -59,6 +62,7 @@ SweepSummary sweep_from_json(const std::string& text, const std::string& name) {
     }
     SweepSummary summary;
     fields.read("verdict", summary.verdict);
+    fields.read("note", summary.note);
     fields.read_unsigned("first_seed", summary.first_seed);
     fields.read_unsigned("seeds", summary.seeds);
     fields.read_unsigned("unknown", summary.unknown);

@@ -28,6 +28,7 @@ struct SweepSummary {
     /// Of a search: the pairs of features that no run had.
     std::optional<std::vector<std::string>> missing_pairs{};
     std::vector<checker::RuleStatus> rules{};  ///< Written, but not read back.
+    std::string note{};                        ///< It qualifies the verdict.
 };
 
 [[nodiscard]] std::string to_json(const SweepSummary& summary);

@@ -90,16 +90,8 @@ struct Observer::Parts {
     }
 
     /// Returns the final checks, and records in the mapping what they say about its offsets.
-    std::vector<checker::Check> final_checks(Readings& readings,
-                                             std::vector<std::string>& remarks) {
-        if (const std::string sum = recognizer.adjust(readings.conclude()); !sum.empty()) {
-            recognizer.note(fmt::format(
-                "Idle leaders state one more than their last index, so that is a count: {}.", sum));
-            remarks.push_back(
-                fmt::format("the commit field is read as a count ({}); if followers take it for an "
-                            "index, leaders commit one entry too many",
-                            sum));
-        }
+    std::vector<checker::Check> final_checks(Readings& readings) {
+        const std::string count = recognizer.adjust(readings.conclude());
         auto [checks, doubted] = readings.outcome();
         const std::string sum = recognizer.adjust(doubted);
         for (checker::Check& check : checks) {
@@ -117,6 +109,19 @@ struct Observer::Parts {
             } else if (check.verdict == checker::Verdict::invalid && setup.appointed_leader) {
                 check.details.emplace_back("the program's term 0 is called term 1 here");
             }
+        }
+        if (!count.empty()) {
+            recognizer.note(fmt::format(
+                "Idle leaders state one more than their last index, so that is a count: {}.",
+                count));
+            checks.push_back(
+                {.name = std::string(commit_count_check),
+                 .detector = "messages",
+                 .idle = true,
+                 .details = {fmt::format(
+                     "the commit field is read as a count ({}); if followers take it for an "
+                     "index, leaders commit one entry too many",
+                     count)}});
         }
         return checks;
     }
@@ -221,8 +226,7 @@ void Observer::conclude(RunRecord& record) {
         parts_->settle(true);
     }
     if (rules) {
-        checker::rules::merge_checks(record.trace_checks,
-                                     parts_->final_checks(*rules, record.remarks));
+        checker::rules::merge_checks(record.trace_checks, parts_->final_checks(*rules));
         record.rules = rules->statuses();
     }
     if (reads_locally()) {

@@ -327,19 +327,6 @@ void call_nodes_by_name(const NodeNames& names, Check& check) {
     }
 }
 
-/// The terminal prints no details of a valid check, but the anomalies that a weak model allowed
-/// qualify the verdict.
-void remark_on_allowed_anomalies(Results& results) {
-    for (const Check& check : results.checks) {
-        if (qualifies_verdict(check) ||
-            (check.detector == "transactions" && check.verdict == Verdict::valid &&
-             !results.plan.consistency_model.empty())) {
-            results.remarks.insert(
-                results.remarks.end(), check.details.begin(), check.details.end());
-        }
-    }
-}
-
 /// A response that claims success but cannot be decoded counts as no response, whatever it held.
 void remark_on_unreadable_responses(const RunRecord& record, Results& results) {
     std::map<std::string, std::uint64_t> counts;
@@ -351,11 +338,32 @@ void remark_on_unreadable_responses(const RunRecord& record, Results& results) {
         }
     }
     for (const auto& [error, count] : counts) {
-        results.remarks.push_back(
+        results.caveats.push_back(
             fmt::format("the contents of {} could not be checked: the history has the error {}",
                         history::counted(count, "response"),
                         history::printable(error)));
     }
+}
+
+/// The terminal prints no details of a valid check, but some of them qualify the verdict, such as
+/// the anomalies that a weak model allowed.
+void remark_on_limits(const RunRecord& record, const NodeNames& names, Results& results) {
+    const auto by_name = [&](const std::string& remark) { return names.in(remark); };
+    const auto caveats = std::back_inserter(results.caveats);
+    std::ranges::transform(record.remarks, caveats, by_name);
+    std::ranges::transform(unconfirmed(record.live_findings, results.checks), caveats, by_name);
+    std::vector<std::string> notes;  // A campaign collects these from the checks.
+    for (const Check& check : results.checks) {
+        if (qualifies_verdict(check)) {
+            std::ranges::copy(check.details, std::back_inserter(notes));
+        } else if (check.detector == "transactions" && check.verdict == Verdict::valid &&
+                   !results.plan.consistency_model.empty()) {
+            std::ranges::copy(check.details, caveats);
+        }
+    }
+    remark_on_unreadable_responses(record, results);
+    std::ranges::copy(results.caveats, std::back_inserter(results.remarks));
+    std::ranges::move(notes, std::back_inserter(results.remarks));
 }
 
 /// The whole history may exhaust the budget, although a prefix has already proved a violation.
@@ -458,14 +466,7 @@ Results judge(const RunRecord& record, const JudgeOptions& options) {
     std::ranges::transform(results.reasons, results.reasons.begin(), [&](std::string& reason) {
         return names.in(std::move(reason));
     });
-    std::ranges::transform(record.remarks,
-                           std::back_inserter(results.remarks),
-                           [&](const std::string& remark) { return names.in(remark); });
-    std::ranges::transform(unconfirmed(record.live_findings, results.checks),
-                           std::back_inserter(results.remarks),
-                           [&](const std::string& remark) { return names.in(remark); });
-    remark_on_allowed_anomalies(results);
-    remark_on_unreadable_responses(record, results);
+    remark_on_limits(record, names, results);
     count(pairing.operations, results);
     summarise_faults(record, results);
     results.basis = basis_of(record, results);

@@ -109,6 +109,9 @@ struct Results {
     /// What whoever reads the results should know of the run and its nodes, a sentence each. No
     /// findings.
     std::vector<std::string> remarks;
+    /// The remarks that limit what a valid run proves, for the summary of a campaign. Not part of
+    /// results.json.
+    std::vector<std::string> caveats = {};
     std::vector<NodeQuote> log_excerpts;     ///< Warnings and errors around the finding.
     std::vector<NodeQuote> error_responses;  ///< The most frequent ones of each node.
     OperationCounts operations;              ///< Of the main phase.

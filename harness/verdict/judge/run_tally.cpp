@@ -78,6 +78,18 @@ bool tally_checks(RunTally& tally, const Results& results) {
     return lacks_only_traces;
 }
 
+/// Runs repeat a caveat with other counts, times and nodes.
+void tally_caveats(RunTally& tally, const Results& results) {
+    constexpr std::size_t caveats_max = 8;
+    for (const std::string& caveat : results.caveats) {
+        std::string kind = caveat;
+        std::erase_if(kind, [](char letter) { return letter >= '0' && letter <= '9'; });
+        if (results.verdict != RunVerdict::invalid && tally.caveats.size() < caveats_max) {
+            tally.caveats.try_emplace(std::move(kind), caveat);
+        }
+    }
+}
+
 RunRank set_run_aside(RunTally& tally, const Results& results) {
     ++tally.set_aside;
     if (results.verdict != RunVerdict::void_run) {
@@ -206,6 +218,7 @@ RunRank RunTally::add(const Results& results) {
         served += (plan.operations ? responded : wrote) ? 1U : 0U;
         ok_wanted = plan.operations ? 0 : std::min(ok_wanted, answers_wanted(plan));
     }
+    tally_caveats(*this, results);
     const bool lacks_only_traces = tally_checks(*this, results);
     if (results.verdict == RunVerdict::invalid) {
         ++invalid;
@@ -295,6 +308,14 @@ RunVerdict RunTally::verdict() const {
     return mostly_failed() || !gap().empty() ? RunVerdict::unknown : RunVerdict::valid;
 }
 
+std::string RunTally::joined_notes() const {
+    std::string text;
+    for (const auto& [check, note] : notes) {
+        text += (text.empty() ? "" : "; ") + note;
+    }
+    return text;
+}
+
 std::string RunTally::explanation() const {
     std::string text = gap().empty() ? "" : "\n  " + gap();
     if (policy.standard == Standard::search) {
@@ -316,6 +337,9 @@ std::string RunTally::explanation() const {
     }
     for (const auto& [check, note] : notes) {
         text += "\n  note: " + note;
+    }
+    for (const auto& [kind, caveat] : caveats) {
+        text += "\n  note on a run: " + caveat;
     }
     for (const auto& [deviation, count] : deviations) {
         text += fmt::format(

@@ -73,6 +73,8 @@ struct RunTally {
     std::map<std::string, std::uint64_t> deviations = {};  ///< The number of runs with each.
     /// By check: a sentence that qualifies the verdict. That about kills holds for all runs.
     std::map<std::string, std::string, std::less<>> notes = {};
+    /// The first of each kind of Results::caveats, by its text without digits.
+    std::map<std::string, std::string> caveats = {};
 
     void require_coverage_of(const Plan& plan);
     RunRank add(const Results& results);
@@ -91,6 +93,9 @@ struct RunTally {
     /// Returns why the runs together miss the policy's standard, or an empty string.
     [[nodiscard]] std::string gap() const;
     [[nodiscard]] RunVerdict verdict() const;
+
+    /// Returns `notes` as one line.
+    [[nodiscard]] std::string joined_notes() const;
 
     /// Returns lines for the terminal, each after a newline.
     [[nodiscard]] std::string explanation() const;

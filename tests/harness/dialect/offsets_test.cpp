@@ -27,7 +27,13 @@ TEST(Dialect, AnIdleLeaderShowsThatItsCommitFieldCounts) {
     Talk correct;
     EXPECT_EQ(correct.replicate(1).idle(Talk::entries + 1).result(), "");
     EXPECT_THAT(correct.record.guessed_mapping, HasSubstr(R"(commit = "leader_commit - 1", )"));
-    EXPECT_THAT(correct.record.remarks, ::testing::ElementsAre(HasSubstr("read as a count")));
+    EXPECT_TRUE(qualifies_verdict(correct.record.trace_checks.back()));
+    EXPECT_THAT(correct.record.trace_checks.back().details,
+                ::testing::ElementsAre(HasSubstr("read as a count")));
+
+    Talk plain;
+    EXPECT_EQ(plain.open().result(), "");
+    EXPECT_FALSE(std::ranges::any_of(plain.record.trace_checks, qualifies_verdict));
 
     EXPECT_EQ(Talk().replicate(2).idle(Talk::entries + 1).result(), "commit-quorum");
 }

@@ -1,6 +1,7 @@
 // Faults that follow what the nodes are seen to do, and only in plans that ask for that.
 #include <gtest/gtest.h>
 
+#include "harness/verdict/judge/judge.hpp"
 #include "harness/verdict/judge/run_tally.hpp"
 #include "model_store.hpp"
 
@@ -42,6 +43,23 @@ TEST(ObservedDefaults, ASweepNeedsKillsUnlessAllItsRunsWereSpared) {
     tally.add(run);
     tally.add(spared);
     EXPECT_EQ(tally.gap(), "coverage: no kill took effect in any seed");
+}
+
+TEST(ObservedDefaults, ASweepKeepsWhatQualifiesTheVerdictOfAnyRun) {
+    Results qualified;
+    qualified.checks = {{.name = std::string(commit_count_check), .details = {"a count"}}};
+    RunTally tally{.ok_wanted = 0};
+    tally.add({});
+    EXPECT_EQ(tally.explanation(), "");
+
+    for (const char* remark : {"n1 lost 2 lines", "n3 lost 40 lines"}) {
+        RunRecord record = ModelStore(audited_plan(), {}).play();
+        record.remarks = {remark};
+        qualified.caveats = judge(record, {}).caveats;
+        tally.add(qualified);
+    }
+    tally.add({});
+    EXPECT_EQ(tally.explanation(), "\n  note: a count\n  note on a run: n1 lost 2 lines");
 }
 
 TEST(ObservedDefaults, EverySecondPauseOutlastsALeaderThatReadsLocally) {

@@ -64,6 +64,13 @@ TEST(CellCourse, EndsWhenItsShareIsSpent) {
     EXPECT_EQ(end.verdict, "valid");
 }
 
+TEST(CellCourse, AValidCellKeepsTheNoteOfAnyAttempt) {
+    std::vector attempts{ended("valid", seed, 1), ended("valid", seed + 1, 1)};
+    attempts.front().reason.clear();
+
+    EXPECT_EQ(std::get<CellEnd>(next(simulated(), attempts, 0)).reason, attempts.back().reason);
+}
+
 TEST(CellCourse, GoesOnBehindTheSeedThatFailed) {
     const auto again = std::get<Again>(next(simulated(), {ended("invalid", seed, 7)}, 20));
 

@@ -247,8 +247,9 @@ TEST(Groups, WhatIsOlderThanTheNightsIsNotNew) {
 }
 
 TEST(CellNotes, CellsWithoutATurnAreOneLine) {
-    const SuiteSummary summary =
-        summary_of_nights({night(1, {{"a", ""}, {"b", "unknown"}, {"c", ""}, {"d", "valid"}})}, {});
+    SuitePast past = night(1, {{"a", ""}, {"b", "unknown"}, {"c", ""}, {"d", "valid"}});
+    past.cells.back().reason.clear();
+    const SuiteSummary summary = summary_of_nights({past}, {});
 
     const std::vector<CellNote> notes = cell_notes(summary);
 
@@ -256,6 +257,17 @@ TEST(CellNotes, CellsWithoutATurnAreOneLine) {
     EXPECT_EQ(notes[0].cells, "2 cells did not run");
     EXPECT_EQ(notes[0].reason, "<because> & so on");
     EXPECT_EQ(notes[1].cells, "b");
+}
+
+TEST(CellNotes, ValidCellsWithOneNoteAreTheLastLine) {
+    SuitePast past = night(1, {{"a", "valid"}, {"b", "valid"}, {"c", "unknown"}});
+    past.cells[0].reason = past.cells[1].reason = "a count";
+
+    const std::vector<CellNote> notes = cell_notes(summary_of_nights({past}, {}));
+
+    ASSERT_EQ(notes.size(), 2U);
+    EXPECT_EQ(notes[1].cells, "2 cells");
+    EXPECT_EQ(notes[1].reason, "a count");
 }
 
 TEST(CellNotes, APendingCellHasAReason) {

@@ -131,7 +131,8 @@ suite::SweepSummary summary_of(const Campaign& campaign,
             .verdict = to_string(bad ? RunVerdict::invalid : tally.verdict()),
             .covered = effort.covered,
             .effective = tally.effective,
-            .rules = tally.rules};
+            .rules = tally.rules,
+            .note = tally.joined_notes()};
 }
 
 }  // namespace squall::harness::campaign

@@ -26,6 +26,7 @@
 #include "harness/support/os/files.hpp"
 #include "harness/support/tier.hpp"
 #include "harness/verdict/judge/results.hpp"
+#include "harness/verdict/judge/run_tally.hpp"
 #include "harness/verdict/report/words.hpp"
 #include "history/text_input.hpp"
 
@@ -88,6 +89,8 @@ void read_files(const AttemptOrder& order, store::AttemptEnd& end) {
         if (end.verdict == "unknown") {
             end.reason = fmt::format(
                 "{} of {} seeds were undecided, for example: ", summary.unknown, summary.seeds);
+        } else if (end.verdict == "valid") {
+            end.reason = summary.note;
         }
     }
     if (!exists(run + "/results.json")) {
@@ -107,6 +110,11 @@ void read_files(const AttemptOrder& order, store::AttemptEnd& end) {
         const std::vector<history::Event> events = experiment::read_history(run + "/history.jsonl");
         end.covered = suite::fault_states(events);
         end.measured = measured_on_processes(results, events);
+        if (end.verdict == "valid") {
+            RunTally tally;
+            tally.add(results);
+            end.reason = tally.joined_notes();
+        }
     }
     if (end.verdict == "invalid") {
         end.failures.push_back(failure_of(run));
