@@ -13,12 +13,14 @@ constexpr std::string_view match_words =
     "lastmatchindex lastappended";
 
 /// Returns -1 unless the number always ends a received append. Otherwise it counts the values
-/// that an echoed field cannot explain.
-int support(const Number& number, std::span<const Acknowledgement> all) {
+/// that an echoed field cannot explain. With `zero_is_empty`, a field of 0 may lack the offset.
+int support(const Number& number, std::span<const Acknowledgement> all, bool zero_is_empty) {
     std::set<std::int64_t> fresh;
     for (const Acknowledgement& each : all) {
         const std::int64_t value = value_of(number, *each.body).value_or(0);
-        if (std::ranges::count(each.ends, value) == 0) {
+        const bool empty = zero_is_empty && integer_of((*each.body)[number.path]) == 0 &&
+                           std::ranges::count(each.ends, 0) > 0;
+        if (!empty && std::ranges::count(each.ends, value) == 0) {
             return -1;
         }
         if (value > each.stated && each.stated > 0) {
@@ -39,12 +41,24 @@ Number acknowledged_index(const MessageType& type,
         // It is the last index or the next one.
         for (const std::int64_t offset : {-origin, -origin - 1}) {
             const Number number{.path = path, .addend = addend, .offset = offset};
-            if (!path.empty() && support(number, all) >= needed) {
+            if (!path.empty() && support(number, all, false) >= needed) {
                 fitting.push_back(number);
             }
         }
     };
-    consider(type.find(match_words), "", 0);
+    const std::string match = type.find(match_words);
+    consider(match, "", 0);
+    // A lower reading also fits while entries arrive one at a time, so the highest one wins.
+    constexpr std::int64_t excess_max = 4;
+    for (std::int64_t excess = -1; !match.empty() && excess <= excess_max; ++excess) {
+        const Number number{.path = match, .offset = -origin - excess};
+        if (support(number, all, true) >= 2) {
+            return number;
+        }
+        if (excess >= 0 && !fitting.empty()) {
+            break;
+        }
+    }
     const std::string count =
         type.find("count n numentries nentries entriescount entrycount entrieslen");
     if (fitting.empty() && !count.empty()) {

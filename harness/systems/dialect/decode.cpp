@@ -27,6 +27,10 @@ std::string_view decode_entries(const Shape& shape, const Body& body, Message& m
         const bool bare = !shape.entry_term.empty() && integer_of(entry);
         const auto own = integer_of(bare ? entry : value_at(entry, shape.entry_term));
         const auto term = natural(own ? std::optional(*own + shape.log_term.offset) : own);
+        // Some programs write 0 for the empty log, although their other indices have an offset.
+        if (index < 0 && message.entries.empty() && (term > 0U || shape.entry_term.empty())) {
+            index = 0;
+        }
         if ((++index <= 0) != (term == 0U)) {
             if (index > 1) {
                 message.impossible = {.term = 0, .index = static_cast<std::uint64_t>(index)};
@@ -50,8 +54,13 @@ std::string_view decode_log(const Shape& shape, const Body& body, Message& messa
     if (omitted && !term && message.kind != Kind::append_request) {
         return {};
     }
-    const auto index =
+    auto index =
         natural(omitted && term > 0U ? shape.log_index.offset : value_of(shape.log_index, body));
+    // A candidate that counts from 0 may also write 0 for its empty log.
+    if (message.kind == Kind::vote_request && term == 0U &&
+        integer_of(body[shape.log_index.path]) == 0) {
+        index = 0;
+    }
     // If terms start at 0, the empty log may have the term of the first leader.
     if (index == 0U && term == 1U && shape.log_term.offset > 0) {
         term = 0;

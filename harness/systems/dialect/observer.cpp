@@ -226,7 +226,14 @@ void Observer::conclude(RunRecord& record) {
         parts_->settle(true);
     }
     if (rules) {
-        checker::rules::merge_checks(record.trace_checks, parts_->final_checks(*rules));
+        std::vector<checker::Check> checks = parts_->final_checks(*rules);
+        // Correct traces do not show how the receivers read a doubtful field.
+        std::erase_if(record.trace_checks, [&](const checker::Check& traced) {
+            const auto found = std::ranges::find(checks, traced.name, &checker::Check::name);
+            return traced.verdict == checker::Verdict::valid && found != checks.end() &&
+                   found->verdict == checker::Verdict::unknown;
+        });
+        checker::rules::merge_checks(record.trace_checks, std::move(checks));
         record.rules = rules->statuses();
     }
     if (reads_locally()) {

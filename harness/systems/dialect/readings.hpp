@@ -1,14 +1,9 @@
 // Checks Raft's rules, and separates violations from the effects of a wrongly guessed offset. Pure.
 //
-// An empty log is often written as 0 whatever a field counts, so the first messages cannot show
-// every offset. After a violation, the run is therefore checked again under each other plausible
-// offset. A violation that one of them removes is a doubt, unless the traffic decides the offset.
-//
-// Idle leaders decide that of the commit field: once everything is replicated, an index equals the
-// last index of the log, and a count exceeds it.
+// After a violation, the run is checked again under each other plausible offset (offsets.hpp). A
+// violation that one of them removes is a doubt, unless the traffic decides the offset.
 #pragma once
 
-#include <compare>
 #include <cstdint>
 #include <functional>
 #include <map>
@@ -17,17 +12,9 @@
 #include <vector>
 
 #include "checker/rules/rules.hpp"
+#include "harness/systems/dialect/offsets.hpp"
 
 namespace squall::harness::dialect {
-
-/// Amounts that are added to decoded indices.
-struct Offsets {
-    std::int64_t commit = 0;
-    std::int64_t candidate = 0;  ///< The last index in a vote request.
-    std::int64_t snapshot = 0;
-
-    friend auto operator<=>(const Offsets&, const Offsets&) = default;
-};
 
 class Readings {
   public:
@@ -73,9 +60,8 @@ class Readings {
     void keep(Step step, std::size_t weight);
     void try_offsets();
     void replay(Offsets offsets);
-    void follow_idle_leader(const Message& request);
-    [[nodiscard]] std::size_t idle_periods(std::int64_t excess) const;
-    [[nodiscard]] bool doubts_commit(const std::vector<checker::Check>& checks) const;
+    [[nodiscard]] bool doubts_commit(std::int64_t offset,
+                                     const std::vector<checker::Check>& checks) const;
 
     checker::rules::Setup setup_;
     Checker rules_;
@@ -83,15 +69,8 @@ class Readings {
     std::map<Offsets, Checker> others_;  ///< By the difference to `established_`.
     std::vector<Step> journal_;          ///< The whole run, or nothing once it has no room.
     std::size_t journal_room_;
-    bool snapshots_ = false;
+    OffsetEvidence evidence_;
     bool concluded_ = false;
-
-    checker::rules::LogId end_;  ///< The newest leader's term, and the last index that it has sent.
-    /// By receiver: `end_` and the commit field of the latest request without entries.
-    std::map<history::NodeId, std::pair<checker::rules::LogId, checker::rules::Index>> heartbeats_;
-    /// By the `end_` of each idle period: how far the commit field exceeded it.
-    std::map<checker::rules::LogId, std::int64_t> excesses_;
-    std::int64_t excess_ = 1;  ///< The first positive one, if there is any.
 };
 
 }  // namespace squall::harness::dialect

@@ -197,6 +197,10 @@ std::string Recognizer::adjust(const Offsets& offsets) {
     };
     for (Shape& shape : mapping_.shapes) {
         add("commit", shape.commit, offsets.commit);
+        add("index", shape.index, shape.kind == Kind::append_response ? offsets.match : 0);
+        add("log_index",
+            shape.log_index,
+            shape.kind == Kind::append_request ? offsets.previous : 0);
         add("log_index", shape.log_index, shape.kind == Kind::vote_request ? offsets.candidate : 0);
         add("log_index", shape.log_index, shape.kind == Kind::snapshot ? offsets.snapshot : 0);
     }

@@ -112,7 +112,8 @@ TEST(Dialect, ADelayedFirstAppendDoesNotTurnACountIntoAPrematureCommit) {
 }
 
 TEST(Dialect, ALeaderOfTermZeroNeedsNoVotes) {
-    const std::map<int, std::string> results{{4, "vote-up-to-date"}, {5, ""}, {6, "not checked"}};
+    const std::map<int, std::string> results{
+        {3, "vote-up-to-date"}, {4, "unknown"}, {5, ""}, {6, "not checked"}};
     for (const auto& [last, result] : results) {
         Talk talk(
             {.ask = "'type':'vote','term':$T,'last_index':$I,'last_term':0",

@@ -17,7 +17,7 @@ TEST(Dialect, AVoteIsJudgedToTheExactIndexAndThePrintedMappingAgrees) {
 
         for (const std::string& mapping : {std::string(), correct.record.guessed_mapping}) {
             Talk broken(speech, mapping);
-            broken.open().elect(1, 2, Talk::entries - 1);
+            broken.open().campaign(2, 2, Talk::entries).elect(1, 3, Talk::entries - 1);
             EXPECT_THAT(broken.result(), HasSubstr("vote-up-to-date"))
                 << correct.record.guessed_mapping;
         }

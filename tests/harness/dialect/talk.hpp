@@ -25,6 +25,9 @@ struct Speech {
     std::string pre_ask{};
     std::string pre_grant{};
     int origin = 0;
+    /// These are added to nonzero values: the position of an append, and a match index.
+    int previous_excess = 0;
+    int match_excess = 0;
 };
 
 inline std::string renamed(const std::string& body, const std::string& type) {
@@ -81,8 +84,8 @@ class Talk {
   public:
     static constexpr int entries = 20;
 
-    explicit Talk(Speech speech = {}, const std::string& mapping = "")
-        : observer(plan_with(mapping), setup_for(plan_with(mapping))), speech_(std::move(speech)) {}
+    explicit Talk(Speech speech = {}, const std::string& mapping = "", bool traces = false)
+        : observer(plan_with(mapping), setup_with(traces)), speech_(std::move(speech)) {}
 
     void say(NodeId from, NodeId to, std::string text) {
         for (const auto& [name, value] : values_) {
@@ -105,8 +108,15 @@ class Talk {
         say(2, candidate, speech_.grant);
     }
 
+    /// n3 does not respond.
+    Talk& campaign(NodeId candidate, int term, int last) {
+        prepare(term, last, 0);
+        say(candidate, 3, speech_.ask);
+        return *this;
+    }
+
     void append(int previous, int commit) {
-        prepare(1, previous, commit);
+        prepare_append(previous, commit);
         say(1, 2, speech_.append);
         say(2, 1, speech_.accept);
     }
@@ -117,7 +127,7 @@ class Talk {
     /// n1 has replicated all entries, and sends heartbeats.
     Talk& idle(int commit) {
         for (int beat = 0; beat < 2; ++beat) {
-            prepare(1, entries, commit);
+            prepare_append(entries, commit);
             values_["$E"] = "";
             say(1, 2, speech_.append);
         }
@@ -158,6 +168,12 @@ class Talk {
         return plan;
     }
 
+    static checker::rules::Setup setup_with(bool traces) {
+        checker::rules::Setup setup = setup_for(plan_with(""));
+        setup.traces_durable = traces;
+        return setup;
+    }
+
     void prepare(int term, int index, int commit) {
         const auto own = [this](int number) { return std::to_string(number + speech_.origin); };
         values_ = {{"$T", std::to_string(term)},
@@ -165,9 +181,16 @@ class Talk {
                    {"$L", index > 0 ? "1" : "0"},
                    {"$E", speech_.entry},
                    {"$C", own(commit)},
-                   {"$M", own(index + 1)},
+                   {"$M", own(index + 1 + speech_.match_excess)},
                    {"$N", own(index + 2)},
                    {"$K", std::to_string(++requests_)}};
+    }
+
+    void prepare_append(int previous, int commit) {
+        prepare(1, previous, commit);
+        if (previous > 0) {
+            values_["$I"] = std::to_string(previous + speech_.origin + speech_.previous_excess);
+        }
     }
 
     Speech speech_;

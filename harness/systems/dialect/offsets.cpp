@@ -1,0 +1,184 @@
+#include "harness/systems/dialect/offsets.hpp"
+
+#include <algorithm>
+#include <iterator>
+#include <vector>
+
+namespace squall::harness::dialect {
+namespace {
+
+std::int64_t excess_over(checker::rules::Index index, checker::rules::Index base) {
+    return static_cast<std::int64_t>(index) - static_cast<std::int64_t>(base);
+}
+
+/// Returns the last entry of a candidate. If it states one less, a single entry has index 0.
+std::optional<checker::rules::LogId> last_entry_of(const checker::rules::Message& request) {
+    return request.impossible && request.impossible->index == 0 ? request.impossible : request.log;
+}
+
+}  // namespace
+
+checker::rules::Message with_offsets(checker::rules::Message message, const Offsets& offsets) {
+    using checker::rules::Index;
+    using enum checker::rules::Kind;
+    const auto add = [](Index& index, std::int64_t amount) {
+        index = static_cast<Index>(
+            std::max<std::int64_t>(0, static_cast<std::int64_t>(index) + amount));
+    };
+    if (message.commit) {
+        add(*message.commit, offsets.commit);
+    }
+    if (message.index && message.kind == append_response) {
+        add(*message.index, offsets.match);
+    }
+    if (message.kind == vote_request && offsets.candidate > 0 && last_entry_of(message)) {
+        message.log = last_entry_of(message);
+        message.impossible.reset();
+    }
+    if (message.log && *message.log != checker::rules::LogId{}) {
+        add(message.log->index, message.kind == append_request ? offsets.previous : 0);
+        add(message.log->index, message.kind == vote_request ? offsets.candidate : 0);
+        add(message.log->index, message.kind == snapshot ? offsets.snapshot : 0);
+    }
+    return message;
+}
+
+void OffsetEvidence::sent(const Message& message) {
+    using enum checker::rules::Kind;
+    if (message.kind == vote_request) {
+        follow_candidate(message);
+    } else if (is_leader_request(message.kind)) {
+        snapshots_ = snapshots_ || message.kind == snapshot;
+        leaders_.emplace(message.from, message.term);
+        hold(message.from, message);
+        follow_commit(message);
+    }
+    if (message.kind != append_request || !message.log) {
+        return;
+    }
+    if (const Index previous = message.log->index; previous > 0) {
+        previous_min_ = previous_min_ == 0 ? previous : std::min(previous_min_, previous);
+    } else if (!message.entries.empty()) {
+        first_ends_.insert(message.entries.size());
+    }
+}
+
+void OffsetEvidence::delivered(const Message& message) {
+    if (is_leader_request(message.kind)) {
+        hold(message.to, message);
+    }
+}
+
+void OffsetEvidence::hold(NodeId node, const Message& request) {
+    if (!request.log) {
+        return;
+    }
+    const auto raise = [&](checker::rules::Term term, Index index) {
+        Index& held = held_[{node, term}];
+        held = std::max(held, index);
+    };
+    if (request.kind == checker::rules::Kind::snapshot) {
+        raise(request.log->term, request.log->index);
+    }
+    const auto& entries = request.entries;
+    for (std::size_t i = 0; i < entries.size(); ++i) {
+        if (i + 1 == entries.size() || entries[i + 1].term != entries[i].term) {
+            raise(entries[i].term == 0 ? request.term : entries[i].term,
+                  request.log->index + i + 1);
+        }
+    }
+}
+
+void OffsetEvidence::follow_candidate(const Message& request) {
+    const auto last = last_entry_of(request);
+    const auto held = last ? held_.find({request.from, last->term}) : held_.end();
+    if (!last || held == held_.end()) {
+        return;
+    }
+    // A former leader may have entries that it never sent.
+    const std::int64_t excess = excess_over(last->index, held->second);
+    if (excess < 0 || !leaders_.contains(held->first)) {
+        candidate_excess_ = std::max(candidate_excess_.value_or(excess), excess);
+    }
+}
+
+void OffsetEvidence::follow_commit(const Message& request) {
+    if (request.log) {
+        end_ = std::max(end_, {request.term, request.log->index + request.entries.size()});
+    }
+    const Index commit = request.commit.value_or(0);
+    if (commit == 0) {
+        commit_was_zero_ = commit_was_zero_ || request.commit;
+        return;
+    }
+    if (!commit_excess_max_) {
+        commit_excess_max_ = excess_over(commit, commit_was_zero_ ? 1 : 0);
+    }
+    if (request.term != end_.term || commit < end_.index) {
+        return;
+    }
+    commit_passed_end_ = commit_passed_end_ || commit > end_.index;
+    const std::pair stated(end_, commit);
+    if ((!request.log || request.log->index == end_.index) &&
+        std::exchange(heartbeats_[request.to], stated) == stated) {
+        const std::int64_t excess = excesses_[end_] = excess_over(commit, end_.index);
+        // A larger excess is no constant offset.
+        if (excess <= std::max<std::int64_t>(1, *commit_excess_max_)) {
+            idle_excess_ = std::max(idle_excess_.value_or(0), excess);
+        }
+    }
+}
+
+bool OffsetEvidence::commit_counts() const {
+    const auto counting =
+        std::ranges::count_if(excesses_, [](const auto& period) { return period.second == 1; });
+    return idle_excess_ == 1 && 2 * counting > std::ssize(excesses_);
+}
+
+/// The lowest nonzero position follows a first batch, or else the first entry.
+std::set<std::int64_t> OffsetEvidence::previous_offsets() const {
+    constexpr std::size_t offsets_max = 4;
+    std::set<std::int64_t> offsets{0};
+    if (previous_min_ > 1 && !first_ends_.contains(previous_min_)) {
+        offsets.insert({-1, excess_over(1, previous_min_)});
+    }
+    for (auto end = std::make_reverse_iterator(first_ends_.lower_bound(previous_min_));
+         end != first_ends_.rend() && offsets.size() <= offsets_max;
+         ++end) {
+        offsets.insert(excess_over(*end, previous_min_));
+    }
+    return offsets;
+}
+
+std::set<Offsets> OffsetEvidence::plausible() const {
+    // Under load, a large offset resembles a premature commit until it passes the end of the log.
+    constexpr std::int64_t small = 4;
+    const std::int64_t possible = commit_excess_max_.value_or(0);
+    const std::int64_t widest = commit_passed_end_ ? possible : std::min(possible, small);
+    std::set<Offsets> found;
+    for (const std::int64_t previous : previous_offsets()) {
+        // The evidence for the other fields rests on the positions of appends.
+        std::vector<std::int64_t> commits{0, previous - idle_excess_.value_or(0)};
+        if (previous == 0) {
+            commits.insert(commits.end(), {-1, -widest});
+        }
+        const std::int64_t candidate = previous - candidate_excess_.value_or(0);
+        for (const std::int64_t commit : commits) {
+            // A candidate that is further behind has lost entries, or has not accepted them.
+            for (const std::int64_t last : {std::int64_t{0}, candidate > 1 ? 0 : candidate}) {
+                for (const int snapshot : {0, -1, 1, -2, 2}) {
+                    Offsets offsets{.commit = commit,
+                                    .previous = previous,
+                                    .candidate = last,
+                                    .snapshot = snapshots_ ? snapshot : 0};
+                    found.insert(offsets);
+                    offsets.match = previous;
+                    found.insert(offsets);
+                }
+            }
+        }
+    }
+    return found;
+}
+
+}  // namespace squall::harness::dialect
