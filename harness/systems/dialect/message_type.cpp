@@ -466,15 +466,42 @@ std::optional<Kind> MessageType::infer_kind(Shape& shape) const {
     return harmless ? std::nullopt : std::optional(Kind::unknown);
 }
 
+bool MessageType::is_misnamed(std::optional<Kind> named, Kind structure) const {
+    const Kind response = response_kind();
+    if (!named) {
+        // An announcement of the commit index has the fields of a heartbeat.
+        return response != Kind::unknown ||
+               (structure != Kind::unknown && structure != Kind::heartbeat);
+    }
+    // Some programs have one structure with the fields of all requests.
+    if (structure == Kind::append_request) {
+        return named != structure && find(last_term_words).empty();
+    }
+    if (structure == Kind::vote_request && named == Kind::heartbeat) {
+        return find(commit_words).empty() && std::ranges::any_of(fields_, [](const Field& field) {
+                   return is_among(field.word, "candidateid candidate");
+               });
+    }
+    return relation_.by_id && response != Kind::unknown &&
+           ((named == Kind::vote_response) != (response == Kind::vote_response) ||
+            (named == Kind::snapshot_response && response == Kind::append_response));
+}
+
+bool MessageType::resembles_response(bool by_id) const {
+    const bool has_term = !shape_.term.path.empty();
+    const bool has_result =
+        !(find(vote_flag_words, Form::flag) + find("success ok accepted", Form::flag)).empty();
+    return by_id ? has_term || has_result : has_term && has_result;
+}
+
 Shape MessageType::infer() const {
     Shape shape{.when = shape_.when, .term = {.path = find(term_words)}};
     shape.kind = infer_kind(shape);
-    const Kind proven = relation_.by_id ? response_kind() : Kind::unknown;
-    const bool misnamed = shape.kind && proven != Kind::unknown &&
-                          (shape.kind == Kind::vote_response) != (proven == Kind::vote_response);
-    if (shape.kind == Kind::unknown || misnamed) {
-        shape = {.when = shape.when, .term = shape.term};
-        shape.kind = infer_from_structure(shape);
+    Shape by_structure{.when = shape.when, .term = shape.term};
+    const Kind structure = infer_from_structure(by_structure);
+    by_structure.kind = structure;
+    if (shape.kind == Kind::unknown || is_misnamed(shape.kind, structure)) {
+        shape = std::move(by_structure);
     }
     shape.pre_vote.negated = any_word(name_, means_pre_vote) || relation_.pre_vote;
     if (shape.kind.value_or(Kind::unknown) == Kind::unknown) {

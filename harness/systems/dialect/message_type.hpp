@@ -72,6 +72,9 @@ class MessageType {
     [[nodiscard]] std::vector<Field> payload() const;
     [[nodiscard]] bool has_fields_of(const MessageType& other) const;
 
+    /// Whether it may respond to a request of Raft, even if its name says that it is harmless.
+    [[nodiscard]] bool resembles_response(bool by_id) const;
+
     /// Whether it concerns elections, even if its kind is unknown.
     [[nodiscard]] bool concerns_votes() const;
 
@@ -84,6 +87,7 @@ class MessageType {
     [[nodiscard]] Kind infer_response(Kind kind, Shape& shape) const;
     [[nodiscard]] Kind infer_request(Kind kind, Shape& shape) const;
     [[nodiscard]] Kind infer_from_structure(Shape& shape) const;
+    [[nodiscard]] bool is_misnamed(std::optional<Kind> named, Kind structure) const;
     [[nodiscard]] Kind response_kind() const;
     [[nodiscard]] bool is_response() const;
     void find_log(std::string_view indices, std::string_view terms, Shape& shape) const;

@@ -56,8 +56,10 @@ struct Observer::Parts {
     void settle(bool ended) {
         recognizer.settle(ended);
         if (!standard && !recognizer.doubt().empty()) {
-            rules.suspend(recognizer.too_early() ? "enough peer messages to recognize them"
-                                                 : unrecognized);
+            rules.suspend(
+                recognizer.too_early()
+                    ? fmt::format("enough peer messages to recognize them ({})", recognizer.doubt())
+                    : unrecognized);
             // Once roles have been reported, the run depends on further reports.
             decodes = decodes && trusts_roles;
         }

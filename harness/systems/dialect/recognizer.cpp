@@ -59,6 +59,9 @@ bool Recognizer::read(std::string_view json, const std::shared_ptr<Message>& mes
         const auto known =
             type < types_max ? type : static_cast<std::size_t>(shape - mapping_.shapes.data());
         replies_.sent(types_, known, body, *message);
+        if (changed_) {
+            replies_.relate(types_);  // This decides whether a new type is harmless.
+        }
     }
     if (!settled_ && type < types_max &&
         (given_ && shape != nullptr ? shape->kind : types_[type].shape().kind)) {
@@ -144,9 +147,15 @@ void Recognizer::review() {
     validation_ = validate(mapping_.shapes, samples_);
     // Further messages cannot help if those so far were not understood.
     constexpr std::size_t plenty = 400;
-    const bool strange = !unmapped_.empty() ||
+    const auto has = [this](std::optional<Kind> kind) {
+        return std::ranges::count(mapping_.shapes, kind, &Shape::kind) > 0;
+    };
+    // The responses may be among the types that seem harmless.
+    const bool unanswered = samples_.size() >= 2 * interval && has(Kind::append_request) &&
+                            !has(Kind::append_response) && has(std::nullopt);
+    const bool strange = !unmapped_.empty() || unanswered ||
                          (given_ && samples_.size() >= plenty && !shifts(&Shape::term)) ||
-                         std::ranges::count(mapping_.shapes, Kind::unknown, &Shape::kind) > 0;
+                         has(Kind::unknown);
     validation_.too_early = validation_.too_early && !strange;
     if (std::string unclear = given_ ? "" : doubt_about_votes(types_, mapping_.shapes);
         !unclear.empty()) {
@@ -293,7 +302,8 @@ std::string Recognizer::report() const {
         if (!doubt().empty() && example != samples_.rend() && example->message->text) {
             text += fmt::format("  # {}\n", *example->message->text);
         }
-        text += shape.kind || given_ ? fmt::format("  {},\n", to_toml(shape)) : "";
+        text +=
+            shape.kind || given_ || !doubt().empty() ? fmt::format("  {},\n", to_toml(shape)) : "";
     }
     return text + "]\n";
 }

@@ -22,8 +22,9 @@ void Replies::sent(std::span<const MessageType> types,
     const bool first = type == types_seen_;
     types_seen_ += first ? 1 : 0;
     const std::optional<Kind> kind = types[type].shape().kind;
-    if (first && kind) {
-        const bool request = kind == Kind::vote_request || is_leader_request(*kind);
+    if (first && (kind || types[type].resembles_response(is_set(body["in_reply_to"])))) {
+        const bool request =
+            kind == Kind::vote_request || is_leader_request(kind.value_or(Kind::unknown));
         const std::uint64_t id = id_in(body, "in_reply_to");
         const auto fits = [&](const Request& each) {
             return each.from == message.to && each.to == message.from && (id == 0 || id == each.id);

@@ -89,6 +89,29 @@ TEST(Dialect, RelayedAppendsAndSeveralGroupsCheckNothing) {
     }
 }
 
+TEST(Dialect, AForwardedRequestAndItsResponseStayHarmless) {
+    Talk talk;
+    talk.elect(1, 1, 0);
+    talk.say(1, 2, talk.speech().append);
+    talk.say(2, 1, "'type':'forward','msg_id':7,'term':1,'op':{'key':1}");
+    talk.say(1, 2, "'type':'forward_ok','in_reply_to':7,'term':1,'success':true");
+    talk.say(2, 1, "'type':'error','in_reply_to':$K,'code':11");
+
+    EXPECT_EQ(talk.open(1).result(), "commit-quorum");
+}
+
+TEST(Dialect, TheReasonForUncheckedRulesNamesWhatIsMissing) {
+    Talk brief;
+    brief.elect(1, 1, 0);
+    EXPECT_EQ(brief.result(), "not checked");
+    EXPECT_THAT(brief.record.rules.at(0).missing, HasSubstr("no append_request was found"));
+
+    Talk hidden({.accept = "'type':'forward_ok','stored':$M"});
+    EXPECT_EQ(hidden.open().open().result(), "not checked");
+    EXPECT_THAT(hidden.record.rules.at(0).missing, HasSubstr("--message-mapping"));
+    EXPECT_THAT(hidden.record.guessed_mapping, HasSubstr(R"("other", when = "type=forward_ok")"));
+}
+
 TEST(Dialect, ALateUnknownMessageMayAcknowledgeEntries) {
     for (const bool unknown : {false, true}) {
         Talk talk;

@@ -41,6 +41,13 @@ inline Speech nameless() {
             .accept = "'type':'d','term':$T,'ok':true,'match':$M"};
 }
 
+inline Speech with_names(const std::string& vote, const std::string& append) {
+    return {.ask = renamed(Speech().ask, vote),
+            .grant = renamed(Speech().grant, vote + "_ok"),
+            .append = renamed(Speech().append, append),
+            .accept = renamed(Speech().accept, append + "_ok")};
+}
+
 inline std::vector<Speech> known_speeches() {
     return {
         {},
@@ -70,6 +77,15 @@ inline std::vector<Speech> known_speeches() {
          .grant = "'type':'ack_log','in_reply_to':$K,'term':$T,'success':true",
          .append = renamed(Speech().append, "book"),
          .accept = "'type':'d','in_reply_to':$K,'term':$T,'granted':true"},
+        with_names("request_vote", "forward"),
+        with_names("proxy", "add"),
+        with_names("client", "snapshot"),
+        with_names("read", "vote"),
+        {.ask = renamed(Speech().ask, "heartbeat") + ",'candidate_id':'n1'",
+         .grant = renamed(Speech().grant, "heartbeat_ok")},
+        {.append = renamed(Speech().append, "forward"),
+         .accept = renamed(nameless().accept, "forward_ok")},
+        {.accept = "'type':'redirect','in_reply_to':$K,'term':$T,'status':'stored'"},
         {.ask = nameless().ask,
          .grant = nameless().grant,
          .pre_ask = renamed(Speech().ask, "p"),
