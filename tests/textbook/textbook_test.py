@@ -58,6 +58,24 @@ class Real(Case):
             self.assertEqual("no node was killed" in str(results.get("remarks")), bool(arguments))
         self.squall(1, words + " --faults kill", "--election-ms", "50", "--forget", program=EXAMPLE)
 
+    def test_compare_kills_a_patch_without_files_if_the_base_has_some(self):
+        # The kill spares a program that has written no file.
+        plan = {"squall_plan": 1, "seed": 1, "system": "maelstrom", "workload": "lin-kv", "nodes": 1, "rate": 50,
+                "time_limit_ms": 1500, "min_ok": 20, "fault_classes": ["kill"], "kills_need_data": True,
+                "faults_wait": True, "program": [str(EXAMPLE)],
+                "faults": [{"id": 1, "name": "kill", "shape": "all", "nodes": [1], "at_ms": 800, "duration_ms": 100}]}
+        durable = f"{sys.executable} {EXAMPLE} --election-ms 50"
+        words = "compare --system maelstrom --tier process --plan plan.json --shrink-budget 1s --out out"
+        # A replay cannot pass a patch, so one pair is enough for the correct one.
+        for patch, budget, code in (durable + " --forget", "10m", 1), (durable, "1s", 2):
+            with self.subTest(patch), tempfile.TemporaryDirectory() as folder:
+                Path(folder, "plan.json").write_text(json.dumps(plan))
+                command = [SQUALL, *words.split(), "--budget", budget, "--base-cmd", durable, "--patch-cmd", patch]
+                done = subprocess.run(command, cwd=folder, text=True, capture_output=True, check=False)
+                self.assertEqual(done.returncode, code, done.stdout + done.stderr)
+                failures = json.loads(Path(folder, "out/compare.json").read_text())["failures"]
+                self.assertEqual(bool(failures), code == 1)
+
 
 if __name__ == "__main__":
     unittest.main(argv=[sys.argv[0], CASE])

@@ -117,8 +117,6 @@ std::shared_ptr<RealPairs::Runs> RealPairs::choose(std::uint64_t number, const M
     } else {
         return nullptr;
     }
-    // A patch must not escape kills by losing its persistence.
-    runs->plan.kills_need_data = runs->plan.kills_need_data && !base_stores_data_;
     return runs;
 }
 
@@ -172,9 +170,14 @@ void RealPairs::run(Runs& runs, bool paired, const std::atomic<int>& stop_reques
             options.process.environment[counters_variable] =
                 counters.emplace(session_.probes).path();
         }
+        // A patch must not escape kills by losing its persistence.
+        runs.plan.kills_need_data = runs.plan.kills_need_data && !base_stores_data_;
         const campaign::Trial& trial =
             (patch ? runs.patch : runs.base)
                 .emplace((patch ? sides_.patch : sides_.base).run(runs.plan, options));
+        if (!patch && !trial.record().realised.kills_need_data) {
+            base_stores_data_ = true;
+        }
         side = compare::outcome_of(trial.results());
         side.groups = session_.groups_of(trial);
         if (counters) {
@@ -222,7 +225,6 @@ void RealPairs::take(Runs& runs) {
     }
     campaign::Trial& base = *runs.base;
     campaign::Trial& patch = *runs.patch;
-    base_stores_data_ = base_stores_data_ || !base.record().realised.kills_need_data;
     // Code with counters is not optimised, so its speed would mislead.
     if (outcome.base_run == compare::BaseRun::planned && !runs.repeat &&
         runs.coverage.counts.empty() && !base.results().ended_at_violation &&

@@ -73,13 +73,13 @@ class RealPairs {
     PlanOf plan_of_;
     RealPacing pacing_;
     std::atomic<bool> failure_seen_ = false;
+    std::atomic<bool> base_stores_data_ = false;
     std::atomic<std::uint64_t> pairs_ = 0;
     std::mutex mutex_;  ///< Guards the session's findings and the members below against jobs.
     LossWatch losses_;
     std::vector<Suspicion> suspicions_;
     /// One entry for each failure under suspicion, so that plans that fail often are repeated more.
     std::vector<Suspect> suspects_;
-    bool base_stores_data_ = false;
     std::uint64_t repeats_ = 0;
     RunTally covered_;
     std::uint64_t judged_ = 0;  ///< Plans.
