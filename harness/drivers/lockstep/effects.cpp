@@ -319,12 +319,19 @@ std::string quoted_line(std::string_view line) {
 std::optional<HostFailure> runtime_limit_in(std::string_view text) {
     // These are texts instead of a field, because Go and Tokio write most of them, and users keep
     // copies of released SDKs.
-    constexpr std::array<std::string_view, 6> marks{"fatal error: squall: ",
-                                                    " from outside bubble",
-                                                    " outside synctest bubble",
-                                                    " multiple synctest bubbles",
-                                                    "only Squall may move the clock",
-                                                    "context was found, but IO is disabled"};
+    constexpr auto marks = std::to_array<std::string_view>({
+        "fatal error: squall: ",
+        " from outside bubble",
+        " outside synctest bubble",
+        " multiple synctest bubbles",
+        "goroutine stack exceeds 67108864-byte limit",  // Go's own limit is 1 GB.
+        "only Squall may move the clock",
+        "time is already frozen",
+        "context was found, but IO is disabled",
+        "can call blocking only when running on the multi-threaded runtime",
+        "`block_in_place` from a `current_thread` runtime",
+        "this thread belongs to no node",
+    });
     for (const std::string_view mark : marks) {
         if (const std::size_t at = text.find(mark); at != std::string_view::npos) {
             text.remove_prefix(text.rfind('\n', at) + 1);

@@ -161,6 +161,13 @@ class Guide(Case):
         # The replace directive must not conflict with the module that build-go provides.
         build("-o", self.folder / "host", self.folder / "probe")
 
+    def test_a_limit_of_the_runtime_is_unknown_and_a_panic_is_invalid(self):
+        build("-o", self.folder / "host", self.folder / "limits")
+        flags = "sim --seed 1 --nodes 3 --time-limit 3 --rate 60 --faults none --no-shrink --bin ./host --"
+        for limit in "lock", "channel", "stack":
+            self.assertIn("its SDK cannot simulate", self.squall(2, flags, limit))
+        self.assertIn("a real defect", self.squall(1, flags, "panic"))
+
     def test_a_race_is_found_shrunk_and_replayed(self):
         guide = (ROOT / "docs/guides/simulate.md").read_text()
         (self.folder / "main.go").write_text(guide.split("```go\n")[1].split("```")[0])

@@ -125,6 +125,8 @@ class RustLibrary(Library):
         self.assertIn("no-crash", self.checks("invalid"))
         self.squall(2, f"{flags} --nodes 1 --rate 40 --faults none --set defect=clock")
         self.assertEqual(self.checks("unknown"), {"determinism"})
+        for limit in "thread", "pause":
+            self.assertIn("cannot simulate", self.squall(2, f"{flags} --nodes 1 --faults none --set defect={limit}"))
 
     def assert_the_race_is_found(self):
         # Long ticks make simultaneous elections frequent, and runs cheap.

@@ -31,7 +31,11 @@ thread_local!(static LIFE: RefCell<Option<Life>> = const { RefCell::new(None) })
 
 fn with<T>(action: impl FnOnce(&mut Life) -> T) -> T {
     let result = LIFE.with(|life| life.borrow_mut().as_mut().map(action));
-    result.expect("this thread belongs to no node; a host must not start threads")
+    result.unwrap_or_else(|| {
+        // A panic would end only this thread, and the lost effect would look like the node's bug.
+        eprintln!("fatal error: squall: this thread belongs to no node; start no threads");
+        std::process::exit(1)
+    })
 }
 
 pub fn begin(name: &str, start: &Value) {

@@ -31,6 +31,11 @@ async fn execute(shared: &Mutex<Store>, command: &Value, defect: &Value) -> Valu
         }
     }
     assert!(defect != "panic", "no such term");
+    if defect == "thread" {
+        let _ = std::thread::spawn(now).join();
+    } else if defect == "pause" {
+        tokio::time::pause();
+    }
     let mut response = store.apply(command);
     *shared.lock().unwrap() = store;
     println!("printing is harmless");
