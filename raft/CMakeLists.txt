@@ -20,11 +20,12 @@ squall_library(squall_raft SOURCES
                transfer.cpp
                lease.cpp
                forwarding.cpp
+               bulk.cpp
                settings.cpp
                peer_directory.cpp
                persistence.cpp
                invariants.cpp
-               INSTALL raft INTERNAL core_impl.hpp peer_directory.hpp trace_line.hpp)
+               INSTALL raft INTERNAL bulk.hpp core_impl.hpp peer_directory.hpp trace_line.hpp)
 
 add_subdirectory(storage)
 add_subdirectory(replica)

@@ -7,6 +7,7 @@
 #include <variant>
 #include <vector>
 
+#include "raft/bulk.hpp"
 #include "raft/core.hpp"
 #include "raft/log.hpp"
 #include "raft/progress.hpp"
@@ -100,6 +101,7 @@ class Core::Impl {
         ForwardId id = 0;
         std::uint64_t nonce = 0;
         Time until{};
+        std::size_t bytes = 0;
     };
 
     struct Transfer {
@@ -126,6 +128,8 @@ class Core::Impl {
         NodeId leader = no_node;
         std::deque<AskedRead> reads;
         std::deque<AskedForward> forwards;
+        std::size_t forward_bytes = 0;   ///< The sum over `forwards`.
+        unsigned forward_doublings = 0;  ///< Of the timeout, after large forwards have expired.
     };
 
     struct Candidate {
@@ -308,6 +312,14 @@ class Core::Impl {
     void attend(Progress& peer);
     [[nodiscard]] Progress* heard_from(NodeId from, Term term);
     [[nodiscard]] Progress* find_peer(NodeId node);
+
+    // bulk.cpp
+    [[nodiscard]] Duration transfer_time(std::size_t bytes) const;
+    void announce(NodeId to, std::size_t bytes);
+    void prepare_append(Progress& peer, AppendRequest& request);
+    void measure_link(Progress& peer, Index matched);
+    [[nodiscard]] static bool window_full(const Progress& peer);
+    [[nodiscard]] bool attend_bulk(Progress& peer);
 
     // commit.cpp (§5.3, §5.4.2)
     void advance_leader_commit();

@@ -228,7 +228,7 @@ void Core::Impl::check_quorum(Leader& self) {
     // so that its clients look elsewhere. Its vote of this term stays.
     const Time heard = configuration_.quorum_value([this](NodeId voter) {
         const Progress* peer = find_peer(voter);
-        return peer == nullptr ? now_ : peer->contact;
+        return peer == nullptr ? now_ : std::max(peer->contact, peer->busy_until);
     });
     self.quorum_check_at = heard + config_.election_timeout_max;
     if (config_.bugs.has(zoo::Bug::no_checkquorum)) {

@@ -3,6 +3,7 @@
 // have asked for two entries: commands have to be such that this does no harm (sessions).
 #include <algorithm>
 
+#include "raft/assert.hpp"
 #include "raft/core_impl.hpp"
 #include "raft/random.hpp"
 
@@ -60,8 +61,22 @@ std::optional<ForwardId> Core::Impl::forward(Time now, Forward request) {
     ++forwards_started_;
     request.term = hard_state_.term;
     request.nonce = next_nonce(forwards_started_ | of_forwards);
-    self->forwards.push_back(
-        {forwards_started_, request.nonce, now_ + config_.election_timeout_min});
+    std::size_t bytes = 0;
+    for (const std::string& command : request.commands) {
+        bytes += command.size();
+    }
+    // The request may wait behind the unanswered ones, and so may responses to heartbeats.
+    self->forward_bytes += bytes;
+    const Duration in_transit = transfer_time(self->forward_bytes);
+    const Duration timeout =
+        config_.election_timeout_min + in_transit * (1U << self->forward_doublings);
+    self->forwards.push_back({forwards_started_, request.nonce, now_ + timeout, bytes});
+    if (self->forward_bytes >= bulk::large_bytes) {
+        requester_ = followed_;
+        const std::uint64_t round = bulk::announcement(self->forward_bytes);
+        send_after(
+            term_durable(), self->leader, HeartbeatReply{hard_state_.term, round, config_.level});
+    }
     send_after(term_durable(), self->leader, std::move(request));
     return forwards_started_;
 }
@@ -103,6 +118,11 @@ void Core::Impl::handle(NodeId /*from*/, const ForwardReply& reply) {
     const auto asked = std::ranges::find(self->forwards, reply.nonce, &AskedForward::nonce);
     if (asked != self->forwards.end()) {
         out_.forwards.push_back({asked->id, reply.outcome, reply.first});
+        if (asked->bytes >= bulk::large_bytes && self->forward_doublings > 0) {
+            --self->forward_doublings;
+        }
+        ASSERT(self->forward_bytes >= asked->bytes);
+        self->forward_bytes -= asked->bytes;
         self->forwards.erase(asked);
     }
 }

@@ -2,10 +2,10 @@
 //
 // Left out, and why: the time and everything drawn from it (the owner of the clock decides when a
 // timer fires; of elapsed time only those thresholds are kept that decide what an input does), the
-// counters of what was refused, transfers, leases, reachability, the lag of peers, the watch on a
-// leader's disk and what a leader was asked for (all of them end by the clock), the configuration
-// (it follows from the log, the snapshot or CoreConfig), and what is empty after take_ready. Ids of
-// writes count from the last confirmed one.
+// counters of what was refused, transfers, leases, reachability, the lag of peers, the pacing of
+// large messages, the watch on a leader's disk and what a leader was asked for (all of them end by
+// the clock), the configuration (it follows from the log, the snapshot or CoreConfig), and what is
+// empty after take_ready. Ids of writes count from the last confirmed one.
 #include "raft/image.hpp"
 
 #include <algorithm>

@@ -6,6 +6,7 @@
 #include <cstdint>
 #include <deque>
 #include <optional>
+#include <vector>
 
 #include "raft/types.hpp"
 
@@ -20,6 +21,7 @@ struct SnapshotTransfer {
     Time rewound_at{};       ///< When the follower last wanted an earlier chunk.
     std::uint64_t sent = 0;  ///< The end of the last chunk that was sent.
     bool rejected = false;   ///< The follower could not use it, at `sent_at`.
+    unsigned repeats = 0;    ///< How often a chunk was sent again.
 };
 
 struct Progress {
@@ -56,11 +58,25 @@ struct Progress {
     /// It has all entries that were committed at this time.
     std::optional<Time> current_at{};
 
+    /// An append in `inflight` that is large enough to count against `window`.
+    struct Bulk {
+        Index last = 0;
+        std::size_t bytes = 0;
+        std::size_t queued = 0;  ///< The bytes in flight once it was sent.
+        Time sent_at{};
+    };
+
+    std::vector<Bulk> bulk{};
+    /// The bytes that its link is known to carry without holding up heartbeats for long.
+    std::size_t window = 0;
+    Time busy_until{};  ///< Until then, an announced message may keep it from responding.
+
     void start_probe(Index from) {
         state = State::probe;
         next = from;
         paused = false;
         inflight.clear();
+        bulk.clear();
         transfer.reset();
     }
 
@@ -69,6 +85,7 @@ struct Progress {
         next = match + 1;
         paused = false;
         inflight.clear();
+        bulk.clear();
         transfer.reset();
     }
 

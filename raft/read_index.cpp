@@ -83,6 +83,10 @@ void Core::Impl::expire_asked(Follower& self, bool all) {
     }
     while (!self.forwards.empty() && (all || self.forwards.front().until <= now_)) {
         out_.forwards.push_back({self.forwards.front().id, ForwardOutcome::lost, {}});
+        if (self.forwards.front().bytes >= bulk::large_bytes) {
+            self.forward_doublings = std::min(self.forward_doublings + 1, bulk::doublings_max);
+        }
+        self.forward_bytes -= self.forwards.front().bytes;
         self.forwards.pop_front();
     }
 }

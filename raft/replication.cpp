@@ -227,6 +227,7 @@ void Core::Impl::handle(NodeId from, const AppendReply& reply) {
         ++refusals_.bad_content;  // Nobody can match more than there is.
         return;
     }
+    measure_link(*peer, reply.match);
     // What matches is what the reply says, not what was sent last: replies arrive in any order.
     const bool moved = peer->matched(reply.match, now_);
     const bool resumed =
@@ -274,7 +275,7 @@ void Core::Impl::back_up(Progress& peer, const AppendReply& reply) {
 void Core::Impl::send_appends(Progress& peer) {
     for (;;) {
         const bool probing = peer.state == Progress::State::probe;
-        if (peer.state == Progress::State::snapshot || peer.paused ||
+        if (peer.state == Progress::State::snapshot || peer.paused || window_full(peer) ||
             (!probing && (peer.next > log_.last().index ||
                           peer.inflight.size() >= config_.max_inflight_messages))) {
             return;
@@ -293,6 +294,7 @@ void Core::Impl::send_appends(Progress& peer) {
         request.previous = {*previous_term, peer.next - 1};
         request.entries = log_.slice(peer.next, end);
         request.commit = commit_;
+        prepare_append(peer, request);
         send(peer.id, std::move(request));
         if (peer.target == 0 && end >= commit_ && end > peer.match) {
             peer.target = end;
@@ -331,6 +333,7 @@ void Core::Impl::handle(NodeId from, const Heartbeat& heartbeat) {
     if (!follow(from, heartbeat.term)) {
         return;
     }
+    election_at_ += transfer_time(bulk::announced_bytes(heartbeat.round));
     if (heartbeat.commit > log_.last().index) {
         note_lost_data(heartbeat.commit);
     } else if (!lost_data_) {
@@ -347,6 +350,10 @@ void Core::Impl::handle(NodeId from, const Heartbeat& heartbeat) {
 void Core::Impl::handle(NodeId from, const HeartbeatReply& reply) {
     Progress* peer = heard_from(from, reply.term);
     if (peer == nullptr) {
+        return;
+    }
+    if (const std::size_t bytes = bulk::announced_bytes(reply.round); bytes != 0) {
+        peer->busy_until = std::max(peer->busy_until, now_ + transfer_time(bytes));
         return;
     }
     if (reply.round < peer->admitted_round && !config_.bugs.has(zoo::Bug::former_server_reply)) {
@@ -367,7 +374,9 @@ void Core::Impl::handle(NodeId from, const HeartbeatReply& reply) {
         confirm_reads(*leading());
     }
     advance_transfer();
-    attend(*peer);
+    if (!attend_bulk(*peer)) {
+        attend(*peer);
+    }
 }
 
 /// The follower is alive. If nothing moved for a while, what was sent to it was lost: send it

@@ -85,6 +85,7 @@ void Core::Impl::start_snapshot(Progress& peer) {
     peer.recovering = true;
     peer.paused = false;
     peer.inflight.clear();
+    peer.bulk.clear();
     send_chunk(peer.id, peer.transfer.emplace(SnapshotTransfer{snapshot_, 0, now_, now_}));
 }
 
@@ -98,6 +99,7 @@ void Core::Impl::send_chunk(NodeId to, SnapshotTransfer& transfer) {
     chunk.total = snapshot_size(transfer.snapshot);
     chunk.data = read_snapshot(transfer.snapshot, transfer.sent, config_.snapshot_chunk_bytes);
     transfer.sent += chunk.data.size();
+    announce(to, chunk.data.size());
     send(to, std::move(chunk));
 }
 
@@ -132,9 +134,16 @@ void Core::Impl::note_rejection(Progress& peer, SnapshotTransfer& transfer) {
 /// The transfer has made no progress for a while, although the follower responds.
 void Core::Impl::retry_transfer(Progress& peer, SnapshotTransfer& transfer) {
     if (!transfer.rejected) {
+        const Duration in_transit = transfer_time(
+            std::min<std::uint64_t>(transfer.sent - transfer.offset, config_.snapshot_chunk_bytes));
+        if (now_ - transfer.sent_at <
+            2 * config_.heartbeat_interval + in_transit * (1U << transfer.repeats)) {
+            return;
+        }
         // A whole window is too much to repeat only because the round trip is long.
         if (transfer.sent - transfer.offset <= config_.snapshot_chunk_bytes ||
             now_ - transfer.sent_at >= config_.election_timeout_min) {
+            transfer.repeats = std::min(transfer.repeats + 1, bulk::doublings_max);
             transfer.sent = transfer.offset;
             send_chunk(peer.id, transfer);
         }

@@ -92,7 +92,7 @@ struct Step {
     Index durable_before_start = 0;  ///< At a start from an undamaged disk; otherwise 0.
     Index recovered_index = 0;       ///< At a start. The same step may then truncate the log.
 
-    // Read only if `reconfigured`.
+    // All but the last are read only if `reconfigured`.
     TraceConfiguration members;
     ConfigurationUse configuration;
     Duration lease{};

@@ -106,12 +106,12 @@ void RuleChecker::Parts::begin_step(Node& node, const Step& step) {
     node.term = step.after.term;
     node.durable_vote = step.durable_vote;
     node.durable_index = step.durable_index;
+    cluster.setup.election_max = step.longest_timeout;
     if (step.reconfigured) {
         node.members = step.members;
         node.lease = step.lease;
         cluster.findings.gain(Evidence::leases, step.lease > Duration{});
         node.election_min = step.election_min;
-        cluster.setup.election_max = step.longest_timeout;
         // A promise outlives a restart only if the node recovers the lease with its configuration.
         if (step.log_changed || node.lease != node.heard.lease) {
             node.heard = {};

@@ -1,5 +1,6 @@
 #include "raft/api/submissions.hpp"
 
+#include <algorithm>
 #include <iterator>
 #include <utility>
 
@@ -43,10 +44,13 @@ void Submissions::settle(Time now, const Reply& reply) {
     under_way_ = false;
     switch (reply.status) {
         case ReplyStatus::not_leader:
+            retry_at_ = now + retry_after;  // Nothing was sent, so another attempt costs little.
+            return;
         case ReplyStatus::unknown:
         case ReplyStatus::overloaded:
             // Under the same number it cannot take effect twice.
-            retry_at_ = now + retry_after;
+            retry_at_ = now + pause_;
+            pause_ = std::min(2 * pause_, longest_pause);
             return;
         case ReplyStatus::session_expired: {
             // Either so many others were active that the cluster forgot this session, or the batch
@@ -84,6 +88,7 @@ void Submissions::pop(const Reply& reply) {
 }
 
 void Submissions::finish(const Reply& reply) {
+    pause_ = retry_after;
     for (const Reply& one : replies_of(reply, std::exchange(batch_, 0))) {
         pop(one);
     }

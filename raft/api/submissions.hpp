@@ -63,6 +63,8 @@ class Submissions {
         std::size_t bytes = 0;
     };
 
+    static constexpr Duration longest_pause = 32 * retry_after;
+
     void finish(const replica::Reply& reply);
     void expire_next(const std::string& reason);
     /// Removes the first command, and answers it unless it has expired.
@@ -77,6 +79,7 @@ class Submissions {
     std::string entry_;  ///< Of the batch.
     bool under_way_ = false;
     Time retry_at_{};
+    Duration pause_ = retry_after;  ///< After the next attempt that a leader may have received.
 };
 
 }  // namespace squall::raft::api

@@ -7,6 +7,7 @@
 #include <fmt/format.h>
 
 #include "harness/run/server_ids.hpp"
+#include "raft/bulk.hpp"
 #include "raft/membership.hpp"
 #include "raft/settings.hpp"
 
@@ -199,7 +200,7 @@ void ObservedCluster::read_writes(ObservedNode& node, const ObservedStep& step) 
     }
 }
 
-void ObservedCluster::read_inputs(ObservedNode& node, const ObservedStep& step) const {
+void ObservedCluster::read_inputs(ObservedNode& node, const ObservedStep& step) {
     for (const raft::replica::Input& input : step.inputs) {
         if (const auto* persisted = std::get_if<raft::replica::PersistedInput>(&input)) {
             confirm_writes(node, persisted->id);
@@ -209,6 +210,9 @@ void ObservedCluster::read_inputs(ObservedNode& node, const ObservedStep& step) 
             continue;
         }
         const raft::Envelope& envelope = peer->envelope;
+        if (const auto* reply = std::get_if<raft::HeartbeatReply>(&envelope.message)) {
+            announced_ = std::max(announced_, raft::bulk::announced_bytes(reply->round));
+        }
         if (response_term(envelope.message) == step.standing.term) {
             ObservedNode::Contact& contact = node.contacts[envelope.from];
             if (std::exchange(contact.received, steps_) != steps_) {

@@ -14,6 +14,7 @@
 #include "checker/check.hpp"
 #include "checker/trace/invariant.hpp"
 #include "checker/trace/majority.hpp"
+#include "raft/bulk.hpp"
 #include "raft/replica/replica.hpp"
 
 namespace squall::harness::sim {
@@ -147,13 +148,15 @@ class ObservedCluster {
     /// The extremes of all election timeouts and leases so far.
     [[nodiscard]] raft::Duration shortest_timeout() const { return shortest_; }
 
-    [[nodiscard]] raft::Duration longest_timeout() const { return longest_; }
+    [[nodiscard]] raft::Duration longest_timeout() const {
+        return longest_ + raft::bulk::transfer_time(announced_, longest_);
+    }
 
   private:
     void start(ObservedNode& node, const ObservedStep& step, const raft::InitTrace& init);
     void read_trace(ObservedNode& node, const ObservedStep& step);
     void read_writes(ObservedNode& node, const ObservedStep& step);
-    void read_inputs(ObservedNode& node, const ObservedStep& step) const;
+    void read_inputs(ObservedNode& node, const ObservedStep& step);
     void read_settings(ObservedNode& node, const ObservedStep& step);
 
     std::map<raft::NodeId, ObservedNode> nodes_;
@@ -164,6 +167,7 @@ class ObservedCluster {
 
     raft::Duration shortest_ = raft::Duration::max();
     raft::Duration longest_{};
+    std::size_t announced_ = 0;  ///< The largest message so far, with which timeouts grow.
 };
 
 /// The node led before the step and no longer does. Returns whether it has kept its term, a working

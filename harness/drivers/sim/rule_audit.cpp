@@ -146,13 +146,13 @@ void RuleAudit::translate_state(const ObservedStep& step, const ObservedNode& no
     }
     step_.durable_before_start = node.started && !step.damaged ? node.owed : 0;
     step_.recovered_index = node.durable_last;
+    step_.longest_timeout = cluster_.longest_timeout();
     if (!node.reconfigured) {
         return;
     }
     step_.members = {0, step.members.voters, step.members.outgoing, {}};
     step_.lease = node.lease;
     step_.election_min = node.election_min;
-    step_.longest_timeout = cluster_.longest_timeout();
     const raft::Membership* latest = node.configurations.empty()
                                          ? cluster_.committed_members(node.base)
                                          : &*node.configurations.rbegin()->second;

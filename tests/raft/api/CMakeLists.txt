@@ -9,7 +9,7 @@ set_target_properties(large_join_bench PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${CMA
 squall_test(api_unit_tests
             SOURCES broadcaster_test.cpp calls_test.cpp commands_test.cpp election_test.cpp elector_test.cpp
                     keep_alive_test.cpp kept_messages_test.cpp maelstrom_test.cpp node_test.cpp
-                    node_threads_test.cpp node_trace_test.cpp raft_test.cpp
+                    node_threads_test.cpp node_trace_test.cpp raft_test.cpp submissions_test.cpp
             DEPS squall_checker squall_raft_api Boost::headers fmt::fmt nlohmann_json::nlohmann_json)
 
 squall_test(api_unit_tests SOURCES registers_test.cpp typed_test.cpp

@@ -12,6 +12,7 @@ squall_test(raft_unit_tests SOURCES
             settings_test.cpp
             lease_test.cpp
             identity_test.cpp
+            bulk_test.cpp
             DEPS squall_raft)
 squall_test(property_tests SOURCES
             disk_model.cpp

@@ -6,6 +6,7 @@
 #include <fmt/format.h>
 
 #include "harness/run/server_ids.hpp"
+#include "raft/bulk.hpp"
 #include "raft/settings.hpp"
 
 namespace squall::harness::sim {
@@ -123,6 +124,12 @@ void judge_hint(const ObservedStep& step, raft::Index previous, Findings& findin
     });
 }
 
+/// A follower announces its large forwards without a request.
+[[nodiscard]] bool is_announcement(const raft::Message& message) {
+    const auto* reply = std::get_if<raft::HeartbeatReply>(&message);
+    return reply != nullptr && raft::bulk::announced_bytes(reply->round) != 0;
+}
+
 /// The response teaches it the current term. A new server ignores requests without its disk.
 [[nodiscard]] bool is_outdated_candidate(const ObservedStep& step,
                                          const ObservedNode& node,
@@ -229,7 +236,7 @@ void ResponseRules::judge_debts(State& state,
         state.owed.erase(response);
         // The unusable snapshots of the check "input-rules" are not among the inputs.
         if (response_term(envelope.message) != 0 && !rejects_snapshot(envelope.message) &&
-            --state.unanswered[response] < 0) {
+            !is_announcement(envelope.message) && --state.unanswered[response] < 0) {
             findings.deviation("a node sends more responses than it received requests");
         }
     }
