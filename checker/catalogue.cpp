@@ -173,6 +173,11 @@ constexpr std::array check_entries{
                    "writing.",
         .severity = no_progress, .needs = {members, delays}, .condition = "--faults catch-up",
         .headline = "{} did not catch up under load"},
+    CheckEntry{.name = "stable-leader", .kind = service, .one_way = true,
+        .meaning = "Large messages on narrow links cause no elections, if the links lose nothing "
+                   "and have the bandwidth that the system asks for.",
+        .severity = slow, .needs = {own_raft}, .condition = "--faults bandwidth",
+        .headline = "the leader changed repeatedly, although the links were only narrow"},
     CheckEntry{.name = "ok-fraction", .kind = service, .one_way = true,
         .meaning = "The share of successful operations is at least what --availability requires.",
         .severity = no_progress, .needs = {command}, .condition = "--availability",

@@ -10,6 +10,7 @@ squall_library(
           verdict/judge/availability.cpp
           verdict/judge/availability_bound.cpp
           verdict/judge/catch_up.cpp
+          verdict/judge/stable_leader.cpp
           verdict/judge/basis.cpp
           verdict/judge/definite_rules.cpp
           verdict/judge/duplicated_messages.cpp
@@ -64,6 +65,7 @@ squall_library(
           run/mistakes.cpp
           run/node_flags.cpp
           run/node_message.cpp
+          run/large_values.cpp
           run/operations.cpp
           run/quotes.cpp
           run/read_sweep.cpp

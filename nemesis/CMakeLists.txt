@@ -2,6 +2,7 @@ squall_library(
   squall_nemesis WARM UNIT faults
   SOURCES active_faults.cpp
           armed_triggers.cpp
+          bandwidth.cpp
           catch_up.cpp
           clock.cpp
           corrupt.cpp

@@ -49,6 +49,8 @@ Rule combined_rule(const auto& active, const auto& target) {
 }  // namespace
 
 LinkRule combine(const LinkRule& a, const LinkRule& b) {
+    const LinkRule& narrower =
+        a.kbit_per_s == 0 || (b.kbit_per_s != 0 && b.kbit_per_s < a.kbit_per_s) ? b : a;
     return LinkRule{.cut = a.cut || b.cut,
                     .delay = a.delay + b.delay,
                     .jitter = a.jitter + b.jitter,
@@ -56,7 +58,9 @@ LinkRule combine(const LinkRule& a, const LinkRule& b) {
                     .drop = either(a.drop, b.drop),
                     .duplicate = either(a.duplicate, b.duplicate),
                     .reorder = either(a.reorder, b.reorder),
-                    .message = std::max(a.message, b.message)};
+                    .message = std::max(a.message, b.message),
+                    .kbit_per_s = narrower.kbit_per_s,
+                    .queue = narrower.queue};
 }
 
 ClockRule combine(const ClockRule& a, const ClockRule& b) {

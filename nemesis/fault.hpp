@@ -55,12 +55,16 @@ struct LinkRule {
     double reorder = 0;  ///< Overtaken: held back by up to `delay + jitter` (at least 10 ms) while
                          ///< others pass.
     MessageRule message{};
+    std::uint32_t kbit_per_s = 0;  ///< The bandwidth. 0: unlimited.
+    /// With a bandwidth, a message is dropped if it would wait longer than this for earlier ones.
+    Duration queue{};
 
     friend bool operator==(const LinkRule&, const LinkRule&) = default;
 };
 
 /// Both rules at once: cuts win, delays add up, the heavier tail wins, probabilities combine as
-/// independent. Of two message rules, only the greater applies.
+/// independent. Of two message rules, only the greater applies. The lower bandwidth applies with
+/// its queue.
 [[nodiscard]] LinkRule combine(const LinkRule& a, const LinkRule& b);
 
 struct LinkFault {

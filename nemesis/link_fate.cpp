@@ -3,6 +3,10 @@
 #include <algorithm>
 #include <chrono>
 
+#include <fmt/core.h>
+
+#include "history/assert.hpp"
+
 namespace squall::nemesis {
 
 namespace {
@@ -90,6 +94,28 @@ void MessageFilter::apply(std::string_view type, Fate& fate) {
         fate.held_back = true;
         fate.delay += rule_.delay;
     }
+}
+
+void Bottleneck::apply(const LinkRule& rule, Time now, std::size_t bytes, Fate& fate) {
+    if (rule.kbit_per_s == 0 || fate.dropped) {
+        return;
+    }
+    if (free_at_ - now > rule.queue) {
+        fate.dropped = fate.overflowed = true;
+        return;
+    }
+    constexpr std::uint64_t byte_ns_at_one_kbit = 8'000'000;
+    const Duration transmission(
+        static_cast<Duration::rep>(bytes * byte_ns_at_one_kbit / rule.kbit_per_s));
+    free_at_ = std::max(free_at_, now) + std::min(transmission, rule.queue);
+    fate.queued = free_at_ - now;
+    SQUALL_ASSERT(fate.queued <= longest_backlog(rule));
+}
+
+std::string describe_bandwidth(const LinkRule& rule) {
+    return fmt::format("{} kbit/s with a queue of {} ms",
+                       rule.kbit_per_s,
+                       rule.queue / std::chrono::milliseconds(1));
 }
 
 }  // namespace squall::nemesis

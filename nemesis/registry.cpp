@@ -9,6 +9,7 @@
 namespace squall::nemesis {
 
 const FaultClass& action_class();
+const FaultClass& bandwidth_class();
 const FaultClass& catch_up_class();
 const FaultClass& clock_class();
 const FaultClass& corrupt_class();
@@ -34,7 +35,7 @@ std::span<const FaultClass* const> fault_classes() {
         &ramp_class(),      &clock_class(),     &disk_class(),    &member_class(),
         &transfer_class(),  &duplicate_class(), &power_class(),   &operator_class(),
         &corrupt_class(),   &restart_class(),   &upgrade_class(), &message_class(),
-        &catch_up_class(),  &stall_class(),     &action_class(),
+        &catch_up_class(),  &stall_class(),     &action_class(),  &bandwidth_class(),
     };
     return classes;
 }

@@ -34,6 +34,7 @@ Operations::Operations(const Plan& plan, RunOutput& output, bool audit)
       slots_(static_cast<ClientId>(slot_count(plan))),
       anywhere_(plan.followers_serve),
       audit_(audit),
+      values_(plan),
       output_(output),
       next_client_(audit ? first_audit_client : plan.facts().first_client),
       next_op_(audit ? first_audit_op : 1) {
@@ -81,8 +82,10 @@ void Operations::invoke(
         session.done + (workloads::is_mutation(request.function) ? 1U : 0U);
     const Duration wait =
         late_bound_ > Duration{} && keeps_client(request) ? timeout_ + late_bound_ : timeout_;
-    output_.push(Invoke{
-        Invocation{op, session.client, sequence, node, request, anywhere_, wait, pinned, avoided}});
+    // Thousands of large write-once keys would make every snapshot huge.
+    workloads::Request sent = audit_ ? request : values_.expanded(request);
+    output_.push(Invoke{Invocation{
+        op, session.client, sequence, node, std::move(sent), anywhere_, wait, pinned, avoided}});
     open_.try_emplace(open_.end(),
                       op,
                       owner,
@@ -185,7 +188,7 @@ Completed Operations::finish(Open open, const Answer& answer) {
     switch (answer.outcome) {
         case Outcome::ok:
             event.type = EventType::ok;
-            event.value = answer.value;
+            event.value = values_.contracted(answer.value);
             event.applied = answer.applied;
             event.position = answer.position;
             ++ok_;

@@ -7,6 +7,7 @@
 #include <optional>
 #include <vector>
 
+#include "harness/run/large_values.hpp"
 #include "harness/run/output.hpp"
 
 namespace squall::harness {
@@ -117,6 +118,7 @@ class Operations {
     NodeMask bypassed_ = 0;
     bool anywhere_;
     bool audit_;
+    LargeValues values_;
     RunOutput& output_;
     ClientId next_client_;
     OpId next_op_;

@@ -4,6 +4,7 @@ squall_library(squall_harness_search WARM UNIT runs SOURCES
   features.cpp
   implied_traces.cpp
   long_faults.cpp
+  narrow_links.cpp
   search.cpp
   short_plan.cpp
   states.cpp

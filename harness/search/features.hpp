@@ -88,7 +88,8 @@ struct Scope {
     /// Restores the values that the user has fixed. It is called after each group of draws, and
     /// before any fault is drawn.
     std::function<void(Plan&)> fix = [](Plan&) {};
-    bool triggers = true;  ///< False only to measure the gain of triggers on messages.
+    bool triggers = true;      ///< False only to measure the gain of triggers on messages.
+    bool narrow_links = true;  ///< Some plans get the class `bandwidth`, and large values.
 
     [[nodiscard]] bool allows(std::string_view fault_class) const;
 

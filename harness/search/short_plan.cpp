@@ -13,6 +13,7 @@
 #include "harness/run/plan/triggers.hpp"
 #include "harness/search/bursts.hpp"
 #include "harness/search/long_faults.hpp"
+#include "harness/search/narrow_links.hpp"
 #include "nemesis/member_words.hpp"
 #include "nemesis/topology.hpp"
 #include "workloads/workload.hpp"
@@ -365,6 +366,9 @@ Plan short_plan(Plan plan, const Scope& scope, const FeatureSet& required) {
     }
     if (!only_ramps) {
         draw_faults(draws, features, possible, dense, scope, plan);
+    }
+    if (free) {
+        draw_narrow_links(scope, plan);
     }
     tidy_faults(plan);
     // The simulator of an earlier version knows no triggers.

@@ -21,7 +21,10 @@ const SystemFacts& systems::facts_of(std::string_view system) {
         .lasting_percent = 20,
         .message_types = raft_messages,
         .follower_message_types = 4,
-        .build_flag = ""};
+        .build_flag = "",
+        // A compare-and-set carries two values in a frame of 2 MiB.
+        .value_bytes_max = 1'040'000,
+        .link_bytes_per_timeout = std::uint32_t{256} << 10U};
     static constexpr SystemFacts of_program{
         .abilities = {processes, program, command, stdio, links, delays, clocks, disks, messages,
                       measured_elections, quick_restarts}};

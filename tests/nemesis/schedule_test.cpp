@@ -139,6 +139,7 @@ TEST(Schedule, ShowsEveryShapeOfAClassWithinItsFirstRound) {
         {"ramp", {"towards", "from", "towards-then-cut", "leader"}},
         {"clock", {"drift-fast", "drift-slow", "freeze", "jump-forward", "jump-back", "strobe"}},
         {"duplicate", {"duplicate"}},
+        {"bandwidth", {"one", "all", "leader"}},
         {"message", {"hold", "drop", "duplicate"}},
         {"corrupt", {"bit-flip", "truncate"}},
         {"restart", {"one", "minority", "all", "leader"}},

@@ -150,8 +150,11 @@ void Connections::send(Ticket ticket) {
         return;
     }
     const nemesis::Link link = streams_.at(ticket.stream).link();
-    const auto sent =
-        world_.network.send(world_.now, link, world_.peer(link.to).running, segment->message.type);
+    const auto sent = world_.network.send(world_.now,
+                                          link,
+                                          world_.peer(link.to).running,
+                                          segment->message.type,
+                                          segment->message.line.size());
     if (sent.all().empty()) {
         lose(ticket, world_.network.cut(link) ? Fate::cut : Fate::dropped);
     }

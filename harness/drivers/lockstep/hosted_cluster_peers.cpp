@@ -59,7 +59,8 @@ void HostedCluster::enter_link(nemesis::Link link,
         logged.copy = copy;
         return messages_.add(now_, std::move(logged));
     };
-    const auto sent = network_.send(now_, link, member(link.to).node.running(), message.type);
+    const auto sent = network_.send(
+        now_, link, member(link.to).node.running(), message.type, message.line.size());
     const auto deliveries = sent.all();
     if (deliveries.empty()) {
         log(network_.cut(link) ? Fate::cut : Fate::dropped, false);

@@ -71,6 +71,10 @@ Effect link_effect(const nemesis::LinkFault& fault,
         if (rule.reorder > 0) {
             add("messages_reordered", a.reordered, b.reordered);
         }
+        if (rule.kbit_per_s > 0) {
+            add("messages_queued", a.queued, b.queued);
+            add("messages_overflowed", a.overflowed, b.overflowed);
+        }
     }
     return effect;
 }

@@ -32,6 +32,10 @@ void add_link_effect(FaultLedger::Effect& effect,
     if (rule.reorder > 0 || rule.message.effect == Effect::hold) {
         effect["messages_reordered"] += after.reordered - before.reordered;
     }
+    if (rule.kbit_per_s > 0) {
+        effect["messages_queued"] += after.queued - before.queued;
+        effect["messages_overflowed"] += after.overflowed - before.overflowed;
+    }
 }
 
 FaultLedger::Effect clock_effect(const FaultLedger::Readings& before,

@@ -153,8 +153,9 @@ void VirtualCluster::send(raft::Envelope&& envelope) {
 
 void VirtualCluster::transmit(raft::Envelope&& envelope, bool to_stray) {
     const nemesis::Link link{.from = node_of(envelope.from), .to = node_of(envelope.to)};
-    const auto sent =
-        network_.send(now_, link, member(link.to).node.running(), raft::name_of(envelope.message));
+    const std::size_t bytes = network_.needs_sizes(link) ? raft::encode(envelope).size() : 0;
+    const auto sent = network_.send(
+        now_, link, member(link.to).node.running(), raft::name_of(envelope.message), bytes);
     const auto deliveries = sent.all();
     const std::uint32_t stray =
         to_stray ? member(link.to).stray_started.value_or(Stray{}).directory : 0;

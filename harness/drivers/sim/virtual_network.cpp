@@ -28,10 +28,8 @@ std::size_t VirtualNetwork::index(Link link) const {
     return std::size_t{link.from - 1} * nodes_ + (link.to - 1);
 }
 
-VirtualNetwork::Deliveries VirtualNetwork::send(Time now,
-                                                Link link,
-                                                bool counts,
-                                                std::string_view type) {
+VirtualNetwork::Deliveries VirtualNetwork::send(
+    Time now, Link link, bool counts, std::string_view type, std::size_t bytes) {
     const std::size_t entity = index(link);
     State& state = links_[entity];
     const Duration usual =
@@ -40,7 +38,7 @@ VirtualNetwork::Deliveries VirtualNetwork::send(Time now,
                           static_cast<double>((latency_max - latency_min).count())));
     Deliveries deliveries;
     if (state.faulty) {
-        deliveries = send_under_rule(now, state, link, usual, counts, type);
+        deliveries = send_under_rule(now, state, link, usual, counts, type, bytes);
     } else {
         state.last_arrival = std::max(now + usual, state.last_arrival + Duration(1));
         deliveries.add({state.last_arrival, state.era});
@@ -50,8 +48,13 @@ VirtualNetwork::Deliveries VirtualNetwork::send(Time now,
     return deliveries;
 }
 
-VirtualNetwork::Deliveries VirtualNetwork::send_under_rule(
-    Time now, State& state, Link link, Duration usual, bool counts, std::string_view type) {
+VirtualNetwork::Deliveries VirtualNetwork::send_under_rule(Time now,
+                                                           State& state,
+                                                           Link link,
+                                                           Duration usual,
+                                                           bool counts,
+                                                           std::string_view type,
+                                                           std::size_t bytes) {
     LinkCounters ignored;
     LinkCounters& counters = counts ? state.counters : ignored;
     Deliveries deliveries;
@@ -61,12 +64,14 @@ VirtualNetwork::Deliveries VirtualNetwork::send_under_rule(
     }
     nemesis::Fate fate = nemesis::decide_fate(state.rule, fates_, link, state.sent);
     state.filter.apply(type, fate);
+    state.bottleneck.apply(state.rule, now, bytes, fate);
     if (fate.dropped) {
-        ++counters.dropped;
+        ++(fate.overflowed ? counters.overflowed : counters.dropped);
         return deliveries;
     }
     counters.delayed += fate.delay > Duration::zero() ? 1 : 0;
-    Time arrival = now + usual + fate.delay;
+    counters.queued += fate.was_queued() ? 1 : 0;
+    Time arrival = now + usual + fate.queued + fate.delay;
     if (fate.held_back) {
         ++counters.reordered;
     } else {
@@ -97,6 +102,7 @@ void VirtualNetwork::set_rule(Link link, const LinkRule& rule, bool counts) {
             state.counters.cut += state.in_flight;
         }
         state.in_flight = 0;
+        state.bottleneck = {};
         ++state.era;
     }
     state.filter.set_rule(rule.message);

@@ -27,6 +27,8 @@ struct LinkCounters {
     std::int64_t delayed = 0;
     std::int64_t duplicated = 0;
     std::int64_t reordered = 0;
+    std::int64_t queued = 0;
+    std::int64_t overflowed = 0;
 };
 
 class VirtualNetwork {
@@ -52,11 +54,17 @@ class VirtualNetwork {
     VirtualNetwork(std::uint64_t seed, std::uint32_t nodes);
 
     /// A message leaves. `counts`: the receiver is up and running, so that what a fault does to the
-    /// message is an effect. `type` is for message rules.
+    /// message is an effect. `type` is for message rules, and `bytes` for a bandwidth.
     [[nodiscard]] Deliveries send(history::Time now,
                                   nemesis::Link link,
                                   bool counts,
-                                  std::string_view type = {});
+                                  std::string_view type = {},
+                                  std::size_t bytes = 0);
+
+    /// Returns whether `send` uses the size of a message, which is costly to find.
+    [[nodiscard]] bool needs_sizes(nemesis::Link link) const {
+        return links_[index(link)].rule.kbit_per_s > 0;
+    }
 
     /// A delivery is due: does it arrive?
     [[nodiscard]] bool arrives(nemesis::Link link, std::uint64_t era);
@@ -79,6 +87,7 @@ class VirtualNetwork {
         history::Time last_arrival{};
         LinkCounters counters;
         nemesis::MessageFilter filter;
+        nemesis::Bottleneck bottleneck;
     };
 
     [[nodiscard]] std::size_t index(nemesis::Link link) const;
@@ -87,7 +96,8 @@ class VirtualNetwork {
                                              nemesis::Link link,
                                              history::Duration latency,
                                              bool counts,
-                                             std::string_view type);
+                                             std::string_view type,
+                                             std::size_t bytes);
 
     history::Stream latencies_;
     history::Stream fates_;

@@ -177,8 +177,10 @@ checker::Check VirtualWorld::await_answers(const Plan& plan, std::span<const Nod
         check.details = {"not checked: no majority was up in the end"};
         return check;
     }
-    const Duration patience =
-        std::max(plan.recovery_bound, elections_waited * plan.timing.election_max);
+    // A follower may wait this long for the response to large values that it forwarded.
+    const int for_large_values = plan.value_bytes > 0 ? 256 : 0;
+    const Duration patience = std::max(
+        plan.recovery_bound, (elections_waited + for_large_values) * plan.timing.election_max);
     const Time end = now_ + patience;
     while (owing_answers(without) && next_event() <= end) {
         handle_next();

@@ -8,6 +8,7 @@
 #include <fmt/ranges.h>
 
 #include "harness/jobs/request/plan_check.hpp"
+#include "harness/run/large_values.hpp"
 #include "harness/run/plan/limits.hpp"
 #include "harness/support/failure.hpp"
 #include "harness/support/shell_word.hpp"
@@ -54,6 +55,14 @@ void apply_concurrency(const Given& value, Plan& plan, const Machine& /*machine*
     if (plan.concurrency > limits::concurrency_max) {
         refuse("{} is not in the range from 1 to {}", plan.concurrency, limits::concurrency_max);
     }
+}
+
+void apply_value_bytes(const Given& value, Plan& plan, const Machine& /*machine*/) {
+    const std::uint32_t limit = plan.facts().value_bytes_max;
+    if (limit > 0 && value.whole() > limit) {
+        refuse("{} accepts values of up to {} bytes", plan.system, limit);
+    }
+    set_value_bytes(plan, value.whole());
 }
 
 void apply_bug(const Given& value, Plan& plan, const Machine& /*machine*/) {
@@ -418,6 +427,14 @@ constexpr auto option_table = std::to_array<Option>({
      .group = workload_group,
      .help = "Check the history against your own model (docs/reference/model-programs.md)",
      .apply = apply_model_program},
+    {.name = "value-bytes",
+     .key = "matrix.value_bytes",
+     .type = Type::whole,
+     .range = {0, limits::value_bytes_max},
+     .works_with = swarm,
+     .group = workload_group,
+     .help = "Send a quarter of the values of register workloads as strings of up to this size",
+     .apply = apply_value_bytes},
     {.name = "like",
      .form = "FILE",
      .works_with = like,

@@ -7,6 +7,7 @@
 #include <fmt/ranges.h>
 
 #include "harness/jobs/request/plan_check.hpp"
+#include "harness/run/large_values.hpp"
 #include "harness/run/plan/crash_points.hpp"
 #include "harness/run/plan/limits.hpp"
 #include "harness/run/plan/swarm.hpp"
@@ -65,6 +66,9 @@ Planner::Planner(Request request, const systems::Machine& machine)
         if (!drawn_) {
             choose_faults();
         }
+    }
+    if (request_.has("value-bytes") && !drawn_ && !takes_large_values(common_)) {
+        machine.warn("--value-bytes: has no effect on the workload " + common_.workload);
     }
     if (common_.loopback && request_.text("heal") == "quorum") {
         machine.warn("all nodes are healed, because loopback links cannot stay broken");

@@ -32,6 +32,12 @@ std::vector<std::string> searched_classes(const Request& request, const systems:
     return classes;
 }
 
+bool searches_bandwidth(const Request& request, const systems::Profile& profile) {
+    const auto words = fault_words(request.text("faults"));
+    return profile.is_possible("bandwidth") &&
+           std::ranges::count(words, "all") + std::ranges::count(words, "bandwidth") > 0;
+}
+
 /// Catching up outlasts a short plan, and damage is survivable only on an otherwise healthy
 /// cluster.
 bool needs_own_schedule(const std::string& name) {
@@ -109,10 +115,11 @@ Plan Planner::searched(std::uint64_t seed, bool newest, const search::FeatureSet
         plan.operation_timeout = drawn.operation_timeout;
         plan.limits = drawn.limits;
     }
-    const search::Scope scope{
-        .newest = newest, .real_time = true, .classes = allowed, .fix = [this](Plan& drawn) {
-            keep_given(request_, common_, drawn);
-        }};
+    const search::Scope scope{.newest = newest,
+                              .real_time = true,
+                              .classes = allowed,
+                              .fix = [this](Plan& drawn) { keep_given(request_, common_, drawn); },
+                              .narrow_links = searches_bandwidth(request_, profile)};
     scope.fix(plan);
     plan.fault_classes.clear();
     draw_faults(plan);  // Without classes, this sets only the fields that all new plans have.

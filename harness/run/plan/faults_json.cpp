@@ -134,6 +134,11 @@ void map_rule(PlanFields& fields, nemesis::LinkRule& rule) {
     if (fields.has("message", rule.message != nemesis::MessageRule{})) {
         map_message_rule(fields.object("message"), rule.message);
     }
+    fields.if_set("kbit_per_s", rule.kbit_per_s, {0, 100'000'000});
+    fields.if_set("queue_ms", rule.queue);
+    fields.require((rule.kbit_per_s > 0) == (rule.queue > Duration::zero()),
+                   "queue_ms",
+                   "must be above 0 if kbit_per_s is, and absent otherwise");
 }
 
 void map_rule(PlanFields& fields, nemesis::ClockRule& rule) {

@@ -229,6 +229,7 @@ void map_optional_fields(PlanFields& fields, Plan& plan) {
     fields.if_set("model_program", plan.model_program);
     fields.if_set("availability", plan.availability, {0, 1});
     fields.if_set("repeated_values", plan.repeated_values, {0, 100});
+    fields.if_set("value_bytes", plan.value_bytes, {0, limits::value_bytes_max});
     fields.if_set("keep_level_1", plan.keep_level_1);
     if (fields.has("limits", plan.limits.has_value())) {
         map_limits(fields.object("limits"), plan.limits ? *plan.limits : plan.limits.emplace());

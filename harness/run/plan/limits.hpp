@@ -13,6 +13,7 @@ inline constexpr std::uint32_t nodes_max = 9;
 inline constexpr std::uint32_t concurrency_max = 1000;
 inline constexpr std::uint32_t keys_max = 100'000;
 inline constexpr std::uint32_t min_ok_max = 1'000'000;
+inline constexpr std::uint32_t value_bytes_max = 2'000'000;
 inline constexpr double rate_max = 1e6;
 inline constexpr std::uint64_t snapshot_interval_max = 1'000'000'000;
 /// Of every duration in a plan.

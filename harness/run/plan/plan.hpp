@@ -58,6 +58,10 @@ struct SystemFacts {
     std::string_view build_placeholder = "PROGRAM";
     std::string_view build_path_hint{};  ///< Follows the advice to name built files by their path.
     std::string_view replicas_hint{};    ///< Follows the remark that replicas were not compared.
+    std::uint32_t value_bytes_max = 0;   ///< The largest value that it accepts. 0: unknown.
+    /// Its leader stays in office over links that carry this much within the shortest election
+    /// timeout, whatever the size of the messages. 0: it makes no such promise.
+    std::uint32_t link_bytes_per_timeout = 0;
 };
 
 /// How the nodes are configured. Every value is a flag of raft-node.
@@ -254,6 +258,8 @@ struct Plan {
     bool aims_at_local_reads = false;
     /// The command of the user's model, which replaces every check of the workload's semantics.
     std::vector<std::string> model_program{};
+    /// Some values of registers are sent as strings of up to this size (LargeValues). 0: none are.
+    std::uint32_t value_bytes = 0;
 
     /// Returns the facts of `system`. It compares names, so hot paths keep the result.
     [[nodiscard]] const SystemFacts& facts() const;

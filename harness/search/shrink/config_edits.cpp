@@ -20,13 +20,13 @@ Edit edit(Change change) {
     return [change](const Plan& plan) -> std::optional<Plan> {
         Plan changed = plan;
         change(changed);
-        const bool same = changed.snapshot_interval == plan.snapshot_interval &&
-                          changed.limits == plan.limits && changed.audit == plan.audit &&
-                          changed.streamed_snapshots == plan.streamed_snapshots &&
-                          changed.host_settings == plan.host_settings &&
-                          changed.host_node_settings == plan.host_node_settings &&
-                          changed.keep_level_1 == plan.keep_level_1 &&
-                          changed.heal_quorum_only == plan.heal_quorum_only;
+        const bool same =
+            changed.snapshot_interval == plan.snapshot_interval && changed.limits == plan.limits &&
+            changed.audit == plan.audit && changed.streamed_snapshots == plan.streamed_snapshots &&
+            changed.host_settings == plan.host_settings &&
+            changed.host_node_settings == plan.host_node_settings &&
+            changed.keep_level_1 == plan.keep_level_1 && changed.value_bytes == plan.value_bytes &&
+            changed.heal_quorum_only == plan.heal_quorum_only;
         return same ? std::nullopt : std::optional<Plan>(std::move(changed));
     };
 }
@@ -61,6 +61,8 @@ std::vector<Edit> usual_configuration() {
             edit([](Plan& plan) { plan.full_recovery = false; }),
             edit([](Plan& plan) { plan.heal_quorum_only = false; }),
             edit([](Plan& plan) { plan.streamed_snapshots = false; }),
+            edit([](Plan& plan) { plan.value_bytes = 0; }),
+            edit([](Plan& plan) { plan.value_bytes /= 16; }),
             edit([](Plan& plan) { plan.limits.reset(); }),
             limit(&NodeLimits::segment_bytes, usual.segment_bytes),
             limit(&NodeLimits::max_inflight, usual.max_inflight),

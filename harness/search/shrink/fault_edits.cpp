@@ -9,6 +9,7 @@
 
 #include "harness/support/overloaded.hpp"
 #include "nemesis/host_faults.hpp"
+#include "nemesis/link_fate.hpp"
 #include "nemesis/member_words.hpp"
 #include "nemesis/message.hpp"
 #include "nemesis/restart.hpp"
@@ -58,6 +59,9 @@ std::vector<LinkRule> plainer(const LinkRule& rule) {
         if (plain.jitter == Duration::zero()) {
             plain.law = {};  // There is nothing that it could be the law of.
         }
+        if (plain.kbit_per_s == 0) {
+            plain.queue = {};
+        }
         if (plain != rule && plain != LinkRule{}) {
             rules.push_back(plain);
         }
@@ -70,6 +74,7 @@ std::vector<LinkRule> plainer(const LinkRule& rule) {
     without(&LinkRule::duplicate);
     without(&LinkRule::reorder);
     without(&LinkRule::message);
+    without(&LinkRule::kbit_per_s);
     return rules;
 }
 
@@ -196,6 +201,7 @@ std::string in_words(const Link& link, const LinkRule& rule) {
     add(rule.duplicate > 0, fmt::format("duplicate {}", rule.duplicate));
     add(rule.reorder > 0, fmt::format("reorder {}", rule.reorder));
     add(rule.message != nemesis::MessageRule{}, nemesis::describe(rule.message));
+    add(rule.kbit_per_s > 0, nemesis::describe_bandwidth(rule));
     return words;
 }
 

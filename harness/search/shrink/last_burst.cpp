@@ -11,13 +11,14 @@ namespace squall::harness::shrink {
 namespace {
 
 bool is_transient(const nemesis::PlannedFault& fault) {
-    constexpr std::array<std::string_view, 11> names{"kill",
+    constexpr std::array<std::string_view, 12> names{"kill",
                                                      "restart",
                                                      "pause",
                                                      "stall",
                                                      "power",
                                                      "partition",
                                                      "packet",
+                                                     "bandwidth",
                                                      "duplicate",
                                                      "message",
                                                      "ramp",

@@ -17,6 +17,7 @@
 #include "harness/verdict/judge/majorities.hpp"
 #include "history/notes.hpp"
 #include "nemesis/active_faults.hpp"
+#include "nemesis/link_fate.hpp"
 #include "nemesis/mistake.hpp"
 #include "workloads/workload.hpp"
 
@@ -169,7 +170,7 @@ class Watch {
         }
     }
 
-    [[nodiscard]] Duration allowed() const { return bound_ + catch_up_; }
+    [[nodiscard]] Duration allowed() const { return bound_ + catch_up_ + queued_; }
 
     /// Requires of a host only what its declared features guarantee.
     void limit_to_features(HostElections elections) {
@@ -290,6 +291,11 @@ class Watch {
             }
         } else if (fault.phase == history::FaultPhase::begin && action != nullptr) {
             faults_.begin(fault.id, {fault.name, fault.detail, {}, *action});
+            if (const auto* links = std::get_if<nemesis::LinkFault>(action)) {
+                for (const auto& [link, rule] : links->rules) {
+                    queued_ = std::max(queued_, nemesis::longest_backlog(rule));
+                }
+            }
         }
     }
 
@@ -305,6 +311,7 @@ class Watch {
     Duration longest_{};
     Duration backlog_{};          ///< The time that a host may need for the entries missed so far.
     Duration catch_up_{};         ///< The backlog when the faults last changed.
+    Duration queued_{};           ///< For this long, a narrow link may stay full after healing.
     std::uint32_t to_reach_ = 0;  ///< The nodes, as bits, that clients must have asked.
     std::optional<Time> first_request_;
     Time last_disturbance_{};

@@ -22,7 +22,7 @@ std::optional<double> catch_up(const Plan& plan, const AssumedDelays& delays, do
     const double turn = history::to_seconds(2 * delays.link + 2 * delays.sync);
     const double batch = std::max(1.0, std::floor(limits.max_append_bytes / entry_bytes));
     const double entries_per_second = limits.max_inflight * batch / turn;
-    if (entries_per_second < capacity_headroom * mutations) {
+    if (entries_per_second < capacity_headroom * mutations || plan.value_bytes > 0) {
         return std::nullopt;
     }
     const double entries = 1.25 * static_cast<double>(plan.snapshot_interval) +

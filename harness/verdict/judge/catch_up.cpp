@@ -24,7 +24,7 @@ namespace {
     const NodeLimits limits = record.plan.limits.value_or(NodeLimits{});
     return record.plan.rate > 0 && limits.max_inflight >= NodeLimits{}.max_inflight &&
            limits.max_append_bytes >= NodeLimits{}.max_append_bytes &&
-           record.unplanned_exits.empty();
+           record.plan.value_bytes == 0 && record.unplanned_exits.empty();
 }
 
 /// A generous time for the snapshot of the operations until `at`. It matters only with small

@@ -28,6 +28,7 @@
 #include "harness/verdict/judge/ok_fraction.hpp"
 #include "harness/verdict/judge/recovery_checks.hpp"
 #include "harness/verdict/judge/run_coverage.hpp"
+#include "harness/verdict/judge/stable_leader.hpp"
 #include "harness/verdict/judge/workload_checks.hpp"
 #include "history/notes.hpp"
 #include "history/number_text.hpp"
@@ -194,6 +195,9 @@ std::vector<Check> audited(const Evidence& evidence) {
 std::vector<Check> availability(const Evidence& evidence) {
     std::vector<Check> checks{availability_check(evidence.record)};
     if (std::optional<Check> check = catch_up_check(evidence.record)) {
+        checks.push_back(std::move(*check));
+    }
+    if (std::optional<Check> check = stable_leader_check(evidence.record)) {
         checks.push_back(std::move(*check));
     }
     if (evidence.record.plan.availability > 0) {

@@ -59,6 +59,24 @@ TEST(LinkQueue, ATriggerHoldsMessagesUntilTheyCanMeetItsFault) {
     EXPECT_EQ(fired, 1);
 }
 
+TEST(LinkQueue, ABandwidthQueuesMessagesAndDropsTheExcessUntilHealed) {
+    Queue link({.kbit_per_s = 8, .queue = 5ms});  // One byte takes a millisecond.
+    for (const char* frame : {"aaaa", "b", "cc", "lost"}) {
+        link.queue.arrive(frame, link.now);
+    }
+    EXPECT_EQ(link.queue.take(), "");
+    EXPECT_EQ(link.drain(), "aaaabcc");
+    EXPECT_EQ(link.now, Instant{} + 7ms);
+
+    link.state.set_rule({});
+    link.queue.arrive("at once", link.now);
+
+    EXPECT_EQ(link.queue.take(), "at once");
+    EXPECT_EQ(link.state.counters.queued, 3U);
+    EXPECT_EQ(link.state.counters.overflowed, 1U);
+    EXPECT_EQ(link.state.counters.dropped, 0U);
+}
+
 TEST(LinkQueue, HelloPassesAndIsNotCounted) {
     LinkState state{.link = {1, 2}, .stream = {5, "links"}};
     state.rule.cut = true;

@@ -12,6 +12,14 @@ HERE = Path(__file__).resolve().parent
 EXAMPLES = HERE.parents[2] / "scripts/examples"
 SQUALL = sys.argv.pop(1)
 HEAD = "[suite]\nname = 'a'\nbudget = '5m'\nseed = 1\nshrink = 0\nfailures_per_cell = 1\n"
+TRUNCATING_STORE = f"""#!{sys.executable}
+import sys
+sys.path.insert(0, {str(EXAMPLES)!r})
+import maelstrom
+execute = maelstrom.execute
+maelstrom.execute = lambda values, op: execute(values, [part[:4096] if isinstance(part, str) else part for part in op])
+import store
+"""
 
 
 class Commands(unittest.TestCase):
@@ -114,6 +122,15 @@ class Commands(unittest.TestCase):
         self.assertEqual(list(self.folder.glob("**/plan.json")), [self.folder / "a/plan.json"])
         self.assertEqual(json.loads((self.folder / "s.json").read_text())["verdict"], "invalid")
         self.squall(1, re.search(r"reproduce .* (run --plan .* --until-failure)", output)[1])
+
+    def test_large_values_expose_a_store_that_truncates_them(self):
+        program = self.folder / "truncating.py"
+        program.write_text(TRUNCATING_STORE)
+        program.chmod(0o755)
+        run = f"run --seed 1 --nodes 1 --faults none --keys 1 --time-limit 1 --rate 400 --min-ok 300 --bin {program}"
+        self.squall(0, f"{run} --value-bytes 4096 --out a")
+        self.assertIn("damaged at byte 4096", self.squall(1, f"{run} --value-bytes 100000 --out b"))
+        self.assertLess(max(map(len, (self.folder / "b/history.jsonl").read_text().splitlines())), 1000)
 
     def test_a_budget_ends_the_faults_of_a_long_run_but_skips_no_check(self):
         self.squall(0, "run --seed 1 --seeds 1 --nodes 3 --faults none --time-limit 1h --min-ok 20 --budget 9s --out a")

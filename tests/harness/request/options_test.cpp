@@ -36,6 +36,7 @@ const Sample* sample_of(const Option& option) {
         {"write-once-rate", {"9", "9"}},
         {"concurrency", {"4n", "4"}},
         {"keys", {"7", "7"}},
+        {"value-bytes", {"300", "300"}},
         {"snapshot-interval", {"33", "33"}},
         {"faults", {"pause,power", "['pause', 'power']"}},
         {"interval", {"0.7", "'700ms'"}},

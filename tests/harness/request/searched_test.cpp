@@ -77,6 +77,7 @@ TEST(SearchedPlans, OurRaftGetsItsProceduresAndSettings) {
         ::testing::IsSupersetOf({"operator", "member", "transfer", "disk", "power", "message"}));
     EXPECT_TRUE(
         std::ranges::any_of(plans, [](const Plan& plan) { return plan.lease > Duration{}; }));
+    EXPECT_TRUE(std::ranges::any_of(plans, [](const Plan& plan) { return plan.value_bytes > 0; }));
 }
 
 TEST(SearchedPlans, AProgramGetsNothingThatItHasNotPromised) {
@@ -84,11 +85,19 @@ TEST(SearchedPlans, AProgramGetsNothingThatItHasNotPromised) {
         searched_plans(Request().add("bin", "/bin/true").add("election-timeout", "0.6"));
 
     EXPECT_THAT(classes_in(plans),
-                ::testing::ElementsAre(
-                    "clock", "kill", "message", "packet", "partition", "pause", "power", "ramp"));
+                ::testing::ElementsAre("bandwidth",
+                                       "clock",
+                                       "kill",
+                                       "message",
+                                       "packet",
+                                       "partition",
+                                       "pause",
+                                       "power",
+                                       "ramp"));
     for (const Plan& plan : plans) {
         EXPECT_EQ(plan.timing, timing_for(std::chrono::milliseconds(600)));
         EXPECT_FALSE(needs_members(plan));
+        EXPECT_EQ(plan.value_bytes, 0U);
         EXPECT_THAT(to_json(plan), ::testing::Not(::testing::HasSubstr(R"("shape": "duplicate)")));
     }
 }

@@ -6,6 +6,7 @@ squall_test(simulator_tests SOURCES
   invariants_test.cpp
   many_seeds_test.cpp
   members_test.cpp
+  narrow_links_test.cpp
   operator_test.cpp
   promise_audit_test.cpp
   rule_audit_test.cpp

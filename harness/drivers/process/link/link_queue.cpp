@@ -64,13 +64,17 @@ void LinkQueue::apply_rule(std::string_view frame,
     // A full queue would stop the other types too, and look like a flood.
     if (waiting_bytes_ < waiting_bytes_max / 2) {
         state_.filter.apply(type, fate);
+    } else if (state_.rule.kbit_per_s > 0) {
+        fate.dropped = fate.overflowed = true;
     }
+    state_.bottleneck.apply(state_.rule, now.time_since_epoch(), frame.size(), fate);
     if (fate.dropped) {
-        count_lost(state_.counters.dropped, 1);
+        count_lost(fate.overflowed ? state_.counters.overflowed : state_.counters.dropped, 1);
         tell_end(on_end, Fate::dropped);
         return;
     }
-    Instant due = now + fate.delay;
+    state_.counters.queued += fate.was_queued() ? 1U : 0U;
+    Instant due = now + fate.queued + fate.delay;
     if (!fate.held_back) {
         due = std::max(due, in_order_until_);
         in_order_until_ = due;
@@ -112,6 +116,7 @@ void LinkQueue::cut() {
     }
     count_lost(state_.counters.cut, originals);
     end_due(Fate::cut);
+    state_.bottleneck = {};
     waiting_.clear();
     waiting_bytes_ = 0;
     due_bytes_.clear();

@@ -30,6 +30,8 @@ struct LinkCounters {
     std::uint64_t delayed = 0;
     std::uint64_t duplicated = 0;
     std::uint64_t reordered = 0;  ///< Delivered after a message that was sent later.
+    std::uint64_t queued = 0;
+    std::uint64_t overflowed = 0;
 };
 
 /// The triggers that all links of a cluster share. Belongs to the thread of the links.
@@ -48,6 +50,7 @@ struct LinkState {
     std::uint64_t messages = 0;  ///< Arrived so far.
     nemesis::MessageFilter filter{};
     LinkTriggers* triggers = nullptr;  ///< Null if no fault of the plan waits for a message.
+    nemesis::Bottleneck bottleneck{};
 
     void set_rule(const nemesis::LinkRule& next) {
         rule = next;

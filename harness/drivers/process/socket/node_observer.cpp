@@ -9,6 +9,7 @@
 
 #include "checker/trace/body.hpp"
 #include "harness/systems/messages/neutral_message.hpp"
+#include "raft/bulk.hpp"
 #include "raft/message.hpp"
 
 namespace squall::harness::process {
@@ -28,6 +29,9 @@ bool changes_timing(const Plan& plan) {
 
 checker::rules::Setup raft_node_setup(const Plan& plan) {
     const int spread = changes_timing(plan) ? 2 : 1;
+    // A leader waits longer for a follower whose link carries large messages.
+    const Duration transfer = raft::bulk::transfer_time(
+        std::size_t{2} * plan.concurrency * plan.value_bytes, plan.timing.election_min);
     return {.voters = founders_of(plan),
             .members = checker::rules::Members::traced,
             .features = {.pre_vote = true,
@@ -39,7 +43,7 @@ checker::rules::Setup raft_node_setup(const Plan& plan) {
             .traces_hard_state = true,
             .traces_durable = true,
             .election_min = plan.timing.election_min / spread,
-            .election_max = plan.timing.election_max * spread,
+            .election_max = (plan.timing.election_max + transfer) * spread,
             .ignored = plan.ignored_checks,
             .node_of = node_of};
 }

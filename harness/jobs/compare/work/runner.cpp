@@ -193,6 +193,7 @@ void CompareRunner::launch() {
     knows_mistakes_ = json.value("mistakes", false);
     knows_queues_ = json.value("queues", false);
     knows_triggers_ = json.value("triggers", false);
+    knows_sizes_ = json.value("sizes", false);
 }
 
 Plan CompareRunner::without_unknown_faults(Plan plan) const {
@@ -211,6 +212,11 @@ Plan CompareRunner::without_unknown_faults(Plan plan) const {
         for (nemesis::PlannedFault& fault : plan.faults) {
             fault.when.reset();
         }
+    }
+    if (!knows_sizes_) {
+        plan.value_bytes = 0;
+        std::erase(plan.fault_classes, "bandwidth");
+        std::erase_if(plan.faults, [](const auto& fault) { return fault.name == "bandwidth"; });
     }
     if (!knows_mistakes_) {
         plan.streamed_snapshots = false;

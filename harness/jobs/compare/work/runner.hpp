@@ -66,6 +66,7 @@ class CompareRunner {
     bool knows_search_ = false;
     bool knows_extra_checks_ = false;
     bool knows_ignored_checks_ = false;
+    bool knows_sizes_ = false;     ///< The class `bandwidth`, and large values.
     bool knows_triggers_ = false;  ///< And wide faults, episodes, backoff and the varying mix.
     bool knows_mistakes_ = false;  ///< And the class `catch-up`, and streamed snapshots.
 };

@@ -23,6 +23,7 @@ export function assignRows(faults) {
 /** The colour of a class of faults. @param {string} name */
 export function faultColour(name) {
   if (name === "operator" || name === "catch-up" || name === "action") return "fault-member";
+  if (name === "bandwidth") return "fault-packet";
   if (name === "stall") return "fault-pause";
   if (name === "restart" || name === "upgrade") return "fault-kill";
   if (name === "power" || name === "corrupt") return "fault-disk";
