@@ -135,11 +135,12 @@ bool OffsetEvidence::commit_counts() const {
     return idle_excess_ == 1 && 2 * counting > std::ssize(excesses_);
 }
 
-/// The lowest nonzero position follows a first batch, or else the first entry.
+/// The lowest nonzero position follows a first batch or the first entry. That it equals the end of
+/// a first batch proves nothing, because a new leader may probe any position before it sends one.
 std::set<std::int64_t> OffsetEvidence::previous_offsets() const {
     constexpr std::size_t offsets_max = 4;
     std::set<std::int64_t> offsets{0};
-    if (previous_min_ > 1 && !first_ends_.contains(previous_min_)) {
+    if (previous_min_ > 1) {
         offsets.insert({-1, excess_over(1, previous_min_)});
     }
     for (auto end = std::make_reverse_iterator(first_ends_.lower_bound(previous_min_));

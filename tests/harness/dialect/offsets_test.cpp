@@ -80,6 +80,25 @@ TEST(Dialect, AMatchIndexFollowsTheOffsetOfAppendsThatItWasCalibratedWith) {
     EXPECT_THAT(talk.record.guessed_mapping, HasSubstr(R"(index = "match", )"));
 }
 
+TEST(Dialect, AnOffsetIsDoubtedEvenIfAPositionEqualsTheEndOfTheFirstBatch) {
+    const Speech speech{.previous_excess = 1};
+    Talk talk(speech);
+    talk.elect(1, 1, 0);
+    talk.say(1,
+             3,
+             "'type':'append_entries','msg_id':900,'term':1,'prev_log_index':2,'prev_log_term':1,"
+             "'entries':[$E],'leader_commit':0");
+    std::string batch = speech.append;
+    talk.say(1, 2, batch.insert(batch.find("$E") + 2, "," + speech.entry));
+    talk.say(2, 1, speech.accept);
+    for (int previous = 2; previous < Talk::entries; ++previous) {
+        talk.append(previous, 0);
+    }
+
+    EXPECT_THAT(talk.result(), ::testing::MatchesRegex("(unknown)+"));
+    EXPECT_THAT(talk.reasons, HasSubstr("prev_log_index - 1"));
+}
+
 TEST(Dialect, AValidTraceCheckHidesNoDoubt) {
     Talk talk;
     talk.record.trace_checks = {{.name = "commit-certificate", .detector = "trace"}};
