@@ -70,7 +70,8 @@ TEST(Triggers, ExposeAStaleAppendThatTimedFaultsMiss) {
     const auto failures = [](const char* bug, bool triggers) {
         int count = 0;
         for (std::uint64_t seed = 1; seed <= 50; ++seed) {
-            Plan plan = search::short_plan(swarm_plan(seed), {.triggers = triggers});
+            Plan plan =
+                search::short_plan(swarm_plan(seed), {.triggers = triggers, .narrow_links = false});
             plan.bug = bug;
             plan.extra_checks.clear();
             count += problems(simulate(plan).record).empty() ? 0 : 1;
