@@ -51,14 +51,16 @@ void Core::Impl::prepare_append(Progress& peer, AppendRequest& request) {
 }
 
 /// The window becomes what the link has just carried in half an election timeout. Heartbeats then
-/// wait for about that long, plus one message.
+/// wait for about that long, plus one message. A distant or slowly syncing follower gets twice its
+/// fastest round trip instead, or its window would shrink although nothing is queued.
 void Core::Impl::measure_link(Progress& peer, Index matched) {
     const auto end = std::ranges::upper_bound(peer.bulk, matched, {}, &Progress::Bulk::last);
     if (end == peer.bulk.begin()) {
         return;
     }
     const Progress::Bulk& latest = *std::prev(end);
-    const Duration target = config_.election_timeout_min / 2;
+    peer.fastest = std::min(peer.fastest, now_ - latest.sent_at);
+    const Duration target = std::max(config_.election_timeout_min / 2, 2 * peer.fastest);
     // One measurement raises the window to at most this multiple of what was in flight.
     constexpr int growth_max = 64;
     const Duration took = std::max({now_ - latest.sent_at, target / growth_max, Duration(1)});

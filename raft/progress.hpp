@@ -69,6 +69,7 @@ struct Progress {
     std::vector<Bulk> bulk{};
     /// The bytes that its link is known to carry without holding up heartbeats for long.
     std::size_t window = 0;
+    Duration fastest = Duration::max();  ///< The shortest round trip of an append in `bulk`.
     Time busy_until{};  ///< Until then, an announced message may keep it from responding.
 
     void start_probe(Index from) {

@@ -106,7 +106,26 @@ TEST(Bulk, TheWindowFollowsTheSpeedOfTheLink) {
 
     EXPECT_EQ(sent_after(ms(1)), 7U);
     EXPECT_EQ(sent_after(ms(60)), 3U);
-    EXPECT_EQ(sent_after(ms(300)), 1U);
+    EXPECT_EQ(sent_after(ms(300)), 2U);
+}
+
+TEST(Bulk, TheWindowGrowsDespiteLatencyAndStopsOnceAppendsQueue) {
+    const auto windows = [](Duration latency, Duration per_append) {
+        Host host = bulk_leader();
+        for (int i = 0; i < 32; ++i) {
+            static_cast<void>(host.propose(std::string(limits::kib(256), 'v')));
+        }
+        std::vector<std::size_t> sent{1};
+        for (Index last = 2; sent.size() < 5; last += sent.back()) {
+            host.now += latency + per_append * static_cast<Duration::rep>(sent.back());
+            const AppendReply reply{host.core.status().term, true, last - 1, last, {}};
+            sent.push_back(host.step(2, reply).sent<AppendRequest>(2).size());
+        }
+        return sent;
+    };
+
+    EXPECT_EQ(windows(ms(300), {}), (std::vector<std::size_t>{1, 2, 4, 8, 16}));
+    EXPECT_EQ(windows({}, ms(200)), (std::vector<std::size_t>{1, 2, 2, 2, 2}));
 }
 
 TEST(Bulk, TheTimeoutOfAForwardGrowsWithItsSizeAndBacksOff) {
