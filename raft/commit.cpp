@@ -95,10 +95,11 @@ void Core::Impl::take_committed() {
     // What is not durable here could be forgotten by a crash after the application saw it. While a
     // received snapshot is on its way to the disk, nothing before or after it is handed out.
     const Index end = std::min(commit_, log_.durable());
-    // The entry with the cluster's identity also has its first session limits, which hold for the
-    // entries before it. A follower that is about to receive that entry waits for it.
+    // The first logged session limits hold for the entries before them too, so a follower that may
+    // be about to receive them waits. They come with the identity, or in an upgraded cluster later.
+    const Level awaited = newcomer_ ? config_.level : std::min(config_.level, identity_level);
     const bool early =
-        followed_.identified && members().level < identity_level && role() == Role::follower;
+        followed_.identified && members().level < awaited && role() == Role::follower;
     if (!installing_ && !early && end > applied_) {
         log_.copy(applied_ + 1, end, out_.committed);
         applied_ = end;

@@ -168,8 +168,11 @@ void Core::Impl::met_other_disk(const Envelope& envelope) {
     // Several wiped founders can be a majority of their first configuration. Their cluster gets no
     // identity, because the other founders refuse it, whereas a rightful successor has the
     // sender's.
+    const DiskId sender = disk_of(envelope.from);
     const bool refounded = envelope.cluster != 0 && members().cluster == 0 &&
-                           log_.last().index > 0 && !config_.voters.empty();
+                           log_.last().index > 0 && !config_.voters.empty() &&
+                           config_.level >= identity_level &&
+                           (sender == 0 || sender == envelope.from_disk);
     if (std::holds_alternative<Heartbeat>(envelope.message) && !newcomer_ && (alone || refounded)) {
         displaced_ = true;
         become_follower(hard_state_.term, no_node);

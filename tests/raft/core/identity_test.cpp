@@ -317,6 +317,17 @@ TEST(Identity, APartialLogWithoutOneIsTrustedOnlyUntilARestart) {
               Mismatch::cluster);
 }
 
+TEST(Identity, AHeartbeatOfAnotherClusterDisplacesNoMemberThatKnowsItsPeers) {
+    for (const DiskId sender : {DiskId{2}, DiskId{77}}) {
+        const Entry entry = configuration_entry({1, 1}, {1, 2, 3}, {{1, 1}, {2, 2}});
+        Host host(identified_config(), {{1, 1}, {}, {entry}});
+
+        deliver(host, {2, 1, Heartbeat{5, 0, 0}, 78, sender, their_cluster});
+
+        EXPECT_EQ(host.core.status().displaced, sender == 2);
+    }
+}
+
 TEST(Identity, AwaitsTheUpgradeOfEveryMember) {
     Host host(identified_config());
     host.lead();

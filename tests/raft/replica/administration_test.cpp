@@ -51,27 +51,35 @@ TEST(SessionLimit, OfTheLogHoldsAfterARestartWithAnother) {
 }
 
 TEST(SessionLimit, AlsoHoldsForTheEntriesBeforeItWasLogged) {
-    ReplicaConfig config = with_sessions(3);
-    config.core.max_append_bytes = 1;
-    Cluster cluster(3, config);
-    cluster.start(1);
-    cluster.start(2);
-    ASSERT_TRUE(cluster.run_until([&] { return cluster.leader() != 0; }));
-    ASSERT_EQ(begin_sessions(cluster, 1, 5), 3);
-    cluster.start(3);
-    cluster.run(seconds(1));
-    ASSERT_EQ(cluster[1].members().level, determinism_level);
+    for (const Level before : {first_level, newest_level, identity_level}) {
+        ReplicaConfig config = with_sessions(3);
+        config.core.max_append_bytes = config.core.max_inflight_messages = 1;
+        Cluster cluster(3, config);
+        cluster.at(3).config.core.level = before;
+        for (NodeId place = 1; place <= 3; ++place) {
+            cluster.start(place);
+        }
+        cluster.run(seconds(3));
+        ASSERT_EQ(cluster[1].members().level, before);
+        ASSERT_EQ(begin_sessions(cluster, 1, 5), 3);
+        cluster.at(3).config.core.level = determinism_level;
+        cluster.start(3);
+        cluster.run(seconds(3));
+        ASSERT_EQ(cluster[1].members().level, determinism_level);
 
-    cluster.at(3).config.max_sessions = 1;
-    cluster.start(3);
-    ReplicaConfig joiner = cluster.at(3).config;
-    joiner.core.id = 4;
-    joiner.core.voters.clear();
-    cluster.add(4, joiner);
-    cluster.start(4);
-    ASSERT_EQ(cluster.change(cluster.leader(), {{4, MemberChange::To::voter}}), ReplyStatus::ok);
+        cluster.at(3).config.max_sessions = 1;
+        cluster.start(3);
+        ReplicaConfig joiner = cluster.at(3).config;
+        joiner.core.id = 4;
+        joiner.core.voters.clear();
+        cluster.add(4, joiner);
+        cluster.start(4);
+        cluster.run(seconds(2));
+        ASSERT_EQ(cluster.change(cluster.leader(), {{4, MemberChange::To::voter}}),
+                  ReplyStatus::ok);
 
-    expect_equal_states(cluster, {1, 2, 3, 4});
+        expect_equal_states(cluster, {1, 2, 3, 4});
+    }
 }
 
 TEST(SessionLimit, ChangesThroughTheLogAndKeepsSessionsInUse) {
