@@ -1,6 +1,8 @@
 #include "harness/systems/dialect/offsets.hpp"
 
 #include <algorithm>
+#include <array>
+#include <functional>
 #include <iterator>
 #include <vector>
 
@@ -114,19 +116,27 @@ void OffsetEvidence::follow_commit(const Message& request) {
     if (!commit_excess_max_) {
         commit_excess_max_ = excess_over(commit, commit_was_zero_ ? 1 : 0);
     }
-    if (request.term != end_.term || commit < end_.index) {
+    if (request.term != end_.term) {
         return;
     }
-    commit_passed_end_ = commit_passed_end_ || commit > end_.index;
+    const std::int64_t excess = excess_over(commit, end_.index);
+    any_excess_ = std::max(any_excess_.value_or(excess), excess);
     const std::pair stated(end_, commit);
     if ((!request.log || request.log->index == end_.index) &&
         std::exchange(heartbeats_[request.to], stated) == stated) {
-        const std::int64_t excess = excesses_[end_] = excess_over(commit, end_.index);
+        if (excess >= 0) {
+            excesses_[end_] = excess;
+        }
         // A larger excess is no constant offset.
         if (excess <= std::max<std::int64_t>(1, *commit_excess_max_)) {
-            idle_excess_ = std::max(idle_excess_.value_or(0), excess);
+            idle_excess_ = std::max(idle_excess_.value_or(excess), excess);
         }
     }
+}
+
+std::optional<std::int64_t> OffsetEvidence::idle_excess(std::int64_t previous) const {
+    return idle_excess_ >= previous ? std::optional(idle_excess_.value_or(0) - previous)
+                                    : std::nullopt;
 }
 
 bool OffsetEvidence::commit_counts() const {
@@ -151,35 +161,43 @@ std::set<std::int64_t> OffsetEvidence::previous_offsets() const {
     return offsets;
 }
 
-std::set<Offsets> OffsetEvidence::plausible() const {
+std::set<std::int64_t> OffsetEvidence::commit_offsets(std::int64_t previous) const {
     // Under load, a large offset resembles a premature commit until it passes the end of the log.
     constexpr std::int64_t small = 4;
     const std::int64_t possible = commit_excess_max_.value_or(0);
-    const std::int64_t widest = commit_passed_end_ ? possible : std::min(possible, small);
+    const std::int64_t widest = any_excess_ > previous ? possible : std::min(possible, small);
+    return {0, -1, -widest, -idle_excess(previous).value_or(-previous)};
+}
+
+std::vector<Offsets> OffsetEvidence::plausible() const {
     std::set<Offsets> found;
+    const auto add = [&](Offsets offsets) {
+        for (const int snapshot : {0, -1, 1, -2, 2}) {
+            offsets.snapshot = snapshots_ ? snapshot : 0;
+            offsets.match = 0;
+            found.insert(offsets);
+            offsets.match = offsets.previous;
+            found.insert(offsets);
+        }
+    };
     for (const std::int64_t previous : previous_offsets()) {
         // The evidence for the other fields rests on the positions of appends.
-        std::vector<std::int64_t> commits{0, previous - idle_excess_.value_or(0)};
-        if (previous == 0) {
-            commits.insert(commits.end(), {-1, -widest});
-        }
         const std::int64_t candidate = previous - candidate_excess_.value_or(0);
-        for (const std::int64_t commit : commits) {
+        for (const std::int64_t commit : commit_offsets(previous)) {
+            add({.commit = commit, .previous = previous});
             // A candidate that is further behind has lost entries, or has not accepted them.
-            for (const std::int64_t last : {std::int64_t{0}, candidate > 1 ? 0 : candidate}) {
-                for (const int snapshot : {0, -1, 1, -2, 2}) {
-                    Offsets offsets{.commit = commit,
-                                    .previous = previous,
-                                    .candidate = last,
-                                    .snapshot = snapshots_ ? snapshot : 0};
-                    found.insert(offsets);
-                    offsets.match = previous;
-                    found.insert(offsets);
-                }
-            }
+            add({.commit = commit,
+                 .previous = previous,
+                 .candidate = candidate > 1 ? 0 : candidate});
         }
     }
-    return found;
+    std::vector<Offsets> ordered(found.begin(), found.end());
+    std::ranges::stable_sort(ordered, std::greater<>(), [](const Offsets& each) {
+        const std::array fields{
+            each.commit, each.previous, each.match, each.candidate, each.snapshot};
+        return std::ranges::count(fields, 0);
+    });
+    return ordered;
 }
 
 }  // namespace squall::harness::dialect

@@ -11,6 +11,7 @@
 #include <optional>
 #include <set>
 #include <utility>
+#include <vector>
 
 #include "checker/rules/message.hpp"
 
@@ -37,11 +38,12 @@ class OffsetEvidence {
     void sent(const Message& message);
     void delivered(const Message& message);
 
-    /// Returns the offsets that are worth trying.
-    [[nodiscard]] std::set<Offsets> plausible() const;
+    /// Returns the offsets that are worth trying, those in fewer fields first.
+    [[nodiscard]] std::vector<Offsets> plausible() const;
 
-    /// Returns the most by which the commit field of an idle leader has exceeded its last index.
-    [[nodiscard]] std::optional<std::int64_t> idle_excess() const { return idle_excess_; }
+    /// Returns the most by which the commit field of an idle leader has exceeded its last index, if
+    /// the positions of appends have this offset. Nothing: it has never reached that index.
+    [[nodiscard]] std::optional<std::int64_t> idle_excess(std::int64_t previous) const;
 
     /// Whether that is one, and was so in most idle periods.
     [[nodiscard]] bool commit_counts() const;
@@ -55,15 +57,17 @@ class OffsetEvidence {
     void follow_candidate(const Message& request);
     void hold(NodeId node, const Message& request);
     [[nodiscard]] std::set<std::int64_t> previous_offsets() const;
+    [[nodiscard]] std::set<std::int64_t> commit_offsets(std::int64_t previous) const;
 
     LogId end_;  ///< The newest leader's term, and the last index that it has sent.
     /// By receiver: `end_` and the commit field of the latest request without entries.
     std::map<NodeId, std::pair<LogId, Index>> heartbeats_;
     /// By the `end_` of each idle period: how far the commit field exceeded it.
     std::map<LogId, std::int64_t> excesses_;
+    /// The highest such excess, and that of all requests. An offset in `end_` makes them negative.
     std::optional<std::int64_t> idle_excess_;
+    std::optional<std::int64_t> any_excess_;
     bool commit_was_zero_ = false;
-    bool commit_passed_end_ = false;
     std::optional<std::int64_t> commit_excess_max_;  ///< That the first nonzero value allows.
 
     std::set<Index> first_ends_;  ///< Of the appends that start the log.

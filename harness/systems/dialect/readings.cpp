@@ -93,8 +93,10 @@ void Readings::replay(Offsets offsets) {
 
 Offsets Readings::conclude() {
     concluded_ = true;
+    // The evidence for a count assumes that the positions of appends have no offset.
     const auto counting = others_.find({.commit = -1});
-    if (established_ == Offsets{} && counting != others_.end() && evidence_.commit_counts()) {
+    if (established_ == Offsets{} && counting != others_.end() && evidence_.commit_counts() &&
+        outcome().doubted.previous == 0) {
         established_ = counting->first;
         rules_ = std::move(counting->second);
         others_.clear();
@@ -105,13 +107,16 @@ Offsets Readings::conclude() {
 
 /// A count also equals the last index while one entry lacks its quorum, so only the whole run can
 /// show that the field is an index. If logs start at 0, its first value has shown that.
-bool Readings::doubts_commit(std::int64_t offset, const std::vector<checker::Check>& checks) const {
-    const std::optional<std::int64_t> excess = evidence_.idle_excess();
+bool Readings::doubts_commit(Offsets offsets, const std::vector<checker::Check>& checks) const {
+    const std::optional<std::int64_t> excess = evidence_.idle_excess(offsets.previous);
     if (excess > 0) {
-        return offset == -*excess || !concluded_ || !others_.contains({.commit = -*excess});
+        return std::exchange(offsets.commit, -*excess) == -*excess || !concluded_ ||
+               !others_.contains(offsets);
     }
     const bool is_index = concluded_ && (setup_.origin < 0 || excess == 0);
-    return !is_index && violation_of(checks, "commit-certificate") != nullptr;
+    // An offset in the positions of appends can hide the violation.
+    return !is_index &&
+           (offsets.previous != 0 || violation_of(checks, "commit-certificate") != nullptr);
 }
 
 Readings::Outcome Readings::outcome() const {
@@ -122,8 +127,7 @@ Readings::Outcome Readings::outcome() const {
     std::vector<checker::Check> best = checks;
     for (const auto& [offsets, other] : others_) {
         SQUALL_ASSERT(offsets != Offsets{});
-        if (offsets.commit != 0 && offsets.previous == 0 &&
-            !doubts_commit(offsets.commit, checks)) {
+        if (offsets.commit != 0 && !doubts_commit(offsets, checks)) {
             continue;
         }
         std::vector<checker::Check> remaining = other.checks();

@@ -60,7 +60,7 @@ class Readings {
     void keep(Step step, std::size_t weight);
     void try_offsets();
     void replay(Offsets offsets);
-    [[nodiscard]] bool doubts_commit(std::int64_t offset,
+    [[nodiscard]] bool doubts_commit(Offsets offsets,
                                      const std::vector<checker::Check>& checks) const;
 
     checker::rules::Setup setup_;

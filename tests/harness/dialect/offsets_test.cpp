@@ -99,6 +99,28 @@ TEST(Dialect, AnOffsetIsDoubtedEvenIfAPositionEqualsTheEndOfTheFirstBatch) {
     EXPECT_THAT(talk.reasons, HasSubstr("prev_log_index - 1"));
 }
 
+TEST(Dialect, TheCommitFieldMayHaveAnotherOffsetThanAppends) {
+    for (const auto& [previous, commit] : {std::pair(1, 2), {2, 1}, {1, 3}, {3, 1}}) {
+        Talk talk({.previous_excess = previous});
+        talk.replicate(commit).idle(Talk::entries + commit);
+
+        EXPECT_THAT(talk.result(), ::testing::MatchesRegex("(unknown)+"));
+        EXPECT_THAT(talk.record.guessed_mapping,
+                    HasSubstr("prev_log_index - " + std::to_string(previous)));
+        EXPECT_THAT(talk.record.guessed_mapping,
+                    HasSubstr("leader_commit - " + std::to_string(commit)));
+    }
+}
+
+TEST(Dialect, AnOffsetOfAppendsExplainsNoPrematureCommit) {
+    Talk talk({.previous_excess = 1});
+    static_cast<void>(talk.open(1).result());
+
+    EXPECT_THAT(talk.record.guessed_mapping, ::testing::Not(HasSubstr("leader_commit - ")));
+    Talk confirmed({.previous_excess = 1}, talk.record.guessed_mapping);
+    EXPECT_THAT(confirmed.open(1).result(), ::testing::ContainsRegex("commit-quorum|append-"));
+}
+
 TEST(Dialect, AValidTraceCheckHidesNoDoubt) {
     Talk talk;
     talk.record.trace_checks = {{.name = "commit-certificate", .detector = "trace"}};
