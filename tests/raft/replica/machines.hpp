@@ -192,9 +192,8 @@ class Cluster {
                 Output output = machine.replica.value().step(now_, std::exchange(inputs, {}));
                 for (const Persist& persist : output.persist) {
                     machine.directory.log.write(persist);
-                    if (!persist.disks.empty()) {
-                        machine.directory.disks = persist.disks;
-                    }
+                    std::vector<DiskId>& disks = machine.directory.disks;
+                    disks = persist.disks.empty() ? disks : persist.disks;
                     inputs.emplace_back(PersistedInput{persist.id});
                 }
                 for (Envelope& envelope : output.messages) {
