@@ -165,10 +165,14 @@ void Mistakes::lose_directory(NodeId node) {
 }
 
 /// A run has one original or old machines, because together they could be a majority of an earlier
-/// configuration, which is a second cluster.
+/// configuration, which is a second cluster. So is the original of an only voter.
 bool Mistakes::copy_directory(NodeId node, const LeaderView& leader, const NodeIdentity& member) {
     const auto place = leader.places.find(member.server);
-    if (has_copied_ || !is_established(node) || place == leader.places.end() ||
+    const bool alone = std::ranges::none_of(leader.places, [&](const auto& other) {
+        return other.first != member.server && other.second == Place::voter &&
+               std::ranges::count(leader.details.joining, other.first) == 0;
+    });
+    if (has_copied_ || alone || !is_established(node) || place == leader.places.end() ||
         place->second != Place::voter ||
         std::ranges::any_of(nodes_, [](const Node& known) { return !known.former.empty(); })) {
         return false;
