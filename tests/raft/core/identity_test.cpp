@@ -384,7 +384,7 @@ TEST(QuorumRecovery, TheSurvivorLeadsAloneAndIsForeignToFormerMembers) {
     disk.write(plan_quorum_recovery(identified_log(), 1, 77).write);
     Host survivor(identified_config(77), disk.recovered());
     survivor.advance(ms(10'000));
-    EXPECT_EQ(survivor.core.status().commit, 3U);
+    EXPECT_EQ(survivor.core.status().commit, 4U);  // The last entry raises the cluster version.
     EXPECT_EQ(survivor.core.check_identity({2, 1, Heartbeat{}, 1, 2, our_cluster}),
               Mismatch::receiver);
 

@@ -411,10 +411,10 @@ TEST(LaterVersion, IsRefusedAsSuchAndLeftAsItIs) {
     EXPECT_EQ(problem(disk), name + " at offset 0: damaged header");
 
     // An empty log of a later version is no unfinished one of this.
-    bytes = bytes.substr(0, version_at) + '\4' + std::string(4096, '\0');
+    bytes = bytes.substr(0, version_at) + '\5' + std::string(4096, '\0');
     disk.set_contents(name, bytes);
     EXPECT_THROW(Storage(disk, config()), LaterVersion);
-    EXPECT_EQ(problem(disk), name + " is of version 4");
+    EXPECT_EQ(problem(disk), name + " is of version 5");
     EXPECT_EQ(disk.contents(name), bytes);
 }
 
