@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <cstdlib>
+#include <tuple>
 
 #include "history/assert.hpp"
 
@@ -18,9 +19,10 @@ const checker::Check* violation_of(const std::vector<checker::Check>& checks,
     return found != checks.end() && found->verdict == checker::Verdict::invalid ? &*found : nullptr;
 }
 
-auto rank_of(const std::vector<checker::Check>& checks, const Offsets& offsets) {
-    return std::pair(
+auto rank_of(const std::vector<checker::Check>& checks, const Offsets& offsets, bool supported) {
+    return std::tuple(
         std::ranges::count(checks, checker::Verdict::invalid, &checker::Check::verdict),
+        !supported,
         std::abs(offsets.commit) + std::abs(offsets.previous) + std::abs(offsets.match) +
             std::abs(offsets.candidate) + std::abs(offsets.snapshot));
 }
@@ -123,8 +125,10 @@ Readings::Outcome Readings::outcome() const {
     Outcome outcome{.checks = rules_.checks()};
     std::vector<checker::Check>& checks = outcome.checks;
     bool lowest_commit = true;
-    // The best reading has the fewest violated checks, and then the smallest offsets.
+    // The best reading has the fewest violated checks, then the support of the traffic, and then
+    // the smallest offsets.
     std::vector<checker::Check> best = checks;
+    auto best_rank = rank_of(best, {}, true);
     for (const auto& [offsets, other] : others_) {
         SQUALL_ASSERT(offsets != Offsets{});
         if (offsets.commit != 0 && !doubts_commit(offsets, checks)) {
@@ -133,6 +137,14 @@ Readings::Outcome Readings::outcome() const {
         std::vector<checker::Check> remaining = other.checks();
         const bool claims_least =
             offsets == Offsets{.commit = offsets.commit} && std::exchange(lowest_commit, false);
+        // Only with this offset do idle leaders state their last index. Violations that it reveals
+        // are reported once the user has confirmed it.
+        const bool supported = offsets.previous != 0 && offsets.commit == 0 &&
+                               established_.commit == 0 &&
+                               evidence_.idle_excess(offsets.previous) == 0;
+        std::erase_if(remaining, [&](const checker::Check& check) {
+            return supported && violation_of(checks, check.name) == nullptr;
+        });
         bool adds_violations = false;
         for (checker::Check& check : checks) {
             const checker::Check* still = violation_of(remaining, check.name);
@@ -142,7 +154,9 @@ Readings::Outcome Readings::outcome() const {
                 check = *still;  // A lower commit index claims less, so this always holds.
             }
         }
-        if (!adds_violations && rank_of(remaining, offsets) < rank_of(best, outcome.doubted)) {
+        if (const auto rank = rank_of(remaining, offsets, supported);
+            !adds_violations && rank < best_rank) {
+            best_rank = rank;
             best = std::move(remaining);
             outcome.doubted = offsets;
         }

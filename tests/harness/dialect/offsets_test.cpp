@@ -118,7 +118,7 @@ TEST(Dialect, AnOffsetOfAppendsExplainsNoPrematureCommit) {
 
     EXPECT_THAT(talk.record.guessed_mapping, ::testing::Not(HasSubstr("leader_commit - ")));
     Talk confirmed({.previous_excess = 1}, talk.record.guessed_mapping);
-    EXPECT_THAT(confirmed.open(1).result(), ::testing::ContainsRegex("commit-quorum|append-"));
+    EXPECT_EQ(confirmed.open(1).result(), "commit-quorum");
 }
 
 TEST(Dialect, AValidTraceCheckHidesNoDoubt) {
