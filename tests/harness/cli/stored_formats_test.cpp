@@ -122,6 +122,19 @@ TEST_F(StoredFormats, ALogOfVersionTwoKeepsItsMembersAndItsDisk) {
     EXPECT_EQ(found.snapshot.value().members.disks.at(1), raft::storage::identify(disk, 1));
 }
 
+TEST_F(StoredFormats, ALogOfVersionThreeKeepsItsIdentityAndItsOnlyDiskId) {
+    fs::copy(STORED_FORMATS "/0.3.0/raft", directory_ + "/third");
+    raft::storage::PosixDisk disk(directory_ + "/third");
+
+    const raft::Recovered found =
+        raft::storage::Storage(disk, {.node = 1, .cluster = 16}).take_recovered();
+
+    const raft::Membership& members = found.snapshot.value().members;
+    EXPECT_EQ(members.level, raft::identity_level);
+    EXPECT_NE(members.cluster, 0U);
+    EXPECT_EQ(raft::storage::disk_ids(disk), std::vector{members.disks.at(1)});
+}
+
 TEST_F(StoredFormats, ANodeFindsItsLogAndItsSnapshot) {
     raft::storage::MemoryDisk disk;
     std::optional<raft::storage::SegmentHeader> first_header;
