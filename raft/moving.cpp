@@ -89,7 +89,7 @@ std::optional<Membership> Core::Impl::with_new_disks() {
 }
 
 /// Votes of moving members count only if the other voters are no quorum. With one such member, any
-/// two quorums then share another voter.
+/// two quorums then share another voter, because no change leaves it as the only one.
 bool Core::Impl::wins(const std::vector<NodeId>& votes) const {
     const auto settled = [this](std::vector<NodeId> nodes) {
         std::erase_if(nodes, [this](NodeId node) {

@@ -305,6 +305,10 @@ bool Core::Impl::reaches_quorum(const Membership& next) {
     if (!next.joint() || config_.bugs.has(zoo::Bug::removal_without_quorum)) {
         return true;
     }
+    // Until a moving member has its new disk id, its original could form such a quorum too.
+    if (std::ranges::includes(next.moving, next.voters)) {
+        return false;
+    }
     const auto reachable = std::ranges::count_if(next.voters, [this](NodeId voter) {
         const Progress* peer = find_peer(voter);
         if (peer == nullptr) {

@@ -289,6 +289,20 @@ TEST(Move, OfTwoRunningCopiesKeepsOne) {
     EXPECT_NE(cluster[3].standing().leader == 1, cluster[4].standing().leader == 1);
 }
 
+TEST(Move, MustCompleteBeforeTheMemberBecomesTheOnlyVoter) {
+    Cluster cluster(3);
+    cluster.found();
+    cluster.stop(3);
+    ASSERT_EQ(cluster.change(1, {{3, MemberChange::To::voter, "new:1"}}), ReplyStatus::ok);
+    const std::vector<MemberChange> others{{1, MemberChange::To::nobody},
+                                           {2, MemberChange::To::nobody}};
+    EXPECT_EQ(cluster.change(1, others), ReplyStatus::overloaded);
+
+    cluster.start(3);
+    cluster.run(milliseconds(300));
+    EXPECT_EQ(cluster.change(1, others), ReplyStatus::ok);
+}
+
 TEST(Move, CompletesForALeaderAndInSmallClustersAgainAndAgain) {
     for (NodeId size = 1; size <= 3; ++size) {
         Cluster cluster(size);
