@@ -33,7 +33,10 @@ Failed failing(const std::string& bug, std::uint64_t from) {
             return checker::find_check(check.name)->rule;
         });
         failed.results = judge(failed.simulation.record, {.version = "v", .command = "sim"});
-        return failed.results.verdict == RunVerdict::invalid;
+        // The exit of a node that has noticed its divergence would become the headline.
+        return failed.results.verdict == RunVerdict::invalid &&
+               std::ranges::none_of(failed.simulation.record.unplanned_exits,
+                                    [](const auto& exit) { return exit.how == "exit code 4"; });
     };
     const std::string name = "evidence/" + bug + "/" + std::to_string(from);
     if (recorded_seeds::find(name, {.first = from, .last = from + 499}, shows)) {
