@@ -7,7 +7,7 @@
 namespace squall::harness::campaign {
 namespace {
 
-class BudgetedCampaign : public testing::Test {
+class BudgetedCampaign : public ::testing::Test {
   protected:
     static constexpr Deadlines::Moment start{};
 
