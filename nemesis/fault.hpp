@@ -160,12 +160,15 @@ enum class Mistake : std::uint8_t {
     foreign,      ///< The directory of another cluster starts beside it, and may be added.
     damage,       ///< It restarts with one file truncated or deleted.
     request,      ///< An arbitrary administrative request, which stands until healed.
-    original      ///< It moves with a copy of its directory, and the original starts again.
+    original,     ///< It moves with a copy of its directory, and the original starts again.
+    backup,       ///< Its directory is copied, and later replaced by the copy.
+    clone,        ///< A copy of its directory starts beside it at another address.
+    join          ///< It is emptied, added as a learner, and then started with --join.
 };
 
 /// In files and as shapes, in the order of the enumerators.
-inline constexpr std::array<std::string_view, 6> mistake_names{
-    "none", "old-machine", "foreign", "damage", "request", "original"};
+inline constexpr std::array<std::string_view, 9> mistake_names{
+    "none", "old-machine", "foreign", "damage", "request", "original", "backup", "clone", "join"};
 
 /// A flag of raft-node with another value than the plan's.
 struct FlagChange {
@@ -175,7 +178,7 @@ struct FlagChange {
 };
 
 /// "timeouts" stands for the heartbeat interval and both election timeouts.
-inline constexpr std::array<std::string_view, 11> flag_names{"timeouts",
+inline constexpr std::array<std::string_view, 14> flag_names{"timeouts",
                                                              "snapshot-interval",
                                                              "compaction-margin",
                                                              "segment-bytes",
@@ -185,7 +188,10 @@ inline constexpr std::array<std::string_view, 11> flag_names{"timeouts",
                                                              "max-uncommitted-bytes",
                                                              "max-sessions",
                                                              "max-waiting",
-                                                             "max-clients"};
+                                                             "max-clients",
+                                                             "stop-grace-ms",
+                                                             "stall-timeout-ms",
+                                                             "seed"};
 
 /// The steps that an operator adds to a change of members. Defaults mean no step.
 struct Procedure {
@@ -202,6 +208,14 @@ struct Procedure {
     std::uint32_t choice = 0;  ///< Random bits for the details of the mistake.
     /// The nodes restart with these flags one after another, and again without them when healed.
     std::vector<FlagChange> flags{};
+    /// A replicated setting, of the shortest election timeout. Plans without leases ignore it.
+    std::uint32_t lease_percent = 0;
+
+    /// Returns whether the timeouts are so short or long that the cluster need not make progress.
+    [[nodiscard]] bool unworkable() const {
+        return timing_percent != 0 && (timing_percent < 50 || timing_percent > 200);
+    }
+
     friend bool operator==(const Procedure&, const Procedure&) = default;
 };
 

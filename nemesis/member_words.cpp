@@ -40,6 +40,12 @@ std::string describe_mistake(const std::string& nodes, Mistake mistake) {
             return "send an arbitrary request about " + nodes;
         case Mistake::original:
             return "move " + nodes + " and start the original machine again";
+        case Mistake::backup:
+            return "restore " + nodes + " from a backup";
+        case Mistake::clone:
+            return "start a clone of " + nodes;
+        case Mistake::join:
+            return "start " + nodes + " empty with --join";
         case Mistake::none:
             break;
     }
@@ -65,6 +71,7 @@ std::string describe(const MemberFault& fault) {
     };
     add("priority", steps.priority);
     add("timeouts at", steps.timing_percent, " %");
+    add("lease at", steps.lease_percent, " % of the election timeout");
     add("clock-drift-permille", steps.clock_drift_permille);
     add("max-append-bytes", steps.max_append_bytes);
     add("max-uncommitted-bytes", steps.max_uncommitted_bytes);

@@ -1,6 +1,7 @@
 #include "harness/run/node_flags.hpp"
 
 #include <algorithm>
+#include <array>
 #include <chrono>
 #include <type_traits>
 
@@ -9,6 +10,23 @@
 namespace squall::harness {
 
 namespace {
+
+/// A flag that has no field in a plan, because the simulator has nothing that it affects.
+struct ProcessFlag {
+    std::string_view name;
+    std::uint64_t usual;
+    std::uint64_t least;
+};
+
+/// A shorter stall timeout than this could close the connections of a healthy, busy machine.
+constexpr std::array process_flags{ProcessFlag{"stop-grace-ms", 1000, 0},
+                                   ProcessFlag{"stall-timeout-ms", 10'000, 1000},
+                                   ProcessFlag{"seed", 1000, 0}};
+
+[[nodiscard]] const ProcessFlag* find_process_flag(std::string_view name) {
+    const auto* found = std::ranges::find(process_flags, name, &ProcessFlag::name);
+    return found == process_flags.end() ? nullptr : found;
+}
 
 void scale_timeouts(std::uint32_t percent, const NodeTiming& planned, NodeTiming& timing) {
     using std::chrono::milliseconds;
@@ -63,12 +81,38 @@ Plan with_flags(Plan plan, std::span<const nemesis::FlagChange> flags) {
     for (const nemesis::FlagChange& flag : flags) {
         if (flag.name == "timeouts") {
             scale_timeouts(flag.percent, planned, plan.timing);
-        } else {
+        } else if (find_process_flag(flag.name) == nullptr && flag.name != ignore_settings_flag) {
             scale_limit(flag, plan, limits);
         }
     }
     plan.limits = limits;
     return plan;
+}
+
+bool ignores_settings(std::span<const nemesis::FlagChange> flags) {
+    return std::ranges::count(flags, ignore_settings_flag, &nemesis::FlagChange::name) > 0;
+}
+
+std::vector<std::string> with_process_flags(std::vector<std::string> arguments,
+                                            std::span<const nemesis::FlagChange> flags) {
+    for (const nemesis::FlagChange& flag : flags) {
+        const ProcessFlag* known = find_process_flag(flag.name);
+        if (known == nullptr) {
+            continue;
+        }
+        const std::string name = "--" + flag.name;
+        if (const auto given = std::ranges::find(arguments, name); given != arguments.end()) {
+            SQUALL_ASSERT(given + 1 != arguments.end());
+            arguments.erase(given, given + 2);
+        }
+        arguments.push_back(name);
+        arguments.push_back(
+            std::to_string(std::max(known->usual * flag.percent / 100, known->least)));
+    }
+    if (ignores_settings(flags)) {
+        arguments.push_back("--" + std::string(ignore_settings_flag));
+    }
+    return arguments;
 }
 
 }  // namespace squall::harness

@@ -59,6 +59,8 @@ struct SeenMembers {
     bool knows_disks = false;  ///< Of all voters.
     MemberDetails details{};
     Affiliation affiliation = Affiliation::none;
+    std::uint64_t commit = 0;
+    std::uint64_t last_index = 0;
 };
 
 }  // namespace squall::harness

@@ -77,7 +77,8 @@ void map_procedure(PlanFields& fields, nemesis::Procedure& steps) {
     fields.if_set("new_address", steps.new_address);
     fields.if_set("absent_joiner", steps.absent_joiner);
     fields.if_set("priority", steps.priority, {1, 1'000'000});
-    fields.if_set("timing_percent", steps.timing_percent, {50, 200});
+    fields.if_set("timing_percent", steps.timing_percent, {1, 100'000});
+    fields.if_set("lease_percent", steps.lease_percent, {1, 400});
     fields.if_set("clock_drift_permille", steps.clock_drift_permille, {1, 500});
     fields.if_set("max_append_bytes", steps.max_append_bytes, {1, 1U << 20U});
     fields.if_set("max_uncommitted_bytes", steps.max_uncommitted_bytes, {1, 1U << 30U});
@@ -88,7 +89,8 @@ void map_procedure(PlanFields& fields, nemesis::Procedure& steps) {
             fields.text("mistake", spellings.at(static_cast<std::size_t>(steps.mistake))));
         fields.require(known != spellings.end(),
                        "mistake",
-                       "must be one of old-machine, foreign, damage, request and original");
+                       fmt::format("must be one of {}",
+                                   fmt::join(spellings.begin() + 1, spellings.end(), ", ")));
         steps.mistake = static_cast<nemesis::Mistake>(known - spellings.begin());
     }
     fields.if_set("choice", steps.choice);
