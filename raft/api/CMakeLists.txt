@@ -40,7 +40,7 @@ squall_library(squall_raft_api SOURCES
   THIRD_PARTY Boost::headers fmt::fmt nlohmann_json::nlohmann_json
   INSTALL raft
   INTERNAL contacts.hpp incarnation.hpp keep_alive.hpp mailbox_link.hpp member_directory.hpp node_replica.hpp
-           node_requests.hpp)
+           node_requests.hpp own_disks.hpp)
 
 if(SQUALL_HARNESS)
   add_subdirectory(examples)

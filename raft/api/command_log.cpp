@@ -11,6 +11,7 @@
 #include "raft/api/drawn.hpp"
 #include "raft/api/monotonic_clock.hpp"
 #include "raft/api/node_checks.hpp"
+#include "raft/api/own_disks.hpp"
 #include "raft/api/payload_bytes.hpp"
 #include "raft/crc32c.hpp"
 #include "raft/random.hpp"
@@ -44,7 +45,7 @@ CommandLog::CommandLog(Config config, std::shared_ptr<void> owned)
       inbox_(std::make_unique<runtime::Inbox>()) {
     deliveries_.offer(kept_);
     publish_status();
-    config_.transport.know_disk(config_.log.disk());
+    tell_disks(config_.transport, core_.disks(), disks_);
     config_.transport.start([this](Envelope message) {
         const std::size_t bytes = payload_bytes(message.message);
         // A message that finds no room is lost, as on any network.
@@ -78,7 +79,7 @@ Core CommandLog::start(Recovered recovered) {
     }
     CoreConfig core = config_.core;
     core.seed = core.seed == 0 ? drawn() : core.seed;
-    core.disk = config_.log.disk();
+    take_disks(core, config_.log);
     core.begins_at = newest_level;
     core.raises_level = true;
     core.whole_envelopes = core.whole_envelopes || config_.transport.guarantees().whole_envelopes;
@@ -349,6 +350,7 @@ bool CommandLog::take_snapshot() {
 }
 
 void CommandLog::deliver(const replica::Output& output) {
+    tell_disks(config_.transport, core_.disks(), disks_);
     // First, so that the transport can reach a new member with the first message.
     if (core_.members() != members_) {
         members_ = core_.members();

@@ -97,12 +97,13 @@ class CommandLog {
     KeptMessages kept_;
     LogId applied_;
     Index snapshot_index_ = 0;
-    std::size_t snapshot_bytes_ = 0;        ///< Of the last one taken.
+    std::size_t snapshot_bytes_ = 0;        ///< Of the last one.
     std::size_t bytes_since_snapshot_ = 0;  ///< Of commands.
     Core core_;
     PersistId last_write_ = 0;
     PersistId durable_ = 0;
-    Membership members_;  ///< As the transport knows them.
+    Membership members_;         ///< As the transport knows them.
+    std::vector<DiskId> disks_;  ///< Likewise.
     /// Appended here. No two entries have the same id.
     std::map<LogId, std::promise<AppendResponse>> commits_;
     std::map<ReadId, Question> questions_;

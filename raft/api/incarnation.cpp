@@ -47,7 +47,6 @@ void Incarnation::begin(Start how) {
         }
         log_ = std::make_unique<DiskLogStore>(parts_.directory, id_);
     }
-    disk_ = log_->disk();
     holds_ = inspect_directory(parts_.directory);
     founding_ = how == Start::lead;
     NodeParts node{parts_.config, *log_, *this, parts_.make_state_machine};
@@ -103,8 +102,9 @@ void Incarnation::await_change(std::chrono::milliseconds timeout) {
 
 bool Incarnation::votes(const NodeStatus& status) const {
     const auto disk = status.members.disks.find(id_);
+    const std::scoped_lock lock(mutex_);
     return !status.members.joint() && std::ranges::binary_search(status.members.voters, id_) &&
-           disk != status.members.disks.end() && disk->second == disk_;
+           disk != status.members.disks.end() && std::ranges::count(disks_, disk->second) != 0;
 }
 
 Incarnation::Position Incarnation::position(const NodeStatus& status) const {
@@ -139,6 +139,12 @@ void Incarnation::send(const Envelope& message) {
 
 void Incarnation::stop() {
     tcp_.stop();
+}
+
+void Incarnation::know_disk(DiskId disk) {
+    tcp_.know_disk(disk);
+    const std::scoped_lock lock(mutex_);
+    disks_.push_back(disk);
 }
 
 void Incarnation::know(const Membership& members) {

@@ -69,7 +69,7 @@ class Incarnation final : public Transport {
     void send(const Envelope& message) override;
     void stop() override;
 
-    void know_disk(DiskId disk) override { tcp_.know_disk(disk); }
+    void know_disk(DiskId disk) override;
 
     [[nodiscard]] Guarantees guarantees() const override { return {true, true}; }
 
@@ -84,7 +84,6 @@ class Incarnation final : public Transport {
     NodeId id_;
     TcpTransport tcp_;
     std::unique_ptr<LogStore> log_;
-    DiskId disk_ = 0;
     std::atomic<bool> serving_ = false;
     std::atomic<std::thread::id> node_thread_;
 
@@ -96,6 +95,7 @@ class Incarnation final : public Transport {
     std::condition_variable changed_;
     std::pair<Index, std::uint64_t> received_;  ///< The latest snapshot, and its bytes so far.
     bool received_all_ = false;
+    std::vector<DiskId> disks_;
 
     std::unique_ptr<Node> node_;
 };

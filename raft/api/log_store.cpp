@@ -87,15 +87,22 @@ void keep(Recovered& stored, const Persist& write) {
 
 MemoryLogStore::MemoryLogStore() : disk_(drawn()) {}
 
+void MemoryLogStore::store(const Persist& write) {
+    if (!write.disks.empty()) {
+        disks_ = write.disks;
+    }
+    keep(stored_, write);
+}
+
 void MemoryLogStore::adopt(Persist&& write) {
     std::vector<Entry> entries = std::exchange(write.append, {});
-    keep(stored_, write);  // A write never compacts the entries that it appends.
+    store(write);  // A write never compacts the entries that it appends.
     std::ranges::move(entries, std::back_inserter(stored_.entries));
 }
 
 void MemoryLogStore::write(std::span<const Persist> writes) {
     for (const Persist& one : writes) {
-        keep(stored_, one);
+        store(one);
     }
 }
 
@@ -138,6 +145,8 @@ class DiskLogStore::Impl {
 
     [[nodiscard]] DiskId disk_id() const { return disk_id_; }
 
+    [[nodiscard]] std::vector<DiskId> disk_ids() const { return storage::disk_ids(*disk_); }
+
   private:
     [[nodiscard]] std::unique_ptr<storage::Storage> open() const {
         return std::make_unique<storage::Storage>(
@@ -172,6 +181,10 @@ OpenSnapshotSink DiskLogStore::snapshot_sink_opener() {
 
 DiskId DiskLogStore::disk() const {
     return impl_->disk_id();
+}
+
+std::vector<DiskId> DiskLogStore::disks() const {
+    return impl_->disk_ids();
 }
 
 }  // namespace squall::raft::api

@@ -1,11 +1,12 @@
 // Where a node keeps what it must not forget. Shipped are a store on disk and one in memory. Your
-// own needs `recover`, `write` and, to be safe, `disk`; `keep` says what a write means.
+// own needs `recover`, `write` and, to be safe, `disk` and `disks`; `keep` says what a write means.
 #pragma once
 
 #include <cstdint>
 #include <memory>
 #include <span>
 #include <string>
+#include <vector>
 
 #include "raft/persist.hpp"
 #include "raft/snapshot_stream.hpp"
@@ -46,6 +47,12 @@ class LogStore {
     /// CoreConfig::replaced, or it may vote as its predecessor.
     [[nodiscard]] virtual DiskId disk() const { return 0; }
 
+    /// Returns the last nonempty Persist::disks that `write` has stored, or else `{disk()}`. A node
+    /// whose address changes thereby gets a new id, and the cluster refuses copies of its store.
+    /// It may be called before `recover`. With an empty result, the node warns and keeps its id.
+    /// Implement it for all members before moving one.
+    [[nodiscard]] virtual std::vector<DiskId> disks() const { return {}; }
+
     /// Opens sinks for the snapshots of a StreamingStateMachine; `write` then receives them in
     /// `Snapshot::stream`, and `recover` may return them there. Empty: snapshots are strings.
     [[nodiscard]] virtual OpenSnapshotSink snapshot_sink_opener() { return {}; }
@@ -54,7 +61,7 @@ class LogStore {
     [[nodiscard]] virtual Threading threading() const { return Threading::unspecified; }
 };
 
-/// Carries out `write` on what was stored before it.
+/// Carries out `write` on what was stored before it, except for Persist::disks.
 void keep(Recovered& stored, const Persist& write);
 
 /// Survives the node, but not the process: for tests, and for clusters whose members never all stop
@@ -73,10 +80,15 @@ class MemoryLogStore final : public LogStore {
     /// A new one is another disk: who comes back with it has forgotten its votes.
     [[nodiscard]] DiskId disk() const override { return disk_; }
 
+    [[nodiscard]] std::vector<DiskId> disks() const override { return disks_; }
+
     [[nodiscard]] Threading threading() const override { return Threading::concurrent; }
 
   private:
+    void store(const Persist& write);
+
     DiskId disk_;
+    std::vector<DiskId> disks_{disk_};
     Recovered stored_;
 };
 
@@ -91,6 +103,7 @@ class DiskLogStore final : public LogStore {
     [[nodiscard]] Recovered recover() override;
     void write(std::span<const Persist> writes) override;
     [[nodiscard]] DiskId disk() const override;
+    [[nodiscard]] std::vector<DiskId> disks() const override;
     [[nodiscard]] OpenSnapshotSink snapshot_sink_opener() override;
 
     [[nodiscard]] Threading threading() const override { return Threading::concurrent; }

@@ -16,6 +16,7 @@
 #include "raft/api/node_checks.hpp"
 #include "raft/api/node_replica.hpp"
 #include "raft/api/node_requests.hpp"
+#include "raft/api/own_disks.hpp"
 #include "raft/api/payload_bytes.hpp"
 #include "raft/membership.hpp"
 #include "raft/runtime/raft_loop.hpp"
@@ -81,7 +82,7 @@ class Node::Impl {
     std::unique_ptr<runtime::TraceWriter> trace_;  ///< Null: no trace.
     KeepAlive keep_alive_{parts_.transport, parts_.config.core};
     replica::Replica replica_;
-    DiskId disk_ = parts_.log.disk();
+    std::vector<DiskId> disks_;  ///< As the transport knows them.
     std::vector<replica::ClientReply> spare_replies_;
     LogId told_applied_;
     bool told_status_ = false;
@@ -115,7 +116,7 @@ Node::Impl::Impl(NodeParts parts)
                parts_.log.recover(),
                monotonic_now()),
       status_(current_status()) {
-    parts_.transport.know_disk(disk_);
+    tell_disks(parts_.transport, replica_.disks(), disks_);
     parts_.transport.start([this](Envelope message) {
         const std::size_t bytes = payload_bytes(message.message);
         // A message that finds no room is lost, as on any network.
@@ -209,6 +210,7 @@ void Node::Impl::on_command(bool skipped) {
 }
 
 void Node::Impl::deliver(replica::Output& output) {
+    tell_disks(parts_.transport, replica_.disks(), disks_);
     for (Envelope& message : output.messages) {
         keep_alive_.note(message);
         parts_.transport.send_owned(std::move(message));
@@ -233,9 +235,10 @@ void Node::Impl::note_membership(Time now, const NodeStatus& status) {
     const Membership& members = status.members;
     const NodeId id = status.core.id;
     const auto disk = members.disks.find(id);
-    const bool member = status.core.role == Role::leader ||
-                        (std::ranges::binary_search(receivers(members), id) &&
-                         (disk == members.disks.end() || disk->second == disk_));
+    const bool member =
+        status.core.role == Role::leader ||
+        (std::ranges::binary_search(receivers(members), id) &&
+         (disk == members.disks.end() || std::ranges::count(disks_, disk->second) != 0));
     was_member_ = was_member_ || member;
     const bool outside = status.core.displaced || (!member && !members.voters.empty() &&
                                                    (was_member_ || status.core.leader == no_node));

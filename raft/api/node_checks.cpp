@@ -76,6 +76,11 @@ void warn_of_incomplete_store(const Logger& logger, NodeId id, const LogStore& l
             "the log store has no identity, so an emptied or foreign store goes unnoticed and can "
             "lose acknowledged writes; override LogStore::disk to return a random nonzero number "
             "that is created and stored with the log");
+    } else if (log.disks().empty()) {
+        warn_visibly(logger,
+                     id,
+                     "the log store cannot change its identity, so acknowledged writes can be lost "
+                     "if this node moves and its old copy starts again; override LogStore::disks");
     }
 }
 

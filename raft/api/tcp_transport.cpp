@@ -98,7 +98,8 @@ class TcpTransport::Impl : public std::enable_shared_from_this<Impl> {
     std::unique_ptr<net::PeerNetwork> network_;
     net::Address listening_;
     std::string address_;
-    Receive receive_;  ///< Constant once the thread runs.
+    Receive receive_;            ///< Constant once the thread runs.
+    std::vector<DiskId> disks_;  ///< Only the thread uses them.
 
     mutable std::mutex mutex_;
     std::shared_ptr<const OnQuestion> answer_;
@@ -246,7 +247,11 @@ void TcpTransport::Impl::know(const Membership& members) {
 void TcpTransport::Impl::know_disk(DiskId disk) {
     const std::scoped_lock lock(mutex_);
     if (!stopped_) {
-        boost::asio::post(*io_, [this, disk] { network_->set_disk(disk); });
+        boost::asio::post(*io_, [this, disk] {
+            disks_.push_back(disk);
+            network_->set_disk(disk);
+            network_->own_disks(disks_);
+        });
     }
 }
 

@@ -33,7 +33,9 @@ class Transport {
     virtual void know(const Membership& members) { static_cast<void>(members); }
 
     /// Before `start`: the node's disk. A transport that closes connections which bring messages
-    /// for another disk helps their senders to find the right machine.
+    /// for another disk helps their senders to find the right machine. A disk gets another id when
+    /// its node moves, and keeps the earlier ones. There is one call for each id, oldest first, and
+    /// on the node's thread for an id that arises after `start`.
     virtual void know_disk(DiskId disk) { static_cast<void>(disk); }
 
     /// As `send`, for a transport that can save a copy.

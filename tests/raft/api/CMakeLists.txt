@@ -1,4 +1,5 @@
-squall_test(api_unit_tests SOURCES durable_state_test.cpp node_contract_test.cpp streamed_snapshot_test.cpp
+squall_test(api_unit_tests
+            SOURCES durable_state_test.cpp moves_test.cpp node_contract_test.cpp streamed_snapshot_test.cpp
             DEPS squall_raft_api squall_raft_node_test_support)
 # Not a test: prints figures.
 add_executable(large_join_bench ${PROJECT_SOURCE_DIR}/tests/bench/large_join_bench.cpp)

@@ -223,6 +223,25 @@ TEST_F(NodeContract, TheFirstTimeoutOfACommandWarnsAndTheMaximumNeverExpires) {
     EXPECT_EQ(warnings, 1);
 }
 
+TEST_F(NodeContract, AWipedMemberAndAJoinerRefuseRequestsInTime) {
+    cluster_.start_with_learners({2});
+    await_condition([&] { return cluster_[1].status().members.disks.contains(2); });
+    cluster_.nodes.erase(2);
+    cluster_.logs.erase(2);
+    for (NodeParts parts : {cluster_.parts(2, {1, 2}), cluster_.parts(3, {})}) {
+        parts.request_timeout = std::chrono::milliseconds(20);
+        parts.logger = [](LogLevel, std::string_view) {};
+        Node& node = cluster_.start(parts);
+        await_condition([&] {
+            return parts.config.core.id == 3 || node.status().core.refusals.other_disk > 0;
+        });
+
+        EXPECT_EQ(node.propose("1").get().status, ReplyStatus::not_leader);
+        EXPECT_EQ(node.query("0").get().status, ReplyStatus::not_leader);
+        EXPECT_EQ(node.submit("1").get().status, ReplyStatus::unknown);
+    }
+}
+
 class ThreadNotingStore final : public LogStore {
   public:
     explicit ThreadNotingStore(Threading declared) : declared_(declared) {}
@@ -241,7 +260,10 @@ class ThreadNotingStore final : public LogStore {
 
     [[nodiscard]] DiskId disk() const override { return identity; }
 
+    [[nodiscard]] std::vector<DiskId> disks() const override { return identities; }
+
     DiskId identity = 7;
+    std::vector<DiskId> identities{identity};
     std::thread::id writer;
     std::atomic<bool> has_snapshot = false;
 
@@ -271,6 +293,7 @@ TEST_F(NodeContract, OnlyAStoreWithoutAnIdentityGetsAWarning) {
     for (const DiskId identity : {0U, 7U}) {
         ThreadNotingStore store(LogStore::Threading::serial);
         store.identity = identity;
+        store.identities.resize(identity == 0 ? 0 : 1);
         const NodeParts usual = cluster_.parts(1, {1});
         testing::internal::CaptureStderr();
 
@@ -279,6 +302,24 @@ TEST_F(NodeContract, OnlyAStoreWithoutAnIdentityGetsAWarning) {
         const std::string errors = testing::internal::GetCapturedStderr();
         EXPECT_EQ(errors.find("LogStore::disk") != std::string::npos, identity == 0);
     }
+}
+
+TEST_F(NodeContract, AStoreThatCannotChangeItsIdentityGetsAWarningAndKeepsIt) {
+    ThreadNotingStore store(LogStore::Threading::serial);
+    store.identities.clear();
+    const NodeParts usual = cluster_.parts(1, {1});
+    testing::internal::CaptureStderr();
+    Node node(NodeParts{usual.config, store, usual.transport, usual.make_state_machine});
+    EXPECT_THAT(testing::internal::GetCapturedStderr(), HasSubstr("LogStore::disks"));
+
+    await_condition([&] { return node.status().members.disks.contains(1); });
+    await_condition([&] {
+        const MemberChange move{1, MemberChange::To::voter, "127.0.0.1:1"};
+        return node.change_members({move}).get().status == ReplyStatus::ok;
+    });
+
+    EXPECT_THAT(node.status().members.moving, testing::IsEmpty());
+    EXPECT_EQ(node.status().members.disks.at(1), store.identity);
 }
 
 /// The node checks commands while it takes its requests, so `decodes` can suspend it there.
