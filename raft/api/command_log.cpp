@@ -76,6 +76,7 @@ Core CommandLog::start(Recovered recovered) {
         }
         applied_ = recovered.snapshot->last;
         snapshot_index_ = applied_.index;
+        snapshot_bytes_ = recovered.snapshot->data->size();
     }
     CoreConfig core = config_.core;
     core.seed = core.seed == 0 ? drawn() : core.seed;
@@ -262,6 +263,8 @@ void CommandLog::restore(const Snapshot& snapshot) {
     static_cast<void>(kept_.decode(*snapshot.data));
     applied_ = snapshot.last;
     snapshot_index_ = applied_.index;
+    snapshot_bytes_ = snapshot.data->size();
+    bytes_since_snapshot_ = 0;
     while (!commits_.empty() && commits_.begin()->first <= applied_) {
         commits_.begin()->second.set_value(Error{
             "another node leads now, and this one cannot tell what became of the command", true});
@@ -329,8 +332,12 @@ void CommandLog::settle_questions(const std::vector<ReadState>& reads) {
 }
 
 bool CommandLog::take_snapshot() {
-    const bool many =
-        applied_.index - snapshot_index_ >= std::max<Index>(config_.snapshot_interval, 1);
+    constexpr Index least_by_size = 10000;
+    const Index entries = applied_.index - snapshot_index_;
+    const bool many = config_.snapshot_interval == replica::snapshots_by_size
+                          ? entries >= least_by_size &&
+                                bytes_since_snapshot_ + entries * sizeof(Entry) >= snapshot_bytes_
+                          : entries >= std::max<Index>(config_.snapshot_interval, 1);
     const bool large =
         bytes_since_snapshot_ >= std::max(limits::snapshot_after_bytes, snapshot_bytes_);
     if (!many && !large) {

@@ -34,6 +34,7 @@
 #include "raft/api/transport.hpp"
 #include "raft/core.hpp"
 #include "raft/logger.hpp"
+#include "raft/replica/replica.hpp"
 
 namespace squall::raft::api::commands {
 
@@ -47,8 +48,8 @@ struct Config {
     KeepLimits keep{};
     /// Where clients reach the nodes: what `NotLeader` tells.
     std::map<NodeId, std::string> addresses{};
-    /// Entries between snapshots.
-    Index snapshot_interval = 10000;
+    /// Entries between snapshots. By default, the log must also be as large as the previous one.
+    Index snapshot_interval = replica::snapshots_by_size;
     Logger logger{};
 };
 
@@ -152,7 +153,7 @@ struct RunOptions {
     Index first = 1;
     KeepLimits keep{};
     CoreConfig core{};  ///< Timeouts and limits; the id and the voters are not used.
-    Index snapshot_interval = 10000;
+    Index snapshot_interval = replica::snapshots_by_size;
     Logger logger{};  ///< Also for the transport, unless that has its own.
 };
 

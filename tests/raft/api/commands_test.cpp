@@ -263,6 +263,49 @@ TEST(Commands, AfterAStopTheChannelYieldsWhatIsLeft) {
     EXPECT_TRUE(std::holds_alternative<Error>(nodes.client(node).append_cmd("late")));
 }
 
+/// Appends commands to the store of a stopped only voter, and runs it until they are applied.
+/// Returns the index of its snapshot then.
+Index snapshot_after(MemoryLogStore& log,
+                     std::size_t count,
+                     std::size_t bytes,
+                     std::optional<Index> interval = std::nullopt) {
+    const Recovered stored = log.recover();
+    const Index last = stored.entries.empty() ? 0 : stored.entries.back().index;
+    const Term term = stored.hard_state.term + 1;
+    Persist write;
+    write.hard_state = HardState{term, no_node};
+    for (Index index = last + 1; index <= last + count; ++index) {
+        write.append.push_back({term, index, EntryKind::command, std::string(bytes, 'x')});
+    }
+    log.adopt(std::move(write));
+    MemoryNetwork network;
+    Config config{{}, log, network.at(1)};
+    config.core.id = 1;
+    config.core.voters = {1};
+    config.core.heartbeat_interval = std::chrono::milliseconds(2);
+    config.core.election_timeout_min = std::chrono::milliseconds(10);
+    config.core.election_timeout_max = std::chrono::milliseconds(20);
+    config.snapshot_interval = interval.value_or(config.snapshot_interval);
+    Client client = run(config).client;
+    // The second command is written after any snapshot that the first has made due.
+    for (int committed = 0; committed < 2;) {
+        committed += std::holds_alternative<Appended>(client.commit_cmd("x", patience)) ? 1 : 0;
+    }
+    client.stop();
+    return log.recover().snapshot.value_or(Snapshot{}).last.index;
+}
+
+TEST(Commands, ASnapshotWaitsUntilTheLogIsAsLargeAsThePreviousOne) {
+    MemoryLogStore log;
+    const Index first = snapshot_after(log, 10'000, 200);
+    ASSERT_GE(first, 10'000U);
+
+    EXPECT_EQ(snapshot_after(log, 10'100, 1), first);
+    const Index second = snapshot_after(log, 1, 2'000'000);
+    EXPECT_GT(second, first);
+    EXPECT_GT(snapshot_after(log, 10, 1, 10), second);
+}
+
 class SlowLogStore final : public LogStore {
   public:
     [[nodiscard]] Recovered recover() override { return {}; }
