@@ -32,6 +32,11 @@ constexpr std::array check_entries{
                    "never follows.",
         .severity = lost_write, .needs = {own_raft}, .condition = "--faults operator",
         .headline = "an old or foreign machine beside {} took part in the cluster, or crashed"},
+    CheckEntry{.name = "member-roles", .kind = safety, .one_way = true,
+        .meaning = "A node becomes a voter, a learner or no member only if the operator has asked "
+                   "for it.",
+        .severity = two_leaders, .needs = {members}, .condition = "--faults member",
+        .headline = "the role of {} changed without a request"},
     CheckEntry{.name = "durable-acknowledgement", .kind = safety, .one_way = true,
         .meaning = "A node that has granted a vote or acknowledged entries still has them on its "
                    "disk after a restart.",

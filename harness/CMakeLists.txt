@@ -62,7 +62,9 @@ squall_library(
           run/log_line.cpp
           run/lost_nodes.cpp
           run/members.cpp
+          run/backup.cpp
           run/mistakes.cpp
+          run/roles.cpp
           run/node_flags.cpp
           run/node_message.cpp
           run/large_values.cpp

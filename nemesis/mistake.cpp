@@ -1,5 +1,6 @@
 #include "nemesis/mistake.hpp"
 
+#include <algorithm>
 #include <array>
 #include <numeric>
 #include <optional>
@@ -14,6 +15,16 @@ namespace squall::nemesis {
 Mistake mistake_of(const PlannedFault& planned) {
     const auto* member = planned.action ? std::get_if<MemberFault>(&*planned.action) : nullptr;
     return member == nullptr ? Mistake::none : member->procedure.mistake;
+}
+
+bool is_upkeep(const PlannedFault& planned) {
+    const auto* member = planned.action ? std::get_if<MemberFault>(&*planned.action) : nullptr;
+    if (member == nullptr) {
+        return planned.name == "operator" && planned.shape == "lease";
+    }
+    const Procedure& steps = member->procedure;
+    return steps.mistake >= Mistake::original || !steps.flags.empty() || steps.lease_percent != 0 ||
+           steps.unworkable();
 }
 
 namespace {
@@ -33,29 +44,51 @@ namespace {
     return flags;
 }
 
-/// Returns a restart with other flags or a move that leaves the original, each for one draw in six.
-[[nodiscard]] std::optional<PlannedFault> draw_restart(const PlannedFault& timing,
-                                                       NodeId node,
-                                                       std::uint32_t nodes) {
+/// Returns an action that changes a setting or copies a directory, for about two draws in five.
+[[nodiscard]] std::optional<PlannedFault> draw_upkeep(const PlannedFault& timing,
+                                                      NodeId node,
+                                                      std::uint32_t nodes) {
+    using namespace std::string_view_literals;
+    constexpr std::array shapes{"original"sv,
+                                "original"sv,
+                                "original"sv,
+                                "flags"sv,
+                                "flags"sv,
+                                "flags"sv,
+                                "backup"sv,
+                                "backup"sv,
+                                "backup"sv,
+                                "clone"sv,
+                                "join"sv,
+                                "unworkable"sv};
     const history::Stream stream(timing.draw, "restart");
-    const std::uint64_t kind = stream.below(6, 0, 0);
-    if (kind > 1) {
+    const std::uint64_t kind = stream.below(28, 0, 0);
+    if (kind >= shapes.size()) {
         return std::nullopt;
     }
-    MemberFault fault{{node}, MemberWay::voter};
-    if (kind == 0) {
-        fault.procedure = {.new_address = true, .mistake = Mistake::original};
-    } else {
-        fault.procedure.flags = draw_flags(timing.draw);
+    const std::string_view shape = shapes.at(kind);
+    MemberFault fault{{node}, shape == "join" ? MemberWay::learner : MemberWay::voter};
+    Procedure& steps = fault.procedure;
+    if (shape == "flags") {
+        steps.flags = draw_flags(timing.draw);
         if (stream.below(3, 0, 1) == 0) {
             fault.nodes.resize(nodes);
             std::iota(fault.nodes.begin(), fault.nodes.end(), NodeId{1});
         }
+    } else if (shape == "unworkable") {
+        // Seconds taken for milliseconds, or the reverse.
+        steps.timing_percent = stream.below(3, 0, 1) == 0 ? 100'000 : 1;
+    } else {
+        steps.mistake =
+            static_cast<Mistake>(std::ranges::find(mistake_names, shape) - mistake_names.begin());
+        steps.new_address = shape == "original";
     }
+    // These consist of several restarts or changes of members.
+    const bool lengthy = shape == "backup" || shape == "join";
     return PlannedFault{.name = "operator",
-                        .shape = kind == 0 ? "original" : "flags",
+                        .shape = std::string(shape),
                         .at = timing.at,
-                        .duration = timing.duration,
+                        .duration = timing.duration * (lengthy ? 2 : 1),
                         .nodes = fault.nodes,
                         .action = fault,
                         .detail = describe(fault)};
@@ -66,8 +99,8 @@ namespace {
 std::vector<PlannedFault> draw_mistake(const PlannedFault& timing,
                                        NodeId node,
                                        std::uint32_t nodes) {
-    if (std::optional<PlannedFault> restart = draw_restart(timing, node, nodes)) {
-        return {std::move(*restart)};
+    if (std::optional<PlannedFault> upkeep = draw_upkeep(timing, node, nodes)) {
+        return {std::move(*upkeep)};
     }
     using enum Mistake;
     constexpr std::array kinds{

@@ -10,6 +10,10 @@ namespace squall::nemesis {
 /// Returns the mistake of an entry.
 [[nodiscard]] Mistake mistake_of(const PlannedFault& planned);
 
+/// Returns whether the entry changes flags, the lease or the timeouts beyond what works, copies a
+/// directory, or starts a learner with --join. Release 0.3 knows none of these.
+[[nodiscard]] bool is_upkeep(const PlannedFault& planned);
+
 /// Returns the entries of one random action on `node`, or on all `nodes` of the cluster, at the
 /// time of `timing`. Their ids are unset.
 [[nodiscard]] std::vector<PlannedFault> draw_mistake(const PlannedFault& timing,

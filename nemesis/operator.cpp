@@ -67,6 +67,8 @@ std::optional<MemberFault> procedure_of(std::string_view shape,
         steps.clock_drift_permille = choices.between("drift", 50, 500);
         steps.max_append_bytes = 1U << choices.between("append", 0, 14);
         steps.max_uncommitted_bytes = 1U << choices.between("uncommitted", 0, 20);
+    } else if (shape == "lease") {
+        steps.lease_percent = choices.percent("off", 40) ? 1 : choices.between("lease", 200, 400);
     } else {
         return std::nullopt;
     }

@@ -98,7 +98,7 @@ Core::Impl::Impl(const CoreConfig& config, Recovered recovered, std::uint64_t ha
                     hash,
                     config_.replaced && log_.last().index == 0 && hard_state_ == HardState{}});
     trace_configuration();
-    if (value_of(settings(), Setting::lease_ms) != 0 &&
+    if (value_of(members().settings, Setting::lease_ms) != 0 &&
         !config_.bugs.has(zoo::Bug::lease_restart)) {
         // Whom it heard before is forgotten, but not what it promised then.
         sticky_until_ = now_ + promised();

@@ -87,7 +87,7 @@ Time Core::Impl::stands_at() const {
         // in the future but finite, because drivers may move their clock to next_deadline().
         return std::max(election_at_, now_ + config_.heartbeat_interval);
     }
-    const bool bound = value_of(settings(), Setting::lease_ms) != 0 &&
+    const bool bound = value_of(members().settings, Setting::lease_ms) != 0 &&
                        !config_.bugs.has(zoo::Bug::lease_no_sticky);
     const Duration more = election_timeout_ - config_.election_timeout_min;
     return bound ? std::max(election_at_, sticky_until_ + more) : election_at_;

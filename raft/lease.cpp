@@ -17,11 +17,24 @@ namespace {
 /// Beyond it the leader hears no quorum, and steps down soon.
 constexpr std::size_t rounds_max = 256;
 
+/// A server that ignores the settings may follow a leader that does not, so it still promises the
+/// lease. It promises only this much, or a mistaken lease could never be cleared, and no leader
+/// counts on more.
+constexpr std::uint64_t reliable_lease_ms = 10'000;
+
+[[nodiscard]] Duration usable_lease(const Settings& settings) {
+    if (value_of(settings, Setting::lease_ms) <= reliable_lease_ms) {
+        return safe_lease(settings);
+    }
+    return safe_lease(with_settings(settings, {{Setting::lease_ms, reliable_lease_ms}}));
+}
+
 }  // namespace
 
 /// For how long whoever hears a leader now votes for nobody else.
 Duration Core::Impl::promised() const {
-    const std::uint64_t lease = value_of(settings(), Setting::lease_ms);
+    std::uint64_t lease = value_of(members().settings, Setting::lease_ms);
+    lease = started_with_.ignores_settings ? std::min(lease, reliable_lease_ms) : lease;
     return std::max<Duration>(config_.election_timeout_min, std::chrono::milliseconds(lease));
 }
 
@@ -45,7 +58,7 @@ void Core::Impl::renew_lease(Leader& self) {
         return peer->match >= agreed ? peer->round : std::uint64_t{0};
     });
     while (!lease.rounds.empty() && lease.rounds.front().number <= confirmed) {
-        lease.until = lease.rounds.front().begun + safe_lease(settings());
+        lease.until = lease.rounds.front().begun + usable_lease(settings());
         lease.rounds.pop_front();
     }
 }

@@ -19,7 +19,8 @@ void Core::Impl::note_lost_data(Index acknowledged) {
         return;  // The leader means its predecessor.
     }
     ++refusals_.lost_entries;
-    if (config_.bugs.has(zoo::Bug::heartbeat_no_prev)) {
+    if (config_.bugs.has(zoo::Bug::heartbeat_no_prev) ||
+        config_.bugs.has(zoo::Bug::restored_node_votes)) {
         return;
     }
     lost_to_ = std::max(lost_to_, acknowledged);

@@ -61,10 +61,12 @@ void forget_strangers(Membership& members) {
 void apply(const MemberChange& change, Membership& members) {
     const NodeId node = change.node;
     const bool votes = has(members.voters, node);
+    const bool stays_learner = change.to == MemberChange::To::member && has(members.learners, node);
     remove(members.joining, node);
     remove(members.learners, node);
     remove(members.leaving, node);
-    switch (change.to) {
+    switch (stays_learner ? MemberChange::To::learner : change.to) {
+        case MemberChange::To::member:
         case MemberChange::To::voter:
             if (!votes) {
                 add(members.joining, node);

@@ -22,7 +22,9 @@ inline constexpr std::size_t max_address_bytes = 256;
 
 struct MemberChange {
     /// `leader`: leadership is handed to this voter (dissertation §3.10); alone in its list.
-    enum class To : std::uint8_t { voter = 1, learner = 2, nobody = 3, leader = 4 };
+    /// `member`: a learner stays one, and anybody else becomes a voter. From `determinism_level`
+    /// on.
+    enum class To : std::uint8_t { voter = 1, learner = 2, nobody = 3, leader = 4, member = 5 };
 
     NodeId node = no_node;
     To to = To::voter;

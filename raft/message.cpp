@@ -241,7 +241,7 @@ class Reader {
         (*this)(change.node, to, change.address, change.priority);
         change.force = (to & forced_change) != 0;
         change.to = static_cast<MemberChange::To>(to & ~forced_change);
-        if (change.to < MemberChange::To::voter || change.to > MemberChange::To::leader) {
+        if (change.to < MemberChange::To::voter || change.to > MemberChange::To::member) {
             bytes_.fail();
         }
     }

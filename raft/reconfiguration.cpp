@@ -85,7 +85,8 @@ void Core::Impl::adopt_configuration(Index last) {
         self->lease.rounds.clear();
         self->lease.until = {};
         know_peers(*self);
-    } else if (leader() != no_node && value_of(settings(), Setting::lease_ms) != 0) {
+    } else if (leader() != no_node && value_of(members.settings, Setting::lease_ms) != 0 &&
+               !config_.bugs.has(zoo::Bug::lease_promised_late)) {
         // Once this entry is acknowledged, the leader counts even earlier heartbeats for its lease.
         sticky_until_ = std::max(sticky_until_, now_ + promised());
     }
@@ -208,6 +209,11 @@ std::optional<MembersError> Core::Impl::change_members(Time now,
     }
     if (!may_reconfigure(*self)) {
         return MembersError::busy;
+    }
+    if (config_.bugs.has(zoo::Bug::join_promotes_learner) && changes.size() == 1 &&
+        changes.front().to == MemberChange::To::member) {
+        return change_members(
+            now, {{changes.front().node, MemberChange::To::voter, changes.front().address}}, entry);
     }
     std::optional<Membership> next = with_changes(members(), changes);
     if (!next) {

@@ -45,7 +45,8 @@ void Core::Impl::apply_settings() {
 }
 
 void Core::Impl::note_timeout() {
-    if (settings().contains(Setting::election_max_ms)) {
+    if (settings().contains(Setting::election_max_ms) &&
+        !config_.bugs.has(zoo::Bug::timeouts_stay_short)) {
         timeouts_ = std::min(timeouts_ + 1, usual_timeouts + doublings_max);
         timed_out_at_ = now_;
         apply_settings();

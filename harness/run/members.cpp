@@ -4,6 +4,8 @@
 #include <chrono>
 #include <utility>
 
+#include "harness/run/node_flags.hpp"
+
 namespace squall::harness {
 
 namespace {
@@ -48,6 +50,9 @@ void add_settings(const nemesis::Procedure& steps,
         set(election_min_ms, std::max(scaled(timing.election_min), wanted[heartbeat_ms] + 1));
         set(election_max_ms, std::max(scaled(timing.election_max), wanted[election_min_ms] + 1));
     }
+    if (steps.lease_percent != 0 && wanted[lease_ms] != 0) {
+        set(lease_ms, whole_ms(timing.election_min * steps.lease_percent / 100));
+    }
     set(clock_drift_permille, steps.clock_drift_permille);
     set(max_append_bytes, steps.max_append_bytes);
     set(max_uncommitted_bytes, steps.max_uncommitted_bytes);
@@ -78,6 +83,7 @@ MembersBook::MembersBook(const Plan& plan, nemesis::ReplacementId usual_id, Addr
     : timing_(plan.timing),
       lease_(plan.lease),
       single_founder_(founders_of(plan).size() == 1),
+      own_raft_(plan.has(Ability::own_raft)),
       usual_id_(usual_id),
       address_of_(std::move(address_of)),
       mistakes_(plan.nodes, address_of_) {
@@ -85,6 +91,7 @@ MembersBook::MembersBook(const Plan& plan, nemesis::ReplacementId usual_id, Addr
     for (NodeId node = 1; node <= plan.nodes; ++node) {
         const bool joins = std::ranges::count(founders, node) == 0;
         nodes_.push_back({{.server = node, .joins = joins}, joins});
+        roles_.may_join(node, joins && own_raft_);
     }
 }
 
@@ -100,6 +107,22 @@ Place MembersBook::wanted_place(NodeId node) const {
         return Place::nobody;
     }
     return way == MemberWay::learner ? Place::learner : Place::voter;
+}
+
+bool MembersBook::asks_to_join(NodeId node) const {
+    const Place wanted = wanted_place(node);
+    return !awaits_addition(node) &&
+           (wanted == Place::voter || (wanted == Place::learner && nodes_[node - 1].added_first));
+}
+
+std::vector<checker::Check> MembersBook::checks() const {
+    std::vector<checker::Check> all;
+    for (std::optional<checker::Check> check : {mistakes_.check(), roles_.check()}) {
+        if (check) {
+            all.push_back(std::move(*check));
+        }
+    }
+    return all;
 }
 
 /// Joiners that no node runs, such as former ids, never arrive and do not count.
@@ -188,28 +211,67 @@ void MembersBook::begin(FaultId id, const nemesis::Fault& fault) {
 void MembersBook::heal(FaultId id) {
     active_.end(id);
     mistakes_.heal(id);
-    if (const auto found = away_.find(id); found != away_.end()) {
-        found->second.healed = true;
+    if (mistakes_.backup().heal(id)) {
+        restarts_.push_back(mistakes_.backup().node());
+    }
+    const auto found = away_.find(id);
+    if (found == away_.end() || std::exchange(found->second.healed, true)) {
+        return;
+    }
+    // With such timeouts, no leader might be elected to clear them. This is the manual's remedy.
+    if (const nemesis::Procedure& steps = found->second.fault.procedure;
+        steps.unworkable() && steps.timing_percent > 100) {
+        for (NodeId node = 1; node <= nodes_.size(); ++node) {
+            nodes_[node - 1].identity.flags.push_back({std::string(ignore_settings_flag)});
+            found->second.flagged.insert(node);
+            restarts_.push_back(node);
+        }
     }
 }
 
+/// The node keeps its id, so the others must be able to tell its new disk from the old one.
+bool MembersBook::start_over_as_learner(NodeId node, const LeaderView& leader) {
+    if (place_of(leader, node) != Place::learner || !leader.disks_known ||
+        !mistakes_.is_established(node)) {
+        return false;
+    }
+    nodes_[node - 1].starts_over = nodes_[node - 1].added_first = true;
+    return true;
+}
+
 /// Returns whether the fault has taken effect on the node. Wipes or moves it when that is safe.
-bool MembersBook::advance(Away& away, NodeId node, const LeaderView& leader, News& news) {
+bool MembersBook::advance(
+    FaultId id, Away& away, NodeId node, const LeaderView& leader, News& news) {
+    using nemesis::Mistake;
     const nemesis::MemberFault& fault = away.fault;
+    const Mistake mistake = fault.procedure.mistake;
+    if (mistake == Mistake::join) {
+        return start_over_as_learner(node, leader);
+    }
     if (fault.way != MemberWay::voter && fault.way != MemberWay::wiped) {
         return fault.way != MemberWay::leader && place_of(leader, node) != Place::voter;
     }
-    const bool copies = fault.procedure.mistake == nemesis::Mistake::original;
-    if ((fault.procedure.mistake != nemesis::Mistake::none && !copies) || has_wiped_member() ||
-        !is_as_wanted(leader)) {
+    if (has_wiped_member() || mistakes_.backup().is_behind() || !is_as_wanted(leader)) {
         return false;
     }
     NodeIdentity& next = nodes_[node - 1].identity;
+    if (mistake == Mistake::backup && mistakes_.advance_backup(id, node, leader, next)) {
+        news.moved.push_back(node);
+        return mistakes_.backup().is_behind();
+    }
+    const bool copies = mistake == Mistake::original || mistake == Mistake::clone;
+    if (mistake != Mistake::none && !copies) {
+        return false;
+    }
     if (!fault.procedure.flags.empty()) {
         return change_flags(away, node, news);
     }
-    if (copies && !mistakes_.copy_directory(node, leader, next)) {
+    if (copies && !mistakes_.copy_directory(node, leader, next, mistake == Mistake::clone)) {
         return false;
+    }
+    if (mistake == Mistake::clone) {
+        news.moved.push_back(node);
+        return true;
     }
     if (fault.way == MemberWay::wiped) {
         // The others must be able to remove it. A wiped single founder starts a new cluster, which
@@ -266,6 +328,8 @@ void MembersBook::replace(NodeId node, const LeaderView& leader, News& news) {
     if (known.starts_over && place_of(leader, node) == Place::nobody) {
         known.starts_over = false;
         known.identity.joins = true;
+        known.absent = known.added_first;
+        roles_.may_join(known.identity.server, !known.added_first);
         mistakes_.lose_directory(node);
         news.replaced.push_back(node);
         return;
@@ -287,6 +351,8 @@ void MembersBook::replace(NodeId node, const LeaderView& leader, News& news) {
         .server = old.server + (same_id ? 0 : servers_apart),
         .address = (old.address + (known.replacement.new_address ? 1 : 0)) % addresses_per_node,
         .joins = true};
+    known.added_first = known.absent = false;
+    roles_.may_join(known.identity.server, own_raft_);
     news.replaced.push_back(node);
 }
 
@@ -295,6 +361,7 @@ MembersBook::News MembersBook::see(const LeaderView& leader) {
         return {};
     }
     latest_term_ = leader.term;
+    roles_.see(leader);
     for (auto& [id, away] : away_) {
         // A transfer is done as soon as its node leads, even while other changes are under way.
         const bool handed_over = away.fault.way == nemesis::MemberWay::leader &&
@@ -311,6 +378,11 @@ MembersBook::News MembersBook::see(const LeaderView& leader) {
         if (mistakes_.refuses(node) &&
             std::ranges::count(leader.details.joining, identity(node).server) != 0) {
             nodes_[node - 1].starts_over = true;
+        }
+        if (awaits_addition(node) && leader.details.committed &&
+            place_of(leader, node) != Place::nobody) {
+            nodes_[node - 1].absent = false;
+            news.added.push_back(node);
         }
     }
     // Before `settle`, which ends faults and reports their mistakes.
@@ -336,7 +408,8 @@ std::vector<NodeIdentity> MembersBook::identities() const {
 void MembersBook::settle(const LeaderView& leader, News& news) {
     for (auto& [id, away] : away_) {
         for (const NodeId node : away.fault.nodes) {
-            if (!away.healed && !away.changed.contains(node) && advance(away, node, leader, news)) {
+            if (!away.healed && !away.changed.contains(node) &&
+                advance(id, away, node, leader, news)) {
                 away.changed.insert(node);
             }
         }
@@ -344,7 +417,8 @@ void MembersBook::settle(const LeaderView& leader, News& news) {
     for (NodeId node = 1; node <= nodes_.size(); ++node) {
         replace(node, leader, news);
     }
-    const bool restored = !has_wiped_member() && is_as_wanted(leader);
+    const bool restored =
+        !has_wiped_member() && !mistakes_.backup().is_behind() && is_as_wanted(leader);
     for (auto away = away_.begin(); away != away_.end();) {
         if (!away->second.healed || !restored || !restore_flags(away->second, news)) {
             ++away;
@@ -356,14 +430,35 @@ void MembersBook::settle(const LeaderView& leader, News& news) {
         ended.effect["members_changed"] = 0;
         const bool transfer = away->second.fault.way == nemesis::MemberWay::leader;
         ended.effect[transfer ? "leaders_changed" : "members_changed"] = changed;
-        if (away->second.fault.procedure.mistake != nemesis::Mistake::none) {
-            ended.effect["mistakes_made"] = mistakes_.made(away->first) ? 1 : 0;
+        if (const nemesis::Mistake mistake = away->second.fault.procedure.mistake;
+            mistake != nemesis::Mistake::none) {
+            const bool made =
+                mistake == nemesis::Mistake::join ? changed > 0 : mistakes_.made(away->first);
+            ended.effect["mistakes_made"] = made ? 1 : 0;
         }
         away = away_.erase(away);
     }
 }
 
 MembersRequest MembersBook::next_request(const LeaderView& leader) {
+    MembersRequest request = choose_request(leader);
+    roles_.requested(request);
+    for (const PlaceChange& change : request.changes) {
+        const NodeId node = node_of(change.node);
+        // A removed node that restarts with --join asks to be added again.
+        if (change.to == Place::nobody && node <= nodes_.size() &&
+            identity(node).server == change.node && identity(node).joins) {
+            roles_.may_join(change.node, own_raft_);
+        }
+    }
+    return request;
+}
+
+MembersRequest MembersBook::choose_request(const LeaderView& leader) {
+    // A restored node cannot vote yet, so a smaller cluster around it might have no majority.
+    if (mistakes_.backup().is_behind()) {
+        return {{}, 0, missing_settings(leader)};
+    }
     if (mistakes_.has_requests() && !has_wiped_member()) {
         const bool orderly = leader.settled && missing_changes(leader).empty();
         if (std::optional<MembersRequest> careless =

@@ -8,12 +8,14 @@
 #include <map>
 #include <set>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "harness/run/mistakes.hpp"
 #include "harness/run/operator_types.hpp"
 #include "harness/run/place.hpp"
 #include "harness/run/plan/plan.hpp"
+#include "harness/run/roles.hpp"
 #include "harness/run/run.hpp"
 #include "nemesis/active_faults.hpp"
 
@@ -32,12 +34,16 @@ class MembersBook {
     /// From now on everybody is wanted back.
     void heal(FaultId id);
 
+    /// Returns the nodes that must restart with their data although there may be no leader, once.
+    [[nodiscard]] std::vector<NodeId> take_restarts() { return std::exchange(restarts_, {}); }
+
     /// The listed nodes must be stopped, and started with their new identity.
     struct News {
         std::vector<NodeId> replaced;   ///< No members any more: their disks are to be emptied.
         std::vector<NodeId> wiped;      ///< Members whose disks are to be emptied.
         std::vector<NodeId> moved;      ///< They keep their data, but for Mistakes::take_damage.
         std::vector<FaultEnded> ended;  ///< Everybody is back.
+        std::vector<NodeId> added{};    ///< They no longer await their addition.
     };
 
     /// What a leader says is so. What one of an earlier term says need not be: whoever emptied the
@@ -65,6 +71,15 @@ class MembersBook {
     /// What the faults make of the node.
     [[nodiscard]] Place wanted_place(NodeId node) const;
 
+    /// Returns whether the node must stay down until the operator has added it.
+    [[nodiscard]] bool awaits_addition(NodeId node) const { return nodes_.at(node - 1).absent; }
+
+    /// Returns whether a node that is started with --join asks to be admitted now.
+    [[nodiscard]] bool asks_to_join(NodeId node) const;
+
+    /// Returns those of the checks "stray-machines" and "member-roles" that had something to judge.
+    [[nodiscard]] std::vector<checker::Check> checks() const;
+
     [[nodiscard]] Mistakes& mistakes() { return mistakes_; }
 
     /// Nobody is away.
@@ -85,6 +100,8 @@ class MembersBook {
         bool replaced = false;             ///< By the faults that want it now.
         nemesis::Procedure replacement{};  ///< Of the latest fault that replaces or wipes it.
         bool starts_over = false;          ///< It is to be removed, emptied and added again.
+        bool added_first = false;          ///< It then starts with --join only after it was added.
+        bool absent = false;  ///< It has been emptied for that, and not been added yet.
     };
 
     [[nodiscard]] Place place_of(const LeaderView& leader, NodeId node) const;
@@ -93,7 +110,10 @@ class MembersBook {
     [[nodiscard]] ClusterSettings missing_settings(const LeaderView& leader) const;
     [[nodiscard]] std::vector<PlaceChange> missing_changes(const LeaderView& leader) const;
     [[nodiscard]] bool is_as_wanted(const LeaderView& leader) const;
-    [[nodiscard]] bool advance(Away& away, NodeId node, const LeaderView& leader, News& news);
+    [[nodiscard]] bool advance(
+        FaultId id, Away& away, NodeId node, const LeaderView& leader, News& news);
+    [[nodiscard]] bool start_over_as_learner(NodeId node, const LeaderView& leader);
+    [[nodiscard]] MembersRequest choose_request(const LeaderView& leader);
     [[nodiscard]] bool change_flags(Away& away, NodeId node, News& news);
     [[nodiscard]] bool restore_flags(Away& away, News& news);
     [[nodiscard]] std::vector<NodeIdentity> identities() const;
@@ -103,9 +123,12 @@ class MembersBook {
     NodeTiming timing_;
     Duration lease_;
     bool single_founder_;
+    bool own_raft_;  ///< Only its nodes ask to join by themselves.
     nemesis::ReplacementId usual_id_;
     AddressOf address_of_;
     Mistakes mistakes_;
+    RoleCheck roles_;
+    std::vector<NodeId> restarts_;
     std::vector<Node> nodes_;
     nemesis::ActiveFaults active_;
     std::map<FaultId, Away> away_;

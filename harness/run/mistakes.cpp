@@ -38,6 +38,18 @@ constexpr ServerId first_foreign_id = 1'000'000 * servers_apart;
     return stray;
 }
 
+/// Returns the number of voters beside the server, or 0 if it is no voter itself.
+[[nodiscard]] std::ptrdiff_t other_voters(const LeaderView& leader, ServerId server) {
+    const auto votes = [&leader](const auto& entry) {
+        return entry.second == Place::voter &&
+               std::ranges::count(leader.details.joining, entry.first) == 0;
+    };
+    const auto own = leader.places.find(server);
+    return own != leader.places.end() && votes(*own)
+               ? std::ranges::count_if(leader.places, votes) - 1
+               : 0;
+}
+
 }  // namespace
 
 bool is_foreign_id(ServerId server) {
@@ -82,8 +94,9 @@ void Mistakes::see_stray(NodeId node, bool leads, NodeId leader, Affiliation aff
     seen_running_.insert(stray.directory);
     if (!stray.foreign && leads) {
         violate(node,
-                "became a leader after it was replaced, so it can acknowledge writes that the "
-                "cluster never gets");
+                fmt::format("became a leader {}, so it can acknowledge writes that the cluster "
+                            "never gets",
+                            node == cloned_ ? "although it is a clone" : "after it was replaced"));
     } else if (stray.foreign && !leads && leader != 0) {
         violate(node,
                 fmt::format("followed n{} with the log of another cluster, so acknowledged writes "
@@ -129,7 +142,9 @@ std::optional<std::uint32_t> Mistakes::take_damage(NodeId node) {
 }
 
 void Mistakes::begin(FaultId id, NodeId node, const nemesis::Procedure& procedure) {
-    if (procedure.mistake != Mistake::none) {
+    // MembersBook carries out these two.
+    if (procedure.mistake != Mistake::none && procedure.mistake != Mistake::backup &&
+        procedure.mistake != Mistake::join) {
         (procedure.mistake == Mistake::request ? requests_ : pending_)
             .push_back({id, node, procedure.mistake, procedure.choice});
     }
@@ -139,7 +154,7 @@ void Mistakes::begin(FaultId id, NodeId node, const nemesis::Procedure& procedur
 void Mistakes::heal(FaultId id) {
     const auto over = [id](const Action& action) {
         return action.id == id && action.kind != Mistake::old_machine &&
-               action.kind != Mistake::original;
+               action.kind != Mistake::original && action.kind != Mistake::clone;
     };
     std::erase_if(pending_, over);
     std::erase_if(requests_, over);
@@ -162,42 +177,57 @@ void Mistakes::retire(NodeId node, const NodeIdentity& identity) {
 void Mistakes::lose_directory(NodeId node) {
     nodes_.at(node - 1).affiliation = Affiliation::none;
     nodes_.at(node - 1).damage.reset();
+    backup_.lose_directory(node);
 }
 
-/// A run has one original or old machines, because together they could be a majority of an earlier
-/// configuration, which is a second cluster. So is the original of an only voter.
-bool Mistakes::copy_directory(NodeId node, const LeaderView& leader, const NodeIdentity& member) {
-    const auto place = leader.places.find(member.server);
-    const bool alone = std::ranges::none_of(leader.places, [&](const auto& other) {
-        return other.first != member.server && other.second == Place::voter &&
-               std::ranges::count(leader.details.joining, other.first) == 0;
-    });
-    if (has_copied_ || alone || !is_established(node) || place == leader.places.end() ||
-        place->second != Place::voter ||
+/// A run has one original, one clone or old machines, because together they could be a majority of
+/// an earlier configuration, which is a second cluster. So is the copy of an only voter.
+bool Mistakes::copy_directory(NodeId node,
+                              const LeaderView& leader,
+                              const NodeIdentity& member,
+                              bool clone) {
+    if (has_copied_ || other_voters(leader, member.server) == 0 || !is_established(node) ||
+        backup_.node() == node ||
         std::ranges::any_of(nodes_, [](const Node& known) { return !known.former.empty(); })) {
         return false;
     }
-    has_copied_ = true;
+    has_copied_ = nodes_.at(node - 1).tampered = true;
+    cloned_ = clone ? node : 0;
+    const std::uint32_t next = (member.address + 1) % addresses_per_node;
     original_ = {node,
                  {++directories_,
                   false,
                   member.server,
-                  member.address,
+                  clone ? next : member.address,
                   member.joins ? Stray::Command::joiner : Stray::Command::founder},
-                 address_of_(node, (member.address + 1) % addresses_per_node)};
+                 clone ? "" : address_of_(node, next)};
     return true;
 }
 
+/// The others must be a majority, because a node that has lost data cannot vote. On real processes,
+/// the gate could not tell the node's messages from those of a stray machine.
+bool Mistakes::advance_backup(FaultId id,
+                              NodeId node,
+                              const LeaderView& leader,
+                              const NodeIdentity& member) {
+    const Node& known = nodes_.at(node - 1);
+    return leader.settled && other_voters(leader, member.server) >= 2 && is_established(node) &&
+           !known.tampered && !known.stray && known.former.empty() &&
+           backup_.advance(id, node, member.server);
+}
+
 /// The manual's move is complete once the others have the new address and the node has left
-/// `moving`. Before that, the original is a clone of a member, which no node can notice.
+/// `moving`. Before that, the original is a second machine at the member's address, which no node
+/// can notice. A clone has an address that nobody knows, so it starts at once.
 bool Mistakes::start_original(const Action& action, const LeaderView& leader) {
-    if (!original_ || original_->node != action.node || !original_->copied ||
-        original_->informed.size() < nodes_.size() || !leader.details.committed ||
-        !leader.details.moving.empty()) {
+    if (!original_ || original_->node != action.node || !original_->copied) {
         return false;
     }
     const auto address = leader.details.addresses.find(original_->machine.server);
-    if (address == leader.details.addresses.end() || address->second != original_->new_address) {
+    const bool moved = original_->informed.size() == nodes_.size() && leader.details.committed &&
+                       leader.details.moving.empty() && address != leader.details.addresses.end() &&
+                       address->second == original_->new_address;
+    if (!moved && cloned_ == 0) {
         return false;
     }
     nodes_.at(action.node - 1).stray = std::exchange(original_, std::nullopt)->machine;
@@ -262,13 +292,18 @@ std::vector<NodeId> Mistakes::advance(const LeaderView& leader,
     std::erase_if(pending_, [&](const Action& action) {
         Node& known = nodes_.at(action.node - 1);
         const NodeIdentity& member = identities.at(action.node - 1);
+        if (action.node == backup_.node()) {
+            return false;
+        }
+        const bool copies = action.kind == Mistake::original || action.kind == Mistake::clone;
         const bool done = action.kind == Mistake::old_machine ? start_old(action, leader, member)
-                          : action.kind == Mistake::original  ? start_original(action, leader)
+                          : copies                            ? start_original(action, leader)
                           : action.kind == Mistake::foreign
                               ? start_foreign(action, member)
                               : known.affiliation == Affiliation::durable;
         if (done && action.kind == Mistake::damage) {
             known.damage = action.choice;
+            known.tampered = true;
             damaged.push_back(action.node);
         }
         if (done) {
@@ -293,11 +328,12 @@ std::optional<MembersRequest> Mistakes::next_request(const LeaderView& leader,
     Draws draws(action.choice, "mistake/request");
     const NodeIdentity& member = identities.at(action.node - 1);
     const std::optional<Stray>& stray = nodes_.at(action.node - 1).stray;
-    // Only one member has a wrong address at a time, so that the others can correct it.
-    const bool may_misdirect = orderly && leader.places.size() >= nodes_.size() &&
-                               std::ranges::all_of(leader.places, [](const auto& entry) {
-                                   return entry.second == Place::voter;
-                               });
+    // Only one member has a wrong address at a time, so that the others can correct it. The address
+    // of a clone would make that the member, which is a rollback.
+    const bool may_misdirect =
+        orderly && action.node != cloned_ && leader.places.size() >= nodes_.size() &&
+        std::ranges::all_of(leader.places,
+                            [](const auto& entry) { return entry.second == Place::voter; });
     MembersRequest request;
     if (action.kind == Mistake::foreign) {
         if (stray && stray->foreign &&

@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "checker/check.hpp"
+#include "harness/run/backup.hpp"
 #include "harness/run/operator_types.hpp"
 
 namespace squall::harness {
@@ -71,6 +72,11 @@ class Mistakes {
     /// Returns the argument of `choose_damage` for the node's next start, once. If the node refuses
     /// to start, the tier puts the file back.
     [[nodiscard]] std::optional<std::uint32_t> take_damage(NodeId node);
+
+    [[nodiscard]] Backup& backup() { return backup_; }
+
+    [[nodiscard]] const Backup& backup() const { return backup_; }
+
     /// Returns the check "stray-machines", if one has run.
     [[nodiscard]] std::optional<checker::Check> check() const;
 
@@ -79,12 +85,21 @@ class Mistakes {
     void begin(FaultId id, NodeId node, const nemesis::Procedure& procedure);
     void heal(FaultId id);
 
-    [[nodiscard]] bool made(FaultId id) const { return made_.contains(id); }
+    [[nodiscard]] bool made(FaultId id) const {
+        return made_.contains(id) || backup_.was_noticed(id);
+    }
 
     void retire(NodeId node, const NodeIdentity& identity);
     void lose_directory(NodeId node);
-    /// The node is about to move to its next address. Returns false if no copy may be left now.
+    /// The node is about to restart: at its next address, unless the copy is for a `clone`. Returns
+    /// false if no copy may be made now.
     [[nodiscard]] bool copy_directory(NodeId node,
+                                      const LeaderView& leader,
+                                      const NodeIdentity& member,
+                                      bool clone);
+    /// Returns whether the node must restart for the next step of its backup.
+    [[nodiscard]] bool advance_backup(FaultId id,
+                                      NodeId node,
                                       const LeaderView& leader,
                                       const NodeIdentity& member);
 
@@ -126,13 +141,14 @@ class Mistakes {
         std::optional<std::uint32_t> damage;
         std::optional<Stray> stray;
         std::optional<Stray> foreign;  ///< It has founded its cluster.
+        bool tampered = false;  ///< It has had a damaged file or a copy, so it gets no backup.
     };
 
-    /// The machine that a move has left behind, until it starts.
+    /// The machine that a move has left behind, or a clone, until it starts.
     struct Original {
         NodeId node = 0;
         Stray machine;
-        std::string new_address;
+        std::string new_address;  ///< Empty for a clone.
         bool copied = false;
         std::set<NodeId> informed{};  ///< The nodes on which the new address is durable.
     };
@@ -155,6 +171,8 @@ class Mistakes {
     std::set<FaultId> made_;
     std::optional<Original> original_;
     bool has_copied_ = false;
+    NodeId cloned_ = 0;
+    Backup backup_;
     std::uint32_t directories_ = 0;
     std::set<std::uint32_t> seen_running_;
     checker::Check check_{.name = "stray-machines", .detector = "trace"};

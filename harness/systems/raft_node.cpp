@@ -178,6 +178,8 @@ std::optional<FromNode> decode_status(std::uint64_t id, ByteReader& reader) {
         message.observed.members = to_members(*members);
         if (auto& seen = message.observed.members) {
             seen->affiliation = to_affiliation(json, *seen);
+            seen->commit = number("commit");
+            seen->last_index = number("last");
         }
         // From level 2 on, a follower serves a read from its own state.
         message.observed.offers.local_reads = members->contains("level") &&

@@ -17,6 +17,8 @@ namespace {
             return among(members.voters) && !among(members.leaving);
         case MemberChange::To::learner:
             return among(members.learners) && !among(members.voters);
+        case MemberChange::To::member:
+            return (among(members.voters) && !among(members.leaving)) || among(members.learners);
         case MemberChange::To::leader:
             return core.standing().leader == change.node;
         case MemberChange::To::nobody:

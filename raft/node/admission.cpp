@@ -34,6 +34,13 @@ namespace {
            std::count(json.at(learners).begin(), json.at(learners).end(), node) > 0;
 }
 
+/// Only the leader knows the node's role for sure: the member that was asked may lag behind.
+[[nodiscard]] bool leader_keeps_roles(const std::string& status) {
+    const auto json = nlohmann::json::parse(status, nullptr, false);
+    const nlohmann::json::json_pointer level("/members/level");
+    return json.contains(level) && json.at(level) >= determinism_level;
+}
+
 }  // namespace
 
 Admission::Admission(boost::asio::io_context& io,
@@ -108,7 +115,9 @@ bool Admission::take(std::string_view payload) {
         }
         // The operator has chosen that role, so the request only supplies the address.
         learner_ = names_learner(response->json, options_.id);
-        change->to = learner_ ? MemberChange::To::learner : change->to;
+        change->to = leader_keeps_roles(response->json) ? MemberChange::To::member
+                     : learner_                         ? MemberChange::To::learner
+                                                        : change->to;
         request_place(*change);
         return true;
     }

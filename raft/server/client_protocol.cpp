@@ -53,7 +53,7 @@ std::vector<MemberChange> get_changes(ByteReader& reader) {
         const auto to = static_cast<std::uint8_t>(marked & ~forced_change);
         change.force = marked != to;
         if (to < static_cast<std::uint8_t>(MemberChange::To::voter) ||
-            to > static_cast<std::uint8_t>(MemberChange::To::leader) || i >= max_members) {
+            to > static_cast<std::uint8_t>(MemberChange::To::member) || i >= max_members) {
             reader.fail();
         }
         change.to = static_cast<MemberChange::To>(to);

@@ -122,6 +122,7 @@ void HostedCluster::conclude(RunRecord& record, std::span<const NodeId> without)
             record.trace_checks.insert(record.trace_checks.end(), checks.begin(), checks.end());
         }
     }
+    std::ranges::move(members_book_.checks(), std::back_inserter(record.trace_checks));
     observer_.conclude(record);
     record.host_elections = HostElections::basic;
     if (declares("pre_vote")) {

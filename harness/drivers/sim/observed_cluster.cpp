@@ -225,7 +225,8 @@ void ObservedCluster::read_inputs(ObservedNode& node, const ObservedStep& step) 
 void ObservedCluster::read_settings(ObservedNode& node, const ObservedStep& step) {
     const auto setting = [&step](raft::Setting name, raft::Duration otherwise) -> raft::Duration {
         const std::uint64_t value = raft::value_of(step.members.settings, name);
-        return value == 0 ? otherwise : std::chrono::milliseconds(value);
+        const bool ignored = step.config.ignores_settings && name != raft::Setting::lease_ms;
+        return value == 0 || ignored ? otherwise : std::chrono::milliseconds(value);
     };
     node.lease = setting(raft::Setting::lease_ms, {});
     node.election_min = setting(raft::Setting::election_min_ms, step.config.election_timeout_min);

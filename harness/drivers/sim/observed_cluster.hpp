@@ -48,6 +48,7 @@ struct ObservedStep {
     const FoundOnDisk& found;
     bool damaged = false;                   ///< A fault has corrupted the disk.
     std::span<const raft::DiskId> disks{};  ///< Further ids of a node that has moved.
+    bool lost_data = false;  ///< It was restored from a backup, and withholds its vote for that.
 
     [[nodiscard]] bool has_disk(raft::DiskId disk) const {
         return disk == config.disk || std::ranges::count(disks, disk) > 0;

@@ -82,7 +82,7 @@ void RuleAudit::translate_inputs(const ObservedStep& step) {
             }
         }
     }
-    step_.mistakable = mistaken || (step.config.replaced && unaddressed);
+    step_.mistakable = step.lost_data || mistaken || (step.config.replaced && unaddressed);
 }
 
 void RuleAudit::translate_outputs(const ObservedStep& step, history::Time now) {

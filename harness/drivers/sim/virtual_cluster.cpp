@@ -66,9 +66,7 @@ void VirtualCluster::conclude(RunRecord& record, std::span<const NodeId> without
         }
     }
     record.trace_checks.push_back(answers());
-    if (std::optional<checker::Check> check = members_book_.mistakes().check()) {
-        record.trace_checks.push_back(std::move(*check));
-    }
+    std::ranges::move(members_book_.checks(), std::back_inserter(record.trace_checks));
     std::vector<checker::Check> checks = rules_.checks();
     if (record.plan.nodes == 1) {
         checks.erase(checks.begin());

@@ -185,6 +185,8 @@ class VirtualCluster final : public VirtualWorld, private HealthyCluster {
     std::vector<NodeId> founders_;
     history::Stream members_stream_;
     std::map<std::uint32_t, raft::storage::MemoryDisk> directories_;  ///< Of stray machines.
+    std::unique_ptr<raft::storage::MemoryDisk> spare_directory_;      ///< Of the backup.
+    RollbackGate gate_;
     std::deque<Member> members_;
     VirtualPeers peers_;
     RuleAudit rules_;

@@ -49,6 +49,10 @@ std::vector<VirtualCluster::Member*> VirtualCluster::leaders() {
 void VirtualCluster::on(MembersWatched&&) {
     events_.push(now_ + watch_interval, MembersWatched{});
     watch_machines();
+    for (const NodeId node : members_book_.take_restarts()) {
+        kill(member(node));
+        restart(member(node));
+    }
     for (Member& each : members_) {
         ask_for_addresses(each);
     }
@@ -126,12 +130,15 @@ void VirtualCluster::ask_for_addresses(Member& member) {
 void VirtualCluster::ask_to_join(Member& member, Member& leader) {
     const NodeId id = member.node.id();
     if (member.admitted || !member.node.running() || !leader.node.running() ||
-        members_book_.wanted_place(id) != Place::voter) {
+        !members_book_.asks_to_join(id)) {
         return;
     }
     auto change =
         raft::join_request(member.node.server(), members_book_.address(id), member.node.members());
     member.admitted = !change || members_book_.identity(id).wiped;
+    if (change && leader.node.members().level >= raft::determinism_level) {
+        change->to = raft::MemberChange::To::member;
+    }
     if (change && leader.node.offer<raft::server::MembersInput>(
                       raft::server::MembersInput{operators_token, {std::move(*change)}, {}})) {
         run_node(leader);
@@ -215,7 +222,12 @@ void VirtualCluster::settle_members(const Member& leader) {
         for (auto& [kind, response] : std::exchange(gone.responses, {})) {
             gone.late_responses.push_back(std::move(response));
         }
-        restart(gone);
+        if (!members_book_.awaits_addition(node)) {
+            restart(gone);
+        }
+    }
+    for (const NodeId node : news.added) {
+        restart(member(node));
     }
     for (const NodeId node : news.wiped) {
         empty_disk(member(node));

@@ -132,7 +132,8 @@ void VirtualCluster::send(raft::Envelope&& envelope) {
     }
     VirtualPeers::Target target = VirtualPeers::Target::member;
     if (members_change_) {
-        target = peers_.route(now_, envelope, false);
+        target = gate_.lets_out(gate_message(envelope)) ? peers_.route(now_, envelope, false)
+                                                        : VirtualPeers::Target::nobody;
         if (target == VirtualPeers::Target::nobody) {
             messages_.sent(now_, envelope, Fate::nobody);
             return;
@@ -193,7 +194,8 @@ void VirtualCluster::on(MessageArrives&& event) {
     const nemesis::Link link{.from = node_of(event.envelope.from),
                              .to = node_of(event.envelope.to)};
     Member& receiver = member(link.to);
-    const bool arrives = network_.arrives(link, event.era);
+    const bool arrives = network_.arrives(link, event.era) &&
+                         (!gate_.is_closed() || gate_.lets_in(gate_message(event.envelope)));
     messages_.ended(now_,
                     event.logged,
                     !arrives                                 ? Fate::cut

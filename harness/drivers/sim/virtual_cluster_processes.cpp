@@ -13,10 +13,20 @@ void VirtualCluster::start_node(NodeId id) {
     Member& owner = member(id);
     if (const auto& flags = members_book_.identity(id).flags; flags != owner.flags) {
         owner.flags = flags;
-        owner.node.configure(with_flags(planned_, flags));
+        owner.node.configure(with_flags(planned_, flags), ignores_settings(flags));
     }
     if (const auto directory = members_book_.mistakes().take_copied(id)) {
         owner.node.copy_files(directories_[*directory]);
+    }
+    if (const auto step = members_book_.mistakes().backup().take_step(id, gate_);
+        step != Backup::Step::none) {
+        auto latest = std::make_unique<raft::storage::MemoryDisk>();
+        owner.node.copy_files(*latest);
+        if (step == Backup::Step::exchange) {
+            owner.node.restore_files(now_, *spare_directory_);
+            rules_.forget(owner.node.server());
+        }
+        spare_directory_ = std::move(latest);
     }
     if (const auto choice = members_book_.mistakes().take_damage(id)) {
         owner.node.damage(*choice);

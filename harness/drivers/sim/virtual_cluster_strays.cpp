@@ -28,6 +28,9 @@ void VirtualCluster::watch_machines() {
                 each.node.id(),
                 affiliation_of(each.node.status(), each.node.members()),
                 each.node.members().addresses);
+            const raft::Status status = each.node.status();
+            members_book_.mistakes().backup().see_node(
+                each.node.id(), status.commit, status.last, gate_);
         }
         if (each.stray) {
             step_stray(each, now_, raft::server::TickInput{});

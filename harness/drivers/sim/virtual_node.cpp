@@ -86,8 +86,9 @@ VirtualNode::VirtualNode(const Plan& plan, NodeId id, bool assertions_off, Appli
     storage_config_.bugs = bugs;
 }
 
-void VirtualNode::configure(const Plan& plan) {
+void VirtualNode::configure(const Plan& plan, bool ignores_settings) {
     raft::CoreConfig& core = server_config_.core;
+    core.ignores_settings = ignores_settings;
     core.heartbeat_interval = plan.timing.heartbeat;
     core.election_timeout_min = plan.timing.election_min;
     core.election_timeout_max = plan.timing.election_max;
@@ -159,6 +160,15 @@ void VirtualNode::copy_files(raft::storage::MemoryDisk& to) {
     for (const std::string& name : disk_.list()) {
         put_file(to, name, disk_.files().contents(name));
     }
+}
+
+void VirtualNode::restore_files(Time now, raft::storage::MemoryDisk& from) {
+    disk_.replace(now);
+    for (const std::string& name : from.list()) {
+        put_file(disk_.files(), name, from.contents(name));
+    }
+    disk_.files().mark();
+    emptied_ = restored_ = true;
 }
 
 void VirtualNode::damage(std::uint32_t choice) {

@@ -45,7 +45,7 @@ class VirtualNode final : public VirtualMachine {
     };
 
     /// Takes the timeouts and limits for the next start from the plan.
-    void configure(const Plan& plan);
+    void configure(const Plan& plan, bool ignores_settings = false);
 
     /// Only when not up. Why the node refuses to start; nothing when it runs.
     [[nodiscard]] std::optional<Refusal> start(Time now);
@@ -58,6 +58,8 @@ class VirtualNode final : public VirtualMachine {
 
     /// These three only when not up. `choice` is for `choose_damage`.
     void copy_files(raft::storage::MemoryDisk& to);
+    /// Replaces the node's files. The trace then says that its earlier promises are void.
+    void restore_files(Time now, raft::storage::MemoryDisk& from);
     void damage(std::uint32_t choice);
     /// Puts the damaged file back, unless the node has started without it. Returns whether it did.
     [[nodiscard]] bool undo_damage();
@@ -153,7 +155,8 @@ class VirtualNode final : public VirtualMachine {
                 .members = members(),
                 .found = found_,
                 .damaged = disk_.rotten(),
-                .disks = server_->disks()};
+                .disks = server_->disks(),
+                .lost_data = restored_ && status().lost_data};
     }
 
     /// What the last start found.
@@ -228,7 +231,8 @@ class VirtualNode final : public VirtualMachine {
     SnapshotState snapshot_state_ = SnapshotState::waiting;
     std::optional<Time> snapshot_due_;
     std::optional<std::pair<std::string, std::string>> undamaged_;  ///< Name and contents.
-    bool emptied_ = false;  ///< The disk was replaced since the last step.
+    bool emptied_ = false;   ///< The disk was replaced since the last step.
+    bool restored_ = false;  ///< `restore_files` was called.
 };
 
 }  // namespace squall::harness::sim

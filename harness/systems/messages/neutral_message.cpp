@@ -86,6 +86,24 @@ struct Translation {
 
 }  // namespace
 
+RollbackGate::Message gate_message(const raft::Envelope& envelope) {
+    using Kind = RollbackGate::Message::Kind;
+    const auto* request = std::get_if<raft::VoteRequest>(&envelope.message);
+    const auto* response = std::get_if<raft::VoteReply>(&envelope.message);
+    const bool pre_vote =
+        (request != nullptr && request->pre_vote) || (response != nullptr && response->pre_vote);
+    RollbackGate::Message message{.from = envelope.from,
+                                  .to = envelope.to,
+                                  .term = pre_vote ? 0 : raft::term_of(envelope.message)};
+    if (const auto* heartbeat = std::get_if<raft::Heartbeat>(&envelope.message)) {
+        message.kind = Kind::heartbeat;
+        message.commit = heartbeat->commit;
+    } else if (std::holds_alternative<raft::HeartbeatReply>(envelope.message)) {
+        message.kind = Kind::heartbeat_response;
+    }
+    return message;
+}
+
 std::string_view message_kind(const raft::Message& message) {
     if (const auto* request = std::get_if<raft::VoteRequest>(&message)) {
         return request->pre_vote ? "vote_request pre_vote=true" : "vote_request pre_vote=false";

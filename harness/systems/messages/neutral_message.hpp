@@ -2,6 +2,7 @@
 #pragma once
 
 #include "checker/rules/message.hpp"
+#include "harness/run/backup.hpp"
 #include "raft/message.hpp"
 
 namespace squall::harness::sim {
@@ -12,6 +13,8 @@ namespace squall::harness::sim {
 
 /// The same without entries, into a default-constructed message.
 void translate(const raft::Envelope& envelope, checker::rules::Message& to);
+
+[[nodiscard]] RollbackGate::Message gate_message(const raft::Envelope& envelope);
 
 /// Returns the kind for triggers (nemesis/armed_triggers.hpp), in static storage.
 [[nodiscard]] std::string_view message_kind(const raft::Message& message);

@@ -56,9 +56,9 @@ bool only_cuts_or_stops(const nemesis::Fault& fault, const NodeTiming& timing) {
 bool leaves_nodes_healthy(const nemesis::Action& action) {
     const auto* member = std::get_if<nemesis::MemberFault>(&action);
     return member != nullptr && member->way == nemesis::MemberWay::voter &&
-           member->procedure.mistake != nemesis::Mistake::none &&
-           member->procedure.mistake != nemesis::Mistake::damage &&
-           member->procedure.mistake != nemesis::Mistake::original;
+           (member->procedure.mistake == nemesis::Mistake::old_machine ||
+            member->procedure.mistake == nemesis::Mistake::foreign ||
+            member->procedure.mistake == nemesis::Mistake::request);
 }
 
 /// Walks through the history and measures for how long nobody was served though somebody could be.

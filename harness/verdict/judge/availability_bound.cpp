@@ -85,6 +85,19 @@ struct Rounds {
     }
 };
 
+/// A promise outlasts the fault that has lengthened the lease.
+Duration longest_lease(const Plan& plan) {
+    constexpr int timeouts_max = 4;
+    const bool changes = std::ranges::any_of(plan.faults, [](const nemesis::PlannedFault& fault) {
+        const auto* member =
+            fault.action ? std::get_if<nemesis::MemberFault>(&*fault.action) : nullptr;
+        return member != nullptr ? member->procedure.lease_percent != 0 : fault.shape == "lease";
+    });
+    return changes && plan.lease != Duration{}
+               ? std::max(plan.lease, timeouts_max * plan.timing.election_min)
+               : plan.lease;
+}
+
 }  // namespace
 
 std::optional<AvailabilityBound> availability_bound(const Plan& plan,
@@ -101,10 +114,11 @@ std::optional<AvailabilityBound> availability_bound(const Plan& plan,
         return std::nullopt;
     }
     // Whoever promised a lease waits for its end.
-    const Rounds rounds{.shortest = history::to_seconds(std::max(timing.election_min, plan.lease)),
-                        .width = width,
-                        .handling = history::to_seconds(4 * link + 2 * delays.sync),
-                        .window = window / width};
+    const Rounds rounds{
+        .shortest = history::to_seconds(std::max(timing.election_min, longest_lease(plan))),
+        .width = width,
+        .handling = history::to_seconds(4 * link + 2 * delays.sync),
+        .window = window / width};
     // Few take long, many split often; alone nobody splits, and the longest timeout is all.
     double election = rounds.longest_round();
     for (unsigned contenders = 2; contenders <= plan.nodes; ++contenders) {

@@ -1,6 +1,7 @@
 squall_test(
   run_unit_tests
-  SOURCES attempts_test.cpp
+  SOURCES administration_test.cpp
+          attempts_test.cpp
           audit_test.cpp
           availability_bound_test.cpp availability_test.cpp
           clients_test.cpp

@@ -66,13 +66,17 @@ TEST(Procedures, EveryFlagChangesTheCommandLineOfARealNode) {
     Plan plan = calm_plan(1);
     plan.limits.emplace();
     const auto arguments = [&plan](const std::vector<nemesis::FlagChange>& flags) {
-        return systems::raft_node().arguments(with_flags(plan, flags), {});
+        return with_process_flags(systems::raft_node().arguments(with_flags(plan, flags), {}),
+                                  flags);
     };
     for (const std::string_view name : nemesis::flag_names) {
-        EXPECT_EQ(arguments({{std::string(name), 100}}), arguments({})) << name;
-        EXPECT_NE(arguments({{std::string(name), 0}}), arguments({})) << name;
-        EXPECT_NE(arguments({{std::string(name), 200}}), arguments({})) << name;
+        const auto usual = arguments({{std::string(name), 100}});
+        EXPECT_NE(arguments({{std::string(name), 0}}), usual) << name;
+        EXPECT_NE(arguments({{std::string(name), 200}}), usual) << name;
+        EXPECT_LE(std::ranges::count(usual, "--" + std::string(name)), 1) << name;
     }
+    EXPECT_EQ(arguments({{"timeouts", 100}, {"max-sessions", 100}}), arguments({}));
+    EXPECT_EQ(arguments({{std::string(ignore_settings_flag)}}).back(), "--ignore-settings");
 }
 
 TEST(Procedures, FlagsHoldUntilTheyAreHealed) {
@@ -171,9 +175,12 @@ TEST(SnapshotThread, DelaysEverySnapshot) {
 
 TEST(Mistakes, TakeEffectAndSurviveThePlanFormat) {
     using enum nemesis::Mistake;
-    for (const nemesis::Mistake mistake : {old_machine, foreign, damage, request, original}) {
+    for (const nemesis::Mistake mistake :
+         {old_machine, foreign, damage, request, original, backup, clone, join}) {
         const MemberFault fault{{2},
-                                mistake == old_machine ? MemberWay::replaced : MemberWay::voter,
+                                mistake == old_machine ? MemberWay::replaced
+                                : mistake == join      ? MemberWay::learner
+                                                       : MemberWay::voter,
                                 {.id = ReplacementId::same, .mistake = mistake, .choice = 1}};
         SCOPED_TRACE(nemesis::describe(fault));
         const Plan plan = plan_with("operator", fault);
@@ -185,7 +192,57 @@ TEST(Mistakes, TakeEffectAndSurviveThePlanFormat) {
         EXPECT_THAT(problems(record), IsEmpty());
         EXPECT_EQ(find_fault(record, 1, history::FaultPhase::end)->effect.at("mistakes_made"), 1);
         EXPECT_EQ(std::ranges::count(record.trace_checks, "stray-machines", &checker::Check::name),
-                  mistake <= foreign || mistake == original ? 1 : 0);
+                  mistake <= foreign || mistake == original || mistake == clone ? 1 : 0);
+    }
+}
+
+TEST(Mistakes, ABackupThatNoLeaderRevealsIsTakenBack) {
+    int undone = 0;
+    for (int cut_ms = 100; cut_ms <= 500; cut_ms += 25) {
+        Plan plan = plan_with(
+            "operator", MemberFault{{2}, MemberWay::voter, {.mistake = nemesis::Mistake::backup}});
+        plan.rate = 100;
+        nemesis::LinkFault deaf;
+        for (const NodeId from : {1U, 3U, 4U, 5U}) {
+            deaf.rules[{from, 2}].cut = true;
+        }
+        const nemesis::PlannedFault restore = plan.faults.front();
+        plan.faults.push_back({.id = 2,
+                               .name = "partition",
+                               .at = restore.at + milliseconds(cut_ms),
+                               .duration = restore.duration,
+                               .action = deaf});
+
+        const Simulation simulation = simulate(plan, {.keep_traces = true});
+
+        EXPECT_THAT(problems(simulation.record), IsEmpty()) << cut_ms;
+        const auto exchanges = std::ranges::count_if(simulation.traces, [](const auto& record) {
+            const auto* init = std::get_if<checker::TraceInit>(&record.body);
+            return init != nullptr && init->replaced;
+        });
+        const auto noticed =
+            find_fault(simulation.record, 1, history::FaultPhase::end)->effect.at("mistakes_made");
+        EXPECT_EQ(noticed, exchanges == 1 ? 1 : 0) << cut_ms;
+        undone += exchanges == 2 ? 1 : 0;
+    }
+    EXPECT_GT(undone, 0);
+}
+
+TEST(Procedures, UnworkableTimeoutsAreClearedEvenAfterTheLeaderHasDied) {
+    for (const std::uint32_t percent : {1U, 100'000U}) {
+        Plan plan =
+            plan_with("operator", MemberFault{{2}, MemberWay::voter, {.timing_percent = percent}});
+        plan.faults.front().duration = seconds(1);
+        plan.faults.push_back({.id = 2,
+                               .name = "kill",
+                               .at = plan.faults.front().at + milliseconds(500),
+                               .duration = milliseconds(100),
+                               .action = nemesis::KillFault{{1, 2, 3, 4, 5}}});
+
+        const RunRecord record = simulate(plan).record;
+
+        EXPECT_THAT(problems(record), IsEmpty()) << percent;
+        EXPECT_EQ(find_fault(record, 1, history::FaultPhase::end)->effect.at("members_changed"), 1);
     }
 }
 

@@ -364,7 +364,7 @@ TEST(UnworkableTimeouts, OfAnHourAreClearedByNodesThatIgnoreThem) {
                 cluster.at(place).config.core.ignores_settings = ignores;
                 cluster.start(place);
             }
-            cluster.run(seconds(3));
+            cluster.run(seconds(12));
         };
         restart(false);
         ASSERT_EQ(cluster.leader(), 0U);
@@ -378,6 +378,40 @@ TEST(UnworkableTimeouts, OfAnHourAreClearedByNodesThatIgnoreThem) {
 
         EXPECT_NE(cluster.leader(), 0U);
     }
+}
+
+TEST(IgnoredSettings, DoNotEndTheLeaseOfALeaderThatFollowsThem) {
+    for (const std::uint64_t lease_ms : {5'000U, 3'600'000U}) {
+        Cluster cluster(3);
+        cluster.found();
+        ASSERT_EQ(cluster.change(1, {}, {{Setting::lease_ms, lease_ms}}), ReplyStatus::ok);
+        cluster.run(seconds(1));
+        for (const NodeId place : {2U, 3U}) {
+            cluster.at(place).config.core.ignores_settings = true;
+            cluster.start(place);
+            cluster.run(milliseconds(200));
+        }
+        ASSERT_EQ(cluster.leader(), 1U);
+
+        cluster.drops = [](NodeId from, NodeId to, const Message&) { return from == 1 || to == 1; };
+
+        const auto replaced = [&cluster] { return cluster.leader() > 1; };
+        EXPECT_FALSE(cluster.run_until(replaced, milliseconds(4'500))) << lease_ms;
+        EXPECT_TRUE(cluster.run_until(replaced, seconds(8))) << lease_ms;
+    }
+}
+
+TEST(JoinRequest, KeepsALearnerAndMakesAVoterOfAnybodyElse) {
+    Cluster cluster(3);
+    cluster.found();
+    ASSERT_EQ(cluster.change(1, {{4, MemberChange::To::learner}}), ReplyStatus::ok);
+
+    EXPECT_EQ(cluster.change(2, {{4, MemberChange::To::member, "four:1"}}), ReplyStatus::ok);
+    EXPECT_EQ(cluster.change(2, {{5, MemberChange::To::member, "five:1"}}), ReplyStatus::ok);
+
+    EXPECT_EQ(cluster[1].members().learners, std::vector<NodeId>{4});
+    EXPECT_EQ(cluster[1].members().joining, std::vector<NodeId>{5});
+    EXPECT_EQ(cluster[1].members().addresses.at(4), "four:1");
 }
 
 }  // namespace

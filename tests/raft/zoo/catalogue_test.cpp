@@ -13,7 +13,7 @@ TEST(Catalogue, EveryBugIsDescribedOnce) {
         EXPECT_TRUE(catalogue.empty());
         return;
     }
-    constexpr auto bugs = static_cast<std::size_t>(Bug::move_keeps_disk) + 1;
+    constexpr auto bugs = static_cast<std::size_t>(Bug::join_promotes_learner) + 1;
     ASSERT_EQ(catalogue.size(), bugs);
     for (std::size_t i = 0; i < bugs; ++i) {
         EXPECT_EQ(catalogue[i].bug, static_cast<Bug>(i)) << catalogue[i].slug;

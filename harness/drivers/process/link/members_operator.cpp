@@ -22,12 +22,17 @@ MembersOperator::MembersOperator(const Plan& plan,
 
 void MembersOperator::heal(FaultId id) {
     book_.heal(id);
+    for (const NodeId node : book_.take_restarts()) {
+        if (!gone_.contains(node)) {
+            events_.restart(node, false);
+        }
+    }
     bring_back();
 }
 
 void MembersOperator::bring_back() {
     for (auto node = gone_.begin(); node != gone_.end();) {
-        if (book_.wanted_place(*node) == Place::nobody) {
+        if (book_.wanted_place(*node) == Place::nobody || book_.awaits_addition(*node)) {
             ++node;
             continue;
         }
@@ -66,7 +71,7 @@ void MembersOperator::settle(const LeaderView& leader) {
         gone_.insert(node);
         events_.gone(node);
     }
-    if (!news.replaced.empty()) {
+    if (!news.replaced.empty() || !news.added.empty()) {
         bring_back();
     }
     for (const NodeId node : news.wiped) {

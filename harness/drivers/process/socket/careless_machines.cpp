@@ -81,6 +81,23 @@ void CarelessMachines::tamper(NodeId node,
     }
 }
 
+/// The data directory itself stays, because it may be the lower layer of a mount.
+void CarelessMachines::back_up(const std::filesystem::path& directory, Backup::Step step) {
+    namespace fs = std::filesystem;
+    const fs::path data = directory / "data";
+    const fs::path spare = *temporary_.insert(directory / "backup").first;
+    const fs::path latest = *temporary_.insert(directory / "latest").first;
+    fs::copy(data, latest);
+    if (step == Backup::Step::exchange) {
+        for (const fs::directory_entry& entry : fs::directory_iterator(latest)) {
+            fs::remove(data / entry.path().filename());
+        }
+        fs::copy(spare, data);
+    }
+    fs::remove_all(spare);
+    fs::rename(latest, spare);
+}
+
 bool CarelessMachines::excuse_refusal(NodeId node, int code) {
     constexpr int unusable_disk = 3;
     Node& known = nodes_[node];

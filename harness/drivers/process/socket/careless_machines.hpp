@@ -1,5 +1,5 @@
 // Carries out the decisions of harness/run/mistakes.hpp on real processes: keeps the directories of
-// replaced nodes, runs stray machines, and damages and restores files.
+// replaced nodes, runs stray machines, takes backups, and damages and restores files.
 #pragma once
 
 #include <filesystem>
@@ -37,6 +37,9 @@ class CarelessMachines {
                 bool emptied,
                 const std::function<void()>& detach);
 
+    /// Carries out a step of the backup, before `tamper`.
+    void back_up(const std::filesystem::path& directory, Backup::Step step);
+
     /// Returns whether `tamper` has left a damaged file for the node's next start.
     [[nodiscard]] bool is_damaged(NodeId node) const {
         return nodes_.contains(node) && !nodes_.at(node).damaged.empty();
@@ -47,8 +50,6 @@ class CarelessMachines {
     /// Takes the status of a node, or of the stray machine beside it.
     void see_node(const Observed& observed);
     void see_stray(const Observed& observed);
-
-    [[nodiscard]] std::optional<checker::Check> check() const { return mistakes_.check(); }
 
   private:
     struct Node {

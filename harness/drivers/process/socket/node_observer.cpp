@@ -27,8 +27,16 @@ bool changes_timing(const Plan& plan) {
            });
 }
 
+bool has_unworkable_timing(const Plan& plan) {
+    return std::ranges::any_of(plan.faults, [](const nemesis::PlannedFault& fault) {
+        const auto* member =
+            fault.action ? std::get_if<nemesis::MemberFault>(&*fault.action) : nullptr;
+        return member != nullptr && member->procedure.unworkable();
+    });
+}
+
 checker::rules::Setup raft_node_setup(const Plan& plan) {
-    const int spread = changes_timing(plan) ? 2 : 1;
+    const int spread = has_unworkable_timing(plan) ? 1000 : changes_timing(plan) ? 2 : 1;
     // A leader waits longer for a follower whose link carries large messages.
     const Duration transfer = raft::bulk::transfer_time(
         std::size_t{2} * plan.concurrency * plan.value_bytes, plan.timing.election_min);

@@ -10,6 +10,8 @@
 #include <fmt/format.h>
 #include <pthread.h>
 
+#include "harness/systems/messages/neutral_message.hpp"
+
 namespace squall::harness::process {
 
 void RuleFeed::push(NodeObserver::Happened event, std::size_t payload_bytes) {
@@ -44,9 +46,12 @@ bool RuleFeed::is_current(Peer peer) {
 LinkQueue::OnEnd RuleFeed::sent(Peer from, Peer to, std::string_view payload) {
     const auto transit = std::make_shared<NodeObserver::InTransit>();
     NodeObserver::Sent event{from.server, to.server, std::string(payload), transit};
+    const auto envelope = gated_ ? raft::decode(payload, from.server, to.server) : std::nullopt;
+    const auto gated =
+        envelope ? sim::gate_message(*envelope) : RollbackGate::Message{from.server, to.server};
     {
         const std::scoped_lock lock(mutex_);
-        if (!is_current(from)) {
+        if (!is_current(from) || !gate_.lets_out(gated) || !gate_.lets_in(gated)) {
             return {};
         }
         push(std::move(event), payload.size());

@@ -15,6 +15,7 @@
 
 #include "harness/drivers/process/link/link_queue.hpp"
 #include "harness/drivers/process/socket/node_observer.hpp"
+#include "harness/run/backup.hpp"
 #include "harness/run/record.hpp"
 
 namespace squall::harness::process {
@@ -27,7 +28,7 @@ class RuleFeed {
         std::uint64_t start = 0;  ///< Counts the starts of its node. 0: the process is unknown.
     };
 
-    explicit RuleFeed(const Plan& plan) : observer_(plan) {}
+    explicit RuleFeed(const Plan& plan) : gated_(has_mistakes(plan)), observer_(plan) {}
 
     // Any thread may call these.
 
@@ -36,9 +37,9 @@ class RuleFeed {
     /// Returns the process that was started last on the server's node.
     [[nodiscard]] Peer peer(ServerId server);
 
-    /// Returns an empty function if the caller must drop the message, because its sender has a
-    /// successor: the rules would blame that one. The result must not be called after the feed's
-    /// end.
+    /// Returns an empty function if the caller must drop the message, because of the gate or
+    /// because its sender has a successor, which the rules would blame. The result must not be
+    /// called after the feed's end.
     [[nodiscard]] LinkQueue::OnEnd sent(Peer from, Peer to, std::string_view payload);
 
     /// Returns the latest checks once a rule is broken, and nothing before.
@@ -48,6 +49,12 @@ class RuleFeed {
 
     /// The previous process on this node has ended, and the next one is about to be spawned.
     void starting(ServerId server, const std::string& trace_directory);
+
+    /// Calls `use` with the gate, while no message passes.
+    auto with_gate(const auto& use) {
+        const std::scoped_lock lock(mutex_);
+        return use(gate_);
+    }
 
     /// Starts checking, including the events so far.
     void begin(Time origin);
@@ -61,7 +68,9 @@ class RuleFeed {
     [[nodiscard]] bool is_current(Peer peer);
     void run(const std::stop_token& stop, Time origin);
 
-    mutable std::mutex mutex_;  ///< Defines the order of events, and guards the next six members.
+    const bool gated_;          ///< Otherwise the link thread need not decode messages.
+    mutable std::mutex mutex_;  ///< Defines the order of events, and guards the next seven members.
+    RollbackGate gate_;
     std::vector<NodeObserver::Event> queue_;
     std::size_t queued_bytes_ = 0;
     bool overflowed_ = false;

@@ -11,6 +11,7 @@
 #include "harness/drivers/process/socket/rule_feed.hpp"
 #include "harness/drivers/process/socket/status_poller.hpp"
 #include "harness/run/node_flags.hpp"
+#include "raft/runtime/trace_writer.hpp"
 
 namespace squall::harness::process {
 
@@ -75,6 +76,7 @@ class SocketWiring final : public Wiring {
                   [this](const auto& observed) {
                       observed_(observed);
                       careless_.see_node(observed);
+                      see_log(observed);
                       operator_.see(observed);
                   }),
           careless_(io, operator_.mistakes(), std::bind_front(&SocketWiring::stray_command, this)),
@@ -115,7 +117,8 @@ class SocketWiring final : public Wiring {
             }
         }
         return {node_binary_,
-                system_.arguments(with_flags(plan_, identity.flags), launch),
+                with_process_flags(system_.arguments(with_flags(plan_, identity.flags), launch),
+                                   identity.flags),
                 directory + "/log"};
     }
 
@@ -130,6 +133,7 @@ class SocketWiring final : public Wiring {
 
     void tamper(NodeId node, bool emptied, const std::function<void()>& detach) override {
         if (has_mistakes(plan_)) {
+            back_up(node, detach);
             careless_.tamper(node, directories_.at(node), emptied, detach);
         }
         // A successor with a new id has made no promises.
@@ -206,16 +210,42 @@ class SocketWiring final : public Wiring {
     [[nodiscard]] Duration take_lag() override { return links_.take_lag(); }
 
     [[nodiscard]] std::vector<checker::Check> checks() const override {
-        std::vector<checker::Check> all{strays_.check()};
-        if (std::optional<checker::Check> check = careless_.check()) {
-            all.push_back(std::move(*check));
-        }
+        std::vector<checker::Check> all = operator_.book().checks();
+        all.insert(all.begin(), strays_.check());
         return all;
     }
 
   private:
     [[nodiscard]] ServerId server_of(NodeId node) const {
         return operator_.book().identity(node).server;
+    }
+
+    void see_log(const Observed& observed) {
+        if (observed.members) {
+            feed_.with_gate([&](RollbackGate& gate) {
+                operator_.mistakes().backup().see_node(
+                    observed.node, observed.members->commit, observed.members->last_index, gate);
+            });
+        }
+    }
+
+    void back_up(NodeId node, const std::function<void()>& detach) {
+        const Backup::Step step = feed_.with_gate([&](RollbackGate& gate) {
+            return operator_.mistakes().backup().take_step(node, gate);
+        });
+        if (step == Backup::Step::none) {
+            return;
+        }
+        detach();
+        careless_.back_up(directories_.at(node), step);
+        if (step == Backup::Step::exchange) {
+            feed_.add(NodeObserver::LostState{node});
+            // The node cannot know that its earlier promises are void, but the trace checker must.
+            const raft::TraceEvent replaced =
+                raft::InitTrace{.hard_state = {}, .snapshot = {}, .last = {}, .replaced = true};
+            raft::runtime::TraceWriter(trace_directory(node), server_of(node))
+                .write(std::chrono::steady_clock::now().time_since_epoch(), {&replaced, 1});
+        }
     }
 
     /// A wiped member cannot know that it has forgotten its votes, so the invariants skip its

@@ -20,6 +20,8 @@ class StdioMembers {
 
     StdioMembers(const Plan& plan, Send send, MembersOperator::Events events);
 
+    [[nodiscard]] const MembersBook& book() const { return operator_.book(); }
+
     [[nodiscard]] MembersOperator& members_operator() { return operator_; }
 
     /// Whether the node's next incarnation must wait to be added.

@@ -140,8 +140,8 @@ void MemberRules::observe(const ObservedStep& step,
     }
     const bool named =
         recorded || (!step.config.voters.empty() && !ever_new_.contains(step.config.id));
-    if (!timer && named && !step.inputs.empty() && !may_be_mistaken(step, newcomer) &&
-        may_campaign(step, node, cluster)) {
+    if (!timer && named && !step.lost_data && !step.inputs.empty() &&
+        !may_be_mistaken(step, newcomer) && may_campaign(step, node, cluster)) {
         findings.violation(node,
                            "election-timer",
                            "has no election timer, although it may be needed as a candidate");

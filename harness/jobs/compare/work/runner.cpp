@@ -194,6 +194,7 @@ void CompareRunner::launch() {
     knows_queues_ = json.value("queues", false);
     knows_triggers_ = json.value("triggers", false);
     knows_sizes_ = json.value("sizes", false);
+    knows_upkeep_ = json.value("upkeep", false);
 }
 
 Plan CompareRunner::without_unknown_faults(Plan plan) const {
@@ -217,6 +218,9 @@ Plan CompareRunner::without_unknown_faults(Plan plan) const {
         plan.value_bytes = 0;
         std::erase(plan.fault_classes, "bandwidth");
         std::erase_if(plan.faults, [](const auto& fault) { return fault.name == "bandwidth"; });
+    }
+    if (!knows_upkeep_) {
+        std::erase_if(plan.faults, nemesis::is_upkeep);
     }
     if (!knows_mistakes_) {
         plan.streamed_snapshots = false;

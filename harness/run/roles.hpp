@@ -1,0 +1,45 @@
+// The check "member-roles": no server gains or loses a role unless the operator has asked for it.
+// Pure.
+//
+// A request may take effect long after it was sent, and a change may pass through other roles. So a
+// server may rise to the highest role that was ever requested for it, and fall to the lowest.
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <optional>
+
+#include "checker/check.hpp"
+#include "harness/run/operator_types.hpp"
+
+namespace squall::harness {
+
+class RoleCheck {
+  public:
+    void requested(const MembersRequest& request);
+
+    /// Whether the server may ask to become a voter by itself, because it is started with --join
+    /// and may be no member.
+    void may_join(ServerId server, bool may) { servers_[server].joins = may; }
+
+    /// The terms of the views must not decrease.
+    void see(const LeaderView& leader);
+
+    /// Returns nothing if no role has changed.
+    [[nodiscard]] std::optional<checker::Check> check() const;
+
+  private:
+    struct Server {
+        Place place = Place::nobody;
+        std::optional<Place> highest;
+        std::optional<Place> lowest;
+        bool joins = false;
+    };
+
+    std::map<ServerId, Server> servers_;
+    bool has_view_ = false;
+    std::uint64_t changes_ = 0;
+    checker::Check check_{.name = "member-roles", .detector = "trace"};
+};
+
+}  // namespace squall::harness
