@@ -46,6 +46,7 @@ squall_library(
           run/answer_log.cpp
           run/attempts.cpp
           run/audit.cpp
+          run/backup_guard.cpp
           run/clients.cpp
           run/mix.cpp
           run/convergence.cpp

@@ -35,6 +35,8 @@ constexpr auto ability_nouns = std::to_array<AbilityNoun>({
     {Ability::messages, "peer messages that Squall can decode"},
     {Ability::stalls, "a host with parts that can stall"},
     {Ability::actions, "a host with actions"},
+    {Ability::changeable_settings, "another system with settings that may change at a restart"},
+    {Ability::restores, "another system that survives the restore of a backup"},
     {Ability::lockstep, "a program that speaks the lock-step protocol"},
     {Ability::declarations, "a program that declares the faults that it survives"},
     {Ability::namespaces, "a network namespace for each node"},

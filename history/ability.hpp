@@ -35,6 +35,8 @@ enum class Ability : std::uint8_t {
     messages,
     stalls,
     actions,
+    changeable_settings,
+    restores,
     lockstep,
     declarations,
     namespaces,

@@ -31,7 +31,8 @@ struct FaultRow {
 
     /// Whether the nodes' processes ended.
     [[nodiscard]] bool takes_down() const {
-        return name == "kill" || name == "restart" || name == "upgrade" || cuts_power();
+        return name == "kill" || name == "restart" || name == "upgrade" || name == "settings" ||
+               name == "backup" || name == "restore" || cuts_power();
     }
 };
 

@@ -77,6 +77,23 @@ DiskRule combine(const DiskRule& a, const DiskRule& b) {
 
 void ActiveFaults::begin(FaultId id, const Fault& fault) {
     active_.insert_or_assign(id, fault);
+    const auto* restart = std::get_if<RestartFault>(&fault.action);
+    if (restart == nullptr) {
+        return;
+    }
+    for (const NodeId node : restart->nodes) {
+        for (const auto& [name, value] : restart->settings) {
+            settings_[node][name] = value;
+        }
+        if (restart->backup != BackupStep::none) {
+            backup_steps_[node] = restart->backup;
+        }
+    }
+}
+
+BackupStep ActiveFaults::take_backup_step(NodeId node) {
+    const auto due = backup_steps_.extract(node);
+    return due ? due.mapped() : BackupStep::none;
 }
 
 void ActiveFaults::end(FaultId id) {

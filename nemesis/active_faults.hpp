@@ -44,8 +44,18 @@ class ActiveFaults {
 
     [[nodiscard]] const std::map<FaultId, Fault>& active() const { return active_; }
 
+    /// Unlike the rules, these outlast their faults. Nodes without changes have no entry.
+    [[nodiscard]] const std::map<NodeId, ChangedSettings>& changed_settings() const {
+        return settings_;
+    }
+
+    /// Returns the step that is due before this start of the node, once.
+    [[nodiscard]] BackupStep take_backup_step(NodeId node);
+
   private:
     std::map<FaultId, Fault> active_;
+    std::map<NodeId, ChangedSettings> settings_;
+    std::map<NodeId, BackupStep> backup_steps_;
 };
 
 }  // namespace squall::nemesis

@@ -231,10 +231,31 @@ struct MemberFault {
 /// The program that a node runs after a restart.
 enum class NodeVersion : std::uint8_t { unchanged, current, previous };
 
-/// A graceful stop now; started again when healed. The change of version is permanent.
+/// A setting that may change whenever a node starts. Nodes begin with the first value.
+struct ChangeableSetting {
+    std::string name;
+    std::vector<std::string> values;  ///< At least two. Those of a host are JSON text.
+};
+
+struct SettingChange {
+    std::string name;
+    std::string value;
+    friend bool operator==(const SettingChange&, const SettingChange&) = default;
+};
+
+/// The latest value of each setting that faults have changed on one node.
+using ChangedSettings = std::map<std::string, std::string>;
+
+/// Whether the data directory of a stopped node is copied, or replaced by that copy.
+enum class BackupStep : std::uint8_t { none, take, restore };
+
+/// A graceful stop now, or a kill in the simulator; started again when healed. The changes of
+/// version and settings are permanent.
 struct RestartFault {
     std::vector<NodeId> nodes;
     NodeVersion version = NodeVersion::unchanged;
+    std::vector<SettingChange> settings{};
+    BackupStep backup = BackupStep::none;  ///< Any other step has exactly one node.
     friend bool operator==(const RestartFault&, const RestartFault&) = default;
 };
 
@@ -356,6 +377,9 @@ struct ClusterView {
     std::vector<NodeId> nodes;  ///< All, ascending.
     NodeId leader = 0;          ///< 0: unknown.
     std::vector<NodeId> down;   ///< Ascending.
+    std::vector<ChangeableSetting> settings{};
+    std::map<NodeId, ChangedSettings> changed{};
+    NodeId backed_up = 0;  ///< The node whose backup may be restored, or 0.
 };
 
 }  // namespace squall::nemesis

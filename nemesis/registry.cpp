@@ -25,6 +25,8 @@ const FaultClass& pause_class();
 const FaultClass& power_class();
 const FaultClass& ramp_class();
 const FaultClass& restart_class();
+const FaultClass& restore_class();
+const FaultClass& settings_class();
 const FaultClass& stall_class();
 const FaultClass& transfer_class();
 const FaultClass& upgrade_class();
@@ -36,6 +38,7 @@ std::span<const FaultClass* const> fault_classes() {
         &transfer_class(),  &duplicate_class(), &power_class(),   &operator_class(),
         &corrupt_class(),   &restart_class(),   &upgrade_class(), &message_class(),
         &catch_up_class(),  &stall_class(),     &action_class(),  &bandwidth_class(),
+        &settings_class(),  &restore_class(),
     };
     return classes;
 }

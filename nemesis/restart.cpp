@@ -3,7 +3,9 @@
 #include <algorithm>
 #include <array>
 
+#include "history/assert.hpp"
 #include "nemesis/built_in_class.hpp"
+#include "nemesis/choices.hpp"
 #include "nemesis/targets.hpp"
 #include "nemesis/timetable.hpp"
 #include "nemesis/topology.hpp"
@@ -78,13 +80,123 @@ class Upgrade final : public BuiltInClass {
     }
 };
 
+class SettingsRestart final : public BuiltInClass {
+  public:
+    using BuiltInClass::BuiltInClass;
+
+    /// The entries of a roll share their random bits, and so choose the same values.
+    [[nodiscard]] std::vector<PlannedFault> schedule(
+        const ScheduleParameters& parameters) const override {
+        constexpr std::array<std::string_view, 3> shapes{"one", "leader", "roll"};
+        std::vector<PlannedFault> faults;
+        for (Timetable timetable(parameters, name()); !timetable.over();) {
+            const std::string_view shape = timetable.shape(shapes);
+            PlannedFault step =
+                entry_at(timetable, 0, name(), shape, timetable.duration(shape, {0.3, 1.5}));
+            if (shape != "roll") {
+                faults.push_back(step);
+            } else {
+                step.duration = std::min(step.duration, parameters.election_timeout / 2);
+                for (const NodeId node : shuffled(all_nodes(parameters), step.draw)) {
+                    step.nodes = {node};
+                    if (step.at + step.duration <= parameters.length) {
+                        faults.push_back(step);
+                    }
+                    step.at += step.duration + parameters.election_timeout;
+                }
+            }
+            timetable.advance(faults.back().at + faults.back().duration - timetable.start());
+        }
+        return numbered(std::move(faults), parameters.first_id);
+    }
+
+    [[nodiscard]] std::optional<Fault> resolve(const PlannedFault& planned,
+                                               const ClusterView& view) const override {
+        RestartFault fault{choose_targets(planned, view)};
+        if (fault.nodes.empty() || view.settings.empty()) {
+            return std::nullopt;
+        }
+        const auto found = view.changed.find(fault.nodes.front());
+        ChangedSettings current = found == view.changed.end() ? ChangedSettings() : found->second;
+        const Choices choices(planned.draw, name());
+        const std::string& certain = view.settings[planned.draw % view.settings.size()].name;
+        for (const auto& [setting, values] : view.settings) {
+            SQUALL_ASSERT(values.size() >= 2);
+            if (setting != certain && !choices.coin(setting, 1)) {
+                continue;
+            }
+            std::size_t index = choices.between(setting, 0, UINT16_MAX) % values.size();
+            if (values[index] == current.try_emplace(setting, values.front()).first->second) {
+                index = (index + 1) % values.size();
+            }
+            fault.settings.push_back({setting, values[index]});
+        }
+        return Fault{planned.name, describe(fault), fault.nodes, fault};
+    }
+};
+
+/// harness/run/backup_guard.hpp decides whether an entry is safe when its time comes.
+class BackupRestore final : public BuiltInClass {
+  public:
+    using BuiltInClass::BuiltInClass;
+
+    [[nodiscard]] std::vector<PlannedFault> schedule(
+        const ScheduleParameters& parameters) const override {
+        const Duration timeout = parameters.election_timeout;
+        std::vector<PlannedFault> faults;
+        for (Timetable timetable(parameters, name()); !timetable.over() && timetable.fits(3.5);) {
+            PlannedFault step = entry_at(timetable, 0, name(), "backup", timeout / 4);
+            faults.push_back(step);
+            const Duration age = timetable.duration("restore", {2.5, 5}) - step.duration;
+            step.shape = "restore";
+            step.at += age;
+            faults.push_back(step);
+            timetable.advance(age + (timeouts_to_notice_restore + 1) * timeout);
+        }
+        return numbered(std::move(faults), parameters.first_id);
+    }
+
+    [[nodiscard]] std::optional<Fault> resolve(const PlannedFault& planned,
+                                               const ClusterView& view) const override {
+        RestartFault fault{planned.nodes};
+        if (planned.shape == "backup") {
+            fault.backup = BackupStep::take;
+            if (fault.nodes.empty()) {
+                fault.nodes = shuffled(others(live_nodes(view), {view.leader}), planned.draw);
+            }
+        } else if (planned.shape == "restore" && view.backed_up != 0) {
+            fault.backup = BackupStep::restore;
+            fault.nodes = {view.backed_up};
+        }
+        if (fault.backup == BackupStep::none || fault.nodes.empty()) {
+            return std::nullopt;
+        }
+        fault.nodes.resize(1);
+        return Fault{planned.name, describe(fault), fault.nodes, fault};
+    }
+};
+
 }  // namespace
+
+BackupStep backup_step_of(const Action& action) {
+    const auto* restart = std::get_if<RestartFault>(&action);
+    return restart == nullptr ? BackupStep::none : restart->backup;
+}
 
 std::string describe(const RestartFault& fault) {
     const char* verb = fault.version == NodeVersion::unchanged ? "restart "
                        : fault.version == NodeVersion::current ? "upgrade "
                                                                : "upgrade: roll back ";
-    return verb + to_text(fault.nodes);
+    std::string words = verb + to_text(fault.nodes);
+    if (fault.backup != BackupStep::none) {
+        words += fault.backup == BackupStep::take ? " after copying its data directory"
+                                                  : " from the backup of its data directory";
+    }
+    for (const SettingChange& change : fault.settings) {
+        words += &change == fault.settings.data() ? " with " : ", ";
+        words += change.name + "=" + change.value;
+    }
+    return words;
 }
 
 std::string_view to_string(Rollback rollback) {
@@ -104,6 +216,27 @@ const FaultClass& restart_class() {
         .description = "stops nodes gracefully and starts them again: one node, a minority, all "
                        "or the leader",
         .needs = {.abilities = {Ability::processes}},
+        .only_when_asked = true,
+    });
+    return instance;
+}
+
+const FaultClass& settings_class() {
+    static const SettingsRestart instance({
+        .name = settings_fault,
+        .description = "restarts one node, the leader or all nodes in turn with other settings",
+        .needs = {.abilities = {Ability::changeable_settings}},
+        .only_when_asked = true,
+    });
+    return instance;
+}
+
+const FaultClass& restore_class() {
+    static const BackupRestore instance({
+        .name = restore_fault,
+        .description =
+            "copies the data directory of a follower, and later restarts it from the copy",
+        .needs = {.abilities = {Ability::restores}, .nodes = 3},
         .only_when_asked = true,
     });
     return instance;

@@ -1,4 +1,4 @@
-// Graceful restarts and rolling upgrades.
+// Graceful restarts, also with another version, other settings or an earlier data directory.
 #pragma once
 
 #include <optional>
@@ -10,8 +10,15 @@
 namespace squall::nemesis {
 
 inline constexpr std::string_view upgrade_fault = "upgrade";
+inline constexpr std::string_view settings_fault = "settings";
+inline constexpr std::string_view restore_fault = "restore";
 
-/// Returns "restart n1", "upgrade n1" or "upgrade: roll back n1".
+/// After a restored node is up again, no fault begins for this many election timeouts.
+inline constexpr int timeouts_to_notice_restore = 3;
+
+[[nodiscard]] BackupStep backup_step_of(const Action& action);
+
+/// Returns words such as "restart n1", "restart n1 with batch=4" or "upgrade: roll back n1".
 [[nodiscard]] std::string describe(const RestartFault& fault);
 
 /// Returns the name of the enumerator, for files and flags.

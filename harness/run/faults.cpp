@@ -11,6 +11,7 @@
 #include "harness/run/plan/permanent_fault.hpp"
 #include "harness/support/failure.hpp"
 #include "nemesis/fault_class.hpp"
+#include "nemesis/restart.hpp"
 #include "nemesis/targets.hpp"
 #include "nemesis/trigger.hpp"
 
@@ -37,6 +38,7 @@ FaultBook::FaultBook(const Plan& plan,
 }
 
 void FaultBook::run_due() {
+    backups_.advance(output_.now());
     if (plan_.faults_wait) {
         // The first write after an election can precede the status that names the leader.
         const bool aimed = !watch_.roles_told() || watch_.likely_leader(down()) != 0;
@@ -150,6 +152,11 @@ void FaultBook::inject_for_ever(const std::string& detail, NodeId node, nemesis:
     inject(planned);
 }
 
+bool FaultBook::is_unplanned(const PlannedFault& planned) const {
+    return for_ever_.contains(planned.id) || planned.name == failover_fault ||
+           planned.name == revival_fault;
+}
+
 void FaultBook::begun(FaultId id) {
     const auto found = open_.find(id);
     if (found == open_.end() || found->second.begun) {
@@ -162,9 +169,8 @@ void FaultBook::begun(FaultId id) {
     record(open, FaultPhase::begin);
     waiting_.disarm(id);
 
-    if (for_ever_.contains(id) || open.fault.name == failover_fault ||
-        open.fault.name == revival_fault) {
-        return;  // The plan's end, not one of its entries.
+    if (is_unplanned(open.planned)) {
+        return;
     }
     PlannedFault& real = realised_[id] = open.planned;
     // The founders of a cluster follow from member faults at exactly time 0.
@@ -215,6 +221,7 @@ void FaultBook::ended(const FaultEnded& report) {
         open.fault.detail += " (the cluster did not confirm that it took hold)";
         record(open, FaultPhase::skipped);
     }
+    backups_.ended(output_.now(), open.fault.action);
     active_.end(id);
     open_.erase(found);
 }
@@ -288,6 +295,9 @@ std::optional<Fault> FaultBook::resolve(const PlannedFault& planned) const {
     }
     view.down = down();
     view.leader = watch_.likely_leader(view.down);
+    view.settings = plan_.changeable_settings;
+    view.changed = active_.changed_settings();
+    view.backed_up = backups_.backed_up();
     std::optional<Fault> fault = nemesis::find_fault_class(planned.name)->resolve(planned, view);
     if (const auto adapt = plan_.facts().adapt_fault; fault && adapt != nullptr) {
         fault = adapt(std::move(*fault));
@@ -345,6 +355,15 @@ void FaultBook::inject(PlannedFault planned, std::string cause) {
     if (!fault) {
         skip(planned, "no target for '" + planned.shape + "' now");
         return;
+    }
+    if (const auto why = backups_.obstacle(output_.now(), fault->action, planned.duration);
+        !why.empty() && !is_unplanned(planned)) {
+        skip(planned, std::string(why));
+        return;
+    }
+    backups_.began(output_.now(), fault->action);
+    if (nemesis::backup_step_of(fault->action) == nemesis::BackupStep::take) {
+        fault->name = "backup";  // A copy alone must not count as coverage of its class.
     }
     Open open;
     open.planned = planned;

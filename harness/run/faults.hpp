@@ -9,6 +9,7 @@
 #include <string>
 #include <vector>
 
+#include "harness/run/backup_guard.hpp"
 #include "harness/run/fault_pacer.hpp"
 #include "harness/run/output.hpp"
 #include "harness/run/waiting_faults.hpp"
@@ -114,6 +115,8 @@ class FaultBook {
     [[nodiscard]] FaultId unused_id() const;
     void inject(nemesis::PlannedFault planned, std::string cause = {});
     void aim_at_local_reads(nemesis::PlannedFault& planned);
+    /// Returns whether the entry belongs to the end of the run instead of the plan.
+    [[nodiscard]] bool is_unplanned(const nemesis::PlannedFault& planned) const;
     void skip(const nemesis::PlannedFault& planned, std::string reason);
     /// Gives the entry the nodes of the one before it, and ends that one.
     void take_over(nemesis::PlannedFault& planned);
@@ -141,6 +144,7 @@ class FaultBook {
     bool members_changed_ = false;
     std::set<NodeId> rotten_;
     nemesis::ActiveFaults active_;
+    BackupGuard backups_{plan_, watch_, serving_, active_};
     std::map<FaultId, nemesis::PlannedFault> realised_;
 };
 

@@ -228,7 +228,7 @@ class Run::Impl {
             return;
         }
         const bool served = (plan_.audit || plan_.faults_wait) && shows_service(plan_, ended.event);
-        if (served) {
+        if (shows_service(plan_, ended.event)) {
             serving_.served(output_.now());
         }
         if (served || !plan_.faults_wait) {

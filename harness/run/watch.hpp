@@ -34,6 +34,9 @@ class ClusterWatch {
 
     [[nodiscard]] bool up(NodeId node) const { return nodes_.at(node - 1).last.up; }
 
+    /// The term that the node reported last, or 0.
+    [[nodiscard]] std::uint64_t term(NodeId node) const { return nodes_.at(node - 1).last.term; }
+
     /// The last applied index that the node has reported.
     [[nodiscard]] std::optional<std::uint64_t> applied(NodeId node) const {
         return nodes_.at(node - 1).applied;

@@ -9,6 +9,7 @@
 
 #include "harness/run/plan/crash_points.hpp"
 #include "harness/run/plan/draws.hpp"
+#include "harness/run/plan/swarm.hpp"
 #include "harness/run/plan/swarm_limits.hpp"
 #include "harness/run/plan/triggers.hpp"
 #include "harness/search/bursts.hpp"
@@ -369,6 +370,7 @@ Plan short_plan(Plan plan, const Scope& scope, const FeatureSet& required) {
     }
     if (free) {
         draw_narrow_links(scope, plan);
+        sample_restores(plan);
     }
     tidy_faults(plan);
     // The simulator of an earlier version knows no triggers.

@@ -24,6 +24,26 @@ std::string setting_as_json(const std::string& text) {
         .dump(-1, ' ', false, nlohmann::json::error_handler_t::replace);
 }
 
+/// Features and exclusions are decided once for a run, so their settings stay as they are.
+std::vector<nemesis::ChangeableSetting> changeable_host_settings(const HostOffer& offer,
+                                                                 const HostSettings& fixed,
+                                                                 const Plan& plan) {
+    std::vector<nemesis::ChangeableSetting> changeable;
+    for (const auto& scoped : offer.scopes) {
+        const std::string& name = scoped.first;
+        const bool decides =
+            std::ranges::any_of(offer.features,
+                                [&name](const auto& each) { return each.second.contains(name); }) ||
+            std::ranges::any_of(offer.exclusions,
+                                [&name](const auto& each) { return each.settings.contains(name); });
+        if (scoped.second == SettingScope::start && !decides && !fixed.contains(name) &&
+            offer.settings.at(name).size() > 1 && plan.host_survives("kill")) {
+            changeable.push_back({name, offer.settings.at(name)});
+        }
+    }
+    return changeable;
+}
+
 class LockstepHost final : public System {
   public:
     [[nodiscard]] std::string_view name() const override { return host_system; }
@@ -39,7 +59,10 @@ class LockstepHost final : public System {
                 {Ability::traces, "declare `traces` in hello_ok and send these events"},
                 {Ability::procedures, "declare `procedures` in hello_ok"},
                 {Ability::stalls, "declare `stalls` in hello_ok"},
-                {Ability::actions, "declare `actions` in hello_ok"}};
+                {Ability::actions, "declare `actions` in hello_ok"},
+                {Ability::changeable_settings,
+                 "declare the fault kill, and give a setting the scope start in `setting_scopes`"},
+                {Ability::restores, "declare `restores` in hello_ok"}};
     }
 
     [[nodiscard]] bool takes_node_names() const override { return false; }
@@ -61,6 +84,8 @@ class LockstepHost final : public System {
         fix_host_settings(fixed, plan);
         if (is_new) {
             plan.host_faults = allowed_faults(machine.ask_host(plan), fixed, plan);
+            plan.changeable_settings =
+                changeable_host_settings(machine.ask_host(plan), fixed, plan);
         }
     }
 
@@ -71,6 +96,7 @@ class LockstepHost final : public System {
         profile.abilities.set(Ability::procedures, profile.plan.host_survives("operator"));
         profile.abilities.set(Ability::stalls, profile.plan.host_survives("stall"));
         profile.abilities.set(Ability::actions, profile.plan.host_survives("action"));
+        profile.abilities.set(Ability::restores, profile.plan.host_survives("restore"));
     }
 
     [[nodiscard]] bool is_usual(const nemesis::FaultClass& fault,

@@ -20,14 +20,22 @@ class Maelstrom final : public System {
         return {
             {Ability::members, "respond to the request `members`"},
             {Ability::transfers, "respond to the request `members`"},
+            {Ability::changeable_settings, "name them with --vary NAME=VALUE,VALUE"},
             {Ability::traces,
              "write them to $SQUALL_TRACE_DIR (--leader-pattern is enough for election-safety)"}};
     }
 
     [[nodiscard]] bool declares_members() const override { return false; }
 
+    [[nodiscard]] bool is_usual(const nemesis::FaultClass& fault,
+                                const Profile& profile) const override {
+        return fault.name() == "settings" || System::is_usual(fault, profile);
+    }
+
     /// A program declares nothing, so a run finds out whether it responds to `members`.
     void refine(Profile& profile) const override {
+        profile.abilities.set(Ability::restores,
+                              true);  // The user declares it by naming the class.
         for (const Ability ability : {Ability::members, Ability::transfers}) {
             profile.abilities.set(ability, !profile.machine.first_exit_codes());
             profile.additions.push_back(

@@ -65,6 +65,7 @@ Profile::Profile(const Plan& described, Tier on, const Machine& facts)
       fault_names(all_fault_names(plan)),
       faults(plan, fault_names) {
     abilities.set(Ability::previous_version, !plan.upgrade_from.empty());
+    abilities.set(Ability::changeable_settings, !plan.changeable_settings.empty());
     system.refine(*this);
 }
 

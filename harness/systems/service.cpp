@@ -27,6 +27,8 @@ class Service final : public System {
     [[nodiscard]] std::vector<Addition> additions() const override {
         return {{Ability::members, "add [member] tables to the definition"},
                 {Ability::transfers, "add [transfer] to the definition"},
+                {Ability::changeable_settings, R"(give a setting a `sample` and scope = "start")"},
+                {Ability::restores, "set node.survives_restore = true in the definition"},
                 {Ability::traces, "write them to the directory {trace}"},
                 {Ability::positions,
                  "set client.position, or return `position` from a client program"}};
@@ -73,6 +75,8 @@ class Service final : public System {
         machine.apply_definition(defined, settings);
         if (is_new) {
             plan = std::move(defined);
+            plan.changeable_settings =
+                services::changeable_settings(plan.service, plan.service_file);
             const auto service = services::definition_of(plan);
             plan.workload =
                 service && service->queue && !service->has_reads() ? "queue" : "register";
@@ -128,12 +132,18 @@ class Service final : public System {
                &Plan::start_bound,
                &Plan::recovery_bound);
         plan.user_faults = after.user_faults;
+        const services::Names drawn = services::setting_values(plan.service, plan.service_file);
+        for (auto& [name, values] : plan.changeable_settings) {
+            const auto first = std::ranges::find(values, drawn.at(name));
+            std::rotate(values.begin(), first, values.end());
+        }
     }
 
     void refine(Profile& profile) const override {
         const auto service = services::definition_of(profile.plan);
         profile.abilities.set(Ability::members, service && service->members);
         profile.abilities.set(Ability::transfers, service && service->transfer);
+        profile.abilities.set(Ability::restores, service && service->survives_restore);
         for (const Ability ability : {Ability::links, Ability::delays}) {
             profile.abilities.set(ability, !profile.plan.loopback);
             profile.additions.push_back(
@@ -154,6 +164,12 @@ class Service final : public System {
         }
         for (const std::string& warning : service->warnings) {
             profile.machine.warn("warning: " + warning);
+        }
+        for (const auto& [name, values] : profile.plan.changeable_settings) {
+            if (!services::setting_values(profile.plan.service, file).contains(name)) {
+                throw UsageError(fmt::format(
+                    "{}: the plan changes the setting {}; add [settings.{}]", file, name, name));
+            }
         }
         // Releases have differed in whether such a rule overrides a 2xx response.
         const auto rule =

@@ -9,7 +9,11 @@
 namespace squall::nemesis {
 namespace {
 
-const ClusterView healthy{{1, 2, 3, 4, 5}, 4, {}};
+const ClusterView healthy{.nodes = {1, 2, 3, 4, 5},
+                          .leader = 4,
+                          .down = {},
+                          .settings = {{"batch", {"1", "2", "3"}}},
+                          .backed_up = 2};
 
 std::optional<Fault> resolve(const std::string& name,
                              const std::string& shape,
@@ -46,6 +50,18 @@ TEST(FaultClasses, AreFoundByName) {
         EXPECT_EQ(find_fault_class(fault_class->name()), fault_class);
     }
     EXPECT_EQ(find_fault_class("earthquake"), nullptr);
+}
+
+TEST(FaultClasses, ASettingNeverChangesToItsCurrentValue) {
+    ClusterView changed = healthy;
+    changed.changed[healthy.leader] = {{"batch", "3"}};
+    for (std::uint64_t draw = 0; draw < 20; ++draw) {
+        const std::set<std::string> words{"restart n4 with batch=1", "restart n4 with batch=2"};
+        EXPECT_TRUE(
+            words.contains(resolve("settings", "leader", changed, draw).value_or(Fault()).detail));
+        EXPECT_FALSE(
+            resolve("settings", "leader", healthy, draw).value_or(Fault()).detail.ends_with("=1"));
+    }
 }
 
 TEST(FaultClasses, AnUnknownShapeHasNoTarget) {

@@ -138,6 +138,9 @@ void read_further_faults(const nlohmann::json& body, HostOffer& offer) {
         }
         offer.faults.emplace_back("operator");
     }
+    if (read_switch(body, "restores")) {
+        offer.faults.emplace_back("restore");
+    }
     if (read_switch(body, "independent_syncs")) {
         offer.faults.emplace_back(independent_syncs);
     }

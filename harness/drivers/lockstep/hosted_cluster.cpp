@@ -53,14 +53,17 @@ HostedCluster::HostedCluster(const Plan& plan,
 
 void HostedCluster::start_node(NodeId id) {
     Member& owner = member(id);
-    if (owner.node.disk().rotten()) {
+    const nemesis::BackupStep backup = faults_.take_backup_step(id);
+    if (owner.node.disk().rotten() || backup == nemesis::BackupStep::restore) {
         observer_.rules().lost_state(owner.node.server());
     }
     observer_.started(owner.node.server());
     observer_.rules().clock_fault(owner.node.server(), owner.timers_late);
     owner.traced = 0;
     owner.previewed = 0;
-    owner.node.start(now_);
+    const auto& changed = faults_.changed_settings();
+    owner.node.start(
+        now_, changed.contains(id) ? changed.at(id) : nemesis::ChangedSettings(), backup);
     connections_.node_started(id);
     owner.stalls = {};
     tell_stalls(owner);

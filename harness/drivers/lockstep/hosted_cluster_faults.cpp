@@ -11,9 +11,23 @@
 namespace squall::harness::lockstep {
 
 void HostedCluster::require_declared_faults() const {
+    for (const auto& [name, values] : plan_.changeable_settings) {
+        const auto offered = session_.offer.settings.find(name);
+        for (const std::string& value : values) {
+            if (offered == session_.offer.settings.end() ||
+                std::ranges::count(offered->second, value) == 0) {
+                throw Failure(
+                    fmt::format("the host does not list the value {} for {}; remove it from the "
+                                "plan's changeable_settings",
+                                quoted_line(value),
+                                quoted_line(name)));
+            }
+        }
+    }
     for (const nemesis::PlannedFault& fault : plan_.faults) {
-        const std::string needed =
-            fault.name == "operator" ? fault.name : nemesis::required_declaration(fault);
+        const std::string needed = fault.name == "operator" || fault.name == "restore"
+                                       ? fault.name
+                                       : nemesis::required_declaration(fault);
         if (!needed.empty() && std::ranges::count(session_.offer.faults, needed) == 0) {
             throw Failure(fmt::format("the host does not declare the fault {} of the plan",
                                       quoted_line(needed)));

@@ -60,6 +60,14 @@ std::string HostedFiles::to_json() const {
     return json;
 }
 
+FileContents HostedFiles::contents() const {
+    FileContents all;
+    for (const auto& [name, file] : files_) {
+        all[name] = file->read(0, file->size());
+    }
+    return all;
+}
+
 raft::storage::File& HostedFiles::existing(const std::string& name) {
     const auto found = files_.find(name);
     if (found == files_.end()) {

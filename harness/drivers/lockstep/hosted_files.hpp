@@ -11,6 +11,8 @@
 
 namespace squall::harness::lockstep {
 
+using FileContents = std::map<std::string, std::string>;  ///< By name.
+
 /// Throws HostFailure if the write does not fit on a disk with so many bytes and files.
 void require_room(const DiskOperation& write, std::uint64_t bytes, std::size_t files);
 
@@ -28,6 +30,8 @@ class HostedFiles {
 
     /// Returns the field `files` of `start`.
     [[nodiscard]] std::string to_json() const;
+
+    [[nodiscard]] FileContents contents() const;
 
     /// Throws raft::storage::DiskError on an injected fault, and HostFailure on an impossible
     /// operation.

@@ -11,6 +11,7 @@
 #include "harness/drivers/lockstep/host.hpp"
 #include "harness/drivers/sim/between.hpp"
 #include "harness/run/plan/host_settings.hpp"
+#include "history/assert.hpp"
 
 namespace squall::harness::lockstep {
 
@@ -72,19 +73,52 @@ std::string HostedNode::line_from_squall(std::string_view fields) const {
     return fmt::format(R"({{"src":"squall","dest":"{}","body":{{{}}}}})", name_, fields);
 }
 
-void HostedNode::start(Time now) {
-    ++incarnation_;
-    up_ = true;
-    disk_.begin(now);
+void HostedNode::open_files() {
     if (!plan_.ordered_journal) {
         life_.files =
             std::make_unique<HostedFiles>(disk_, plan_.strict_names, unsynced_truncation_);
     } else if (!journaled_) {
         journaled_.emplace(disk_, plan_.strict_names, plan_.seed + server_);
     }
+}
+
+/// The operator syncs the restored files, and takes no virtual time for it.
+void HostedNode::restore_backup(Time now) {
+    using Kind = DiskOperation::Kind;
+    SQUALL_ASSERT(backup_.has_value());
+    disk_.replace(now);
+    journaled_.reset();
+    open_files();
+    const auto execute = [this](const DiskOperation& operation) {
+        journaled_ ? journaled_->execute(operation) : life_.files->execute(operation);
+    };
+    for (const auto& [name, bytes] : backup_.value_or(FileContents())) {
+        execute({Kind::write, name, bytes, {}});
+        execute({Kind::sync, name, {}, {}});
+    }
+    execute({Kind::sync_directory, {}, {}, {}});
+    life_.files.reset();
+    backup_.reset();
+}
+
+void HostedNode::start(Time now,
+                       const nemesis::ChangedSettings& changed,
+                       nemesis::BackupStep backup) {
+    ++incarnation_;
+    up_ = true;
+    if (backup == nemesis::BackupStep::restore) {
+        restore_backup(now);
+    }
+    disk_.begin(now);
+    open_files();
+    if (backup == nemesis::BackupStep::take) {
+        backup_ = journaled_ ? journaled_->contents() : life_.files->contents();
+    }
     const std::vector<NodeId> founders = founders_of(plan_);
+    HostSettings values = changed;
+    values.merge(settings_at_start(plan_, id_, incarnation_));
     std::string settings;
-    for (const auto& [setting, value] : settings_at_start(plan_, id_, incarnation_)) {
+    for (const auto& [setting, value] : values) {
         settings += fmt::format(
             "{}{}:{}", settings.empty() ? "" : ",", nlohmann::json(setting).dump(), value);
     }

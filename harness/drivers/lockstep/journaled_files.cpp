@@ -4,8 +4,6 @@
 #include <array>
 #include <utility>
 
-#include "harness/drivers/lockstep/hosted_files.hpp"
-
 namespace squall::harness::lockstep {
 
 JournaledFiles::JournaledFiles(sim::VirtualDisk& device, bool strict_names, std::uint64_t seed)
@@ -21,6 +19,14 @@ std::string JournaledFiles::to_json() const {
         add_file_json(json, name, files_.at(id).bytes);
     }
     return json;
+}
+
+FileContents JournaledFiles::contents() const {
+    FileContents all;
+    for (const auto& [name, id] : names_) {
+        all[name] = files_.at(id).bytes;
+    }
+    return all;
 }
 
 void JournaledFiles::execute(const DiskOperation& operation) {

@@ -10,6 +10,7 @@
 
 #include "harness/drivers/disk/journal.hpp"
 #include "harness/drivers/lockstep/effects.hpp"
+#include "harness/drivers/lockstep/hosted_files.hpp"
 #include "harness/drivers/sim/virtual_disk.hpp"
 
 namespace squall::harness::lockstep {
@@ -19,8 +20,9 @@ class JournaledFiles final : public sim::DiskContents {
     /// Becomes the contents of `device`, which must outlive it.
     JournaledFiles(sim::VirtualDisk& device, bool strict_names, std::uint64_t seed);
 
-    /// These two are as in HostedFiles.
+    /// These three are as in HostedFiles.
     [[nodiscard]] std::string to_json() const;
+    [[nodiscard]] FileContents contents() const;
     void execute(const DiskOperation& operation);
 
     void settle(std::size_t calls) override;

@@ -60,6 +60,13 @@ class FaultInjector {
         return in_force_.down(node) && !in_force_.killed(node);
     }
 
+    /// These two are those of ActiveFaults.
+    [[nodiscard]] const auto& changed_settings() const { return in_force_.changed_settings(); }
+
+    [[nodiscard]] nemesis::BackupStep take_backup_step(NodeId node) {
+        return in_force_.take_backup_step(node);
+    }
+
     /// A fault that is not in force yet is undone as soon as it is.
     void heal(FaultId id);
 

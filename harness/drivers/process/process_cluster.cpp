@@ -302,6 +302,7 @@ class WiredCluster final : public ProcessCluster, private FaultSurface {
                             wiring_->prepare(node);
                         }
                         versions_.apply(node, wiring_->filled(node, upgrade_from_), command);
+                        administer(node, command);
                         disks_.attach(node, command);
                         wiring_->spawning(node, command);
                     },
@@ -317,6 +318,17 @@ class WiredCluster final : public ProcessCluster, private FaultSurface {
                         }
                         injector_.on_change(node, change);
                     }};
+    }
+
+    /// Carries out the backup and the settings that faults have ordered for this start.
+    void administer(NodeId node, os::Command& command) {
+        if (const auto step = injector_.take_backup_step(node); step != nemesis::BackupStep::none) {
+            disks_.detach(node);
+            (step == nemesis::BackupStep::take ? take_backup : restore_backup)(directory_of(node));
+        }
+        if (injector_.changed_settings().contains(node)) {
+            wiring_->change_settings(node, injector_.changed_settings().at(node), command);
+        }
     }
 
     void want(NodeId node, bool down, bool paused) override {

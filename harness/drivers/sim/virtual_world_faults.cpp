@@ -7,6 +7,19 @@
 
 namespace squall::harness::sim {
 
+namespace {
+
+/// Returns the nodes of a kill or a restart, or null. Simulated nodes have no graceful stop.
+const std::vector<NodeId>* killed_by(const nemesis::Action& action) {
+    if (const auto* kill = std::get_if<nemesis::KillFault>(&action)) {
+        return &kill->nodes;
+    }
+    const auto* restart = std::get_if<nemesis::RestartFault>(&action);
+    return restart == nullptr ? nullptr : &restart->nodes;
+}
+
+}  // namespace
+
 void VirtualWorld::inject(FaultId id, const nemesis::Fault& fault) {
     faults_.begin(id, fault);
     if (std::holds_alternative<nemesis::MemberFault>(fault.action)) {
@@ -29,8 +42,8 @@ std::vector<NodeId> VirtualWorld::take_hold(const nemesis::Fault& fault) {
     const nemesis::Action& action = fault.action;
     std::vector<NodeId> hit;
     const auto runs = [this](NodeId id) { return seat(id).machine->running(); };
-    if (const auto* killed = std::get_if<nemesis::KillFault>(&action)) {
-        for (const NodeId id : killed->nodes) {
+    if (const auto* killed = killed_by(action)) {
+        for (const NodeId id : *killed) {
             if (seat(id).machine->up()) {
                 hit.push_back(id);
             }
@@ -123,8 +136,8 @@ void VirtualWorld::let_go(const nemesis::Action& action) {
             }
             restart(seat(id));
         }
-    } else if (const auto* killed = std::get_if<nemesis::KillFault>(&action)) {
-        for (const NodeId id : killed->nodes) {
+    } else if (const auto* killed = killed_by(action)) {
+        for (const NodeId id : *killed) {
             restart(seat(id));
         }
     } else if (const auto* paused = std::get_if<nemesis::PauseFault>(&action)) {

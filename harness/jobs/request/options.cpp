@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <array>
+#include <sstream>
 #include <stdexcept>
 
 #include <fmt/format.h>
@@ -63,6 +64,23 @@ void apply_value_bytes(const Given& value, Plan& plan, const Machine& /*machine*
         refuse("{} accepts values of up to {} bytes", plan.system, limit);
     }
     set_value_bytes(plan, value.whole());
+}
+
+void apply_vary(const Given& value, Plan& plan, const systems::Machine& /*machine*/) {
+    const std::size_t equals = value.text.find('=');
+    nemesis::ChangeableSetting setting{value.text.substr(0, equals), {}};
+    std::istringstream list(equals == std::string::npos ? "" : value.text.substr(equals + 1));
+    for (std::string each; std::getline(list, each, ',');) {
+        if (std::ranges::count(setting.values, each) == 0) {
+            setting.values.push_back(each);
+        }
+    }
+    if (setting.name.empty() || setting.values.size() < 2) {
+        throw UsageError("name a variable and at least two values, as in BATCH=200,4");
+    }
+    std::erase_if(plan.changeable_settings,
+                  [&setting](const auto& other) { return other.name == setting.name; });
+    plan.changeable_settings.push_back(std::move(setting));
 }
 
 void apply_bug(const Given& value, Plan& plan, const Machine& /*machine*/) {
@@ -282,6 +300,15 @@ constexpr auto option_table = std::to_array<Option>({
      .works_with = every_source,
      .group = system_group,
      .help = "Choose a setting of the service definition or the host"},
+    {.name = "vary",
+     .key = "program.vary",
+     .type = Type::list,
+     .form = "NAME=VALUE,VALUE",
+     .needs = {Ability::stdio},
+     .group = program_group,
+     .help = "Environment variable of the program that the fault class settings changes at "
+             "restarts; nodes begin with the first value",
+     .apply = apply_vary},
     {.name = "network",
      .key = "program.network",
      .type = Type::choice,

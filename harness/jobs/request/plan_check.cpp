@@ -71,8 +71,13 @@ Abilities needs_of(const nemesis::PlannedFault& fault) {
         fault.action ? Abilities() : nemesis::find_fault_class(fault.name)->needs().abilities;
     Abilities needs = procedure_needs(fault);
     needs.set(Ability::messages, has_message_rule(fault) || nemesis::awaits_messages({&fault, 1}));
+    const bool changes = restart != nullptr && !restart->settings.empty();
+    const bool copies = restart != nullptr && restart->backup != nemesis::BackupStep::none;
+    needs.set(Ability::changeable_settings, changes || of_class.has(Ability::changeable_settings));
+    needs.set(Ability::restores, copies || of_class.has(Ability::restores));
     needs.set(Ability::processes,
-              of_class.has(Ability::processes) || restart != nullptr || truncates_files(fault));
+              of_class.has(Ability::processes) || (restart != nullptr && !changes && !copies) ||
+                  truncates_files(fault));
     needs.set(Ability::previous_version,
               of_class.has(Ability::previous_version) ||
                   (restart != nullptr && restart->version != nemesis::NodeVersion::unchanged));
@@ -81,6 +86,24 @@ Abilities needs_of(const nemesis::PlannedFault& fault) {
     needs.set(Ability::actions, declaration.starts_with("action:"));
     needs.set(Ability::links, is_link_fault(fault));
     return needs;
+}
+
+void require_listed_settings(const nemesis::PlannedFault& fault, const Plan& plan) {
+    const auto* restart =
+        fault.action ? std::get_if<nemesis::RestartFault>(&*fault.action) : nullptr;
+    if (restart == nullptr) {
+        return;
+    }
+    for (const auto& [name, value] : restart->settings) {
+        const auto listed =
+            std::ranges::find(plan.changeable_settings, name, &nemesis::ChangeableSetting::name);
+        if (listed == plan.changeable_settings.end() ||
+            std::ranges::count(listed->values, value) == 0) {
+            refuse("{}={} is not among the plan's changeable_settings; add it there",
+                   printable(name),
+                   printable(value));
+        }
+    }
 }
 
 void require_entry(const nemesis::PlannedFault& fault, const systems::Profile& profile) {
@@ -107,6 +130,7 @@ void require_entry(const nemesis::PlannedFault& fault, const systems::Profile& p
     if (!why.empty()) {
         refuse("{} is not possible: {}", printable(fault.name), why);
     }
+    require_listed_settings(fault, profile.plan);
 }
 
 }  // namespace

@@ -20,9 +20,9 @@ std::vector<std::string> searched_classes(const Request& request, const systems:
     if (std::ranges::count(fault_words(request.text("faults")), "all") == 0) {
         return classes;
     }
-    std::vector<std::string> further = {"power", "message", "operator"};
+    std::vector<std::string> further = {"power", "message", "operator", "settings"};
     if (profile.system.declares_members()) {
-        further.insert(further.end(), {"member", "transfer"});
+        further.insert(further.end(), {"member", "transfer", "restore"});
     }
     for (const std::string& name : further) {
         if (std::ranges::count(classes, name) == 0 && profile.is_possible(name)) {
@@ -38,10 +38,10 @@ bool searches_bandwidth(const Request& request, const systems::Profile& profile)
            std::ranges::count(words, "all") + std::ranges::count(words, "bandwidth") > 0;
 }
 
-/// Catching up outlasts a short plan, and damage is survivable only on an otherwise healthy
-/// cluster.
+/// Catching up outlasts a short plan, and damage or a restore is survivable only on an otherwise
+/// healthy cluster.
 bool needs_own_schedule(const std::string& name) {
-    return name == "catch-up" || name == "corrupt";
+    return name == "catch-up" || name == "corrupt" || name == nemesis::restore_fault;
 }
 
 /// A node that sends but receives nothing can block a correct Raft forever, unless that has

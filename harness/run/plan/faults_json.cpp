@@ -181,6 +181,18 @@ void map_parameters(PlanFields& fields, nemesis::RestartFault& fault) {
                        R"(must be "current" or "previous")");
         fault.version = name == "current" ? NodeVersion::current : NodeVersion::previous;
     }
+    if (fields.has("settings", !fault.settings.empty())) {
+        fields.list("settings", fault.settings, [](PlanFields& entry, auto& change) {
+            entry.always("name", change.name);
+            entry.always("value", change.value);
+            entry.finish();
+        });
+    }
+    if (fields.has("backup", fault.backup != nemesis::BackupStep::none)) {
+        constexpr std::array<std::string_view, 3> steps{"none", "take", "restore"};
+        map_enumerator(fields, "backup", fault.backup, steps);
+        fields.require(fault.nodes.size() == 1, "nodes", "must be one node for a backup");
+    }
 }
 
 void map_parameters(PlanFields& fields, nemesis::HookFault& fault) {

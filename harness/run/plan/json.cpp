@@ -261,6 +261,16 @@ void map_service_fields(PlanFields& fields, Plan& plan) {
 }
 
 void map_program_fields(PlanFields& fields, Plan& plan) {
+    if (fields.has("changeable_settings", !plan.changeable_settings.empty())) {
+        fields.list(
+            "changeable_settings", plan.changeable_settings, [](PlanFields& entry, auto& setting) {
+                entry.always("name", setting.name);
+                entry.always("values", setting.values);
+                entry.finish();
+                entry.require(!setting.name.empty(), "name", "is missing");
+                entry.require(setting.values.size() >= 2, "values", "must list at least two");
+            });
+    }
     fields.if_set("version_command", plan.version_command);
     if (fields.reading() || !plan.program.empty()) {
         fields.always("program", plan.program);

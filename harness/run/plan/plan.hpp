@@ -260,6 +260,9 @@ struct Plan {
     std::vector<std::string> model_program{};
     /// Some values of registers are sent as strings of up to this size (LargeValues). 0: none are.
     std::uint32_t value_bytes = 0;
+    /// The class `settings` chooses among these. Those of a Maelstrom program are environment
+    /// variables.
+    std::vector<nemesis::ChangeableSetting> changeable_settings{};
 
     /// Returns the facts of `system`. It compares names, so hot paths keep the result.
     [[nodiscard]] const SystemFacts& facts() const;
@@ -331,7 +334,7 @@ void materialise_faults(Plan& plan,
 
 /// Whether Plan::kills_need_data applies to this class of faults.
 [[nodiscard]] constexpr bool kills_nodes(std::string_view fault_class) {
-    return fault_class == "kill" || fault_class == "power";
+    return fault_class == "kill" || fault_class == "power" || fault_class == "settings";
 }
 
 /// Whether any fault of the plan acts on disks, a power loss included.

@@ -471,9 +471,24 @@ void draw_for_host(const HostOffer& host, const SwarmOptions& options, Plan& pla
     fit_to_host(host, draws, plan);
     observe_fully(plan);
     pin_clients(plan);
+    sample_restores(plan);
 }
 
 }  // namespace
+
+void sample_restores(Plan& plan) {
+    Draws draws(plan.seed, "swarm/restores");
+    if (!plan.host_survives("restore") || plan.nodes < 3 || !draws.percent(10)) {
+        return;
+    }
+    const Duration timeout = plan.timing.election_max;
+    plan.heal_quorum_only = false;
+    plan.faults = nemesis::find_fault_class("restore")->schedule({.seed = draws.bits(),
+                                                                  .nodes = plan.nodes,
+                                                                  .length = plan.time_limit,
+                                                                  .interval = 4 * timeout,
+                                                                  .election_timeout = timeout});
+}
 
 Plan swarm_plan(std::uint64_t seed, const SwarmOptions& options) {
     Plan plan;

@@ -30,4 +30,7 @@ struct SwarmOptions {
 /// raft-node can be given.
 [[nodiscard]] Plan swarm_plan(std::uint64_t seed, const SwarmOptions& options = {});
 
+/// In some plans for a host that declares restores, replaces all faults by them.
+void sample_restores(Plan& plan);
+
 }  // namespace squall::harness

@@ -159,6 +159,18 @@ std::vector<Action> fewer_calls(nemesis::CallFault fault) {
     return actions;
 }
 
+std::vector<Action> fewer_settings(const nemesis::RestartFault& fault) {
+    std::vector<Action> actions = fewer_nodes(fault);
+    for (std::size_t i = 0; i < fault.settings.size(); ++i) {
+        nemesis::RestartFault fewer = fault;
+        fewer.settings.erase(fewer.settings.begin() + static_cast<std::ptrdiff_t>(i));
+        if (!fewer.settings.empty()) {
+            actions.emplace_back(std::move(fewer));
+        }
+    }
+    return actions;
+}
+
 std::vector<Action> simpler_actions(const Action& action) {
     return std::visit(
         [](const auto& fault) {
@@ -166,6 +178,8 @@ std::vector<Action> simpler_actions(const Action& action) {
                 return fewer_rules(fault);
             } else if constexpr (requires { fault.period; }) {
                 return fewer_calls(fault);
+            } else if constexpr (requires { fault.backup; }) {
+                return fewer_settings(fault);
             } else {
                 return fewer_nodes(fault);
             }

@@ -182,7 +182,8 @@ std::optional<Plan> without_node(const Plan& plan, NodeId node) {
         // A plan that asks for a class which its cluster is too small for would be refused.
         std::erase_if(smaller.fault_classes, [&](const std::string& name) {
             const nemesis::FaultClass* fault = nemesis::find_fault_class(name);
-            return smaller.nodes == 1 || (fault != nullptr && fault->needs().changes_members());
+            return smaller.nodes == 1 ||
+                   (fault != nullptr && (fault->needs().changes_members() || name == "restore"));
         });
     }
     if (smaller.operations) {

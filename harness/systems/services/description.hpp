@@ -216,6 +216,7 @@ struct Description {
     /// Added for all nodes but the first, in their first life only. Each starts when the one before
     /// it has joined. Empty: all start together.
     std::vector<std::string> join;
+    bool survives_restore = false;             ///< Whether the class `restore` is possible.
     bool crash_in_first_start = true;          ///< Whether faults may interrupt it.
     std::vector<std::string> ports;            ///< Names of the ports after the client port.
     std::map<std::string, std::string> files;  ///< Templates by their name under {config}.

@@ -185,6 +185,7 @@ class Reader {
         const KnownNames known = names_of_a_node(described_);
         described_.command = read_command(node, "command", known);
         node.read("crash_in_first_start", described_.crash_in_first_start);
+        node.read("survives_restore", described_.survives_restore);
         if (node.has("join")) {
             described_.join = read_command(node, "join", known);
         }

@@ -24,7 +24,35 @@ struct SettingTables {
     Names values;
     Names chosen;
     std::map<std::string, std::vector<Placed>> samples;  ///< No list is empty.
+    std::vector<nemesis::ChangeableSetting> changeable;
 };
+
+void read_scope(TomlFields& fields,
+                const std::string& setting,
+                const std::string& value,
+                SettingTables& settings) {
+    std::string scope = "run";
+    fields.read("scope", scope);
+    if (scope == "run") {
+        return;
+    }
+    if (scope != "start") {
+        fields.fail("scope",
+                    R"(must be "run", or "start" if a node may restart with another value)");
+    }
+    std::vector<std::string> values{value};
+    if (settings.samples.contains(setting)) {
+        for (const Placed& other : settings.samples.at(setting)) {
+            if (other.text != value) {
+                values.push_back(other.text);
+            }
+        }
+    }
+    if (values.size() < 2) {
+        fields.fail("scope", "needs another value to change to; list one under `sample`");
+    }
+    settings.changeable.push_back({setting, std::move(values)});
+}
 
 [[nodiscard]] SettingTables settings_in(const TomlNode& document, const std::string& name) {
     TomlFields root(document, name, "");
@@ -39,6 +67,9 @@ struct SettingTables {
                 settings.chosen[setting] = value;
             } else if (fields.has("sample")) {
                 fields.read_texts("sample", settings.samples[setting], settings_max);
+            }
+            if (table == declared) {
+                read_scope(fields, setting, value, settings);
             }
             fields.finish();
             settings.values[setting] = value;
@@ -136,6 +167,14 @@ std::vector<std::string> draw_settings(const std::string& text,
         }
     }
     return drawn;
+}
+
+std::vector<nemesis::ChangeableSetting> changeable_settings(const std::string& text,
+                                                            const std::string& name) {
+    SettingTables settings = settings_in(parse_toml(text, name), name);
+    std::erase_if(settings.changeable,
+                  [&settings](const auto& each) { return settings.chosen.contains(each.name); });
+    return std::move(settings.changeable);
 }
 
 std::vector<std::string> sampled_settings(const std::string& text, const std::string& name) {

@@ -9,6 +9,7 @@
 
 #include "harness/support/toml/document.hpp"
 #include "harness/systems/services/template.hpp"
+#include "nemesis/fault.hpp"
 
 namespace squall::harness::services {
 
@@ -33,6 +34,10 @@ void fill_settings(TomlNode& document, const std::string& name, const Names& oth
 [[nodiscard]] std::vector<std::string> draw_settings(const std::string& text,
                                                      const std::string& name,
                                                      std::uint64_t seed);
+
+/// Returns the settings with the scope "start" and no recorded choice.
+[[nodiscard]] std::vector<nemesis::ChangeableSetting> changeable_settings(const std::string& text,
+                                                                          const std::string& name);
 
 /// Those of `chosen_settings` that have a `sample`. The others may be secrets.
 [[nodiscard]] std::vector<std::string> sampled_settings(const std::string& text,

@@ -225,8 +225,11 @@ Basis basis_of(const RunRecord& record, const Results& results) {
         const bool applies = results.command == "sim"
                                  ? !needs.has(Ability::processes) || needs.has(Ability::disks)
                                  : !needs.has(Ability::simulation);
-        const bool undeclared = (needs.has(Ability::stalls) || needs.has(Ability::actions)) &&
-                                !record.plan.host_survives(each->name());
+        const bool undeclared = needs.has(Ability::changeable_settings)
+                                    ? record.plan.changeable_settings.empty()
+                                    : (needs.has(Ability::stalls) || needs.has(Ability::actions) ||
+                                       needs.has(Ability::restores)) &&
+                                          !record.plan.host_survives(each->name());
         if (applies && !undeclared &&
             (found == results.faults.end() || found->second.injected == 0)) {
             basis.faults_left_out.emplace_back(each->name());

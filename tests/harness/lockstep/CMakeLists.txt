@@ -13,6 +13,13 @@ add_test(NAME hosts.Extensions COMMAND ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_
                                        $<TARGET_FILE:squall>)
 set_tests_properties(hosts.Extensions PROPERTIES LABELS sim TIMEOUT 900 COST 8)
 
+foreach(case IN ITEMS Hosts Processes)
+  add_test(NAME administration.${case} COMMAND ${Python3_EXECUTABLE} -B
+                                               ${CMAKE_CURRENT_SOURCE_DIR}/administration_test.py $<TARGET_FILE:squall> ${case})
+endforeach()
+set_tests_properties(administration.Hosts PROPERTIES LABELS sim TIMEOUT 900 COST 4)
+set_tests_properties(administration.Processes PROPERTIES LABELS process TIMEOUT 600 COST 15)
+
 foreach(case IN ITEMS PythonLibrary CLibrary RustLibrary ReleasedPaths)
   add_test(NAME hosts.${case} COMMAND ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/libraries_test.py
                                       $<TARGET_FILE:squall> ${case})

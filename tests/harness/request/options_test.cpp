@@ -43,6 +43,7 @@ const Sample* sample_of(const Option& option) {
         {"heal", {"quorum", "'quorum'"}},
         {"bug", {"stale-read", "'stale-read'"}},
         {"set", {"'mode=c d'", "['mode=c d']"}},
+        {"vary", {"BATCH=9,1", "['BATCH=9,1']"}},
         {"network", {"loopback", "'loopback'"}},
         {"strict-names", {"", "true", "--faults power"}},
         {"latency", {"0.2s", "200"}},

@@ -100,6 +100,12 @@ class Wiring {
     /// Returns why the node's status could not be read, as the end of a sentence, or nothing.
     [[nodiscard]] virtual std::string why_silent(NodeId /*node*/) const { return {}; }
 
+    /// Applies all settings that faults have changed on the node to its next start. Throws
+    /// std::exception.
+    virtual void change_settings(NodeId /*node*/,
+                                 const nemesis::ChangedSettings& /*settings*/,
+                                 os::Command& /*command*/) {}
+
     /// A new life of a node is about to be spawned by this command.
     virtual void spawning(NodeId /*node*/, os::Command& /*command*/) {}
 

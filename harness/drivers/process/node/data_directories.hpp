@@ -1,4 +1,5 @@
-// Notices the first file in any node's data directory, for Plan::kills_need_data.
+// Notices the first file in any node's data directory, for Plan::kills_need_data, and keeps
+// backups.
 #pragma once
 
 #include <dirent.h>
@@ -27,5 +28,10 @@ class DataDirectories {
     std::vector<std::unique_ptr<DIR, int (*)(DIR*)>> directories_;
     bool used_ = false;
 };
+
+/// Copies `data` in the directory of a stopped node to `backup`, or moves that back. Throws
+/// Failure.
+void take_backup(const std::string& directory);
+void restore_backup(const std::string& directory);
 
 }  // namespace squall::harness::process

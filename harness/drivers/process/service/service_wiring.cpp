@@ -33,6 +33,7 @@
 #include "harness/systems/services/launch.hpp"
 #include "harness/systems/services/offers.hpp"
 #include "harness/systems/services/settings.hpp"
+#include "history/assert.hpp"
 
 namespace squall::harness::process {
 
@@ -155,6 +156,7 @@ class ServiceWiring final : public Wiring {
         names.emplace("origin",
                       members_ && members_->membership().joins(node) ? "rejoin" : "founder");
         write_config_files(service_, places_.at(node).config_directory, names);
+        prepared_names_[node] = names;
         if (const auto& hook = service_.prepare) {
             const std::string problem = hooks_.run_now(*hook, names, news_.stop_requests);
             if (!problem.empty()) {
@@ -166,6 +168,42 @@ class ServiceWiring final : public Wiring {
     [[nodiscard]] std::vector<std::string> filled(
         NodeId node, const std::vector<std::string>& words) const override {
         return services::words_of(words, hooks_.names(node));
+    }
+
+    /// An upgrade or a comparison may have replaced arguments, so only the definition's own change.
+    void change_settings(NodeId node,
+                         const nemesis::ChangedSettings& settings,
+                         os::Command& command) override {
+        std::vector<std::string> choices;
+        for (const auto& [name, value] : settings) {
+            choices.push_back(fmt::format("{}={}", name, value));
+        }
+        const std::string& file = plan_.service_file;
+        const auto usual = services::read_description(plan_.service, file);
+        auto changed =
+            services::read_description(services::with_settings(plan_.service, file, choices), file);
+        const services::Launch before = services::launch_of(usual, node, places_);
+        const services::Launch after = services::launch_of(changed, node, places_);
+        SQUALL_ASSERT(before.command.size() == after.command.size());
+        for (std::size_t i = 1; i < before.command.size() && i <= command.arguments.size(); ++i) {
+            if (command.arguments[i - 1] == before.command[i]) {
+                command.arguments[i - 1] = after.command[i];
+            }
+        }
+        for (const auto& [variable, value] : after.environment) {
+            if (value != before.environment.at(variable)) {
+                command.environment[variable] = value;
+            }
+        }
+        // A node may have edited its files, so those without a changeable setting are left alone.
+        std::erase_if(changed.files, [&](const auto& entry) {
+            const bool differs = usual.files.at(entry.first) != entry.second;
+            return !differs && !varying_files_.contains(entry.first);
+        });
+        for (const auto& [name, text] : changed.files) {
+            varying_files_.insert(name);
+        }
+        write_config_files(changed, places_.at(node).config_directory, prepared_names_.at(node));
     }
 
     void spawning(NodeId node, os::Command& command) override {
@@ -219,7 +257,9 @@ class ServiceWiring final : public Wiring {
     }
 
     void begin_fault(FaultId id, const nemesis::Fault& fault) override {
-        hooks_.fault_began(id, fault.name == "upgrade" ? "restart" : fault.name);
+        hooks_.fault_began(
+            id,
+            std::holds_alternative<nemesis::RestartFault>(fault.action) ? "restart" : fault.name);
         const auto* member = std::get_if<nemesis::MemberFault>(&fault.action);
         if (const auto* hook = std::get_if<nemesis::HookFault>(&fault.action)) {
             faults_.begin(id, *hook);
@@ -407,6 +447,8 @@ class ServiceWiring final : public Wiring {
     std::map<NodeId, std::vector<std::string>> join_;    ///< Arguments of first lives.
     std::map<NodeId, std::vector<std::string>> rejoin_;  ///< Arguments of nodes that were added.
     std::map<NodeId, std::shared_ptr<ServiceHooks::Call>> stops_;
+    std::map<NodeId, services::Names> prepared_names_;
+    std::set<std::string> varying_files_;  ///< A changed setting has altered their text.
 };
 
 }  // namespace

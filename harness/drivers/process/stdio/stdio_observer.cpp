@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "harness/systems/dialect/body.hpp"
+#include "nemesis/restart.hpp"
 
 namespace squall::harness::process {
 
@@ -29,6 +30,8 @@ void StdioObserver::fault_began(const nemesis::Fault& fault) {
         for (const NodeId node : power->nodes) {
             rules().lost_state(node);
         }
+    } else if (nemesis::backup_step_of(fault.action) == nemesis::BackupStep::restore) {
+        rules().lost_state(std::get<nemesis::RestartFault>(fault.action).nodes.at(0));
     } else if (const auto* disk = std::get_if<nemesis::DiskFault>(&fault.action)) {
         for (const auto& [node, rule] : disk->rules) {
             // From now on it may reject entries, which the rules excuse during a clock fault.

@@ -73,7 +73,18 @@ class StdioWiring final : public Wiring {
         if (!pattern_ || !pattern_->tells_terms()) {
             command.environment["SQUALL_TRACE_DIR"] = directory + "/trace";
         }
+        for (const auto& [name, values] : plan_.changeable_settings) {
+            command.environment.emplace(name, values.front());
+        }
         return command;
+    }
+
+    void change_settings(NodeId /*node*/,
+                         const nemesis::ChangedSettings& settings,
+                         os::Command& command) override {
+        for (const auto& [name, value] : settings) {
+            command.environment[name] = value;
+        }
     }
 
     void start() override { look(); }

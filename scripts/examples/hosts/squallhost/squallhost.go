@@ -56,6 +56,7 @@ type Hello struct {
 	Stalls           []string          `json:"stalls,omitempty"`
 	Actions          []string          `json:"actions,omitempty"`
 	Procedures       bool              `json:"procedures,omitempty"`
+	Restores         bool              `json:"restores,omitempty"`
 	Connections      bool              `json:"connections,omitempty"`
 	IndependentSyncs bool              `json:"independent_syncs,omitempty"`
 	SettingsIfAbsent map[string]any    `json:"settings_if_absent,omitempty"` // For plans older than a setting.
