@@ -25,9 +25,10 @@ const SystemFacts& systems::facts_of(std::string_view system) {
         // A compare-and-set carries two values in a frame of 2 MiB.
         .value_bytes_max = 1'040'000,
         .link_bytes_per_timeout = std::uint32_t{256} << 10U};
+    // The user declares that a program survives restores by naming their class.
     static constexpr SystemFacts of_program{
         .abilities = {processes, program, command, stdio, links, delays, clocks, disks, messages,
-                      measured_elections, quick_restarts}};
+                      measured_elections, quick_restarts, restores}};
     static constexpr SystemFacts of_service{
         .abilities = {processes, program, definition, settings, links, delays, clocks, disks,
                       namespaces, member_hooks, optional_requests, named_keys},

@@ -34,8 +34,6 @@ class Maelstrom final : public System {
 
     /// A program declares nothing, so a run finds out whether it responds to `members`.
     void refine(Profile& profile) const override {
-        profile.abilities.set(Ability::restores,
-                              true);  // The user declares it by naming the class.
         for (const Ability ability : {Ability::members, Ability::transfers}) {
             profile.abilities.set(ability, !profile.machine.first_exit_codes());
             profile.additions.push_back(
