@@ -178,10 +178,11 @@ class ServiceWiring final : public Wiring {
         for (const auto& [name, value] : settings) {
             choices.push_back(fmt::format("{}={}", name, value));
         }
-        const std::string& file = plan_.service_file;
-        const auto usual = services::read_description(plan_.service, file);
-        auto changed =
-            services::read_description(services::with_settings(plan_.service, file, choices), file);
+        Plan defined = plan_;
+        defined.program.clear();
+        const services::Description usual = description_of(defined);
+        defined.service = services::with_settings(plan_.service, plan_.service_file, choices);
+        services::Description changed = description_of(defined);
         const services::Launch before = services::launch_of(usual, node, places_);
         const services::Launch after = services::launch_of(changed, node, places_);
         SQUALL_ASSERT(before.command.size() == after.command.size());
