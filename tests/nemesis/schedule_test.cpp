@@ -143,6 +143,7 @@ TEST(Schedule, ShowsEveryShapeOfAClassWithinItsFirstRound) {
         {"message", {"hold", "drop", "duplicate"}},
         {"corrupt", {"bit-flip", "truncate"}},
         {"restart", {"one", "minority", "all", "leader"}},
+        {"settings", {"one", "leader", "roll"}},
         {"member", {"remove", "replace", "demote", "shrink", "leader", "unheard"}},
         {"transfer", {"follower", "anybody"}},
         {"operator", {"replace", "alone", "wipe", "move", "priority", "settings", "absent-joiner"}},
@@ -177,8 +178,8 @@ TEST(Schedule, WithoutDuplicatesNoPacketIsCopied) {
 
 TEST(Schedule, MostFaultsOutlastAnElectionTimeout) {
     for (const FaultClass* fault_class : repeated_classes()) {
-        if (fault_class->name() == "ramp") {
-            continue;  // Its entries are the stairs of injections that last.
+        if (fault_class->name() == "ramp" || fault_class->name() == "settings") {
+            continue;  // Their entries are steps of something that lasts.
         }
         int longer = 0;
         int all = 0;

@@ -76,7 +76,7 @@ class Administration(Case):
             text = text.replace(old, new)
         (self.folder / "raft.py").write_text(text)
         self.environment.update(PYTHONPATH=str(EXAMPLES), PYTHONDONTWRITEBYTECODE="1")
-        return self.squall(code, f"{self.command} --seed 1 --nodes 3 --rate 15 --concurrency 4 --keys 1 {flags} --bin",
+        return self.squall(code, f"{self.command} --nodes 3 --rate 15 --concurrency 4 --keys 1 {flags} --bin",
                            sys.executable, "--", self.folder / "raft.py")
 
     def replay(self, code, plan):
@@ -88,7 +88,7 @@ class Administration(Case):
 
 
 class Hosts(Administration):
-    command = "sim --jobs 1 --heal all --time-limit 3.5 --interval 1"
+    command = "sim --seed 1 --jobs 1 --heal all --time-limit 3.5 --interval 1"
 
     def test_settings(self):
         self.example(0, "none", "--faults settings")
@@ -124,7 +124,7 @@ class Hosts(Administration):
 
 
 class Processes(Administration):
-    command = "run --no-shrink --time-limit 3 --election-timeout 0.6 --min-ok 20"
+    command = "run --seed 1 --no-shrink --time-limit 3 --election-timeout 0.6 --min-ok 20"
 
     def test_the_environment_of_a_program(self):
         self.assertIn("at least two values", self.example(64, "none", "--vary RAFT_BATCH=200"))
