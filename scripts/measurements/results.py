@@ -138,11 +138,17 @@ MEASUREMENTS = {
     "hashicorp-speed": Measurement(
         2, "scripts/measure hosts hashicorp-speed 40",
         {"searching hashicorp-raft, against etcd-raft": quoted(r"^--search: .*, ([\d.]+) of etcd-raft's")}),
-    "node-speed": Measurement(6, "scripts/bench-raft", {"`raft-node` with fsync, 32 writers": ratio("write", 32)}),
+    "node-speed": Measurement(
+        7, "scripts/bench-raft",
+        {"`raft-node` with fsync, 32 writers": ratio("write", 32),
+         "with 100 MB stored": ratio("write, 100 MB stored", 32),
+         "with 100 MB, against its empty store": ratio("write, by stored size", 32)}),
     "library-speed": Measurement(
         4, "scripts/bench-raft memory",
-        {"`Node::submit` in memory, 64 writers": ratio("submit, raft.Node", 64),
-         "`Node::propose`, which does not batch": ratio("propose, raft.Node", 64)}),
+        {"`Node::submit` in memory, 64 writers, 8-byte commands": ratio("submit, raft.Node", 64),
+         "`Node::propose`, which does not batch": ratio("propose, raft.Node", 64),
+         "`submit`, 256 bytes": ratio("submit, raft.Node, 256 B", 64),
+         "`propose`, 256 bytes": ratio("propose, raft.Node, 256 B", 64)}),
 }
 
 

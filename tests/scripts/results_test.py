@@ -30,8 +30,12 @@ SAMPLES = {
     "clean-swarm": (SWEEP, ["0 of 1,200"]),
     "clean-search": ("| a | VALID: 40 runs of the search |\n| b | VALID: 1 run of the search |\n", ["0 of 41"]),
     "hosts": ("libraft: 1/2.0 (median of 2.0)\netcd-raft: 1/3.5 (\nraft.py: 1/40.1 (\n", ["1/2.0", "1/3.5", "1/40.1"]),
-    "node-speed": ("write  1  9/s  3/s  3.0  2.0 to 4.0\nwrite  32  8/s  2/s  4.0  3.0 to 5.0\n", ["4.0"]),
-    "library-speed": ("submit, raft.Node  64  6/s  2/s  3.0\npropose, raft.Node  64  1/s  2/s  0.5\n", ["3.0", "0.5"]),
+    "node-speed": ("write  1  9/s  3/s  3.0  2.0 to 4.0\nwrite  32  8/s  2/s  4.0  3.0 to 5.0\n"
+                   "write, 100 MB stored  32  7/s  2/s  3.5\nwrite, by stored size  32  7/s  8/s  0.88\n",
+                   ["4.0", "3.5", "0.88"]),
+    "library-speed": ("submit, raft.Node  64  6/s  2/s  3.0\npropose, raft.Node  64  1/s  2/s  0.5\n"
+                      "submit, raft.Node, 256 B  64  4/s  2/s  2.0\npropose, raft.Node, 256 B  64  1/s  5/s  0.2\n",
+                      ["3.0", "0.5", "2.0", "0.2"]),
 }
 PAGE = "Text.\n\n| a | 1 | `old` | 0000000 |\n| b | 2 | `old` | 0000000 |\n| first try | 3 | `old` | 0000000 |\n"
 COMMIT = "git add . && git -c user.name=test -c user.email=test@example.org -c commit.gpgsign=false commit -qm change"
