@@ -115,6 +115,9 @@ TEST(Node, WhoseDiskIsGoneTakesNoPartUntilItJoinsAgain) {
         return cluster.process(3).stderr_text().find("another disk") != std::string::npos;
     })) << cluster.process(3).stderr_text();
     EXPECT_EQ(status_of(cluster, 3)->at("last"), 0);
+    const auto reply = TestClient(cluster.host(3), TestCluster::client_port).call(put("k", "v"));
+    ASSERT_TRUE(reply);
+    EXPECT_EQ(reply->status, ReplyStatus::not_leader);
     cluster.kill(3);
     ASSERT_EQ(admin(cluster, {"--remove", "3"}).first, 0);
     cluster.join(3);
