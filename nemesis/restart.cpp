@@ -80,30 +80,36 @@ class Upgrade final : public BuiltInClass {
     }
 };
 
+/// The entries of a roll share their random bits, and so choose the same values.
+void add_roll(PlannedFault step,
+              const ScheduleParameters& parameters,
+              std::vector<PlannedFault>& faults) {
+    step.duration = std::min(step.duration, parameters.election_timeout / 2);
+    for (const NodeId node : shuffled(all_nodes(parameters), step.draw)) {
+        step.nodes = {node};
+        if (step.at + step.duration <= parameters.length) {
+            faults.push_back(step);
+        }
+        step.at += step.duration + parameters.election_timeout;
+    }
+}
+
 class SettingsRestart final : public BuiltInClass {
   public:
     using BuiltInClass::BuiltInClass;
 
-    /// The entries of a roll share their random bits, and so choose the same values.
     [[nodiscard]] std::vector<PlannedFault> schedule(
         const ScheduleParameters& parameters) const override {
         constexpr std::array<std::string_view, 3> shapes{"one", "leader", "roll"};
         std::vector<PlannedFault> faults;
         for (Timetable timetable(parameters, name()); !timetable.over();) {
             const std::string_view shape = timetable.shape(shapes);
-            PlannedFault step =
+            const PlannedFault step =
                 entry_at(timetable, 0, name(), shape, timetable.duration(shape, {0.3, 1.5}));
-            if (shape != "roll") {
-                faults.push_back(step);
+            if (shape == "roll") {
+                add_roll(step, parameters, faults);
             } else {
-                step.duration = std::min(step.duration, parameters.election_timeout / 2);
-                for (const NodeId node : shuffled(all_nodes(parameters), step.draw)) {
-                    step.nodes = {node};
-                    if (step.at + step.duration <= parameters.length) {
-                        faults.push_back(step);
-                    }
-                    step.at += step.duration + parameters.election_timeout;
-                }
+                faults.push_back(step);
             }
             timetable.advance(faults.back().at + faults.back().duration - timetable.start());
         }
