@@ -60,9 +60,10 @@ namespace {
                                 "backup"sv,
                                 "clone"sv,
                                 "join"sv,
+                                "unworkable"sv,
                                 "unworkable"sv};
     const history::Stream stream(timing.draw, "restart");
-    const std::uint64_t kind = stream.below(28, 0, 0);
+    const std::uint64_t kind = stream.below(30, 0, 0);
     if (kind >= shapes.size()) {
         return std::nullopt;
     }

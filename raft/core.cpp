@@ -92,11 +92,9 @@ Core::Impl::Impl(const CoreConfig& config, Recovered recovered, std::uint64_t ha
     if (config_.bugs.has(zoo::Bug::off_by_one_apply) && applied_ > 0) {
         ++applied_;
     }
-    trace(InitTrace{hard_state_,
-                    snapshot_.last,
-                    log_.last(),
-                    hash,
-                    config_.replaced && log_.last().index == 0 && hard_state_ == HardState{}});
+    const bool is_new = config_.replaced && log_.last().index == 0 && hard_state_ == HardState{};
+    // The mark of lost data has replaced the vote that an earlier incarnation traced.
+    trace(InitTrace{hard_state_, snapshot_.last, log_.last(), hash, is_new || lost_data_});
     trace_configuration();
     if (value_of(members().settings, Setting::lease_ms) != 0 &&
         !config_.bugs.has(zoo::Bug::lease_restart)) {

@@ -83,7 +83,6 @@ MembersBook::MembersBook(const Plan& plan, nemesis::ReplacementId usual_id, Addr
     : timing_(plan.timing),
       lease_(plan.lease),
       single_founder_(founders_of(plan).size() == 1),
-      own_raft_(plan.has(Ability::own_raft)),
       usual_id_(usual_id),
       address_of_(std::move(address_of)),
       mistakes_(plan.nodes, address_of_) {
@@ -91,7 +90,7 @@ MembersBook::MembersBook(const Plan& plan, nemesis::ReplacementId usual_id, Addr
     for (NodeId node = 1; node <= plan.nodes; ++node) {
         const bool joins = std::ranges::count(founders, node) == 0;
         nodes_.push_back({{.server = node, .joins = joins}, joins});
-        roles_.may_join(node, joins && own_raft_);
+        roles_.may_join(node, joins);
     }
 }
 
@@ -352,7 +351,7 @@ void MembersBook::replace(NodeId node, const LeaderView& leader, News& news) {
         .address = (old.address + (known.replacement.new_address ? 1 : 0)) % addresses_per_node,
         .joins = true};
     known.added_first = known.absent = false;
-    roles_.may_join(known.identity.server, own_raft_);
+    roles_.may_join(known.identity.server, true);
     news.replaced.push_back(node);
 }
 
@@ -448,7 +447,7 @@ MembersRequest MembersBook::next_request(const LeaderView& leader) {
         // A removed node that restarts with --join asks to be added again.
         if (change.to == Place::nobody && node <= nodes_.size() &&
             identity(node).server == change.node && identity(node).joins) {
-            roles_.may_join(change.node, own_raft_);
+            roles_.may_join(change.node, true);
         }
     }
     return request;

@@ -123,7 +123,6 @@ class MembersBook {
     NodeTiming timing_;
     Duration lease_;
     bool single_founder_;
-    bool own_raft_;  ///< Only its nodes ask to join by themselves.
     nemesis::ReplacementId usual_id_;
     AddressOf address_of_;
     Mistakes mistakes_;

@@ -199,6 +199,10 @@ class BurstWriter {
                       : kind == Feature::joint          ? draws_.one_of(joint_shapes)
                       : !plan_.has(Ability::procedures) ? "alone"
                                                         : draws_.one_of(procedure_shapes);
+        if (kind == Feature::procedures && plan_.lease != Duration{} &&
+            Draws(fault.draw, "burst/lease").percent(40)) {
+            fault.shape = "lease";
+        }
         const bool group = fault.shape == "shrink" || fault.shape == "alone";
         if (!group && fault.shape != "leader" && draws_.percent(70)) {
             fault.nodes = {focus_};

@@ -76,7 +76,6 @@ squall_library(
        squall_harness_maelstrom
        squall_harness_messages
        squall_harness_os
-       squall_raft_runtime
        squall_harness_services
        squall_harness_systems
        squall_harness_volume

@@ -18,10 +18,11 @@ constexpr Duration latency_min = microseconds(200);
 constexpr Duration latency_max = microseconds(2000);
 }  // namespace
 
-VirtualNetwork::VirtualNetwork(std::uint64_t seed, std::uint32_t nodes)
+VirtualNetwork::VirtualNetwork(std::uint64_t seed, std::uint32_t nodes, Duration latency)
     : latencies_(seed, "network"),
       fates_(seed, "links"),
       nodes_(nodes),
+      latency_(latency),
       links_(std::size_t{nodes} * nodes) {}
 
 std::size_t VirtualNetwork::index(Link link) const {
@@ -32,10 +33,10 @@ VirtualNetwork::Deliveries VirtualNetwork::send(
     Time now, Link link, bool counts, std::string_view type, std::size_t bytes) {
     const std::size_t entity = index(link);
     State& state = links_[entity];
-    const Duration usual =
-        latency_min + Duration(static_cast<Duration::rep>(
-                          latencies_.unit(entity, state.sent) *
-                          static_cast<double>((latency_max - latency_min).count())));
+    const Duration usual = latency_ + latency_min +
+                           Duration(static_cast<Duration::rep>(
+                               latencies_.unit(entity, state.sent) *
+                               static_cast<double>((latency_max - latency_min).count())));
     Deliveries deliveries;
     if (state.faulty) {
         deliveries = send_under_rule(now, state, link, usual, counts, type, bytes);

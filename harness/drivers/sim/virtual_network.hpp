@@ -51,7 +51,8 @@ class VirtualNetwork {
         std::size_t count_ = 0;
     };
 
-    VirtualNetwork(std::uint64_t seed, std::uint32_t nodes);
+    /// Every message takes `latency` longer than on a local network.
+    VirtualNetwork(std::uint64_t seed, std::uint32_t nodes, Duration latency = {});
 
     /// A message leaves. `counts`: the receiver is up and running, so that what a fault does to the
     /// message is an effect. `type` is for message rules, and `bytes` for a bandwidth.
@@ -102,6 +103,7 @@ class VirtualNetwork {
     history::Stream latencies_;
     history::Stream fates_;
     std::uint32_t nodes_;
+    Duration latency_;
     std::vector<State> links_;
 };
 

@@ -67,9 +67,10 @@ bool VirtualPeers::goes_astray(raft::Time now,
     const bool dials = connects(sender, stray.peer, dialled_in) && now >= stray.closed_until[from];
     const bool first_route = dials && directory.addresses().at(envelope.to) == stray.peer.address;
     const bool linked = dials && (first_route || !rival || stray.captured.contains(from));
+    const bool addressed = disk == stray.disk && !stray.superseded.contains(from);
     if (directory.prefers_accepted(envelope.to, disk, first_route || !linked) &&
-        (disk == stray.disk ? dialled_in : rival && connects(member->second, sender, false))) {
-        return disk == stray.disk;
+        (addressed ? dialled_in : rival && connects(member->second, sender, false))) {
+        return addressed;
     }
     if (linked && stray.peer.directory.turns_away(disk, stray.disk)) {
         stray.captured.erase(from);
@@ -86,6 +87,12 @@ VirtualPeers::Target VirtualPeers::route(raft::Time now,
     const Peer& sender = from_stray ? strays_.at(from).peer : peers_.at(from);
     if (from == to) {
         return Target::nobody;  // The machines of one node have no link.
+    }
+    // Of two accepted connections with one disk id, a node keeps the one that spoke last.
+    if (const auto own = strays_.find(from); own != strays_.end() && from_stray) {
+        own->second.superseded.erase(to);
+    } else if (own != strays_.end() && envelope.from_disk == own->second.disk) {
+        own->second.superseded.insert(to);
     }
     if (const auto stray = strays_.find(to); stray != strays_.end() &&
                                              stray->second.peer.server == envelope.to &&

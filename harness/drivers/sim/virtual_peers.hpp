@@ -65,6 +65,8 @@ class VirtualPeers {
         raft::DiskId disk = 0;
         std::set<history::NodeId> captured{};  ///< Nodes whose links have left the first route.
         std::map<history::NodeId, raft::Time> closed_until{};
+        /// The nodes that have heard the member last, if this is its clone.
+        std::set<history::NodeId> superseded{};
     };
 
     [[nodiscard]] static Peer make_peer(raft::NodeId server,

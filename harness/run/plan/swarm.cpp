@@ -520,6 +520,14 @@ Plan swarm_plan(std::uint64_t seed, const SwarmOptions& options) {
     if (options.newest && !options.real_time) {
         plan.streamed_snapshots = Draws(seed, "swarm/streams").percent(15);
         catch_up_under_load(plan);
+        // Whether a setting works depends on the distance between the nodes.
+        if (Draws draws(seed, "swarm/distance"); has_mistakes(plan) && draws.percent(50)) {
+            plan.latency = draws.share(plan.timing.election_min, 1, 4);
+        }
+        // A broken promise rarely leads to a stale read, but it shows in the timers.
+        if (plan.lease != Duration{}) {
+            plan.extra_checks = {"step-rules"};
+        }
     }
     if (options.real_time) {
         observe_fully(plan);

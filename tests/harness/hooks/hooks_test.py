@@ -299,6 +299,10 @@ class Bundles(Service):
         with (self.out / "nodes/1/log").open("a") as log:
             log.write(text)
 
+    def test_a_mappings_token_field_is_no_secret(self):
+        (self.out / "mapping.toml").write_text('message = [{ when = "a", token = "msg_id" }]\npassword = "plain"\n')
+        self.squall(0, "report", self.out, "--bundle", "--out", "b.tar.gz", words=["review    mapping.toml, line 2:"])
+
     def test_the_archive_is_searched_and_names_its_programs(self):
         self.add_to_log("WARN: login with password=In-Log-1\nWARN: password=plain\n")
         self.squall(0, "report", self.out, "--bundle", "--out", "b.tar.gz",

@@ -334,7 +334,11 @@ INSTANTIATE_TEST_SUITE_P(,
                                            "snapshot-after-snapshot",
                                            "joiner-chases-commit",
                                            "local-session-limit",
-                                           "move-keeps-disk"));
+                                           "move-keeps-disk",
+                                           "timeouts-stay-short",
+                                           "restored-node-votes",
+                                           "lease-promised-late",
+                                           "join-promotes-learner"));
 
 }  // namespace
 }  // namespace squall::harness::sim

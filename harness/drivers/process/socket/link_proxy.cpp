@@ -360,13 +360,16 @@ void LinkProxy::Lane::forget(const Connection* connection) {
 LinkProxy::LinkProxy(asio::io_context& io,
                      const std::vector<Route>& routes,
                      std::uint64_t seed,
-                     RuleFeed* feed) {
+                     RuleFeed* feed,
+                     history::Duration latency)
+    : latency_(latency) {
     for (const Route& from : routes) {
         for (const Route& to : routes) {
             const nemesis::Link link{from.node, to.node};
             if (from.node != to.node && !lanes_.contains(link)) {
                 lanes_.emplace(link, std::make_shared<Lane>(link, seed));
                 states_.push_back(&lanes_.at(link)->state);
+                lanes_.at(link)->set_rule({.delay = latency});
             }
         }
     }
@@ -392,7 +395,9 @@ void LinkProxy::release() {
 }
 
 void LinkProxy::set_rule(nemesis::Link link, const nemesis::LinkRule& rule) {
-    lanes_.at(link)->set_rule(rule);
+    nemesis::LinkRule delayed = rule;
+    delayed.delay += latency_;
+    lanes_.at(link)->set_rule(delayed);
 }
 
 }  // namespace squall::harness::process

@@ -36,11 +36,12 @@ struct Route {
 class LinkProxy final : public Links {
   public:
     /// Listens on every route. Throws Failure when an address cannot be had. `feed`, if any, learns
-    /// of every message and must outlive the proxy.
+    /// of every message and must outlive the proxy. `latency` adds to the delay of every rule.
     LinkProxy(boost::asio::io_context& io,
               const std::vector<Route>& routes,
               std::uint64_t seed,
-              RuleFeed* feed = nullptr);
+              RuleFeed* feed = nullptr,
+              history::Duration latency = {});
     ~LinkProxy() override;
 
     void set_rule(nemesis::Link link, const nemesis::LinkRule& rule) override;
@@ -52,6 +53,7 @@ class LinkProxy final : public Links {
     class Entrance;
     using Lanes = std::map<nemesis::Link, std::shared_ptr<Lane>>;
 
+    history::Duration latency_;
     Lanes lanes_;
     std::vector<std::shared_ptr<Entrance>> entrances_;
 };

@@ -11,7 +11,6 @@
 #include "harness/drivers/process/socket/rule_feed.hpp"
 #include "harness/drivers/process/socket/status_poller.hpp"
 #include "harness/run/node_flags.hpp"
-#include "raft/runtime/trace_writer.hpp"
 
 namespace squall::harness::process {
 
@@ -53,7 +52,7 @@ class SocketWiring final : public Wiring {
           links_(io,
                  [this](boost::asio::io_context& thread) {
                      return std::make_unique<LinkProxy>(
-                         thread, routes(subnet_, plan_.nodes), plan_.seed, &feed_);
+                         thread, routes(subnet_, plan_.nodes), plan_.seed, &feed_, plan_.latency);
                  }),
           courier_(io,
                    system,
@@ -240,11 +239,7 @@ class SocketWiring final : public Wiring {
         careless_.back_up(directories_.at(node), step);
         if (step == Backup::Step::exchange) {
             feed_.add(NodeObserver::LostState{node});
-            // The node cannot know that its earlier promises are void, but the trace checker must.
-            const raft::TraceEvent replaced =
-                raft::InitTrace{.hard_state = {}, .snapshot = {}, .last = {}, .replaced = true};
-            raft::runtime::TraceWriter(trace_directory(node), server_of(node))
-                .write(std::chrono::steady_clock::now().time_since_epoch(), {&replaced, 1});
+            trace_replacement(trace_directory(node), server_of(node));
         }
     }
 

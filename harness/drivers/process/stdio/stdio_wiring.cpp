@@ -190,6 +190,9 @@ class StdioWiring final : public Wiring {
 
     [[nodiscard]] std::vector<checker::Check> checks() const override {
         std::vector<checker::Check> found{breaches_.check(links_.any_duplicated())};
+        if (members_) {
+            std::ranges::move(members_->book().checks(), std::back_inserter(found));
+        }
         if (pattern_) {
             for (const auto& [id, node] : nodes_) {
                 node.log().report_gap(id, found.front());

@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <chrono>
 
+#include "raft/bulk.hpp"
+
 namespace squall::harness::sim {
 
 void TimerRules::observe(const ObservedStep& step,
@@ -17,6 +19,16 @@ void TimerRules::observe(const ObservedStep& step,
     }
     if (node.started) {
         reset_at_.erase(self);
+        promises_.erase(self);
+        askers_.erase(self);
+    }
+    const auto note_request = [&](raft::NodeId, const auto&) { askers_.insert(self); };
+    for_each_sent<raft::ReadRequest>(step, note_request);
+    for_each_sent<raft::Forward>(step, note_request);
+    if (node.standing.role == raft::Role::leader) {
+        follow_leader(step, node);
+    } else if (node.standing.role == raft::Role::follower) {
+        judge_promise(step, node, deadline, findings);
     }
     bool campaigns = false;
     for_each_sent<raft::VoteRequest>(step, [&](raft::NodeId, const raft::VoteRequest& request) {
@@ -51,6 +63,52 @@ void TimerRules::observe(const ObservedStep& step,
         deadline - step.now >= cluster.shortest_timeout() &&
         step.config.election_timeout_min < step.config.election_timeout_max) {
         judge_timeout(node, deadline - step.now, findings);
+    }
+}
+
+void TimerRules::follow_leader(const ObservedStep& step, const ObservedNode& node) {
+    Counted& counted = counted_[step.config.id];
+    for_each_sent<raft::Heartbeat>(step, [&](raft::NodeId, const raft::Heartbeat& heartbeat) {
+        if (raft::bulk::announced_bytes(heartbeat.round) == 0) {
+            counted.last_round = heartbeat.round;
+        }
+    });
+    if (counted.term != node.standing.term || counted.lease != node.lease) {
+        counted = {node.standing.term, node.lease, counted.last_round, counted.last_round};
+    }
+}
+
+/// Dissertation §6.4.1: a leader counts a heartbeat for its lease once the follower has
+/// acknowledged the entry that sets the lease, even if the heartbeat arrived first. A stale read
+/// would need a cut at just that moment, so the rule asks when the follower would campaign instead.
+void TimerRules::judge_promise(const ObservedStep& step,
+                               const ObservedNode& node,
+                               raft::Time deadline,
+                               Findings& findings) {
+    const raft::NodeId self = step.config.id;
+    const auto counted = counted_.find(node.standing.leader);
+    if (counted == counted_.end() || counted->second.term != node.standing.term ||
+        counted->second.lease == raft::Duration::zero()) {
+        return;
+    }
+    Promise& promise = promises_[self];
+    for (const raft::replica::Input& input : step.inputs) {
+        const auto* peer = std::get_if<raft::replica::PeerInput>(&input);
+        const auto* heartbeat =
+            peer == nullptr ? nullptr : std::get_if<raft::Heartbeat>(&peer->envelope.message);
+        if (heartbeat != nullptr && heartbeat->term == node.standing.term &&
+            heartbeat->round > counted->second.after_round &&
+            heartbeat->round <= counted->second.last_round &&
+            is_from_leader(step, peer->envelope)) {
+            promise = {heartbeat->term, counted->second.lease, step.now};
+        }
+    }
+    // The deadline may instead be the timeout of a request, or a periodic tick.
+    const bool is_election = !askers_.contains(self) && deadline >= promise.at + node.election_min;
+    if (promise.term == node.standing.term && promise.lease == node.lease &&
+        node.unconfirmed.empty() && is_election && deadline < promise.at + promise.lease) {
+        findings.violation(
+            node, "lease-timer", "was about to campaign during a lease that its leader counted on");
     }
 }
 

@@ -67,7 +67,7 @@ class CompareRunner {
     bool knows_extra_checks_ = false;
     bool knows_ignored_checks_ = false;
     bool knows_sizes_ = false;     ///< The class `bandwidth`, and large values.
-    bool knows_upkeep_ = false;    ///< See nemesis::is_upkeep.
+    bool knows_upkeep_ = false;    ///< And latency. See nemesis::is_upkeep.
     bool knows_triggers_ = false;  ///< And wide faults, episodes, backoff and the varying mix.
     bool knows_mistakes_ = false;  ///< And the class `catch-up`, and streamed snapshots.
 };
