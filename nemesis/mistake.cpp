@@ -4,6 +4,7 @@
 #include <array>
 #include <numeric>
 #include <optional>
+#include <utility>
 
 #include "history/random.hpp"
 #include "nemesis/member_words.hpp"
@@ -44,30 +45,27 @@ namespace {
     return flags;
 }
 
-/// Returns an action that changes a setting or copies a directory, for about two draws in five.
+/// Returns an action that changes a setting or copies a directory, for three draws in seven.
 [[nodiscard]] std::optional<PlannedFault> draw_upkeep(const PlannedFault& timing,
                                                       NodeId node,
                                                       std::uint32_t nodes) {
-    using namespace std::string_view_literals;
-    constexpr std::array shapes{"original"sv,
-                                "original"sv,
-                                "original"sv,
-                                "flags"sv,
-                                "flags"sv,
-                                "flags"sv,
-                                "backup"sv,
-                                "backup"sv,
-                                "backup"sv,
-                                "clone"sv,
-                                "join"sv,
-                                "unworkable"sv,
-                                "unworkable"sv};
+    constexpr auto shares =
+        std::to_array<std::pair<std::string_view, std::uint64_t>>({{"original", 7},
+                                                                   {"flags", 4},
+                                                                   {"backup", 3},
+                                                                   {"unworkable", 2},
+                                                                   {"clone", 1},
+                                                                   {"join", 1}});
     const history::Stream stream(timing.draw, "restart");
-    const std::uint64_t kind = stream.below(30, 0, 0);
-    if (kind >= shapes.size()) {
+    std::uint64_t left = stream.below(42, 0, 0);
+    const auto* chosen = shares.begin();
+    for (; chosen != shares.end() && left >= chosen->second; ++chosen) {
+        left -= chosen->second;
+    }
+    if (chosen == shares.end()) {
         return std::nullopt;
     }
-    const std::string_view shape = shapes.at(kind);
+    const std::string_view shape = chosen->first;
     MemberFault fault{{node}, shape == "join" ? MemberWay::learner : MemberWay::voter};
     Procedure& steps = fault.procedure;
     if (shape == "flags") {

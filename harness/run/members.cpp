@@ -346,10 +346,14 @@ void MembersBook::replace(NodeId node, const LeaderView& leader, News& news) {
     known.replaced = wanted;
     const NodeIdentity& old = known.identity;
     mistakes_.retire(node, old);
+    // The successor has the usual flags, but its log will have the same unworkable settings.
+    std::vector<nemesis::FlagChange> flags(ignores_settings(old.flags) ? 1 : 0,
+                                           {std::string(ignore_settings_flag)});
     known.identity = {
         .server = old.server + (same_id ? 0 : servers_apart),
         .address = (old.address + (known.replacement.new_address ? 1 : 0)) % addresses_per_node,
-        .joins = true};
+        .joins = true,
+        .flags = std::move(flags)};
     known.added_first = known.absent = false;
     roles_.may_join(known.identity.server, true);
     news.replaced.push_back(node);

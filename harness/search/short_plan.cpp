@@ -137,13 +137,6 @@ void draw_extra_checks(Plan& plan) {
     }
 }
 
-/// Some clusters span several sites. Unlike a fault, their latency outlasts the healing.
-void draw_distance(const FeatureSet& features, Plan& plan) {
-    Draws draws(plan.seed, "search/distance");
-    const bool distant = draws.percent(features.has(Feature::mistakes) ? 40 : 15);
-    plan.latency = distant ? draws.share(plan.timing.election_min, 1, 4) : Duration{};
-}
-
 /// A lease is safe only within the agreed drift of 5 %, so its clocks stay just inside that.
 void add_bounded_drift(NodeId slow, Plan& plan) {
     nemesis::ClockFault clocks;
@@ -372,7 +365,7 @@ Plan short_plan(Plan plan, const Scope& scope, const FeatureSet& required) {
     }
     if (scope.newest && !scope.real_time && plan.has(Ability::own_raft)) {
         draw_extra_checks(plan);
-        draw_distance(features, plan);
+        draw_distance(plan, features.has(Feature::mistakes) ? 40 : 15);
     }
     if (!only_ramps) {
         draw_faults(draws, features, possible, dense, scope, plan);

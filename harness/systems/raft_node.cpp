@@ -178,7 +178,9 @@ std::optional<FromNode> decode_status(std::uint64_t id, ByteReader& reader) {
         message.observed.members = to_members(*members);
         if (auto& seen = message.observed.members) {
             seen->affiliation = to_affiliation(json, *seen);
-            seen->commit = number("commit");
+            // A node that still withholds its vote has not caught up.
+            const auto lost = json.find("lost_data");
+            seen->commit = lost != json.end() && *lost == true ? 0 : number("commit");
             seen->last_index = number("last");
         }
         // From level 2 on, a follower serves a read from its own state.

@@ -29,8 +29,9 @@ void VirtualCluster::watch_machines() {
                 affiliation_of(each.node.status(), each.node.members()),
                 each.node.members().addresses);
             const raft::Status status = each.node.status();
+            // A node that still withholds its vote has not caught up.
             members_book_.mistakes().backup().see_node(
-                each.node.id(), status.commit, status.last, gate_);
+                each.node.id(), status.lost_data ? 0 : status.commit, status.last, gate_);
         }
         if (each.stray) {
             step_stray(each, now_, raft::server::TickInput{});

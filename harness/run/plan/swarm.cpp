@@ -521,9 +521,7 @@ Plan swarm_plan(std::uint64_t seed, const SwarmOptions& options) {
         plan.streamed_snapshots = Draws(seed, "swarm/streams").percent(15);
         catch_up_under_load(plan);
         // Whether a setting works depends on the distance between the nodes.
-        if (Draws draws(seed, "swarm/distance"); has_mistakes(plan) && draws.percent(50)) {
-            plan.latency = draws.share(plan.timing.election_min, 1, 4);
-        }
+        draw_distance(plan, has_mistakes(plan) ? 50 : 0);
         // A broken promise rarely leads to a stale read, but it shows in the timers.
         if (plan.lease != Duration{}) {
             plan.extra_checks = {"step-rules"};

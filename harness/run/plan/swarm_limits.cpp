@@ -4,6 +4,7 @@
 #include <array>
 #include <cmath>
 
+#include "harness/run/plan/draws.hpp"
 #include "history/random.hpp"
 
 namespace squall::harness {
@@ -79,6 +80,22 @@ void draw_small_limits(Plan& plan, bool real_time, std::uint64_t factor) {
     }
     plan.limits = limits;
     plan.keep_level_1 = real_time && !needs_newest_level(plan) && percent(old_level, 20);
+}
+
+void draw_distance(Plan& plan, std::uint64_t percent) {
+    Draws draws(plan.seed, "swarm/distance");
+    plan.latency = {};
+    if (!draws.percent(percent)) {
+        return;
+    }
+    // A healthy cluster must respond in time, and keep up with its clients.
+    constexpr int hops_per_timeout = 12;
+    constexpr std::uint32_t inflight_min = 16;
+    plan.latency = std::min(draws.share(plan.timing.election_min, 1, 4),
+                            plan.operation_timeout / hops_per_timeout);
+    if (plan.limits) {
+        plan.limits->max_inflight = std::max(plan.limits->max_inflight, inflight_min);
+    }
 }
 
 }  // namespace squall::harness

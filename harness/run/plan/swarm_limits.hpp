@@ -10,4 +10,8 @@ namespace squall::harness {
 /// `factor` multiplies the probability of each.
 void draw_small_limits(Plan& plan, bool real_time, std::uint64_t factor = 1);
 
+/// Gives `percent` of the plans the latency of a cluster that spans several sites. Unlike a fault,
+/// it outlasts the healing. Call it after the limits have been drawn.
+void draw_distance(Plan& plan, std::uint64_t percent);
+
 }  // namespace squall::harness
