@@ -24,6 +24,11 @@ void RoleCheck::requested(const MembersRequest& request) {
         Server& server = servers_[change.node];
         server.highest = std::min(change.to, server.highest.value_or(change.to));
         server.lowest = std::max(change.to, server.lowest.value_or(change.to));
+        if (change.to == Place::learner && server.place == Place::voter) {
+            server.lowest = Place::nobody;
+        } else if (change.to == Place::nobody && server.place == Place::learner) {
+            server.highest = Place::voter;
+        }
     }
 }
 

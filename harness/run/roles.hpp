@@ -2,7 +2,9 @@
 // Pure.
 //
 // A request may take effect long after it was sent, and a change may pass through other roles. So a
-// server may rise to the highest role that was ever requested for it, and fall to the lowest.
+// server may rise to the highest role that was ever requested for it, and fall to the lowest. Some
+// libraries can demote a voter only by removing it, and remove a learner only by promoting it, so
+// those requests allow these roles too.
 #pragma once
 
 #include <cstdint>

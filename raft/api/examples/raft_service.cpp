@@ -132,8 +132,9 @@ void change_members(Raft& raft, const std::vector<MemberChange>& changes) {
         if (change.to == MemberChange::To::leader) {
             return;
         }
+        const bool learner = std::ranges::count(now.learners, change.node) != 0;
         if (change.to == MemberChange::To::voter ||
-            std::ranges::count(now.learners, change.node) != 0) {
+            (learner && change.to == MemberChange::To::nobody)) {
             voters.insert(change.node);
         } else if (voters.erase(change.node) == 0 && change.to == MemberChange::To::learner) {
             static_cast<void>(raft.add_learner(change.node, "", timeout));

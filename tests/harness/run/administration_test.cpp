@@ -71,13 +71,16 @@ TEST(RoleCheck, AcceptsRequestedChangesAndTheirIntermediateSteps) {
     EXPECT_EQ(after_change(learner, voter, voter), checker::Verdict::valid);
     EXPECT_EQ(after_change(nobody, learner, voter), checker::Verdict::valid);
     EXPECT_EQ(after_change(voter, learner, nobody), checker::Verdict::valid);
+    EXPECT_EQ(after_change(voter, nobody, learner), checker::Verdict::valid);
+    EXPECT_EQ(after_change(learner, voter, nobody), checker::Verdict::valid);
 }
 
 TEST(RoleCheck, ReportsChangesBeyondTheRequests) {
     using enum Place;
     EXPECT_EQ(after_change(learner, voter, learner), checker::Verdict::invalid);
     EXPECT_EQ(after_change(nobody, voter, nobody), checker::Verdict::invalid);
-    EXPECT_EQ(after_change(voter, nobody, learner), checker::Verdict::invalid);
+    EXPECT_EQ(after_change(nobody, voter, learner), checker::Verdict::invalid);
+    EXPECT_EQ(after_change(voter, nobody, voter), checker::Verdict::invalid);
     EXPECT_EQ(after_change(voter, learner, std::nullopt), checker::Verdict::invalid);
 }
 
