@@ -89,7 +89,27 @@ DefinedFault read_fault(const std::string& name, TomlFields& fields, const Descr
         name.find_first_not_of("abcdefghijklmnopqrstuvwxyz0123456789-_") != std::string::npos) {
         fields.fail("", "must be named with lower-case letters, digits, - and _");
     }
-    if (name == "all" || name == "none" || nemesis::find_fault_class(name) != nullptr) {
+    // This list must not grow: a definition may have taken the name of a later class, and then
+    // the name selects its own fault.
+    constexpr auto reserved = std::to_array<std::string_view>({"all",
+                                                               "none",
+                                                               "partition",
+                                                               "kill",
+                                                               "pause",
+                                                               "packet",
+                                                               "ramp",
+                                                               "clock",
+                                                               "disk",
+                                                               "member",
+                                                               "transfer",
+                                                               "duplicate",
+                                                               "power",
+                                                               "operator",
+                                                               "corrupt",
+                                                               "restart",
+                                                               "upgrade",
+                                                               "message"});
+    if (std::ranges::count(reserved, name) != 0) {
         fields.fail("", "is the name of a built-in fault class; choose another");
     }
     if (!fields.has("inject")) {
