@@ -35,7 +35,8 @@ constexpr std::array check_entries{
     CheckEntry{.name = "member-roles", .kind = safety, .one_way = true,
         .meaning = "A node becomes a voter, a learner or no member only if the operator has asked "
                    "for it.",
-        .severity = two_leaders, .needs = {members}, .condition = "--faults member",
+        .severity = two_leaders, .needs = {members},
+        .condition = "--faults member; for a service, check_roles",
         .headline = "the role of {} changed without a request"},
     CheckEntry{.name = "durable-acknowledgement", .kind = safety, .one_way = true,
         .meaning = "A node that has granted a vote or acknowledged entries still has them on its "

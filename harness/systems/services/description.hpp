@@ -170,6 +170,7 @@ struct Members {
     /// With these, the list is text with a line for each member, and has no JSON pointers.
     std::optional<Pattern> id_pattern;
     Pattern joined_pattern;
+    bool check_roles = false;        ///< The service never changes its members by itself.
     std::optional<RequestText> add;  ///< Nothing: a node joins by itself when it starts.
     std::vector<std::string> start;  ///< Added to the command of a node that was added.
     RequestText remove;

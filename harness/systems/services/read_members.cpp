@@ -38,6 +38,7 @@ void read_members(TomlFields member, const KnownNames& of_a_node, Description& t
         read_pointer(list, "id", members.id);
         read_pointer(list, "joined", members.joined);
     }
+    list.read("check_roles", members.check_roles);
     list.finish();
 
     KnownNames known = of_a_node;

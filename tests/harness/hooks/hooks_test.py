@@ -122,6 +122,17 @@ class Steps(Service):
                                   admin("/remove/{id}"), admin("/add/{node}")))
         self.check_all()
 
+    def test_a_member_must_not_leave_unasked(self):
+        hooks = cluster_hooks(admin("/leader/n1"), admin("/status"), admin("/leader/{to_node}"),
+                              admin("/members") + "check_roles = true\n", admin("/remove/{id}"), admin("/add/{node}"))
+        # To Squall, a removal by a user's fault is the service's own doing. It waits until all nodes were asked.
+        evict = "sleep 1.2; exec python3 -BS {folder}/hooked_store.py ctl {host}:{admin_port} /remove/n3"
+        self.define(hooks + "[fault.evict]\ninject." + shell(evict))
+        self.expect(0, "--faults member")
+        checks = json.loads((self.out / "results.json").read_text())["checks"]
+        self.assertIn("lists of members", str([check for check in checks if check["name"] == "member-roles"]))
+        self.expect(1, "--faults evict --no-shrink", "n3 was a member and is no member", seconds="3")
+
     def test_a_transfer_that_changes_nothing_has_no_effect(self):
         self.define(cluster_hooks(admin("/leader/n1"), admin("/status"), admin("/other/{to_id}"), admin("/members"),
                                   admin("/remove/{id}"), admin("/add/{node}")))

@@ -5,6 +5,7 @@ squall_test(run_unit_tests SOURCES
             description_test.cpp
             guarded_transaction_test.cpp
             locks_test.cpp
+            listed_roles_test.cpp
             membership_test.cpp
             pattern_test.cpp
             resp_test.cpp

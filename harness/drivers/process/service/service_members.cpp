@@ -15,6 +15,7 @@ namespace {
 using Task = services::Membership::Task;
 
 constexpr auto between_lists = std::chrono::milliseconds(100);
+constexpr auto between_watched_lists = std::chrono::milliseconds(150);
 
 }  // namespace
 
@@ -25,7 +26,34 @@ ServiceMembers::ServiceMembers(ServiceHooks& hooks,
       described_(described),
       events_(std::move(events)),
       membership_(described.add.has_value()),
-      timer_(hooks.io()) {}
+      timer_(hooks.io()),
+      watch_timer_(hooks.io()) {}
+
+void ServiceMembers::watch_roles() {
+    watched_ = watched_ % static_cast<NodeId>(hooks_.places().size()) + 1;
+    watched_restarted_ = false;
+    const auto heard = [this](const ServiceHooks::Result& result) {
+        // A node that is being removed may already have dropped its configuration.
+        if (const auto members = list_in(result);
+            members && !watched_restarted_ && !membership_.is_away(watched_)) {
+            roles_.see(watched_, *members);
+        }
+        os::call_after(watch_timer_, between_watched_lists, [this] { watch_roles(); });
+    };
+    watch_call_ =
+        hooks_.call(watched_, services::filled(described_.list, hooks_.names(watched_)), heard);
+}
+
+void ServiceMembers::node_started(NodeId node) {
+    roles_.restarted(node);
+    watched_restarted_ = watched_restarted_ || node == watched_;
+}
+
+std::optional<services::MemberList> ServiceMembers::list_in(
+    const ServiceHooks::Result& result) const {
+    return result.answer ? services::members_in(hooks_.service(), hooks_.places(), *result.answer)
+                         : std::nullopt;
+}
 
 void ServiceMembers::begin(FaultId id, const nemesis::Fault& fault) {
     membership_.begin(id, fault);
@@ -67,9 +95,7 @@ void ServiceMembers::look_later(bool elsewhere) {
 }
 
 void ServiceMembers::heard_list(const ServiceHooks::Result& result) {
-    auto members = result.answer
-                       ? services::members_in(hooks_.service(), hooks_.places(), *result.answer)
-                       : std::nullopt;
+    auto members = list_in(result);
     if (!members || membership_.outdated(*members)) {
         heal_unlisted();
         look_later(true);
@@ -90,6 +116,9 @@ void ServiceMembers::heard_list(const ServiceHooks::Result& result) {
 }
 
 void ServiceMembers::act(const services::Membership::Next& next) {
+    if (next.task == Task::remove) {
+        roles_.removal_requested(next.id);
+    }
     if (next.task == Task::remove || next.task == Task::add) {
         services::Names names = hooks_.names(next.node);
         names["id"] = next.id;

@@ -282,7 +282,19 @@ class ServiceWiring final : public Wiring {
         }
     }
 
-    [[nodiscard]] std::vector<checker::Check> checks() const override { return logs_.checks(); }
+    void begin(Time /*origin*/) override {
+        if (checks_roles()) {
+            members_->watch_roles();
+        }
+    }
+
+    [[nodiscard]] std::vector<checker::Check> checks() const override {
+        std::vector<checker::Check> checks = logs_.checks();
+        if (checks_roles()) {
+            checks.push_back(members_->roles().check());
+        }
+        return checks;
+    }
 
     /// A join or a setup step that was interrupted may not be repeatable.
     [[nodiscard]] bool repeats_first_start() const override {
@@ -320,6 +332,9 @@ class ServiceWiring final : public Wiring {
         if (change == NodeChange::started) {
             logs_.begin_life(node);
             start_.started(node);
+            if (members_) {
+                members_->node_started(node);
+            }
         } else if (change == NodeChange::killed || change == NodeChange::died) {
             logs_.end_life(node);
             start_.ended(node);
@@ -370,6 +385,10 @@ class ServiceWiring final : public Wiring {
             members.insert(member);
         }
         return services::all_names_of(service_, node, places_, &members);
+    }
+
+    [[nodiscard]] bool checks_roles() const {
+        return service_.members && service_.members->check_roles;
     }
 
     [[nodiscard]] bool offers(std::string_view function) const {
