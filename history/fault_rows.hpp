@@ -32,7 +32,7 @@ struct FaultRow {
     /// Whether the nodes' processes ended.
     [[nodiscard]] bool takes_down() const {
         return name == "kill" || name == "restart" || name == "upgrade" || name == "settings" ||
-               name == "backup" || name == "restore" || cuts_power();
+               name == "backup" || name == "restore" || name == "clone" || cuts_power();
     }
 };
 

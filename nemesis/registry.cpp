@@ -12,6 +12,7 @@ const FaultClass& action_class();
 const FaultClass& bandwidth_class();
 const FaultClass& catch_up_class();
 const FaultClass& clock_class();
+const FaultClass& clone_class();
 const FaultClass& corrupt_class();
 const FaultClass& disk_class();
 const FaultClass& duplicate_class();
@@ -38,7 +39,7 @@ std::span<const FaultClass* const> fault_classes() {
         &transfer_class(),  &duplicate_class(), &power_class(),   &operator_class(),
         &corrupt_class(),   &restart_class(),   &upgrade_class(), &message_class(),
         &catch_up_class(),  &stall_class(),     &action_class(),  &bandwidth_class(),
-        &settings_class(),  &restore_class(),
+        &settings_class(),  &restore_class(),   &clone_class(),
     };
     return classes;
 }

@@ -141,7 +141,9 @@ class SettingsRestart final : public BuiltInClass {
     }
 };
 
-/// harness/run/backup_guard.hpp decides whether an entry is safe when its time comes.
+/// A run has one backup at a time. The class `restore` puts it back on its node, and `clone` on
+/// another follower. harness/run/backup_guard.hpp decides whether an entry is safe when its time
+/// comes.
 class BackupRestore final : public BuiltInClass {
   public:
     using BuiltInClass::BuiltInClass;
@@ -172,7 +174,10 @@ class BackupRestore final : public BuiltInClass {
             }
         } else if (planned.shape == "restore" && view.backed_up != 0) {
             fault.backup = BackupStep::restore;
-            fault.nodes = {view.backed_up};
+            fault.nodes = name() == clone_fault
+                              ? shuffled(others(live_nodes(view), {view.leader, view.backed_up}),
+                                         planned.draw)
+                              : Nodes{view.backed_up};
         }
         if (fault.backup == BackupStep::none || fault.nodes.empty()) {
             return std::nullopt;
@@ -196,7 +201,7 @@ std::string describe(const RestartFault& fault) {
     std::string words = verb + to_text(fault.nodes);
     if (fault.backup != BackupStep::none) {
         words += fault.backup == BackupStep::take ? " after copying its data directory"
-                                                  : " from the backup of its data directory";
+                                                  : " from the copied data directory";
     }
     for (const SettingChange& change : fault.settings) {
         words += &change == fault.settings.data() ? " with " : ", ";
@@ -242,6 +247,17 @@ const FaultClass& restore_class() {
         .name = restore_fault,
         .description =
             "copies the data directory of a follower, and later restarts it from the copy",
+        .needs = {.abilities = {Ability::restores}, .nodes = 3},
+        .only_when_asked = true,
+    });
+    return instance;
+}
+
+const FaultClass& clone_class() {
+    static const BackupRestore instance({
+        .name = clone_fault,
+        .description =
+            "copies the data directory of a follower, and later restarts another one from the copy",
         .needs = {.abilities = {Ability::restores}, .nodes = 3},
         .only_when_asked = true,
     });

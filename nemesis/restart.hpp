@@ -12,6 +12,12 @@ namespace squall::nemesis {
 inline constexpr std::string_view upgrade_fault = "upgrade";
 inline constexpr std::string_view settings_fault = "settings";
 inline constexpr std::string_view restore_fault = "restore";
+inline constexpr std::string_view clone_fault = "clone";
+
+/// Returns whether the class starts nodes from a copy of a data directory.
+[[nodiscard]] constexpr bool uses_backups(std::string_view fault_class) {
+    return fault_class == restore_fault || fault_class == clone_fault;
+}
 
 /// After a restored node is up again, no fault begins for this many election timeouts.
 inline constexpr int timeouts_to_notice_restore = 3;

@@ -21,8 +21,9 @@ void BackupGuard::advance(Time now) {
 }
 
 std::string_view BackupGuard::obstacle(Time now,
-                                       const nemesis::Action& action,
+                                       const nemesis::Fault& fault,
                                        Duration duration) const {
+    const nemesis::Action& action = fault.action;
     if (restored_ != 0) {
         return "the leader has yet to notice a restored backup";
     }
@@ -43,12 +44,17 @@ std::string_view BackupGuard::obstacle(Time now,
     if (!healthy) {
         return "another fault is active, or a node is down";
     }
-    return step == BackupStep::restore ? obstacle_to_restore(now, node, duration) : "";
+    return step == BackupStep::restore
+               ? obstacle_to_restore(now, node, fault.name == nemesis::clone_fault, duration)
+               : "";
 }
 
-std::string_view BackupGuard::obstacle_to_restore(Time now, NodeId node, Duration duration) const {
-    if (!backup_ || backup_->node != node) {
-        return "the node has no backup";
+std::string_view BackupGuard::obstacle_to_restore(Time now,
+                                                  NodeId node,
+                                                  bool clones,
+                                                  Duration duration) const {
+    if (!backup_ || (backup_->node != node) != clones) {
+        return clones ? "no other node has a backup" : "the node has no backup";
     }
     if (backup_->term != watch_.term(node) || backup_->leader_changes != watch_.leader_changes()) {
         return "the node would forget an election";
@@ -71,8 +77,8 @@ void BackupGuard::began(Time now, const nemesis::Action& action) {
         const NodeId node = restart->nodes.at(0);
         backup_ = {node, now, watch_.term(node), watch_.leader_changes()};
     } else if (step == BackupStep::restore) {
-        restored_ = backed_up();
-        SQUALL_ASSERT(restored_ == restart->nodes.at(0));
+        SQUALL_ASSERT(backup_.has_value());
+        restored_ = restart->nodes.at(0);
         noticed_at_ = Time::max();
         backup_.reset();
     } else if (std::holds_alternative<nemesis::MemberFault>(action) ||

@@ -27,7 +27,7 @@ class BackupGuard {
 
     /// Returns why the fault must not begin now, or nothing.
     [[nodiscard]] std::string_view obstacle(Time now,
-                                            const nemesis::Action& action,
+                                            const nemesis::Fault& fault,
                                             Duration duration) const;
 
     void began(Time now, const nemesis::Action& action);
@@ -46,6 +46,7 @@ class BackupGuard {
 
     [[nodiscard]] std::string_view obstacle_to_restore(Time now,
                                                        NodeId node,
+                                                       bool clones,
                                                        Duration duration) const;
 
     const Plan& plan_;

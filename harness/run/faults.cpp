@@ -356,7 +356,7 @@ void FaultBook::inject(PlannedFault planned, std::string cause) {
         skip(planned, "no target for '" + planned.shape + "' now");
         return;
     }
-    if (const auto why = backups_.obstacle(output_.now(), fault->action, planned.duration);
+    if (const auto why = backups_.obstacle(output_.now(), *fault, planned.duration);
         !why.empty() && !is_unplanned(planned)) {
         skip(planned, std::string(why));
         return;

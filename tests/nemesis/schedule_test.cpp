@@ -34,11 +34,11 @@ std::vector<PlannedFault> own_schedule(const FaultClass& fault_class,
 }
 
 /// An upgrade happens once in a run; tests/harness/hooks/plans_test.cpp has its schedule.
-/// `catch-up` and `restore` have few, long injections of two entries each. Two classes need the
-/// variants of a host.
+/// `catch-up`, `restore` and `clone` have few, long injections of two entries each. Two classes
+/// need the variants of a host.
 std::vector<const FaultClass*> repeated_classes() {
     std::vector<const FaultClass*> classes(fault_classes().begin(), fault_classes().end());
-    for (const char* name : {"upgrade", "catch-up", "stall", "action", "restore"}) {
+    for (const char* name : {"upgrade", "catch-up", "stall", "action", "restore", "clone"}) {
         std::erase(classes, find_fault_class(name));
     }
     return classes;

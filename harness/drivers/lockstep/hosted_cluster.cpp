@@ -62,8 +62,13 @@ void HostedCluster::start_node(NodeId id) {
     owner.traced = 0;
     owner.previewed = 0;
     const auto& changed = faults_.changed_settings();
-    owner.node.start(
-        now_, changed.contains(id) ? changed.at(id) : nemesis::ChangedSettings(), backup);
+    if (backup == nemesis::BackupStep::restore) {
+        owner.node.restore(now_, backup_);
+    }
+    owner.node.start(now_, changed.contains(id) ? changed.at(id) : nemesis::ChangedSettings());
+    if (backup == nemesis::BackupStep::take) {
+        backup_ = owner.node.files();
+    }
     connections_.node_started(id);
     owner.stalls = {};
     tell_stalls(owner);

@@ -162,6 +162,7 @@ class HostedCluster final : public sim::VirtualWorld {
     std::map<FaultId, std::uint64_t> calls_made_;
     std::deque<Member> members_;
     std::vector<Unsent> unsent_;
+    FileContents backup_;  ///< The latest one, of any node.
     history::Stream members_stream_;
     std::uint64_t members_watched_ = 0;
     std::size_t bytes_in_flight_ = 0;

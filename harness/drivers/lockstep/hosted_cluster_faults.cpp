@@ -7,6 +7,7 @@
 #include "harness/drivers/lockstep/hosted_cluster.hpp"
 #include "harness/support/failure.hpp"
 #include "nemesis/host_faults.hpp"
+#include "nemesis/restart.hpp"
 
 namespace squall::harness::lockstep {
 
@@ -25,8 +26,9 @@ void HostedCluster::require_declared_faults() const {
         }
     }
     for (const nemesis::PlannedFault& fault : plan_.faults) {
-        const std::string needed = fault.name == "operator" || fault.name == "restore"
-                                       ? fault.name
+        const std::string needed = fault.name == "operator" ? fault.name
+                                   : nemesis::uses_backups(fault.name)
+                                       ? "restore"
                                        : nemesis::required_declaration(fault);
         if (!needed.empty() && std::ranges::count(session_.offer.faults, needed) == 0) {
             throw Failure(fmt::format("the host does not declare the fault {} of the plan",

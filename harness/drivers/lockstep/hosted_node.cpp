@@ -82,38 +82,29 @@ void HostedNode::open_files() {
     }
 }
 
-/// The operator syncs the restored files, and takes no virtual time for it.
-void HostedNode::restore_backup(Time now) {
+void HostedNode::restore(Time now, const FileContents& backup) {
     using Kind = DiskOperation::Kind;
-    SQUALL_ASSERT(backup_.has_value());
+    SQUALL_ASSERT(!up_);
     disk_.replace(now);
+    emptied_ = true;
     journaled_.reset();
     open_files();
     const auto execute = [this](const DiskOperation& operation) {
         journaled_ ? journaled_->execute(operation) : life_.files->execute(operation);
     };
-    for (const auto& [name, bytes] : backup_.value_or(FileContents())) {
+    for (const auto& [name, bytes] : backup) {
         execute({Kind::write, name, bytes, {}});
         execute({Kind::sync, name, {}, {}});
     }
     execute({Kind::sync_directory, {}, {}, {}});
     life_.files.reset();
-    backup_.reset();
 }
 
-void HostedNode::start(Time now,
-                       const nemesis::ChangedSettings& changed,
-                       nemesis::BackupStep backup) {
+void HostedNode::start(Time now, const nemesis::ChangedSettings& changed) {
     ++incarnation_;
     up_ = true;
-    if (backup == nemesis::BackupStep::restore) {
-        restore_backup(now);
-    }
     disk_.begin(now);
     open_files();
-    if (backup == nemesis::BackupStep::take) {
-        backup_ = journaled_ ? journaled_->contents() : life_.files->contents();
-    }
     const std::vector<NodeId> founders = founders_of(plan_);
     HostSettings values = changed;
     values.merge(settings_at_start(plan_, id_, incarnation_));

@@ -24,9 +24,15 @@ class HostedNode final : public sim::VirtualMachine {
     HostedNode(const Plan& plan, NodeId id, bool traces_roles, bool reorders_syncs = false);
 
     /// Only when not up. The `changed` settings take precedence over the plan's.
-    void start(Time now,
-               const nemesis::ChangedSettings& changed = {},
-               nemesis::BackupStep backup = nemesis::BackupStep::none);
+    void start(Time now, const nemesis::ChangedSettings& changed = {});
+
+    /// Only when up.
+    [[nodiscard]] FileContents files() const {
+        return journaled_ ? journaled_->contents() : life_.files->contents();
+    }
+
+    /// Replaces all files, durably and without taking virtual time. Only when not up.
+    void restore(Time now, const FileContents& backup);
 
     /// From its next start on, it has an empty disk and this id, and waits to be added. Only when
     /// not up.
@@ -147,7 +153,6 @@ class HostedNode final : public sim::VirtualMachine {
 
     void forget() override;
     void open_files();
-    void restore_backup(Time now);
     void queue(Write write);
     [[nodiscard]] Duration draw_sync_delay();
 
@@ -162,7 +167,6 @@ class HostedNode final : public sim::VirtualMachine {
     bool emptied_ = false;  ///< No `init` was traced since the disk was replaced.
     bool unsynced_truncation_ = false;
     std::optional<JournaledFiles> journaled_;  ///< With `ordered_journal`, in place of Life::files.
-    std::optional<FileContents> backup_;
     std::uint64_t steps_ = 0;
     Time busy_until_{};
     Life life_;

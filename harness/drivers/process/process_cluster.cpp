@@ -29,6 +29,7 @@
 #include "harness/drivers/process/stdio/stdio_wiring.hpp"
 #include "harness/drivers/process/teardown.hpp"
 #include "harness/drivers/process/thread_times.hpp"
+#include "harness/drivers/process/trace_numbers.hpp"
 #include "harness/support/failure.hpp"
 #include "nemesis/trigger.hpp"
 
@@ -322,9 +323,15 @@ class WiredCluster final : public ProcessCluster, private FaultSurface {
 
     /// Carries out the backup and the settings that faults have ordered for this start.
     void administer(NodeId node, os::Command& command) {
-        if (const auto step = injector_.take_backup_step(node); step != nemesis::BackupStep::none) {
+        const nemesis::BackupStep step = injector_.take_backup_step(node);
+        if (step == nemesis::BackupStep::take) {
             disks_.detach(node);
-            (step == nemesis::BackupStep::take ? take_backup : restore_backup)(directory_of(node));
+            take_backup(directory_of(node));
+            backed_up_ = node;
+        } else if (step == nemesis::BackupStep::restore) {
+            disks_.detach(node);
+            restore_backup(directory_of(node), directory_of(backed_up_));
+            trace_replacement(directory_of(node) + "/trace");
         }
         if (injector_.changed_settings().contains(node)) {
             wiring_->change_settings(node, injector_.changed_settings().at(node), command);
@@ -436,6 +443,7 @@ class WiredCluster final : public ProcessCluster, private FaultSurface {
     std::set<NodeId> away_;   ///< No members, and down until they are wanted back.
     std::set<NodeId> empty_;  ///< Their data goes before their next life.
     std::set<NodeId> prepared_;
+    NodeId backed_up_ = 0;  ///< Its directory holds the latest backup.
     std::map<NodeId, Observed> observed_;
     NodeExits exits_{run_directory_, *wiring_, disks_, report_};
     std::map<NodeId, std::unique_ptr<ClockControl>> clocks_;  ///< Empty: none is ever bent.

@@ -33,15 +33,15 @@ std::vector<std::string> searched_classes(const Request& request, const systems:
 }
 
 bool searches_bandwidth(const Request& request, const systems::Profile& profile) {
-    const auto words = fault_words(request.text("faults"));
     return profile.is_possible("bandwidth") &&
-           std::ranges::count(words, "all") + std::ranges::count(words, "bandwidth") > 0;
+           (std::ranges::count(fault_words(request.text("faults")), "all") > 0 ||
+            std::ranges::count(profile.plan.fault_classes, "bandwidth") > 0);
 }
 
 /// Catching up outlasts a short plan, and damage or a restore is survivable only on an otherwise
 /// healthy cluster.
 bool needs_own_schedule(const std::string& name) {
-    return name == "catch-up" || name == "corrupt" || name == nemesis::restore_fault;
+    return name == "catch-up" || name == "corrupt" || nemesis::uses_backups(name);
 }
 
 /// A node that sends but receives nothing can block a correct Raft forever, unless that has

@@ -8,6 +8,7 @@
 #include "harness/search/shrink/fault_edits.hpp"
 #include "harness/support/overloaded.hpp"
 #include "nemesis/fault_class.hpp"
+#include "nemesis/restart.hpp"
 #include "nemesis/trigger.hpp"
 
 namespace squall::harness::shrink {
@@ -182,8 +183,8 @@ std::optional<Plan> without_node(const Plan& plan, NodeId node) {
         // A plan that asks for a class which its cluster is too small for would be refused.
         std::erase_if(smaller.fault_classes, [&](const std::string& name) {
             const nemesis::FaultClass* fault = nemesis::find_fault_class(name);
-            return smaller.nodes == 1 ||
-                   (fault != nullptr && (fault->needs().changes_members() || name == "restore"));
+            return smaller.nodes == 1 || (fault != nullptr && (fault->needs().changes_members() ||
+                                                               nemesis::uses_backups(name)));
         });
     }
     if (smaller.operations) {

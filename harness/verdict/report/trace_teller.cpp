@@ -79,7 +79,7 @@ void TraceTeller::restarted(const checker::TraceInit& init) {
         // An operator emptied the disk, so the loss is no violation.
         lost.clear();
         marks.clear();
-        text += " with an empty disk";
+        text += init.term == 0 ? " with an empty disk" : " from a copied disk";
     } else if (lost.empty()) {
         text += fmt::format(
             ": term {}, {}, log up to {}{}",

@@ -1,5 +1,5 @@
-"""Changed settings and restored backups on hosts, programs and services, each with a broken system and its correct
-twin: administration_test.py SQUALL CLASS"""
+"""Changed settings, restored backups and clones on hosts, programs and services, each with a broken system and its
+correct twin: administration_test.py SQUALL CLASS"""
 import json
 import sys
 import unittest
@@ -7,13 +7,24 @@ import unittest
 from hosts_test import EXAMPLES, Case
 
 DECLARATIONS = ("serve(make_node,", 'serve(make_node, restores=True, setting_scopes={"batch": "start"},')
+ONE_FILE_NAME = ('f"{me}.jsonl"', '"log.jsonl"')
 DEFECTS = {
-    "none": ("", ""),
+    "none": [],
+    "portable": [ONE_FILE_NAME],
+    # A node records its name in its log, and signs its messages with the name that it finds there.
+    "name": [
+        ONE_FILE_NAME,
+        ("        self.journal, self.store,", "        self.name = None\n        self.journal, self.store,"),
+        ("        if args.forget_term:\n", "        self.journal.write([self.name or me])\n        if args.forget_term:\n"),
+        ("[index, term, operation].\n", "\n        if len(record) == 1:\n            self.name = record[0]\n            return\n"),
+        ('"term": self.term, **body}', '"term": self.term, "name": self.name, **body}'),
+        ('self.on_peer(message["src"],', 'self.on_peer(message["body"]["name"],'),
+        ('if body["term"] > self.term:', 'if src == self.me:\n            return\n        if body["term"] > self.term:')],
     # A node looks for its log in another file once the setting has changed.
-    "file": ('f"{me}.jsonl"', '''f"{me}-{settings.get('batch', BATCH)}.jsonl"'''),
+    "file": [('f"{me}.jsonl"', '''f"{me}-{settings.get('batch', BATCH)}.jsonl"''')],
     # A leader relies on a follower never to lose an entry that it has acknowledged.
-    "trust": ("# Each gap once.\n",
-              '\n                assert body["match"] >= self.match[src] or self.match[src] < 2, "lost entries"\n'),
+    "trust": [("# Each gap once.\n",
+               '\n                assert body["match"] >= self.match[src] or self.match[src] < 2, "lost entries"\n')],
 }
 STORE = """
 import http.server, json, os, pathlib, sys
@@ -71,7 +82,7 @@ class Administration(Case):
 
     def example(self, code, defect, flags, declared=True):
         text = (EXAMPLES / "raft.py").read_text()
-        for old, new in [DEFECTS[defect], DECLARATIONS if declared else DEFECTS["none"]]:
+        for old, new in DEFECTS[defect] + [DECLARATIONS] * declared:
             self.assertIn(old, text)
             text = text.replace(old, new)
         (self.folder / "raft.py").write_text(text)
@@ -103,7 +114,7 @@ class Hosts(Administration):
 
     def test_restore(self):
         self.example(0, "none", "--faults restore")
-        self.assertRegex(self.injected()[1], r"^restart n\d from the backup of its data directory$")
+        self.assertRegex("; ".join(self.injected()), r"^restart (n\d) after copying .*; restart \1 from the copied")
         self.example(0, "trust", "--faults kill")
         self.assertIn("lost entries", self.example(1, "trust", "--faults restore --no-shrink"))
 
@@ -117,7 +128,19 @@ class Hosts(Administration):
         self.replay(1, {**plan, "faults": [backup, restore, late]})
         self.assertIn("has yet to notice", self.read("history.jsonl"))
 
-    def test_both_are_off_unless_declared(self):
+    def test_clone(self):
+        self.example(0, "portable", "--faults clone")
+        self.assertRegex("; ".join(self.injected()), r"^restart (n\d) after copying .*; restart (?!\1)n\d from the copied")
+        self.example(0, "name", "--faults restore")
+        self.example(1, "name", "--faults clone --no-shrink")
+
+        # Only the class clone may put a backup on another node.
+        plan = {**json.loads(self.read("realised.json")), "fault_classes": []}
+        self.replay(1, plan)
+        self.replay(0, {**plan, "faults": [{**fault, "name": "restore"} for fault in plan["faults"]]})
+
+    def test_all_are_off_unless_declared(self):
+        self.assertIn("declare `restores`", self.example(64, "none", "--faults clone", declared=False))
         self.assertIn("setting_scopes", self.example(64, "none", "--faults settings", declared=False))
         self.assertIn("declare `restores`", self.example(64, "none", "--faults restore", declared=False))
         self.example(64, "none", "--faults settings --set batch=4")
@@ -135,6 +158,10 @@ class Processes(Administration):
         self.assertIn("lost entries", self.example(1, "trust", "--faults restore"))
         self.example(0, "none", "--faults restore,settings --vary RAFT_BATCH=200,4")
 
+    def test_the_clone_of_a_program(self):
+        self.example(0, "portable", "--faults clone")
+        self.example(1, "name", "--faults clone")
+
     def service(self, code, flags, definition=DEFINITION):
         (self.folder / "store.py").write_text(STORE)
         (self.folder / "s.toml").write_text(definition)
@@ -145,6 +172,12 @@ class Processes(Administration):
         self.service(0, "--faults settings")
         self.assertIn("sizes 2 2 2", self.read("nodes/1/log"))
         self.service(1, "--faults settings --set broken=true")
+
+    def test_a_fault_of_the_definition_keeps_a_name_that_a_later_class_took(self):
+        own = "".join(f'[fault.{name}]\ninject.command = ["true"]\n' for name in ("settings", "restore", "bandwidth"))
+        self.service(0, "--faults settings,restore,bandwidth --interval 0.2", DEFINITION + own)
+        self.assertEqual({detail.split()[0] for detail in self.injected()},
+                         {"user:settings", "user:restore", "user:bandwidth"})
 
     def test_a_service_must_declare_both(self):
         self.assertIn('scope = "start"', self.service(64, "--faults settings --set size=2"))

@@ -64,12 +64,12 @@ void take_backup(const std::string& directory) try {
     throw Failure(std::string("cannot take a backup: ") + error.what());
 }
 
-void restore_backup(const std::string& directory) try {
+void restore_backup(const std::string& directory, const std::string& source) try {
     namespace fs = std::filesystem;
     const fs::path data = fs::path(directory) / "data";
     const fs::perms permissions = fs::status(data).permissions();
     fs::remove_all(data);
-    fs::rename(fs::path(directory) / "backup", data);
+    fs::rename(fs::path(source) / "backup", data);
     fs::permissions(data, permissions);
 } catch (const std::filesystem::filesystem_error& error) {
     throw Failure(std::string("cannot restore a backup: ") + error.what());

@@ -29,9 +29,10 @@ class DataDirectories {
     bool used_ = false;
 };
 
-/// Copies `data` in the directory of a stopped node to `backup`, or moves that back. Throws
-/// Failure.
+/// Copies `data` in the directory of a stopped node to `backup` beside it. Throws Failure.
 void take_backup(const std::string& directory);
-void restore_backup(const std::string& directory);
+
+/// Replaces `data` in the directory of a stopped node by `backup` in `source`. Throws Failure.
+void restore_backup(const std::string& directory, const std::string& source);
 
 }  // namespace squall::harness::process

@@ -2,7 +2,6 @@
 
 #include <chrono>
 #include <fcntl.h>
-#include <fstream>
 #include <sys/wait.h>
 #include <utility>
 
@@ -40,28 +39,6 @@ namespace {
 }
 
 }  // namespace
-
-void trace_replacement(const std::filesystem::path& directory, ServerId server) {
-    std::filesystem::path file;
-    int incarnation = 0;
-    do {
-        file = directory / fmt::format("trace-{}.jsonl", ++incarnation);
-    } while (std::filesystem::exists(file));
-    const Duration now = std::chrono::steady_clock::now().time_since_epoch();
-    std::ofstream out(file);
-    out << fmt::format(R"({{"squall_trace":1,"node":{0},"inc":{1}}})"
-                       "\n"
-                       R"({{"seq":0,"t":{2},"node":{0},"inc":{1},"type":"init","term":0,"vote":0,)"
-                       R"("snapshot_term":0,"snapshot_index":0,"last_term":0,"last_index":0,)"
-                       R"("hash":"0000000000000000","replaced":true}})"
-                       "\n",
-                       server,
-                       incarnation,
-                       now.count());
-    if (!out.flush()) {
-        throw Failure("cannot write " + file.string());
-    }
-}
 
 CarelessMachines::~CarelessMachines() {
     nodes_.clear();

@@ -16,10 +16,6 @@
 
 namespace squall::harness::process {
 
-/// Adds an incarnation with an empty disk to the traces. A restored node cannot know that its
-/// earlier promises are void, but the trace checker must.
-void trace_replacement(const std::filesystem::path& directory, ServerId server);
-
 class CarelessMachines {
   public:
     /// Returns the command of a stray machine whose data and trace go under `directory`.

@@ -10,6 +10,7 @@
 #include "harness/drivers/process/socket/link_proxy.hpp"
 #include "harness/drivers/process/socket/rule_feed.hpp"
 #include "harness/drivers/process/socket/status_poller.hpp"
+#include "harness/drivers/process/trace_numbers.hpp"
 #include "harness/run/node_flags.hpp"
 
 namespace squall::harness::process {
@@ -239,7 +240,7 @@ class SocketWiring final : public Wiring {
         careless_.back_up(directories_.at(node), step);
         if (step == Backup::Step::exchange) {
             feed_.add(NodeObserver::LostState{node});
-            trace_replacement(trace_directory(node), server_of(node));
+            trace_replacement(trace_directory(node));
         }
     }
 

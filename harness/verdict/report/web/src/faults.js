@@ -25,7 +25,7 @@ export function faultColour(name) {
   if (name === "operator" || name === "catch-up" || name === "action") return "fault-member";
   if (name === "bandwidth") return "fault-packet";
   if (name === "stall") return "fault-pause";
-  if (["restart", "upgrade", "settings", "backup", "restore"].includes(name)) return "fault-kill";
+  if (["restart", "upgrade", "settings", "backup", "restore", "clone"].includes(name)) return "fault-kill";
   if (name === "power" || name === "corrupt") return "fault-disk";
   return CLASSES.includes(name) ? "fault-" + name : "fault";
 }

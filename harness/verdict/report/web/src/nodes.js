@@ -26,7 +26,7 @@ function lifeEnd(node, life, run, exits) {
   const heard = node.last_heard[life] / 1e6;
   const within = (/** @type {number} */ at) => at >= heard && (next === undefined || at <= next / 1e6);
   const kills = run.faults.filter(
-    (f) => (["kill", "restart", "upgrade", "settings", "backup", "restore"].includes(f.name) ||
+    (f) => (["kill", "restart", "upgrade", "settings", "backup", "restore", "clone"].includes(f.name) ||
       f.detail.startsWith("power off")) &&
       within(f.begin) && f.targets.some(([n]) => n === node.node));
   const ends = [...kills.map((f) => f.begin), ...exits.map((exit) => exit.at).filter(within)];
