@@ -22,6 +22,7 @@
 #include "harness/drivers/process/node/node_logs.hpp"
 #include "harness/drivers/process/node/node_process.hpp"
 #include "harness/drivers/process/node/node_versions.hpp"
+#include "harness/drivers/process/node/trace_headers.hpp"
 #include "harness/drivers/process/node_exits.hpp"
 #include "harness/drivers/process/service/service_wiring.hpp"
 #include "harness/drivers/process/socket/socket_wiring.hpp"
@@ -29,7 +30,6 @@
 #include "harness/drivers/process/stdio/stdio_wiring.hpp"
 #include "harness/drivers/process/teardown.hpp"
 #include "harness/drivers/process/thread_times.hpp"
-#include "harness/drivers/process/trace_numbers.hpp"
 #include "harness/support/failure.hpp"
 #include "nemesis/trigger.hpp"
 

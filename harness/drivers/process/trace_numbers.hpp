@@ -3,7 +3,6 @@
 // traces get those, so that a trace, the history and the faults speak of the same nodes.
 #pragma once
 
-#include <filesystem>
 #include <map>
 #include <string>
 
@@ -26,9 +25,5 @@ class TraceNumbers {
 
     std::map<history::NodeId, history::NodeId> ours_;  ///< Empty: the same.
 };
-
-/// Adds an incarnation with an empty disk to the traces in the directory, if it has any. A restored
-/// node cannot know that its earlier promises are void, but the trace checker must. Throws Failure.
-void trace_replacement(const std::filesystem::path& directory);
 
 }  // namespace squall::harness::process

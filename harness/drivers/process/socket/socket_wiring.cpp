@@ -5,12 +5,12 @@
 #include "harness/drivers/process/link/addresses.hpp"
 #include "harness/drivers/process/link/client_connection.hpp"
 #include "harness/drivers/process/link/link_thread.hpp"
+#include "harness/drivers/process/node/trace_headers.hpp"
 #include "harness/drivers/process/socket/careless_machines.hpp"
 #include "harness/drivers/process/socket/courier.hpp"
 #include "harness/drivers/process/socket/link_proxy.hpp"
 #include "harness/drivers/process/socket/rule_feed.hpp"
 #include "harness/drivers/process/socket/status_poller.hpp"
-#include "harness/drivers/process/trace_numbers.hpp"
 #include "harness/run/node_flags.hpp"
 
 namespace squall::harness::process {
