@@ -22,17 +22,27 @@ std::string in_words(const std::vector<NodeId>& nodes) {
     return nodes.empty() ? "" : fmt::format("n{}", fmt::join(nodes, " n"));
 }
 
-/// Whether any majority of the one has a node in common with any of the other.
-bool overlap(const TraceConfiguration& before, const TraceConfiguration& after) {
-    const auto close = [](const std::vector<NodeId>& a, const std::vector<NodeId>& b) {
-        std::vector<NodeId> different;
-        std::ranges::set_symmetric_difference(a, b, std::back_inserter(different));
-        return different.size() <= 1;
+/// Returns whether every majority of `a` has a node in common with every majority of `b`.
+bool majorities_intersect(const std::vector<NodeId>& a, const std::vector<NodeId>& b) {
+    if (a.empty() || b.empty()) {
+        return a.size() + b.size() <= 1;  // The first voter.
+    }
+    std::vector<NodeId> shared;
+    std::ranges::set_intersection(a, b, std::back_inserter(shared));
+    // A majority that avoids the other first takes the nodes that only its own side has.
+    const auto shared_needed = [&shared](const std::vector<NodeId>& voters) {
+        const std::size_t majority = voters.size() / 2 + 1;
+        return majority - std::min(majority, voters.size() - shared.size());
     };
+    return shared_needed(a) + shared_needed(b) > shared.size();
+}
+
+/// Whether any quorum of the one has a node in common with any of the other.
+bool overlap(const TraceConfiguration& before, const TraceConfiguration& after) {
     // Either majority of a joint configuration may be the one that the next has in common with it.
-    return close(before.voters, after.voters) ||
-           (!after.outgoing.empty() && close(before.voters, after.outgoing)) ||
-           (!before.outgoing.empty() && close(before.outgoing, after.voters));
+    return majorities_intersect(before.voters, after.voters) ||
+           (!after.outgoing.empty() && majorities_intersect(before.voters, after.outgoing)) ||
+           (!before.outgoing.empty() && majorities_intersect(before.outgoing, after.voters));
 }
 
 }  // namespace

@@ -1,3 +1,5 @@
+#include <bit>
+
 #include <gtest/gtest.h>
 
 #include "checker/trace/trace.hpp"
@@ -38,6 +40,40 @@ TEST(Configurations, VotersChangeOneByOneOrJointly) {
                   .add(1, TraceConfiguration{4, {1, 4, 5}, {}, {}})
                   .violated(),
               "");
+}
+
+TEST(Configurations, AStepIsReportedExactlyIfTwoMajoritiesCanBeDisjoint) {
+    constexpr unsigned sets = 1U << 5U;
+    const auto nodes_of = [](unsigned set) {
+        std::vector<NodeId> nodes;
+        for (NodeId node = 1; set != 0; ++node, set >>= 1U) {
+            if ((set & 1U) != 0) {
+                nodes.push_back(node);
+            }
+        }
+        return nodes;
+    };
+    const auto is_majority_of = [](unsigned part, unsigned set) {
+        return 2 * std::popcount(part & set) > std::popcount(set);
+    };
+    for (unsigned before = 1; before < sets; ++before) {
+        for (unsigned after = 1; after < sets; ++after) {
+            bool disjoint = false;
+            for (unsigned side = 0; side < sets; ++side) {
+                disjoint =
+                    disjoint || (is_majority_of(side, before) && is_majority_of(~side, after));
+            }
+            TracedCluster cluster;
+            cluster.start(1).add(1, leads(1, 1));
+            cluster.add(1, TraceConfiguration{0, nodes_of(before), {}, {}});
+            cluster.add(1, TraceAppend{1, {1}});
+            cluster.add(1, TraceConfiguration{1, nodes_of(after), {}, {}});
+
+            EXPECT_EQ(cluster.check("membership").anomaly == Anomaly::disjoint_configurations,
+                      disjoint)
+                << before << " to " << after;
+        }
+    }
 }
 
 TEST(Configurations, ASnapshotKeepsTheMembersOfItsLog) {
