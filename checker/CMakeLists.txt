@@ -84,6 +84,7 @@ squall_library(
           trace/logs.cpp
           trace/majority.cpp
           trace/quorums.cpp
+          trace/reigns.cpp
           trace/truncations.cpp
           trace/votes.cpp
           zones/cell.cpp

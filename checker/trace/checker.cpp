@@ -7,6 +7,7 @@
 #include "checker/trace/invariant.hpp"
 #include "checker/trace/logs.hpp"
 #include "checker/trace/quorums.hpp"
+#include "checker/trace/reigns.hpp"
 #include "checker/trace/trace.hpp"
 #include "checker/trace/truncations.hpp"
 #include "checker/trace/votes.hpp"
@@ -36,7 +37,7 @@ class TraceChecker::Impl {
     [[nodiscard]] std::vector<Check> results() const {
         std::vector<Check> checks{quorums_.added_to(election_safety_.invariant()),
                                   votes_.vote_once().check(),
-                                  votes_.hard_state().check(),
+                                  reigns_.added_to(votes_.hard_state()),
                                   logs_.matching().check(),
                                   certificate_.check(),
                                   hashes_.invariant().check(),
@@ -74,6 +75,7 @@ class TraceChecker::Impl {
         votes_.durable(record, {init.term, init.vote}, "recovered");
         quorums_.durable(record, {init.term, init.vote});
         term_growth_.durable(record, init.term);
+        reigns_.started(record, init);
         certificate_.reached(record, init.last_index);
         traces_init_ = true;
         life.log.reset(init.last_index, init.last_term);
@@ -109,6 +111,7 @@ class TraceChecker::Impl {
         }
         life.leads_since = TraceEventId::of(record);
         life.leads_term = role.term;
+        reigns_.leads(record, role.term);
         if (life.log.end() > 0) {
             completeness_.elected(record, role.term, life.log.end() - 1, [&life](auto index) {
                 return life.log.term_at(index);
@@ -120,6 +123,7 @@ class TraceChecker::Impl {
         configurations_.appended(record, append);
         truncations_.appended(record, life, append);
         logs_.appended(record, life, append);
+        reigns_.appended(record, append);
     }
 
     void handle(const TraceRecord& record, TracedLife& /*life*/, const TraceDurable& durable) {
@@ -205,6 +209,7 @@ class TraceChecker::Impl {
     ElectionSafety election_safety_;
     ElectionQuorums quorums_;
     DurableVotes votes_;
+    ForgottenReigns reigns_;
     LogInvariants logs_;
     Truncations truncations_;
     Configurations configurations_;

@@ -138,6 +138,36 @@ TEST(DurableHardState, ATermLostInARestartIsFound) {
               std::string::npos);
 }
 
+/// n1 leads term 1 without a durable term, appends an entry, and restarts.
+TracedCluster after_short_reign(const TraceInit& recovered, bool replicated) {
+    TracedCluster cluster;
+    cluster.start(2);
+    if (replicated) {
+        cluster.add(2, TraceAppend{1, {1}});
+    }
+    cluster.start(1).add(1, leads(1, 1)).add(1, TraceAppend{1, {1}}).start(1, recovered);
+    return cluster;
+}
+
+TEST(DurableHardState, ALeaderMustNotForgetATermInWhichItReplicated) {
+    const TracedCluster cluster = after_short_reign({}, true);
+
+    EXPECT_EQ(cluster.violated(), "durable-hard-state");
+    EXPECT_NE(cluster.check("durable-hard-state").reason.find("n1 restarted without term 1"),
+              std::string::npos);
+    EXPECT_EQ(after_short_reign({.term = 1, .vote = 1}, true).violated(), "");
+    EXPECT_EQ(after_short_reign({.replaced = true}, true).violated(), "");
+}
+
+TEST(DurableHardState, ALeaderMayForgetATermInWhichItSentNothing) {
+    TracedCluster cluster = after_short_reign({}, false);
+    EXPECT_EQ(cluster.violated(), "");
+
+    cluster.add(1, leads(1, 1)).add(1, TraceAppend{1, {1}}).add(2, TraceAppend{1, {1}});
+
+    EXPECT_EQ(cluster.violated(), "");
+}
+
 TEST(DurableHardState, AVoteForgottenWithinALifeIsFound) {
     TracedCluster cluster;
     cluster.start(2).add(2, TraceHardState{7, 1}).add(2, TraceHardState{7, 0});
