@@ -139,6 +139,9 @@ class Hosts(Administration):
         self.replay(1, plan)
         self.replay(0, {**plan, "faults": [{**fault, "name": "restore"} for fault in plan["faults"]]})
 
+    def test_a_sweep_names_what_it_tested(self):
+        self.assertRegex(self.example(0, "none", "--faults kill --seeds 2"), r"\n  tested: .*raft.py \(hash ")
+
     def test_all_are_off_unless_declared(self):
         self.assertIn("declare `restores`", self.example(64, "none", "--faults clone", declared=False))
         self.assertIn("setting_scopes", self.example(64, "none", "--faults settings", declared=False))

@@ -14,9 +14,11 @@
 #include "harness/jobs/campaign/work/summary.hpp"
 #include "harness/jobs/campaign/work/sweep_progress.hpp"
 #include "harness/jobs/experiment/stopwatch.hpp"
+#include "harness/jobs/experiment/tested_system.hpp"
 #include "harness/jobs/request/plan_check.hpp"
 #include "harness/support/exit_code.hpp"
 #include "harness/support/failure.hpp"
+#include "harness/support/os/files.hpp"
 #include "harness/support/remark.hpp"
 #include "harness/verdict/report/words.hpp"
 #include "history/assert.hpp"
@@ -359,7 +361,10 @@ class CampaignLoop {
                                                                   : stored_.begin()->second);
         }
         const bool fatal = worst_ >= RunRank::fatal;
-        print_out("{}{}", closing_text(campaign_, tally_, effort_, worst_), fatal ? "" : coverage);
+        const std::string closing = closing_text(campaign_, tally_, effort_, worst_);
+        // The report of a failed run names the system itself.
+        const bool names_system = !closing.empty() && !fatal && !tally_.failed;
+        print_out("{}{}{}", closing, fatal ? "" : coverage, names_system ? tested_line() : "");
         const bool unexplained = verdict != RunVerdict::valid && !tally_.failed;
         if (example_.trial && simulated_) {
             const bool awaited = !effort_.interrupted || options_.keep_going;
@@ -371,6 +376,17 @@ class CampaignLoop {
         }
         print_out("{}", fatal ? coverage : "");
         return code;
+    }
+
+    /// Returns nothing for Squall's own Raft.
+    [[nodiscard]] std::string tested_line() const {
+        const Plan& plan = campaign_.planner.common();
+        if (!plan.starts_programs(simulated_ ? Tier::simulation : Tier::processes)) {
+            return "";
+        }
+        const os::ScratchDirectory scratch("");
+        const auto tested = experiment::find_tested_system(plan, scratch.path()).tested;
+        return tested ? "  tested: " + report::tested_words(*tested) + "\n" : "";
     }
 
     int report_simulated_example(bool fatal) {
