@@ -355,27 +355,67 @@ provide_systems() {
   provide_hosts "$@"
 }
 
-# build_host NAME: installs the packages of a shipped host, and builds it into build/hosts if its sources are newer.
+# host_key NAME: prints a hash of all that a shipped host is built from: its sources, the SDKs, the library in
+# SQUALL_LIBRARY or in its packages, and the toolchains.
+host_key() {
+  local folder
+  {
+    for folder in "$squall_root"/hosts/{"$1",sdk,squall-host} ${SQUALL_LIBRARY:+"$SQUALL_LIBRARY"}; do
+      (cd -- "$folder" && find . \( -name .git -o -name target -o -name __pycache__ \) -prune -o -xtype f -print0 |
+        LC_ALL=C sort -z | xargs -0r sha256sum) || true
+    done
+    xargs dpkg-query -W <"$squall_root/hosts/$1/packages.txt" || true
+    echo "${SQUALL_COVER:-} ${GOPATH:-}"
+    if [ -f "$squall_root/hosts/$1/main.go" ]; then
+      "${SQUALL_GO:-go}" version
+    elif [ -f "$squall_root/hosts/$1/Cargo.toml" ]; then
+      rustc --version
+    else
+      "${CC:-cc}" --version
+    fi || true
+  } 2>/dev/null | sha256sum | cut -c1-16
+}
+
+# host_folder NAME: prints where build_host puts that host. Each state of a library has its own folder, so that stored
+# plans replay on the host that they name.
+host_folder() {
+  echo "$squall_root/build/hosts${SQUALL_LIBRARY:+/$(host_key "$1")}"
+}
+
+# build_host NAME: installs the packages of a shipped host, and builds it, unless it was built with the same key.
 build_host() (
-  sources=$squall_root/hosts program=$squall_root/build/hosts/$1-host
+  sources=$squall_root/hosts
   may_build && mkdir -p "$squall_root/build/hosts" || exit 1
-  exec 9>"$program.lock"
+  exec 9>"$squall_root/build/hosts/$1-host.lock"
   flock 9
-  [ ! -x "$program" ] || [ -n "$(find "$sources" -type f ! -name '*.pyc' -newer "$program")" ] || exit 0
+  program=$(host_folder "$1")/$1-host
+  [ ! -x "$program" ] || [ "$(cat "$program.key" 2>/dev/null)" != "$(host_key "$1")" ] || exit 0
   mapfile -t packages <"$sources/$1/packages.txt"
   install_missing "${packages[@]}" || [ $? -eq 4 ] || exit 1
-  echo "squall: building the host $1" >&2
+  program=$(host_folder "$1")/$1-host key=$(host_key "$1")
+  echo "squall: building the host $1${SQUALL_LIBRARY:+ with the library in $SQUALL_LIBRARY}" >&2
   rm -f "$program"
-  "$sources/$1/build" "$program.new" >&2 && mv "$program.new" "$program"
+  mkdir -p "${program%/*}"
+  "$sources/$1/build" "$program.new" >&2 && mv "$program.new" "$program" && echo "$key" >"$program.key"
 )
 
-# provide_hosts ARGS...: builds the shipped hosts that the arguments of squall select, and appends them to PATH. If one
-# stays missing, squall prints its build command.
+# provide_hosts ARGS...: builds the shipped hosts that the arguments of squall select, and adds them to PATH. If one
+# stays missing, squall prints its build command. With SQUALL_LIBRARY, it fails unless one of them builds with that
+# library, because any other host would test other code.
 provide_hosts() {
-  local script
+  local script name wanted='' built=''
   for script in "$squall_root"/hosts/*/build; do
-    script=${script%/build}
-    ! names_system "${script##*/}" "$@" || build_host "${script##*/}" || true
+    name=${script%/build} name=${name##*/}
+    names_system "$name" "$@" || continue
+    wanted=yes
+    if build_host "$name" && [ -n "${SQUALL_LIBRARY:-}" ]; then
+      PATH=$(host_folder "$name"):$PATH built=yes
+    fi
   done
-  PATH=$PATH:$squall_root/build/hosts
+  if [ -z "${SQUALL_LIBRARY:-}" ] || [ -z "$wanted" ]; then
+    PATH=$PATH:$squall_root/build/hosts
+  elif [ -z "$built" ]; then
+    echo "squall: the host cannot be built with the library in $SQUALL_LIBRARY; repair it, or unset SQUALL_LIBRARY" >&2
+    return 3
+  fi
 }

@@ -81,5 +81,46 @@ class Setup(unittest.TestCase):
         self.assertFalse(self.calls.exists())
 
 
+class Hosts(unittest.TestCase):
+    BUILD = """#!/bin/sh
+echo >>"$CALLS"
+! grep -qs broken "$SQUALL_LIBRARY/raft.c" || exit 1
+printf '#!/bin/sh\\necho %s\\n' "$(cat "$SQUALL_LIBRARY/raft.c" 2>/dev/null || echo packaged)" >"$1"
+chmod +x "$1"
+"""
+
+    def setUp(self):
+        self.root = Path(self.enterContext(tempfile.TemporaryDirectory()))
+        for name, text in (("hosts/sample/build", self.BUILD), ("hosts/sample/packages.txt", "coreutils\n"),
+                           ("scripts/setup.sh", SETUP.read_text()), ("library/raft.c", "first")):
+            (self.root / name).parent.mkdir(parents=True, exist_ok=True)
+            (self.root / name).write_text(text)
+        (self.root / "hosts/sample/build").chmod(0o755)
+
+    def run_host(self, **variables):
+        """Returns the exit code, the host's output and the number of builds so far."""
+        script = "set -euo pipefail; . scripts/setup.sh; provide_hosts sim --system sample; sample-host"
+        environment = {**os.environ, "CALLS": str(self.root / "calls"), "SQUALL_LIBRARY": "", **variables}
+        done = subprocess.run(["bash", "-c", script], cwd=self.root, env=environment, capture_output=True, text=True,
+                              check=False)
+        return done.returncode, done.stdout.strip(), len((self.root / "calls").read_text())
+
+    def test_a_host_follows_its_library(self):
+        self.assertEqual(self.run_host(), (0, "packaged", 1))
+        self.assertEqual(self.run_host(SQUALL_LIBRARY="library"), (0, "first", 2))
+        self.assertEqual(self.run_host(SQUALL_LIBRARY="library"), (0, "first", 2))
+        (self.root / "library/raft.c").write_text("second")
+        self.assertEqual(self.run_host(SQUALL_LIBRARY="library"), (0, "second", 3))
+        (self.root / "library/raft.c").write_text("broken")
+        self.assertEqual(self.run_host(SQUALL_LIBRARY="library"), (3, "", 4))
+        self.assertEqual(self.run_host(), (0, "packaged", 4))
+
+    def test_a_host_follows_its_sources_and_compiler(self):
+        self.assertEqual(self.run_host(CC="true")[2], 1)
+        (self.root / "hosts/sample/main.c").touch()
+        self.assertEqual(self.run_host(CC="true")[2], 2)
+        self.assertEqual(self.run_host(CC="cat")[2], 3)
+
+
 if __name__ == "__main__":
     unittest.main(argv=sys.argv[:1], verbosity=2)
