@@ -45,7 +45,6 @@ CommandLog::CommandLog(Config config, std::shared_ptr<void> owned)
       inbox_(std::make_unique<runtime::Inbox>()) {
     deliveries_.offer(kept_);
     publish_status();
-    tell_disks(config_.transport, core_.disks(), disks_);
     config_.transport.start([this](Envelope message) {
         const std::size_t bytes = payload_bytes(message.message);
         // A message that finds no room is lost, as on any network.
@@ -80,7 +79,7 @@ Core CommandLog::start(Recovered recovered) {
     }
     CoreConfig core = config_.core;
     core.seed = core.seed == 0 ? drawn() : core.seed;
-    take_disks(core, config_.log);
+    take_disks(core, config_.log, config_.transport, config_.logger);
     core.begins_at = newest_level;
     core.raises_level = true;
     core.whole_envelopes = core.whole_envelopes || config_.transport.guarantees().whole_envelopes;

@@ -142,9 +142,14 @@ void Incarnation::stop() {
 }
 
 void Incarnation::know_disk(DiskId disk) {
-    tcp_.know_disk(disk);
+    know_disks({disk});
+}
+
+bool Incarnation::know_disks(const std::vector<DiskId>& disks) {
+    const bool accepted = tcp_.know_disks(disks);
     const std::scoped_lock lock(mutex_);
-    disks_.push_back(disk);
+    disks_ = disks;
+    return accepted;
 }
 
 void Incarnation::know(const Membership& members) {

@@ -70,6 +70,7 @@ class Incarnation final : public Transport {
     void stop() override;
 
     void know_disk(DiskId disk) override;
+    bool know_disks(const std::vector<DiskId>& disks) override;
 
     [[nodiscard]] Guarantees guarantees() const override { return {true, true}; }
 

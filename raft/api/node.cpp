@@ -32,6 +32,7 @@ namespace {
     check_node_parts(parts);
     parts.config.core.whole_envelopes |= parts.transport.guarantees().whole_envelopes;
     warn_of_incomplete_store(parts.logger, parts.config.core.id, parts.log);
+    take_disks(parts.config.core, parts.log, parts.transport, parts.logger);
     return parts;
 }
 
@@ -116,7 +117,6 @@ Node::Impl::Impl(NodeParts parts)
                parts_.log.recover(),
                monotonic_now()),
       status_(current_status()) {
-    tell_disks(parts_.transport, replica_.disks(), disks_);
     parts_.transport.start([this](Envelope message) {
         const std::size_t bytes = payload_bytes(message.message);
         // A message that finds no room is lost, as on any network.

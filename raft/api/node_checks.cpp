@@ -84,6 +84,13 @@ void warn_of_incomplete_store(const Logger& logger, NodeId id, const LogStore& l
     }
 }
 
+void warn_of_single_disk(const Logger& logger, NodeId id) {
+    warn_visibly(logger,
+                 id,
+                 "the transport accepts only one disk id, so acknowledged writes can be lost if "
+                 "this node moves and its old copy starts again; override Transport::know_disks");
+}
+
 void warn_of_submit_timeout(const NodeParts& parts) {
     if (parts.logger || parts.request_timeout == default_request_timeout) {
         warn_visibly(

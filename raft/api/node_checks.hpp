@@ -14,6 +14,9 @@ void check_core_config(const CoreConfig& core);
 /// Warns if the store declares no threading or no identity; without a logger, on standard error.
 void warn_of_incomplete_store(const Logger& logger, NodeId id, const LogStore& log);
 
+/// Warns that the transport prevents a new disk id at a move.
+void warn_of_single_disk(const Logger& logger, NodeId id);
+
 /// Warns that a command which timed out is still retried. Without a logger, the warning goes to
 /// standard error, unless the program has chosen the timeout and therefore expects it.
 void warn_of_submit_timeout(const NodeParts& parts);

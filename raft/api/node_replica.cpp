@@ -6,7 +6,6 @@
 #include <fmt/format.h>
 
 #include "raft/api/drawn.hpp"
-#include "raft/api/own_disks.hpp"
 #include "raft/replica/resumption.hpp"
 
 namespace squall::raft::api {
@@ -45,7 +44,6 @@ const BatchMachine& batch_machine(const replica::Replica& own) {
 
 replica::ReplicaConfig completed_config(replica::ReplicaConfig config, LogStore& log, bool traces) {
     config.core.seed = config.core.seed == 0 ? drawn() : config.core.seed;
-    take_disks(config.core, log);
     config.core.open_snapshot_sink = log.snapshot_sink_opener();
     // Every member runs this program or a later one, so nothing has to wait for them to say so.
     config.core.begins_at = newest_level;

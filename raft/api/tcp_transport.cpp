@@ -73,7 +73,7 @@ class TcpTransport::Impl : public std::enable_shared_from_this<Impl> {
     void start(Receive receive);
     void send(const Envelope& message);
     void know(const Membership& members);
-    void know_disk(DiskId disk);
+    void know_disks(const std::vector<DiskId>& disks);
     void stop();
 
     /// Stops, and disposes of the thread. For the destructor.
@@ -98,8 +98,7 @@ class TcpTransport::Impl : public std::enable_shared_from_this<Impl> {
     std::unique_ptr<net::PeerNetwork> network_;
     net::Address listening_;
     std::string address_;
-    Receive receive_;            ///< Constant once the thread runs.
-    std::vector<DiskId> disks_;  ///< Only the thread uses them.
+    Receive receive_;  ///< Constant once the thread runs.
 
     mutable std::mutex mutex_;
     std::shared_ptr<const OnQuestion> answer_;
@@ -244,13 +243,12 @@ void TcpTransport::Impl::know(const Membership& members) {
     }
 }
 
-void TcpTransport::Impl::know_disk(DiskId disk) {
+void TcpTransport::Impl::know_disks(const std::vector<DiskId>& disks) {
     const std::scoped_lock lock(mutex_);
-    if (!stopped_) {
-        boost::asio::post(*io_, [this, disk] {
-            disks_.push_back(disk);
-            network_->set_disk(disk);
-            network_->own_disks(disks_);
+    if (!stopped_ && !disks.empty()) {
+        boost::asio::post(*io_, [this, disks] {
+            network_->set_disk(disks.back());
+            network_->own_disks(disks);
         });
     }
 }
@@ -322,7 +320,12 @@ void TcpTransport::start(Receive receive) {
 }
 
 void TcpTransport::know_disk(DiskId disk) {
-    impl_->know_disk(disk);
+    impl_->know_disks({disk});
+}
+
+bool TcpTransport::know_disks(const std::vector<DiskId>& disks) {
+    impl_->know_disks(disks);
+    return true;
 }
 
 void TcpTransport::send(const Envelope& message) {

@@ -81,6 +81,7 @@ class TcpTransport final : public Transport {
     /// callback, it returns at once and no further callback begins. Idempotent.
     void stop() override;
     void know_disk(DiskId disk) override;
+    bool know_disks(const std::vector<DiskId>& disks) override;
 
     [[nodiscard]] Guarantees guarantees() const override { return {true, true}; }
 

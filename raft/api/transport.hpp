@@ -4,6 +4,7 @@
 #pragma once
 
 #include <functional>
+#include <vector>
 
 #include "raft/message.hpp"
 #include "raft/types.hpp"
@@ -32,11 +33,15 @@ class Transport {
     /// The cluster has these members now, some with the addresses that they joined with.
     virtual void know(const Membership& members) { static_cast<void>(members); }
 
-    /// Before `start`: the node's disk. A transport that closes connections which bring messages
-    /// for another disk helps their senders to find the right machine. A disk gets another id when
-    /// its node moves, and keeps the earlier ones. There is one call for each id, oldest first, and
-    /// on the node's thread for an id that arises after `start`.
-    virtual void know_disk(DiskId disk) { static_cast<void>(disk); }
+    /// Once, before `start`: the node's disk. A transport that closes connections which bring
+    /// messages for another disk helps their senders to find the right machine.
+    virtual void know_disk(DiskId /*disk*/) { ignores_disks_ = true; }
+
+    /// A disk gets another id when its node moves, and keeps the earlier ones. These are all of
+    /// them, oldest first: after `know_disk`, and on the node's thread when they change. Returns
+    /// whether messages for each of them arrive; otherwise the node warns and keeps its id.
+    /// Override it if you override `know_disk`.
+    virtual bool know_disks(const std::vector<DiskId>& /*disks*/) { return ignores_disks_; }
 
     /// As `send`, for a transport that can save a copy.
     virtual void send_owned(Envelope&& message) { send(message); }
@@ -51,6 +56,9 @@ class Transport {
     };
 
     [[nodiscard]] virtual Guarantees guarantees() const { return {}; }
+
+  private:
+    bool ignores_disks_ = false;  ///< `know_disk` is not overridden.
 };
 
 }  // namespace squall::raft::api

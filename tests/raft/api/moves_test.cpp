@@ -43,18 +43,27 @@ class DiskNotingTransport final : public Transport {
     void know(const Membership& members) override { tcp.know(members); }
 
     void know_disk(DiskId disk) override {
-        disks.push_back(disk);
+        ++single_calls;
         tcp.know_disk(disk);
     }
 
+    bool know_disks(const std::vector<DiskId>& all) override {
+        disks = all;
+        return takes_several ? tcp.know_disks(all) : Transport::know_disks(all);
+    }
+
     TcpTransport tcp;
+    bool takes_several = true;  ///< False: it behaves as if written before `know_disks` existed.
+    int single_calls = 0;
     std::vector<DiskId> disks;
 };
 
 /// A `Node` or a command log. Node 1 is the only voter.
 class MovableNode {
   public:
-    MovableNode(bool is_command_log, NodeId id, LogStore& log, int place) : transport(id, place) {
+    MovableNode(bool is_command_log, NodeId id, LogStore& log, int place, bool several = true)
+        : transport(id, place) {
+        transport.takes_several = several;
         replica::ReplicaConfig config;
         config.core.id = id;
         config.core.voters = id == 1 ? std::vector{id} : std::vector<NodeId>{};
@@ -157,6 +166,37 @@ TEST_P(LibraryMoves, AStoreInMemoryKeepsTheIdOfEveryMove) {
     }
 
     EXPECT_EQ(log.disks(), ids);
+}
+
+TEST_P(LibraryMoves, ATransportThatKnowsOneDiskKeepsItsId) {
+    MemoryLogStore leader_log;
+    MemoryLogStore log;
+    testing::internal::CaptureStderr();
+    MovableNode leader(GetParam(), 1, leader_log, 1, false);
+    EXPECT_NE(testing::internal::GetCapturedStderr().find("override Transport::know_disks"),
+              std::string::npos);
+    for (const int place : {1, 2}) {
+        MovableNode learner(GetParam(), 2, log, place, false);
+        leader.point_to(learner);
+
+        EXPECT_EQ(leader.settled_disk(learner), log.disk());
+        learner.stop();
+        EXPECT_EQ(learner.transport.single_calls, 1);
+    }
+}
+
+TEST(TransportDefaults, ATransportThatIgnoresDisksAcceptsAllIds) {
+    struct Plain final : Transport {
+        void start(Receive /*receive*/) override {}
+
+        void send(const Envelope& /*message*/) override {}
+
+        void stop() override {}
+    } transport;
+
+    transport.know_disk(1);
+
+    EXPECT_TRUE(transport.know_disks({1, 2}));
 }
 
 INSTANTIATE_TEST_SUITE_P(Apis,
