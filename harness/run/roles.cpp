@@ -27,7 +27,7 @@ void RoleCheck::requested(const MembersRequest& request) {
         if (change.to == Place::learner && server.place == Place::voter) {
             server.lowest = Place::nobody;
         } else if (change.to == Place::nobody && server.place == Place::learner) {
-            server.highest = Place::voter;
+            server.leaves_as_learner = true;
         }
     }
 }
@@ -43,13 +43,17 @@ void RoleCheck::see(const LeaderView& leader) {
         const auto found = leader.places.find(id);
         const Place now = found == leader.places.end() ? Place::nobody : found->second;
         const Place before = std::exchange(server.place, now);
-        if (!has_view_ || now == before) {
+        if (!term_ || now == before) {
             continue;
         }
         ++changes_;
-        const bool asked = now < before ? server.joins || server.highest.value_or(before) <= now
+        const bool asked = now < before ? server.joins || server.leaves_as_learner ||
+                                              server.highest.value_or(before) <= now
                                         : server.lowest.value_or(before) >= now;
-        if (!asked && check_.verdict != checker::Verdict::invalid) {
+        const bool lags = leader.term != *term_ && server.held.contains(now);
+        server.held.insert(before);
+        server.leaves_as_learner = server.leaves_as_learner && now != Place::nobody;
+        if (!asked && !lags && check_.verdict != checker::Verdict::invalid) {
             check_.verdict = checker::Verdict::invalid;
             check_.node = node_of(id);
             check_.reason = fmt::format(
@@ -62,7 +66,7 @@ void RoleCheck::see(const LeaderView& leader) {
                 leader.term);
         }
     }
-    has_view_ = true;
+    term_ = leader.term;
 }
 
 std::optional<checker::Check> RoleCheck::check() const {

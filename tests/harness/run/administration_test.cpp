@@ -84,6 +84,44 @@ TEST(RoleCheck, ReportsChangesBeyondTheRequests) {
     EXPECT_EQ(after_change(voter, learner, std::nullopt), checker::Verdict::invalid);
 }
 
+/// Follows the roles of server 2.
+struct RoleStory {
+    RoleStory& sees(Place place, std::uint64_t term = 1) {
+        LeaderView leader{.node = 1, .term = term, .settled = true, .places = {{1, Place::voter}}};
+        if (place != Place::nobody) {
+            leader.places[2] = place;
+        }
+        roles.see(leader);
+        return *this;
+    }
+
+    RoleStory& asks(Place place) {
+        roles.requested({{{2, place}}});
+        return *this;
+    }
+
+    [[nodiscard]] bool holds() const {
+        return roles.check().value_or(checker::Check{}).verdict == checker::Verdict::valid;
+    }
+
+    RoleCheck roles;
+};
+
+TEST(RoleCheck, TheDetourOfARemovalEndsWithTheRemoval) {
+    using enum Place;
+    RoleStory story;
+    story.sees(learner).asks(nobody).sees(voter).sees(nobody).asks(learner).sees(learner);
+    EXPECT_TRUE(story.holds());
+    EXPECT_FALSE(story.sees(voter).holds());
+}
+
+TEST(RoleCheck, OnlyANewLeaderMayShowAnEarlierRole) {
+    using enum Place;
+    EXPECT_TRUE(RoleStory().sees(nobody).asks(voter).sees(voter).sees(nobody, 2).holds());
+    EXPECT_FALSE(RoleStory().sees(nobody).asks(voter).sees(voter).sees(nobody, 1).holds());
+    EXPECT_FALSE(RoleStory().sees(voter).sees(nobody, 2).holds());
+}
+
 TEST(RoleCheck, JudgesNoUncommittedConfiguration) {
     EXPECT_EQ(after_change(Place::learner, Place::voter, std::nullopt, false),
               checker::Verdict::unknown);
