@@ -84,6 +84,7 @@ class Setup(unittest.TestCase):
 class Hosts(unittest.TestCase):
     BUILD = """#!/bin/sh
 echo >>"$CALLS"
+[ "$CC" != false ] || exit 1
 ! grep -qs broken "$SQUALL_LIBRARY/raft.c" || exit 1
 printf '#!/bin/sh\\necho %s\\n' "$(cat "$SQUALL_LIBRARY/raft.c" 2>/dev/null || echo packaged)" >"$1"
 chmod +x "$1"
@@ -108,6 +109,7 @@ chmod +x "$1"
     def test_a_host_follows_its_library(self):
         self.assertEqual(self.run_host(), (0, "packaged", 1))
         self.assertEqual(self.run_host(SQUALL_LIBRARY="library"), (0, "first", 2))
+        (self.root / "library/results.json").touch()
         self.assertEqual(self.run_host(SQUALL_LIBRARY="library"), (0, "first", 2))
         (self.root / "library/raft.c").write_text("second")
         self.assertEqual(self.run_host(SQUALL_LIBRARY="library"), (0, "second", 3))
@@ -120,6 +122,9 @@ chmod +x "$1"
         (self.root / "hosts/sample/main.c").touch()
         self.assertEqual(self.run_host(CC="true")[2], 2)
         self.assertEqual(self.run_host(CC="cat")[2], 3)
+        self.assertEqual(self.run_host(CC="cat", CFLAGS="-O1")[2], 4)
+        self.assertEqual(self.run_host(CC="false", CFLAGS="-O1"), (0, "packaged", 5))
+        self.assertEqual(self.run_host(CC="false", CFLAGS="-O2"), (127, "", 6))
 
 
 if __name__ == "__main__":
