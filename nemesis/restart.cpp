@@ -194,6 +194,13 @@ BackupStep backup_step_of(const Action& action) {
     return restart == nullptr ? BackupStep::none : restart->backup;
 }
 
+bool changes_settings(std::span<const PlannedFault> faults) {
+    return std::ranges::any_of(faults, [](const PlannedFault& fault) {
+        const auto* restart = fault.action ? std::get_if<RestartFault>(&*fault.action) : nullptr;
+        return restart != nullptr ? !restart->settings.empty() : fault.name == settings_fault;
+    });
+}
+
 std::string describe(const RestartFault& fault) {
     const char* verb = fault.version == NodeVersion::unchanged ? "restart "
                        : fault.version == NodeVersion::current ? "upgrade "

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <optional>
+#include <span>
 #include <string>
 #include <string_view>
 
@@ -23,6 +24,8 @@ inline constexpr std::string_view clone_fault = "clone";
 inline constexpr int timeouts_to_notice_restore = 3;
 
 [[nodiscard]] BackupStep backup_step_of(const Action& action);
+
+[[nodiscard]] bool changes_settings(std::span<const PlannedFault> faults);
 
 /// Returns words such as "restart n1", "restart n1 with batch=4" or "upgrade: roll back n1".
 [[nodiscard]] std::string describe(const RestartFault& fault);

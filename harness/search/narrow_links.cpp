@@ -26,7 +26,7 @@ void draw_large_values(Draws& draws, std::uint32_t divisor, const Scope& scope, 
     plan.rate = std::min(plan.rate, std::ceil(operations / history::to_seconds(plan.time_limit)));
     scope.fix(plan);
     set_value_bytes(plan, takes_large_values(plan) ? plan.facts().value_bytes_max / divisor : 0);
-    plan.latency = {};  // The bandwidth that suffices is computed for a local network.
+    plan.link_latency = {};  // The bandwidth that suffices is computed for a local network.
     std::erase(plan.extra_checks, "storage-rules");  // It copies the disk for each system call.
 }
 

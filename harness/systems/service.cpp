@@ -10,6 +10,7 @@
 #include "harness/systems/services/description_fields.hpp"
 #include "harness/systems/services/offers.hpp"
 #include "harness/systems/services/settings.hpp"
+#include "nemesis/restart.hpp"
 
 namespace squall::harness::systems {
 
@@ -166,7 +167,8 @@ class Service final : public System {
             profile.machine.warn("warning: " + warning);
         }
         for (const auto& [name, values] : profile.plan.changeable_settings) {
-            if (!services::setting_values(profile.plan.service, file).contains(name)) {
+            if (nemesis::changes_settings(profile.plan.faults) &&
+                !services::setting_values(profile.plan.service, file).contains(name)) {
                 throw UsageError(fmt::format(
                     "{}: the plan changes the setting {}; add [settings.{}]", file, name, name));
             }

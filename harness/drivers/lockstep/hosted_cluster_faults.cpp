@@ -13,6 +13,9 @@ namespace squall::harness::lockstep {
 
 void HostedCluster::require_declared_faults() const {
     for (const auto& [name, values] : plan_.changeable_settings) {
+        if (!nemesis::changes_settings(plan_.faults)) {
+            break;  // Another revision of the host need not have values that the plan never uses.
+        }
         const auto offered = session_.offer.settings.find(name);
         for (const std::string& value : values) {
             if (offered == session_.offer.settings.end() ||

@@ -30,7 +30,7 @@ VirtualWorld::VirtualWorld(const Plan& plan,
                            MembersBook::AddressOf address_of)
     : traces_(traces),
       messages_(messages),
-      network_(plan.seed, plan.nodes, plan.latency),
+      network_(plan.seed, plan.nodes, plan.link_latency),
       members_book_(plan, nemesis::ReplacementId::fresh, std::move(address_of)),
       awaits_messages_(nemesis::awaits_messages(plan.faults)),
       client_stream_(plan.seed, "client-links"),

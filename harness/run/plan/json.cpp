@@ -277,9 +277,8 @@ void map_program_fields(PlanFields& fields, Plan& plan) {
         fields.always("leader_pattern", plan.leader_pattern);
         fields.always("latency_ms", plan.latency);
         fields.always("init_timeout_ms", plan.start_bound, {shortest});
-    } else {
-        fields.if_set("latency_ms", plan.latency);
     }
+    fields.if_set("link_latency_ms", plan.link_latency);
 }
 
 void validate_plan_fields(const JsonFields& fields, const Plan& plan) {

@@ -263,6 +263,8 @@ struct Plan {
     /// The class `settings` chooses among these. Those of a Maelstrom program are environment
     /// variables.
     std::vector<nemesis::ChangeableSetting> changeable_settings{};
+    /// Delays every message between the nodes of raft-node or of a host, which ignore `latency`.
+    Duration link_latency{};
 
     /// Returns the facts of `system`. It compares names, so hot paths keep the result.
     [[nodiscard]] const SystemFacts& facts() const;

@@ -84,15 +84,15 @@ void draw_small_limits(Plan& plan, bool real_time, std::uint64_t factor) {
 
 void draw_distance(Plan& plan, std::uint64_t percent) {
     Draws draws(plan.seed, "swarm/distance");
-    plan.latency = {};
+    plan.link_latency = {};
     if (!draws.percent(percent)) {
         return;
     }
     // A healthy cluster must respond in time, and keep up with its clients.
     constexpr int hops_per_timeout = 12;
     constexpr std::uint32_t inflight_min = 16;
-    plan.latency = std::min(draws.share(plan.timing.election_min, 1, 4),
-                            plan.operation_timeout / hops_per_timeout);
+    plan.link_latency = std::min(draws.share(plan.timing.election_min, 1, 4),
+                                 plan.operation_timeout / hops_per_timeout);
     if (plan.limits) {
         plan.limits->max_inflight = std::max(plan.limits->max_inflight, inflight_min);
     }

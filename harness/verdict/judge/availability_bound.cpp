@@ -104,7 +104,7 @@ std::optional<AvailabilityBound> availability_bound(const Plan& plan,
                                                     const AssumedDelays& delays,
                                                     double mutations_per_second) {
     const NodeTiming& timing = plan.timing;
-    const Duration link = delays.link + plan.latency;
+    const Duration link = delays.link + plan.latency + plan.link_latency;
     const double width = history::to_seconds(timing.election_max - timing.election_min);
     // From the moment when a node's patience ends until everybody has heard of its candidacy:
     // pre-votes go and come, its own vote is written, requests for votes go.
@@ -147,7 +147,7 @@ std::optional<AvailabilityBound> host_availability_bound(const Plan& plan,
     constexpr double split_min = 0.4;
     constexpr Duration host_step = std::chrono::milliseconds(3);
     const NodeTiming& timing = plan.timing;
-    const Duration link = delays.link + plan.latency + host_step;
+    const Duration link = delays.link + plan.latency + plan.link_latency + host_step;
     const double width = history::to_seconds(timing.election_max - timing.election_min);
     const double window = history::to_seconds(3 * link + delays.sync);
     if (window >= width) {

@@ -108,6 +108,8 @@ class Hosts(Administration):
         self.assertIn("changeable_settings", self.replay(64, {**plan, "changeable_settings": [
             {"name": "batch", "values": ["200", "7"]}]}))
         self.example(0, "file", "--faults kill")
+        self.replay(0, {**json.loads(self.read("realised.json")), "changeable_settings": [
+            {"name": "batch", "values": ["200", "7"]}]})
         self.example(1, "file", "--faults settings --no-shrink")
         self.assertIn("with batch=", self.read("report.html"))
         self.replay(1, json.loads(self.read("realised.json")))

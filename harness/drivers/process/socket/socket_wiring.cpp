@@ -50,11 +50,12 @@ class SocketWiring final : public Wiring {
           node_binary_(std::move(node_binary)),
           subnet_(plan.nodes),
           feed_(plan),
-          links_(io,
-                 [this](boost::asio::io_context& thread) {
-                     return std::make_unique<LinkProxy>(
-                         thread, routes(subnet_, plan_.nodes), plan_.seed, &feed_, plan_.latency);
-                 }),
+          links_(
+              io,
+              [this](boost::asio::io_context& thread) {
+                  return std::make_unique<LinkProxy>(
+                      thread, routes(subnet_, plan_.nodes), plan_.seed, &feed_, plan_.link_latency);
+              }),
           courier_(io,
                    system,
                    client_endpoints(subnet_, plan.nodes),

@@ -221,7 +221,7 @@ Plan CompareRunner::without_unknown_faults(Plan plan) const {
     }
     if (!knows_upkeep_) {
         std::erase_if(plan.faults, nemesis::is_upkeep);
-        plan.latency = {};
+        plan.link_latency = {};
     }
     if (!knows_mistakes_) {
         plan.streamed_snapshots = false;
