@@ -19,6 +19,12 @@ void PeerDirectory::follow(const Membership& members) {
     disks_ = members.disks;
     knows_identities_ = members.level >= identity_level;
     exclusive_.clear();
+    // The entry that gave a founder its address may have been overwritten.
+    for (const auto& [node, address] : learned_) {
+        if (std::ranges::binary_search(members_, node) && !members.addresses.contains(node)) {
+            addresses_[node] = address;
+        }
+    }
     for (const auto& [node, address] : members.addresses) {
         const bool vague = address.starts_with("0.0.0.0:") || address.starts_with("[::]:") ||
                            address.ends_with(":0");

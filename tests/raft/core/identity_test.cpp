@@ -223,6 +223,18 @@ TEST(PeerDirectory, PrefersTheAddressInTheLogUnlessItIsAWildcard) {
     EXPECT_FALSE(directory.lacks_addresses());
 }
 
+TEST(PeerDirectory, ForgetsTheAddressOfAnOverwrittenEntry) {
+    PeerDirectory directory(1);
+    directory.learn(2, "10.0.0.2:7000");
+    Membership moved{1, 2};
+    moved.addresses = {{2, "10.0.9.2:7000"}};
+    directory.follow(moved);
+
+    directory.follow({1, 2});
+
+    EXPECT_EQ(directory.routes(2), std::vector<std::string>{"10.0.0.2:7000"});
+}
+
 TEST(PeerDirectory, AcceptsUnknownNodesAndDialsFormerMembersOnlyWhileTheyAreConnected) {
     PeerDirectory directory(1);
     directory.follow({1, 2});
