@@ -2,6 +2,7 @@
 // entry is in the log, committed or not, and gone when the entry is. So it is never remembered by
 // itself but always read out of the log.
 #include <algorithm>
+#include <iterator>
 #include <utility>
 
 #include "raft/assert.hpp"
@@ -315,7 +316,14 @@ bool Core::Impl::reaches_quorum(const Membership& next) {
     if (std::ranges::includes(next.moving, next.voters)) {
         return false;
     }
-    const auto reachable = std::ranges::count_if(next.voters, [this](NodeId voter) {
+    // A leader that leaves needs a successor, for whom moving members may not count: see `wins`.
+    std::vector<NodeId> counted;
+    std::ranges::set_difference(next.voters, next.moving, std::back_inserter(counted));
+    if (2 * counted.size() <= next.voters.size() ||
+        std::ranges::binary_search(next.voters, config_.id)) {
+        counted = next.voters;
+    }
+    const auto reachable = std::ranges::count_if(counted, [this](NodeId voter) {
         const Progress* peer = find_peer(voter);
         if (peer == nullptr) {
             return voter == config_.id;

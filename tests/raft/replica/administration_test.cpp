@@ -303,6 +303,22 @@ TEST(Move, MustCompleteBeforeTheMemberBecomesTheOnlyVoter) {
     EXPECT_EQ(cluster.change(1, others), ReplyStatus::ok);
 }
 
+TEST(Move, MustCompleteBeforeALeaderLeavesVotersThatNeedTheMember) {
+    Cluster cluster(4);
+    cluster.found();
+    cluster.stop(4);
+    cluster.run(seconds(1));
+    const MemberChange move{3, MemberChange::To::voter, "new:1"};
+    const MemberChange leave{1, MemberChange::To::nobody};
+    EXPECT_EQ(cluster.change(1, {leave, move}), ReplyStatus::overloaded);
+
+    ASSERT_EQ(cluster.change(1, {move}), ReplyStatus::ok);
+    cluster.run(milliseconds(300));
+    EXPECT_EQ(cluster.change(1, {leave}), ReplyStatus::ok);
+    cluster.run(seconds(3));
+    EXPECT_TRUE(cluster.leader() == 2 || cluster.leader() == 3);
+}
+
 TEST(Move, CompletesForALeaderAndInSmallClustersAgainAndAgain) {
     for (NodeId size = 1; size <= 3; ++size) {
         Cluster cluster(size);
