@@ -5,6 +5,10 @@
 # at run time. Code that only a test instantiates is not sanitized.
 
 option(SQUALL_SHARE_TEST_OBJECTS "Link the unit, property and sample tests from the objects of build/quick" OFF)
+# That build would start itself without end.
+if(CMAKE_BINARY_DIR STREQUAL "${PROJECT_SOURCE_DIR}/build/quick")
+  set(SQUALL_SHARE_TEST_OBJECTS OFF)
+endif()
 
 # Two instances of Ninja must not work in one directory.
 set_property(GLOBAL APPEND PROPERTY JOB_POOLS squall_quick_build=1)
