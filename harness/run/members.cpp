@@ -306,13 +306,21 @@ bool MembersBook::change_flags(Away& away, NodeId node, News& news) {
     return true;
 }
 
-/// Restarts the next node with its usual flags. Returns whether all had them already.
-bool MembersBook::restore_flags(Away& away, News& news) {
+/// Restarts the next node with its usual flags. Returns whether all had them already. A member
+/// ignores unworkable settings until its own log clears them, or it would refuse votes for long.
+bool MembersBook::restore_flags(Away& away, const LeaderView& leader, News& news) {
     if (away.flagged.empty()) {
         return true;
     }
-    if (news.moved.empty()) {
-        const NodeId node = away.flagged.extract(away.flagged.begin()).value();
+    if (away.fault.procedure.unworkable() && away.cleared_at == 0) {
+        away.cleared_at = nodes_[leader.node - 1].commit;
+    }
+    const auto next = std::ranges::find_if(away.flagged, [&](NodeId node) {
+        return nodes_[node - 1].commit >= away.cleared_at ||
+               place_of(leader, node) == Place::nobody;
+    });
+    if (news.moved.empty() && next != away.flagged.end()) {
+        const NodeId node = away.flagged.extract(next).value();
         // A replacement has the usual flags.
         if (!std::exchange(nodes_[node - 1].identity.flags, {}).empty()) {
             news.moved.push_back(node);
@@ -423,7 +431,7 @@ void MembersBook::settle(const LeaderView& leader, News& news) {
     const bool restored =
         !has_wiped_member() && !mistakes_.backup().is_behind() && is_as_wanted(leader);
     for (auto away = away_.begin(); away != away_.end();) {
-        if (!away->second.healed || !restored || !restore_flags(away->second, news)) {
+        if (!away->second.healed || !restored || !restore_flags(away->second, leader, news)) {
             ++away;
             continue;
         }

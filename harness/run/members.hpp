@@ -50,6 +50,9 @@ class MembersBook {
     /// disk of a node on its word could empty that of a voter.
     [[nodiscard]] News see(const LeaderView& leader);
 
+    /// Records the commit index that a node reports.
+    void see_commit(NodeId node, std::uint64_t commit) { nodes_.at(node - 1).commit = commit; }
+
     /// What to ask this leader for. Where faults want several things they take turns: one that is
     /// impossible now, such as a transfer to a node that is down, must not keep the others waiting.
     [[nodiscard]] MembersRequest next_request(const LeaderView& leader);
@@ -89,8 +92,9 @@ class MembersBook {
     struct Away {
         nemesis::MemberFault fault;
         bool healed = false;
-        std::set<NodeId> changed;    ///< Its nodes that were seen where it wanted them.
-        std::set<NodeId> flagged{};  ///< Those that still run with its flags.
+        std::set<NodeId> changed;      ///< Its nodes that were seen where it wanted them.
+        std::set<NodeId> flagged{};    ///< Those that still run with its flags.
+        std::uint64_t cleared_at = 0;  ///< A log of this length has the usual settings again.
     };
 
     struct Node {
@@ -102,6 +106,7 @@ class MembersBook {
         bool starts_over = false;          ///< It is to be removed, emptied and added again.
         bool added_first = false;          ///< It then starts with --join only after it was added.
         bool absent = false;  ///< It has been emptied for that, and not been added yet.
+        std::uint64_t commit = 0;
     };
 
     [[nodiscard]] Place place_of(const LeaderView& leader, NodeId node) const;
@@ -115,7 +120,7 @@ class MembersBook {
     [[nodiscard]] bool start_over_as_learner(NodeId node, const LeaderView& leader);
     [[nodiscard]] MembersRequest choose_request(const LeaderView& leader);
     [[nodiscard]] bool change_flags(Away& away, NodeId node, News& news);
-    [[nodiscard]] bool restore_flags(Away& away, News& news);
+    [[nodiscard]] bool restore_flags(Away& away, const LeaderView& leader, News& news);
     [[nodiscard]] std::vector<NodeIdentity> identities() const;
     void settle(const LeaderView& leader, News& news);
     void replace(NodeId node, const LeaderView& leader, News& news);

@@ -1,4 +1,5 @@
 // The simulated cluster: the old and foreign machines that a careless operator starts.
+#include <algorithm>
 #include <stdexcept>
 #include <utility>
 
@@ -29,6 +30,7 @@ void VirtualCluster::watch_machines() {
                 affiliation_of(each.node.status(), each.node.members()),
                 each.node.members().addresses);
             const raft::Status status = each.node.status();
+            members_book_.see_commit(each.node.id(), std::min(status.commit, status.durable));
             // A node that still withholds its vote has not caught up.
             members_book_.mistakes().backup().see_node(
                 each.node.id(), status.lost_data ? 0 : status.commit, status.last, gate_);

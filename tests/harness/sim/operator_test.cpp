@@ -4,6 +4,7 @@
 #include <gtest/gtest.h>
 
 #include "harness/drivers/sim/simulate.hpp"
+#include "harness/run/members.hpp"
 #include "harness/run/node_flags.hpp"
 #include "harness/run/plan/swarm.hpp"
 #include "harness/systems/raft_node.hpp"
@@ -244,6 +245,27 @@ TEST(Procedures, UnworkableTimeoutsAreClearedEvenAfterTheLeaderHasDied) {
         EXPECT_THAT(problems(record), IsEmpty()) << percent;
         EXPECT_EQ(find_fault(record, 1, history::FaultPhase::end)->effect.at("members_changed"), 1);
     }
+}
+
+TEST(Procedures, ANodeIgnoresUnworkableTimeoutsUntilItsLogClearsThem) {
+    const Plan plan =
+        plan_with("operator", MemberFault{{2}, MemberWay::voter, {.timing_percent = 100'000}});
+    MembersBook book(plan, ReplacementId::fresh, [](NodeId, std::uint32_t) { return ""; });
+    book.begin(1, {"operator", "", {2}, *plan.faults.front().action});
+    book.heal(1);
+    LeaderView leader{.node = 1, .term = 1, .settled = true};
+    for (NodeId node = 1; node <= plan.nodes; ++node) {
+        leader.places[node] = Place::voter;
+        book.see_commit(node, node == 3 ? 9 : 11);
+    }
+
+    for (NodeId round = 0; round <= plan.nodes; ++round) {
+        EXPECT_THAT(book.see(leader).moved, ::testing::Not(::testing::Contains(3)));
+    }
+
+    EXPECT_FALSE(ignores_settings(book.identity(4).flags));
+    book.see_commit(3, 11);
+    EXPECT_EQ(book.see(leader).moved, std::vector<NodeId>{3});
 }
 
 TEST(Mistakes, AStrayMachineThatCrashesAtItsStartIsAFinding) {

@@ -50,6 +50,7 @@ void MembersOperator::see(const Observed& observed) {
         book_.mistakes().see_node(
             observed.node, observed.members->affiliation, observed.members->details.addresses);
     }
+    book_.see_commit(observed.node, observed.members->commit);
     if (observed.members->knows_disks) {
         informed_.insert(observed.node);
     }
