@@ -16,7 +16,8 @@ void TracedLog::append(const TraceAppend& append) {
 }
 
 void TracedLog::install(std::uint64_t index, std::uint64_t term) {
-    if (!terms_.empty() && first_ == index + 1) {
+    // An entry of an earlier term cannot follow the snapshot, so it was discarded.
+    if (!terms_.empty() && first_ == index + 1 && terms_.front() >= term) {
         first_ = index;
         terms_.insert(terms_.begin(), term);
     } else if (term_at(index) == term) {

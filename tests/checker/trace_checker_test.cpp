@@ -88,6 +88,18 @@ TEST(LeaderAppendOnly, ALeaderThatReplacesItsOwnEntriesIsFound) {
     EXPECT_EQ(cluster.violated(), "leader-append-only");
 }
 
+TEST(LeaderAppendOnly, ASnapshotOfALaterTermDiscardsTheRecoveredLog) {
+    const auto appends_after = [](std::uint64_t snapshot_term) {
+        TracedCluster cluster;
+        cluster.start(1, {.term = 2, .last_term = 1, .last_index = 6});
+        cluster.add(1, TraceSnapshot{true, snapshot_term, 5, 0});
+        return cluster.add(1, leads(3, 1)).add(1, TraceAppend{6, {3}}).violated();
+    };
+
+    EXPECT_EQ(appends_after(2), "");
+    EXPECT_EQ(appends_after(1), "leader-append-only");
+}
+
 TEST(LeaderAppendOnly, AFollowerMayReplaceEntries) {
     TracedCluster cluster;
     cluster.start(1).add(1, leads(4, 1)).add(1, TraceAppend{1, {4, 4}});
