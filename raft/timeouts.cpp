@@ -28,6 +28,7 @@ const Settings& Core::Impl::settings() const {
 }
 
 void Core::Impl::apply_settings() {
+    const Duration shortest = config_.election_timeout_min;
     const Duration longest = config_.election_timeout_max;
     const DiskId disk = config_.disk;
     config_ = overruled(started_with_, settings());
@@ -38,8 +39,9 @@ void Core::Impl::apply_settings() {
         config_.election_timeout_min *= 2;
         config_.election_timeout_max *= 2;
     }
-    if (config_.election_timeout_max != longest) {
-        draw_election_timeout();  // The old one may be shorter than what is between heartbeats now.
+    // The old timeout may be shorter than the heartbeat interval now, or end within a lease.
+    if (config_.election_timeout_max != longest || config_.election_timeout_min != shortest) {
+        draw_election_timeout();
         restart_election_timer();
     }
 }

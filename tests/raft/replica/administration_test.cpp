@@ -417,6 +417,23 @@ TEST(IgnoredSettings, DoNotEndTheLeaseOfALeaderThatFollowsThem) {
     }
 }
 
+TEST(Lease, HoldsAfterOnlyTheMinimumTimeoutWasRaised) {
+    Cluster cluster(3);
+    cluster.found();
+    ASSERT_EQ(cluster.change(1, {}, timeouts_of(50, 100, 5'000)), ReplyStatus::ok);
+    const Settings raised{{Setting::election_min_ms, 4'900}, {Setting::lease_ms, 6'000}};
+    ASSERT_EQ(cluster.change(1, {}, raised), ReplyStatus::ok);
+    cluster.drops = [](NodeId from, NodeId to, const Message&) { return from == 1 && to == 3; };
+    cluster.run(seconds(7));
+    ASSERT_EQ(cluster.leader(), 1U);
+
+    cluster.drops = [](NodeId from, NodeId to, const Message&) { return from == 1 || to == 1; };
+
+    const auto replaced = [&cluster] { return cluster.leader() > 1; };
+    EXPECT_FALSE(cluster.run_until(replaced, milliseconds(5'900)));
+    EXPECT_TRUE(cluster.run_until(replaced, seconds(12)));
+}
+
 TEST(JoinRequest, KeepsALearnerAndMakesAVoterOfAnybodyElse) {
     Cluster cluster(3);
     cluster.found();
