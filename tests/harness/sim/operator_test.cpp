@@ -197,6 +197,19 @@ TEST(Mistakes, TakeEffectAndSurviveThePlanFormat) {
     }
 }
 
+TEST(Mistakes, ANodeThatReportsItsLossDeviatesFromNoRule) {
+    Plan plan = plan_with(
+        "operator", MemberFault{{2}, MemberWay::voter, {.mistake = nemesis::Mistake::backup}});
+    plan.extra_checks = {"step-rules"};
+
+    const RunRecord record = simulate(plan).record;
+
+    EXPECT_EQ(find_fault(record, 1, history::FaultPhase::end)->effect.at("mistakes_made"), 1);
+    const auto rules = std::ranges::find(record.trace_checks, "step-rules", &checker::Check::name);
+    ASSERT_NE(rules, record.trace_checks.end());
+    EXPECT_THAT(rules->deviations, IsEmpty());
+}
+
 TEST(Mistakes, ABackupThatNoLeaderRevealsIsTakenBack) {
     int undone = 0;
     for (int cut_ms = 100; cut_ms <= 500; cut_ms += 25) {

@@ -130,7 +130,8 @@ void judge_hint(const ObservedStep& step, raft::Index previous, Findings& findin
     return reply != nullptr && raft::bulk::announced_bytes(reply->round) != 0;
 }
 
-/// The response teaches it the current term. A new server ignores requests without its disk.
+/// The response teaches it the current term. A new server ignores requests without its disk,
+/// and one that has lost data ignores all.
 [[nodiscard]] bool is_outdated_candidate(const ObservedStep& step,
                                          const ObservedNode& node,
                                          const raft::Envelope& envelope) {
@@ -139,7 +140,7 @@ void judge_hint(const ObservedStep& step, raft::Index previous, Findings& findin
                                                     !step.config.replaced && node.last.index > 0
                                               : step.has_disk(envelope.disk);
     return request != nullptr && request->term < node.before.term &&
-           envelope.to == step.config.id && addressed;
+           envelope.to == step.config.id && addressed && !step.lost_data;
 }
 
 }  // namespace
@@ -227,6 +228,10 @@ void ResponseRules::judge_debts(State& state,
         // In raft::Message, each of these requests precedes its response.
         const std::pair response{peer->envelope.from, peer->envelope.message.index() + 1};
         ++state.unanswered[response];
+        // A node reports its loss of data by rejecting an append that it never received.
+        if (step.lost_data && std::holds_alternative<raft::Heartbeat>(peer->envelope.message)) {
+            ++state.unanswered[{response.first, raft::Message(raft::AppendReply{}).index()}];
+        }
         if (!new_term || raft::term_of(peer->envelope.message) == node.standing.term) {
             state.owed.insert(response);
         }
