@@ -51,7 +51,10 @@ class MembersBook {
     [[nodiscard]] News see(const LeaderView& leader);
 
     /// Records the commit index that a node reports.
-    void see_commit(NodeId node, std::uint64_t commit) { nodes_.at(node - 1).commit = commit; }
+    void see_commit(NodeId node, std::uint64_t commit) {
+        nodes_.at(node - 1).commit = commit;
+        mistakes_.see_commit(node, commit);
+    }
 
     /// What to ask this leader for. Where faults want several things they take turns: one that is
     /// impossible now, such as a transfer to a node that is down, must not keep the others waiting.

@@ -81,6 +81,13 @@ void Mistakes::see_node(NodeId node,
     known = known == Affiliation::durable && affiliation != Affiliation::none ? known : affiliation;
 }
 
+void Mistakes::see_commit(NodeId node, std::uint64_t commit) {
+    highest_commit_ = std::max(highest_commit_, commit);
+    if (original_ && cloned_ != 0 && commit >= original_->commit) {
+        original_->informed.insert(node);
+    }
+}
+
 void Mistakes::see_stray(NodeId node, bool leads, NodeId leader, Affiliation affiliation) {
     Node& known = nodes_.at(node - 1);
     if (!known.stray) {
@@ -201,6 +208,7 @@ bool Mistakes::copy_directory(NodeId node,
                   clone ? next : member.address,
                   member.joins ? Stray::Command::joiner : Stray::Command::founder},
                  clone ? "" : address_of_(node, next)};
+    original_->commit = highest_commit_;
     return true;
 }
 
@@ -218,16 +226,17 @@ bool Mistakes::advance_backup(FaultId id,
 
 /// The manual's move is complete once the others have the new address and the node has left
 /// `moving`. Before that, the original is a second machine at the member's address, which no node
-/// can notice. A clone has an address that nobody knows, so it starts at once.
+/// can notice. A clone waits until all nodes know the member's disk, because a node that does not
+/// must take it for a successor at a new address.
 bool Mistakes::start_original(const Action& action, const LeaderView& leader) {
     if (!original_ || original_->node != action.node || !original_->copied) {
         return false;
     }
     const auto address = leader.details.addresses.find(original_->machine.server);
-    const bool moved = original_->informed.size() == nodes_.size() && leader.details.committed &&
-                       leader.details.moving.empty() && address != leader.details.addresses.end() &&
+    const bool moved = leader.details.committed && leader.details.moving.empty() &&
+                       address != leader.details.addresses.end() &&
                        address->second == original_->new_address;
-    if (!moved && cloned_ == 0) {
+    if (original_->informed.size() < nodes_.size() || (!moved && cloned_ == 0)) {
         return false;
     }
     nodes_.at(action.node - 1).stray = std::exchange(original_, std::nullopt)->machine;

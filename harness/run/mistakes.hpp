@@ -55,6 +55,7 @@ class Mistakes {
     void see_node(NodeId node,
                   Affiliation affiliation,
                   const std::map<ServerId, std::string>& addresses = {});
+    void see_commit(NodeId node, std::uint64_t commit);
     /// `leader` is the node that the stray machine follows or is, or 0.
     void see_stray(NodeId node, bool leads, NodeId leader, Affiliation affiliation);
     /// A refusal to start is no crash.
@@ -150,7 +151,9 @@ class Mistakes {
         Stray machine;
         std::string new_address;  ///< Empty for a clone.
         bool copied = false;
-        std::set<NodeId> informed{};  ///< The nodes on which the new address is durable.
+        /// The nodes on which the new address is durable. For a clone: those that have `commit`.
+        std::set<NodeId> informed{};
+        std::uint64_t commit = 0;  ///< The highest one at the time of the copy.
     };
 
     /// Each returns false if the action has to wait.
@@ -172,6 +175,7 @@ class Mistakes {
     std::optional<Original> original_;
     bool has_copied_ = false;
     NodeId cloned_ = 0;
+    std::uint64_t highest_commit_ = 0;
     Backup backup_;
     std::uint32_t directories_ = 0;
     std::set<std::uint32_t> seen_running_;

@@ -197,6 +197,25 @@ TEST(Mistakes, TakeEffectAndSurviveThePlanFormat) {
     }
 }
 
+TEST(Mistakes, ACloneWaitsUntilEveryNodeKnowsTheDisks) {
+    const auto clone_ran = [](bool one_node_lags) {
+        Plan plan = plan_with(
+            "operator", MemberFault{{2}, MemberWay::voter, {.mistake = nemesis::Mistake::clone}});
+        if (one_node_lags) {
+            plan.faults.push_back({.id = 2,
+                                   .name = "kill",
+                                   .duration = plan.time_limit,
+                                   .action = nemesis::KillFault{{3}}});
+            std::ranges::sort(plan.faults, {}, &nemesis::PlannedFault::at);
+        }
+        const RunRecord record = simulate(plan).record;
+        return find_fault(record, 1, history::FaultPhase::end)->effect.at("mistakes_made") == 1;
+    };
+
+    EXPECT_TRUE(clone_ran(false));
+    EXPECT_FALSE(clone_ran(true));
+}
+
 TEST(Mistakes, ANodeThatReportsItsLossDeviatesFromNoRule) {
     Plan plan = plan_with(
         "operator", MemberFault{{2}, MemberWay::voter, {.mistake = nemesis::Mistake::backup}});
