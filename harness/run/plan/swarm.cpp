@@ -289,7 +289,7 @@ void add_member_class(Plan& plan, std::string_view name, Duration interval, Draw
                                     .interval = interval,
                                     .election_timeout = plan.timing.election_max,
                                     .first_id = last + 1,
-                                    .mistakes = Draws(plan.seed, "swarm/mistakes").percent(50),
+                                    .mistakes = Draws(plan.seed, "swarm/mistakes").percent(88),
                                     .declared = plan.host_faults});
     if (favourites != nullptr) {
         choose_favourites(*favourites, changes);
