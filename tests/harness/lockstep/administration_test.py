@@ -15,11 +15,14 @@ DEFECTS = {
     "name": [
         ONE_FILE_NAME,
         ("        self.journal, self.store,", "        self.name = None\n        self.journal, self.store,"),
-        ("        if args.forget_term:\n", "        self.journal.write([self.name or me])\n        if args.forget_term:\n"),
-        ("[index, term, operation].\n", "\n        if len(record) == 1:\n            self.name = record[0]\n            return\n"),
+        ("        if args.forget_term:\n",
+         "        self.journal.write([self.name or me])\n        if args.forget_term:\n"),
+        ("[index, term, operation].\n",
+         "\n        if len(record) == 1:\n            self.name = record[0]\n            return\n"),
         ('"term": self.term, **body}', '"term": self.term, "name": self.name, **body}'),
         ('self.on_peer(message["src"],', 'self.on_peer(message["body"]["name"],'),
-        ('if body["term"] > self.term:', 'if src == self.me:\n            return\n        if body["term"] > self.term:')],
+        ('if body["term"] > self.term:',
+         'if src == self.me:\n            return\n        if body["term"] > self.term:')],
     # A node looks for its log in another file once the setting has changed.
     "file": [('f"{me}.jsonl"', '''f"{me}-{settings.get('batch', BATCH)}.jsonl"''')],
     # A leader relies on a follower never to lose an entry that it has acknowledged.
@@ -132,7 +135,8 @@ class Hosts(Administration):
 
     def test_clone(self):
         self.example(0, "portable", "--faults clone")
-        self.assertRegex("; ".join(self.injected()), r"^restart (n\d) after copying .*; restart (?!\1)n\d from the copied")
+        self.assertRegex("; ".join(self.injected()),
+                         r"^restart (n\d) after copying .*; restart (?!\1)n\d from the copied")
         self.example(0, "name", "--faults restore")
         self.example(1, "name", "--faults clone --no-shrink")
 

@@ -43,36 +43,40 @@ std::optional<checker::Check> DataDirectories::check() const {
                     "durability is not tested; --faults all kills nodes anyway"}};
 }
 
-void take_backup(const std::string& directory) try {
-    namespace fs = std::filesystem;
-    const fs::path data = fs::path(directory) / "data";
-    const fs::path backup = fs::path(directory) / "backup";
-    fs::remove_all(backup);
-    fs::create_directory(backup);
-    // As in other backups, sockets and pipes are left out.
-    for (const fs::directory_entry& entry : fs::recursive_directory_iterator(data)) {
-        const fs::path copy = backup / entry.path().lexically_relative(data);
-        if (entry.is_symlink()) {
-            fs::copy_symlink(entry, copy);
-        } else if (entry.is_directory()) {
-            fs::create_directory(copy, entry);
-        } else if (entry.is_regular_file()) {
-            fs::copy_file(entry, copy);
+void take_backup(const std::string& directory) {
+    try {
+        namespace fs = std::filesystem;
+        const fs::path data = fs::path(directory) / "data";
+        const fs::path backup = fs::path(directory) / "backup";
+        fs::remove_all(backup);
+        fs::create_directory(backup);
+        // As in other backups, sockets and pipes are left out.
+        for (const fs::directory_entry& entry : fs::recursive_directory_iterator(data)) {
+            const fs::path copy = backup / entry.path().lexically_relative(data);
+            if (entry.is_symlink()) {
+                fs::copy_symlink(entry, copy);
+            } else if (entry.is_directory()) {
+                fs::create_directory(copy, entry);
+            } else if (entry.is_regular_file()) {
+                fs::copy_file(entry, copy);
+            }
         }
+    } catch (const std::filesystem::filesystem_error& error) {
+        throw Failure(std::string("cannot take a backup: ") + error.what());
     }
-} catch (const std::filesystem::filesystem_error& error) {
-    throw Failure(std::string("cannot take a backup: ") + error.what());
 }
 
-void restore_backup(const std::string& directory, const std::string& source) try {
-    namespace fs = std::filesystem;
-    const fs::path data = fs::path(directory) / "data";
-    const fs::perms permissions = fs::status(data).permissions();
-    fs::remove_all(data);
-    fs::rename(fs::path(source) / "backup", data);
-    fs::permissions(data, permissions);
-} catch (const std::filesystem::filesystem_error& error) {
-    throw Failure(std::string("cannot restore a backup: ") + error.what());
+void restore_backup(const std::string& directory, const std::string& source) {
+    try {
+        namespace fs = std::filesystem;
+        const fs::path data = fs::path(directory) / "data";
+        const fs::perms permissions = fs::status(data).permissions();
+        fs::remove_all(data);
+        fs::rename(fs::path(source) / "backup", data);
+        fs::permissions(data, permissions);
+    } catch (const std::filesystem::filesystem_error& error) {
+        throw Failure(std::string("cannot restore a backup: ") + error.what());
+    }
 }
 
 }  // namespace squall::harness::process
