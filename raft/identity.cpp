@@ -36,10 +36,11 @@ void Core::Impl::recover_identity() {
 }
 
 HardState Core::Impl::as_stored(HardState state) const {
-    if (newcomer_ && state.voted_for == no_node) {
-        state.voted_for = joining_mark;
-    } else if (lost_data_) {
+    // A loss of data restricts a newcomer at least as long as its own mark would.
+    if (lost_data_) {
         state.voted_for = lost_data_mark;
+    } else if (newcomer_ && state.voted_for == no_node) {
+        state.voted_for = joining_mark;
     }
     return state;
 }

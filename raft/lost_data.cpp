@@ -15,8 +15,8 @@ namespace squall::raft {
 
 void Core::Impl::note_lost_data(Index acknowledged) {
     ASSERT(acknowledged > log_.last().index);
-    if (newcomer_) {
-        return;  // The leader means its predecessor.
+    if (newcomer_ && requester_.addressed == 0) {
+        return;  // The leader does not name this disk, so it may mean the predecessor.
     }
     ++refusals_.lost_entries;
     if (config_.bugs.has(zoo::Bug::heartbeat_no_prev) ||

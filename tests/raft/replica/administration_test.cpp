@@ -197,6 +197,22 @@ TEST(LostData, EndsOnceTheSameLeaderHasSentTheEntriesAgain) {
     EXPECT_EQ(cluster.read(2).value, "1");
 }
 
+TEST(LostData, IsNoticedInABackupOfAServerThatWasStillCatchingUp) {
+    Cluster cluster(3);
+    cluster.found();
+    Recovered backup = cluster.at(2).directory.log.recovered();
+    backup.hard_state.voted_for = joining_mark;
+    ASSERT_EQ(cluster.write(1).value, "1");
+    cluster.run(milliseconds(200));
+
+    cluster.at(2).directory.log = test::DiskModel(backup);
+    cluster.start(2);
+
+    ASSERT_TRUE(cluster.run_until([&] { return cluster[2].status().lost_data; }));
+    EXPECT_TRUE(cluster.run_until([&] { return !cluster[2].status().lost_data; }));
+    EXPECT_EQ(cluster[2].status().last, cluster[1].status().last);
+}
+
 TEST(LostData, WipedFoundersStopServingWhenTheyHearTheirCluster) {
     Cluster cluster(3);
     cluster.found();
