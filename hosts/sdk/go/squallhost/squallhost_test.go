@@ -46,6 +46,20 @@ func TestLinesAreReadInAnyOrder(t *testing.T) {
 	expect(t, []any{start.Life, string(start.Settings), start.Files}, `[2 {"a":1} map[é":[0 255]]]`)
 }
 
+func TestHelloDeclaresOnlyWhatIsSet(t *testing.T) {
+	for want, hello := range map[string]Hello{
+		``:                            {},
+		`,"restores":true`:            {Restores: true},
+		`,"variants":{"no_log":true}`: {Variants: map[string]any{"no_log": true}},
+		`,"limits":{"log_in_memory":true,"minority_restarts":true,"recovers_within_ms":5000}`: {
+			Limits: &Limits{LogInMemory: true, MinorityRestarts: true, RecoversWithinMs: 5000}},
+	} {
+		h := host{hello: hello, names: map[string]string{}}
+		h.handle(JSON(`{"src":"squall","dest":"host","body":{"type":"hello","version":1}}`))
+		expect(t, string(JSON(h.out).Get("body")), `{"type":"hello_ok","version":1`+want+`}`)
+	}
+}
+
 func TestInterleavedBodiesStayWhole(t *testing.T) {
 	env := newEnv()
 	outer := env.BodyOn("n1.1.1", "n2", "outer").Open("in").Text("text", "\"\n\xff")
