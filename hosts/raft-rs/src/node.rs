@@ -1,0 +1,220 @@
+//! One incarnation of a node, and the inputs that it gives the library.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::time::Duration;
+
+use raft::prelude::{MessageType::*, *};
+use raft::StateRole;
+use squall_host::trace::{self, Position};
+use squall_host::{base64, error, now, number, random, Journal, Pending, Start, Store};
+
+use crate::peers::request_id;
+use crate::ready::Syncs;
+use crate::storage::{content, decode, image, Disk};
+
+pub struct Node {
+    pub raw: RawNode<Disk>,
+    pub advance: &'static str,
+    pub syncs: Syncs,
+    pub pending: Pending,
+    pub start: Start,
+    /// From a Ready, and not yet applied.
+    pub committed: Vec<Entry>,
+    /// The last applied entry, with the members and the data after it.
+    pub applied: Position,
+    pub members: ConfState,
+    pub store: Store,
+    pub sent_snapshots: BTreeMap<u64, Duration>,
+    seen_reads: BTreeSet<u64>,
+    next_tick: Duration,
+}
+
+impl Node {
+    pub fn new(start: Start) -> Node {
+        let mut journal = Journal::open(&start);
+        if start.body["join"] != true && journal.last().index == 0 {
+            // The log begins after a snapshot, from which later members learn the founders.
+            let founders = ConfState::from((start.nodes.iter().map(|name| number(name)), []));
+            let first = Position { term: 1, index: 1 };
+            journal.install(image(first, &founders, &Store::default()));
+        }
+        let (applied, members, store) = content(&decode(&journal.snapshot().data));
+        let disk = Disk {
+            journal,
+            fetches: start.flag("async_fetch").then(Default::default),
+            snapshot_wanted: false.into(),
+        };
+        let logger = slog::Logger::root(slog::Discard, slog::o!());
+        let mut node = Node {
+            raw: RawNode::new(&crate::config(&start, applied.index), disk, &logger).unwrap(),
+            advance: start.choice("advance", &["all", "append", "async"]),
+            syncs: Syncs::default(),
+            pending: Pending::new(&start, 2 * start.timing("election_max_ms")),
+            // Nodes that tick in phase would often split the vote.
+            next_tick: now() + start.timing("heartbeat_ms") * (random() % 100) as u32 / 100,
+            start,
+            committed: Vec::new(),
+            applied,
+            members,
+            store,
+            sent_snapshots: BTreeMap::new(),
+            seen_reads: BTreeSet::new(),
+        };
+        node.trace_configuration();
+        node.trace_commit();
+        node
+    }
+
+    pub fn leads(&self) -> bool {
+        self.raw.raft.state == StateRole::Leader
+    }
+
+    /// Traces what the next Ready may no longer show.
+    pub fn observe(&self) {
+        let raft = &self.raw.raft;
+        let role = ["follower", "candidate", "leader", "pre_candidate"][raft.state as usize];
+        trace::role(role, raft.term, raft.leader_id);
+        if self.leads() && raft.commit_to_current_term() {
+            self.trace_commit();
+        }
+    }
+
+    pub fn trace_commit(&self) {
+        let raft = &self.raw.raft;
+        let decided = self.leads() && raft.commit_to_current_term();
+        let peers = raft.prs().iter().filter(|_| decided);
+        let matched = peers.map(|(id, progress)| (*id, progress.matched));
+        trace::commit(raft.raft_log.committed, raft.term, &matched.collect());
+    }
+
+    fn may_campaign(&self) -> bool {
+        let log = &self.raw.raft.raft_log;
+        log.applied >= self.applied.index || !self.start.flag("fix_unsaved_snapshot")
+    }
+
+    fn receive(&mut self, m: Message) {
+        let withheld = match m.msg_type {
+            MsgTimeoutNow => !self.may_campaign(),
+            MsgTransferLeader => self.start.flag("fix_forwarded_twice") && !self.leads(),
+            MsgReadIndex if self.start.flag("fix_repeated_read") => {
+                !self.seen_reads.insert(request_id(&m.entries[0].data))
+            }
+            _ => false,
+        };
+        // The only errors are for dropped proposals, and for responses from former members.
+        let _ = withheld || self.raw.step(m).is_ok();
+    }
+
+    fn serve(&mut self, request: squall_host::Message) {
+        let (reads, command) = (request.kind() == "read", request.body.to_string());
+        let forwards = self.start.flag(if reads {
+            "follower_reads"
+        } else {
+            "forwarding"
+        });
+        let serves = self.leads() || forwards && self.raw.raft.leader_id != raft::INVALID_ID;
+        let id = self.pending.add(request);
+        let context = id.to_le_bytes().to_vec();
+        if serves && reads {
+            self.raw.read_index(context);
+        } else if !serves || self.raw.propose(context, command.into()).is_err() {
+            self.pending.respond(id, error(11, "not serving"));
+        }
+    }
+
+    fn act(&mut self, name: &str) {
+        let ids = Vec::from_iter(self.raw.raft.prs().iter().map(|(id, _)| *id));
+        let member = *ids.get(random() as usize % ids.len().max(1)).unwrap_or(&0);
+        let eligible = self.raw.raft.promotable() || !self.start.flag("fix_nonvoter_campaign");
+        let (campaigns, raw) = (eligible && self.may_campaign(), &mut self.raw);
+        match name {
+            "snapshot" => raw.store().snapshot_wanted.set(true),
+            "request_snapshot" if self.start.flag("request_snapshots") => {
+                _ = raw.request_snapshot()
+            }
+            "campaign" if campaigns => _ = raw.campaign(),
+            "hand_over" => raw.transfer_leader(member),
+            "unreachable" if member != raw.raft.id => raw.report_unreachable(member),
+            "ping" => raw.ping(),
+            "resize_window" => (raw.raft).adjust_max_inflight_msgs(member, 1 << (random() % 9)),
+            "free_buffers" => raw.raft.maybe_free_inflight_buffers(),
+            "group_commit" => {
+                raw.raft.enable_group_commit(true);
+                let groups = Vec::from_iter(ids.iter().map(|id| (*id, 1 + random() % 2)));
+                raw.raft.assign_commit_groups(&groups);
+            }
+            _ => {}
+        }
+    }
+
+    fn tick(&mut self) {
+        let ticks = self.start.count("heartbeat_ticks") as u32;
+        self.next_tick = now() + self.start.timing("heartbeat_ms") / ticks;
+        if self.may_campaign() {
+            self.raw.tick();
+        }
+        // The library sends a follower nothing until its snapshot is acknowledged or reported.
+        self.sent_snapshots.retain(|to, sent| {
+            let overdue = now() >= *sent + self.start.timing("election_min_ms");
+            match (self.start.flag("report_sent"), overdue) {
+                (true, _) => self.raw.report_snapshot(*to, SnapshotStatus::Finish),
+                (_, true) => self.raw.report_snapshot(*to, SnapshotStatus::Failure),
+                _ => return true,
+            }
+            false
+        });
+        // Group commit needs more than a majority, so it must not last.
+        if self.raw.raft.group_commit() && random() % 4 == 0 {
+            self.raw.raft.enable_group_commit(false);
+        }
+        self.leave_explicitly();
+    }
+
+    fn after_input(&mut self) {
+        self.observe();
+        match random() % 4 {
+            _ if !self.start.flag("batch_inputs") => self.drain(),
+            0 => self.apply(),
+            1 => self.finish_syncs(),
+            _ => {}
+        }
+    }
+}
+
+impl squall_host::Node for Node {
+    fn step(&mut self, inbox: Vec<squall_host::Message>) -> Option<Duration> {
+        let fetched = self.raw.store().fetches.as_ref().map(|all| all.take());
+        for context in fetched.unwrap_or_default() {
+            self.raw.on_entries_fetched(context);
+        }
+        for message in inbox {
+            let text = |field: &str| message.body[field].as_str().unwrap();
+            match (&message.src[..1], message.kind()) {
+                ("n", _) => self.receive(decode(&base64::decode(text("pb")))),
+                ("c", _) => self.serve(message),
+                (_, "synced") => {
+                    self.syncs.finished = self.raw.mut_store().journal.synced(&message)?
+                }
+                (_, "action") => self.act(text("name")),
+                (_, "transfer") if self.leads() => self.raw.transfer_leader(number(text("to"))),
+                (_, "change_members") => self.change_members(message.body["changes"].as_array()?),
+                _ => {}
+            }
+            self.after_input();
+        }
+        if now() >= self.next_tick {
+            self.tick();
+        }
+        self.observe();
+        self.drain();
+        self.snapshot_if_due();
+        (self.pending).serve_reads(self.applied.index, |body| self.store.read(body));
+        self.pending.expire();
+        trace::members(
+            &self.members.voters,
+            &self.members.learners,
+            self.is_changing(),
+        );
+        Some(self.next_tick)
+    }
+}

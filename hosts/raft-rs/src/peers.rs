@@ -1,0 +1,45 @@
+//! Each body has the library's message in `pb`, and a description for Squall's rules in `raft`.
+
+use raft::prelude::{Message, MessageType::*};
+use squall_host::{base64, fields, json, trace::Position, Value};
+
+use crate::storage::{content, encode};
+
+/// Returns the id of a request from the context of its entry or read, or else 0.
+pub fn request_id(context: &[u8]) -> u64 {
+    context.try_into().map_or(0, u64::from_le_bytes)
+}
+
+/// Forwarded requests have no term, and get that of the sender.
+fn describe(m: &Message, own_term: u64) -> Value {
+    let (term, index) = (m.log_term, m.index);
+    let (log, term) = (
+        Position { term, index },
+        if m.term == 0 { own_term } else { m.term },
+    );
+    let token = request_id(m.entries.first().map_or(&m.context, |entry| &entry.data));
+    let entries = m.entries.iter().map(|e| fields::entry(e.term, &e.data));
+    match m.msg_type {
+        MsgRequestPreVote => fields::vote_request(term, log, true, false),
+        MsgRequestVote => fields::vote_request(term, log, false, !m.context.is_empty()),
+        MsgRequestPreVoteResponse => fields::vote_response(term, !m.reject, true),
+        MsgRequestVoteResponse => fields::vote_response(term, !m.reject, false),
+        MsgAppend => fields::append_request(term, log, m.commit, entries.collect()),
+        // A response without an index only tells a deposed leader the new term.
+        MsgAppendResponse if m.reject || index == 0 => fields::append_response(term, None),
+        MsgAppendResponse => fields::append_response(term, Some(index)),
+        MsgHeartbeat => fields::heartbeat(term, m.commit, token),
+        MsgHeartbeatResponse => fields::heartbeat_response(term, token),
+        MsgReadIndex => fields::read_request(term, token),
+        MsgReadIndexResp => fields::read_response(term, index, token),
+        MsgSnapshot => fields::snapshot(term, content(m.get_snapshot()).0),
+        MsgTimeoutNow => fields::transfer(term),
+        _ => fields::other(),
+    }
+}
+
+pub fn send(m: &Message, own_term: u64) {
+    let mut body = json!({"type": format!("{:?}", m.msg_type), "pb": base64::encode(&encode(m))});
+    body["raft"] = describe(m, own_term);
+    squall_host::send(&format!("n{}", m.to), body);
+}

@@ -1,0 +1,146 @@
+//! The way of a Ready to the disk, the network and the state machine.
+
+use raft::prelude::*;
+use squall_host::trace::{self, Position};
+use squall_host::{json, now, stalled};
+
+use crate::node::Node;
+use crate::peers::{self, request_id};
+use crate::storage::{content, image};
+
+/// The asynchronous syncs, which run one at a time and are numbered from 1.
+#[derive(Default)]
+pub struct Syncs {
+    needed: u64,
+    begun: u64,
+    pub finished: u64,
+    /// The sync that each Ready awaits, with its number and its persisted messages.
+    waiting: Vec<(u64, u64, Vec<Message>)>,
+}
+
+impl Node {
+    /// Alternates between the library, the disk and the state machine until all are idle.
+    pub fn drain(&mut self) {
+        self.finish_syncs();
+        self.apply();
+        while self.raw.has_ready() && (self.advance == "async" || !stalled("storage")) {
+            self.handle_ready();
+            self.finish_syncs();
+            self.apply();
+        }
+        let (syncs, journal) = (&mut self.syncs, &mut self.raw.mut_store().journal);
+        if syncs.needed > syncs.begun && syncs.begun == syncs.finished && !stalled("storage") {
+            syncs.begun = journal.begin_sync();
+        }
+    }
+
+    fn handle_ready(&mut self) {
+        let (mut ready, state) = (self.raw.ready(), self.raw.raft.hard_state());
+        self.raw.mut_store().write(&ready, state);
+        if !ready.snapshot().is_empty() {
+            (self.applied, self.members, self.store) = content(ready.snapshot());
+            self.committed.clear();
+            self.trace_configuration();
+        }
+        self.trace_commit();
+        self.send(ready.take_messages());
+        for read in ready.take_read_states() {
+            let id = request_id(&read.request_ctx);
+            self.pending.confirm_read(id, read.index);
+        }
+        self.committed.extend(ready.take_committed_entries());
+        let (messages, syncs) = (ready.take_persisted_messages(), &mut self.syncs);
+        if self.advance == "async" {
+            syncs.needed = syncs.needed.max(syncs.begun + u64::from(ready.must_sync()));
+            syncs.waiting.push((syncs.needed, ready.number(), messages));
+            return self.raw.advance_append_async(ready);
+        }
+        if ready.must_sync() {
+            self.raw.mut_store().journal.sync();
+        }
+        self.send(messages);
+        let mut light = if self.advance == "all" {
+            self.apply_entries();
+            self.raw.advance(ready)
+        } else {
+            self.raw.advance_append(ready)
+        };
+        if let Some(commit) = light.commit_index() {
+            self.raw.mut_store().set_commit(commit);
+        }
+        self.observe();
+        self.send(light.take_messages());
+        self.committed.extend(light.take_committed_entries());
+    }
+
+    pub fn finish_syncs(&mut self) {
+        while (self.syncs.waiting.first()).is_some_and(|ready| ready.0 <= self.syncs.finished) {
+            let (_, number, messages) = self.syncs.waiting.remove(0);
+            self.send(messages);
+            self.raw.on_persist_ready(number);
+            self.observe();
+        }
+    }
+
+    fn send(&mut self, messages: Vec<Message>) {
+        for message in messages {
+            peers::send(&message, self.raw.raft.term);
+            if message.msg_type == MessageType::MsgSnapshot {
+                self.sent_snapshots.insert(message.to, now());
+            }
+        }
+    }
+
+    pub fn apply(&mut self) {
+        if self.advance == "all" || !stalled("apply") {
+            self.apply_entries();
+        }
+        // The library refuses the index of a snapshot until that is persisted.
+        let log = &self.raw.raft.raft_log;
+        if (log.applied + 1..=log.persisted).contains(&self.applied.index) {
+            self.raw.advance_apply_to(self.applied.index);
+        }
+    }
+
+    fn apply_entries(&mut self) {
+        if self.start.flag("fix_overtaken_change") && self.raw.snap().is_some() {
+            return;
+        }
+        for entry in std::mem::take(&mut self.committed) {
+            let Entry { term, index, .. } = entry;
+            assert_eq!(index, self.applied.index + 1, "a gap in committed entries");
+            self.applied = Position { term, index };
+            self.execute(request_id(&entry.context), &entry.data);
+            trace::apply(self.applied, self.store.hash);
+            if entry.entry_type != EntryType::EntryNormal {
+                self.apply_change(&entry);
+            }
+        }
+    }
+
+    /// Skips a forwarded command that the network has duplicated, or delayed past a later one.
+    fn execute(&mut self, id: u64, command: &[u8]) {
+        if self.start.flag("forwarding") {
+            let record = json!({"type": "write", "key": format!("n{}", id >> 48), "value": id});
+            if self.store.read(&record)["value"].as_u64() >= Some(id) {
+                return;
+            }
+            self.store.apply(&record);
+        }
+        let command = serde_json::from_slice(command).unwrap_or_default();
+        self.pending.respond(id, self.store.apply(&command));
+    }
+
+    pub fn snapshot_if_due(&mut self) {
+        let (disk, index) = (self.raw.mut_store(), self.applied.index);
+        let behind = index - disk.journal.snapshot().last.index;
+        let interval = self.start.body["snapshot_interval"].as_u64().unwrap();
+        if behind > 0 && !stalled("storage") && (disk.snapshot_wanted.take() || behind >= interval)
+        {
+            let snapshot = image(self.applied, &self.members, &self.store);
+            disk.journal.save_snapshot(snapshot);
+            let margin = self.start.count("compaction_margin");
+            disk.journal.compact(index.saturating_sub(margin));
+        }
+    }
+}

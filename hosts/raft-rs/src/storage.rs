@@ -1,0 +1,141 @@
+//! The library's `Storage`. The journal holds its entries and snapshots as protocol buffers.
+
+use std::cell::{Cell, RefCell};
+
+use protobuf::Message as Proto;
+use raft::prelude::*;
+use raft::{GetEntriesContext, Result, StorageError::*};
+use squall_host::trace::Position;
+use squall_host::{journal, random, Journal, Store};
+
+pub struct Disk {
+    pub journal: Journal,
+    /// The reads that the library awaits, if the setting `async_fetch` is on.
+    pub fetches: Option<RefCell<Vec<GetEntriesContext>>>,
+    pub snapshot_wanted: Cell<bool>,
+}
+
+pub fn encode(message: &impl Proto) -> Vec<u8> {
+    message.write_to_bytes().unwrap()
+}
+
+pub fn decode<M: Proto>(bytes: &[u8]) -> M {
+    M::parse_from_bytes(bytes).unwrap()
+}
+
+pub fn image(last: Position, members: &ConfState, store: &Store) -> journal::Snapshot {
+    let mut snapshot = Snapshot::default();
+    snapshot.data = store.encode().into();
+    let metadata = snapshot.mut_metadata();
+    (metadata.term, metadata.index) = (last.term, last.index);
+    metadata.set_conf_state(members.clone());
+    let (hash, data) = (store.hash, encode(&snapshot));
+    journal::Snapshot { last, hash, data }
+}
+
+pub fn content(snapshot: &Snapshot) -> (Position, ConfState, Store) {
+    let SnapshotMetadata { term, index, .. } = *snapshot.get_metadata();
+    let members = snapshot.get_metadata().get_conf_state().clone();
+    let store = Store::decode(&snapshot.data).unwrap_or_default();
+    (Position { term, index }, members, store)
+}
+
+impl Disk {
+    /// After a crash, any prefix of these writes is a legal state. In particular, an entry never
+    /// survives without the commit index before it, which may have allowed a change of members.
+    pub fn write(
+        &mut self,
+        ready: &Ready,
+        HardState {
+            term, vote, commit, ..
+        }: HardState,
+    ) {
+        let mut state = self.journal.hard_state();
+        if (state.term, state.vote) != (term, vote) {
+            (state.term, state.vote) = (term, vote);
+            self.journal.set_hard_state(state);
+        }
+        if !ready.snapshot().is_empty() {
+            let (last, members, store) = content(ready.snapshot());
+            self.journal.install(image(last, &members, &store));
+        }
+        let committed = ready.entries().partition_point(|e| e.index <= commit);
+        self.append(&ready.entries()[..committed]);
+        self.set_commit(commit);
+        self.append(&ready.entries()[committed..]);
+    }
+
+    pub fn set_commit(&mut self, commit: u64) {
+        let mut state = self.journal.hard_state();
+        if std::mem::replace(&mut state.commit, commit) != commit {
+            self.journal.set_hard_state(state);
+        }
+    }
+
+    fn append(&mut self, entries: &[Entry]) {
+        let parts = entries.iter().map(|entry| (entry.term, encode(entry)));
+        let stored = parts.map(|(term, data)| journal::Entry { term, data });
+        let first = entries.first().map_or(0, |entry| entry.index);
+        self.journal.append(first, stored.collect());
+    }
+}
+
+impl Storage for Disk {
+    fn initial_state(&self) -> Result<RaftState> {
+        let (last, members, _) = content(&decode(&self.journal.snapshot().data));
+        let (stored, mut state) = (self.journal.hard_state(), HardState::default());
+        (state.term, state.vote) = (stored.term.max(last.term), stored.vote);
+        state.commit = stored.commit.max(last.index);
+        Ok(RaftState::new(state, members))
+    }
+
+    fn entries(
+        &self,
+        low: u64,
+        high: u64,
+        max_size: impl Into<Option<u64>>,
+        context: GetEntriesContext,
+    ) -> Result<Vec<Entry>> {
+        self.journal.entry(low).ok_or(Compacted)?;
+        if let (Some(fetches), true) = (&self.fetches, context.can_async() && random() % 4 == 0) {
+            fetches.borrow_mut().push(context);
+            return Err(LogTemporarilyUnavailable.into());
+        }
+        let mut room = max_size.into().unwrap_or(u64::MAX);
+        let stored = (low..high).map(|index| &self.journal.entry(index).unwrap().data);
+        let fitting = stored.enumerate().take_while(|(count, data)| {
+            room = room.saturating_sub(data.len() as u64);
+            room > 0 || *count == 0
+        });
+        Ok(fitting.map(|(_, data)| decode(data)).collect())
+    }
+
+    fn term(&self, index: u64) -> Result<u64> {
+        let compacted = index < self.journal.base().index;
+        let missing = if compacted { Compacted } else { Unavailable };
+        Ok(self.journal.position(index).ok_or(missing)?.term)
+    }
+
+    fn first_index(&self) -> Result<u64> {
+        Ok(self.journal.base().index + 1)
+    }
+
+    fn last_index(&self) -> Result<u64> {
+        Ok(self.journal.last().index)
+    }
+
+    /// A node rejects a snapshot from before it was added.
+    fn snapshot(&self, request_index: u64, to: u64) -> Result<Snapshot> {
+        let snapshot: Snapshot = decode(&self.journal.snapshot().data);
+        let (last, c) = (
+            snapshot.get_metadata(),
+            snapshot.get_metadata().get_conf_state(),
+        );
+        let members = [&c.voters[..], &c.voters_outgoing, &c.learners].concat();
+        if last.index < request_index || !members.contains(&to) {
+            self.snapshot_wanted.set(true);
+            return Err(SnapshotTemporarilyUnavailable.into());
+        }
+        Ok(snapshot)
+    }
+}
