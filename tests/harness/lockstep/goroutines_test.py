@@ -1,7 +1,9 @@
 """Go hosts with goroutines, built outside the checkout as the guide says: goroutines_test.py SQUALL CASE"""
 import base64
+import importlib
 import json
 import os
+import re
 import shutil
 import subprocess
 import sys
@@ -32,8 +34,8 @@ def line(kind, src="c1", conn=None, **fields):
     return {"src": src, **({"conn": conn} if conn else {}), "body": {"type": kind, **fields}}
 
 
-def start(seed=1, one_in=4, **files):
-    return line("start", "squall", seed=seed, life=1, files=files, settings={"yield": one_in})
+def start(seed=1, one_in=4, atomics=True, **files):
+    return line("start", "squall", seed=seed, life=1, files=files, settings={"yield": one_in, "atomics": atomics})
 
 
 def step(now=0):
@@ -77,6 +79,17 @@ class Runtime(unittest.TestCase):
     def test_locks_switch_goroutines(self):
         self.assertEqual(self.steps(start(one_in=0), line("count"), step()), ["20"])
         self.assertLess(int(self.steps(start(), line("count"), step())[0]), 20)
+
+    def test_atomics_switch_goroutines_except_in_old_plans(self) -> None:
+        life = [line("atomics"), step(), step(SECOND)]
+        *totals, equal = map(int, self.steps(start(one_in=1), *life)[1].split())
+        self.assertEqual(([total < 20 for total in totals], equal), (4 * [True], 1))
+        self.assertEqual(self.steps(start(one_in=1, atomics=False), *life)[1], "20 20 20 20 1")
+        self.assertEqual(self.bodies(line("hello", "squall"))[0]["settings_if_absent"], {"atomics": False})
+
+    def test_a_loop_that_polls_an_atomic_ends(self) -> None:
+        for one_in in (0, 4):
+            self.assertIn("done", self.steps(start(one_in=one_in), line("poll"), step(), step(SECOND)))
 
     def test_each_stall_holds_its_part_until_it_heals(self):
         for part, request, result in ("threads", "count", "20"), ("storage", "sync", "sync"), ("apply",) * 3:
@@ -197,13 +210,35 @@ class Build(Case):
     def test_other_toolchains_are_refused_by_an_installed_copy(self):
         installed = shutil.copytree(BUILD.parent, self.folder / "share/squall/hosts/sdk/go")
         settings = json.dumps({"GOROOT": str(self.folder), "GOPATH": "", "GOMOD": ""})
-        for version, problem in [("1.25.3", r"needs Go 1\.26\.x, but .* is Go 1\.25"), ("1.27rc1", r"is Go 1\.27"),
-                                 ("1.26.0", r"runtime2\.go has nothing that matches")]:
+        for version, problem in [("1.25.3", r"needs Go 1\.26 or 1\.27, but .* is Go 1\.25"),
+                                 ("1.28rc1", r"is Go 1\.28"), ("1.26.0", r"runtime2\.go has 0 matches"),
+                                 ("1.27.0", r"runtime2\.go has 0 matches")]:
             self.write("go", f"#!/bin/sh\n[ $1 = version ] && echo go{version} || echo '{settings}'\n").chmod(0o755)
             done = try_build("-o", self.folder / "host", SOURCES / "probe", command=installed / BUILD.name,
-                             SQUALL_GO="", PATH=str(self.folder))
+                             SQUALL_GO="", GOTOOLCHAIN="local", PATH=str(self.folder))
             self.assertEqual(done.returncode, 1)
             self.assertRegex(done.stderr, rf"(?s){problem}.*SQUALL_GO")
+
+    def test_each_edit_of_the_overlay_is_verified(self) -> None:
+        sys.path.insert(0, str(BUILD.parent))
+        overlay = importlib.import_module("go_overlay")
+        go = os.environ.get("SQUALL_GO") or shutil.which("go") or self.skipTest("go is not on PATH")
+        settings = json.loads(subprocess.check_output([go, "env", "-json", "GOROOT", "GOVERSION"]))
+        version = tuple(map(int, re.findall(r"\d+", settings["GOVERSION"])[:2]))
+        if version not in overlay.SUPPORTED:
+            self.skipTest(f"{go} is {settings['GOVERSION']}")
+        goroot = Path(settings["GOROOT"])
+        originals = {path.relative_to(goroot): path.read_text() for path in overlay.generate(goroot, version)
+                     if path.exists()}
+        for name, text in originals.items():
+            self.write(name, text)
+        overlay.generate(self.folder, version)
+        table, select = Path("src/internal/runtime/maps/table.go"), Path("src/runtime/select.go")
+        for name, added in (table, "hash := newHash(key)"), (table, "typ.Hasher(key, 0)"), (select, "cheaprandn(2)"):
+            self.write(name, originals[name] + added)
+            with self.assertRaisesRegex(overlay.Mismatch, r"has \d+ matches"):
+                overlay.generate(self.folder, version)
+            self.write(name, originals[name])
 
     def test_a_checkout_is_substituted_and_covered(self):
         self.write("host/go.mod", "module host\ngo 1.19\nrequire a.test/lib v0.0.0\nreplace a.test/lib => ../old\n")

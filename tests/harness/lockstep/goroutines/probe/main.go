@@ -7,12 +7,14 @@ import (
 	"bytes"
 	"context"
 	secure "crypto/rand"
+	"crypto/subtle"
 	"encoding/gob"
 	"fmt"
 	"io"
 	"math/rand"
 	"runtime"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"squallhost"
@@ -41,10 +43,11 @@ func (p probe) chance() {
 	secure.Read(secret)
 	p.say(rand.Int(), secret, time.Now(), pool.Get(), encoded(struct{ A []string }{}))
 	pool.Put("used")
-	mixed := map[any]int{}
+	mixed, pointers := map[any]int{}, map[*int]int{}
 	parent, cancel := context.WithCancel(context.Background())
 	for i := range 60 {
 		mixed[new([9]int)], mixed[fmt.Sprint(i)], mixed[struct{ a, b *int }{a: &i}] = i, i, i
+		pointers[&i] = i
 		context.AfterFunc(parent, func() {
 			select {
 			case <-time.After(time.Second):
@@ -58,6 +61,9 @@ func (p probe) chance() {
 	runtime.GC()
 	for _, i := range mixed {
 		p.say(i)
+	}
+	for key := range pointers {
+		p.say(pointers[key])
 	}
 }
 
@@ -80,6 +86,29 @@ func (p probe) count() {
 	}
 	all.Wait()
 	p.say(total)
+}
+
+// countAtomically says, for each form of atomics, how many of 20 split increments survive.
+func (p probe) countAtomically() {
+	var word uint64
+	var typed atomic.Int32
+	var pointer atomic.Pointer[int]
+	var value atomic.Value
+	pointer.Store(new(int))
+	value.Store(0)
+	for _, increment := range []func(){
+		func() { atomic.StoreUint64(&word, atomic.LoadUint64(&word)+1) },
+		func() { typed.Store(typed.Load() + 1) },
+		func() { next := *pointer.Load() + 1; pointer.Store(&next) },
+		func() { value.Store(value.Load().(int) + 1) },
+	} {
+		for range 20 {
+			go increment()
+		}
+	}
+	time.Sleep(time.Millisecond)
+	// The last call inlines an intrinsic that has no definition.
+	p.say(word, typed.Load(), *pointer.Load(), value.Load(), subtle.ConstantTimeByteEq(1, 1))
 }
 
 // block leaves goroutines in every kind of wait, each of which keeps memory alive.
@@ -109,6 +138,14 @@ func (p probe) spin() {
 	p.say("done")
 }
 
+func (p probe) poll() {
+	var done atomic.Bool
+	go done.Store(true)
+	for !done.Load() {
+	}
+	p.say("done")
+}
+
 func (p probe) dial() {
 	conn, err := p.Dial("n2:80", time.Second)
 	if err != nil {
@@ -134,6 +171,10 @@ func (p probe) handle(m squallhost.Message) {
 		encoded(struct{ B map[int]int }{})
 	case "count":
 		p.count()
+	case "atomics":
+		p.countAtomically()
+	case "poll":
+		p.poll()
 	case "atomically":
 		p.Atomically(func() { p.Yield(); p.say("uninterrupted") })
 	case "block":
