@@ -28,12 +28,17 @@ DIALOGUES = [
 ]
 
 
-def first_step(program, files, messages):
+def step(now: int) -> dict[str, object]:
+    return {"type": "step", "now": now}
+
+
+def first_step(program, files, messages, now=1):
     """Returns the bodies that a new node writes."""
-    start = {"type": "start", "node_ids": ["n1"], "life": 1, "seed": 1, "now": 0, "settings": {"syncs": True},
+    settings = {"syncs": True, "waits": True, "tick_ms": "off"}
+    start = {"type": "start", "node_ids": ["n1"], "life": 1, "seed": 1, "now": 0, "settings": settings,
              "files": {name: base64.b64encode(data).decode() for name, data in files.items()}}
     lines = "".join(json.dumps({"src": "c1" if "msg_id" in body else "squall", "dest": "n1", "body": body}) + "\n"
-                    for body in [start, *messages, {"type": "step", "now": 1}])
+                    for body in [start, *messages, step(now)])
     output = subprocess.check_output([*program, HELLO], input=lines, encoding="utf-8")
     return [json.loads(line)["body"] for line in output.splitlines()]
 
@@ -111,6 +116,8 @@ class RustLibrary(Library):
         subprocess.run(["cargo", "build", "--release", "--offline"], cwd=project, env=self.environment, check=True)
         self.assert_conforms(self.folder / "target/release/single")
         self.assert_tasks_repeat_stall_and_crash()
+        self.assert_the_journal_traces_and_recovers()
+        self.assert_files_timers_and_calls()
         self.assertLessEqual(len((project / "src/main.rs").read_text().splitlines()), 150)
         self.assert_the_race_is_found()
 
@@ -127,6 +134,36 @@ class RustLibrary(Library):
         self.assertEqual(self.checks("unknown"), {"determinism"})
         for limit in "thread", "pause":
             self.assertIn("cannot simulate", self.squall(2, f"{flags} --nodes 1 --faults none --set defect={limit}"))
+
+    def assert_the_journal_traces_and_recovers(self) -> None:
+        flags = "sim --seed 1 --bin target/release/journal --nodes 1 --time-limit 4 --rate 40 --interval 1 --no-shrink"
+        self.squall(0, f"{flags} --faults power,disk,kill --strict-names --seeds 3 --jobs 1")
+        self.assertIn("commit-certificate", self.squall(1, f"{flags} --faults none --set waits=false"))
+        self.assertIn("waits must be true or false, not 7", self.squall(2, f"{flags} --faults none --set waits=7"))
+
+        program = [self.folder / "target/release/journal"]
+        unsynced = first_step(program, {}, [{"type": "write", "msg_id": 1}, step(1)], now=10**9)
+        self.assertEqual([body["code"] for body in unsynced if "in_reply_to" in body], [13])
+        # The node dies after it has saved a leader's snapshot, but before it has discarded its log.
+        files = dict.fromkeys(("journal", "snapshot.new"), b"")
+        for body in first_step(program, {}, [{"type": "install"}]):
+            if body["type"] == "write" and body["file"] in files:
+                files[body["file"]] += base64.b64decode(body["base64"])
+        recovered = first_step(program, {"journal": files["journal"], "snapshot": files["snapshot.new"]}, [])
+        effects = {body["type"]: body for body in recovered}
+        self.assertEqual((effects["init"]["term"], effects["init"]["last_index"], effects["append"]["first"]),
+                         (1, 9, 10))
+
+    def assert_files_timers_and_calls(self) -> None:
+        program, files = [self.folder / "target/release/calls"], {"old": b"abc", "unused": b""}
+        steps = [step(0), step(7_000_000)]
+        ping = next(body for body in first_step(program, files, steps, now=7_000_000) if "msg_id" in body)
+        pong = {"type": "pong", "in_reply_to": ping["msg_id"]}
+        bodies = first_step(program, files, [*steps, pong, step(9_000_000)], now=109_000_000)
+        self.assertEqual([body["result"] for body in bodies if "result" in body],
+                         [[["new"], ["abcdXYZ", "cdX", None]], "pong", "timed out"])
+        self.assertEqual([body["wake"] for body in bodies if "wake" in body],
+                         [7_000_000, 107_000_000, 109_000_000, None])
 
     def assert_the_race_is_found(self):
         # Long ticks make simultaneous elections frequent, and runs cheap.
