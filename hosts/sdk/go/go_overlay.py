@@ -82,6 +82,8 @@ def schedule_atomics(go: Overlay) -> None:
 
     go.edit("sync/atomic/asm.s", r"^TEXT ·", r"\g<0>real", 36)
     go.edit("runtime/atomic_pointer.go", r"^//go:linkname \w+ sync/atomic\.", r"\g<0>real", 6)
+    if go.version >= (1, 27):
+        go.edit("sync/atomic/doc.go", r"^//go:linknamestd ", r"\g<0>real", 3)
     for name, count in ("sync/atomic/doc.go", 25), ("sync/atomic/doc_64.go", 14):
         go.edit(name, r"^func (\w+)\((.*?)\)(.*)", wrap, count)
     for name, count in ("sync/atomic/type.go", 43), ("sync/atomic/value.go", 4):
@@ -117,9 +119,9 @@ def forget_history(go: Overlay) -> None:
     go.edit(f"{MAPS}/*.go", r"\b([\w.]+)\.Hasher\(", r"simHash(\1, ", 25 if go.version == (1, 26) else 12)
     if go.version >= (1, 27):
         # These hash a word, which may be a pointer, without the Hasher.
-        go.edit(f"{MAPS}/runtime_fast[36]*.go", r"\bhash = (memHash\d+\w+\(.*\))$", r"hash = simWordHash(typ, m, \1)", 12)
+        go.edit(f"{MAPS}/runtime_fast[36]*.go", r"\bmemHash\d+\w+\(.*\)$", r"simWordHash(typ, m, \g<0>)", 12)
     # Any other hash must be that of a string's content, or a host would build and then not repeat.
-    go.expect(f"{MAPS}/*.go", r"\.Hasher\(|\bhash :?= (?!sim|memHash\w+\(unsafe\.Pointer\(unsafe\.StringData)", 0)
+    go.expect(f"{MAPS}/*.go", r"\.Hasher\(|^(?!.*(simHash|simWordHash|StringData)\().*[(,] ?m\.seed\b", 0)
     go.edit(f"{MAPS}/table.go", r"^(const maxTableCapacity =) \d+", r"\1 8192")
     go.begin(f"{MAPS}/table.go", "split", "simCheckSplit(t)")
     # A select starts the timers of its channels in the order of their sort keys.

@@ -234,7 +234,7 @@ class Build(Case):
             self.write(name, text)
         overlay.generate(self.folder, version)
         table, select = Path("src/internal/runtime/maps/table.go"), Path("src/runtime/select.go")
-        for name, added in (table, "hash := newHash(key)"), (table, "typ.Hasher(key, 0)"), (select, "cheaprandn(2)"):
+        for name, added in (table, "newHash(key, m.seed)"), (table, "typ.Hasher(key, 0)"), (select, "cheaprandn(2)"):
             self.write(name, originals[name] + added)
             with self.assertRaisesRegex(overlay.Mismatch, r"has \d+ matches"):
                 overlay.generate(self.folder, version)

@@ -1,16 +1,26 @@
-"""The host for hashicorp/raft: hashicorp_test.py SQUALL"""
+"""The host for hashicorp/raft: hashicorp_test.py SQUALL [CASE...]"""
 import json
+import os
 import re
 import subprocess
 import sys
+import tomllib
 import unittest
+from pathlib import Path
 
 from hosts_test import ROOT, Case
 
 SMALL = "sim --system hashicorp-raft --seed 1 --nodes 3 --rate 20 --time-limit 10 --interval 1 --no-shrink --jobs 1"
+OWN = SMALL.replace("--system hashicorp-raft", "--bin ./host")
 
 
-class HashicorpRaft(Case):
+class Building(Case):
+    def build(self, *arguments: str | Path, **environment: str) -> subprocess.CompletedProcess[str]:
+        return subprocess.run([ROOT / "hosts/hashicorp-raft/build", self.folder / "host", *arguments], text=True,
+                              env={**self.environment, **environment}, capture_output=True, check=False)
+
+
+class HashicorpRaft(Building):
     def setUp(self) -> None:
         super().setUp()
         script = '. "$0"; type -P hashicorp-raft-host || build_host hashicorp-raft'
@@ -48,14 +58,52 @@ class HashicorpRaft(Case):
 
         self.assertEqual(self.checks("invalid"), {"read-rules"})
 
-    def test_another_checkout_is_refused(self) -> None:
-        done = subprocess.run([ROOT / "hosts/hashicorp-raft/build", self.folder / "host"], text=True, check=False,
-                              env={**self.environment, "SQUALL_LIBRARY": str(self.folder)}, capture_output=True)
+    def test_other_checkouts_and_versions_are_refused(self) -> None:
+        for variable, value, problem in [("SQUALL_LIBRARY", str(self.folder), "does not hold hashicorp/raft"),
+                                         *(("SQUALL_LIBRARY_VERSION", each, "is not supported")
+                                           for each in ("1.1.1", "2.0.0", "v1.7.3", "latest")),
+                                         ("SQUALL_LIBRARY_VERSION", "1.99.0", "cannot build with")]:
+            done = self.build(**{variable: value, "GOPROXY": "off"})
+            self.assertEqual(done.returncode, 1)
+            self.assertRegex(done.stderr.splitlines()[-1], f"{problem}.* 1.1.2 and later")
 
-        self.assertEqual(done.returncode, 1)
-        self.assertIn("does not hold hashicorp/raft", done.stderr)
+    def test_the_defects_of_an_application_are_found(self) -> None:
+        (self.folder / "main.go").write_text(Path(__file__).with_name("hashicorp_application.go.in").read_text())
+        done = self.build("--application", self.folder)
+        self.assertEqual(done.returncode, 0, done.stderr)
+
+        flags = f"{OWN} --faults power --snapshot-interval 5 --seeds 3 --"
+        self.squall(0, flags, "none")
+        for defect, check in ("omit-field", "linearizable"), ("skip-sync", "durable-acknowledgement"):
+            self.squall(1, flags, defect)
+            self.assertIn(check, self.checks("invalid"))
+
+
+class FromTheProxy(Building):
+    """Runs only with SQUALL_LONG_TESTS, because it downloads and compiles for minutes."""
+
+    def test_the_pinned_release(self) -> None:
+        version = tomllib.loads((ROOT / "hosts/hashicorp-raft/library.toml").read_text())["version"]
+        done = self.build(SQUALL_LIBRARY_VERSION=version)
+        if re.search("this host needs Go|lookup disabled|dial tcp|reading https?:", done.stderr):
+            self.skipTest(done.stderr)
+        self.assertEqual(done.returncode, 0, done.stderr)
+
+        output = self.squall(0, f"{OWN} --faults partition,power,transfer")
+        self.assertIn(f"github.com/hashicorp/raft {version} ", output)
+        self.assertGreaterEqual(int(re.findall(r"(\d+) of \d+ rules", output)[0]), 23)
+        self.assertIn('"pre_candidate"', "".join(self.read(f"nodes/{node}/output.jsonl") for node in (1, 2, 3)))
+        self.assert_replays_alone([self.folder / "host"], 2)
+
+    def test_the_runtime_of_go_1_27(self) -> None:
+        self.environment["GOTOOLCHAIN"] = "go1.27.3"
+        if subprocess.run(["env", "go", "version"], env=self.environment, capture_output=True, check=False).returncode:
+            self.skipTest("Go 1.27 is unavailable")
+        subprocess.run([sys.executable, "-B", Path(__file__).with_name("goroutines_test.py"), sys.argv[1], "Runtime"],
+                       env=self.environment, check=True)
 
 
 if __name__ == "__main__":
-    result = unittest.main(argv=sys.argv[:1], exit=False).result
+    cases = sys.argv[2:] or ["HashicorpRaft", *(["FromTheProxy"] if os.environ.get("SQUALL_LONG_TESTS") else [])]
+    result = unittest.main(argv=[sys.argv[0], *cases], exit=False).result
     sys.exit(1 if not result.wasSuccessful() else 77 if result.skipped else 0)

@@ -91,9 +91,9 @@ func TestLogEndsBeforeAnyDamage(t *testing.T) {
 func TestStoreSurvivesSnapshots(t *testing.T) {
 	var store Store
 	for _, step := range [][2]string{
-		{`{"type":"cas","key":1,"from":1,"to":2}`, fmt.Sprint(missingKey)},
+		{`{"type":"cas","key":1,"from":1,"to":2}`, fmt.Sprint(MissingKey)},
 		{`{"type":"add","key":1,"delta":-2}`, `{add_ok }`},
-		{`{"type":"cas","key":1,"from":1,"to":2}`, fmt.Sprint(mismatch)},
+		{`{"type":"cas","key":1,"from":1,"to":2}`, fmt.Sprint(Mismatch)},
 		{`{"type":"txn","key":1}`, fmt.Sprint(Unsupported)},
 		{`{"type":"read","key":1}`, `{read_ok ,"value":-2}`},
 	} {
