@@ -394,11 +394,14 @@ void Core::Impl::advance_settled(Leader& self) {
     const Level level = agreed_level(self);
     const bool rises = level > now.level;
     // A joiner may still start over with another disk. Its promotion records the one that counts.
-    const bool new_disk = now.level > first_level &&
-                          std::ranges::any_of(disks_of(self, now), [&now](const auto& entry) {
-                              return !now.disks.contains(entry.first) &&
-                                     !std::ranges::binary_search(now.joining, entry.first);
-                          });
+    const auto unrecorded = [&now](NodeId node) { return !now.disks.contains(node); };
+    const bool new_disk =
+        now.level > first_level &&
+        (unrecorded(config_.id) || std::ranges::any_of(self.peers, unrecorded, &Progress::id)) &&
+        std::ranges::any_of(disks_of(self, now), [&now](const auto& entry) {
+            return !now.disks.contains(entry.first) &&
+                   !std::ranges::binary_search(now.joining, entry.first);
+        });
     if (rises || new_disk) {
         Membership next = now;
         next.level = level;

@@ -65,7 +65,8 @@ class Node::Impl {
     void deliver(replica::Output& output);
     void on_command(bool skipped);
     void note_membership(Time now, const NodeStatus& status);
-    [[nodiscard]] NodeStatus current_status() const;
+    /// Reuses the allocations of `storage`, because every step asks.
+    [[nodiscard]] NodeStatus current_status(Membership storage = {}) const;
     void tell(Time now);
     void stop_transport();
 
@@ -85,6 +86,7 @@ class Node::Impl {
     replica::Replica replica_;
     std::vector<DiskId> disks_;  ///< As the transport knows them.
     std::vector<replica::ClientReply> spare_replies_;
+    Membership spare_members_;
     LogId told_applied_;
     bool told_status_ = false;
     bool warned_of_skipping_ = false;
@@ -169,8 +171,11 @@ Time Node::Impl::next_deadline() const {
 
 replica::Output Node::Impl::step(Time now, std::vector<replica::Input> inputs) {
     check_snapshot_sizes(replica_, inputs);
+    const std::size_t received = inputs.size();
     requests_.add_inputs(now, removed_, inputs);
-    now = monotonic_now();  // A lease must hold at a time after each of these queries began.
+    if (inputs.size() > received) {
+        now = monotonic_now();  // A lease must hold at a time after each of these queries began.
+    }
     replica::Output output;
     output.replies.swap(spare_replies_);
     const Standing before = replica_.standing();
@@ -246,8 +251,9 @@ void Node::Impl::note_membership(Time now, const NodeStatus& status) {
                           : Time::max();
 }
 
-NodeStatus Node::Impl::current_status() const {
-    NodeStatus status{replica_.status(), replica_.members(), replica_.members_settled(), {}, {}};
+NodeStatus Node::Impl::current_status(Membership storage) const {
+    storage = replica_.members();
+    NodeStatus status{replica_.status(), std::move(storage), replica_.members_settled(), {}, {}};
     status.removal_pending = (status.core.role == Role::leader || removal_pending_) &&
                              !status.core.members_committed &&
                              !std::ranges::binary_search(receivers(status.members), status.core.id);
@@ -266,7 +272,7 @@ void Node::Impl::tell(Time now) {
                           status.settled,
                           status.removal_pending);
     };
-    NodeStatus before = current_status();
+    NodeStatus before = current_status(std::move(spare_members_));
     {
         const std::scoped_lock lock(mutex_);
         std::swap(before, status_);
@@ -282,6 +288,7 @@ void Node::Impl::tell(Time now) {
     if (parts_.logger) {
         log_changes(parts_.logger, before, status);
     }
+    spare_members_ = std::move(before.members);
     if (changed) {
         note_membership(now, status);
         keep_alive_.set_timing(overruled(parts_.config.core, status.members.settings));

@@ -148,7 +148,6 @@ void Replica::Impl::apply(const std::vector<Entry>& committed) {
         Reply reply =
             resumption_ != nullptr ? resumption_->apply(state_, entry) : state_.apply(entry);
         session_height_.allow(state_.session_table().limit());
-        comparison_.applied({entry.index, state_.hash()});
         bytes_since_snapshot_ += entry.data.size();
         making_.entries += making_.ongoing ? 1 : 0;
         making_.bytes += making_.ongoing ? entry.data.size() : 0;
@@ -168,6 +167,7 @@ void Replica::Impl::apply(const std::vector<Entry>& committed) {
             answer(*taken.served, std::move(reply));
         }
     }
+    comparison_.applied(committed.front().index, trace.hashes);
     out_.trace.emplace_back(std::move(trace));
 }
 

@@ -19,19 +19,24 @@ template <class Predicate>
 
 }  // namespace
 
-void StateComparison::applied(StateHash state) {
-    if (hashes_.empty() || state.index != latest_.index + 1) {
+void StateComparison::applied(Index first, std::span<const std::uint64_t> hashes) {
+    ASSERT(!hashes.empty());
+    if (hashes_.empty() || first != latest_.index + 1) {
         hashes_.clear();
-        first_ = state.index;
+        first_ = first;
     }
-    latest_ = state;
-    if (hashes_.size() < kept) {
-        hashes_.push_back(state.hash);
-    } else {
-        hashes_[(state.index - first_) % kept] = state.hash;
-    }
-    if (expected_.index != 0 && expected_.index <= state.index) {
-        expect(std::exchange(expected_, {}));
+    // Each part ends with the ring at the latest, so the expected state is still in the ring.
+    while (!hashes.empty()) {
+        const std::size_t place = (first - first_) % kept;
+        const auto part = hashes.first(std::min<std::size_t>(hashes.size(), kept - place));
+        hashes_.resize(std::max(hashes_.size(), place + part.size()));
+        std::ranges::copy(part, std::span(hashes_).subspan(place).begin());
+        first += part.size();
+        hashes = hashes.subspan(part.size());
+        latest_ = {first - 1, part.back()};
+        if (expected_.index != 0 && expected_.index <= latest_.index) {
+            expect(std::exchange(expected_, {}));
+        }
     }
 }
 

@@ -10,6 +10,7 @@
 #include <cstdint>
 #include <map>
 #include <optional>
+#include <span>
 #include <vector>
 
 #include "raft/core.hpp"
@@ -21,7 +22,10 @@ class StateComparison {
     explicit StateComparison(NodeId self) : self_(self) {}
 
     /// The state after the next entry, or after a snapshot.
-    void applied(StateHash state);
+    void applied(StateHash state) { applied(state.index, std::span(&state.hash, 1)); }
+
+    /// The states after consecutive entries, of which there is at least one.
+    void applied(Index first, std::span<const std::uint64_t> hashes);
 
     /// Takes a message that the core has accepted. `standing` is the one before it.
     void receive(const Envelope& envelope, const Standing& standing, const Membership& members);
