@@ -138,6 +138,19 @@ std::vector<PlannedFault> draw_mistake(const PlannedFault& timing,
     return entries;
 }
 
+PlannedFault draw_request(const PlannedFault& timing, NodeId node) {
+    MemberFault fault{{node}, MemberWay::voter};
+    fault.procedure.mistake = Mistake::request;
+    fault.procedure.choice = static_cast<std::uint32_t>(timing.draw % UINT32_MAX);
+    return {.name = "operator",
+            .shape = std::string(mistake_names.at(static_cast<std::size_t>(Mistake::request))),
+            .at = timing.at,
+            .duration = timing.duration,
+            .nodes = {node},
+            .action = fault,
+            .detail = describe(fault)};
+}
+
 std::vector<PlannedFault> schedule_mistakes(const ScheduleParameters& parameters) {
     std::vector<PlannedFault> faults;
     for (Timetable timetable(parameters, "mistakes"); !timetable.over();

@@ -20,6 +20,9 @@ namespace squall::nemesis {
                                                      NodeId node,
                                                      std::uint32_t nodes);
 
+/// Returns an entry that asks the leader for a random change that concerns `node`. Its id is unset.
+[[nodiscard]] PlannedFault draw_request(const PlannedFault& timing, NodeId node);
+
 /// Returns the actions of a whole run, which overlap. Their ids are unset.
 [[nodiscard]] std::vector<PlannedFault> schedule_mistakes(const ScheduleParameters& parameters);
 

@@ -352,7 +352,7 @@ void fail_disks_in_turn(Plan& plan) {
 }
 
 /// In some runs a machine stays dead for longer than the availability bound, and the operator
-/// reacts with a random action.
+/// reacts with a random action, most often a change of members.
 void react_to_dead_node(Plan& plan) {
     Draws draws(plan.seed, "swarm/dead");
     if (plan.nodes < 3 || !has_mistakes(plan) || !draws.percent(25)) {
@@ -369,8 +369,10 @@ void react_to_dead_node(Plan& plan) {
                     .draw = draws.bits()}};
     const nemesis::PlannedFault timing{
         .at = 6 * timeout, .duration = timeout, .draw = draws.bits()};
-    for (nemesis::PlannedFault& entry : nemesis::draw_mistake(
-             timing, static_cast<NodeId>(draws.between(1, plan.nodes)), plan.nodes)) {
+    const auto node = static_cast<NodeId>(draws.between(1, plan.nodes));
+    for (nemesis::PlannedFault& entry : draws.percent(50)
+                                            ? std::vector{nemesis::draw_request(timing, node)}
+                                            : nemesis::draw_mistake(timing, node, plan.nodes)) {
         entry.id = plan.faults.size() + 1;
         plan.faults.push_back(std::move(entry));
     }
