@@ -164,6 +164,11 @@ class ScriptedCluster {
     /// Returns the check "step-rules", which `violated` leaves out.
     [[nodiscard]] checker::Check step_check() const { return steps_.check(); }
 
+    ScriptedCluster& has_lost_data(bool lost) {
+        nodes_[id_].lost_data = lost;
+        return *this;
+    }
+
     ScriptedCluster& step() {
         const Node& node = nodes_[id_];
         const ObservedStep taken{node.config,
@@ -175,7 +180,9 @@ class ScriptedCluster {
                                  node.standing,
                                  node.members,
                                  node.found,
-                                 node.damaged};
+                                 node.damaged,
+                                 {},
+                                 node.lost_data};
         const ObservedNode& seen = audit_.observe(taken);
         raft::Status status{id_,
                             node.standing.role,
@@ -247,6 +254,7 @@ class ScriptedCluster {
         raft::Membership members{1, 2, 3};
         FoundOnDisk found;
         bool damaged = false;
+        bool lost_data = false;
         raft::PersistId written = 0;
     };
 

@@ -219,6 +219,12 @@ TEST(StepRules, MessagePoliciesHaveBounds) {
             .step()
             .receives(3, raft::VoteRequest{0, {}, true});
     });
+    expect_rule("inform-candidate", [](ScriptedCluster& cluster, bool broken) {
+        cluster.has_lost_data(!broken)
+            .becomes(raft::Role::follower, 1, 0)
+            .step()
+            .receives(3, raft::VoteRequest{0, {}, true});
+    });
 }
 
 TEST(StepRules, LogPoliciesHaveBounds) {
