@@ -137,7 +137,7 @@ function(squall_install_package)
   install(FILES README.md CHANGELOG.md CONTRIBUTING.md LICENSE DESTINATION ${CMAKE_INSTALL_DOCDIR})
   install(DIRECTORY docs DESTINATION ${CMAKE_INSTALL_DOCDIR})
   set(sources_only USE_SOURCE_PERMISSIONS REGEX "/(__pycache__|target|Cargo[.]lock)$" EXCLUDE)
-  install(DIRECTORY hosts DESTINATION share/squall ${sources_only})
+  install(DIRECTORY hosts DESTINATION share/squall USE_SOURCE_PERMISSIONS REGEX "/(__pycache__|target)$" EXCLUDE)
   if(SQUALL_HARNESS)
     install(DIRECTORY scripts/suites scripts/examples DESTINATION share/squall ${sources_only})
     install(DIRECTORY harness/systems DESTINATION share/squall FILES_MATCHING PATTERN *.toml PATTERN *.py

@@ -355,84 +355,28 @@ provide_systems() {
   provide_hosts "$@"
 }
 
-# hash_files FOLDER [FIND_TESTS...]: prints the hash and the name of each file.
-hash_files() (
-  cd -- "$1" && find . \( -name .git -o -name target -o -name __pycache__ \) -prune -o -xtype f "${@:2}" -print0 |
-    LC_ALL=C sort -z | xargs -0r sha256sum
-)
-
-# host_sources NAME: prints a hash of a shipped host's sources, the SDKs, its library and its options. Only source
-# files of SQUALL_LIBRARY count, because that folder may also receive the results of runs.
-host_sources() {
-  local folder
-  {
-    for folder in "$squall_root"/hosts/{"$1",sdk,squall-host}; do
-      hash_files "$folder" || true
-    done
-    [ -z "${SQUALL_LIBRARY:-}" ] ||
-      hash_files "$SQUALL_LIBRARY" -regex '.*\.\(go\|mod\|s\|c\|h\|in\|ac\|rs\)\|.*/Cargo\..*' || true
-    xargs dpkg-query -W <"$squall_root/hosts/$1/packages.txt" || true
-    echo "${SQUALL_COVER:-} ${GOPATH:-} ${CFLAGS:-} ${RUSTFLAGS:-}"
-  } 2>/dev/null | sha256sum | cut -c1-16
-}
-
-# host_toolchain NAME: prints the version of the compiler of a shipped host, if there is one.
-# shellcheck disable=SC2086  # CC may have several words.
-host_toolchain() {
-  if [ -f "$squall_root/hosts/$1/main.go" ]; then
-    GOTOOLCHAIN=local "${SQUALL_GO:-go}" version
-  elif [ -f "$squall_root/hosts/$1/Cargo.toml" ]; then
-    rustc --version
-  else
-    ${CC:-gcc} --version
-  fi 2>/dev/null | sed -n 1p || true
-}
-
-# host_folder NAME: prints where build_host puts that host. Each state of a library has its own folder, so that stored
-# plans replay on the host that they name.
-host_folder() {
-  echo "$squall_root/build/hosts${SQUALL_LIBRARY:+/$(host_sources "$1")}"
-}
-
-# build_host NAME: installs the packages of a shipped host, and builds it, unless it was built from the same sources by
-# the same toolchain. If only another toolchain fails, the host stays.
-build_host() (
-  may_build && mkdir -p "$squall_root/build/hosts" || exit 1
-  exec 9>"$squall_root/build/hosts/$1-host.lock"
-  flock 9
-  program=$(host_folder "$1")/$1-host
-  built=$(cat "$program.key" 2>/dev/null) || true
-  [ ! -x "$program" ] || [ "$built" != "$(host_sources "$1") $(host_toolchain "$1")" ] || exit 0
+# install_host_packages NAME: installs what the build of a shipped host needs.
+install_host_packages() {
+  local packages
   mapfile -t packages <"$squall_root/hosts/$1/packages.txt"
-  install_missing "${packages[@]}" || [ $? -eq 4 ] || exit 1
-  program=$(host_folder "$1")/$1-host sources=$(host_sources "$1")
-  echo "squall: building the host $1${SQUALL_LIBRARY:+ with the library in $SQUALL_LIBRARY}" >&2
-  [ "${built%% *}" = "$sources" ] || rm -f "$program"
-  mkdir -p "${program%/*}"
-  if "$squall_root/hosts/$1/build" "$program.new" >&2; then
-    mv "$program.new" "$program" && echo "$sources $(host_toolchain "$1")" >"$program.key"
-  else
-    [ -x "$program" ] && echo "squall: keeping the host that another toolchain built from the same sources" >&2
-  fi
-)
+  install_missing "${packages[@]}" || [ $? -eq 4 ]
+}
 
-# provide_hosts ARGS...: builds the shipped hosts that the arguments of squall select, and adds them to PATH. If one
-# stays missing, squall prints its build command. With SQUALL_LIBRARY, it fails unless one of them builds with that
-# library, because any other host would test other code.
+# build_host NAME: builds a shipped host with Debian's version of its library, as build/hosts/NAME-host.
+build_host() {
+  install_host_packages "$1" && SQUALL_LIBRARY='' SQUALL_LIBRARY_VERSION='' "$squall_root/hosts/provide" "$1" >/dev/null
+}
+
+# provide_hosts ARGS...: installs the packages of the shipped hosts that the arguments of squall select; squall builds
+# these itself. Other commands may name a built host as their program.
 provide_hosts() {
-  local script name wanted='' built=''
+  local script name wanted=''
   for script in "$squall_root"/hosts/*/build; do
     name=${script%/build} name=${name##*/}
-    names_system "$name" "$@" || continue
-    wanted=yes
-    if build_host "$name" && [ -n "${SQUALL_LIBRARY:-}" ]; then
-      PATH=$(host_folder "$name"):$PATH built=yes
+    if names_system "$name" "$@"; then
+      wanted=yes
+      ! may_build || install_host_packages "$name" || true
     fi
   done
-  if [ -z "${SQUALL_LIBRARY:-}" ] || [ -z "$wanted" ]; then
-    PATH=$PATH:$squall_root/build/hosts
-  elif [ -z "$built" ]; then
-    echo "squall: the host cannot be built with the library in $SQUALL_LIBRARY; repair it, or unset SQUALL_LIBRARY" >&2
-    return 3
-  fi
+  [ -n "$wanted" ] || PATH=$PATH:$squall_root/build/hosts
 }

@@ -40,8 +40,10 @@ int run_bisect(const BisectFlags& flags) {
     plan.heavy_traffic_bytes = 0;  // An unrelated violation must not hide the bisected one.
     const std::atomic<int>& stop_requests = watch_stop_signals();
     os::live_under_a_reaper();
+    compare::work::BisectOptions options = flags.options;
+    options.repository = asked.has("library") ? asked.text("library") : ".";
     try {
-        return compare::work::bisect(flags.options, plan, stop_requests);
+        return compare::work::bisect(options, plan, stop_requests);
     } catch (const os::Interrupted&) {
         return exit_unknown;
     }

@@ -218,6 +218,7 @@ int run(compare::work::CompareOptions options) {
                                           .stop_requests = stop_requests};
     session.fault_classes = std::move(fault_classes);
     session.excuse = options.quarantine.empty() ? nullptr : excuse;
+    session.library_system = options.library_host;
     session.ignored_checks = ignored_checks;
     session.found.version = experiment::version();
     session.found.seed = options.seed.value_or(experiment::fresh_seed());

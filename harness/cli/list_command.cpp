@@ -11,6 +11,7 @@
 #include "harness/cli/commands.hpp"
 #include "harness/cli/help_format.hpp"
 #include "harness/jobs/experiment/service.hpp"
+#include "harness/jobs/experiment/shipped_hosts.hpp"
 #include "harness/jobs/experiment/this_machine.hpp"
 #include "harness/support/remark.hpp"
 #include "harness/systems/profile.hpp"
@@ -100,7 +101,9 @@ int run() {
     }
     print_out("hosts of the simulator (sim --system NAME)\n");
     for (const std::string& name : experiment::shipped_hosts()) {
-        print_out("  {}\n", name);
+        if (experiment::find_description(name).empty()) {
+            print_out("  {}\n", name);
+        }
     }
     print_out("workloads\n");
     for (const workloads::Workload* workload : workloads::workloads()) {

@@ -17,10 +17,12 @@ struct Machine {
     template <typename... Arguments>
     using Lookup = std::function<std::string(const Arguments&...)>;
 
-    Lookup<std::string> path_of;             ///< A program's absolute path, even if it is missing.
-    Lookup<std::string> find_program;        ///< Includes the programs that were built with Squall.
-    Lookup<std::string> find_definition;     ///< The file that a name of a system means.
-    Lookup<std::string> find_host;           ///< The program of the shipped host of this name.
+    Lookup<std::string> path_of;          ///< A program's absolute path, even if it is missing.
+    Lookup<std::string> find_program;     ///< Includes the programs that were built with Squall.
+    Lookup<std::string> find_definition;  ///< The file that a name of a system means.
+    /// Returns the program of a shipped system, built if necessary, and completes the library.
+    /// Empty: Squall builds no system of that name.
+    std::function<std::string(Library& library)> find_host;
     Lookup<std::string> obstacle_to_clocks;  ///< Of a program.
     Lookup<> obstacle_to_namespaces;
     Lookup<> obstacle_to_fuse;    ///< Anywhere on this machine.
@@ -36,8 +38,9 @@ struct Machine {
     std::function<std::vector<std::string>(std::vector<std::string>, const std::string&)>
         load_model{};
     std::function<const HostOffer&(const Plan& plan)> ask_host;
-    std::function<void(const std::string& text)> warn;  ///< Shows each text once.
-    Lookup<std::string> read_text{};                    ///< The content of a small file.
+    std::function<void(const std::string& text)> warn;      ///< Shows each text once.
+    Lookup<std::string> read_text{};                        ///< The content of a small file.
+    std::function<bool(const std::string& name)> builds{};  ///< Whether `find_host` knows it.
 };
 
 }  // namespace squall::harness::systems

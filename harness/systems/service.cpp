@@ -95,6 +95,7 @@ class Service final : public System {
         plan.service = defined.service;
         plan.service_file = defined.service_file;
         plan.program = defined.program;
+        plan.library = defined.library;
         plan.user_faults = defined.user_faults;
         plan.hook_time = defined.hook_time;
         plan.leader_pattern = defined.leader_pattern;

@@ -107,9 +107,10 @@ def needs_own_build() -> None:
 
 
 def provide(system: str) -> None:
-    """Puts a shipped system into PATH, as scripts/squall does."""
-    no_builds = "build_host() { :; }; " if PREBUILT else ""
-    os.environ["PATH"] = setup(no_builds + 'provide_systems --system "$1" >&2; printf %s "$PATH"', system)
+    """Puts Debian's version of a shipped system into PATH."""
+    build = "" if PREBUILT else '[ ! -d "$squall_root/hosts/$1" ] || build_host "$1"; '
+    script = 'provide_systems --system "$1" >&2; printf %s "$PATH:$squall_root/build/hosts"'
+    os.environ["PATH"] = setup(build + script, system)
 
 
 def scratch() -> Path:

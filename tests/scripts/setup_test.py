@@ -93,14 +93,15 @@ chmod +x "$1"
     def setUp(self):
         self.root = Path(self.enterContext(tempfile.TemporaryDirectory()))
         for name, text in (("hosts/sample/build", self.BUILD), ("hosts/sample/packages.txt", "coreutils\n"),
-                           ("scripts/setup.sh", SETUP.read_text()), ("library/raft.c", "first")):
+                           ("scripts/setup.sh", SETUP.read_text()), ("library/raft.c", "first"),
+                           ("hosts/provide", (SETUP.parent.parent / "hosts/provide").read_text())):
             (self.root / name).parent.mkdir(parents=True, exist_ok=True)
             (self.root / name).write_text(text)
         (self.root / "hosts/sample/build").chmod(0o755)
 
     def run_host(self, **variables):
         """Returns the exit code, the host's output and the number of builds so far."""
-        script = "set -euo pipefail; . scripts/setup.sh; provide_hosts sim --system sample; sample-host"
+        script = 'built=$(bash hosts/provide sample) || exit 3; "$(echo "$built" | head -n 1)"'
         environment = {**os.environ, "CALLS": str(self.root / "calls"), "SQUALL_LIBRARY": "", **variables}
         done = subprocess.run(["bash", "-c", script], cwd=self.root, env=environment, capture_output=True, text=True,
                               check=False)
@@ -124,7 +125,7 @@ chmod +x "$1"
         self.assertEqual(self.run_host(CC="cat")[2], 3)
         self.assertEqual(self.run_host(CC="cat", CFLAGS="-O1")[2], 4)
         self.assertEqual(self.run_host(CC="false", CFLAGS="-O1"), (0, "packaged", 5))
-        self.assertEqual(self.run_host(CC="false", CFLAGS="-O2"), (127, "", 6))
+        self.assertEqual(self.run_host(CC="false", CFLAGS="-O2"), (3, "", 6))
 
 
 if __name__ == "__main__":

@@ -158,7 +158,10 @@ Trial Simulator::run(const Plan& plan, const TrialOptions& options) {
 }
 
 Plan NodeProgram::applied_to(Plan plan) const {
-    plan.program = program.empty() ? plan.program : program;
+    if (!program.empty() && program != plan.program) {
+        plan.program = program;
+        plan.library = {};
+    }
     if (!plan.program.empty()) {
         std::string& path = plan.program.front();
         const auto found = program_paths.find(path.substr(path.rfind('/') + 1));

@@ -37,6 +37,9 @@ FailureGroup& FailureGroups::add(const Plan& plan,
         group->first_run = runs_;
         group->faults = {faults.begin(), faults.end()};
     }
+    if (group->failures == 0 || symptom.known.empty()) {
+        group->known = symptom.known;
+    }
     ++group->failures;
     if (!excuse.empty()) {
         ++group->excused;

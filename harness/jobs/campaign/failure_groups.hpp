@@ -20,6 +20,7 @@ struct FailureGroup {
     std::uint64_t failures = 0;
     std::uint64_t excused = 0;  ///< Failures that a quarantine entry covers.
     std::string excuse;
+    std::string known;  ///< The library's known defect, if every failure matches one.
     std::uint64_t first_run = 0;
     std::set<std::uint64_t> seeds;  ///< Bounded. Branches share the seed and settings of a parent.
     std::set<std::string> also;

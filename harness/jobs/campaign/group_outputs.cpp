@@ -24,6 +24,7 @@ std::vector<std::string> group_details(const FailureGroups& groups, const Failur
         settings.push_back(fmt::format("{}={}", name, fmt::join(values, "|")));
     }
     const FailureGroup::Example& example = group.example;
+    add("known defect", group.known);
     add("quarantined", group.quarantined() ? group.excuse : "");
     add("warning", example.repeats ? "" : "the run did not repeat: it is not deterministic");
     const std::string faults =
@@ -72,6 +73,7 @@ std::string groups_json(const FailureGroups& groups, RunVerdict verdict) {
                         {"failures", group.failures},
                         {"first_run", group.first_run},
                         {"quarantine", group.quarantined() ? group.excuse : ""},
+                        {"known", group.known},
                         {"faults", group.faults},
                         {"settings", settings},
                         {"also", group.also},

@@ -30,6 +30,7 @@ squall_library(
           read_files.cpp
           run_directory.cpp
           service.cpp
+          shipped_hosts.cpp
           simulated_run.cpp
           stored_verdict.cpp
           tested_system.cpp

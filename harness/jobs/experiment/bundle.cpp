@@ -174,6 +174,7 @@ class BundleWriter {
 
     [[nodiscard]] Plan portable_plan(Plan plan) const {
         plan.program = portable_words(plan.program);
+        plan.library.directory = fs::path(plan.library.directory).filename();
         plan.upgrade_from = portable_words(plan.upgrade_from);
         plan.model_program = portable_words(plan.model_program);
         plan.version_command = files_.relocated(secrets_.hidden_in(plan.version_command));

@@ -187,7 +187,9 @@ exit "$({ { "$0" "$@" 2>&1 4>&-; echo $? >&4; } | head -c 1000000 >&3; } 4>&1)")
     return settings;
 }
 
-[[nodiscard]] std::string library_of(const Plan& plan) {
+}  // namespace
+
+std::string library_of(const Plan& plan) {
     try {
         const systems::System* system = systems::find_system(plan.system);
         const HostOffer* offer = system != nullptr ? system->offer(plan, this_machine()) : nullptr;
@@ -196,8 +198,6 @@ exit "$({ { "$0" "$@" 2>&1 4>&-; echo $? >&4; } | head -c 1000000 >&3; } 4>&1)")
         return {};  // The run reports a host that does not start.
     }
 }
-
-}  // namespace
 
 std::string version_line(const std::string& output) {
     std::istringstream lines(output);
@@ -222,7 +222,9 @@ TestedSystem find_tested_system(const Plan& plan, const std::string& directory) 
         settings = services::setting_values(plan.service, plan.service_file);
         command = services::version_command(*service);
         if (!command.empty()) {
-            const std::string found = os::find_program(command.front(), service->folder);
+            const std::string found = command.front() == plan.library.system + "-host"
+                                          ? plan.program.front()
+                                          : os::find_program(command.front(), service->folder);
             command.front() = found.empty() ? command.front() : found;
         }
     }

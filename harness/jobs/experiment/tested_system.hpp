@@ -15,6 +15,9 @@ struct TestedSystem {
     std::string problem;           ///< Why a command that was to tell did not.
 };
 
+/// Returns the library and its version as the plan's host names them, or an empty string.
+[[nodiscard]] std::string library_of(const Plan& plan);
+
 /// The first line with a number that the program's own command says; else the commit of the
 /// checkout in which the program is tracked or ignored; else a hash of it. `directory` takes a
 /// temporary file. Under a reaper only.

@@ -16,9 +16,9 @@
 #include "harness/jobs/experiment/program_model.hpp"
 #include "harness/jobs/experiment/read_files.hpp"
 #include "harness/jobs/experiment/service.hpp"
+#include "harness/jobs/experiment/shipped_hosts.hpp"
 #include "harness/support/failure.hpp"
 #include "harness/support/os/find_program.hpp"
-#include "harness/support/os/own_program.hpp"
 #include "harness/support/remark.hpp"
 #include "history/text_input.hpp"
 
@@ -26,23 +26,8 @@ namespace squall::harness::experiment {
 
 namespace {
 
-std::filesystem::path folder_of_hosts() {
-    return os::shipped_folder("hosts", "hosts");
-}
-
-std::string find_shipped_host(const std::string& name) {
-    if (std::ranges::count(shipped_hosts(), name) == 0) {
-        return "";
-    }
-    std::string program = os::find_program_or_own(name + "-host", ".");
-    if (program.empty()) {
-        throw UsageError(fmt::format(
-            "{0}: there is no program \"{0}-host\" in PATH; install the Debian packages in "
-            "{1}/packages.txt, and build it with: {1}/build ~/.local/bin/{0}-host",
-            name,
-            (folder_of_hosts() / name).string()));
-    }
-    return program;
+std::string find_shipped_host(Library& library) {
+    return is_shipped_host(library.system) ? provide_host(library) : "";
 }
 
 std::string absolute_program(const std::string& name) {
@@ -65,7 +50,9 @@ std::string obstacle_to_disk_faults() {
 
 std::vector<std::string> shipped_systems() {
     std::vector<std::string> names = described_services();
-    std::ranges::copy(shipped_hosts(), std::back_inserter(names));
+    std::ranges::copy_if(shipped_hosts(), std::back_inserter(names), [](const std::string& name) {
+        return find_description(name).empty();
+    });
     return names;
 }
 
@@ -125,29 +112,9 @@ const systems::Machine& this_machine() {
         .ask_host = ask_host,
         .warn = warn_once,
         .read_text =
-            [](const std::string& path) { return read_document(path, std::size_t{64} << 10U); }};
+            [](const std::string& path) { return read_document(path, std::size_t{64} << 10U); },
+        .builds = is_shipped_host};
     return machine;
-}
-
-std::vector<std::string> shipped_hosts() {
-    std::vector<std::string> names;
-    std::error_code error;
-    for (std::filesystem::directory_iterator entry(folder_of_hosts(), error), end;
-         !error && entry != end;
-         entry.increment(error)) {
-        std::error_code ignored;
-        if (std::filesystem::exists(entry->path() / "build", ignored)) {
-            names.push_back(entry->path().filename());
-        }
-    }
-    std::ranges::sort(names);
-    return names;
-}
-
-std::string host_build_script(const std::string& name) {
-    return std::ranges::count(shipped_hosts(), name) == 0
-               ? ""
-               : std::filesystem::absolute(folder_of_hosts() / name / "build").string();
 }
 
 std::uint64_t fresh_seed(const request::Request& request) {

@@ -261,6 +261,7 @@ Plan Planner::swarm(std::uint64_t seed) const {
                     .fixed_settings = systems::read_host_settings(request_.list("set"), common_),
                     .nodes = given_nodes()});
     plan.program = common_.program;
+    plan.library = common_.library;
     systems::find_system(plan.system)->configure(plan, false, request_.list("set"), *machine_);
     apply_options(request_, *machine_, plan);
     return plan;

@@ -5,6 +5,7 @@
 
 #include "harness/jobs/request/plan_check.hpp"
 #include "harness/systems/services/settings.hpp"
+#include "history/visible_text.hpp"
 
 namespace squall::harness::request {
 
@@ -46,6 +47,58 @@ void note_missing_files(const Plan& plan, const Machine& machine) {
     }
 }
 
+/// Returns the deciding one of the two options that choose a library, or null.
+const Given* chosen_library(const Request& request) {
+    const Given* directory = request.find("library");
+    const Given* version = request.find("library-version");
+    if (directory == nullptr || version == nullptr) {
+        return directory == nullptr ? version : directory;
+    }
+    if (directory->rank == version->rank) {
+        refuse("{}: a checkout has its own version; leave out this or {}",
+               version->place,
+               directory->place);
+    }
+    return directory->rank > version->rank ? directory : version;
+}
+
+Library requested_library(const Request& request, const std::string& system) {
+    Library library{.system = system, .version = {}, .directory = {}};
+    if (const Given* given = chosen_library(request)) {
+        (given->option->name == "library" ? library.directory : library.version) = given->text;
+    }
+    return library;
+}
+
+/// A stored plan keeps its program while that exists, and otherwise gets the same library again.
+/// Returns `request` with the options that select the program.
+Request with_stored_library(Request request, const Machine& machine, const Plan& plan) {
+    const Library& stored = plan.library;
+    const bool chosen = chosen_library(request) != nullptr;
+    if (request.has("bin") || (request.has("system") && !stored.system.empty() &&
+                               request.text("system") != stored.system)) {
+        return request;
+    }
+    if (stored.system.empty()) {
+        // Releases that recorded no library had hosts only for Debian's versions.
+        if (request.has("system") && !chosen && plan.system == host_system) {
+            request.add("library-version", "debian", Rank::preset);
+        }
+        return request;
+    }
+    if (!chosen && !plan.program.empty() && machine.exists(plan.program.front())) {
+        return request.erase("system");
+    }
+    if (!chosen && !stored.directory.empty()) {
+        machine.warn(fmt::format("the plan's program is gone; building it from the current {}",
+                                 history::visible(stored.directory)));
+        request.add("library", stored.directory, Rank::preset);
+    } else if (!chosen && !stored.version.empty()) {
+        request.add("library-version", stored.version, Rank::preset);
+    }
+    return request.add("system", stored.system);
+}
+
 }  // namespace
 
 Plan locate(const Request& request, const Machine& machine) {
@@ -57,16 +110,27 @@ Plan locate(const Request& request, const Machine& machine) {
         plan.system = request.tier == Tier::simulation ? host_system : "maelstrom";
     }
     if (const std::string name = plan.system; systems::find_system(name) == nullptr) {
-        if (std::string host = machine.find_host(name); !host.empty()) {
+        Library library = requested_library(request, name);
+        if (std::string host = machine.find_host(library); !host.empty()) {
             if (!bin.empty()) {
                 refuse("--bin: {} has a program of its own; leave out one of the two", name);
             }
             bin = std::move(host);
+            plan.library = std::move(library);
             plan.system = host_system;
-        } else if (plan.service_file = machine.find_definition(name); !plan.service_file.empty()) {
+        }
+        if (plan.service_file = machine.find_definition(name); !plan.service_file.empty()) {
             plan.system = "service";
         }
         at_place(place_of_system(request), [&] { require_system(plan.system, machine, {}); });
+    }
+    if (const Given* given = chosen_library(request); given != nullptr && !given->lenient &&
+                                                      given->rank != Rank::preset &&
+                                                      plan.library.system.empty()) {
+        refuse(
+            "{}: is for a system that Squall builds around a library; name it, as in --system "
+            "etcd-raft",
+            given->place);
     }
     if (!bin.empty()) {
         plan.program = request.list("arguments");
@@ -151,14 +215,20 @@ Plan describe(const Request& request, const Machine& machine) {
 }
 
 void replace_system(const Request& request, const Machine& machine, Plan& plan) {
-    const Plan named = locate(admit(request, plan, machine), machine);
+    const Request asked = with_stored_library(admit(request, plan, machine), machine, plan);
+    const Plan named = locate(asked, machine);
     if (request.has("system") && named.system != plan.system) {
         refuse(
             "--system: the plan is for {}; only a service definition can be replaced; for a "
             "program, use --bin",
             plan.system);
     }
-    if (!named.service_file.empty()) {
+    if (!named.library.system.empty() && !request.has("system") && !plan.program.empty()) {
+        plan.program.front() = named.program.front();
+        plan.library = named.library;
+    } else if (!named.service_file.empty()) {
+        plan.program = named.program;
+        plan.library = named.library;
         const auto settings = services::chosen_settings(plan.service, plan.service_file);
         plan.service.clear();
         plan.service_file = named.service_file;
@@ -166,6 +236,7 @@ void replace_system(const Request& request, const Machine& machine, Plan& plan) 
         check_plan("--system", plan, request.tier, machine);
     } else if (!named.program.empty()) {
         plan.program = named.program;
+        plan.library = named.library;
     } else if (request.has("arguments")) {
         refuse(
             "--bin: is missing; arguments after -- replace the stored ones only together with it");

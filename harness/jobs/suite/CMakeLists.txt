@@ -16,6 +16,7 @@ squall_library(
           cells.cpp
           index_page.cpp
           index_words.cpp
+          known_defects.cpp
           matrix_reader.cpp
           mute.cpp
           origin_words.cpp

@@ -156,6 +156,34 @@ void read_head(TomlFields& root, SuiteFile& file) {
     fields.finish();
 }
 
+/// Returns the program's request with the flags that choose a library.
+request::Request with_library_flags(const Context& context, request::Request asked) {
+    for (request::Given value : context.flags.values) {
+        if (value.option->name.starts_with("library")) {
+            value.lenient = true;
+            asked.values.push_back(std::move(value));
+        }
+    }
+    return asked;
+}
+
+/// Returns why an optional shipped system cannot run here, or nothing. Its definition is
+/// well-formed, so that fails only for lack of its program.
+std::string obstacle_to_shipped(const Context& context, const Program& program) {
+    try {
+        Plan probe = request::locate(with_library_flags(context, program.request), context.machine);
+        if (!probe.service_file.empty()) {
+            context.machine.apply_definition(probe, {});
+        }
+        return "";
+    } catch (const std::runtime_error& error) {
+        if (program.request.has("library")) {
+            throw;  // The suite exists to test that checkout.
+        }
+        return error.what();
+    }
+}
+
 /// Reads the keys that name the system. Paths are relative to the suite file.
 void read_system(TomlFields& fields, const Context& context, Program& program) {
     const auto add = [&](const char* name, const std::string& text) {
@@ -174,9 +202,11 @@ void read_system(TomlFields& fields, const Context& context, Program& program) {
             "bin", "is missing; name the program of a node, or set system to a service definition");
     }
     const std::string definition = context.machine.find_definition(system);
+    const bool shipped = std::ranges::count(context.machine.shipped_systems(), system) > 0;
     add("system",
-        definition.empty() ? system
-                           : (std::filesystem::path(context.folder) / definition).string());
+        definition.empty() || context.machine.builds(system)
+            ? system
+            : (std::filesystem::path(context.folder) / definition).string());
     add("bin", bin.empty() ? "" : context.find_program(bin));
     if (!bin.empty() && !program.request.has("bin")) {
         if (!optional) {
@@ -187,16 +217,11 @@ void read_system(TomlFields& fields, const Context& context, Program& program) {
         }
         program.missing = fmt::format("there is no program {}", printable(bin));
     }
-    try {
-        static_cast<void>(context.machine.find_host(optional ? system : ""));
-        // A shipped definition is well-formed, so it fails only for lack of its program.
-        if (optional && !definition.empty() && system.find_first_of("./") == std::string::npos) {
-            Plan probe;
-            probe.service_file = definition;
-            context.machine.apply_definition(probe, {});
-        }
-    } catch (const UsageError& error) {
-        program.missing = error.what();
+    if (program.request.has("library")) {
+        add("library", std::filesystem::path(context.folder) / program.request.text("library"));
+    }
+    if (optional && shipped) {
+        program.missing = obstacle_to_shipped(context, program);
     }
     std::vector<Placed> arguments;
     fields.read_list("arguments", arguments, limits::list_max);
@@ -210,8 +235,8 @@ void read_system(TomlFields& fields, const Context& context, Program& program) {
 /// A flag applies to every system that takes it, and causes a warning for the others.
 void describe_program(const Context& context, Program& program) {
     request::Request& asked = program.request;
-    const systems::System& system =
-        *systems::find_system(request::locate(asked, context.machine).system);
+    const systems::System& system = *systems::find_system(
+        request::locate(with_library_flags(context, asked), context.machine).system);
     const bool real = system.abilities().has(Ability::processes);
     asked.tier = real ? Tier::processes : Tier::simulation;
     for (request::Given& value : asked.values) {
@@ -227,7 +252,8 @@ void describe_program(const Context& context, Program& program) {
     for (request::Given value : context.flags.values) {
         value.lenient = true;
         const std::string_view name = value.option->name;
-        if (name == "version-command" && !versioned) {
+        if ((name == "version-command" && !versioned) ||
+            (name.starts_with("library") && !context.machine.builds(asked.text("system")))) {
             continue;
         }
         asked.values.push_back(value);
@@ -284,6 +310,22 @@ void read_programs(TomlFields& root, SuiteFile& file, const Context& context) {
         }
         file.programs.push_back(std::move(program));
     }
+    // A library that is named for all systems fits only some of the optional ones, but must fit
+    // one.
+    const bool built = std::ranges::any_of(
+        file.programs, [](const Program& each) { return !each.plan.library.system.empty(); });
+    for (const char* flag : {"library", "library-version"}) {
+        if (context.flags.has(flag) && !built) {
+            throw Failure(fmt::format("--{}: no system of the suite was built with it", flag));
+        }
+    }
+    const bool wanted = std::ranges::any_of(file.programs, [&context](const Program& each) {
+        return context.machine.builds(each.request.text("system"));
+    });
+    if (wanted && !built && context.library_in_environment) {
+        throw Failure(
+            "SQUALL_LIBRARY: no system of the suite was built with it; repair it, or unset it");
+    }
 }
 
 void read_weightings(TomlFields& root, SuiteFile& file) {
@@ -305,7 +347,8 @@ void read_quarantine(TomlFields& root, SuiteFile& file) {
         fields.read("cell", entry.cell);
         fields.read("check", entry.check);
         fields.read("signature", entry.signature);
-        if (entry.cell == "*" && entry.check == "*" && entry.signature == "*") {
+        fields.read("known", entry.known);
+        if (entry.cell == "*" && entry.check == "*" && entry.signature == "*" && !entry.known) {
             fields.fail("cell",
                         "this would quarantine every failure; name a cell, check or signature");
         }

@@ -31,6 +31,7 @@ struct Context {
     std::string folder = {};  ///< Of the file.
     /// Where a program that the file names is, absolute; empty: there is none that can be run.
     std::function<std::string(const std::string& bin)> find_program = std::identity();
+    bool library_in_environment = false;  ///< SQUALL_LIBRARY is set.
 };
 
 struct Profile {
@@ -73,7 +74,8 @@ struct Quarantine {
     std::string check = "*";      ///< Pattern of the first violated property.
     std::string signature = "*";  ///< Pattern of the group's name.
     std::string reason;
-    std::string until;  ///< Last day that it holds for, as 2026-12-31; empty: for ever.
+    std::string until;   ///< Last day that it holds for, as 2026-12-31; empty: for ever.
+    bool known = false;  ///< It covers only the known defects of a shipped system's library.
 };
 
 /// Cells that a pattern matches weigh so many times as much.

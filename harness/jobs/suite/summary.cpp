@@ -120,8 +120,11 @@ std::set<std::string> other_violations(const std::vector<Quarantine>& quarantine
     std::set<std::string> checks;
     for (const auto& name : evidence.at("also")) {
         const std::string check = name.is_string() ? name.get<std::string>() : name.dump();
+        const bool known = evidence.contains("also_known") &&
+                           std::ranges::count(evidence.at("also_known"), name) > 0;
         if (std::ranges::none_of(quarantine, [&](const Quarantine& entry) {
-                return applies_to(entry, row.cell, today) && matches(entry.check, check) &&
+                return applies_to(entry, row.cell, today) && (known || !entry.known) &&
+                       matches(entry.check, check) &&
                        (entry.check == check ||
                         matches(entry.signature.substr(0, entry.signature.find(':')), check));
             })) {
@@ -180,15 +183,32 @@ std::string quarantine_of(const std::vector<Quarantine>& quarantine,
     const auto evidence = nlohmann::json::parse(failure.evidence, nullptr, false);
     const bool grouped = evidence.contains("group") && evidence.at("group").is_string();
     const std::string group = grouped ? evidence.at("group").get<std::string>() : names.today;
+    const std::string known = evidence.contains("known") && evidence.at("known").is_string()
+                                  ? evidence.at("known").get<std::string>()
+                                  : "";
     for (const Quarantine& entry : quarantine) {
-        if (applies_to(entry, cell, today) && matches(entry.check, failure.check) &&
+        if (applies_to(entry, cell, today) && (!entry.known || !known.empty()) &&
+            matches(entry.check, failure.check) &&
             (matches(entry.signature, names.today) || matches(entry.signature, names.former) ||
              matches(entry.signature, group) || matches(entry.signature, failure.signature) ||
              triage::tells_of(entry.signature, failure.check, names.today))) {
-            return entry.reason;
+            return entry.known ? entry.reason + ": " + known : entry.reason;
         }
     }
     return "";
+}
+
+std::string quarantine_of(const std::vector<Quarantine>& quarantine,
+                          const std::string& cell,
+                          const triage::Symptom& symptom,
+                          const std::string& today) {
+    store::NewFailure failure;
+    failure.signature = triage::signature(symptom.evidence);
+    failure.check = symptom.evidence.property;
+    auto evidence = nlohmann::json::parse(triage::to_json(symptom.evidence, symptom.group));
+    evidence["known"] = symptom.known;
+    failure.evidence = evidence.dump();
+    return quarantine_of(quarantine, cell, failure, today);
 }
 
 SuiteSummary summarise(const std::vector<SuitePast>& nights,

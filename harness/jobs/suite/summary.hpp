@@ -11,6 +11,7 @@
 #include "harness/jobs/suite/suite_file.hpp"
 #include "harness/verdict/store/results_store.hpp"
 #include "harness/verdict/triage/groups.hpp"
+#include "harness/verdict/triage/symptom.hpp"
 
 namespace squall::harness::suite {
 
@@ -78,6 +79,12 @@ struct SuitePast {
 [[nodiscard]] std::string quarantine_of(const std::vector<Quarantine>& quarantine,
                                         const std::string& cell,
                                         const store::NewFailure& failure,
+                                        const std::string& today);
+
+/// The same for a failure that is not in the store.
+[[nodiscard]] std::string quarantine_of(const std::vector<Quarantine>& quarantine,
+                                        const std::string& cell,
+                                        const triage::Symptom& symptom,
                                         const std::string& today);
 
 /// `nights`: oldest first, the last one is the suite that it is about.

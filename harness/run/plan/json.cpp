@@ -279,6 +279,9 @@ void map_program_fields(PlanFields& fields, Plan& plan) {
         fields.always("init_timeout_ms", plan.start_bound, {shortest});
     }
     fields.if_set("link_latency_ms", plan.link_latency);
+    fields.if_set("library_system", plan.library.system);
+    fields.if_set("library_version", plan.library.version);
+    fields.if_set("library_directory", plan.library.directory);
 }
 
 void validate_plan_fields(const JsonFields& fields, const Plan& plan) {

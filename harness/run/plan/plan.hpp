@@ -108,6 +108,14 @@ struct NodeLimits {
 inline constexpr std::array<std::string_view, 4> extra_check_names{
     "step-rules", "storage-rules", "input-rules", "features"};
 
+/// The library around which a shipped system's program was built. If neither a version nor a
+/// directory is named, the program was found in PATH, or the system has only one version.
+struct Library {
+    std::string system;     ///< Such as etcd-raft. Empty: the program is not a shipped one.
+    std::string version;    ///< A release, or "debian".
+    std::string directory;  ///< A checkout.
+};
+
 struct Plan {
     std::uint64_t seed = 0;
     std::string system = "raft-node";
@@ -265,6 +273,8 @@ struct Plan {
     std::vector<nemesis::ChangeableSetting> changeable_settings{};
     /// Delays every message between the nodes of raft-node or of a host, which ignore `latency`.
     Duration link_latency{};
+    /// Tells how to build `program` again. Code that replaces the program resets it.
+    Library library{};
 
     /// Returns the facts of `system`. It compares names, so hot paths keep the result.
     [[nodiscard]] const SystemFacts& facts() const;

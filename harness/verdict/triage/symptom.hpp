@@ -17,6 +17,7 @@ struct Symptom {
     std::string check;  ///< The violated check, which shrinking preserves.
     Evidence evidence = {};
     std::vector<std::string> also = {};  ///< Other violated checks, taken for consequences.
+    std::string known = {};              ///< The known defect of the library that explains it.
 };
 
 /// Returns the reason of the quarantine entry that covers a failure, or an empty string.

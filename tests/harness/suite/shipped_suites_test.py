@@ -4,6 +4,7 @@
 The dry run of the unchanged file also validates the plans of the cells on real processes.
 """
 import json
+import os
 import re
 import subprocess
 import sys
@@ -15,6 +16,7 @@ SQUALL, SUITE = sys.argv[1], Path(sys.argv[2])
 
 def squall(directory, *arguments):
     return subprocess.run([SQUALL, "suite", *arguments], cwd=directory, check=False, text=True,
+                          env={**os.environ, "SQUALL_BUILD_HOSTS": "0"},
                           stdout=subprocess.PIPE, stderr=subprocess.STDOUT)
 
 

@@ -130,6 +130,9 @@ class CampaignLoop {
             keep({.results = calibration->results(), .trial = std::move(calibration)},
                  RunRank::failed);
         }
+        if (known_example_.trial) {
+            settle_known_example();
+        }
         tally_.failed |= groups_ != nullptr && groups_->failed();
         effort_.cpu_seconds = processor_seconds() - cpu_before;
         effort_.seconds = experiment::seconds_since(options_.begun);
@@ -169,7 +172,8 @@ class CampaignLoop {
                   job);
         } catch (const Failure& failure) {
             // A run that could not start must not hide the violation of another.
-            if (!tally_.failed && (groups_ == nullptr || !groups_->failed())) {
+            if (!tally_.failed && !known_example_.trial &&
+                (groups_ == nullptr || !groups_->failed())) {
                 throw;
             }
             remark("squall: {}\n", failure.what());
@@ -223,7 +227,7 @@ class CampaignLoop {
         TrialOptions wanted{
             .self_check = options_.keep_going ? SelfCheck::periodic : SelfCheck::sampled,
             .records = options_.search || options_.keep_going,
-            .messages = options_.keep_going};
+            .messages = campaign_.outlasts_failures()};
         // The time budget cancels no simulation, because the slowest one may be a livelock.
         wanted.cutoff.cancellation = [&] { return cancelled = decided_; };
         Trial trial = campaign_.execute(plan, wanted);
@@ -292,12 +296,45 @@ class CampaignLoop {
             groups_->add_failure(*run.trial);
             return delete_run(results.directory);
         }
+        if (failed && campaign_.outlasts_failures() && is_known(*run.trial)) {
+            if (!known_example_.trial) {
+                std::swap(known_example_, run);
+            }
+            return delete_run(run.results.directory);
+        }
         if (groups_ != nullptr) {
             groups_->add_other(results.plan);
         }
         tally_.failed |= failed;
         rank = experiment::is_unrepeatable(results) ? std::max(rank, RunRank::fatal) : rank;
         keep(std::move(run), rank);
+    }
+
+    /// Returns whether known defects explain all symptoms, and announces each defect once.
+    bool is_known(const Trial& trial) {
+        const std::vector<triage::Symptom> symptoms = campaign_.symptoms_of(trial);
+        if (symptoms.empty() || std::ranges::count(symptoms, "", &triage::Symptom::known) > 0) {
+            return false;
+        }
+        for (const triage::Symptom& symptom : symptoms) {
+            if (known_seen_.insert(symptom.known).second) {
+                SweepMeter::clear();
+                remark("squall: run {} shows a known defect; the search continues: {}\n",
+                       tally_.finished(),
+                       symptom.known);
+            }
+        }
+        return true;
+    }
+
+    /// A known defect is still a violation, and is reported if the search has found no other.
+    void settle_known_example() {
+        if (tally_.failed) {
+            return delete_run(known_example_.results.directory);
+        }
+        print_out("the search found only known defects; this is the first:\n");
+        tally_.failed = true;
+        keep(std::move(known_example_), RunRank::failed);
     }
 
     void apply_stop_rule(RunRank rank) {
@@ -445,7 +482,9 @@ class CampaignLoop {
     SweepMeter meter_{.seeds = options_.runs};
     Effort effort_;
     RunRank worst_ = RunRank::valid;
-    FinishedRun example_;  ///< The first run of the worst rank.
+    FinishedRun example_;        ///< The first run of the worst rank.
+    FinishedRun known_example_;  ///< The first run that showed only known defects.
+    std::set<std::string> known_seen_;
     bool example_reported_ = false;
     std::map<RunVerdict, std::string> stored_;
 };

@@ -9,9 +9,11 @@
 #include <functional>
 #include <optional>
 #include <string>
+#include <vector>
 
 #include "harness/jobs/campaign/executor.hpp"
 #include "harness/jobs/request/planner.hpp"
+#include "harness/jobs/suite/work/defect_labels.hpp"
 #include "harness/run/deadlines.hpp"
 
 namespace squall::harness::campaign {
@@ -51,6 +53,18 @@ struct Campaign {
     std::function<Trial(const Plan&, TrialOptions)> execute;
     /// Returns the count of the user's interruptions. Until its first call, they end the process.
     std::function<const std::atomic<int>&()> interruptions;
+    std::vector<suite::KnownDefect> known_defects =
+        suite::work::known_defects_of(planner.common().library.system, planner.common());
+
+    /// Returns whether a failure may leave the campaign running. A search passes known defects.
+    [[nodiscard]] bool outlasts_failures() const {
+        return options.keep_going || (options.search && !known_defects.empty());
+    }
+
+    /// Returns the trial's symptoms with their known defects.
+    [[nodiscard]] std::vector<triage::Symptom> symptoms_of(const Trial& trial) const {
+        return suite::work::labelled(trial.symptoms(), known_defects, trial.results().plan);
+    }
 };
 
 /// Returns the deadlines of a campaign whose first run starts `now`. Simulations get only a last

@@ -71,12 +71,8 @@ triage::Excuse read_excuses(const std::string& path, const std::string& system) 
             path);
     }
     return [entries, today = suite::work::today()](Tier tier, const triage::Symptom& symptom) {
-        store::NewFailure failure;
-        failure.signature = triage::signature(symptom.evidence);
-        failure.check = symptom.evidence.property;
-        failure.evidence = triage::to_json(symptom.evidence, symptom.group);
         return suite::quarantine_of(
-            entries, tier == Tier::simulation ? "sim/search" : "process/search", failure, today);
+            entries, tier == Tier::simulation ? "sim/search" : "process/search", symptom, today);
     };
 }
 
@@ -92,17 +88,23 @@ void KeepGoing::add_failure(Trial& trial) {
     const bool simulated = executor_.deterministic();
     bool stored = false;
     groups_.add_run(results.plan, true);
-    for (const triage::Symptom& symptom : trial.symptoms()) {
+    for (const triage::Symptom& symptom : campaign_.symptoms_of(trial)) {
         const std::string excuse = excuse_(simulated ? Tier::simulation : Tier::processes, symptom);
         FailureGroup& group = groups_.add(results.plan, symptom, excuse);
+        // The example of a group must not be a known defect that hides a new one.
+        const bool news = symptom.known.empty() && !group.example.symptom.known.empty();
+        const bool hides = !symptom.known.empty() && group.known.empty();
         if (group.failures == 1) {
             SweepMeter::clear();
             remark("squall: run {}: group {}{}: {}\n",
                    groups_.runs(),
                    group.number,
-                   excuse.empty() ? "" : " (quarantined)",
+                   !excuse.empty()         ? " (quarantined)"
+                   : symptom.known.empty() ? ""
+                                           : " (known)",
                    group.name);
-        } else if (!simulated || !excuse.empty() || 2 * results.events >= group.example.events) {
+        } else if (!news && (hides || !simulated || !excuse.empty() ||
+                             2 * results.events >= group.example.events)) {
             continue;  // Only a much shorter run is worth storing, because it shrinks faster.
         }
         group.example = {.symptom = symptom, .events = results.events};

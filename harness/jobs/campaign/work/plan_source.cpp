@@ -19,7 +19,7 @@ Plan PlanSource::searched_plan(std::uint64_t seed) const {
     }
     // An early end hides later failures, so it is safe only if nothing can excuse the first one. A
     // quarantine can, here or in the suite that reads the summary.
-    const bool may_end_early = !campaign_.options.keep_going && campaign_.options.summary.empty();
+    const bool may_end_early = !campaign_.outlasts_failures() && campaign_.options.summary.empty();
     Plan plan = campaign_.planner.plan(seed);
     plan.heavy_traffic_bytes = may_end_early ? plan.facts().heavy_traffic_bytes : 0;
     return plan;
@@ -40,7 +40,7 @@ search::Observation PlanSource::observe(search::Method method, const Trial& tria
     } else if (search_) {
         seen.ingredients = search::ingredients_of(trial.results().plan);
     }
-    seen.failed = campaign_.options.keep_going && trial.results().verdict == RunVerdict::invalid;
+    seen.failed = campaign_.outlasts_failures() && trial.results().verdict == RunVerdict::invalid;
     return seen;
 }
 

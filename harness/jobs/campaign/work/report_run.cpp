@@ -73,6 +73,14 @@ int report_run(const Campaign& campaign, Trial& trial) {
             trial.identify(directory);
         }
     }
+    if (!campaign.known_defects.empty()) {
+        for (const triage::Symptom& symptom : campaign.symptoms_of(trial)) {
+            if (!symptom.known.empty()) {
+                results.remarks.push_back("this matches a known defect (docs/found.md): " +
+                                          symptom.known);
+            }
+        }
+    }
     const bool valid = results.verdict == RunVerdict::valid;
     // A simulated plan that lists its operations has been shrunk already.
     const bool shrinks = options.shrink && results.verdict == RunVerdict::invalid &&

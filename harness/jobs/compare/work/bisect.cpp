@@ -17,6 +17,7 @@
 #include "harness/jobs/compare/pair_plans.hpp"
 #include "harness/jobs/compare/work/scratch.hpp"
 #include "harness/jobs/compare/work/user_checkout.hpp"
+#include "harness/jobs/experiment/shipped_hosts.hpp"
 #include "harness/search/shrink/observed_run.hpp"
 #include "harness/support/exit_code.hpp"
 #include "harness/support/failure.hpp"
@@ -283,8 +284,17 @@ int bisect_commits(const BisectOptions& options,
 
 int bisect(const BisectOptions& options, const Plan& plan, const std::atomic<int>& stop_requests) {
     const CompareScratch scratch(compare_cache_directory());
-    UserCheckout repository(scratch.path() + "/bisect", stop_requests);
-    const Plan moved = repository.moved(plan);
+    UserCheckout repository(scratch.path() + "/bisect", stop_requests, options.repository);
+    Plan moved = repository.moved(plan);
+    std::string command = options.build;
+    if (const std::string& system = plan.library.system; !system.empty()) {
+        moved.program.front() = fmt::format("{}/{}-host", repository.tree(), system);
+        moved.library = {};
+        command = fmt::format(
+            "({}) && {}",
+            command.empty() ? "true" : command,
+            experiment::library_build_command(system, repository.tree(), moved.program.front()));
+    }
     const Abilities abilities = systems::find_system(plan.system)->abilities();
     const bool builds_program = abilities.has(Ability::program);
     if (builds_program && moved.program == plan.program &&
@@ -292,7 +302,7 @@ int bisect(const BisectOptions& options, const Plan& plan, const std::atomic<int
         throw UsageError(
             fmt::format("--plan: its program {} is not in this repository", plan.program.front()));
     }
-    if (builds_program && options.build.empty()) {
+    if (builds_program && command.empty()) {
         throw UsageError(
             "--build: is missing; name the command that builds the program, or true if nothing has "
             "to be built");
@@ -308,7 +318,7 @@ int bisect(const BisectOptions& options, const Plan& plan, const std::atomic<int
     HostPerBuild simulated;
     campaign::Executor& executor =
         abilities.has(Ability::processes) ? static_cast<campaign::Executor&>(real) : simulated;
-    const std::string command = options.build.empty() ? own_build : options.build;
+    command = command.empty() ? own_build : command;
     const BisectCommits subject{
         .commits = repository.commits(options.good, options.bad),
         .build =

@@ -21,6 +21,7 @@ struct BisectOptions {
     std::string out;
     std::uint64_t runs = 20;  ///< At most, to see the failure in the bad commit.
     unsigned jobs = 0;        ///< The maximum number of real clusters in parallel; 0: the default.
+    std::string repository = ".";  ///< A directory of the checkout that has the commits.
 };
 
 /// The commits under test, from the good one to the bad one.

@@ -82,9 +82,18 @@ CompareOptions with_system(CompareOptions options) {
             machine.warn("--system: is ignored, because --like names the system");
         }
     }
-    if (!options.commands() && !options.plan.has("bin") &&
-        !experiment::host_build_script(options.system).empty()) {
-        options.library_host = std::exchange(options.system, host_system);
+    if (!options.commands() && !options.plan.has("bin") && machine.builds(options.system)) {
+        if (options.plan.has("library-version")) {
+            throw UsageError(
+                "--library-version: the sides are revisions of a checkout; name a release by its "
+                "tag, as in --base v3.6.0");
+        }
+        options.library_host = options.system;
+        options.repository = options.plan.has("library") ? options.plan.text("library") : ".";
+        options.plan.erase("library");
+        // The name of a shipped service would build its pinned version, which neither side runs.
+        const std::string definition = machine.find_definition(options.system);
+        options.system = definition.empty() ? std::string(host_system) : definition;
     }
     request::Request asked = options.plan;
     asked.tier = options.tier == "sim" ? Tier::simulation : Tier::processes;
@@ -97,8 +106,9 @@ CompareOptions with_system(CompareOptions options) {
     options.kind = systems::find_system(located.system);
     options.definition = located.service_file;
     options.system = located.service_file.empty() ? located.system : options.system;
-    if (!options.plan.has("bin") && !located.program.empty()) {
+    if (!options.plan.has("bin") && !located.program.empty() && located.service_file.empty()) {
         options.plan.set_command(located.program);  // That of a shipped host.
+        options.plan.erase("library").erase("library-version");
     }
     if (options.plan.has("arguments") && !options.base_command.empty()) {
         machine.warn(
@@ -220,6 +230,7 @@ std::string compare_command_line(const CompareOptions& options, std::uint64_t se
         add("--patch-set", setting, "");
     }
     add("--build", options.build, "");
+    add("--library", options.repository, usual.repository);
     add("--system",
         options.library_host.empty() ? options.system : options.library_host,
         usual.system);

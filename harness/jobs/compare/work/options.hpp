@@ -23,6 +23,7 @@ struct CompareOptions {
     std::string definition = {};  ///< The file of a service; from `with_system`.
     /// The shipped host that is built against each revision of its library; from `with_system`.
     std::string library_host = {};
+    std::string repository = ".";  ///< A directory of the checkout that has the revisions.
     std::vector<std::string> allowed_losses = {};  ///< Names of capabilities.
     std::string budget = "10m";
     std::string shrink_budget = "1m";

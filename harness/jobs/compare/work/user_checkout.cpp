@@ -35,9 +35,16 @@ std::vector<std::string> listed_paths(const std::string& output) {
 
 }  // namespace
 
-UserCheckout::UserCheckout(std::string tree, const std::atomic<int>& stop_requests)
-    : stop_requests_(stop_requests), tree_(std::move(tree)), log_(tree_ + ".log") {
-    root_ = git({"rev-parse", "--show-toplevel"}, "the current directory is in no git checkout");
+UserCheckout::UserCheckout(const std::string& tree,
+                           const std::atomic<int>& stop_requests,
+                           const std::string& directory)
+    : stop_requests_(stop_requests),
+      root_(directory),
+      tree_(fs::absolute(tree)),
+      log_(tree_ + ".log") {
+    root_ =
+        git({"rev-parse", "--show-toplevel"},
+            (directory == "." ? "the current directory" : directory) + " is in no git checkout");
     root_.resize(root_.find_last_not_of('\n') + 1);
     // It reads the objects of the user's repository, in which nothing is registered.
     git({"clone", "--quiet", "--shared", "--no-checkout", root_, tree_}, "git clone");
@@ -191,7 +198,7 @@ void UserCheckout::refuse(const std::string& flag, const Plan& plan) {
 }
 
 std::string UserCheckout::git(std::vector<std::string> words, const std::string& problem) {
-    words.insert(words.begin(), "git");
+    words.insert(words.begin(), {"git", "-C", root_});
     const os::ToolResult result =
         os::run_tool({.words = std::move(words), .log = log_, .stop_requests = &stop_requests_});
     if (result.code != 0) {

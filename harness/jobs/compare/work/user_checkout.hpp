@@ -15,9 +15,11 @@ class UserCheckout {
   public:
     using Commit = BisectCommits::Commit;
 
-    /// Clones the repository around the working directory into `tree`. All members throw UsageError
-    /// if git fails, and os::Interrupted.
-    UserCheckout(std::string tree, const std::atomic<int>& stop_requests);
+    /// Clones the repository around `directory` into `tree`. All members throw UsageError if git
+    /// fails, and os::Interrupted.
+    UserCheckout(const std::string& tree,
+                 const std::atomic<int>& stop_requests,
+                 const std::string& directory = ".");
 
     /// `name` is the flag or argument that gave the revision.
     [[nodiscard]] Commit commit(const std::string& name, const std::string& revision);

@@ -11,6 +11,7 @@
 #include "harness/jobs/compare/work/sides.hpp"
 #include "harness/jobs/compare/work/user_checkout.hpp"
 #include "harness/jobs/experiment/output_file.hpp"
+#include "harness/jobs/experiment/shipped_hosts.hpp"
 #include "harness/jobs/experiment/this_machine.hpp"
 #include "harness/support/failure.hpp"
 #include "harness/support/os/find_program.hpp"
@@ -69,11 +70,15 @@ std::string build_command(const CompareOptions& options, const UserCheckout& che
     if (options.library_host.empty()) {
         return options.build;
     }
-    return fmt::format("({}) && SQUALL_LIBRARY={} SQUALL_COVER=1 {} {}",
-                       options.build.empty() ? "true" : options.build,
-                       as_shell_word(checkout.tree()),
-                       as_shell_word(experiment::host_build_script(options.library_host)),
-                       as_shell_word(library_host_in(options, checkout)));
+    const std::string first = options.build.empty() ? "true" : options.build;
+    if (!options.definition.empty()) {
+        return first;  // A shipped service is built when its plan is made.
+    }
+    return fmt::format(
+        "({}) && SQUALL_COVER=1 {}",
+        first,
+        experiment::library_build_command(
+            options.library_host, checkout.tree(), library_host_in(options, checkout)));
 }
 
 /// Builds the side's revision, and makes `asked` name the program or the definition in it.
@@ -97,6 +102,10 @@ void build_revision(const CompareOptions& options,
                                *output);
         throw BuildError(fmt::format("the {}, {},", side.role, side.revision),
                          output->substr(output->size() - std::min(shown, output->size())));
+    }
+    if (!options.library_host.empty() && !options.definition.empty()) {
+        asked.add("system", options.library_host).add("library", checkout.tree());
+        return;
     }
     if (!options.library_host.empty()) {
         asked.add("bin", library_host_in(options, checkout));
@@ -186,7 +195,8 @@ campaign::NodeProgram user_side(const CompareOptions& options,
     const systems::Machine& machine = experiment::this_machine();
     std::optional<UserCheckout> checkout;
     if (!side.revision.empty()) {
-        checkout.emplace(fmt::format("{}/{}", scratch, side.role), session.stop_requests);
+        checkout.emplace(
+            fmt::format("{}/{}", scratch, side.role), session.stop_requests, options.repository);
         build_revision(options, side, *checkout, session, asked);
     }
     if (!sides.like && options.described()) {

@@ -3,6 +3,7 @@ squall_library(
   SOURCES attempt.cpp
           children.cpp
           clock.cpp
+          defect_labels.cpp
           dry_run.cpp
           failure.cpp
           input.cpp

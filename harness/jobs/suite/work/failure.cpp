@@ -12,6 +12,7 @@
 #include "harness/jobs/experiment/read_files.hpp"
 #include "harness/jobs/experiment/run_directory.hpp"
 #include "harness/jobs/experiment/stored_verdict.hpp"
+#include "harness/jobs/suite/work/defect_labels.hpp"
 #include "harness/support/shell_word.hpp"
 #include "harness/verdict/judge/results.hpp"
 #include "harness/verdict/report/words.hpp"
@@ -37,16 +38,23 @@ ReadRun read_run(const std::string& directory, std::span<const std::string> igno
 /// Adds the cluster size, and the other violated checks of the whole run, because shrinking
 /// preserves only one.
 std::string stored_evidence(const triage::Evidence& evidence,
-                            const std::string& group,
+                            const triage::Symptom& symptom,
+                            const std::vector<KnownDefect>& defects,
                             std::uint32_t nodes,
                             const std::string& directory) {
-    auto json = nlohmann::ordered_json::parse(triage::to_json(evidence, group));
+    auto json = nlohmann::ordered_json::parse(triage::to_json(evidence, symptom.group));
+    if (!symptom.known.empty()) {
+        json["known"] = symptom.known;
+    }
     json["nodes"] = nodes;
     const Results whole = experiment::read_results(directory + "/results.json",
                                                    experiment::read_plan(directory + "/plan.json"));
     for (const checker::Check& check : whole.checks) {
         if (check.verdict == checker::Verdict::invalid && check.name != evidence.property) {
             json["also"].push_back(check.name);
+            if (!symptom.known.empty() && may_violate(defects, whole.plan, check.name)) {
+                json["also_known"].push_back(check.name);
+            }
         }
     }
     return json.dump();
@@ -78,10 +86,15 @@ store::NewFailure failure_of(const std::string& directory, std::span<const std::
     failure.signature = triage::signature(evidence);
     failure.check = evidence.property;
     failure.reason = run.results.reasons.empty() ? "" : run.results.reasons.front();
+    const Plan& plan = run.results.plan;
+    const std::vector<KnownDefect> defects = known_defects_of(plan.library.system, plan);
     const auto symptoms =
-        triage::symptoms_of(run.results, run.events, traces.records, traces.messages);
+        labelled(triage::symptoms_of(run.results, run.events, traces.records, traces.messages),
+                 defects,
+                 plan);
     failure.evidence = stored_evidence(evidence,
-                                       symptoms.empty() ? "" : symptoms.front().group,
+                                       symptoms.empty() ? triage::Symptom() : symptoms.front(),
+                                       defects,
                                        run.results.plan.nodes,
                                        directory);
     failure.faults = triage::words_of_faults(evidence);

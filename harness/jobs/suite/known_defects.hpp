@@ -1,0 +1,45 @@
+// The known defects of a shipped system's library, as its library.toml lists them. Pure.
+#pragma once
+
+#include <array>
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "harness/run/plan/plan.hpp"
+#include "harness/verdict/triage/symptom.hpp"
+
+namespace squall::harness::suite {
+
+/// Major, minor and patch number. A pre-release counts as its release.
+using LibraryVersion = std::array<std::uint32_t, 3>;
+
+struct KnownDefect {
+    std::string reason;
+    std::vector<std::string> signatures;  ///< Patterns, as in a quarantine entry.
+    std::optional<LibraryVersion> since;
+    std::optional<LibraryVersion> fixed;
+    std::map<std::string, std::string> settings;  ///< It needs these values, which are JSON text.
+};
+
+/// Returns the version in the last word, as in "go.etcd.io/raft/v3 v3.6.0-12-g1a2b3c4".
+[[nodiscard]] std::optional<LibraryVersion> library_version(const std::string& text);
+
+/// Returns the defects of this version. An unknown version counts as the newest. Throws UsageError.
+[[nodiscard]] std::vector<KnownDefect> read_known_defects(const std::string& text,
+                                                          const std::string& file,
+                                                          std::optional<LibraryVersion> version);
+
+/// Returns the reason of the first defect that explains the symptom, or an empty string.
+[[nodiscard]] std::string known_defect(const std::vector<KnownDefect>& defects,
+                                       const Plan& plan,
+                                       const triage::Symptom& symptom);
+
+/// Returns whether a defect that this plan allows can violate the check.
+[[nodiscard]] bool may_violate(const std::vector<KnownDefect>& defects,
+                               const Plan& plan,
+                               const std::string& check);
+
+}  // namespace squall::harness::suite

@@ -1,0 +1,34 @@
+#include "harness/jobs/suite/work/defect_labels.hpp"
+
+#include <filesystem>
+
+#include "harness/jobs/experiment/read_files.hpp"
+#include "harness/jobs/experiment/shipped_hosts.hpp"
+#include "harness/jobs/experiment/tested_system.hpp"
+#include "harness/jobs/suite/suite_file.hpp"
+
+namespace squall::harness::suite::work {
+
+std::vector<KnownDefect> known_defects_of(const std::string& system, const Plan& plan) {
+    const std::string file = experiment::shipped_host_file(system, "library.toml");
+    if (std::error_code ignored;
+        !experiment::is_shipped_host(system) || !std::filesystem::exists(file, ignored)) {
+        return {};
+    }
+    // Only the host knows the version of Debian's package or of a checkout.
+    const auto release = library_version(plan.library.version);
+    return read_known_defects(experiment::read_document(file, limits::file_bytes_max),
+                              file,
+                              release ? release : library_version(experiment::library_of(plan)));
+}
+
+std::vector<triage::Symptom> labelled(std::vector<triage::Symptom> symptoms,
+                                      const std::vector<KnownDefect>& defects,
+                                      const Plan& plan) {
+    for (triage::Symptom& symptom : symptoms) {
+        symptom.known = known_defect(defects, plan, symptom);
+    }
+    return symptoms;
+}
+
+}  // namespace squall::harness::suite::work

@@ -1,0 +1,20 @@
+// Labels failures with the known defects of the tested library.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "harness/jobs/suite/known_defects.hpp"
+
+namespace squall::harness::suite::work {
+
+/// Returns the defects of the library that the plan runs, if `system` is a shipped one.
+[[nodiscard]] std::vector<KnownDefect> known_defects_of(const std::string& system,
+                                                        const Plan& plan);
+
+/// Returns the symptoms of a run of this plan, with Symptom::known set.
+[[nodiscard]] std::vector<triage::Symptom> labelled(std::vector<triage::Symptom> symptoms,
+                                                    const std::vector<KnownDefect>& defects,
+                                                    const Plan& plan);
+
+}  // namespace squall::harness::suite::work
