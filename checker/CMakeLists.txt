@@ -23,6 +23,7 @@ squall_library(
           queue_engine.cpp
           set_engine.cpp
           taken_twice.cpp
+          variants.cpp
           unique_ids.cpp
           watches.cpp
           explain/abridged.cpp

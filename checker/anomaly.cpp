@@ -64,6 +64,7 @@ constexpr std::array anomaly_rows{
     Row{Anomaly::overlapping_changes, "overlapping-changes", "two membership changes in flight"},
     Row{Anomaly::learner_campaigned, "learner-campaigned", "a learner campaigned"},
     Row{Anomaly::non_atomic, "non-atomic", "non-atomic access to several keys"},
+    Row{Anomaly::forgot_led_term, "forgot-led-term", "a leader forgot its term"},
 };
 
 const Row& row_of(Anomaly anomaly) {
@@ -83,6 +84,23 @@ std::string_view in_words(Anomaly anomaly) {
 std::optional<Anomaly> find_anomaly(std::string_view name) {
     const auto* found = std::ranges::find(anomaly_rows, name, &Row::name);
     return found == anomaly_rows.end() ? std::nullopt : std::optional(found->anomaly);
+}
+
+std::span<const Anomaly> invariant_cases() {
+    static constexpr std::array cases{Anomaly::committed_without_majority,
+                                      Anomaly::committed_by_earlier_term,
+                                      Anomaly::committed_two_entries,
+                                      Anomaly::counted_on_lost_entries,
+                                      Anomaly::other_configuration,
+                                      Anomaly::disjoint_configurations,
+                                      Anomaly::configured_too_early,
+                                      Anomaly::leads_without_being_member,
+                                      Anomaly::overlapping_changes,
+                                      Anomaly::learner_campaigned,
+                                      Anomaly::led_without_quorum,
+                                      Anomaly::impossible_term,
+                                      Anomaly::forgot_led_term};
+    return cases;
 }
 
 }  // namespace squall::checker

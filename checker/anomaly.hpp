@@ -5,6 +5,7 @@
 
 #include <cstdint>
 #include <optional>
+#include <span>
 #include <string_view>
 
 namespace squall::checker {
@@ -47,6 +48,8 @@ enum class Anomaly : std::uint8_t {
     learner_campaigned,
     // Operations on several keys.
     non_atomic,  ///< Each key alone is linearizable.
+    // What nodes must remember.
+    forgot_led_term,
 };
 
 /// "stale-read": for files.
@@ -57,5 +60,8 @@ enum class Anomaly : std::uint8_t {
 
 /// By its name.
 [[nodiscard]] std::optional<Anomaly> find_anomaly(std::string_view name);
+
+/// The cases of the trace invariants. Each can be ignored without hiding the others.
+[[nodiscard]] std::span<const Anomaly> invariant_cases();
 
 }  // namespace squall::checker

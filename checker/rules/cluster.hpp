@@ -70,6 +70,12 @@ struct Process {
     Time stable_at{};
     Time leader_heard_at{};
     Time quorum_checked_at{};
+    std::uint64_t direct_campaigns = 1;  ///< Left to it by Variants::pre_vote_exceptions.
+    Moment leader_heard = 0;             ///< The latest delivery of a leader's request.
+    Index learned_commit = 0;            ///< The highest commit index in those requests.
+    Index recovered = 0;                 ///< The end of its log at its start, if it is traced.
+    /// The traced configurations under which it may have decided the commits that it traces next.
+    std::vector<TraceConfiguration> deciding;
     std::optional<Index> inherited;  ///< The end of its log when it was elected.
 };
 
@@ -96,6 +102,7 @@ struct Node {
     std::set<Term> led;                       ///< Empty with steps.
     std::set<std::pair<Term, NodeId>> votes;  ///< Delivered to it.
     std::set<std::pair<Term, NodeId>> pre_votes;
+    Term replicated = 0;  ///< The latest term of which it has sent entries as the leader.
     Vote durable_vote;
     Index durable_index = 0;  ///< Without steps an upper bound.
 

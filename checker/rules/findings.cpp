@@ -11,7 +11,8 @@ namespace squall::checker::rules {
 
 Findings::Findings(const Setup& setup)
     : evidence_(setup.steps ? ~EvidenceSet{0} << static_cast<unsigned>(Evidence::steps)
-                            : evidence_set({Evidence::all_messages, Evidence::intact_disks})) {
+                            : evidence_set({Evidence::all_messages, Evidence::intact_disks})),
+      no_log_(setup.variants.no_log) {
     lose(Evidence::restarts);
     lose(Evidence::leases);
     lose(Evidence::reads);
@@ -33,9 +34,15 @@ Findings::Findings(const Setup& setup)
     }
 }
 
+EvidenceSet Findings::lacks(const RuleEntry& entry) const {
+    // Appends show that heartbeats come from leaders, and not from a failure detector.
+    const bool by_heartbeats = no_log_ && entry.rule == Rule::one_leader;
+    return entry.needs & ~evidence_ & ~(by_heartbeats ? evidence_set({Evidence::appends}) : 0);
+}
+
 bool Findings::applies(Rule rule) const {
     const RuleEntry& entry = entry_of(rule);
-    return (entry.needs & ~evidence_) == 0 && !(entry.inferred && has(Evidence::steps)) &&
+    return lacks(entry) == 0 && !(entry.inferred && has(Evidence::steps)) &&
            !ignored_.contains(rule);
 }
 
@@ -109,7 +116,7 @@ std::vector<Check> Findings::checks() const {
 std::vector<RuleStatus> Findings::statuses() const {
     std::vector<RuleStatus> statuses;
     for (const RuleEntry& entry : rule_table()) {
-        const EvidenceSet missing = broken_.contains(entry.rule) ? 0 : entry.needs & ~evidence_;
+        const EvidenceSet missing = broken_.contains(entry.rule) ? 0 : lacks(entry);
         if (!entry.inferred || !has(Evidence::steps)) {
             statuses.push_back(
                 {std::string(entry.name),

@@ -44,7 +44,10 @@ class Findings {
     [[nodiscard]] std::vector<RuleStatus> statuses() const;
 
   private:
+    [[nodiscard]] EvidenceSet lacks(const RuleEntry& entry) const;
+
     EvidenceSet evidence_ = 0;
+    bool no_log_;
     std::set<Rule> ignored_;
     std::set<Rule> broken_;
     std::map<Rule, std::string_view> deviations_;

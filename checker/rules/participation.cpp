@@ -41,9 +41,14 @@ void check_candidate(Cluster& cluster, const Node& node, const Step& step, const
 
 }  // namespace
 
-void check_pre_vote(Cluster& cluster, const Node& node, Term term, const Claim& claim) {
+void check_pre_vote(Cluster& cluster, Node& node, Term term, const Claim& claim) {
     // The target of a transfer campaigns at once.
-    if (term > node.process.transfer_term && !cluster.has_votes(node, node.pre_votes, term)) {
+    if (term <= node.process.transfer_term || cluster.has_votes(node, node.pre_votes, term)) {
+        return;
+    }
+    if (cluster.setup.variants.pre_vote_exceptions && node.process.direct_campaigns > 0) {
+        --node.process.direct_campaigns;
+    } else {
         cluster.report(Rule::pre_vote,
                        node,
                        fmt::format("began term {} without pre-votes from a quorum", term),

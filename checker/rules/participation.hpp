@@ -6,7 +6,7 @@
 namespace squall::checker::rules {
 
 /// The node begins `term` as a candidate.
-void check_pre_vote(Cluster& cluster, const Node& node, Term term, const Claim& claim);
+void check_pre_vote(Cluster& cluster, Node& node, Term term, const Claim& claim);
 
 /// The node still leads `term`. `request` is null with steps.
 void check_quorum(Cluster& cluster, Node& node, Term term, const Message* request);

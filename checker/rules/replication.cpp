@@ -53,6 +53,12 @@ void Replication::request_sent(Node& node, const Message& request) {
     const Claim claim = keep(request);
     cluster_.findings.gain(Evidence::appends, request.kind == Kind::append_request && request.log);
     cluster_.findings.gain(Evidence::commits, request.commit.has_value());
+    // A leader that forgets this term can win it again, and give other entries the same ids.
+    if (request.term > node.replicated && !request.entries.empty() &&
+        request.entries.back().term == request.term) {
+        node.replicated = request.term;
+        promise(node, {request.term, 0}, claim);
+    }
     if (record_entries(node, leadership, request, claim) || first) {
         check_completeness(leadership, claim);
     }
@@ -140,17 +146,28 @@ void Replication::check_completeness(const Leadership& leadership, const Claim& 
 
 Replication::Support Replication::support(const Key& key,
                                           const Leadership& leadership,
-                                          Index commit) {
+                                          Index commit,
+                                          const Node* tracer) {
+    const bool stored = tracer == nullptr || tracer->durable_index >= commit ||
+                        !cluster_.findings.has(Evidence::durable_log);
+    const auto is_quorum = [&](const auto& holds) {
+        const auto decides = [&holds](const TraceConfiguration& members) {
+            return checker::is_quorum(members, holds);
+        };
+        return tracer == nullptr || tracer->process.deciding.empty()
+                   ? cluster_.any_configuration(decides)
+                   : std::ranges::any_of(tracer->process.deciding, decides);
+    };
     Support best = Support::none;
     for (const auto& candidate : leadership.matches) {
         const Index index = candidate.second.index;
         // A leader may send entries before its own fsync, which messages do not show.
         const auto holds = [&](NodeId voter) {
             const auto match = leadership.matches.find(voter);
-            return voter == key.second ||
+            return (voter == key.second && stored) ||
                    (match != leadership.matches.end() && match->second.index >= index);
         };
-        if (index < commit || !cluster_.is_quorum(cluster_.node(key.second), holds)) {
+        if (index < commit || !is_quorum(holds)) {
             continue;
         }
         // An entry that every voter holds is committed whatever its term (§3.6.2).
@@ -166,28 +183,56 @@ Replication::Support Replication::support(const Key& key,
     return best;
 }
 
+/// `claim` announces the commit. If it is null, the node has traced the commit, and so its own
+/// leaderships are judged by its traced configurations and its traced disk.
+void Replication::require_support(const Node& node, Term term, Index commit, const Claim& claim) {
+    const auto support_of = [&](const auto& each) {
+        const bool traced = !claim && each.first.second == node.id;
+        return support(each.first, each.second, commit, traced ? &node : nullptr);
+    };
+    // The commit index may come from an earlier term in which no request announced it.
+    if (std::any_of(leaderships_.rbegin(), leaderships_.rend(), [&](const auto& each) {
+            return support_of(each) == Support::sufficient;
+        })) {
+        return;
+    }
+    const auto own = leaderships_.find({term, node.id});
+    SQUALL_ASSERT(own != leaderships_.end());
+    const bool counted = support_of(*own) == Support::earlier_term;
+    const auto& matches = own->second.matches;
+    const auto best =
+        std::ranges::max_element(matches, {}, [](const auto& match) { return match.second.index; });
+    cluster_.report(
+        counted ? Rule::commit_own_term : Rule::commit_quorum,
+        node,
+        fmt::format("committed index {} in term {}, although no quorum had acknowledged {}",
+                    cluster_.own(commit),
+                    term,
+                    counted ? "an entry of that term" : "that index"),
+        {claim, best == matches.end() ? nullptr : best->second.claim});
+}
+
+void Replication::commit_traced(Node& node, const TraceCommit& commit) {
+    Process& process = node.process;
+    // A library may report a commit late, even after another election. A recovered commit index
+    // was decided under configurations that this process has not traced.
+    if (process.led_term > 0 &&
+        commit.index > std::max({traced_commit_, cluster_.bootstrapped, process.recovered})) {
+        require_support(node, process.led_term, commit.index, nullptr);
+    }
+    traced_commit_ = std::max(traced_commit_, commit.index);
+    while (process.deciding.size() > 1 && process.deciding[1].index <= commit.index) {
+        process.deciding.erase(process.deciding.begin());
+    }
+}
+
 void Replication::check_commit(const Node& node,
                                Leadership& leadership,
                                const Claim& claim,
                                Index commit) {
     leadership.commit = commit;
     if (commit > std::max(cluster_.committed, cluster_.bootstrapped)) {
-        const Support own = support({claim->term, node.id}, leadership, commit);
-        // The commit index may come from an earlier term in which no request announced it.
-        if (own != Support::sufficient && std::ranges::none_of(leaderships_, [&](const auto& each) {
-                return support(each.first, each.second, commit) == Support::sufficient;
-            })) {
-            const auto best = std::ranges::max_element(
-                leadership.matches, {}, [](const auto& match) { return match.second.index; });
-            cluster_.report(
-                own == Support::none ? Rule::commit_quorum : Rule::commit_own_term,
-                node,
-                fmt::format("committed index {} in term {}, although no quorum had acknowledged {}",
-                            cluster_.own(commit),
-                            claim->term,
-                            own == Support::none ? "that index" : "an entry of that term"),
-                {claim, best == leadership.matches.end() ? nullptr : best->second.claim});
-        }
+        require_support(node, claim->term, commit, claim);
         cluster_.committed = commit;
         cluster_.committed_by = claim;
     }
@@ -201,6 +246,10 @@ void leader_request_delivered(Node& node, const Message& request) {
     node.process.requests.add(request, node.process.term, node.acknowledged);
     node.newest_leader = std::max(node.newest_leader, request.term);
     node.told_commit = std::max(node.told_commit, request.commit.value_or(0));
+    const Index in_snapshot = request.log ? request.log->index : any_index;
+    node.process.learned_commit =
+        std::max(node.process.learned_commit,
+                 request.kind == Kind::snapshot ? in_snapshot : request.commit.value_or(0));
     if (request.kind == Kind::heartbeat) {
         return;
     }
@@ -329,8 +378,11 @@ void Replication::check_acceptance(Node& node, const Claim& response, const Requ
             return;
         }
     }
-    // A committed entry is durable on a quorum, so a follower may confirm it from memory.
-    if (index > cluster_.committed) {
+    // A committed entry is durable on a quorum, so a follower may confirm it from memory. A later
+    // leader may have replaced the entry while the response waited for the disk. The earlier leader
+    // can then never commit it.
+    if (index > cluster_.committed &&
+        std::min(node.newest_leader, node.durable_vote.term) <= term) {
         check_durable(cluster_, node, *response, index);
     }
     if (entry.term != 0 && std::pair(term, index) >=

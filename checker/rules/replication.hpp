@@ -19,6 +19,8 @@ class Replication {
 
     void request_sent(Node& node, const Message& request);
     void response_sent(Node& node, const Message& response);
+    /// Checks a commit without `match` against the acknowledgements.
+    void commit_traced(Node& node, const TraceCommit& commit);
 
   private:
     struct SentEntry {
@@ -50,7 +52,12 @@ class Replication {
                                       const Claim& claim);
     void check_completeness(const Leadership& leadership, const Claim& claim);
     void check_commit(const Node& node, Leadership& leadership, const Claim& claim, Index commit);
-    [[nodiscard]] Support support(const Key& key, const Leadership& leadership, Index commit);
+    void require_support(const Node& node, Term term, Index commit, const Claim& claim);
+    /// `tracer` is the leader if it has traced this commit, or else null.
+    [[nodiscard]] Support support(const Key& key,
+                                  const Leadership& leadership,
+                                  Index commit,
+                                  const Node* tracer);
     void count(const Claim& response, const Pairing& pairing);
     void check_acceptance(Node& node, const Claim& response, const Request& request);
     void check_rejection(const Node& node, const Message& response, const Request& request);
@@ -60,6 +67,7 @@ class Replication {
     LogInvariants logs_;
     LeaderCompleteness completeness_;
     bool heartbeat_responses_ = false;
+    Index traced_commit_ = 0;  ///< The highest of any node.
 };
 
 /// Records an append, a heartbeat or a snapshot at its receiver.

@@ -57,8 +57,9 @@ void RuleChecker::Parts::delivered(Node& node, const Message& message) {
         voting.response_delivered(node, message);
     } else if (message.kind == Kind::transfer) {
         // Without a term, the target cannot tell that a request is outdated.
-        const Term allowed =
-            message.term == 0 ? std::numeric_limits<Term>::max() : message.term + 1;
+        const Term allowed = message.term == 0
+                                 ? std::numeric_limits<Term>::max()
+                                 : cluster.setup.variants.term_after(message.term, node.id);
         node.process.transfer_term = std::max(node.process.transfer_term, allowed);
     } else if (message.kind == Kind::read_response) {
         node.process.read_confirmed = cluster.moment;
@@ -145,6 +146,7 @@ void RuleChecker::delivered(const Message& message) {
             std::max({node.released_below, message.term, node.process.transfer_term});
     }
     if (is_leader_request(message.kind)) {
+        node.process.leader_heard = cluster.moment;
         leader_request_delivered(node, message);
     } else if (is_follower_response(message.kind)) {
         node.process.last_response = keep(message);
@@ -166,6 +168,7 @@ void RuleChecker::started(NodeId id) {
         node.promised = {};
         node.promised_by = {};
         node.acknowledged = {};
+        node.replicated = 0;
         parts_->voting.forget(node);
     }
     node.process = {};
@@ -198,6 +201,10 @@ void RuleChecker::clock_fault(NodeId id, bool active) {
     node.heard = {};
 }
 
+void RuleChecker::called(NodeId node) {
+    ++parts_->cluster.node(node).process.direct_campaigns;
+}
+
 void RuleChecker::suspend(std::string missing) {
     SQUALL_ASSERT(!missing.empty());
     parts_->suspended = std::move(missing);
@@ -225,7 +232,8 @@ void RuleChecker::Parts::configured(const TraceConfiguration& members) {
 
 bool uses_trace(const TraceRecord& record) {
     const TraceBody& body = record.body;
-    return std::holds_alternative<TraceInit>(body) ||
+    const auto* commit = std::get_if<TraceCommit>(&body);
+    return (commit != nullptr && commit->omits_match) || std::holds_alternative<TraceInit>(body) ||
            std::holds_alternative<TraceHardState>(body) ||
            std::holds_alternative<TraceDurable>(body) ||
            std::holds_alternative<TraceSnapshot>(body) ||
@@ -240,6 +248,7 @@ void RuleChecker::traced(const TraceRecord& record) {
     if (const auto* init = std::get_if<TraceInit>(&record.body)) {
         node.durable_vote = {init->term, init->vote};
         node.durable_index = std::max(init->last_index, init->snapshot_index);
+        node.process.recovered = node.durable_index;
         check_recovery(
             parts_->cluster,
             node,
@@ -253,9 +262,12 @@ void RuleChecker::traced(const TraceRecord& record) {
         node.durable_index = std::max(node.durable_index, durable->index);
     } else if (const auto* snapshot = std::get_if<TraceSnapshot>(&record.body)) {
         node.durable_index = std::max(node.durable_index, snapshot->index);
+    } else if (const auto* commit = std::get_if<TraceCommit>(&record.body)) {
+        parts_->replication.commit_traced(node, *commit);
     } else if (const auto* members = std::get_if<TraceConfiguration>(&record.body);
                members != nullptr && parts_->cluster.setup.members != Members::fixed) {
         node.process.stable_at = node.now;
+        node.process.deciding.push_back(*members);
         parts_->configured(*members);
     }
 }

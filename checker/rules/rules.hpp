@@ -45,6 +45,8 @@ class RuleChecker {
     /// Meanwhile timeouts are not checked. The node may reject entries until it accepts one
     /// afterwards.
     void clock_fault(NodeId node, bool active);
+    /// An operator's call is about to reach the node, and may make it campaign.
+    void called(NodeId node);
     /// Ends all checking, because the source can no longer keep this contract. Findings stay.
     /// `missing` is a noun phrase for RuleStatus.
     void suspend(std::string missing);

@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "checker/rules/message.hpp"
+#include "checker/variants.hpp"
 
 namespace squall::checker::rules {
 
@@ -44,6 +45,7 @@ struct Setup {
     bool appointed_leader = false;
     /// The program's index before its first entry. Findings use the program's numbers.
     std::int64_t origin = 0;
+    Variants variants{};
 };
 
 }  // namespace squall::checker::rules

@@ -64,10 +64,13 @@ void Voting::request_sent(Node& node, const Message& request) {
         return;
     }
     cluster_.candidacies[{request.term, node.id}] = claim;
-    // A node may resume its own candidacy after a restart.
+    // A node may resume its own candidacy after a restart, unless it has lost the entries that it
+    // sent in that term.
+    const bool resumes = node.replicated == request.term
+                             ? !request.log || request.log->term == request.term
+                             : node.promised == Vote{request.term, node.id};
     if (const ClaimedTerm& before = node.process.start_term;
-        before.claim && request.term <= before.term &&
-        node.promised != Vote{request.term, node.id}) {
+        before.claim && request.term <= before.term && !resumes) {
         cluster_.report(
             Rule::persistent_vote,
             node,
@@ -264,7 +267,7 @@ void Voting::response_delivered(Node& node, const Message& response) {
         (response.term <=
              std::max({node.process.term.term, node.durable_vote.term, node.newest_term}) ||
          cluster_.has_votes(node, ballots, response.term))) {
-        ballots.emplace(response.term + 1, response.from);
+        ballots.emplace(cluster_.setup.variants.term_after(response.term, node.id), response.from);
     }
     ballots.emplace(response.term, response.from);
     // The response may carry the voter's former term, or none.

@@ -70,7 +70,11 @@ std::vector<NodeId> sorted_members(const Json& line, const char* field) {
 
 TraceCommit commit_of(const Json& line) {
     TraceCommit commit{number(line, "index"), number(line, "term"), {}};
-    const Json& match = require(line, "match");
+    if (!line.contains("match")) {
+        commit.omits_match = true;
+        return commit;
+    }
+    const Json& match = line.at("match");
     if (!match.is_object()) {
         throw Malformed{"match", "not an object"};
     }

@@ -22,6 +22,21 @@ class TraceChecker::Impl {
 
     void require_strict_conventions() { strict_ = true; }
 
+    void allow(const Variants& variants) {
+        variants_ = variants;
+        if (variants.removed_leader_commits) {
+            ignore(Anomaly::leads_without_being_member);
+        }
+    }
+
+    void ignore(Anomaly anomaly) {
+        election_safety_.ignore(anomaly);
+        votes_.ignore(anomaly);
+        logs_.ignore(anomaly);
+        configurations_.ignore(anomaly);
+        certificate_.ignore(anomaly);
+    }
+
     bool add(const TraceRecord& record) {
         TracedLife& life = lives_[record.node];
         if (!life.started || record.incarnation != life.incarnation) {
@@ -46,7 +61,7 @@ class TraceChecker::Impl {
                                   completeness_.invariant().check(),
                                   once_.invariant().check(),
                                   bounds_.check(),
-                                  term_growth_.invariant().check(),
+                                  term_growth_check(),
                                   truncations_.check(),
                                   configurations_.invariant().check()};
         for (Check& check : checks) {
@@ -58,6 +73,17 @@ class TraceChecker::Impl {
     }
 
   private:
+    [[nodiscard]] Check term_growth_check() const {
+        const Check check = term_growth_.invariant().check();
+        // Traces do not show which campaigns an operator has requested.
+        return variants_.pre_vote_exceptions
+                   ? Check{.name = check.name,
+                           .detector = check.detector,
+                           .idle = true,
+                           .details = {"not checked: some campaigns need no pre-vote"}}
+                   : check;
+    }
+
     [[nodiscard]] bool holds() const {
         return election_safety_.invariant().holds() && votes_.vote_once().holds() &&
                votes_.hard_state().holds() && logs_.matching().holds() && certificate_.holds() &&
@@ -74,7 +100,7 @@ class TraceChecker::Impl {
         }
         votes_.durable(record, {init.term, init.vote}, "recovered");
         quorums_.durable(record, {init.term, init.vote});
-        term_growth_.durable(record, init.term);
+        term_growth_.durable(record, variants_.plain_term(init.term));
         reigns_.started(record, init);
         certificate_.reached(record, init.last_index);
         traces_init_ = true;
@@ -91,12 +117,12 @@ class TraceChecker::Impl {
     void handle(const TraceRecord& record, TracedLife& /*life*/, const TraceHardState& state) {
         votes_.durable(record, state, "made durable");
         quorums_.durable(record, state);
-        term_growth_.durable(record, state.term);
+        term_growth_.durable(record, variants_.plain_term(state.term));
     }
 
     void handle(const TraceRecord& record, TracedLife& life, const TraceRole& role) {
         if (role.role == "candidate") {
-            term_growth_.candidate(record, role.term);
+            term_growth_.candidate(record, variants_.plain_term(role.term));
         }
         election_safety_.role(record, role);
         quorums_.role(record, role, configurations_.in_force(record));
@@ -132,7 +158,11 @@ class TraceChecker::Impl {
 
     void handle(const TraceRecord& record, TracedLife& life, const TraceCommit& commit) {
         logs_.current_term(record, life, commit.term);
-        if (!commit.match.empty() && !certificate_.is_inherited(life, commit)) {
+        // Without `match`, only an entry of its own term shows that the leader decided the commit.
+        if (commit.omits_match
+                ? life.leads && commit.term == life.leads_term &&
+                      life.log.term_at(commit.index) == commit.term
+                : !commit.match.empty() && !certificate_.is_inherited(life, commit)) {
             quorums_.committed(commit);
             logs_.still_leads(record, life, commit.term);
             configurations_.committed(record, life, commit);
@@ -204,6 +234,7 @@ class TraceChecker::Impl {
     }
 
     bool strict_ = false;
+    Variants variants_;
     bool traces_init_ = false;  ///< The traces that Squall derives from logs have no `init`.
     std::map<NodeId, TracedLife> lives_;
     ElectionSafety election_safety_;
@@ -230,6 +261,18 @@ TraceChecker& TraceChecker::operator=(TraceChecker&&) noexcept = default;
 
 void TraceChecker::require_strict_conventions() {
     impl_->require_strict_conventions();
+}
+
+void TraceChecker::allow(const Variants& variants) {
+    impl_->allow(variants);
+}
+
+void TraceChecker::ignore(std::span<const std::string> names) {
+    for (const Anomaly anomaly : invariant_cases()) {
+        if (std::ranges::count(names, name_of(anomaly)) > 0) {
+            impl_->ignore(anomaly);
+        }
+    }
 }
 
 bool TraceChecker::add(const TraceRecord& record) {

@@ -104,9 +104,26 @@ void CommitCertificate::leader_commit(const TraceRecord& record,
                                       const TraceCommit& commit,
                                       const TraceConfiguration* configuration) {
     invariant_.seen();
+    if (commit.omits_match) {
+        uncounted_ = true;
+    } else {
+        check_match(record, life, commit, configuration);
+    }
+    const std::uint64_t end = std::min(commit.index + 1, life.log.end());
+    for (std::uint64_t index = std::max(life.commit + 1, life.log.first()); index < end; ++index) {
+        committed(TraceEventId::of(record), index, life.log.term_within(index));
+    }
+}
+
+void CommitCertificate::check_match(const TraceRecord& record,
+                                    const TracedLife& life,
+                                    const TraceCommit& commit,
+                                    const TraceConfiguration* configuration) {
     const TraceEventId event = TraceEventId::of(record);
     for (const auto& [node, index] : commit.match) {
-        claim(event, node, index);
+        // Another Raft may acknowledge entries that a later leader has replaced before their sync.
+        // Those lie beyond any commit of this leader.
+        claim(event, node, life.strict ? index : std::min(index, commit.index));
     }
     const auto [voters, holders, held] = holdings(record.node, commit, configuration);
     const auto term_held = life.log.term_at(held);
@@ -133,10 +150,6 @@ void CommitCertificate::leader_commit(const TraceRecord& record,
                                        held,
                                        *term_held),
                            Anomaly::committed_by_earlier_term);
-    }
-    const std::uint64_t end = std::min(commit.index + 1, life.log.end());
-    for (std::uint64_t index = std::max(life.commit + 1, life.log.first()); index < end; ++index) {
-        committed(event, index, life.log.term_within(index));
     }
 }
 
@@ -193,11 +206,11 @@ void CommitCertificate::compare(TraceInvariant& invariant,
 
 Check CommitCertificate::check() const {
     TraceInvariant judged = invariant_;
-    if (order_ == TraceOrder::real) {
-        return judged.check();
-    }
     std::vector<NodeId> exempt;
     for (const auto& [node, claimed] : claimed_) {
+        if (order_ == TraceOrder::real) {
+            break;  // Each claim was compared when it was made.
+        }
         const auto durable = durable_.find(node);
         if (durable != durable_.end() && durable->second.told) {
             compare(judged, node, claimed, durable->second);
@@ -209,6 +222,10 @@ Check CommitCertificate::check() const {
     for (const NodeId node : exempt) {
         result.details.push_back(fmt::format(
             "the log of n{} was assumed durable, because it traces no durable events", node));
+    }
+    if (uncounted_) {
+        result.details.emplace_back(
+            "leaders trace no match, so only the rule commit-quorum can check their quorums");
     }
     return result;
 }

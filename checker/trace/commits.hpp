@@ -49,6 +49,8 @@ class CommitCertificate {
     /// The details name the nodes that are exempt from this.
     [[nodiscard]] Check check() const;
 
+    void ignore(Anomaly anomaly) { invariant_.ignore(anomaly); }
+
     /// But for those.
     [[nodiscard]] bool holds() const { return invariant_.holds(); }
 
@@ -65,6 +67,10 @@ class CommitCertificate {
         bool told = false;  ///< Of a node's own: not only what it recovered.
     };
 
+    void check_match(const TraceRecord& record,
+                     const TracedLife& life,
+                     const TraceCommit& commit,
+                     const TraceConfiguration* configuration);
     void claim(const TraceEventId& event, NodeId node, std::uint64_t index);
 
     static void compare(TraceInvariant& invariant,
@@ -73,6 +79,7 @@ class CommitCertificate {
                         const Reach& durable);
 
     TraceOrder order_;
+    bool uncounted_ = false;  ///< Some leader's commit had no `match`.
     TraceInvariant invariant_{
         "commit-certificate", "Commitment by a durable majority (§5.3, §5.4)", "leader's commit"};
     std::unordered_map<std::uint64_t, Entry> committed_;

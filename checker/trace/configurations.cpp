@@ -262,7 +262,7 @@ void Configurations::committed(const TraceRecord& record,
     // certificate
     // counts only voters.
     const auto is_listed = [&](NodeId voter) {
-        return voter == record.node || commit.match.contains(voter);
+        return voter == record.node || commit.omits_match || commit.match.contains(voter);
     };
     // Libraries that apply configurations leave it to the application to stop a removed leader. Its
     // commits are safe, because it does not count itself.

@@ -52,6 +52,8 @@ class Configurations {
     /// By the node's log; null where it has not told.
     [[nodiscard]] const TraceConfiguration* in_force(const TraceRecord& record) const;
 
+    void ignore(Anomaly anomaly) { invariant_.ignore(anomaly); }
+
     [[nodiscard]] const TraceInvariant& invariant() const { return invariant_; }
 
   private:

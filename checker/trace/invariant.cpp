@@ -1,5 +1,6 @@
 #include "checker/trace/invariant.hpp"
 
+#include <algorithm>
 #include <utility>
 
 #include <fmt/format.h>
@@ -36,6 +37,9 @@ void TraceInvariant::violate(const TraceEventId& event,
 void TraceInvariant::violated(std::vector<TraceEventId> events,
                               const std::string& sentence,
                               std::optional<Anomaly> anomaly) {
+    if (anomaly && std::ranges::count(ignored_, *anomaly) > 0) {
+        return;
+    }
     ++violations_;
     if (sentences_.size() < sentences_max) {
         // The place comes last, where `sentence_of` takes it away.

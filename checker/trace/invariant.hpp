@@ -43,6 +43,9 @@ class TraceInvariant {
         }
     }
 
+    /// Later violations of this kind do not count.
+    void ignore(Anomaly anomaly) { ignored_.push_back(anomaly); }
+
     /// Something that the invariant speaks of was seen.
     void seen() { seen_ = true; }
 
@@ -79,6 +82,7 @@ class TraceInvariant {
     std::string rule_;
     std::string headline_;
     history::NodeId node_ = 0;
+    std::vector<Anomaly> ignored_;
 };
 
 }  // namespace squall::checker

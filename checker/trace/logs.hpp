@@ -110,6 +110,11 @@ class LogInvariants {
                  std::uint64_t before,
                  std::int64_t origin = 0);
 
+    void ignore(Anomaly anomaly) {
+        matching_.ignore(anomaly);
+        append_only_.ignore(anomaly);
+    }
+
     [[nodiscard]] const TraceInvariant& matching() const { return matching_; }
 
     [[nodiscard]] const TraceInvariant& append_only() const { return append_only_; }

@@ -45,7 +45,7 @@ void ElectionQuorums::role(const TraceRecord& record,
 }
 
 void ElectionQuorums::committed(const TraceCommit& commit) {
-    if (!fixed_) {
+    if (!fixed_ || commit.omits_match) {
         return;
     }
     if (counted_.voters.empty()) {

@@ -54,7 +54,8 @@ Check ForgottenReigns::added_to(TraceInvariant invariant) const {
                                           "which n{} had an entry",
                                           leader,
                                           term,
-                                          *follower));
+                                          *follower),
+                              Anomaly::forgot_led_term);
         }
     }
     return invariant.check();

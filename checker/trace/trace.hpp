@@ -8,11 +8,13 @@
 #include <map>
 #include <memory>
 #include <optional>
+#include <span>
 #include <string>
 #include <variant>
 #include <vector>
 
 #include "checker/check.hpp"
+#include "checker/variants.hpp"
 #include "history/event.hpp"
 
 namespace squall::checker {
@@ -56,6 +58,8 @@ struct TraceCommit {
     std::uint64_t index = 0;
     std::uint64_t term = 0;
     std::map<NodeId, std::uint64_t> match;
+    /// The node did not say whom it counted. Only the rules for messages can then check its quorum.
+    bool omits_match = false;
 };
 
 /// Of a client session; 0, 0: none.
@@ -159,6 +163,12 @@ class TraceChecker {
     /// is appended, `match` lists exactly the voters, and a leader traces only commits of its own.
     /// Other correct Rafts differ in each of these. Call it before `add`.
     void require_strict_conventions();
+
+    /// Accepts these designs. Call it before `add`.
+    void allow(const Variants& variants);
+
+    /// Skips the `invariant_cases` that are among `names`. Call it before `add`.
+    void ignore(std::span<const std::string> names);
 
     /// False as soon as anything is violated.
     bool add(const TraceRecord& record);

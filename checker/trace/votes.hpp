@@ -17,6 +17,8 @@ class ElectionSafety {
     void role(const TraceRecord& record, const TraceRole& role);
     void led(const TraceEventId& event, std::uint64_t term, NodeId leader);
 
+    void ignore(Anomaly anomaly) { invariant_.ignore(anomaly); }
+
     [[nodiscard]] const TraceInvariant& invariant() const { return invariant_; }
 
   private:
@@ -39,6 +41,8 @@ class DurableVotes {
 
     /// The node's disk was emptied after it had left the cluster: it is another one now.
     void forget(NodeId node);
+
+    void ignore(Anomaly anomaly) { hard_state_.ignore(anomaly); }
 
     /// One vote per term and node, whatever happens in between.
     [[nodiscard]] const TraceInvariant& vote_once() const { return vote_once_; }

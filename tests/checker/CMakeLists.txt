@@ -28,6 +28,7 @@ squall_test(
           trace_rules_test.cpp
           trace_truncations_test.cpp
           unique_ids_test.cpp
+          variants_test.cpp
           bank_test.cpp
           watches_test.cpp
           zones_test.cpp

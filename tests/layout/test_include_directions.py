@@ -41,7 +41,7 @@ MAY_INCLUDE = {
     "nemesis": {"history"},
     "harness/support": {"history"},
     "harness/run/plan": {"history", "workloads", "nemesis", "harness/support"},
-    "harness/run": JUDGED | {"harness/run/plan"},
+    "harness/run": JUDGED | {"checker/trace", "harness/run/plan"},
     "harness/verdict/judge": PLANNED | {"checker/rules", "checker/transactions"},
     "harness/support/toml": {"history", "harness/support"},
     "harness/systems/services": JUDGED | {"harness/run/plan", "harness/run", "harness/support/toml"},
@@ -101,7 +101,7 @@ MAY_INCLUDE["harness/testing"] = WITH_CAMPAIGNS | {"raft", "raft/replica", "raft
 MAY_INCLUDE["harness/cli"] = {folder for folder in MAY_INCLUDE if not folder.startswith("raft")}
 # The headers of the checker's face that its parts may include: what a check, a model and an engine are.
 SHARED_BY_THE_CHECKER = {f"checker/{name}.hpp" for name in
-                         ("anomaly", "check", "engine", "linearization", "model", "taken_twice")}
+                         ("anomaly", "check", "engine", "linearization", "model", "taken_twice", "variants")}
 # Transactions are a library above the face, and judge repeated values by linearizability.
 ABOVE_THE_CHECKER = {("checker/transactions", "checker/linearizability.hpp")}
 INCLUDE = re.compile(r'^\s*#\s*include\s+"([^"]+)"')

@@ -20,6 +20,8 @@ class TracedCluster {
         }
     }
 
+    [[nodiscard]] TraceChecker& checker() { return checker_; }
+
     template <typename Body>
     TracedCluster& add(NodeId node, Body body) {
         TraceRecord record;
