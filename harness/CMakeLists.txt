@@ -76,6 +76,7 @@ squall_library(
           run/recovery.cpp
           run/root_cause.cpp
           run/run.cpp
+          run/rust_panic.cpp
           run/serving.cpp
           run/telling_line.cpp
           run/transactions.cpp

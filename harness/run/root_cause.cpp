@@ -5,6 +5,7 @@
 #include <span>
 #include <vector>
 
+#include "harness/run/rust_panic.hpp"
 #include "harness/run/telling_line.hpp"
 
 namespace squall::harness {
@@ -112,6 +113,9 @@ std::string root_cause(std::string_view log) {
     if (std::string cause = traced_cause(log); !cause.empty()) {
         return cause;
     }
+    if (const std::optional<RustPanic> panic = rust_panic_in(log)) {
+        return "panicked at " + panic->place + ": " + panic->message;
+    }
     const std::vector<std::string_view> lines = filled_lines(log);
     const auto telling = std::ranges::find_if(lines, tells_why);
     if (telling == lines.end()) {
@@ -119,7 +123,7 @@ std::string root_cause(std::string_view log) {
     }
     const std::string line(without_margins(*telling));
     const std::string_view next = telling + 1 == lines.end() ? "" : without_margins(*(telling + 1));
-    // Rust and C++ print the message on the next line.
+    // C++ and some loggers print the message on the next line.
     constexpr std::string_view what = "what():";
     if (next.starts_with(what)) {
         return line + ": " + std::string(without_margins(next.substr(what.size())));

@@ -9,6 +9,7 @@
 
 #include "harness/drivers/sim/trace_files.hpp"
 #include "harness/jobs/experiment/called_as.hpp"
+#include "harness/jobs/experiment/cause.hpp"
 #include "harness/jobs/experiment/program_model.hpp"
 #include "harness/jobs/experiment/run_directory.hpp"
 #include "harness/jobs/experiment/tested_system.hpp"
@@ -67,7 +68,22 @@ std::vector<triage::Symptom> Trial::symptoms() const {
 }
 
 bool Trial::shows(const std::string& group) const {
-    return std::ranges::count(symptoms(), group, &triage::Symptom::group) > 0;
+    return std::ranges::any_of(symptoms(), [&group](const triage::Symptom& symptom) {
+        return symptom.group == group || triage::without_line(symptom.group) == group;
+    });
+}
+
+void Trial::focus(const std::string& group) {
+    if (group.empty()) {
+        return;
+    }
+    explain();
+    for (const triage::Symptom& symptom : symptoms()) {
+        if (symptom.group == group &&
+            (!results().cause || results().cause->check != symptom.check)) {
+            experiment::name_cause(results(), record().events, traces(), {}, symptom.check);
+        }
+    }
 }
 
 void Trial::explain() {

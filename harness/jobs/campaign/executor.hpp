@@ -42,8 +42,11 @@ class Trial {
     /// Returns nothing unless the run is invalid. A simulation needs its traces and messages.
     [[nodiscard]] std::vector<triage::Symptom> symptoms() const;
 
-    /// Returns whether one of the symptoms has this group.
+    /// Returns whether one of the symptoms has this group, which may lack the line of a panic.
     [[nodiscard]] bool shows(const std::string& group) const;
+
+    /// Makes the reports open with the finding of this group, if the run has it.
+    void focus(const std::string& group);
 
     /// Names the cause of a simulated failure, which needs the traces. Other trials have theirs.
     void explain();

@@ -107,6 +107,7 @@ Shrunk shrink_exactly(ShrinkTask& task) {
             return task.fails(task.executor.run(plan, brief));
         }
         Trial trial = task.executor.run(plan, {.traces = true});
+        trial.focus(task.options.group);
         trial.keep(task.directory);
         return task.fails(trial);
     };
@@ -283,6 +284,7 @@ class RepeatedShrinking {
             result.seen =
                 failed_run("", trial.results(), record.realised, record.events, check)->observed;
             const std::string written = fmt::format("{}/trial-{}", task_.directory, next.number);
+            trial.focus(task_.options.group);
             trial.keep(written);
             const std::scoped_lock lock(mutex_);
             keep_failed(written, failing_run_of(next.plan));

@@ -21,10 +21,12 @@ bool is_seen_by_clients(const checker::Check& check) {
 }
 
 /// Returns the results without the violations that the headline must neither state nor blame.
-Results headline_candidates(const Results& results, const report::Material& material) {
+Results headline_candidates(const Results& results,
+                            const report::Material& material,
+                            std::string_view only) {
     Results kept = results;
-    std::erase_if(kept.checks, [](const checker::Check& check) {
-        return check.verdict != checker::Verdict::invalid;
+    std::erase_if(kept.checks, [only](const checker::Check& check) {
+        return check.verdict != checker::Verdict::invalid || (!only.empty() && check.name != only);
     });
     // A crash or an outage is less severe than an inconsistency, and does not explain one.
     if (std::ranges::any_of(kept.checks, triage::harms_consistency, &checker::Check::name)) {
@@ -59,12 +61,13 @@ Results headline_candidates(const Results& results, const report::Material& mate
 void name_cause(Results& results,
                 std::span<const history::Event> events,
                 std::span<const checker::TraceRecord> traces,
-                std::span<const NodeMessage> messages) {
+                std::span<const NodeMessage> messages,
+                std::string_view only) {
     if (results.verdict != RunVerdict::invalid) {
         return;
     }
     const report::Material material{.events = events, .traces = traces};
-    const Results candidates = headline_candidates(results, material);
+    const Results candidates = headline_candidates(results, material, only);
     triage::Evidence evidence = triage::evidence_of(candidates, events, traces, messages);
     // Failure groups keep the names of released versions, but a reader needs the broken rule first.
     const checker::Check* stated = report::first_violation(candidates, material).check;

@@ -186,11 +186,17 @@ std::string quarantine_of(const std::vector<Quarantine>& quarantine,
     const std::string known = evidence.contains("known") && evidence.at("known").is_string()
                                   ? evidence.at("known").get<std::string>()
                                   : "";
+    std::vector<std::string> aliases{names.today, names.former, group, failure.signature};
+    if (evidence.contains("former_names")) {
+        for (const nlohmann::json& name : evidence.at("former_names")) {
+            aliases.push_back(name.is_string() ? name.get<std::string>() : group);
+        }
+    }
     for (const Quarantine& entry : quarantine) {
+        const auto is_named = [&entry](const auto& name) { return matches(entry.signature, name); };
         if (applies_to(entry, cell, today) && (!entry.known || !known.empty()) &&
             matches(entry.check, failure.check) &&
-            (matches(entry.signature, names.today) || matches(entry.signature, names.former) ||
-             matches(entry.signature, group) || matches(entry.signature, failure.signature) ||
+            (std::ranges::any_of(aliases, is_named) ||
              triage::tells_of(entry.signature, failure.check, names.today))) {
             return entry.known ? entry.reason + ": " + known : entry.reason;
         }

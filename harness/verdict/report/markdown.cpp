@@ -294,7 +294,7 @@ void append_findings(std::string& out,
         return;
     }
     const checker::Check* worst = headline_check(results);
-    if (worst != nullptr && worst != *first && !is_raft_rule(*worst)) {
+    if (worst != nullptr && worst != *first) {
         append(out, finding(*worst, false));
     } else {
         worst = *first;
@@ -303,7 +303,7 @@ void append_findings(std::string& out,
     append(out, told);
     std::vector<const checker::Check*> rest;
     for (const checker::Check* check : found) {
-        if (is_raft_rule(*check) && !is_raft_rule(**first)) {
+        if (check != worst && is_raft_rule(*check) && !is_raft_rule(**first)) {
             append(out, "## Broken rule\n\n" + finding(*check, false));
         } else if (check != *first && check != worst) {
             rest.push_back(check);

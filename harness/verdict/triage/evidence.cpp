@@ -12,6 +12,8 @@
 
 #include "checker/catalogue.hpp"
 #include "checker/former_words.hpp"
+#include "checker/progress.hpp"
+#include "harness/run/rust_panic.hpp"
 #include "harness/run/telling_line.hpp"
 #include "harness/verdict/triage/client_view.hpp"
 #include "harness/verdict/triage/states.hpp"
@@ -88,9 +90,18 @@ std::string way_of(const Check& violation) {
     return shape_of(checker::in_released_words(sentence_of(violation)));
 }
 
-/// Why the program ended, in its own words.
-std::string site_of(const Check& check) {
-    return check.name == "no-crash" ? shape_of(std::string(why_ended(check))) : "";
+/// Records why the program ended, in its own words.
+void add_site(const Check& crash, Evidence& evidence) {
+    evidence.site = shape_of(std::string(why_ended(crash)));
+    if (checker::is_hang(crash.reason)) {
+        // The last line of the log only shows where the hang began.
+        evidence.former_site = std::exchange(evidence.site, "a step does not finish");
+    } else if (const auto panic =
+                   evidence.site.empty() ? std::nullopt : rust_panic_in(crash.details.at(1))) {
+        const std::string message = shape_of(panic->message);
+        evidence.former_site = std::exchange(evidence.site, message.empty() ? "a panic" : message);
+        evidence.place = panic->place;
+    }
 }
 
 std::vector<std::string> faults_of(const Plan& plan) {
@@ -139,6 +150,31 @@ std::string shape_of(const std::string& sentence) {
     return shape;
 }
 
+std::string without_data(std::string_view shape) {
+    const auto in_word = [](unsigned char c) { return std::isalnum(c) != 0 || c == '_'; };
+    std::string text;
+    while (!shape.empty()) {
+        const auto length = std::ranges::find_if_not(shape, in_word) - shape.begin();
+        const auto word = shape.substr(0, length == 0 ? 1 : static_cast<std::size_t>(length));
+        shape.remove_prefix(word.size());
+        if (word != "_" && word.find_first_of("0123456789") == std::string_view::npos) {
+            text += word;
+        } else if (const std::size_t last = text.find_last_not_of(" ,.-");
+                   last != std::string::npos && text[last] == '_') {
+            text.resize(last + 1);
+        } else {
+            text += '_';
+        }
+    }
+    return text;
+}
+
+std::string without_line(const std::string& group) {
+    const std::size_t colon = group.find_last_not_of("0123456789");
+    return std::string_view(group).substr(0, colon + 1).ends_with(".rs:") ? group.substr(0, colon)
+                                                                          : group;
+}
+
 Evidence evidence_of(const Results& results,
                      std::span<const history::Event> events,
                      std::span<const checker::TraceRecord> records,
@@ -167,7 +203,9 @@ Evidence evidence_of(const Results& results,
             evidence.shape = violation->rule;
         }
         evidence.sentence = shape_of(former_title(*violation));
-        evidence.site = site_of(*violation);
+        if (violation->name == "no-crash") {
+            add_site(*violation, evidence);
+        }
     }
     return evidence;
 }
@@ -183,7 +221,8 @@ Evidence with_whole_run(Evidence shrunk, const Evidence& whole) {
 std::string signature(const Evidence& evidence) {
     std::string text = evidence.property.empty() ? "nothing" : evidence.property;
     if (!evidence.site.empty()) {
-        return text + ": " + evidence.site;
+        return text + ": " + evidence.site +
+               (evidence.place.empty() ? "" : ", at " + evidence.place);
     }
     if (!evidence.state.empty()) {
         return text + ": " + evidence.state;
@@ -202,6 +241,12 @@ std::string to_json(const Evidence& evidence, const std::string& group) {
                                 {"site", evidence.site},
                                 {"state", evidence.state},
                                 {"faults", evidence.faults}};
+    if (!evidence.former_site.empty()) {
+        const std::string prefix = evidence.property + ": ";
+        json["place"] = evidence.place;
+        json["former_names"] = nlohmann::ordered_json::array(
+            {prefix + evidence.former_site, prefix + without_data(evidence.former_site)});
+    }
     if (!group.empty()) {
         json["group"] = group;
     }

@@ -7,6 +7,7 @@
 #include <optional>
 #include <span>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "checker/trace/trace.hpp"
@@ -36,6 +37,10 @@ struct Evidence {
     /// Classes of the faults that it takes, ascending. Not part of the signature: the same bug can
     /// be had by a cut, a pause or a kill.
     std::vector<std::string> faults;
+    /// The file and line of a panic, whose message is `site`.
+    std::string place{};
+    /// The `site` of released versions, if it differs. Quarantine entries may still use it.
+    std::string former_site{};
     friend bool operator==(const Evidence&, const Evidence&) = default;
 };
 
@@ -64,5 +69,11 @@ struct Evidence {
 
 /// Names, numbers and hashes replaced by what they stand for; at most the first clause.
 [[nodiscard]] std::string shape_of(const std::string& sentence);
+
+/// Masks what `shape_of` leaves: addresses, identifiers, durations, and the lengths of lists.
+[[nodiscard]] std::string without_data(std::string_view shape);
+
+/// Returns a group's name without the line number of its panic, which another build may shift.
+[[nodiscard]] std::string without_line(const std::string& group);
 
 }  // namespace squall::harness::triage

@@ -1,7 +1,6 @@
 #include "harness/verdict/triage/symptom.hpp"
 
 #include <algorithm>
-#include <cctype>
 
 #include "checker/catalogue.hpp"
 #include "harness/verdict/triage/outage.hpp"
@@ -9,26 +8,6 @@
 
 namespace squall::harness::triage {
 namespace {
-
-/// Masks what `shape_of` leaves: addresses, identifiers, durations, and the lengths of lists.
-std::string without_data(std::string_view shape) {
-    const auto in_word = [](unsigned char c) { return std::isalnum(c) != 0 || c == '_'; };
-    std::string text;
-    while (!shape.empty()) {
-        const auto length = std::ranges::find_if_not(shape, in_word) - shape.begin();
-        const auto word = shape.substr(0, length == 0 ? 1 : static_cast<std::size_t>(length));
-        shape.remove_prefix(word.size());
-        if (word != "_" && word.find_first_of("0123456789") == std::string_view::npos) {
-            text += word;
-        } else if (const std::size_t last = text.find_last_not_of(" ,.-");
-                   last != std::string::npos && text[last] == '_') {
-            text.resize(last + 1);
-        } else {
-            text += '_';
-        }
-    }
-    return text;
-}
 
 std::string group_name(const checker::Check& violation, Evidence evidence, const Outage& outage) {
     evidence.site = without_data(evidence.site);

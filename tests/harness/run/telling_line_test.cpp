@@ -51,7 +51,7 @@ TEST(RootCause, IsTheMessageOfAPanicOrAssertion) {
     EXPECT_EQ(root_cause("panic: no space\n\ngoroutine 1 [running]:\nmain.main()\n\t/main.go:3"),
               "panic: no space");
     EXPECT_EQ(root_cause("thread 'main' panicked at a.rs:7:5:\nlog is empty\nnote: run with"),
-              "thread 'main' panicked at a.rs:7:5: log is empty");
+              "panicked at a.rs:7: log is empty");
     EXPECT_EQ(root_cause("terminate called after throwing an instance of 'E'\n  what():  hole"),
               "terminate called after throwing an instance of 'E': hole");
     EXPECT_EQ(root_cause("Old: handled\n\tat a\nassertion failed: x"), "assertion failed: x");

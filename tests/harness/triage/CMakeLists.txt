@@ -2,6 +2,7 @@ squall_test(
   campaign_unit_tests
   SOURCES confirmation_test.cpp
           headline_test.cpp
+          panics_test.cpp
           service_view_test.cpp
           trace_view_test.cpp
           unheard_test.cpp

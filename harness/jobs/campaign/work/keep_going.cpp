@@ -134,6 +134,7 @@ void KeepGoing::store(FailureGroup& group, Trial& trial, bool stored_before) {
     results.plan_given = true;
     std::error_code ignored;
     std::filesystem::remove_all(results.directory, ignored);
+    kept.focus(group.example.symptom.group);
     kept.keep(results.directory);
     if (stored_before && !executor_.deterministic()) {
         // The run has just been moved out of another group's directory.

@@ -34,7 +34,9 @@ std::vector<FailedGroup> CompareSession::groups_of(const campaign::Trial& trial)
     std::vector<FailedGroup> groups;
     groups.reserve(symptoms.size());
     for (const triage::Symptom& symptom : symptoms) {
-        groups.push_back({symptom.group, symptom.check, excuse ? excuse(tier, symptom) : ""});
+        groups.push_back({triage::without_line(symptom.group),
+                          symptom.check,
+                          excuse ? excuse(tier, symptom) : ""});
     }
     return groups;
 }

@@ -1,0 +1,56 @@
+// Crashes are grouped by their cause, and keep the names that quarantine entries may use.
+#include <gtest/gtest.h>
+
+#include "checker/progress.hpp"
+#include "harness/run/rust_panic.hpp"
+#include "harness/verdict/triage/symptom.hpp"
+
+namespace squall::harness::triage {
+namespace {
+
+Symptom symptom_of_exit(const std::string& log, const std::string& how = "exit code 101") {
+    const std::vector<checker::CrashFinding> exits{{.node = 1, .how = how, .last_words = log}};
+    Results results;
+    results.checks = {checker::crash_check(exits)};
+    return symptoms_of(results, {}, {}).at(0);
+}
+
+TEST(Panics, AGroupHasTheMessageAndTheLineInEveryFormatOfRust) {
+    for (const char* log :
+         {"INFO started\nthread 'main' panicked at /home/a/raft-0.7.0/src/log.rs:81:9:\nindex 7 is "
+          "gone\nnote",
+          "thread 'worker' (12) panicked at src/log.rs:81:9:\r\nindex 8 is gone\r\n",
+          "panicked at raft/src/log.rs:81:9: index 9 is gone",
+          "thread 'main' panicked at 'index 7 is gone', /a/src/log.rs:81:9\nnote"}) {
+        EXPECT_EQ(symptom_of_exit(log).group, "no-crash: index _ is gone, at src/log.rs:81") << log;
+    }
+}
+
+TEST(Panics, TwoLinesAreTwoGroupsExceptAcrossBuilds) {
+    const Symptom first = symptom_of_exit("panicked at src/log.rs:81:9:\nunreachable");
+    const Symptom second = symptom_of_exit("panicked at src/log.rs:95:9:\nunreachable");
+
+    EXPECT_NE(first.group, second.group);
+    EXPECT_NE(signature(first.evidence), signature(second.evidence));
+    EXPECT_EQ(without_line(first.group), without_line(second.group));
+    EXPECT_EQ(without_line("no-crash: exit code 7"), "no-crash: exit code 7");
+    EXPECT_NE(to_json(first.evidence).find("no-crash: panicked at src/log.rs:_:_:"),
+              std::string::npos);
+}
+
+TEST(Panics, AnIncompleteReportIsNoPanic) {
+    for (const char* log :
+         {"", "panicked at ", "panicked at '", "panicked at 'a', ", "panic: a.rs:1"}) {
+        EXPECT_FALSE(rust_panic_in(log)) << log;
+    }
+}
+
+TEST(Panics, HangsAreOneGroupWhateverWasLoggedLast) {
+    const std::string how = "in step 3 of n1, the host did not finish its response within 1 s";
+
+    EXPECT_EQ(symptom_of_exit("TRACE dialing", how).group, "no-crash: a step does not finish");
+    EXPECT_EQ(symptom_of_exit("TRACE polling", how).group, "no-crash: a step does not finish");
+}
+
+}  // namespace
+}  // namespace squall::harness::triage
