@@ -8,11 +8,23 @@
 
 #include "checker/progress.hpp"
 #include "harness/run/exits.hpp"
+#include "harness/run/rust_panic.hpp"
 #include "harness/run/telling_line.hpp"
 #include "harness/support/failure.hpp"
 #include "history/visible_text.hpp"
 
 namespace squall::harness::process {
+
+namespace {
+
+/// Another exit at the start suggests a wrong command, and a port that is taken is not the node's
+/// fault either.
+bool panicked(std::string_view words) {
+    return (rust_panic_in(words) || telling_line(words).starts_with("panic: ")) &&
+           words.find("ddress already in use") == std::string_view::npos;
+}
+
+}  // namespace
 
 bool NodeExits::may_end(NodeId node, int status) {
     const std::string how = os::describe_exit(status);
@@ -45,7 +57,7 @@ void NodeExits::on_died(NodeId node,
                            .for_ever = true});
     } else if (started) {
         report_(NodeExited{node, how, words});
-    } else if (how.starts_with("signal ") && !checker::ended_on_request(how)) {
+    } else if ((how.starts_with("signal ") || panicked(words)) && !checker::ended_on_request(how)) {
         crashed_at_start_.push_back({node, how, words});
     }
 }

@@ -54,8 +54,8 @@ class ProcessCluster : public Cluster {
     /// a node ended badly for want of space.
     virtual Teardown stop() = 0;
 
-    /// The nodes that ended by a signal before `start` was through, without anything having been
-    /// done to them: what they did is theirs, though the run cannot begin.
+    /// The nodes that ended by a signal or a panic before `start` was through, without anything
+    /// having been done to them: what they did is theirs, though the run cannot begin.
     [[nodiscard]] virtual std::vector<NodeExited> crashed_at_start() const = 0;
 
     /// What the user should know of how the nodes behaved, to be asked before they are stopped.

@@ -109,10 +109,12 @@ class ClusterStart {
         }
         for (const auto& [node, process] : nodes_.processes) {
             if (silent(node)) {
+                const std::string why = nodes_.wiring.why_silent(node);
                 return about(node,
-                             fmt::format("did not respond within {} s{}",
+                             fmt::format("{} within {} s{}",
+                                         why.empty() ? "did not respond" : "was not ready",
                                          history::to_seconds(start_bound_),
-                                         nodes_.wiring.why_silent(node)));
+                                         why));
             }
         }
         return about(nodes_.processes.begin()->first,

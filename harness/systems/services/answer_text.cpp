@@ -61,7 +61,13 @@ NodeReply refusal(const char* why) {
 }
 
 NodeReply quoting(NodeReply reply, const Description& service, const HttpAnswer& answer) {
-    if (reply.status != NodeReply::Status::ok) {
+    // A read takes any 2xx body without the value for an absent key, even one that states an error.
+    const auto states_error = [&answer] {
+        const Json json = json_in(answer.body);
+        return !json.is_discarded() && !text_at(json, "/error").value_or("").empty();
+    };
+    if (reply.status != NodeReply::Status::ok ||
+        (reply.value == history::Value() && is_good(answer) && states_error())) {
         constexpr std::size_t read_max = 4096;
         const std::string message = message_of(std::string_view(answer.body).substr(0, read_max));
         reply.text = service.redis

@@ -37,7 +37,7 @@ namespace squall::harness::services {
 /// Nothing happened, and asking again would not help.
 [[nodiscard]] NodeReply refusal(const char* why);
 
-/// Adds the text of the response to a reply that is an error.
+/// Adds the text of the response to a reply that is an error, or to an absent key that may be one.
 [[nodiscard]] NodeReply quoting(NodeReply reply,
                                 const Description& service,
                                 const HttpAnswer& answer);

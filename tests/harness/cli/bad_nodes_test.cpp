@@ -67,6 +67,18 @@ TEST_F(BadNodes, DyingAtStartIsVoidWithTheLastWords) {
     expect_said("no licence");
 }
 
+TEST_F(BadNodes, APanicAtTheStartIsACrashUnlessAPortWasTaken) {
+    const auto panicking = [this](const std::string& message) {
+        fs::remove_all(run_);
+        return run_with(
+            node_script("printf 'panicked at src/a.rs:7:1:\\n" + message + "\\n' >&2; exit 101"));
+    };
+
+    EXPECT_EQ(panicking("no peers"), 1);
+    expect_said("panicked at src/a.rs:7: no peers");
+    EXPECT_EQ(panicking("Address already in use"), 3);
+}
+
 TEST_F(BadNodes, AddressThatSomebodyTookIsVoidAndNamed) {
     // Another program gets the address between our choice and the node's start.
     const std::string script = node_script(R"sh(

@@ -37,6 +37,11 @@ TEST(ServiceAnswers, AReadHasItsValueOrNone) {
     EXPECT_EQ(missing.value, Value());
 }
 
+TEST(ServiceAnswers, AnAbsentKeyIsQuotedOnlyIfItsResponseStatesAnError) {
+    EXPECT_EQ(reply_in(etcd(), read, {200, R"({"error":"no leader"})"}).text, "200 no leader");
+    EXPECT_EQ(reply_in(etcd(), read, {200, R"({"header":{}})"}).text, "");
+}
+
 TEST(ServiceAnswers, ThatNestTooDeeplyAreNotUnderstood) {
     const std::string deep = std::string(100'000, '[') + std::string(100'000, ']');
 

@@ -119,7 +119,7 @@ void ServiceStatus::hear_read(NodeId node, const ServiceTransport::Outcome& outc
     } else if (const auto* lost = std::get_if<ServiceTransport::Lost>(&outcome)) {
         asked.problem = lost->why;
     } else if (reply != nullptr) {
-        asked.problem = reply->error;
+        asked.problem = reply->text.empty() ? reply->error : reply->text;
         served_ = reply->status == NodeReply::Status::ok ? Clock::now() : served_;
     }
     Observed observed;
