@@ -33,6 +33,7 @@ squall_library(
           verdict/judge/workload_checks.cpp
           run/plan/client_slots.cpp
           run/plan/crash_points.cpp
+          run/plan/declared_limits.cpp
           run/plan/faults_json.cpp
           run/plan/host_settings.cpp
           run/plan/json.cpp
@@ -79,6 +80,7 @@ squall_library(
           run/rust_panic.cpp
           run/serving.cpp
           run/telling_line.cpp
+          run/trace_setup.cpp
           run/transactions.cpp
           run/waiting_faults.cpp
           run/watch.cpp

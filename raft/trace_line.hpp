@@ -78,8 +78,12 @@ class TraceLine {
         add_numbers(R"(,"terms":[)", event.terms);
     }
 
-    void commit(const auto& event) {
+    void commit_without_match(const auto& event) {
         add(R"("commit","index":)", event.index, R"(,"term":)", event.term);
+    }
+
+    void commit(const auto& event) {
+        commit_without_match(event);
         add_list(R"(,"match":{)", event.match, [&](const auto& match) {
             add("\"", match.first, "\":", match.second);
         });

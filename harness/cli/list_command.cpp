@@ -154,6 +154,10 @@ int run() {
                         list_tag("violation", fmt::format(fmt::runtime(rule.headline), "n1")) +
                         list_tag("needs", fmt::to_string(fmt::join(evidence, "; "))));
     }
+    print_out("cases of invariants (--ignore-check)\n");
+    for (const checker::Anomaly anomaly : checker::invariant_cases()) {
+        print_entry(name_of(anomaly), in_words(anomaly));
+    }
     print_out("detectors\n");
     for (const Detector& detector : detectors()) {
         print_entry(detector.name, detector.description);

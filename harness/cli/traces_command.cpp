@@ -14,6 +14,8 @@
 #include "harness/cli/commands.hpp"
 #include "harness/cli/plan_flags.hpp"
 #include "harness/jobs/experiment/read_files.hpp"
+#include "harness/jobs/request/options.hpp"
+#include "harness/jobs/request/plan_check.hpp"
 #include "harness/support/failure.hpp"
 #include "harness/support/remark.hpp"
 #include "harness/verdict/judge/ignored_checks.hpp"
@@ -107,10 +109,13 @@ class Tellers {
     std::map<std::pair<checker::NodeId, std::uint64_t>, std::string> tellers_;
 };
 
+struct Leniency {
+    std::vector<std::string> ignored;
+    checker::Variants variants;
+};
+
 /// Makes the traces of a run directory get the same verdict as in that run.
-void follow_plan(const std::string& root,
-                 checker::TraceChecker& checker,
-                 std::vector<std::string>& ignored) {
+void follow_plan(const std::string& root, checker::TraceChecker& checker, Leniency& leniency) {
     const fs::path file = fs::path(root) / "plan.json";
     if (std::error_code missing; !fs::exists(file, missing)) {
         return;
@@ -121,16 +126,21 @@ void follow_plan(const std::string& root,
             checker.require_strict_conventions();
         }
         for (const std::string& name : plan.ignored_checks) {
-            add_ignored(name, ignored);
+            add_ignored(name, leniency.ignored);
         }
+        std::ranges::for_each(plan.variants, request::require_variant);
+        leniency.variants.add(plan.variants);
     } catch (const UsageError& error) {
         remark("squall: warning: cannot use the plan of the run: {}\n", error.what());
     }
 }
 
-int run(const std::vector<std::string>& roots, std::vector<std::string> ignored) {
+int run(const std::vector<std::string>& roots, Leniency leniency) {
     checker::TraceChecker checker;
-    follow_plan(roots.front(), checker, ignored);
+    follow_plan(roots.front(), checker, leniency);
+    const std::vector<std::string>& ignored = leniency.ignored;
+    checker.allow(leniency.variants);
+    checker.ignore(ignored);
     Tellers tellers;
     std::size_t records = 0;
     std::size_t directories = 0;
@@ -197,10 +207,21 @@ void add_traces_command(CLI::App& app, Command* chosen) {
                      "Directories of one cluster, such as that of a run; each node has a directory "
                      "with trace-*.jsonl")
         ->required();
-    auto ignored = std::make_shared<std::vector<std::string>>();
-    add_ignore_flag(*command, *ignored);
-    command->callback(
-        [chosen, roots, ignored] { *chosen = [roots, ignored] { return run(*roots, *ignored); }; });
+    auto leniency = std::make_shared<Leniency>();
+    add_ignore_flag(*command, leniency->ignored);
+    const auto add_variants = [leniency](const std::vector<std::string>& names) {
+        request::at_place("--variant",
+                          [&names] { std::ranges::for_each(names, request::require_variant); });
+        leniency->variants.add(names);
+    };
+    command
+        ->add_option_function<std::vector<std::string>>(
+            "--variant", add_variants, std::string(request::option_named("variant").help))
+        ->type_name("NAME")
+        ->allow_extra_args(false);
+    command->callback([chosen, roots, leniency] {
+        *chosen = [roots, leniency] { return run(*roots, *leniency); };
+    });
 }
 
 }  // namespace squall::harness::cli

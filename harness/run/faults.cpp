@@ -10,6 +10,7 @@
 #include "harness/run/plan/limits.hpp"
 #include "harness/run/plan/permanent_fault.hpp"
 #include "harness/support/failure.hpp"
+#include "harness/support/overloaded.hpp"
 #include "nemesis/fault_class.hpp"
 #include "nemesis/restart.hpp"
 #include "nemesis/targets.hpp"
@@ -20,6 +21,29 @@ namespace squall::harness {
 using history::FaultPhase;
 using nemesis::Fault;
 using nemesis::PlannedFault;
+
+namespace {
+
+/// A disk error counts, because a node may respond to it by exiting.
+std::vector<NodeId> nodes_restarted_by(const nemesis::Action& action) {
+    const auto by_disk = [](const nemesis::DiskFault& fault) {
+        std::vector<NodeId> nodes;
+        for (const auto& [node, rule] : fault.rules) {
+            if (rule.write_error > 0 || rule.sync_error > 0 || rule.full) {
+                nodes.push_back(node);
+            }
+        }
+        return nodes;
+    };
+    return std::visit(Overloaded{[](const nemesis::KillFault& fault) { return fault.nodes; },
+                                 [](const nemesis::PowerFault& fault) { return fault.nodes; },
+                                 [](const nemesis::RestartFault& fault) { return fault.nodes; },
+                                 by_disk,
+                                 [](const auto&) { return std::vector<NodeId>(); }},
+                      action);
+}
+
+}  // namespace
 
 FaultBook::FaultBook(const Plan& plan,
                      RunOutput& output,
@@ -338,6 +362,31 @@ void FaultBook::aim_at_local_reads(PlannedFault& planned) {
     }
 }
 
+bool FaultBook::keep_within_limits(PlannedFault& planned, Fault& fault) {
+    const std::size_t most = plan_.declared_limits.restartable(plan_.nodes);
+    if (most == plan_.nodes || is_unplanned(planned)) {
+        return true;
+    }
+    std::set<NodeId> allowed = restarted_;
+    for (const NodeId node : nodes_restarted_by(fault.action)) {
+        if (allowed.size() < most) {
+            allowed.insert(node);
+        }
+    }
+    const auto fits = [&allowed](const Fault& each) {
+        return std::ranges::all_of(nodes_restarted_by(each.action),
+                                   [&allowed](NodeId node) { return allowed.contains(node); });
+    };
+    if (!fits(fault) && !planned.action && !allowed.empty()) {
+        planned.nodes.assign(allowed.begin(), allowed.end());
+        fault = resolve(planned).value_or(fault);
+    }
+    if (fits(fault)) {
+        restarted_ = allowed;
+    }
+    return fits(fault);
+}
+
 void FaultBook::inject(PlannedFault planned, std::string cause) {
     // A disk event is itself a use of the directory.
     if (spares_nodes() && kills_nodes(planned.name) && !awaits_disk(planned)) {
@@ -354,6 +403,10 @@ void FaultBook::inject(PlannedFault planned, std::string cause) {
     latest_targets_[planned.name] = fault ? fault->targets : std::vector<NodeId>{};
     if (!fault) {
         skip(planned, "no target for '" + planned.shape + "' now");
+        return;
+    }
+    if (!keep_within_limits(planned, *fault)) {
+        skip(planned, "the declared limits allow no further node to restart");
         return;
     }
     if (const auto why = backups_.obstacle(output_.now(), *fault, planned.duration);

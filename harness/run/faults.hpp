@@ -115,6 +115,9 @@ class FaultBook {
     [[nodiscard]] FaultId unused_id() const;
     void inject(nemesis::PlannedFault planned, std::string cause = {});
     void aim_at_local_reads(nemesis::PlannedFault& planned);
+    /// Moves the fault to nodes that the declared limits allow to restart, and records them.
+    /// Returns false if there are none.
+    [[nodiscard]] bool keep_within_limits(nemesis::PlannedFault& planned, nemesis::Fault& fault);
     /// Returns whether the entry belongs to the end of the run instead of the plan.
     [[nodiscard]] bool is_unplanned(const nemesis::PlannedFault& planned) const;
     void skip(const nemesis::PlannedFault& planned, std::string reason);
@@ -143,6 +146,7 @@ class FaultBook {
     std::uint32_t aimable_ = 0;  ///< The faults that could have been aimed at local reads.
     bool members_changed_ = false;
     std::set<NodeId> rotten_;
+    std::set<NodeId> restarted_;  ///< Only under declared limits.
     nemesis::ActiveFaults active_;
     BackupGuard backups_{plan_, watch_, serving_, active_};
     std::map<FaultId, nemesis::PlannedFault> realised_;

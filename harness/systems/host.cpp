@@ -24,18 +24,20 @@ std::string setting_as_json(const std::string& text) {
         .dump(-1, ' ', false, nlohmann::json::error_handler_t::replace);
 }
 
-/// Features and exclusions are decided once for a run, so their settings stay as they are.
+/// Features, variants and exclusions are decided once for a run, so their settings stay as they
+/// are.
 std::vector<nemesis::ChangeableSetting> changeable_host_settings(const HostOffer& offer,
                                                                  const HostSettings& fixed,
                                                                  const Plan& plan) {
     std::vector<nemesis::ChangeableSetting> changeable;
     for (const auto& scoped : offer.scopes) {
         const std::string& name = scoped.first;
-        const bool decides =
-            std::ranges::any_of(offer.features,
-                                [&name](const auto& each) { return each.second.contains(name); }) ||
-            std::ranges::any_of(offer.exclusions,
-                                [&name](const auto& each) { return each.settings.contains(name); });
+        const auto needs_it = [&name](const auto& each) { return each.second.contains(name); };
+        const bool decides = std::ranges::any_of(offer.features, needs_it) ||
+                             std::ranges::any_of(offer.variants, needs_it) ||
+                             std::ranges::any_of(offer.exclusions, [&name](const auto& each) {
+                                 return each.settings.contains(name);
+                             });
         if (scoped.second == SettingScope::start && !decides && !fixed.contains(name) &&
             offer.settings.at(name).size() > 1 && plan.host_survives("kill")) {
             changeable.push_back({name, offer.settings.at(name)});
@@ -79,6 +81,7 @@ class LockstepHost final : public System {
             for (const auto& [name, values] : offer.settings) {
                 plan.host_settings[name] = values.front();
             }
+            adopt_declarations(offer, plan);
         }
         const HostSettings fixed = read_host_settings(settings, plan);
         fix_host_settings(fixed, plan);

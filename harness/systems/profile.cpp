@@ -86,6 +86,9 @@ std::string Profile::obstacle(const nemesis::FaultClass& fault) const {
     if (std::string why = obstacle(needs.abilities); !why.empty()) {
         return why;
     }
+    if (plan.declared_limits.exclude(fault.name())) {
+        return "it restarts more nodes than the declared limits allow";
+    }
     if (plan.nodes < needs.nodes) {
         return fmt::format("it needs at least {} nodes", needs.nodes);
     }

@@ -87,8 +87,12 @@ std::optional<Effect> frequent_trace(std::string_view type, UsualFields& fields)
         return checker::TraceDurable{fields.number("term"), fields.number("index")};
     }
     if (type == "commit") {
-        return checker::TraceCommit{
-            fields.number("index"), fields.number("term"), fields.numbers_by_node("match")};
+        checker::TraceCommit commit{
+            fields.number("index"), fields.number("term"), {}, !fields.has("match")};
+        if (!commit.omits_match) {
+            commit.match = fields.numbers_by_node("match");
+        }
+        return commit;
     }
     if (type == "apply") {
         checker::TraceApply apply{

@@ -6,6 +6,7 @@
 #include <fmt/format.h>
 #include <nlohmann/json.hpp>
 
+#include "checker/variants.hpp"
 #include "harness/drivers/lockstep/effects.hpp"
 #include "harness/run/plan/host_settings.hpp"
 #include "harness/support/suggestion.hpp"
@@ -176,28 +177,52 @@ void read_exclusions(const nlohmann::json& list, HostOffer& offer) {
 }
 
 /// The settings must have been read.
-void read_features(const nlohmann::json& body, HostOffer& offer) {
-    const auto found = body.find("features");
+Declarations read_declarations(const nlohmann::json& body,
+                               const char* field,
+                               std::span<const std::string_view> known,
+                               const HostOffer& offer) {
+    Declarations declared;
+    const auto found = body.find(field);
     if (found == body.end() || !found->is_object()) {
         std::vector<std::string> names;
-        read_names(body, "features", declarable_features, names);
+        read_names(body, field, known, names);
         for (const std::string& name : names) {
-            offer.features.try_emplace(name);
+            declared.try_emplace(name);
         }
-        return;
+        return declared;
     }
     for (const auto& [name, condition] : found->items()) {
-        require_known("features", name, declarable_features);
-        if (!condition.is_boolean() && !condition.is_object()) {
-            reject("features." + name, "must be true, false or an object with values of settings");
-        }
-        if (condition != false) {
-            offer.features.try_emplace(name);
-        }
+        require_known(field, name, known);
+        const std::string place = fmt::format("{}.{}", field, name);
         if (condition.is_object()) {
-            offer.features[name] = read_by_setting("features." + name, condition, offer);
+            declared[name] = read_by_setting(place, condition, offer);
+        } else if (!condition.is_boolean()) {
+            reject(place, "must be true, false or an object with values of settings");
+        } else if (condition == true) {
+            declared.try_emplace(name);
         }
     }
+    return declared;
+}
+
+DeclaredLimits read_limits(const nlohmann::json& object) {
+    constexpr auto known = std::to_array<std::string_view>(
+        {"log_in_memory", "minority_restarts", "recovers_within_ms"});
+    if (!object.is_object()) {
+        reject("limits", "must be an object");
+    }
+    for (const auto& entry : object.items()) {
+        require_known("limits", entry.key(), known);
+    }
+    DeclaredLimits limits{.log_in_memory = read_switch(object, "log_in_memory"),
+                          .minority_restarts = read_switch(object, "minority_restarts")};
+    if (const auto time = object.find("recovers_within_ms"); time != object.end()) {
+        if (!time->is_number() || *time < 1000 || *time > 3'600'000) {
+            reject("limits.recovers_within_ms", "must be a number from 1000 to 3600000");
+        }
+        limits.recovers_within = history::from_seconds(time->get<double>() / 1000);
+    }
+    return limits;
 }
 
 nlohmann::json hello_body(std::string_view line) {
@@ -245,7 +270,9 @@ HostOffer read_offer(std::string_view hello_ok, std::span<const std::string_view
     if (const auto earlier = body.find("settings_if_absent"); earlier != body.end()) {
         offer.settings_if_absent = read_by_setting("settings_if_absent", *earlier, offer);
     }
-    read_features(body, offer);
+    offer.features = read_declarations(body, "features", declarable_features, offer);
+    offer.variants = read_declarations(body, "variants", checker::variant_names, offer);
+    offer.limits = read_limits(body.value("limits", nlohmann::json::object()));
     read_further_faults(body, offer);
     read_scopes(body.value("setting_scopes", nlohmann::json::object()), offer);
     read_exclusions(body.value("setting_excludes", nlohmann::json::array()), offer);
@@ -265,6 +292,17 @@ bool has_feature(const HostOffer& offer, const Plan& plan, std::string_view feat
     }
     const auto found = offer.features.find(feature);
     return found != offer.features.end() && always_set(plan, found->second);
+}
+
+checker::Variants variants_of(const HostOffer& offer, const Plan& plan) {
+    checker::Variants variants;
+    variants.add(plan.variants);
+    for (const auto& [name, settings] : offer.variants) {
+        if (ever_set(plan, settings)) {
+            variants.add({&name, 1});
+        }
+    }
+    return variants;
 }
 
 }  // namespace squall::harness::lockstep

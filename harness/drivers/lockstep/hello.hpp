@@ -4,6 +4,7 @@
 #include <span>
 #include <string_view>
 
+#include "checker/variants.hpp"
 #include "harness/drivers/lockstep/host.hpp"
 #include "harness/run/plan/host_offer.hpp"
 #include "harness/run/plan/plan.hpp"
@@ -20,5 +21,8 @@ inline constexpr std::string_view hello_line =
 
 /// Returns whether the host declares the feature for the settings of all nodes and starts.
 [[nodiscard]] bool has_feature(const HostOffer& offer, const Plan& plan, std::string_view feature);
+
+/// Returns the variants of the plan, and those of the host that apply to any of its nodes.
+[[nodiscard]] checker::Variants variants_of(const HostOffer& offer, const Plan& plan);
 
 }  // namespace squall::harness::lockstep

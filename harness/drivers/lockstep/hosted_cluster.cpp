@@ -5,6 +5,7 @@
 
 #include <fmt/format.h>
 
+#include "harness/drivers/lockstep/hello.hpp"
 #include "harness/support/overloaded.hpp"
 #include "history/assert.hpp"
 #include "history/notes.hpp"
@@ -41,6 +42,7 @@ HostedCluster::HostedCluster(const Plan& plan,
       members_stream_(plan.seed, "members"),
       exchange_(NodeNames(plan.nodes), true) {
     require_declared_faults();
+    traces.checker().allow(variants_of(session.offer, plan));
     const bool reorders_syncs = plan.host_survives(independent_syncs) &&
                                 std::ranges::count(session.offer.faults, independent_syncs) > 0;
     for (NodeId id = 1; id <= plan.nodes; ++id) {
@@ -54,7 +56,8 @@ HostedCluster::HostedCluster(const Plan& plan,
 void HostedCluster::start_node(NodeId id) {
     Member& owner = member(id);
     const nemesis::BackupStep backup = faults_.take_backup_step(id);
-    if (owner.node.disk().rotten() || backup == nemesis::BackupStep::restore) {
+    const bool forgot = plan_.declared_limits.log_in_memory && owner.node.incarnation() > 0;
+    if (forgot || owner.node.disk().rotten() || backup == nemesis::BackupStep::restore) {
         observer_.rules().lost_state(owner.node.server());
     }
     observer_.started(owner.node.server());

@@ -91,6 +91,7 @@ void HostedCluster::make_calls(FaultId id) {
     for (const NodeId target : call->nodes) {
         HostedNode& node = member(target).node;
         if (node.running()) {
+            observer_.rules().called(node.server());
             node.offer(node.line_from_squall(fmt::format(
                 R"("type":"action","name":"{}","seed":{})",
                 call->name,

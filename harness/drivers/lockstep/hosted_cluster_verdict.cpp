@@ -39,6 +39,7 @@ checker::rules::Setup HostedCluster::rule_setup() const {
                       .stickiness = declares("stickiness"),
                       .read_index = declares("read_index"),
                       .leases = declares("leases")};
+    setup.variants = variants_of(session_.offer, plan_);
     setup.reads = setup.features.read_index;
     setup.traces_hard_state = traces.contains("init") && traces.contains("hard_state");
     setup.traces_durable = traces.contains("init") && traces.contains("durable");
@@ -125,7 +126,8 @@ void HostedCluster::conclude(RunRecord& record, std::span<const NodeId> without)
     std::ranges::move(members_book_.checks(), std::back_inserter(record.trace_checks));
     observer_.conclude(record);
     record.host_elections = HostElections::basic;
-    if (declares("pre_vote")) {
+    // A campaign without a pre-vote can depose a healthy leader.
+    if (declares("pre_vote") && !variants_of(session_.offer, plan_).pre_vote_exceptions) {
         record.host_elections = declares("check_quorum") && declares("stickiness")
                                     ? HostElections::stable
                                     : HostElections::pre_vote;

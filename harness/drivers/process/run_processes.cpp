@@ -26,6 +26,7 @@
 #include "harness/run/convergence.hpp"
 #include "harness/run/early_end.hpp"
 #include "harness/run/fault_retries.hpp"
+#include "harness/run/trace_setup.hpp"
 #include "harness/support/failure.hpp"
 #include "harness/support/os/user_namespace.hpp"
 #include "harness/systems/system.hpp"
@@ -79,9 +80,7 @@ std::vector<checker::Check> check_traces(const Plan& plan,
                                          const std::string& run_directory,
                                          std::vector<std::string>& remarks) {
     checker::TraceChecker checker;
-    if (plan.has(Ability::strict_traces)) {
-        checker.require_strict_conventions();
-    }
+    set_up_for(plan, checker);
     const TraceNumbers numbers(run_directory, NodeNames(plan));
     std::vector<checker::Check> unreadable;
     for (NodeId node = 1; node <= plan.nodes; ++node) {

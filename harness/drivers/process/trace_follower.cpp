@@ -59,6 +59,7 @@ TraceFollower::TraceFollower(std::string run_directory,
       names_(names),
       ignored_checks_(std::move(ignored_checks)),
       nodes_(names.nodes()) {
+    checker_.ignore(ignored_checks_);
     for (NodeId node = 1; node <= names.nodes(); ++node) {
         nodes_[node - 1].directory = node_directory(run_directory_, names, node) + "/trace";
     }

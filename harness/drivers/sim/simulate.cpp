@@ -10,6 +10,7 @@
 #include "harness/drivers/sim/trace_records.hpp"
 #include "harness/drivers/sim/virtual_cluster.hpp"
 #include "harness/run/run.hpp"
+#include "harness/run/trace_setup.hpp"
 #include "harness/support/failure.hpp"
 
 namespace squall::harness::sim {
@@ -25,12 +26,18 @@ constexpr AssumedDelays assumed{.link = std::chrono::milliseconds(2),
 /// How many events of a run there is room for from the start.
 constexpr double events_expected_max = 10'000;
 
+TraceFeed feed_for(const Plan& plan, bool keep) {
+    TraceFeed feed(keep);
+    set_up_for(plan, feed.checker());
+    return feed;
+}
+
 /// Carries inputs to the run and its actions to the cluster, moving time from one to the next.
 class Driver {
   public:
     Driver(const Plan& plan, const SimulationOptions& options, const MakeWorld& make_world)
         : options_(options),
-          traces_(options.keep_traces),
+          traces_(feed_for(plan, options.keep_traces)),
           messages_(options.keep_traces && options.keep_messages),
           run_(plan),
           cluster_(make_world(traces_, messages_)) {

@@ -37,7 +37,9 @@ std::string trace_line(const checker::TraceRecord& record) {
         [&](const checker::TraceDurable& last) {
             line(raft::DurableTrace{{last.term, last.index}});
         },
-        [&](const checker::TraceCommit& commit) { line.commit(commit); },
+        [&](const checker::TraceCommit& commit) {
+            commit.omits_match ? line.commit_without_match(commit) : line.commit(commit);
+        },
         [&](const checker::TraceApply& apply) { line.apply(apply); },
         [&](const checker::TraceSnapshot& last) {
             line(raft::SnapshotTrace{last.installed, {last.term, last.index}, last.hash});

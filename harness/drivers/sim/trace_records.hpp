@@ -26,6 +26,8 @@ class TraceFeed {
     /// The same for one event that needs no translation.
     void add(NodeId node, std::uint64_t incarnation, Time now, checker::TraceBody&& body);
 
+    [[nodiscard]] checker::TraceChecker& checker() { return checker_; }
+
     [[nodiscard]] std::vector<checker::Check> results() const { return checker_.results(); }
 
     [[nodiscard]] std::vector<checker::TraceRecord> take_records() { return std::move(records_); }

@@ -9,6 +9,7 @@
 
 #include "checker/former_words.hpp"
 #include "harness/jobs/compare/trace_bytes.hpp"
+#include "harness/run/trace_setup.hpp"
 #include "harness/support/failure.hpp"
 #include "history/jsonl.hpp"
 #include "history/jsonl_lines.hpp"
@@ -129,9 +130,7 @@ void read_head(const Json& head, RecordedRun& run) {
 void judge_traces(RecordedRun& run) {
     // A simulator records in the order in which things happened.
     checker::TraceChecker checker(checker::TraceOrder::real);
-    if (run.record.plan.has(Ability::strict_traces)) {
-        checker.require_strict_conventions();
-    }
+    set_up_for(run.record.plan, checker);
     for (const checker::TraceRecord& record : run.traces) {
         checker.add(record);
     }

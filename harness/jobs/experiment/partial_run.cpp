@@ -8,6 +8,7 @@
 #include "harness/jobs/experiment/cause.hpp"
 #include "harness/jobs/experiment/read_files.hpp"
 #include "harness/jobs/experiment/version.hpp"
+#include "harness/run/trace_setup.hpp"
 #include "harness/support/os/files.hpp"
 #include "harness/support/remark.hpp"
 
@@ -47,9 +48,7 @@ Results judge_remains(const std::string& directory,
     record.elapsed = events.empty() ? Duration{} : events.back().time;
     record.void_reason = "the run did not finish, so there is no results.json";
     checker::TraceChecker checker;
-    if (plan.has(Ability::strict_traces)) {
-        checker.require_strict_conventions();
-    }
+    set_up_for(plan, checker);
     for (const checker::TraceRecord& trace : traces.records) {
         checker.add(trace);
     }

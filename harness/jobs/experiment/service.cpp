@@ -155,6 +155,7 @@ void apply_description(Plan& plan, const std::vector<std::string>& settings) {
     plan.leader_pattern = service.leader_line();
     set_patience(plan, service.timeout);
     plan.recovery_bound = std::max(plan.recovery_bound, service.recovers_within);
+    declare_limits(plan, service.limits);
 }
 
 }  // namespace squall::harness::experiment

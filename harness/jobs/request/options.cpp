@@ -11,6 +11,7 @@
 #include "harness/jobs/request/plan_check.hpp"
 #include "harness/run/large_values.hpp"
 #include "harness/run/plan/limits.hpp"
+#include "harness/support/duration_text.hpp"
 #include "harness/support/failure.hpp"
 #include "harness/support/shell_word.hpp"
 #include "harness/systems/dialect/mapping.hpp"
@@ -108,7 +109,32 @@ void apply_leader_pattern(const Given& value, Plan& plan, const Machine& machine
 
 void apply_message_mapping(const Given& value, Plan& plan, const Machine& machine) {
     plan.message_mapping = machine.read_text(value.text);
-    static_cast<void>(dialect::read_mapping(plan.message_mapping, value.text));
+    // The trace invariants do not read the mapping.
+    std::ranges::copy(dialect::read_mapping(plan.message_mapping, value.text).variants,
+                      std::back_inserter(plan.variants));
+}
+
+void apply_variant(const Given& value, Plan& plan, const Machine& /*machine*/) {
+    require_variant(value.text);
+    if (std::ranges::count(plan.variants, value.text) == 0) {
+        plan.variants.push_back(value.text);
+    }
+}
+
+void apply_limit(const Given& value, Plan& plan, const Machine& /*machine*/) {
+    constexpr std::string_view timed = "recovers_within=";
+    DeclaredLimits limits{.log_in_memory = value.text == "log_in_memory",
+                          .minority_restarts = value.text == "minority_restarts"};
+    if (value.text.starts_with(timed)) {
+        const double seconds = seconds_of(value.text.substr(timed.size())).value_or(0);
+        if (seconds < 1 || seconds > 3600) {
+            refuse("recovers_within must be a time from 1s to 1h");
+        }
+        limits.recovers_within = history::from_seconds(seconds);
+    } else if (limits == DeclaredLimits{}) {
+        refuse("must be log_in_memory, minority_restarts or recovers_within=TIME");
+    }
+    declare_limits(plan, limits);
 }
 
 void apply_upgrade(const Given& value, Plan& plan, const Machine& machine) {
@@ -446,6 +472,23 @@ constexpr auto option_table = std::to_array<Option>({
      .group = plan_group,
      .help = ignore_check_help,
      .apply = [](auto& value, Plan& plan, auto&) { add_ignored(value.text, plan.ignored_checks); }},
+    {.name = "variant",
+     .key = "program.variants",
+     .type = Type::list,
+     .form = "NAME",
+     .works_with = every_source,
+     .group = program_group,
+     .help = "Accept this variant of Raft, such as removed_leader_commits; may be repeated",
+     .apply = apply_variant},
+    {.name = "limit",
+     .key = "program.limits",
+     .type = Type::list,
+     .form = "NAME",
+     .needs = {Ability::processes},
+     .works_with = swarm,
+     .group = program_group,
+     .help = "Declare log_in_memory, minority_restarts or recovers_within=TIME; may be repeated",
+     .apply = apply_limit},
     {.name = "model-program",
      .key = "matrix.model_program",
      .type = Type::command,

@@ -6,6 +6,7 @@
 
 #include <fmt/ranges.h>
 
+#include "checker/variants.hpp"
 #include "harness/support/suggestion.hpp"
 #include "harness/systems/dialect/mapping.hpp"
 #include "harness/verdict/judge/ignored_checks.hpp"
@@ -169,6 +170,15 @@ void require_system(const std::string& name,
     }
 }
 
+void require_variant(const std::string& name) {
+    const auto& known = checker::variant_names;
+    if (std::ranges::count(known, name) == 0) {
+        refuse(R"(there is no variant "{}"{})",
+               history::printable(name),
+               suggestion(name, {known.begin(), known.end()}));
+    }
+}
+
 void require_workload(const Plan& plan) {
     const auto offered = systems::find_system(plan.system)->workloads();
     if (std::ranges::count(offered, plan.workload) == 0) {
@@ -306,6 +316,8 @@ void check_plan(const std::string& source,
     }
     at_place(source + ": ignored_checks",
              [&plan] { std::ranges::for_each(plan.ignored_checks, require_check_or_rule); });
+    at_place(source + ": variants",
+             [&plan] { std::ranges::for_each(plan.variants, require_variant); });
     static_cast<void>(dialect::read_mapping(plan.message_mapping, source + ": message_mapping"));
     at_place(source + ": bug", [&] { require_bug(profile.system, plan.bug); });
     at_place(source + ": fault_classes", [&profile] { require_fault_classes(profile); });

@@ -9,6 +9,7 @@
 #include <string>
 #include <vector>
 
+#include "harness/run/plan/declared_limits.hpp"
 #include "history/event.hpp"
 
 namespace squall::harness {
@@ -24,6 +25,9 @@ struct SettingExclusion {
 /// In `faults`, so that a plan records it.
 inline constexpr const char* independent_syncs = "independent-syncs";
 
+/// Declared names, each with the values of settings that it requires, as JSON text.
+using Declarations = std::map<std::string, std::map<std::string, std::string>, std::less<>>;
+
 struct HostOffer {
     std::vector<std::string> workloads{"lin-kv"};  ///< Never empty; the usual one is first.
     std::set<std::string, std::less<>> traces;
@@ -32,8 +36,7 @@ struct HostOffer {
     std::optional<history::Duration> election_timeout;  ///< Empty: it uses the plan's timing.
     /// The values of each setting as JSON text. There is at least one, and the default is first.
     std::map<std::string, std::vector<std::string>> settings;
-    /// Each declared feature, with the values of settings that it requires, as JSON text.
-    std::map<std::string, std::map<std::string, std::string>, std::less<>> features{};
+    Declarations features{};
     std::map<std::string, SettingScope> scopes{};
     std::vector<SettingExclusion> exclusions{};
     bool connections = false;
@@ -41,6 +44,8 @@ struct HostOffer {
     /// The values that keep the behaviour from before a setting existed, where its default does
     /// not. Nothing: the host does not say.
     std::optional<std::map<std::string, std::string>> settings_if_absent{};
+    Declarations variants{};
+    DeclaredLimits limits{};
 };
 
 }  // namespace squall::harness

@@ -111,8 +111,9 @@ std::vector<std::string> allowed_faults(const HostOffer& offer,
         }
     }
     std::vector<std::string> faults = offer.faults;
-    std::erase_if(faults, [&excluded](const std::string& name) {
-        return excluded.contains(name) || excluded.contains(name.substr(0, name.find(':')));
+    std::erase_if(faults, [&](const std::string& name) {
+        return excluded.contains(name) || excluded.contains(name.substr(0, name.find(':'))) ||
+               offer.limits.exclude(name);
     });
     for (const char* name : {"stall", "action"}) {
         if (nemesis::declared_variants(faults, name).empty()) {
@@ -120,6 +121,15 @@ std::vector<std::string> allowed_faults(const HostOffer& offer,
         }
     }
     return faults;
+}
+
+void adopt_declarations(const HostOffer& offer, Plan& plan) {
+    declare_limits(plan, offer.limits);
+    for (const auto& [name, settings] : offer.variants) {
+        if (settings.empty()) {
+            plan.variants.push_back(name);
+        }
+    }
 }
 
 HostSettings settings_at_start(const Plan& plan, NodeId node, std::uint64_t life) {

@@ -30,6 +30,9 @@ void fix_host_settings(const HostSettings& fixed, Plan& plan);
                                                       const HostSettings& fixed,
                                                       const Plan& plan);
 
+/// Gives a new plan the host's limits, and the variants that depend on no setting.
+void adopt_declarations(const HostOffer& offer, Plan& plan);
+
 /// `life` counts the node's starts from 1.
 [[nodiscard]] HostSettings settings_at_start(const Plan& plan, NodeId node, std::uint64_t life);
 

@@ -162,6 +162,13 @@ void map_limits(PlanFields fields, NodeLimits& limits) {
     fields.finish();
 }
 
+void map_declared_limits(PlanFields fields, DeclaredLimits& limits) {
+    fields.if_set("log_in_memory", limits.log_in_memory);
+    fields.if_set("minority_restarts", limits.minority_restarts);
+    fields.if_set("recovers_within_ms", limits.recovers_within);
+    fields.finish();
+}
+
 void map_user_fault(PlanFields& fields, nemesis::UserFaultSpec& fault) {
     fields.always("name", fault.name);
     fields.always("shapes", fault.shapes);
@@ -199,6 +206,10 @@ void map_optional_fields(PlanFields& fields, Plan& plan) {
     fields.if_set("snapshot_time_ms", plan.snapshot_time, {.most = std::chrono::seconds(3)});
     fields.if_set("extra_checks", plan.extra_checks);
     fields.if_set("ignored_checks", plan.ignored_checks);
+    fields.if_set("variants", plan.variants);
+    if (fields.has("declared_limits", plan.declared_limits != DeclaredLimits{})) {
+        map_declared_limits(fields.object("declared_limits"), plan.declared_limits);
+    }
     fields.if_set("nodes_from_zero", plan.nodes_from_zero);
     fields.if_set("heal_quorum_only", plan.heal_quorum_only);
     fields.if_set("retry_faults", plan.retry_faults);

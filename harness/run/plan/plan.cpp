@@ -22,7 +22,19 @@ void set_patience(Plan& plan, std::optional<Duration> timeout) {
     const Plan usual;
     plan.operation_timeout =
         timeout.value_or(std::max(round_trips * plan.latency, usual.operation_timeout));
-    plan.recovery_bound = std::max(requests * plan.operation_timeout, usual.recovery_bound);
+    plan.recovery_bound = std::max({requests * plan.operation_timeout,
+                                    usual.recovery_bound,
+                                    plan.declared_limits.recovers_within});
+}
+
+void declare_limits(Plan& plan, const DeclaredLimits& limits) {
+    DeclaredLimits& all = plan.declared_limits;
+    all.log_in_memory = all.log_in_memory || limits.log_in_memory;
+    all.minority_restarts = all.minority_restarts || limits.minority_restarts;
+    all.recovers_within = std::max(all.recovers_within, limits.recovers_within);
+    plan.recovery_bound = std::max(plan.recovery_bound, all.recovers_within);
+    // Empty data directories are then no sign that kills were unforeseen.
+    plan.kills_need_data = plan.kills_need_data && !all.minority_restarts;
 }
 
 namespace {

@@ -14,6 +14,7 @@
 #include <utility>
 #include <vector>
 
+#include "harness/run/plan/declared_limits.hpp"
 #include "harness/support/tier.hpp"
 #include "nemesis/fault.hpp"
 #include "nemesis/fault_class.hpp"
@@ -275,6 +276,9 @@ struct Plan {
     Duration link_latency{};
     /// Tells how to build `program` again. Code that replaces the program resets it.
     Library library{};
+    /// Out of `checker::variant_names`. A host may declare further ones when it starts.
+    std::vector<std::string> variants{};
+    DeclaredLimits declared_limits{};
 
     /// Returns the facts of `system`. It compares names, so hot paths keep the result.
     [[nodiscard]] const SystemFacts& facts() const;
@@ -311,6 +315,9 @@ struct Plan {
 /// Lets clients wait as those of Maelstrom do, ten times the mean latency and a second at least, or
 /// for `timeout`. The bound on progress follows: after healing a few requests must fit into it.
 void set_patience(Plan& plan, std::optional<Duration> timeout = std::nullopt);
+
+/// Adds the limits to those of the plan, and raises its recovery bound if they need that.
+void declare_limits(Plan& plan, const DeclaredLimits& limits);
 
 /// Gives a new plan `full_recovery` and a `late_bound` that fits its timeouts.
 void observe_fully(Plan& plan);

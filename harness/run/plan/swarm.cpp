@@ -468,6 +468,7 @@ void draw_for_host(const HostOffer& host, const SwarmOptions& options, Plan& pla
     plan.system = host_system;
     sample_host_settings(host, options.fixed_settings, draws, plan);
     plan.host_faults = allowed_faults(host, options.fixed_settings, plan);
+    adopt_declarations(host, plan);
     draw_basics(options, plan);
     plan.workload = workload;
     fit_to_host(host, draws, plan);

@@ -84,6 +84,10 @@ class Guesser {
             adjust_terms();
         } else {
             place_votes();
+            if (std::ranges::all_of(shapes_, is_without_log)) {
+                pair(Kind::vote_response);
+                adjust_terms();
+            }
         }
         return std::move(shapes_);
     }

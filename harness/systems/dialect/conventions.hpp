@@ -31,8 +31,18 @@ struct Validation {
     bool empty_logs = false;  ///< The doubt concerns only entries, and no message suggests any.
 };
 
+struct Premises {
+    bool given = false;   ///< The user wrote the shapes, and so vouches for their kinds.
+    bool no_log = false;  ///< Votes suffice, unless a shape concerns a log.
+};
+
+/// Returns whether the shape is known to say nothing about a log.
+[[nodiscard]] bool is_without_log(const Shape& shape);
+
 /// Tests only whether the shapes read the messages correctly. It does not apply Raft's rules,
 /// because a program may break those from its first message.
-[[nodiscard]] Validation validate(std::span<const Shape> shapes, std::span<const Sample> samples);
+[[nodiscard]] Validation validate(std::span<const Shape> shapes,
+                                  std::span<const Sample> samples,
+                                  Premises premises = {});
 
 }  // namespace squall::harness::dialect

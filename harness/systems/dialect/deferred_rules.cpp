@@ -79,6 +79,10 @@ void DeferredRules::clock_fault(NodeId node, bool active) {
     pass_to_all([node, active](Checker& rules) { rules.clock_fault(node, active); });
 }
 
+void DeferredRules::called(NodeId node) {
+    pass_to_all([node](Checker& rules) { rules.called(node); });
+}
+
 void DeferredRules::traced(const checker::TraceRecord& record) {
     if (checker::rules::uses_trace(record)) {
         pass_to_all([this, record](Checker& rules) {

@@ -30,6 +30,7 @@ class DeferredRules {
     void started(NodeId node);
     void lost_state(NodeId node);
     void clock_fault(NodeId node, bool active);
+    void called(NodeId node);
     void traced(const checker::TraceRecord& record);
     void read_began(NodeId node, std::uint64_t id);
     void read_ended(NodeId node, std::uint64_t id, bool served);

@@ -206,6 +206,15 @@ Mapping read_mapping(const std::string& text, const std::string& file) {
         }
         mapping.features.*found->second = true;
     }
+    std::vector<Placed> variants;
+    root.read_list("variants", variants, list_max);
+    for (const Placed& variant : variants) {
+        if (std::ranges::count(checker::variant_names, variant.text) == 0) {
+            root.fail(variant,
+                      fmt::format("must be one of {}", fmt::join(checker::variant_names, ", ")));
+        }
+        mapping.variants.push_back(variant.text);
+    }
     for (TomlFields& fields : root.tables("message", list_max)) {
         mapping.shapes.push_back(read_shape(fields));
     }

@@ -59,6 +59,7 @@ struct Mapping {
     bool decode = true;
     double election_min = 0;  ///< In seconds. 0: unknown.
     double election_max = 0;
+    std::vector<std::string> variants{};  ///< Out of `checker::variant_names`.
 };
 
 /// The names of Kind's enumerators; "other" follows them.

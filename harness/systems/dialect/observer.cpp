@@ -29,17 +29,22 @@ std::shared_ptr<const std::string> abridged(std::string_view json) {
     return std::make_shared<const std::string>(std::move(text));
 }
 
+bool has_no_log(const Setup& setup, const Mapping& mapping) {
+    return setup.variants.no_log || std::ranges::count(mapping.variants, "no_log") > 0;
+}
+
 }  // namespace
 
 struct Observer::Parts {
     Parts(const Plan& plan, const Mapping& mapping, Setup declared)
         : setup(std::move(declared)),
-          recognizer(mapping),
+          recognizer(mapping, has_no_log(setup, mapping)),
           rules(setup.features.read_index || mapping.features.read_index),
           planned_members(setup_for(plan).members),
           decodes(mapping.decode),
           guesses(mapping.shapes.empty()) {
         add_features(mapping.features, setup.features);
+        setup.variants.add(mapping.variants);
         setup.reads = setup.features.read_index;
         // A single voter needs no messages, and a weaker model allows stale reads.
         expects_read_rounds = !setup.reads && !setup.features.leases && plan.nodes > 1 &&
@@ -63,6 +68,7 @@ struct Observer::Parts {
             // Once roles have been reported, the run depends on further reports.
             decodes = decodes && trusts_roles;
         }
+        setup.variants.no_log = recognizer.no_log();
         setup.appointed_leader = recognizer.shifts(&Shape::term);
         // Traces may count entries and terms either way.
         const bool with_traces = !recognizer.shifts(&Shape::log_index) && !setup.appointed_leader;
@@ -160,9 +166,11 @@ struct Observer::Parts {
 };
 
 Setup setup_for(const Plan& plan) {
-    return {.voters = founders_of(plan),
-            .members = changes_members(plan) ? Members::unknown : Members::fixed,
-            .ignored = plan.ignored_checks};
+    Setup setup{.voters = founders_of(plan),
+                .members = changes_members(plan) ? Members::unknown : Members::fixed,
+                .ignored = plan.ignored_checks};
+    setup.variants.add(plan.variants);
+    return setup;
 }
 
 Observer::Observer(const Plan& plan, Setup setup) {
@@ -237,6 +245,16 @@ void Observer::conclude(RunRecord& record) {
         });
         checker::rules::merge_checks(record.trace_checks, std::move(checks));
         record.rules = rules->statuses();
+    }
+    if (const Recognizer& given = parts_->recognizer;
+        !parts_->guesses && !given.doubt().empty() && !given.too_early()) {
+        record.trace_checks.push_back(
+            {.name = "message-mapping",
+             .detector = "messages",
+             .verdict = checker::Verdict::unknown,
+             .reason = fmt::format("Raft's rules were not checked with the given mapping, because "
+                                   "{}; correct it as the run's mapping.toml suggests",
+                                   given.doubt())});
     }
     if (reads_locally()) {
         record.trace_checks.push_back(

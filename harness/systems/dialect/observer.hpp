@@ -25,7 +25,7 @@ struct Standing {
 };
 
 /// Returns the plan's founders as voters, which are `unknown` if it changes members, and its
-/// ignored checks.
+/// ignored checks and variants.
 [[nodiscard]] checker::rules::Setup setup_for(const Plan& plan);
 
 class Observer {

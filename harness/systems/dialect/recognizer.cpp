@@ -46,8 +46,10 @@ std::int64_t origin_of(std::span<const Shape> shapes) {
 
 }  // namespace
 
-Recognizer::Recognizer(Mapping mapping)
-    : mapping_(std::move(mapping)), given_(!mapping_.shapes.empty()) {}
+Recognizer::Recognizer(Mapping mapping, bool no_log)
+    : mapping_(std::move(mapping)),
+      given_(!mapping_.shapes.empty()),
+      no_log_(no_log || (given_ && std::ranges::all_of(mapping_.shapes, is_without_log))) {}
 
 bool Recognizer::read(std::string_view json, const std::shared_ptr<Message>& message) {
     auto text = settled_ ? nullptr : std::make_unique<const std::string>(json);
@@ -144,7 +146,7 @@ void Recognizer::review() {
         mapping_.shapes = guess_shapes(types_, samples_);
     }
     origin_ = origin_of(mapping_.shapes);
-    validation_ = validate(mapping_.shapes, samples_);
+    validation_ = validate(mapping_.shapes, samples_, {.given = given_, .no_log = no_log_});
     // Further messages cannot help if those so far were not understood.
     constexpr std::size_t plenty = 400;
     const auto has = [this](std::optional<Kind> kind) {
@@ -185,6 +187,13 @@ bool Recognizer::ripe() const {
 
 void Recognizer::settle(bool ended) {
     review();
+    // Leaders have ruled for all these samples, and no message has mentioned a log.
+    if (!no_log_ && std::ranges::count(mapping_.shapes, Kind::heartbeat, &Shape::kind) > 0 &&
+        std::ranges::all_of(mapping_.shapes, is_without_log)) {
+        no_log_ = true;
+        review();
+        note("No message mentions a log, so only elections are checked.");
+    }
     if (ended && validation_.empty_logs && validation_.too_early) {
         validation_ = {};
         note("No entry was replicated, so this run tests only elections.");
@@ -289,6 +298,9 @@ std::string Recognizer::report() const {
     if (mapping_.election_max > 0) {
         text += fmt::format(
             "election_min = {}\nelection_max = {}\n", mapping_.election_min, mapping_.election_max);
+    }
+    if (!mapping_.variants.empty()) {
+        text += fmt::format("variants = [\"{}\"]\n", fmt::join(mapping_.variants, "\", \""));
     }
     text += fmt::format("features = {}\nmessage = [\n", to_toml(mapping_.features));
     std::vector<Shape> shapes = mapping_.shapes;

@@ -17,7 +17,8 @@ namespace squall::harness::dialect {
 
 class Recognizer {
   public:
-    explicit Recognizer(Mapping mapping);
+    /// `no_log`: the system declares that it has no log.
+    explicit Recognizer(Mapping mapping, bool no_log = false);
 
     /// Decodes the body into the message, whose link is set. Returns false if it is harmless.
     [[nodiscard]] bool read(std::string_view json, const std::shared_ptr<Message>& message);
@@ -32,6 +33,9 @@ class Recognizer {
     [[nodiscard]] const std::string& doubt() const { return validation_.doubt; }
 
     [[nodiscard]] bool too_early() const { return validation_.too_early; }
+
+    /// Whether the system has no log, by its declaration, its mapping or its messages.
+    [[nodiscard]] bool no_log() const { return no_log_; }
 
     /// Whether this number of an append is decoded with an offset.
     [[nodiscard]] bool shifts(Number Shape::*number) const;
@@ -57,7 +61,8 @@ class Recognizer {
     [[nodiscard]] std::string notes() const;
 
     Mapping mapping_;
-    bool given_;                   ///< The user wrote the shapes.
+    bool given_;  ///< The user wrote the shapes.
+    bool no_log_;
     std::vector<Shape> unmapped_;  ///< The types that those lack.
     std::vector<MessageType> types_;
     Replies replies_;

@@ -229,9 +229,31 @@ std::string unseen_field(std::span<const Reading> readings) {
     return {};
 }
 
+Validation missing_kind(const std::set<Kind>& kinds, bool no_log, bool appointed) {
+    for (const Kind kind :
+         {Kind::vote_request, Kind::vote_response, Kind::append_request, Kind::append_response}) {
+        if (!kinds.contains(kind) && (!no_log || kind < Kind::append_request)) {
+            const bool request = kind == Kind::vote_request || kind == Kind::append_request;
+            return {.doubt = fmt::format(
+                        "no {}{} was found", request ? "" : "successful ", name_of(kind)),
+                    .too_early = appointed || kinds.upper_bound(kind) == kinds.end()};
+        }
+    }
+    return {};
+}
+
 }  // namespace
 
-Validation validate(std::span<const Shape> shapes, std::span<const Sample> samples) {
+bool is_without_log(const Shape& shape) {
+    return shape.log_index.path.empty() && shape.commit.path.empty() &&
+           (!shape.kind || shape.kind == Kind::vote_request || shape.kind == Kind::vote_response ||
+            shape.kind == Kind::heartbeat || shape.kind == Kind::heartbeat_response ||
+            shape.kind == Kind::transfer);
+}
+
+Validation validate(std::span<const Shape> shapes,
+                    std::span<const Sample> samples,
+                    Premises premises) {
     std::vector<Reading> readings;
     std::set<Kind> kinds;
     std::vector<std::size_t> deliveries;
@@ -264,7 +286,8 @@ Validation validate(std::span<const Shape> shapes, std::span<const Sample> sampl
             campaigns.emplace(message.from, message.term);
         }
         // It may be a failure detector's, or a response with the type of its request.
-        if (message.kind == Kind::heartbeat && !campaigns.contains({message.from, message.term}) &&
+        if (!premises.given && message.kind == Kind::heartbeat &&
+            !campaigns.contains({message.from, message.term}) &&
             undisturbed(readings).size() == readings.size()) {
             return {.doubt = "a heartbeat comes from a node that was no candidate in its term"};
         }
@@ -276,14 +299,9 @@ Validation validate(std::span<const Shape> shapes, std::span<const Sample> sampl
             return {.doubt = "candidates may count entries differently from leaders"};
         }
     }
-    for (const Kind kind :
-         {Kind::vote_request, Kind::vote_response, Kind::append_request, Kind::append_response}) {
-        if (!kinds.contains(kind)) {
-            const bool request = kind == Kind::vote_request || kind == Kind::append_request;
-            return {.doubt = fmt::format(
-                        "no {}{} was found", request ? "" : "successful ", name_of(kind)),
-                    .too_early = appointed != 0 || kinds.upper_bound(kind) == kinds.end()};
-        }
+    const bool no_log = premises.no_log && std::ranges::all_of(shapes, is_without_log);
+    if (Validation lack = missing_kind(kinds, no_log, appointed != 0); !lack.doubt.empty()) {
+        return lack;
     }
     for (const auto& test :
          {several_groups, relayed_append, hidden_pre_vote, unseen_field, clamped_index}) {
@@ -291,7 +309,7 @@ Validation validate(std::span<const Shape> shapes, std::span<const Sample> sampl
             return {.doubt = std::move(doubt)};
         }
     }
-    return continuity(readings);
+    return no_log ? Validation{.ample = kinds.contains(Kind::heartbeat)} : continuity(readings);
 }
 
 }  // namespace squall::harness::dialect

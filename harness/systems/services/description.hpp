@@ -11,6 +11,7 @@
 #include <utility>
 #include <vector>
 
+#include "harness/run/plan/declared_limits.hpp"
 #include "harness/run/plan/plan.hpp"
 #include "harness/support/pattern.hpp"
 #include "harness/systems/services/hook.hpp"
@@ -233,6 +234,7 @@ struct Description {
     std::map<std::string, NodeList> lists;
     history::Duration ready_within = std::chrono::seconds(30);
     history::Duration recovers_within = std::chrono::seconds(10);
+    DeclaredLimits limits;
     /// How long clients wait for an answer; nothing: as long as usual.
     std::optional<history::Duration> timeout;
     bool redis = false;             ///< Clients speak RESP instead of HTTP.

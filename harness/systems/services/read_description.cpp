@@ -68,6 +68,9 @@ class Reader {
         if (root_.has("log")) {
             read_log(root_.table("log"));
         }
+        if (root_.has("limits")) {
+            read_limits(root_.table("limits"));
+        }
         read_cluster_hooks(root_, described_);
         root_.finish();
         described_.warnings = root_.warnings();
@@ -92,6 +95,15 @@ class Reader {
             described_.version = read_command(system, "version", {"folder"});
         }
         system.finish();
+    }
+
+    void read_limits(TomlFields limits) {
+        limits.read("log_in_memory", described_.limits.log_in_memory);
+        limits.read("minority_restarts", described_.limits.minority_restarts);
+        double within = 0;
+        limits.read_time("recovers_within", within, 1, 3600);
+        described_.limits.recovers_within = history::from_seconds(within);
+        limits.finish();
     }
 
     void read_log(TomlFields log) {

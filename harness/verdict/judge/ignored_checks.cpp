@@ -14,9 +14,6 @@
 namespace squall::harness {
 
 void require_check_or_rule(const std::string& name) {
-    if (checker::find_check(name) != nullptr || !checker::rules::check_of_rule(name).empty()) {
-        return;
-    }
     std::vector<std::string> known;
     for (const checker::CheckEntry& entry : checker::catalogue()) {
         known.emplace_back(entry.name);
@@ -26,8 +23,14 @@ void require_check_or_rule(const std::string& name) {
             known.push_back(status.rule);
         }
     }
-    throw UsageError(fmt::format(
-        R"(there is no check or rule "{}"{})", history::printable(name), suggestion(name, known)));
+    for (const checker::Anomaly anomaly : checker::invariant_cases()) {
+        known.emplace_back(name_of(anomaly));
+    }
+    if (checker::find_check(name) == nullptr && std::ranges::count(known, name) == 0) {
+        throw UsageError(fmt::format(R"(there is no check or rule "{}"{})",
+                                     history::printable(name),
+                                     suggestion(name, known)));
+    }
 }
 
 void add_ignored(const std::string& list, std::vector<std::string>& names) {
@@ -55,9 +58,12 @@ std::vector<std::string> read_ignored(std::span<const std::string> lists) {
 
 void ignore_checks(std::span<const std::string> names, std::span<checker::Check> checks) {
     for (checker::Check& check : checks) {
-        // A stored result may have been found by a rule that is ignored only now.
-        if (check.ignored || (std::ranges::count(names, check.name) == 0 &&
-                              std::ranges::count(names, check.rule) == 0)) {
+        // A stored result may have been found by a rule or a case that is ignored only now.
+        const auto names_it = [&check](const std::string& name) {
+            return name == check.name || name == check.rule ||
+                   (check.anomaly && name == name_of(*check.anomaly));
+        };
+        if (check.ignored || std::ranges::none_of(names, names_it)) {
             continue;
         }
         const bool violated = check.verdict == checker::Verdict::invalid;

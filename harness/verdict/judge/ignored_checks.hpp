@@ -2,7 +2,8 @@
 //
 // An ignored check still runs, and is then made valid and idle, so that no reader of results takes
 // it for a failure or for evidence. It keeps its reason only if it was violated. An ignored rule is
-// not evaluated (rules::Setup::ignored), so that it cannot hide the other rules of its check.
+// not evaluated (rules::Setup::ignored), so that it cannot hide the other rules of its check. The
+// same holds for a case of an invariant (TraceChecker::ignore).
 #pragma once
 
 #include <set>

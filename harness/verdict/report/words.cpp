@@ -10,6 +10,8 @@
 #include "checker/catalogue.hpp"
 #include "checker/coverage.hpp"
 #include "harness/run/log_line.hpp"
+#include "harness/run/root_cause.hpp"
+#include "harness/run/rust_panic.hpp"
 #include "harness/run/telling_line.hpp"
 #include "harness/support/shell_word.hpp"
 #include "harness/verdict/judge/ignored_checks.hpp"
@@ -77,7 +79,11 @@ std::string last_words(const Results& results) {
             continue;
         }
         const std::string_view line = why_ended(check);
-        return line.empty() ? "" : fmt::format(": {}", shortened(message_of(line), 200));
+        if (line.empty()) {
+            return "";
+        }
+        const std::string& log = check.details.at(1);
+        return ": " + shortened(rust_panic_in(log) ? root_cause(log) : message_of(line), 200);
     }
     return "";
 }
@@ -113,7 +119,7 @@ std::string verdict_sentence(const Results& results) {
         ignored_words(results.plan.ignored_checks, ignored_violations(results.checks));
     const std::string limits =
         (results.interrupted_after ? fmt::format(" ({})", interruption_words(results)) : "") +
-        ignored;
+        ignored + results.plan.declared_limits.words();
     if (!results.reasons.empty()) {
         std::string sentence = verdict + ": " + results.reasons.front() + last_words(results);
         return sentence.insert(std::min(sentence.find('\n'), sentence.size()), limits);

@@ -37,6 +37,47 @@ TEST(Dialect, AReadNeedsAQuorumUnlessItIsForwarded) {
     }
 }
 
+constexpr const char* mapping_without_log = R"(message = [
+  {kind = "vote_request", when = "type=request_vote", term = "term"},
+  {kind = "vote_response", when = "type=request_vote_res", term = "term", granted = "vote_granted"},
+  {kind = "heartbeat", when = "type=heartbeat", term = "term"},
+])";
+
+void elect_without_log(Talk& talk, NodeId candidate, int term) {
+    const std::string field = ",'term':" + std::to_string(term);
+    talk.say(candidate, 2, "'type':'request_vote'" + field);
+    talk.say(2, candidate, "'type':'request_vote_res','vote_granted':true" + field);
+    talk.say(candidate, 2, "'type':'heartbeat'" + field);
+}
+
+TEST(Dialect, ASystemWithoutALogGetsTheVotingRules) {
+    for (const char* mapping : {"", "variants = ['no_log']", mapping_without_log}) {
+        for (const bool bug : {false, true}) {
+            Talk talk({}, mapping);
+            elect_without_log(talk, 1, 1);
+            elect_without_log(talk, 3, bug ? 1 : 2);
+
+            EXPECT_EQ(talk.result(), bug ? "one-voteone-leader" : "") << mapping;
+        }
+    }
+}
+
+TEST(Dialect, AGivenMappingSurvivesEarlyViolations) {
+    Talk talk({}, mapping_without_log);
+    elect_without_log(talk, 1, 1);
+    talk.say(3, 2, "'type':'heartbeat','term':2");
+
+    EXPECT_EQ(talk.result(), "election-quorum");
+}
+
+TEST(Dialect, AGivenMappingThatDoesNotFitMakesTheRunUnknown) {
+    Talk talk({}, mapping_without_log);
+    talk.say(1, 2, "'type':'request_vote','era':1");
+
+    EXPECT_EQ(talk.result(), "unknown");
+    EXPECT_NE(talk.reasons.find("a message does not fit vote_request"), std::string::npos);
+}
+
 TEST(Dialect, RolesFollowMessagesUntilARestart) {
     Talk talk;
     talk.open().elect(3, 2, Talk::entries);

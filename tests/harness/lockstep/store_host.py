@@ -1,4 +1,8 @@
-"""A correct store of one node on the Python host library, or with the defect that its argument names."""
+"""A correct store of one node on the Python host library, or with the defect that its argument names.
+
+A second argument has further fields of the hello, as JSON.
+"""
+import json
 import os
 import random
 import sys
@@ -15,7 +19,7 @@ starts = []
 
 class Store:
     def __init__(self, start):
-        maelstrom.host, maelstrom.files = host, start.files
+        maelstrom.host, maelstrom.files = host, {} if DEFECT == "forgets" else start.files
         self.values, self.steps, self.life = {}, 0, start.body["life"]
         self.journal = maelstrom.Journal("log", self.apply)
         self.syncs = start.settings["syncs"]
@@ -35,7 +39,7 @@ class Store:
             return host.reply(request, maelstrom.error(11, "read-only"))
         if DEFECT == "slow-recovery" and self.life > 1 and host.now() < 25:
             return host.reply(request, maelstrom.error(11, "recovering"))
-        if DEFECT == "evicts" and self.steps % 10 == 0:
+        if DEFECT.startswith("evicts") and self.steps % 10 == 0:
             self.values.clear()
         self.journal.write(op)
         if not self.syncs:
@@ -55,6 +59,8 @@ class Store:
         if self.steps == 20:
             print("the twentieth step", file=sys.stderr, flush=True)
             self.misbehave()
+        if DEFECT == "evicts-and-panics" and self.steps == 100:
+            host.effect("crashed", message="panicked at /a/src/log.rs:81:9:\nentry 7 is gone")
         return 0 if DEFECT == "spin" else None
 
     def misbehave(self):
@@ -79,4 +85,4 @@ class Store:
             raise ValueError("no such term")
 
 
-host.serve(Store, faults=["kill", "power"], settings={"syncs": [True]})
+host.serve(Store, faults=["kill", "power"], settings={"syncs": [True]}, **json.loads([*sys.argv, "{}"][2]))

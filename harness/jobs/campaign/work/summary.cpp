@@ -53,13 +53,14 @@ std::string closing_text(const Campaign& campaign,
     const std::string interrupted = effort.interrupted ? "; interrupted" : "";
     const std::string cut =
         effort.cut_short > 0 ? fmt::format("; {} more cut short", effort.cut_short) : "";
-    const std::string ignored =
-        ignored_words(campaign.planner.common().ignored_checks, tally.ignored_violations);
-    const std::string notes = ignored + tally.explanation();
+    const Plan& common = campaign.planner.common();
+    const std::string provisos = ignored_words(common.ignored_checks, tally.ignored_violations) +
+                                 common.declared_limits.words();
+    const std::string notes = provisos + tally.explanation();
     if (tally.policy.standard == CampaignPolicy::Standard::every_run) {
         const bool late = !effort.interrupted && !tally.failed && tally.runs < options.runs;
         return "\n" + repeat_counts_text(tally) + (late ? "; the time ran out" : interrupted) +
-               ignored + "\n";
+               provisos + "\n";
     }
     if (tally.policy.races) {
         const std::string runs =
