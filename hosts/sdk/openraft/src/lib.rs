@@ -1,0 +1,102 @@
+//! Runs an openraft application in Squall's simulator (docs/reference/rust.md).
+//!
+//! Implement [`Application`] and call [`serve`]. This crate supplies the network, the clients'
+//! front end, an operator and the traces, and samples openraft's configuration.
+
+mod clients;
+mod log;
+mod machine;
+mod network;
+mod operator;
+mod peers;
+mod runtime;
+mod settings;
+mod tracer;
+mod types;
+#[cfg_attr(feature = "alpha", path = "version/alpha.rs")]
+#[cfg_attr(not(feature = "alpha"), path = "version/current.rs")]
+mod version;
+
+use std::collections::BTreeMap;
+use std::sync::Arc;
+
+use openraft::storage::{RaftLogStorage, RaftStateMachine};
+use openraft::type_config::alias::{DOf, NodeOf, ROf};
+use squall_host::tokio::{listen, spawn, Inbox};
+use squall_host::{number, Start, Value};
+
+pub use runtime::Runtime;
+pub use settings::hello;
+pub use version::Types;
+
+/// One node's handle to its state machine, which serves local reads.
+pub trait Application: Sized + Send + Sync + 'static {
+    /// Declare them with `AsyncRuntime = squall_openraft::Runtime`.
+    type Types: Types;
+    type Log: RaftLogStorage<Self::Types>;
+    type Machine: RaftStateMachine<Self::Types>;
+
+    /// Recovers the node from the files of [`squall_host::fs`].
+    fn open(start: &Start) -> (Self, Self::Log, Self::Machine);
+
+    /// Converts the body of a client's request (docs/reference/workloads.md), which may be a read.
+    fn command(request: &Value) -> DOf<Self::Types>;
+
+    fn response(request: &Value, result: ROf<Self::Types>) -> Value;
+
+    /// Responds to a `read` from the state machine, once openraft has confirmed it.
+    fn read(&self, request: &Value) -> Value;
+
+    /// Returns a hash of the state machine, which must be equal on all nodes at the same index.
+    /// Without one, only clients reveal that replicas differ.
+    fn digest(&self) -> u64 {
+        0
+    }
+
+    fn snapshot_to_bytes(snapshot: SnapshotData<Self>) -> Vec<u8>;
+
+    fn snapshot_from_bytes(bytes: Vec<u8>) -> SnapshotData<Self>;
+}
+
+pub type SnapshotData<A> =
+    <<A as Application>::Machine as RaftStateMachine<<A as Application>::Types>>::SnapshotData;
+
+type Raft<A> = openraft::Raft<<A as Application>::Types, machine::Traced<A>>;
+
+/// Runs until the input ends. Pass [`hello()`], with any changes, such as more `workloads`.
+pub fn serve<A: Application>(hello: Value) {
+    squall_host::tokio::serve(hello, run::<A>);
+}
+
+/// Runs one incarnation of a node, for a host that chooses among applications.
+pub async fn run<A: Application>(start: Start, mut inbox: Inbox) {
+    let (id, config) = (number(&start.name), Arc::new(settings::config(&start)));
+    let (application, log, machine) = A::open(&start);
+    let application = Arc::new(application);
+    let (log, machine) = machine::recover(&start, application.clone(), log, machine).await;
+    let network = network::Network::<A>::new(&start);
+    let raft = Raft::<A>::new(id, config, network, log, machine).await;
+    let raft = raft.unwrap_or_else(|error| panic!("openraft did not start: {error}"));
+    tokio::spawn(operator::observe(raft.clone()));
+    if start.body["join"] != true {
+        let founder = |name: &String| (number(name), NodeOf::<A::Types>::default());
+        // openraft refuses this if the node has any state.
+        let founders = BTreeMap::from_iter(start.nodes.iter().map(founder));
+        let _ = raft.initialize(founders).await;
+    }
+    let clients = Arc::new(clients::Clients::new(&start, raft.clone(), application));
+    let direct = start.flag("direct_changes");
+    let mut listener = listen();
+    loop {
+        let raft = raft.clone();
+        tokio::select! {
+            Some(connection) = listener.recv() => drop(spawn(peers::serve_stream(raft, connection))),
+            Some(message) = inbox.recv() => match &message.src[..1] {
+                _ if !message.body["in_reply_to"].is_null() => {}
+                "n" => drop(spawn(peers::serve_call(raft, message))),
+                "c" => drop(spawn(clients.clone().serve(message))),
+                _ => drop(spawn(operator::operate(raft, message, direct))),
+            },
+        }
+    }
+}

@@ -1,0 +1,91 @@
+//! Traces the calls to an application's log store.
+
+use std::io;
+
+use futures_util::FutureExt;
+use openraft::entry::RaftEntry;
+use openraft::storage::{IOFlushed, LogState, RaftLogStorage};
+use openraft::type_config::alias::{LogIdOf, StoredMembershipOf, VoteOf};
+use openraft::type_config::TypeConfigExt;
+use squall_host::trace;
+
+use crate::tracer::{self, Members};
+use crate::types::{members, position, vote};
+use crate::Types;
+
+pub struct Traced<L>(pub L);
+
+pub fn memberships<C: Types>(entries: &[C::Entry]) -> Vec<Members> {
+    let stored = entries.iter().filter_map(|entry| {
+        let id = Some(entry.log_id());
+        Some(StoredMembershipOf::<C>::new(id, entry.get_membership()?))
+    });
+    stored.map(|stored| members::<C>(&stored)).collect()
+}
+
+impl<C: Types, L: RaftLogStorage<C>> RaftLogStorage<C> for Traced<L> {
+    type LogReader = L::LogReader;
+
+    async fn get_log_state(&mut self) -> io::Result<LogState<C>> {
+        self.0.get_log_state().await
+    }
+
+    async fn get_log_reader(&mut self) -> L::LogReader {
+        self.0.get_log_reader().await
+    }
+
+    async fn save_vote(&mut self, new: &VoteOf<C>) -> io::Result<()> {
+        tracer::with(|tracer| tracer.saving(vote::<C>(new)));
+        self.0.save_vote(new).await?;
+        tracer::with(|tracer| tracer.saved(vote::<C>(new)));
+        Ok(())
+    }
+
+    async fn save_committed(&mut self, last: Option<LogIdOf<C>>) -> io::Result<()> {
+        let term = tracer::with(|tracer| tracer.vote.term);
+        trace::commit_index(position::<C>(last.as_ref()).index, term);
+        self.0.save_committed(last).await
+    }
+
+    async fn read_committed(&mut self) -> io::Result<Option<LogIdOf<C>>> {
+        self.0.read_committed().await
+    }
+
+    async fn append<I>(&mut self, entries: I, callback: IOFlushed<C>) -> io::Result<()>
+    where
+        I: IntoIterator<Item = C::Entry, IntoIter: Send> + Send,
+    {
+        let entries = Vec::from_iter(entries);
+        let added = entries.iter().map(|new| position::<C>(Some(&new.log_id())));
+        let added = Vec::from_iter(added.filter(|new| new.index > 0));
+        tracer::with(|tracer| tracer.appended(&added, memberships::<C>(&entries)));
+
+        let truncations = tracer::with(|tracer| tracer.truncations);
+        let (signal, flushed) = C::oneshot();
+        let mut forward = Box::pin(async move {
+            // If the store drops the callback, openraft never hears of it either.
+            let Ok(result): Result<io::Result<()>, _> = flushed.await else {
+                return;
+            };
+            let current = tracer::with(|tracer| tracer.truncations == truncations);
+            if let Some(last) = added.last().filter(|_| current && result.is_ok()) {
+                tracer::with(|tracer| tracer.confirmed(*last));
+            }
+            callback.io_completed(result);
+        });
+        self.0.append(entries, IOFlushed::signal(signal)).await?;
+        if (&mut forward).now_or_never().is_none() {
+            tokio::spawn(forward);
+        }
+        Ok(())
+    }
+
+    async fn truncate_after(&mut self, last: Option<LogIdOf<C>>) -> io::Result<()> {
+        tracer::with(|tracer| tracer.truncated(position::<C>(last.as_ref())));
+        self.0.truncate_after(last).await
+    }
+
+    async fn purge(&mut self, last: LogIdOf<C>) -> io::Result<()> {
+        self.0.purge(last).await
+    }
+}

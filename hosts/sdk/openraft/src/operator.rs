@@ -1,0 +1,147 @@
+//! What an operator sees and does: metrics, membership changes, transfers and triggers.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::time::Duration;
+
+use openraft::async_runtime::WatchReceiver;
+use openraft::entry::RaftPayload;
+use openraft::{ChangeMembers, Membership, RaftMetrics, ServerState};
+use squall_host::tokio::{sleep, spawn};
+use squall_host::{number, trace, Message, Value};
+use tokio::task::JoinHandle;
+
+use crate::tracer::{self, Members};
+use crate::types::{members, position, vote};
+use crate::{Application, Raft, Types};
+
+pub const ACTIONS: [&str; 7] = [
+    "elect",
+    "heartbeat",
+    "snapshot",
+    "purge",
+    "blank",
+    "reset_backoff",
+    "refresh",
+];
+
+/// Reports what only the metrics show, and ends joint configurations.
+pub async fn observe<C: Types, A: Application<Types = C>>(raft: Raft<A>) {
+    let (mut metrics, mut finishing) = (raft.metrics(), None::<JoinHandle<()>>);
+    loop {
+        let joint = report(&metrics.borrow_watched());
+        if joint && finishing.as_ref().is_none_or(JoinHandle::is_finished) {
+            finishing = Some(spawn(leave_joint(raft.clone())));
+        }
+        metrics.changed().await.expect("openraft stopped");
+    }
+}
+
+/// Returns whether the node leads a committed joint configuration.
+fn report<C: Types>(now: &RaftMetrics<C>) -> bool {
+    // A fatal error is no panic.
+    if let Err(error) = &now.running_state {
+        panic!("openraft stopped: {error}");
+    }
+    let (used, vote) = (members::<C>(&now.membership_config), vote::<C>(&now.vote));
+    let (leads, joint) = (now.state == ServerState::Leader, !used.outgoing.is_empty());
+    let committed = *now.membership_config.log_id() <= now.local_committed;
+    trace::members(&used.voters, &used.learners, joint || !committed);
+
+    // A leader may resign, or resume after a restart, without a new vote.
+    if vote.elected && vote.node == now.id && tracer::with(|tracer| tracer.vote == vote) {
+        match leads {
+            true => trace::role("leader", vote.term, vote.node),
+            false => trace::role("follower", vote.term, 0),
+        }
+    }
+    // The traces have the membership of the stores, so check that openraft uses the same.
+    let applied = position::<C>(now.last_applied.as_ref());
+    if applied.index > 0 && now.last_log_index == Some(applied.index) {
+        let agrees = |stored: &Members| *stored == used;
+        let agrees = tracer::with(|tracer| tracer.members_at(applied).is_none_or(agrees));
+        assert!(agrees, "openraft uses a membership that is not its latest");
+    }
+    leads && joint && committed
+}
+
+/// openraft leaves it to the application to complete a change that an earlier leader began.
+async fn leave_joint<C: Types, A: Application<Types = C>>(raft: Raft<A>) {
+    sleep(Duration::from_millis(raft.config().heartbeat_interval)).await;
+    let now = current(&raft);
+    if !now.outgoing.is_empty() {
+        let change = ChangeMembers::ReplaceAllVoters(now.voters.into_iter().collect());
+        let _ = raft.change_membership(change, true).await;
+    }
+}
+
+fn current<C: Types, A: Application<Types = C>>(raft: &Raft<A>) -> Members {
+    members::<C>(&raft.metrics().borrow_watched().membership_config)
+}
+
+fn node(name: &Value) -> u64 {
+    number(name.as_str().unwrap_or_default())
+}
+
+/// Squall repeats its requests, so refusals are ignored.
+pub async fn operate<A: Application>(raft: Raft<A>, request: Message, direct: bool) {
+    let (trigger, body) = (raft.trigger(), &request.body);
+    match body["name"].as_str().unwrap_or(request.kind()) {
+        "change_members" => change_members(&raft, body, direct).await,
+        "transfer" => drop(trigger.transfer_leader(node(&body["to"])).await),
+        "elect" => drop(
+            trigger
+                .elect(raft.config().enable_pre_vote == Some(true))
+                .await,
+        ),
+        "heartbeat" => drop(trigger.heartbeat().await),
+        "snapshot" => drop(trigger.snapshot().await),
+        "purge" => drop(trigger.purge_log(u64::MAX - 1).await),
+        "blank" => drop(raft.write_blank().await),
+        "reset_backoff" => drop(trigger.reset_backoff(current(&raft).voters).await),
+        "refresh" => drop(trigger.refresh_server_state(None, None).await),
+        _ => {}
+    }
+}
+
+/// Makes the next step towards the requested membership: adds nodes, removes learners, or changes
+/// the voters. With `direct`, it first tries the latter without a joint configuration.
+async fn change_members<C: Types, A: Application<Types = C>>(
+    raft: &Raft<A>,
+    request: &Value,
+    direct: bool,
+) {
+    let now = current(raft);
+    let mut voters = BTreeSet::from_iter(now.voters.clone());
+    let mut nodes = BTreeSet::from_iter([now.voters, now.outgoing, now.learners.clone()].concat());
+    let (mut added, mut removed, mut retain) = (BTreeMap::new(), BTreeSet::new(), false);
+    for change in request["changes"].as_array().expect("changes is a list") {
+        let id = node(&change["node"]);
+        voters.remove(&id);
+        voters.extend((change["to"] == "voter").then_some(id));
+        retain |= change["to"] == "learner";
+        if change["to"] == "none" {
+            nodes.remove(&id);
+            removed.extend(now.learners.contains(&id).then_some(id));
+        } else if nodes.insert(id) {
+            added.insert(id, C::Node::default());
+        }
+    }
+    let change = if !added.is_empty() {
+        ChangeMembers::AddNodes(added)
+    } else if !removed.is_empty() {
+        ChangeMembers::RemoveNodes(removed)
+    } else {
+        if direct {
+            let new = Membership::new_with_defaults(vec![voters.clone()], nodes);
+            if raft
+                .append_membership(new, C::Payload::blank(), [])
+                .await
+                .is_ok()
+            {
+                return;
+            }
+        }
+        ChangeMembers::ReplaceAllVoters(voters)
+    };
+    let _ = raft.change_membership(change, retain).await;
+}

@@ -1,0 +1,101 @@
+//! What the host declares, and openraft's configuration for one node.
+
+use openraft::Config;
+use squall_host::{json, Start, Value};
+
+use crate::types::Leader;
+use crate::{clients, operator, Types};
+
+/// Returns the fields of `hello_ok` (docs/reference/lockstep.md) for the workload `lin-kv`.
+pub fn hello<C: Types>() -> Value {
+    let mut settings = json!({
+        "reads": clients::READS,
+        "pipeline": [false, true],
+        "partial_appends": [false, true],
+        "rpc_timeout_factor": [1, 10],
+        "back_off": [false, true],
+        "direct_changes": [false, true],
+        "probe": [true, false],
+        "suppress_heartbeats": [false, true],
+        "tick_ms": ["off"],
+    });
+    // These are fields of `Config`, and are omitted if this version lacks them.
+    let fields = json!({
+        "enable_pre_vote": [false, true],
+        "enable_local_lease_read": [false, true],
+        "enable_relaxed_read": [false, true],
+        "enable_leader_restore": [true, false],
+        "enable_unbounded_state_machine_buffer": [false, true],
+        "broadcast_submitted_on_append": [false, true],
+        "reset_backoff_on_transfer_leader": [true, false],
+        "max_in_snapshot_log_to_keep": [1000, 0, 3],
+        "purge_batch_size": [1, 8],
+        "max_payload_entries": [300, 1, 4],
+        "max_append_entries": [4096, 1],
+        "api_batch_capacity": [4096, 1],
+        "api_batch_linger_ms": [0, 2],
+        "api_channel_size": [65536, 1],
+        "notification_channel_size": [65536, 1],
+        "state_machine_channel_size": [1024, 1],
+    });
+    let defaults = json!(Config::default());
+    for (name, values) in fields.as_object().unwrap() {
+        if defaults.get(name).is_some() {
+            settings[name] = values.clone();
+        }
+    }
+    json!({
+        "traces": ["init", "hard_state", "role", "append", "durable", "commit", "apply", "snapshot",
+            "configuration"],
+        "faults": ["partition", "packet", "ramp", "pause", "clock", "kill", "power", "disk",
+            "member", "transfer", "duplicate", "heal-quorum"],
+        "stalls": ["threads", "storage", "apply"],
+        "actions": operator::ACTIONS,
+        "features": {
+            "pre_vote": {"enable_pre_vote": true},
+            "stickiness": true,
+            "read_index": true,
+            "leases": {"reads": "lease"},
+            "responses": true,
+        },
+        "variants": {
+            "removed_leader_commits": true,
+            "several_leaders_per_term": C::LeaderId::SHARES_TERMS,
+            "pre_vote_exceptions": true,
+            "reads_through_log": {"reads": "log"},
+        },
+        "settings": settings,
+        "setting_excludes": [
+            {"settings": {"reads": "lease"}, "faults": ["clock"]},
+            // A leader that hears nobody would keep its followers from campaigning, for ever.
+            {"settings": {"probe": false}, "faults": ["heal-quorum"]},
+        ],
+    })
+}
+
+/// It is built as JSON, because the fields of `Config` differ between versions.
+pub fn config(start: &Start) -> Config {
+    let timing = |name| start.timing(name).as_millis() as u64;
+    let (heartbeat, election) = (timing("heartbeat_ms"), timing("election_max_ms"));
+    let derived = json!({
+        "heartbeat_interval": heartbeat,
+        "heartbeat_min_interval": start.flag("suppress_heartbeats").then_some(heartbeat / 2),
+        "election_timeout_min": timing("election_min_ms"),
+        "election_timeout_max": election,
+        "install_snapshot_timeout": 2 * election,
+        "quorum_loss_probe_interval": start.flag("probe").then_some(3 * election),
+        "snapshot_policy": match start.body["snapshot_interval"].as_u64() {
+            Some(0) | None => json!("Never"),
+            Some(interval) => json!({ "LogsSinceLast": interval }),
+        },
+    });
+    let mut fields = json!(Config::default());
+    for (name, value) in fields.as_object_mut().unwrap() {
+        if let Some(chosen) = start.settings.get(name).or(derived.get(name)) {
+            *value = chosen.clone();
+        }
+    }
+    let config = serde_json::from_value::<Config>(fields).map_err(|error| error.to_string());
+    let config = config.and_then(|config| config.validate().map_err(|error| error.to_string()));
+    config.unwrap_or_else(|error| panic!("fatal error: squall: invalid settings: {error}"))
+}
