@@ -6,18 +6,17 @@ mod peers;
 mod ready;
 mod storage;
 
-use raft::{Config, ReadOnlyOption};
+use raft::{Config, ReadOnlyOption::*};
 use squall_host::{json, number, Start, Store, Value};
 
 /// The library's options and the legal ways to call it. The first value is the default, and a
 /// repeated one is sampled more often. Each `fix_` avoids a defect in library.toml.
 fn settings() -> Value {
-    let (fix, rare) = ([true, true, true, false], |last| {
-        [[false; 15].as_slice(), &[last]].concat()
-    });
+    let fix = [true, true, true, false];
+    let rarely = Vec::from_iter((0..16).map(|sample| sample == 15));
     json!({
         "pre_vote": [true, true, false], "check_quorum": [true, true, true, false],
-        "leases": rare(true), "priority": [0, 0, 0, 1], "heartbeat_ticks": [1, 1, 2],
+        "leases": rarely, "priority": [0, 0, 0, 1], "heartbeat_ticks": [1, 1, 2],
         "batch_append": [false, true], "skip_bcast_commit": [false, false, true],
         "max_inflight": [256, 1, 2, 8], "max_size_per_msg": [1 << 20, 0, 300],
         "max_committed_size": [1 << 20, 1, 200], "max_uncommitted_size": [1 << 20, 1000, 300],
@@ -25,14 +24,16 @@ fn settings() -> Value {
         "advance": ["all", "append", "async", "async"],
         // One Ready has the results of several inputs.
         "batch_inputs": [false, true],
-        "async_fetch": [false, false, true], "report_sent": [false, true],
-        "compaction_margin": [20, 0, 3], "request_snapshots": [false, false, false, true],
+        "async_fetch": [false, false, true], "compaction_margin": [20, 0, 3],
+        // Enables the action `request_snapshot`.
+        "ask_snapshots": [false, false, false, true],
         "forwarding": [false, false, true], "follower_reads": [false, true],
         "joint": ["off", "auto", "implicit", "explicit"], "direct_voters": [false, false, true],
         // The library has to refuse overlapping changes.
         "eager_changes": [false, true],
         "fix_removed_leader": fix, "fix_nonvoter_campaign": fix, "fix_unsaved_snapshot": fix,
         "fix_overtaken_change": fix, "fix_repeated_read": fix, "fix_forwarded_twice": fix,
+        "fix_empty_batch": fix,
     })
 }
 
@@ -41,7 +42,6 @@ fn config(start: &Start, applied: u64) -> Config {
     let tick = start.timing("heartbeat_ms").as_micros() as usize / heartbeat_tick;
     let ticks = |field| (start.timing(field).as_micros() as usize).div_ceil(tick);
     let (election_tick, max_size) = (ticks("election_min_ms"), start.count("max_size_per_msg"));
-    let read_options = [ReadOnlyOption::Safe, ReadOnlyOption::LeaseBased];
     Config {
         id: number(&start.name),
         applied,
@@ -50,9 +50,8 @@ fn config(start: &Start, applied: u64) -> Config {
         max_election_tick: ticks("election_max_ms").max(election_tick + 1) + 1,
         pre_vote: start.flag("pre_vote"),
         check_quorum: start.flag("check_quorum") || start.flag("leases"),
-        read_only_option: read_options[usize::from(start.flag("leases"))],
+        read_only_option: [Safe, LeaseBased][usize::from(start.flag("leases"))],
         priority: start.count("priority") as i64,
-        batch_append: start.flag("batch_append"),
         skip_bcast_commit: start.flag("skip_bcast_commit"),
         max_inflight_msgs: start.count("max_inflight") as usize,
         max_size_per_msg: max_size,

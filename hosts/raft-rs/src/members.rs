@@ -10,10 +10,8 @@ impl Node {
     /// Returns the step that brings a node closer to its goal.
     fn next_step(&self, goal: &Value) -> Option<ConfChangeSingle> {
         let id = number(goal["node"].as_str()?);
-        let (known, learns) = (
-            self.raw.raft.prs().get(id),
-            self.members.learners.contains(&id),
-        );
+        let known = self.raw.raft.prs().get(id);
+        let learns = self.members.learners.contains(&id);
         let (kind, possible) = match (goal["to"].as_str()?, known) {
             ("none", _) => (RemoveNode, known.is_some()),
             ("voter", Some(it)) => (AddNode, learns && it.matched >= self.applied.index),
@@ -31,25 +29,20 @@ impl Node {
             return;
         }
         let mut steps = Vec::from_iter(goals.iter().filter_map(|goal| self.next_step(goal)));
-        let (raft, leaves) = (&self.raw.raft, !steps.is_empty());
-        steps.retain(|step| step.node_id != raft.id || !self.start.flag("fix_removed_leader"));
+        let (own, leaves) = (self.raw.raft.id, !steps.is_empty());
+        steps.retain(|step| step.node_id != own || !self.start.flag("fix_removed_leader"));
         let Some(first) = steps.first() else {
-            let others = self
-                .members
-                .voters
-                .iter()
-                .filter(|id| leaves && **id != raft.id);
-            let successor = others.max_by_key(|id| raft.prs().get(**id).map(|it| it.matched));
-            return successor
-                .into_iter()
-                .for_each(|id| self.raw.transfer_leader(*id));
+            let matched = |id: &&u64| self.raw.raft.prs().get(**id).map(|it| it.matched);
+            let others = self.members.voters.iter().filter(|id| **id != own);
+            if let (true, Some(successor)) = (leaves, others.max_by_key(matched)) {
+                self.raw.transfer_leader(*successor);
+            }
+            return;
         };
         let (mut single, mut joint) = (ConfChange::default(), ConfChangeV2::default());
         (single.change_type, single.node_id) = (first.change_type, first.node_id);
-        joint.transition = match self
-            .start
-            .choice("joint", &["off", "auto", "implicit", "explicit"])
-        {
+        let transitions = ["off", "auto", "implicit", "explicit"];
+        joint.transition = match self.start.choice("joint", &transitions) {
             "off" => return drop(self.raw.propose_conf_change(vec![], single)),
             "auto" => Auto,
             "implicit" => Implicit,
@@ -69,8 +62,7 @@ impl Node {
     pub fn leave_explicitly(&mut self) {
         let explicit = !self.members.voters_outgoing.is_empty() && !self.members.auto_leave;
         if explicit && self.leads() && !self.raw.raft.has_pending_conf() {
-            let leave = ConfChangeV2::default();
-            let _ = self.raw.propose_conf_change(vec![], leave);
+            _ = (self.raw).propose_conf_change(vec![], ConfChangeV2::default());
         }
     }
 
@@ -85,22 +77,17 @@ impl Node {
         };
         // All nodes reject a change that would leave no voter.
         if let Ok(members) = outcome {
+            trace_configuration(entry.index, &members);
             self.members = members;
-            self.trace_configuration();
         }
         if self.start.flag("fix_removed_leader") && self.leads() && !self.raw.raft.promotable() {
             let term = self.raw.raft.term;
             self.raw.raft.become_follower(term, raft::INVALID_ID);
         }
-        self.observe();
+        self.observe(false);
     }
+}
 
-    pub fn trace_configuration(&mut self) {
-        let c = &mut self.members;
-        for ids in [&mut c.voters, &mut c.voters_outgoing, &mut c.learners] {
-            ids.sort();
-        }
-        let index = self.applied.index;
-        trace::configuration(index, &c.voters, &c.voters_outgoing, &c.learners);
-    }
+pub fn trace_configuration(index: u64, c: &ConfState) {
+    trace::configuration(index, &c.voters, &c.voters_outgoing, &c.learners);
 }

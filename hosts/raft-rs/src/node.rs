@@ -1,21 +1,23 @@
 //! One incarnation of a node, and the inputs that it gives the library.
 
-use std::collections::{BTreeMap, BTreeSet};
-use std::time::Duration;
+use std::{collections::BTreeSet, time::Duration};
 
 use raft::prelude::{MessageType::*, *};
-use raft::StateRole;
 use squall_host::trace::{self, Position};
 use squall_host::{base64, error, now, number, random, Journal, Pending, Start, Store};
 
+use crate::members::trace_configuration;
 use crate::peers::request_id;
-use crate::ready::Syncs;
 use crate::storage::{content, decode, image, Disk};
 
 pub struct Node {
     pub raw: RawNode<Disk>,
     pub advance: &'static str,
-    pub syncs: Syncs,
+    /// The numbers of the last asynchronous sync that began, and of the last that finished.
+    pub syncing: u64,
+    pub synced: u64,
+    /// The sync that each Ready awaits, with its number and its persisted messages.
+    pub unsaved: Vec<(u64, u64, Vec<Message>)>,
     pub pending: Pending,
     pub start: Start,
     /// From a Ready, and not yet applied.
@@ -24,7 +26,6 @@ pub struct Node {
     pub applied: Position,
     pub members: ConfState,
     pub store: Store,
-    pub sent_snapshots: BTreeMap<u64, Duration>,
     seen_reads: BTreeSet<u64>,
     next_tick: Duration,
 }
@@ -45,10 +46,13 @@ impl Node {
             snapshot_wanted: false.into(),
         };
         let logger = slog::Logger::root(slog::Discard, slog::o!());
-        let mut node = Node {
+        trace_configuration(applied.index, &members);
+        Node {
             raw: RawNode::new(&crate::config(&start, applied.index), disk, &logger).unwrap(),
             advance: start.choice("advance", &["all", "append", "async"]),
-            syncs: Syncs::default(),
+            syncing: 0,
+            synced: 0,
+            unsaved: Vec::new(),
             pending: Pending::new(&start, 2 * start.timing("election_max_ms")),
             // Nodes that tick in phase would often split the vote.
             next_tick: now() + start.timing("heartbeat_ms") * (random() % 100) as u32 / 100,
@@ -57,34 +61,30 @@ impl Node {
             applied,
             members,
             store,
-            sent_snapshots: BTreeMap::new(),
             seen_reads: BTreeSet::new(),
-        };
-        node.trace_configuration();
-        node.trace_commit();
-        node
-    }
-
-    pub fn leads(&self) -> bool {
-        self.raw.raft.state == StateRole::Leader
-    }
-
-    /// Traces what the next Ready may no longer show.
-    pub fn observe(&self) {
-        let raft = &self.raw.raft;
-        let role = ["follower", "candidate", "leader", "pre_candidate"][raft.state as usize];
-        trace::role(role, raft.term, raft.leader_id);
-        if self.leads() && raft.commit_to_current_term() {
-            self.trace_commit();
         }
     }
 
-    pub fn trace_commit(&self) {
+    pub fn leads(&self) -> bool {
+        self.raw.raft.state == raft::StateRole::Leader
+    }
+
+    fn ids(&self) -> Vec<u64> {
+        self.raw.raft.prs().iter().map(|(id, _)| *id).collect()
+    }
+
+    /// Traces what the next Ready may no longer show. A follower's commit index must wait for the
+    /// entries of that Ready.
+    pub fn observe(&self, log_is_traced: bool) {
         let raft = &self.raw.raft;
+        let role = ["follower", "candidate", "leader", "pre_candidate"][raft.state as usize];
+        trace::role(role, raft.term, raft.leader_id);
         let decided = self.leads() && raft.commit_to_current_term();
-        let peers = raft.prs().iter().filter(|_| decided);
-        let matched = peers.map(|(id, progress)| (*id, progress.matched));
-        trace::commit(raft.raft_log.committed, raft.term, &matched.collect());
+        if decided || log_is_traced {
+            let peers = raft.prs().iter().filter(|_| decided);
+            let matched = peers.map(|(id, progress)| (*id, progress.matched));
+            trace::commit(raft.raft_log.committed, raft.term, &matched.collect());
+        }
     }
 
     fn may_campaign(&self) -> bool {
@@ -107,12 +107,8 @@ impl Node {
 
     fn serve(&mut self, request: squall_host::Message) {
         let (reads, command) = (request.kind() == "read", request.body.to_string());
-        let forwards = self.start.flag(if reads {
-            "follower_reads"
-        } else {
-            "forwarding"
-        });
-        let serves = self.leads() || forwards && self.raw.raft.leader_id != raft::INVALID_ID;
+        let setting = ["forwarding", "follower_reads"][usize::from(reads)];
+        let serves = self.leads() || self.start.flag(setting) && self.raw.raft.leader_id != 0;
         let id = self.pending.add(request);
         let context = id.to_le_bytes().to_vec();
         if serves && reads {
@@ -123,15 +119,13 @@ impl Node {
     }
 
     fn act(&mut self, name: &str) {
-        let ids = Vec::from_iter(self.raw.raft.prs().iter().map(|(id, _)| *id));
+        let ids = self.ids();
         let member = *ids.get(random() as usize % ids.len().max(1)).unwrap_or(&0);
         let eligible = self.raw.raft.promotable() || !self.start.flag("fix_nonvoter_campaign");
         let (campaigns, raw) = (eligible && self.may_campaign(), &mut self.raw);
         match name {
             "snapshot" => raw.store().snapshot_wanted.set(true),
-            "request_snapshot" if self.start.flag("request_snapshots") => {
-                _ = raw.request_snapshot()
-            }
+            "request_snapshot" if self.start.flag("ask_snapshots") => _ = raw.request_snapshot(),
             "campaign" if campaigns => _ = raw.campaign(),
             "hand_over" => raw.transfer_leader(member),
             "unreachable" if member != raw.raft.id => raw.report_unreachable(member),
@@ -153,16 +147,11 @@ impl Node {
         if self.may_campaign() {
             self.raw.tick();
         }
-        // The library sends a follower nothing until its snapshot is acknowledged or reported.
-        self.sent_snapshots.retain(|to, sent| {
-            let overdue = now() >= *sent + self.start.timing("election_min_ms");
-            match (self.start.flag("report_sent"), overdue) {
-                (true, _) => self.raw.report_snapshot(*to, SnapshotStatus::Finish),
-                (_, true) => self.raw.report_snapshot(*to, SnapshotStatus::Failure),
-                _ => return true,
-            }
-            false
-        });
+        // The library awaits the outcome of each snapshot that was sent, and ignores other reports.
+        if random() % 4 == 0 && self.raw.raft.msgs.is_empty() {
+            let status = [SnapshotStatus::Finish, SnapshotStatus::Failure][random() as usize % 2];
+            (self.ids().into_iter()).for_each(|id| self.raw.report_snapshot(id, status));
+        }
         // Group commit needs more than a majority, so it must not last.
         if self.raw.raft.group_commit() && random() % 4 == 0 {
             self.raw.raft.enable_group_commit(false);
@@ -171,7 +160,10 @@ impl Node {
     }
 
     fn after_input(&mut self) {
-        self.observe();
+        self.observe(false);
+        let is_empty = |m: &Message| m.msg_type == MsgAppend && m.entries.is_empty();
+        let risky = self.start.flag("fix_empty_batch") && self.raw.raft.msgs.iter().any(is_empty);
+        (self.raw).set_batch_append(self.start.flag("batch_append") && !risky);
         match random() % 4 {
             _ if !self.start.flag("batch_inputs") => self.drain(),
             0 => self.apply(),
@@ -192,9 +184,7 @@ impl squall_host::Node for Node {
             match (&message.src[..1], message.kind()) {
                 ("n", _) => self.receive(decode(&base64::decode(text("pb")))),
                 ("c", _) => self.serve(message),
-                (_, "synced") => {
-                    self.syncs.finished = self.raw.mut_store().journal.synced(&message)?
-                }
+                (_, "synced") => self.synced = self.raw.mut_store().journal.synced(&message)?,
                 (_, "action") => self.act(text("name")),
                 (_, "transfer") if self.leads() => self.raw.transfer_leader(number(text("to"))),
                 (_, "change_members") => self.change_members(message.body["changes"].as_array()?),
@@ -204,17 +194,14 @@ impl squall_host::Node for Node {
         }
         if now() >= self.next_tick {
             self.tick();
+            self.after_input();
         }
-        self.observe();
         self.drain();
         self.snapshot_if_due();
         (self.pending).serve_reads(self.applied.index, |body| self.store.read(body));
         self.pending.expire();
-        trace::members(
-            &self.members.voters,
-            &self.members.learners,
-            self.is_changing(),
-        );
+        let (c, changing) = (&self.members, self.is_changing());
+        trace::members(&c.voters, &c.learners, changing);
         Some(self.next_tick)
     }
 }

@@ -13,10 +13,8 @@ pub fn request_id(context: &[u8]) -> u64 {
 /// Forwarded requests have no term, and get that of the sender.
 fn describe(m: &Message, own_term: u64) -> Value {
     let (term, index) = (m.log_term, m.index);
-    let (log, term) = (
-        Position { term, index },
-        if m.term == 0 { own_term } else { m.term },
-    );
+    let log = Position { term, index };
+    let term = if m.term == 0 { own_term } else { m.term };
     let token = request_id(m.entries.first().map_or(&m.context, |entry| &entry.data));
     let entries = m.entries.iter().map(|e| fields::entry(e.term, &e.data));
     match m.msg_type {
@@ -38,8 +36,10 @@ fn describe(m: &Message, own_term: u64) -> Value {
     }
 }
 
-pub fn send(m: &Message, own_term: u64) {
-    let mut body = json!({"type": format!("{:?}", m.msg_type), "pb": base64::encode(&encode(m))});
-    body["raft"] = describe(m, own_term);
-    squall_host::send(&format!("n{}", m.to), body);
+pub fn send(own_term: u64, messages: Vec<Message>) {
+    for m in &messages {
+        let (kind, bytes) = (format!("{:?}", m.msg_type), base64::encode(&encode(m)));
+        let body = json!({"type": kind, "raft": describe(m, own_term), "pb": bytes});
+        squall_host::send(&format!("n{}", m.to), body);
+    }
 }

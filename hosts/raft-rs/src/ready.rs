@@ -1,22 +1,11 @@
 //! The way of a Ready to the disk, the network and the state machine.
 
 use raft::prelude::*;
-use squall_host::trace::{self, Position};
-use squall_host::{json, now, stalled};
+use squall_host::{json, stalled, trace, trace::Position};
 
 use crate::node::Node;
 use crate::peers::{self, request_id};
 use crate::storage::{content, image};
-
-/// The asynchronous syncs, which run one at a time and are numbered from 1.
-#[derive(Default)]
-pub struct Syncs {
-    needed: u64,
-    begun: u64,
-    pub finished: u64,
-    /// The sync that each Ready awaits, with its number and its persisted messages.
-    waiting: Vec<(u64, u64, Vec<Message>)>,
-}
 
 impl Node {
     /// Alternates between the library, the disk and the state machine until all are idle.
@@ -28,9 +17,10 @@ impl Node {
             self.finish_syncs();
             self.apply();
         }
-        let (syncs, journal) = (&mut self.syncs, &mut self.raw.mut_store().journal);
-        if syncs.needed > syncs.begun && syncs.begun == syncs.finished && !stalled("storage") {
-            syncs.begun = journal.begin_sync();
+        // One sync runs at a time, and serves all Readies before it.
+        let due = self.unsaved.iter().any(|ready| ready.0 > self.syncing);
+        if due && self.syncing == self.synced && !stalled("storage") {
+            self.syncing = self.raw.mut_store().journal.begin_sync();
         }
     }
 
@@ -40,25 +30,24 @@ impl Node {
         if !ready.snapshot().is_empty() {
             (self.applied, self.members, self.store) = content(ready.snapshot());
             self.committed.clear();
-            self.trace_configuration();
+            crate::members::trace_configuration(self.applied.index, &self.members);
         }
-        self.trace_commit();
-        self.send(ready.take_messages());
+        self.observe(true);
+        peers::send(self.raw.raft.term, ready.take_messages());
         for read in ready.take_read_states() {
-            let id = request_id(&read.request_ctx);
-            self.pending.confirm_read(id, read.index);
+            (self.pending).confirm_read(request_id(&read.request_ctx), read.index);
         }
         self.committed.extend(ready.take_committed_entries());
-        let (messages, syncs) = (ready.take_persisted_messages(), &mut self.syncs);
+        let messages = ready.take_persisted_messages();
         if self.advance == "async" {
-            syncs.needed = syncs.needed.max(syncs.begun + u64::from(ready.must_sync()));
-            syncs.waiting.push((syncs.needed, ready.number(), messages));
+            let sync = self.syncing + u64::from(ready.must_sync());
+            self.unsaved.push((sync, ready.number(), messages));
             return self.raw.advance_append_async(ready);
         }
         if ready.must_sync() {
             self.raw.mut_store().journal.sync();
         }
-        self.send(messages);
+        peers::send(self.raw.raft.term, messages);
         let mut light = if self.advance == "all" {
             self.apply_entries();
             self.raw.advance(ready)
@@ -68,26 +57,17 @@ impl Node {
         if let Some(commit) = light.commit_index() {
             self.raw.mut_store().set_commit(commit);
         }
-        self.observe();
-        self.send(light.take_messages());
+        self.observe(false);
+        peers::send(self.raw.raft.term, light.take_messages());
         self.committed.extend(light.take_committed_entries());
     }
 
     pub fn finish_syncs(&mut self) {
-        while (self.syncs.waiting.first()).is_some_and(|ready| ready.0 <= self.syncs.finished) {
-            let (_, number, messages) = self.syncs.waiting.remove(0);
-            self.send(messages);
+        while (self.unsaved.first()).is_some_and(|ready| ready.0 <= self.synced) {
+            let (_, number, messages) = self.unsaved.remove(0);
+            peers::send(self.raw.raft.term, messages);
             self.raw.on_persist_ready(number);
-            self.observe();
-        }
-    }
-
-    fn send(&mut self, messages: Vec<Message>) {
-        for message in messages {
-            peers::send(&message, self.raw.raft.term);
-            if message.msg_type == MessageType::MsgSnapshot {
-                self.sent_snapshots.insert(message.to, now());
-            }
+            self.observe(false);
         }
     }
 

@@ -5,8 +5,7 @@ use std::cell::{Cell, RefCell};
 use protobuf::Message as Proto;
 use raft::prelude::*;
 use raft::{GetEntriesContext, Result, StorageError::*};
-use squall_host::trace::Position;
-use squall_host::{journal, random, Journal, Store};
+use squall_host::{journal, random, trace::Position, Journal, Store};
 
 pub struct Disk {
     pub journal: Journal,
@@ -25,7 +24,7 @@ pub fn decode<M: Proto>(bytes: &[u8]) -> M {
 
 pub fn image(last: Position, members: &ConfState, store: &Store) -> journal::Snapshot {
     let mut snapshot = Snapshot::default();
-    snapshot.data = store.encode().into();
+    snapshot.set_data(store.encode().into());
     let metadata = snapshot.mut_metadata();
     (metadata.term, metadata.index) = (last.term, last.index);
     metadata.set_conf_state(members.clone());
@@ -101,13 +100,10 @@ impl Storage for Disk {
             fetches.borrow_mut().push(context);
             return Err(LogTemporarilyUnavailable.into());
         }
-        let mut room = max_size.into().unwrap_or(u64::MAX);
         let stored = (low..high).map(|index| &self.journal.entry(index).unwrap().data);
-        let fitting = stored.enumerate().take_while(|(count, data)| {
-            room = room.saturating_sub(data.len() as u64);
-            room > 0 || *count == 0
-        });
-        Ok(fitting.map(|(_, data)| decode(data)).collect())
+        let mut entries = stored.map(|data| decode(data)).collect();
+        raft::util::limit_size(&mut entries, max_size.into());
+        Ok(entries)
     }
 
     fn term(&self, index: u64) -> Result<u64> {
@@ -127,10 +123,8 @@ impl Storage for Disk {
     /// A node rejects a snapshot from before it was added.
     fn snapshot(&self, request_index: u64, to: u64) -> Result<Snapshot> {
         let snapshot: Snapshot = decode(&self.journal.snapshot().data);
-        let (last, c) = (
-            snapshot.get_metadata(),
-            snapshot.get_metadata().get_conf_state(),
-        );
+        let last = snapshot.get_metadata();
+        let c = last.get_conf_state();
         let members = [&c.voters[..], &c.voters_outgoing, &c.learners].concat();
         if last.index < request_index || !members.contains(&to) {
             self.snapshot_wanted.set(true);
