@@ -117,10 +117,10 @@ void apply_description(Plan& plan, const std::vector<std::string>& settings) {
         }
         return path;
     };
-    const bool provided = !plan.library.system.empty() && !plan.program.empty() &&
-                          service.command.front() == plan.library.system + "-host";
-    const std::string program =
-        provided ? plan.program.front() : found("node.command", service.command.front());
+    const std::string built = node_program(plan, "");
+    const bool provided =
+        !built.empty() && service.command.front() == plan.library.system + "-host";
+    const std::string program = provided ? built : found("node.command", service.command.front());
     plan.library = provided ? plan.library : Library();
     if (!service.client_command.empty()) {
         static_cast<void>(found("client.command", services::client_command(service).front()));

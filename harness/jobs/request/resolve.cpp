@@ -81,12 +81,12 @@ Request with_stored_library(Request request, const Machine& machine, const Plan&
     }
     if (stored.system.empty()) {
         // Releases that recorded no library had hosts only for Debian's versions.
-        if (request.has("system") && !chosen && plan.system == host_system) {
+        if (!chosen && machine.builds(request.text("system"))) {
             request.add("library-version", "debian", Rank::preset);
         }
         return request;
     }
-    if (!chosen && !plan.program.empty() && machine.exists(plan.program.front())) {
+    if (!chosen && machine.exists(node_program(plan, ""))) {
         return request.erase("system");
     }
     if (!chosen && !stored.directory.empty()) {
@@ -223,8 +223,11 @@ void replace_system(const Request& request, const Machine& machine, Plan& plan) 
             "program, use --bin",
             plan.system);
     }
-    if (!named.library.system.empty() && !request.has("system") && !plan.program.empty()) {
-        plan.program.front() = named.program.front();
+    if (!named.library.system.empty() && !request.has("system")) {
+        if (named.system != plan.system) {
+            refuse("the plan's library_system {} does not fit its system", named.library.system);
+        }
+        plan.program.at(0) = named.program.front();
         plan.library = named.library;
     } else if (!named.service_file.empty()) {
         plan.program = named.program;
