@@ -26,6 +26,8 @@ class TraceChecker::Impl {
         variants_ = variants;
         if (variants.removed_leader_commits) {
             ignore(Anomaly::leads_without_being_member);
+            // The same design lets a learner campaign. Its quorums are still checked.
+            ignore(Anomaly::learner_campaigned);
         }
     }
 

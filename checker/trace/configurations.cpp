@@ -42,7 +42,9 @@ bool overlap(const TraceConfiguration& before, const TraceConfiguration& after) 
     // Either majority of a joint configuration may be the one that the next has in common with it.
     return majorities_intersect(before.voters, after.voters) ||
            (!after.outgoing.empty() && majorities_intersect(before.voters, after.outgoing)) ||
-           (!before.outgoing.empty() && majorities_intersect(before.outgoing, after.voters));
+           (!before.outgoing.empty() && majorities_intersect(before.outgoing, after.voters)) ||
+           (!before.outgoing.empty() && !after.outgoing.empty() &&
+            majorities_intersect(before.outgoing, after.outgoing));
 }
 
 }  // namespace

@@ -42,6 +42,19 @@ TEST(Configurations, VotersChangeOneByOneOrJointly) {
               "");
 }
 
+TEST(Configurations, TwoJointOnesMayShareOnlyTheirOutgoingVoters) {
+    const auto next = [](const std::vector<NodeId>& outgoing) {
+        return joint()
+            .add(1, TraceCommit{2, 1, {{1, 2}, {2, 2}, {3, 2}, {4, 2}, {5, 2}}})
+            .add(1, TraceAppend{4, {1}})
+            .add(1, TraceConfiguration{4, {1, 6, 7}, outgoing, {}})
+            .violated();
+    };
+
+    EXPECT_EQ(next({1, 2, 3}), "");
+    EXPECT_EQ(next({1, 2, 8}), "membership");
+}
+
 TEST(Configurations, AStepIsReportedExactlyIfTwoMajoritiesCanBeDisjoint) {
     constexpr unsigned sets = 1U << 5U;
     const auto nodes_of = [](unsigned set) {

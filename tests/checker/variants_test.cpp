@@ -32,6 +32,23 @@ TEST(Variants, ARemovedLeaderMayCommitButNotCountItself) {
     EXPECT_EQ(violated(true, 2), "commit-certificate");
 }
 
+TEST(Variants, ALearnerMayWinOnlyWithAQuorumOfVoters) {
+    const auto violated = [](bool declared, NodeId second_vote) {
+        TracedCluster cluster(TraceOrder::per_node, false);
+        cluster.checker().allow({.removed_leader_commits = declared});
+        cluster.start(2)
+            .add(2, TraceHardState{1, 1})
+            .start(3)
+            .add(3, TraceHardState{1, second_vote});
+        cluster.start(1).add(1, TraceConfiguration{0, {2, 3}, {}, {1}});
+        return cluster.add(1, TraceRole{"candidate", 1, 0}).add(1, leads(1, 1)).violated();
+    };
+
+    EXPECT_EQ(violated(false, 1), "membership");
+    EXPECT_EQ(violated(true, 1), "");
+    EXPECT_EQ(violated(true, 3), "election-safety");
+}
+
 TEST(Variants, AnIgnoredCaseHidesNoOtherCaseOfItsInvariant) {
     TracedCluster cluster(TraceOrder::per_node, false);
     cluster.checker().ignore(std::vector<std::string>{"leads-without-being-member"});
