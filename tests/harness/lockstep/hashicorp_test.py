@@ -10,8 +10,9 @@ from pathlib import Path
 
 from hosts_test import ROOT, Case
 
-SMALL = "sim --system hashicorp-raft --seed 1 --nodes 3 --rate 20 --time-limit 10 --interval 1 --no-shrink --jobs 1"
-OWN = SMALL.replace("--system hashicorp-raft", "--bin ./host")
+COMMON = "sim --seed 1 --nodes 3 --rate 20 --time-limit 10 --interval 1 --no-shrink --jobs 1"
+SMALL = f"{COMMON} --bin hashicorp-raft-host"  # Debian's version.
+OWN = f"{COMMON} --bin ./host"
 
 
 class Building(Case):
@@ -32,7 +33,9 @@ class HashicorpRaft(Building):
         self.environment["PATH"] += f":{ROOT}/build/hosts"
 
     def test_members_transfers_and_snapshots(self) -> None:
-        self.squall(0, f"{SMALL} --faults member,transfer --snapshot-interval 5 --set trailing_logs=8")
+        # With seed 1, a transfer never ends, which is a known defect.
+        self.squall(0, f"{SMALL.replace('--seed 1', '--seed 2')} --faults member,transfer --snapshot-interval 5",
+                    "--set", "trailing_logs=8")
 
         faults = json.loads(self.read("results.json"))["faults"]
         self.assertGreater(faults["member"]["effect"]["members_changed"], 0)
@@ -65,7 +68,7 @@ class HashicorpRaft(Building):
                                          ("SQUALL_LIBRARY_VERSION", "1.99.0", "cannot build with")]:
             done = self.build(**{variable: value, "GOPROXY": "off"})
             self.assertEqual(done.returncode, 1)
-            self.assertRegex(done.stderr.splitlines()[-1], f"{problem}.* 1.1.2 and later")
+            self.assertRegex(done.stderr.splitlines()[-1], f"{problem}.*1.1.2 and later")
 
     def test_the_defects_of_an_application_are_found(self) -> None:
         (self.folder / "main.go").write_text(Path(__file__).with_name("hashicorp_application.go.in").read_text())
