@@ -11,6 +11,7 @@ import (
 
 // startRaft creates a follower from the storage and what has been applied.
 func (n *node) startRaft() {
+	preVote := n.settings.PreVote == true || n.settings.PreVote == "mixed" && n.env.Rand.Intn(2) == 0
 	config := raft.Config{
 		ID:                        n.id,
 		HeartbeatTick:             n.settings.HeartbeatTicks,
@@ -22,7 +23,7 @@ func (n *node) startRaft() {
 		MaxUncommittedEntriesSize: n.settings.MaxUncommitted,
 		MaxInflightMsgs:           n.settings.MaxInflight,
 		CheckQuorum:               n.settings.CheckQuorum,
-		PreVote:                   n.settings.PreVote == true || n.settings.PreVote == "mixed" && n.env.Rand.Intn(2) == 0,
+		PreVote:                   preVote,
 		DisableProposalForwarding: !n.settings.Forwarding,
 	}
 	if n.settings.ReadOnly == "lease" {

@@ -46,6 +46,7 @@ type node struct {
 	tracer        *squallhost.Tracer
 	tracedRole    role
 	tracedEntries []pbEntry // Of the latest batch that had any.
+	durable       uint64    // The last index that was traced as durable.
 	tracedCommit  uint64
 	priorCommit   uint64 // The commit index when the membership last changed.
 }

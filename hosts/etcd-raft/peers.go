@@ -16,10 +16,11 @@ import (
 func describe(b *squallhost.Body, m *pb.Message) {
 	switch get(m.Type) {
 	case pb.MsgVote, pb.MsgPreVote:
-		b.Text("kind", "vote_request").Bool("pre_vote", get(m.Type) == pb.MsgPreVote).Bool("transfer", len(m.Context) > 0).
-			Uint("log_index", get(m.Index)).Uint("log_term", get(m.LogTerm))
+		b.Text("kind", "vote_request").Bool("pre_vote", get(m.Type) == pb.MsgPreVote).
+			Bool("transfer", len(m.Context) > 0).Uint("log_index", get(m.Index)).Uint("log_term", get(m.LogTerm))
 	case pb.MsgVoteResp, pb.MsgPreVoteResp:
-		b.Text("kind", "vote_response").Bool("pre_vote", get(m.Type) == pb.MsgPreVoteResp).Bool("granted", !get(m.Reject))
+		b.Text("kind", "vote_response").Bool("pre_vote", get(m.Type) == pb.MsgPreVoteResp).
+			Bool("granted", !get(m.Reject))
 	case pb.MsgApp:
 		b.Text("kind", "append_request").Uint("log_index", get(m.Index)).Uint("log_term", get(m.LogTerm)).
 			Uint("commit", get(m.Commit)).Raw("entries", squallhost.Array(m.Entries, standardEntry))
@@ -94,7 +95,8 @@ func (n *node) receive(message squallhost.Message) {
 	if get(m.Type) == pb.MsgSnap {
 		n.receivedSnapshot = n.commit()
 	}
-	if get(m.Term) >= term && (get(m.Type) == pb.MsgApp || get(m.Type) == pb.MsgHeartbeat || get(m.Type) == pb.MsgSnap) {
+	kind := get(m.Type)
+	if get(m.Term) >= term && (kind == pb.MsgApp || kind == pb.MsgHeartbeat || kind == pb.MsgSnap) {
 		n.ticker.silent = 0
 	}
 }

@@ -29,7 +29,7 @@ type read struct {
 func (n *node) serveRead(m squallhost.Message) {
 	status := n.raft.BasicStatus()
 	forwarded := status.RaftState != raft.StateLeader
-	if forwarded && (!n.settings.FollowerReads || status.Lead == raft.None) || n.mayBeLeaving() {
+	if forwarded && (!n.settings.FollowerReads || status.Lead == raft.None) || n.mayBeLeaving() || n.mayReadStale() {
 		n.env.Respond(m.Request(), squallhost.Unavailable)
 		return
 	}

@@ -153,7 +153,8 @@ func (n *node) sendAll(b *batch) {
 	b.sent = true
 	for i := range b.Messages {
 		m := ref(&b.Messages[i])
-		if stale := get(m.Term) != 0 && get(m.Term) < get(b.state.Term); !stale || !n.lagged || n.settings.StaleMessages {
+		stale := get(m.Term) != 0 && get(m.Term) < get(b.state.Term)
+		if !stale || !n.lagged || n.settings.StaleMessages {
 			n.send(m)
 		}
 	}

@@ -18,8 +18,8 @@ type settings struct {
 	MaxUncommitted    uint64 `json:"max_uncommitted_size"` // 0 is unlimited.
 	MaxInflightBytes  uint64 `json:"max_inflight_bytes"`   // Since 3.6; 0 is unlimited.
 	StepDownOnRemoval bool   `json:"step_down_on_removal"` // Since 3.6.
-	FitMessages       bool   `json:"fit_messages"`         // MaxSizePerMsg shrinks to MaxInflightBytes, which is otherwise ignored.
-	TrustChanges      bool   `json:"trust_changes"`        // Since 3.6; DisableConfChangeValidation, unless changes are eager.
+	FitMessages       bool   `json:"fit_messages"`         // Lower MaxSizePerMsg, so that MaxInflightBytes applies.
+	TrustChanges      bool   `json:"trust_changes"`        // Since 3.6; DisableConfChangeValidation, unless eager.
 	ForgetLeader      bool   `json:"forget_leader"`        // Since 3.6; enables the action.
 	ReadOnly          string `json:"read_only"`
 	Verbose           bool   `json:"verbose"` // The library logs to stderr.
@@ -86,7 +86,8 @@ var choices = map[string][]any{
 
 // ifAbsent has the behaviour from before a setting existed, where that is not its default.
 var ifAbsent = map[string]any{"workarounds": false, "fix_removed_leader": true, "fix_window": true,
-	"fix_zero_size": false, "obsolete_workarounds": true, "fit_messages": false, "stale_messages": false}
+	"fix_zero_size": false, "fix_single_read": false, "fix_unsaved_vote": false,
+	"obsolete_workarounds": true, "fit_messages": false, "stale_messages": false}
 
 // rarely suits a value that excludes most faults.
 func rarely(usual, rare any) (values []any) {

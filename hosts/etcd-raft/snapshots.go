@@ -77,6 +77,7 @@ func (n *node) restore(snapshot pbSnapshot) {
 // install continues from a leader's snapshot, which must be durable.
 func (n *node) install(snapshot pbSnapshot) {
 	n.restore(snapshot)
+	n.durable = n.applied
 	n.tracer.Snapshot(true, n.lastApplied(), n.store.Hash)
 	n.traceConfiguration()
 	// The snapshot does not tell which of them took effect.

@@ -8,6 +8,7 @@ import (
 
 	"go.etcd.io/etcd/raft"
 	pb "go.etcd.io/etcd/raft/raftpb"
+	"squallhost"
 )
 
 // The addresses of the threads, which versions before 3.6 do not declare.
@@ -51,18 +52,23 @@ func (n *node) dispatch() bool {
 	}
 	if n.traceRole(b.role); leads {
 		n.traceAppend(b)
+		n.limitOwnMatch(b.match)
 		n.traceCommit(b)
 	}
+	var deferred []pbMessage
 	for i := range b.Messages {
-		switch m := ref(&b.Messages[i]); get(m.To) {
-		case appendThread:
-			w := &write{batch{state: b.state, appended: leads}, responsesOf(m)}
+		switch m := ref(&b.Messages[i]); {
+		case n.fix.unsavedVote && get(m.Type) == pb.MsgVote:
+			// The write of the candidate's own vote comes later in the same Ready.
+			deferred = append(deferred, held(m))
+		case get(m.To) == appendThread:
+			w := &write{batch{state: b.state, appended: leads}, append(deferred, responsesOf(m)...)}
 			w.Entries, w.HardState = m.Entries, hardStateOf(m)
 			if snapshot := snapshotOf(m); snapshot != nil {
 				w.Snapshot = held(snapshot)
 			}
 			t.writes = append(t.writes, w)
-		case applyThread:
+		case get(m.To) == applyThread:
 			n.committed = append(n.committed, m.Entries...)
 			t.applyResponses = append(t.applyResponses, responsesOf(m)...)
 		default:
@@ -71,6 +77,16 @@ func (n *node) dispatch() bool {
 	}
 	n.confirmReads(b.ReadStates)
 	return true
+}
+
+// limitOwnMatch makes a leader's match index true. The library begins it at the end of its log, even
+// if that is unsaved. Those entries are of earlier terms, so no commit can depend on them.
+func (n *node) limitOwnMatch(match []squallhost.Match) {
+	for i := range match {
+		if match[i].Node == n.id && match[i].Index > n.durable {
+			match[i].Index = n.durable
+		}
+	}
 }
 
 // runAppend begins or finishes one group of writes, and tells whether it did.

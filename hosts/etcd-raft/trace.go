@@ -40,6 +40,7 @@ func (n *node) match() (match []squallhost.Match) {
 
 func (n *node) traceInit() {
 	state, last := n.log.hardState(), checked(n.log.LastIndex())
+	n.durable = last
 	n.tracer.Init(get(state.Term), get(state.Vote), n.lastApplied(),
 		squallhost.Position{Term: checked(n.log.Term(last)), Index: last}, n.store.Hash)
 	n.traceConfiguration()
@@ -79,6 +80,7 @@ func (n *node) traceSaved(b *batch) {
 func (n *node) traceDurable(b *batch) {
 	if n.traceAppend(b); len(b.Entries) > 0 {
 		last := ref(&b.Entries[len(b.Entries)-1])
+		n.durable = get(last.Index)
 		n.tracer.Durable(squallhost.Position{Term: get(last.Term), Index: get(last.Index)})
 	}
 }

@@ -22,6 +22,8 @@ type workarounds struct {
 	newMember       bool // Take a snapshot after each change.
 	changeCommit    bool // Sync the commit index before applying a change.
 	zeroSize        bool // Never leave both MaxSizePerMsg and MaxCommittedSizePerReady 0.
+	unsavedVote     bool // Request votes only once the candidate's own vote is durable.
+	singleRead      bool // A single voter accepts reads only once it has committed an entry of its term.
 }
 
 // workaround is a switch, and the minor versions of the library that need it.
@@ -46,6 +48,8 @@ func (w *workarounds) switches() map[string]workaround {
 		"fix_removed_leader":   {&w.removedLeader, 4, unfixed},
 		"fix_new_member":       {&w.newMember, 4, unfixed},
 		"fix_change_commit":    {&w.changeCommit, 4, unfixed},
+		"fix_unsaved_vote":     {&w.unsavedVote, 6, unfixed},
+		"fix_single_read":      {&w.singleRead, 6, unfixed},
 		"fix_zero_size":        {&w.zeroSize, 6, unfixed},
 	}
 }
@@ -60,6 +64,8 @@ func offerWorkarounds() {
 	}
 	// Every application needs these two, so failures without them say nothing about the library.
 	choices["fix_new_member"], choices["fix_change_commit"] = []any{true}, []any{true}
+	// This defect ends a run at once.
+	choices["fix_zero_size"] = []any{true, true, true, "auto"}
 }
 
 func readWorkarounds(settings squallhost.JSON) (w workarounds) {
@@ -104,7 +110,8 @@ func (n *node) withholds(m *pb.Message) bool {
 	case pb.MsgTransferLeader:
 		return n.fix.forwardedTwice && !n.leads()
 	case pb.MsgReadIndex:
-		return n.fix.forwardedTwice && !n.leads() || n.fix.repeatedRead && !n.reads.isNew(m.Entries[0].Data)
+		return n.fix.forwardedTwice && !n.leads() || n.mayReadStale() ||
+			n.fix.repeatedRead && !n.reads.isNew(m.Entries[0].Data)
 	}
 	return false
 }
@@ -114,6 +121,11 @@ func (n *node) withholds(m *pb.Message) bool {
 func (n *node) mayBeLeaving() bool {
 	return n.fix.removedLeader && n.leads() &&
 		(!contains(n.members.Voters, n.id) || n.isNewLeader() && hasConfChange(n.log.after(n.applied)))
+}
+
+// mayReadStale tells whether the library would return a commit index from before a restart.
+func (n *node) mayReadStale() bool {
+	return n.fix.singleRead && len(n.members.Voters) == 1 && n.isNewLeader()
 }
 
 // resignIfRemoved restarts the library on a leader that is no longer a voter. It would otherwise

@@ -47,6 +47,14 @@ add_test(NAME hosts.HashicorpRaft COMMAND ${Python3_EXECUTABLE} -B ${CMAKE_CURRE
                                           $<TARGET_FILE:squall>)
 set_tests_properties(hosts.HashicorpRaft PROPERTIES LABELS sim TIMEOUT 900 COST 8 SKIP_RETURN_CODE 77)
 
+add_test(NAME hosts.EtcdVersions COMMAND ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/etcd_test.py
+                                         $<TARGET_FILE:squall>)
+set_tests_properties(hosts.EtcdVersions PROPERTIES LABELS "sim;hosts" TIMEOUT 900 SKIP_RETURN_CODE 77)
+
+add_test(NAME hosts.Openraft COMMAND ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/openraft_test.py
+                                     $<TARGET_FILE:squall>)
+set_tests_properties(hosts.Openraft PROPERTIES LABELS "sim;hosts" TIMEOUT 1800 SKIP_RETURN_CODE 77)
+
 # These test the shipped hosts and the host libraries. The others test the harness.
 foreach(case IN ITEMS EtcdRaft HashicorpRaft Libraft PySyncObj PythonLibrary CLibrary RustLibrary ReleasedPaths
                       GoRuntime GoGuide GoBuild)

@@ -365,10 +365,18 @@ class Shipped(Case):
 
 class EtcdRaft(Shipped):
     def test_snapshots_members_and_lease_reads(self):
-        self.provide("etcd-raft", "--set", "workarounds=true")
+        """With Debian's version. etcd_test.py covers the others."""
+        built = subprocess.run(["bash", "-c", '. "$0"; build_host etcd-raft', ROOT / "scripts/setup.sh"], text=True,
+                               capture_output=True, check=False)
+        if re.search("could not install|no sudo", built.stderr):
+            self.skipTest(built.stderr)
+        self.assertEqual(built.returncode, 0, built.stderr)
+        self.environment["PATH"] += f":{ROOT}/build/hosts"
+        host = "sim --seed 1 --bin etcd-raft-host"
+        self.assertIn("; 0 unknown", self.squall(0, f"{host} --swarm --seeds 25 --set workarounds=true"))
         subprocess.run(["bash", "-c", '. "$0"; GOCACHE=${GOCACHE:-$(go_cache)} go test -trimpath -vet=off .',
                         ROOT / "scripts/setup.sh"], cwd=ROOT / "hosts/sdk/go/squallhost", check=True)
-        self.squall(0, "sim --seed 1 --system etcd-raft --faults member,transfer,kill --rate 50 --snapshot-interval 20")
+        self.squall(0, f"{host} --faults member,transfer,kill --rate 50 --snapshot-interval 20")
         faults = json.loads(self.read("results.json"))["faults"]
         self.assertGreater(faults["member"]["effect"]["members_changed"], 0)
         self.assertGreater(faults["transfer"]["effect"]["leaders_changed"], 0)
@@ -379,7 +387,8 @@ class EtcdRaft(Shipped):
                                         "compaction_margin read_only verbose")
         self.assertEqual({name for name in old if name.startswith(("fix_", "workarounds")) and old[name] is True},
                          {"fix_removed_leader", "fix_window", "fix_new_member", "fix_change_commit"})
-        self.squall(1, "sim --seed 1 --system etcd-raft --nodes 3 --faults partition,pause --interval 1 --rate 60 "
+        self.assertEqual((old["stale_messages"], old["obsolete_workarounds"]), (False, True))
+        self.squall(1, f"{host} --nodes 3 --faults partition,pause --interval 1 --rate 60 "
                        "--keys 1 --time-limit 10 --seeds 100 --set read_only=lease --no-shrink")
         self.assertEqual(self.checks("invalid"), {"linearizable"})
         library = json.loads(self.read("results.json"))["system"]["library"]
@@ -393,7 +402,7 @@ class EtcdRaft(Shipped):
                 ("fix_window", "--nodes 3 --faults message,packet --set max_inflight=1", "no-crash"),
                 ("fix_single_voter", "--nodes 1 --faults disk --set apply_early=true", "applied-hash")]:
             with self.subTest(switch):
-                run = f"--system etcd-raft --time-limit 4 --interval 0.5 --rate 200 --no-shrink --jobs 1 {flags}"
+                run = f"--bin etcd-raft-host --time-limit 4 --interval 0.5 --rate 200 --no-shrink --jobs 1 {flags}"
                 self.squall(0 if switch in fixed else 1, f"sim {run} --seed 1 --seeds 30 --set {switch}=false")
                 if switch in fixed:
                     continue
