@@ -62,7 +62,8 @@ TEST(Variants, AnIgnoredCaseHidesNoOtherCaseOfItsInvariant) {
 }
 
 TEST(Variants, OnlyTheFirstCampaignAndRequestedOnesSkipThePreVote) {
-    const Setup setup{.features = {.pre_vote = true}, .variants = {.pre_vote_exceptions = true}};
+    const rules::Setup setup{.features = {.pre_vote = true},
+                             .variants = {.pre_vote_exceptions = true}};
     expect_rule(
         "pre-vote",
         [](Wire& w, bool bug) {
