@@ -113,7 +113,7 @@ impl Node {
         let context = id.to_le_bytes().to_vec();
         if serves && reads {
             self.raw.read_index(context);
-        } else if !serves || self.raw.propose(context, command.into()).is_err() {
+        } else if !serves || self.raw.propose(context, command.into_bytes()).is_err() {
             self.pending.respond(id, error(11, "not serving"));
         }
     }
@@ -144,13 +144,13 @@ impl Node {
     fn tick(&mut self) {
         let ticks = self.start.count("heartbeat_ticks") as u32;
         self.next_tick = now() + self.start.timing("heartbeat_ms") / ticks;
-        if self.may_campaign() {
-            self.raw.tick();
-        }
         // The library awaits the outcome of each snapshot that was sent, and ignores other reports.
         if random() % 4 == 0 && self.raw.raft.msgs.is_empty() {
             let status = [SnapshotStatus::Finish, SnapshotStatus::Failure][random() as usize % 2];
             (self.ids().into_iter()).for_each(|id| self.raw.report_snapshot(id, status));
+        }
+        if self.may_campaign() {
+            self.raw.tick();
         }
         // Group commit needs more than a majority, so it must not last.
         if self.raw.raft.group_commit() && random() % 4 == 0 {

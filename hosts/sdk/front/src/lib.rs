@@ -31,7 +31,8 @@ pub fn setting<T: std::str::FromStr>(name: &str) -> T {
 }
 
 /// Calls `start` inside a runtime with several threads, and passes each request to its result.
-/// Any panic ends the process. `library` is the response to `--version`.
+/// Any panic ends the process. `library` is the response to `--version`. The variable `LOG` has the
+/// level of the log, such as `warn`.
 pub fn serve<H, F>(library: &str, start: impl FnOnce(Node) -> H)
 where
     H: Fn(Value) -> F + Clone + Send + 'static,
@@ -51,7 +52,7 @@ where
         exit(101)
     }));
     log::set_logger(&Logger).expect("the program has no other logger");
-    log::set_max_level(log::LevelFilter::Warn);
+    log::set_max_level(setting("LOG"));
     let runtime = tokio::runtime::Runtime::new().expect("tokio starts");
     let outcome = runtime.block_on(async { http::listen(address, start(node)).await });
     outcome.unwrap_or_else(|problem| fail(&format!("cannot serve on {address}: {problem}")))
