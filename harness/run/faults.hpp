@@ -62,6 +62,9 @@ class FaultBook {
     /// Returns whether any membership change has completed.
     [[nodiscard]] bool members_changed() const { return members_changed_; }
 
+    /// Returns whether a requested change of members ended without having been seen.
+    [[nodiscard]] bool change_abandoned() const { return change_abandoned_; }
+
     /// Whether Plan::kills_need_data keeps nodes from being killed now.
     [[nodiscard]] bool spares_nodes() const {
         return plan_.kills_need_data && !watch_.stores_data();
@@ -145,6 +148,7 @@ class FaultBook {
     std::map<NodeId, Time> disk_errors_;
     std::uint32_t aimable_ = 0;  ///< The faults that could have been aimed at local reads.
     bool members_changed_ = false;
+    bool change_abandoned_ = false;
     std::set<NodeId> rotten_;
     std::set<NodeId> restarted_;  ///< Only under declared limits.
     nemesis::ActiveFaults active_;

@@ -66,6 +66,11 @@ void FaultBook::note_aftermath(const nemesis::Fault& fault, const FaultEnded& re
         return found != report.effect.end() && found->second > 0;
     };
     members_changed_ = members_changed_ || measured("members_changed");
+    const auto* change = std::get_if<nemesis::MemberFault>(&fault.action);
+    if (change != nullptr && change->way != nemesis::MemberWay::leader &&
+        !measured("members_changed")) {
+        change_abandoned_ = true;
+    }
     // raft-node and simulated nodes exit at a disk error. A restart could only hide their bugs.
     const auto* disks = std::get_if<nemesis::DiskFault>(&fault.action);
     if (disks == nullptr || plan_.has(Ability::fail_stop) ||

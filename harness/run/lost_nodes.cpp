@@ -44,6 +44,11 @@ void LostNodes::judge_budget() {
 }
 
 void LostNodes::give_up_the_rest() {
+    // A host's deposed leader may hold the abandoned configuration and the longest log. It then
+    // needs a quorum of that configuration, and no other node gets its vote.
+    if (plan_.host_survives("member") && faults_.change_abandoned()) {
+        return;
+    }
     std::vector<NodeId> rest;
     for (NodeId node = 1; node <= plan_.nodes; ++node) {
         rest.push_back(node);
