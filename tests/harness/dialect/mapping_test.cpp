@@ -20,7 +20,9 @@ TEST(Dialect, AMisspeltPathInAMappingChecksNothing) {
         std::string mapping = first.record.guessed_mapping;
         mapping.insert(mapping.find(path), "x");
 
-        EXPECT_EQ(Talk({}, mapping).open().result(), "not checked") << path;
+        // In so short a run, all appends may really have been rejected.
+        const bool plausible = std::string_view(path) == "success";
+        EXPECT_EQ(Talk({}, mapping).open().result(), plausible ? "not checked" : "unknown") << path;
     }
     EXPECT_EQ(Talk({}, "decode = false").open(1).result(), "not checked");
 }

@@ -440,5 +440,28 @@ TEST(Run, RefusesAPlanWithUnknownNames) {
     EXPECT_THROW(harness::Run run(plan), Failure);
 }
 
+TEST(AbandonedChange, MakesAHostHealAllNodes) {
+    const auto breaks_a_node = [](nemesis::MemberWay way) {
+        Plan plan;
+        plan.nodes = 3;
+        plan.rate = 20;
+        plan.time_limit = std::chrono::seconds(1);
+        plan.host_faults = {"member", "transfer"};
+        plan.heal_quorum_only = true;
+        // The fake cluster changes no member.
+        plan.faults = {{.id = 1,
+                        .name = "member",
+                        .at = std::chrono::milliseconds(100),
+                        .duration = std::chrono::milliseconds(100),
+                        .action = nemesis::MemberFault{.nodes = {2}, .way = way}}};
+        return std::ranges::any_of(fake_run(plan).events, [](const history::Event& event) {
+            return event.fault && event.fault->name == "for-ever";
+        });
+    };
+
+    EXPECT_TRUE(breaks_a_node(nemesis::MemberWay::leader));
+    EXPECT_FALSE(breaks_a_node(nemesis::MemberWay::learner));
+}
+
 }  // namespace
 }  // namespace squall::harness
