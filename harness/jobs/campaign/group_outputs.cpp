@@ -1,5 +1,7 @@
 #include "harness/jobs/campaign/group_outputs.hpp"
 
+#include <algorithm>
+
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 #include <nlohmann/json.hpp>
@@ -24,7 +26,7 @@ std::vector<std::string> group_details(const FailureGroups& groups, const Failur
         settings.push_back(fmt::format("{}={}", name, fmt::join(values, "|")));
     }
     const FailureGroup::Example& example = group.example;
-    add("known defect", group.known);
+    add("known", group.known);
     add("quarantined", group.quarantined() ? group.excuse : "");
     add("warning", example.repeats ? "" : "the run did not repeat: it is not deterministic");
     const std::string faults =
@@ -43,11 +45,14 @@ std::string groups_table(const FailureGroups& groups) {
     if (groups.all().empty()) {
         return "";
     }
+    const bool known = std::ranges::count(groups.all(), "", &FailureGroup::known) == 0;
     std::string text = fmt::format("\n{} of {} failed, in {}{}:\n\ngroup   runs  symptom\n",
                                    groups.failed_runs(),
                                    report::counted(groups.runs(), "run"),
                                    report::counted(groups.all().size(), "group"),
-                                   groups.failed() ? "" : ", all quarantined");
+                                   !groups.failed() ? ", all quarantined"
+                                   : known          ? ", all known"
+                                                    : "");
     for (const FailureGroup& group : groups.all()) {
         text += fmt::format("{:>5} {:>6}  {}\n", group.number, group.failures, group.name);
         for (const std::string& line : group_details(groups, group)) {

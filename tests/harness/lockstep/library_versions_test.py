@@ -200,7 +200,8 @@ class KnownDefects(Sample):
         output = self.squall(1, f"{SEARCH} --library-version 1.5.0")
         self.assertIn("the search continues", output)
         self.assertIn("new defect", self.read("results.json"))
-        self.squall(1, f"{SEARCH} --library-version 1.5.0 --keep-going --out groups")
+        output = self.squall(1, f"{SEARCH} --library-version 1.5.0 --keep-going --out groups")
+        self.assertRegex(output, r"(?s)tested: sample-raft 1.5.0.*known +The bold mode fails")
         groups = json.loads((self.folder / "groups/groups.json").read_text())["groups"]
         self.assertEqual({("old defect" in group["signature"], group["known"]) for group in groups},
                          {(True, "The bold mode fails."), (False, "")})

@@ -399,8 +399,9 @@ class CampaignLoop {
         }
         const bool fatal = worst_ >= RunRank::fatal;
         const std::string closing = closing_text(campaign_, tally_, effort_, worst_);
-        // The report of a failed run names the system itself.
-        const bool names_system = !closing.empty() && !fatal && !tally_.failed;
+        // The report of a failed run names the system itself, but a table of groups does not.
+        const bool names_system =
+            groups_ != nullptr || (!closing.empty() && !fatal && !tally_.failed);
         print_out("{}{}{}", closing, fatal ? "" : coverage, names_system ? tested_line() : "");
         const bool unexplained = verdict != RunVerdict::valid && !tally_.failed;
         if (example_.trial && simulated_) {
