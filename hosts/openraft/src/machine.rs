@@ -10,7 +10,7 @@ use openraft::{EntryPayload, LogIdOptionExt};
 use squall_host::tokio::{preempt, sync, sync_directory};
 use squall_host::{fs, Log, Start, Store, Value};
 
-use crate::C;
+use super::C;
 
 type Meta = alias::SnapshotMetaOf<C>;
 type Snapshot = alias::SnapshotOf<C, String>;

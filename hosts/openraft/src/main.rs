@@ -1,63 +1,50 @@
 //! The host for openraft: an application of the crate `squall-openraft` (docs/reference/rust.md).
+//!
+//! openraft selects its kind of leader id by a type, so the application is compiled once for each.
 
-mod machine;
-mod store;
+use futures_util::FutureExt;
+use squall_host::{json, Store, Value};
+use squall_openraft::run;
 
-use std::sync::{Arc, Mutex};
+#[path = "."]
+mod advanced {
+    pub mod application;
+    mod machine;
+    mod store;
 
-use squall_host::{json, Start, Store, Value};
-use squall_openraft::{Application, Runtime};
+    openraft::declare_raft_types!(
+        pub C: D = super::Value, R = super::Value, AsyncRuntime = squall_openraft::Runtime,
+        LeaderId = openraft::impls::leader_id_adv::LeaderId<u64, u64>
+    );
+}
 
-openraft::declare_raft_types!(
-    pub C: D = Value, R = Value, Node = openraft::EmptyNode, AsyncRuntime = Runtime
-);
+#[path = "."]
+mod standard {
+    pub mod application;
+    mod machine;
+    mod store;
 
-struct Host(Arc<Mutex<Store>>);
-
-impl Application for Host {
-    type Types = C;
-    type Log = store::LogStore;
-    type Machine = machine::Machine;
-
-    fn open(start: &Start) -> (Self, Self::Log, Self::Machine) {
-        let machine = machine::Machine::open(start);
-        let host = Host(machine.values.clone());
-        (host, store::LogStore::open(start), machine)
-    }
-
-    fn command(request: &Value) -> Value {
-        request.clone()
-    }
-
-    fn response(_: &Value, result: Value) -> Value {
-        result
-    }
-
-    fn read(&self, request: &Value) -> Value {
-        self.0.lock().unwrap().read(request)
-    }
-
-    fn digest(&self) -> u64 {
-        self.0.lock().unwrap().hash
-    }
-
-    fn snapshot_to_bytes(snapshot: String) -> Vec<u8> {
-        snapshot.into()
-    }
-
-    fn snapshot_from_bytes(bytes: Vec<u8>) -> String {
-        String::from_utf8(bytes).expect("a snapshot is JSON")
-    }
+    openraft::declare_raft_types!(
+        pub C: D = super::Value, R = super::Value, AsyncRuntime = squall_openraft::Runtime,
+        LeaderId = openraft::impls::leader_id_std::LeaderId<u64, u64>
+    );
 }
 
 fn main() {
-    let mut hello = squall_openraft::hello::<C>();
+    let mut hello = squall_openraft::hello::<advanced::C>();
     hello["library"] = json!(option_env!("SQUALL_COMPILED_LIBRARY").unwrap_or("openraft"));
     hello["workloads"] = json!(Store::WORKLOADS);
+    hello["variants"]["several_leaders_per_term"] = json!({"standard_leader": false});
     let settings = &mut hello["settings"];
+    settings["standard_leader"] = json!([false, true]);
     settings["background_flush"] = json!([true, false]);
     settings["save_committed"] = json!([true, false]);
     settings["short_reads"] = json!([false, true]);
     settings["durable_machine"] = json!([false, true]);
-    squall_openraft::serve::<Host>(hello);
+    hello["setting_scopes"] = json!({"background_flush": "node", "durable_machine": "node",
+        "save_committed": "node", "max_in_snapshot_log_to_keep": "node"});
+    squall_host::tokio::serve(hello, |start, inbox| match start.flag("standard_leader") {
+        true => run::<standard::application::Host>(start, inbox).boxed(),
+        false => run::<advanced::application::Host>(start, inbox).boxed(),
+    });
 }

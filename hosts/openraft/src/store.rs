@@ -14,7 +14,7 @@ use squall_host::tokio::{preempt, spawn, sync};
 use squall_host::{Log, Start};
 use tokio::sync::mpsc::{unbounded_channel, UnboundedSender};
 
-use crate::C;
+use super::C;
 
 #[derive(Serialize, Deserialize)]
 enum Record {
