@@ -10,7 +10,7 @@ use raft::{Config, ReadOnlyOption::*};
 use squall_host::{json, number, Start, Store, Value};
 
 /// The library's options and the legal ways to call it. The first value is the default, and a
-/// repeated one is sampled more often. Each `fix_` avoids a defect in library.toml.
+/// repeated one is sampled more often. Each `fix_` avoids a defect (docs/found.md).
 fn settings() -> Value {
     let fix = [true, true, true, false];
     let rarely = Vec::from_iter((0..16).map(|sample| sample == 15));

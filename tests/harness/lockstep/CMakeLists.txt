@@ -55,6 +55,10 @@ add_test(NAME hosts.Openraft COMMAND ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SO
                                      $<TARGET_FILE:squall>)
 set_tests_properties(hosts.Openraft PROPERTIES LABELS "sim;hosts" TIMEOUT 1800 SKIP_RETURN_CODE 77)
 
+add_test(NAME hosts.Crates COMMAND ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/crates_test.py
+                                   $<TARGET_FILE:squall>)
+set_tests_properties(hosts.Crates PROPERTIES LABELS "sim;hosts" TIMEOUT 1800 SKIP_RETURN_CODE 77)
+
 # These test the shipped hosts and the host libraries. The others test the harness.
 foreach(case IN ITEMS EtcdRaft HashicorpRaft Libraft PySyncObj PythonLibrary CLibrary RustLibrary ReleasedPaths
                       GoRuntime GoGuide GoBuild)

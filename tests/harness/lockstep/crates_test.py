@@ -1,0 +1,127 @@
+"""build-rust, and the systems that it builds from crates.io: crates_test.py SQUALL [CASE...]"""
+import json
+import os
+import shutil
+import subprocess
+import sys
+import unittest
+from pathlib import Path
+
+from hosts_test import ROOT, Case
+
+MANIFEST = """[package]
+name = "sample-host"
+version = "0.1.0"
+edition = "2021"
+rust-version = "1.63"
+
+[dependencies]
+sample = { version = "=1.0.0" }
+"""
+PROGRAM = 'fn main() { print!("{} {}", env!("SQUALL_COMPILED_LIBRARY"), sample::ANSWER) }'
+
+
+class Rust(Case):
+    def setUp(self) -> None:
+        if not shutil.which("cargo"):
+            self.skipTest("cargo is not installed")
+        super().setUp()
+        self.environment = {name: value for name, value in self.environment.items() if "SQUALL_LIBRARY" not in name}
+
+    def run_build(self, *command: str | Path, **variables: str) -> subprocess.CompletedProcess[str]:
+        return subprocess.run(command, cwd=self.folder, env={**self.environment, **variables}, text=True,
+                              capture_output=True, check=False)
+
+
+class RustBuild(Rust):
+    """Needs no registry, because the library is a checkout."""
+
+    def setUp(self) -> None:
+        super().setUp()
+        self.write("host/Cargo.toml", MANIFEST)
+        self.write("host/src/main.rs", PROGRAM)
+        self.write("checkout/Cargo.toml", '[workspace]\nmembers = ["core"]\n')
+        self.write("checkout/core/Cargo.toml", '[package]\nname = "sample"\nversion = "1.2.0"\n')
+        self.write("checkout/core/src/lib.rs", "pub const ANSWER: u8 = 1;")
+
+    def write(self, name: str, text: str) -> None:
+        (self.folder / name).parent.mkdir(parents=True, exist_ok=True)
+        (self.folder / name).write_text(text)
+        os.utime(self.folder / name, (0, 0))
+
+    def build(self, **variables: str) -> str:
+        """Returns the program's output, or else the last line of the error."""
+        done = self.run_build(ROOT / "hosts/sdk/build-rust", "host", "program", "--crate", "sample", "--supported",
+                              "1.*", CARGO_TARGET_DIR="checkout/cache", CARGO_NET_OFFLINE="true", **variables)
+        if done.returncode != 0:
+            return done.stderr.splitlines()[-1]
+        return subprocess.check_output([self.folder / "program"], text=True)
+
+    def test_a_checkout_is_compiled_again_even_if_its_files_seem_old(self) -> None:
+        self.assertEqual(self.build(SQUALL_LIBRARY="checkout"), "sample 1.2.0 1")
+        self.write("checkout/core/src/lib.rs", "pub const ANSWER: u8 = 2;")
+        self.assertEqual(self.build(SQUALL_LIBRARY="checkout/core"), "sample 1.2.0 2")
+        self.write("checkout/core/src/lib.rs", "broken")
+        self.assertIn("could not build with sample 1.2.0", self.build(SQUALL_LIBRARY="checkout"))
+        self.assertEqual(sorted(os.listdir(self.folder / "host")), ["Cargo.toml", "src"])
+        self.assertEqual(sorted(os.listdir(self.folder / "checkout")), ["Cargo.toml", "cache", "core"])
+
+    def test_refusals_are_one_sentence(self) -> None:
+        support = "; this host supports sample 1.*."
+        for version in ("2.0.0", "debian", '1.0.0"'):
+            self.assertEqual(self.build(SQUALL_LIBRARY_VERSION=version),
+                             f"build-rust: version {version} is not supported{support}")
+        for directory in ("host", "missing"):
+            self.assertIn(f"is not a checkout of the crate sample{support}", self.build(SQUALL_LIBRARY=directory))
+        self.write("host/Cargo.toml", MANIFEST.replace("1.63", "1.999"))
+        self.assertIn("needs Rust 1.999 or later, but cargo is version 1.", self.build())
+
+    def test_each_source_of_entropy_follows_the_seed(self) -> None:
+        source = Path(__file__).resolve().with_name("crates") / "entropy.rs"
+        done = self.run_build("rustc", "--edition=2021", source)
+        self.assertEqual(done.returncode, 0, done.stderr)
+        first, again, *others = map(json.loads, subprocess.check_output([self.folder / "entropy"]).splitlines())
+        self.assertEqual(first, again)
+        self.assertEqual(len({number for drawn in (first, *others) for number in drawn}), 16)
+
+
+class FromCratesIo(Rust):
+    """Compiles each library for more than a minute."""
+
+    def build(self, name: str) -> None:
+        manifest = shutil.copytree(ROOT / "hosts", self.folder / "hosts", symlinks=True,
+                                   ignore=shutil.ignore_patterns("target")) / name / "Cargo.toml"
+        fetched = self.run_build("cargo", "fetch", "--manifest-path", manifest, CARGO_NET_RETRY="0").returncode == 0
+        if not fetched or not shutil.which("protoc"):
+            self.skipTest("a current cargo, crates.io or protoc is unavailable")
+        self.assertEqual(manifest.with_suffix(".lock").read_text(), (ROOT / "hosts" / name / "Cargo.lock").read_text())
+        done = self.run_build(ROOT / "hosts" / name / "build", f"{name}-host")
+        if "this host needs Rust" in done.stderr:
+            self.skipTest(done.stderr)
+        self.assertEqual(done.returncode, 0, done.stderr)
+
+    def test_rmqtt_raft_serves_without_faults(self) -> None:
+        self.build("rmqtt-raft")
+        self.assertEqual(self.run_build("./rmqtt-raft-host", "2", "one-address", "data", "address").returncode, 64)
+        self.environment["PATH"] = f"{self.folder}:{self.environment['PATH']}"
+        output = self.squall(0, "run --seed 1 --nodes 3 --faults none --time-limit 3 --rate 30 --system",
+                             ROOT / "harness/systems/rmqtt-raft.toml")
+        self.assertIn("rmqtt-raft 0.8.0", output)
+        self.assertIn("3 of 3 compared by local reads", output)
+
+    def test_raft_rs_is_valid_only_with_its_workarounds(self) -> None:
+        self.build("raft-rs")
+        flags = "sim --bin ./raft-rs-host --seed 1 --jobs 1 --no-shrink --time-limit 6 --rate 80"
+        self.assertIn("raft-rs 0.7.0", self.squall(0, flags))
+        self.assertIn("determinism", self.checks("valid"))
+        flags += (" --faults action,stall,member,packet,partition --interval 0.2 --snapshot-interval 5"
+                  " --set advance=async --set batch_inputs=true --set batch_append=true")
+        self.assertIn("two different entries", self.squall(1, f"{flags} --seeds 40 --set fix_empty_batch=false"))
+        self.assertIn("is a learner", self.squall(1, f"{flags} --seeds 40 --set fix_nonvoter_campaign=false"))
+        self.squall(0, f"{flags} --seeds 5")
+
+
+if __name__ == "__main__":
+    cases = sys.argv[2:] or ["RustBuild", *(["FromCratesIo"] if os.environ.get("SQUALL_LONG_TESTS") else [])]
+    result = unittest.main(argv=[sys.argv[0], *cases], exit=False).result
+    sys.exit(1 if not result.wasSuccessful() else 77 if result.skipped else 0)
