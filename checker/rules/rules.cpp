@@ -138,7 +138,10 @@ void RuleChecker::delivered(const Message& message) {
     parts_->delivered(node, message);
     // Some leaders take any message of a peer as a sign of life.
     node.contact(message.from).received_at = node.now;
-    node.newest_term = std::max(node.newest_term, message.pre_vote ? 0 : message.term);
+    // A refused pre-vote may carry the voter's own term, which the candidate then adopts.
+    const bool proposed =
+        message.pre_vote && (message.granted || message.kind == Kind::vote_request);
+    node.newest_term = std::max(node.newest_term, proposed ? 0 : message.term);
     // These may depose its leader, even if it handles them after a later heartbeat.
     if (message.kind != Kind::vote_request || message.transfer ||
         message.from == node.heard.leader) {

@@ -207,6 +207,20 @@ TEST(Variants, OtherRaftsNeedDurableEntriesOnlyUpToTheCommit) {
     }
 }
 
+TEST(MessageRules, ADelayedPreVoteCountsAfterARefusalHasRaisedTheTerm) {
+    for (const bool bug : {false, true}) {
+        Wire w({.voters = {1, 2, 3}, .features = {.pre_vote = true}});
+        const Message delayed = w.ask(1, 2, 1, {}, true);
+        if (!bug) {
+            w.respond(w.ask(1, 3, 1, {}, true), false);
+        }
+        w.respond(delayed);
+        w.ask(1, 2, 2);
+
+        EXPECT_EQ(w.broken(), bug ? "pre-vote" : "");
+    }
+}
+
 /// Two other nodes elect n1, so its own vote promises nothing. It then restarts.
 void lead_and_restart(Wire& w, std::vector<Entry> entries) {
     w.respond(w.ask(1, 2, 1));
