@@ -32,8 +32,13 @@ namespace {
     check_node_parts(parts);
     parts.config.core.whole_envelopes |= parts.transport.guarantees().whole_envelopes;
     warn_of_incomplete_store(parts.logger, parts.config.core.id, parts.log);
-    take_disks(parts.config.core, parts.log, parts.transport, parts.logger);
     return parts;
+}
+
+/// The caller must have claimed the store and the transport, which another node may be using.
+[[nodiscard]] std::vector<DiskId> taken_disks(NodeParts& parts) {
+    take_disks(parts.config.core, parts.log, parts.transport, parts.logger);
+    return parts.config.core.disks;
 }
 
 }  // namespace
@@ -81,10 +86,10 @@ class Node::Impl {
     NodeParts parts_;
     ExclusiveUse log_use_{&parts_.log, "log store"};
     ExclusiveUse transport_use_{&parts_.transport, "transport"};
-    std::unique_ptr<runtime::TraceWriter> trace_;  ///< Null: no trace.
+    std::vector<DiskId> disks_ = taken_disks(parts_);  ///< As the transport knows them.
+    std::unique_ptr<runtime::TraceWriter> trace_;      ///< Null: no trace.
     KeepAlive keep_alive_{parts_.transport, parts_.config.core};
     replica::Replica replica_;
-    std::vector<DiskId> disks_;  ///< As the transport knows them.
     std::vector<replica::ClientReply> spare_replies_;
     Membership spare_members_;
     LogId told_applied_;

@@ -185,6 +185,21 @@ TEST_P(LibraryMoves, ATransportThatKnowsOneDiskKeepsItsId) {
     }
 }
 
+TEST_P(LibraryMoves, ARefusedNodeLeavesTheTransportOfAnotherAlone) {
+    MemoryLogStore log;
+    replica::ReplicaConfig config;
+    config.core.id = 2;
+
+    EXPECT_THROW(
+        Node(NodeParts{
+            config, log, leader_.transport, [] { return std::make_unique<IgnoringMachine>(); }}),
+        std::logic_error);
+
+    leader_.stop();
+    EXPECT_EQ(leader_.transport.single_calls, 1);
+    EXPECT_EQ(leader_.transport.disks, leader_log_.disks());
+}
+
 TEST(TransportDefaults, ATransportThatIgnoresDisksAcceptsAllIds) {
     struct Plain final : Transport {
         void start(Receive /*receive*/) override {}
