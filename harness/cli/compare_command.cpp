@@ -29,6 +29,7 @@
 #include "harness/jobs/experiment/stopwatch.hpp"
 #include "harness/jobs/experiment/this_machine.hpp"
 #include "harness/jobs/experiment/version.hpp"
+#include "harness/jobs/suite/work/defect_labels.hpp"
 #include "harness/support/exit_code.hpp"
 #include "harness/support/failure.hpp"
 #include "harness/support/os/reaper.hpp"
@@ -218,7 +219,10 @@ int run(compare::work::CompareOptions options) {
                                           .stop_requests = stop_requests};
     session.fault_classes = std::move(fault_classes);
     session.excuse = options.quarantine.empty() ? nullptr : excuse;
-    session.library_system = options.library_host;
+    session.label = [system = options.library_host](auto& symptoms, const Plan& plan) {
+        symptoms = suite::work::labelled(
+            std::move(symptoms), suite::work::known_defects_of(system, plan), plan);
+    };
     session.ignored_checks = ignored_checks;
     session.found.version = experiment::version();
     session.found.seed = options.seed.value_or(experiment::fresh_seed());

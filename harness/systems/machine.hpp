@@ -41,6 +41,7 @@ struct Machine {
     std::function<void(const std::string& text)> warn;      ///< Shows each text once.
     Lookup<std::string> read_text{};                        ///< The content of a small file.
     std::function<bool(const std::string& name)> builds{};  ///< Whether `find_host` knows it.
+    std::function<bool()> library_in_environment{};  ///< Whether a variable chooses a library.
 };
 
 }  // namespace squall::harness::systems

@@ -64,7 +64,7 @@ std::string output_of_provide(const std::string& command) {
 
 void normalise_library(Library& library) {
     if (library.version.empty() && library.directory.empty()) {
-        library.directory = library_of_environment();
+        library.directory = host_variable("SQUALL_LIBRARY");
         library.version = library.directory.empty() ? host_variable("SQUALL_LIBRARY_VERSION") : "";
     }
     if (library.version.starts_with('v')) {
@@ -113,8 +113,9 @@ std::string shipped_host_file(const std::string& name, const std::string& file) 
     return folder_of_hosts() / name / file;
 }
 
-std::string library_of_environment() {
-    return host_variable("SQUALL_LIBRARY");
+bool library_in_environment() {
+    return !host_variable("SQUALL_LIBRARY").empty() ||
+           !host_variable("SQUALL_LIBRARY_VERSION").empty();
 }
 
 std::string library_build_command(const std::string& name,

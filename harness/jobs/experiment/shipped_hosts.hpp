@@ -16,8 +16,8 @@ namespace squall::harness::experiment {
 /// Returns the path of a file in the directory of that system, which need not exist.
 [[nodiscard]] std::string shipped_host_file(const std::string& name, const std::string& file);
 
-/// Returns the checkout that SQUALL_LIBRARY names, or an empty string.
-[[nodiscard]] std::string library_of_environment();
+/// Returns whether SQUALL_LIBRARY or SQUALL_LIBRARY_VERSION is set.
+[[nodiscard]] bool library_in_environment();
 
 /// Returns the shell command that builds the system's program against a checkout of its library.
 [[nodiscard]] std::string library_build_command(const std::string& name,

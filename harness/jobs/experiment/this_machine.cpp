@@ -113,7 +113,8 @@ const systems::Machine& this_machine() {
         .warn = warn_once,
         .read_text =
             [](const std::string& path) { return read_document(path, std::size_t{64} << 10U); },
-        .builds = is_shipped_host};
+        .builds = is_shipped_host,
+        .library_in_environment = library_in_environment};
     return machine;
 }
 

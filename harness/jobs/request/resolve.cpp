@@ -49,6 +49,12 @@ void note_missing_files(const Plan& plan, const Machine& machine) {
 
 /// Returns the deciding one of the two options that choose a library, or null.
 const Given* chosen_library(const Request& request) {
+    for (const Given& value : request.values) {
+        // An unset shell variable must not select the pinned release.
+        if (value.option->name.starts_with("library") && value.text.empty()) {
+            refuse("{}: is empty; give it a value, or leave it out", value.place);
+        }
+    }
     const Given* directory = request.find("library");
     const Given* version = request.find("library-version");
     if (directory == nullptr || version == nullptr) {
@@ -81,10 +87,20 @@ Request with_stored_library(Request request, const Machine& machine, const Plan&
     }
     if (stored.system.empty()) {
         // Releases that recorded no library had hosts only for Debian's versions.
-        if (!chosen && machine.builds(request.text("system"))) {
+        if (const std::string name = request.text("system");
+            !chosen && machine.builds(name) && !machine.library_in_environment() &&
+            machine.find_program(name + "-host").empty()) {
+            machine.warn(
+                "the plan records no library, so Debian's version is tested; "
+                "--library-version names another");
             request.add("library-version", "debian", Rank::preset);
         }
         return request;
+    }
+    if (!chosen && machine.library_in_environment()) {
+        machine.warn(
+            "the plan keeps its library, whatever the environment says; "
+            "pass --library or --library-version to replace it");
     }
     if (!chosen && machine.exists(node_program(plan, ""))) {
         return request.erase("system");
@@ -217,7 +233,7 @@ Plan describe(const Request& request, const Machine& machine) {
 void replace_system(const Request& request, const Machine& machine, Plan& plan) {
     const Request asked = with_stored_library(admit(request, plan, machine), machine, plan);
     const Plan named = locate(asked, machine);
-    if (request.has("system") && named.system != plan.system) {
+    if (request.has("system") && asked.has("system") && named.system != plan.system) {
         refuse(
             "--system: the plan is for {}; only a service definition can be replaced; for a "
             "program, use --bin",

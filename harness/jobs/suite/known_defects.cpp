@@ -125,13 +125,4 @@ std::string known_defect(const std::vector<KnownDefect>& defects,
     return quarantine_of(entries_for(defects, plan), "", symptom, "");
 }
 
-bool may_violate(const std::vector<KnownDefect>& defects,
-                 const Plan& plan,
-                 const std::string& check) {
-    return std::ranges::any_of(entries_for(defects, plan), [&check](const Quarantine& entry) {
-        const std::string named = entry.signature.substr(0, entry.signature.find(':'));
-        return named == check || (!triage::harms_consistency(check) && matches(named, check));
-    });
-}
-
 }  // namespace squall::harness::suite

@@ -37,9 +37,4 @@ struct KnownDefect {
                                        const Plan& plan,
                                        const triage::Symptom& symptom);
 
-/// Returns whether a defect that this plan allows can violate the check.
-[[nodiscard]] bool may_violate(const std::vector<KnownDefect>& defects,
-                               const Plan& plan,
-                               const std::string& check);
-
 }  // namespace squall::harness::suite

@@ -220,6 +220,8 @@ void read_system(TomlFields& fields, const Context& context, Program& program) {
     if (program.request.has("library")) {
         add("library", std::filesystem::path(context.folder) / program.request.text("library"));
     }
+    program.chooses_library =
+        program.request.has("library") || program.request.has("library-version");
     if (optional && shipped) {
         program.missing = obstacle_to_shipped(context, program);
     }
@@ -264,6 +266,13 @@ void describe_program(const Context& context, Program& program) {
         }
     }
     program.plan = request::describe(own, context.machine);
+    // Every attempt must get the library that was chosen here, even after a fallback.
+    asked.erase("library").erase("library-version");
+    if (const Library& library = program.plan.library; !library.directory.empty()) {
+        asked.add("library", library.directory);
+    } else if (!library.version.empty()) {
+        asked.add("library-version", library.version);
+    }
     if (std::string& command = program.plan.version_command; !command.empty()) {
         command =
             fmt::format("cd {} && eval {}", as_shell_word(context.folder), as_shell_word(command));
@@ -279,6 +288,26 @@ void describe_program(const Context& context, Program& program) {
         }
         return foreign;
     });
+}
+
+/// A library that is named for all systems fits only some of the optional ones, but must fit one.
+void require_requested_library(const SuiteFile& file, const Context& context) {
+    const bool by_flag = context.flags.has("library") || context.flags.has("library-version");
+    bool wanted = by_flag;
+    for (const Program& program : file.programs) {
+        // A flag overrides the program's own keys, and these override the environment.
+        const bool applies = by_flag || (!program.chooses_library &&
+                                         context.machine.builds(program.request.text("system")) &&
+                                         context.machine.library_in_environment());
+        if (applies && !program.plan.library.system.empty()) {
+            return;
+        }
+        wanted = wanted || applies;
+    }
+    if (wanted) {
+        throw Failure(fmt::format("no system of the suite was built with the library that {} names",
+                                  by_flag ? "the command line" : "the environment"));
+    }
 }
 
 void read_programs(TomlFields& root, SuiteFile& file, const Context& context) {
@@ -310,22 +339,7 @@ void read_programs(TomlFields& root, SuiteFile& file, const Context& context) {
         }
         file.programs.push_back(std::move(program));
     }
-    // A library that is named for all systems fits only some of the optional ones, but must fit
-    // one.
-    const bool built = std::ranges::any_of(
-        file.programs, [](const Program& each) { return !each.plan.library.system.empty(); });
-    for (const char* flag : {"library", "library-version"}) {
-        if (context.flags.has(flag) && !built) {
-            throw Failure(fmt::format("--{}: no system of the suite was built with it", flag));
-        }
-    }
-    const bool wanted = std::ranges::any_of(file.programs, [&context](const Program& each) {
-        return context.machine.builds(each.request.text("system"));
-    });
-    if (wanted && !built && context.library_in_environment) {
-        throw Failure(
-            "SQUALL_LIBRARY: no system of the suite was built with it; repair it, or unset it");
-    }
+    require_requested_library(file, context);
 }
 
 void read_weightings(TomlFields& root, SuiteFile& file) {

@@ -31,7 +31,6 @@ struct Context {
     std::string folder = {};  ///< Of the file.
     /// Where a program that the file names is, absolute; empty: there is none that can be run.
     std::function<std::string(const std::string& bin)> find_program = std::identity();
-    bool library_in_environment = false;  ///< SQUALL_LIBRARY is set.
 };
 
 struct Profile {
@@ -53,6 +52,7 @@ struct Program {
     Plan plan = {};                 ///< Without a matrix; not set if the program is missing.
     std::string missing = {};       ///< Why an optional program cannot run here.
     bool members = true;  ///< False for a Maelstrom program without the membership requests.
+    bool chooses_library = false;  ///< The file names its library or version.
 };
 
 struct Matrix {

@@ -117,11 +117,10 @@ std::set<std::string> other_violations(const std::vector<Quarantine>& quarantine
     if (!evidence.contains("also")) {
         return {};
     }
+    const bool known = evidence.contains("known");
     std::set<std::string> checks;
     for (const auto& name : evidence.at("also")) {
         const std::string check = name.is_string() ? name.get<std::string>() : name.dump();
-        const bool known = evidence.contains("also_known") &&
-                           std::ranges::count(evidence.at("also_known"), name) > 0;
         if (std::ranges::none_of(quarantine, [&](const Quarantine& entry) {
                 return applies_to(entry, row.cell, today) && (known || !entry.known) &&
                        matches(entry.check, check) &&

@@ -9,7 +9,7 @@ from pathlib import Path
 
 from hosts_test import ROOT, Case
 
-SIM = "sim --bin ./host --no-shrink --jobs 1"
+HOST = "--bin ./host --no-shrink --jobs 1"
 
 
 class Building(Case):
@@ -49,23 +49,23 @@ class FromTheProxy(Building):
 
     def assert_defect(self, check: str, flags: str, seeds: int, switch: str) -> None:
         """The failure needs the switch to be off, and the same seed passes with it."""
-        self.squall(1, f"{SIM} {flags} --seed 1 --seeds {seeds} --set {switch}=false")
+        self.squall(1, f"sim {HOST} {flags} --seed 1 --seeds {seeds} --set {switch}=false")
         self.assertIn(check, self.checks("invalid"))
-        self.squall(0, f"{SIM} {flags} --seed {json.loads(self.read('plan.json'))['seed']}")
+        self.squall(0, f"sim {HOST} {flags} --seed {json.loads(self.read('plan.json'))['seed']}")
 
     def test_each_release_repeats_and_accepts_the_released_settings(self) -> None:
         for version in ("3.5.36", "3.6.0", "3.7.0"):
             with self.subTest(version):
                 self.release(version)
-                output = self.squall(0, f"{SIM} --seed 1 --swarm --seeds 20 --set workarounds=true "
+                output = self.squall(0, f"sim {HOST} --seed 1 --swarm --seeds 20 --set workarounds=true "
                                         "--set step_down_on_removal=true --set max_inflight_bytes=256")
                 self.assertRegex(output, rf"; 0 unknown(?s:.*)tested: \S+/v3 {version} ")
-                self.squall(0, f"{SIM} --seed 1 --nodes 3 --time-limit 5 --interval 1 --rate 30")
+                self.squall(0, f"sim {HOST} --seed 1 --nodes 3 --time-limit 5 --interval 1 --rate 30")
                 self.assert_replays_alone([self.folder / "host"], 2)
 
     def test_asynchronous_writes(self) -> None:
         self.release("3.7.0")
-        flags = f"{SIM} --seed 1 --nodes 3 --interval 0.5 --time-limit 8 --rate 60 --snapshot-interval 10"
+        flags = f"sim {HOST} --seed 1 --nodes 3 --interval 0.5 --time-limit 8 --rate 60 --snapshot-interval 10"
         flags += " --set async_writes=true --set batch_messages=true --set compaction_margin=0"
 
         self.squall(0, f"{flags} --faults stall,partition,power,member,action --set forget_leader=true --seeds 20")
@@ -94,7 +94,7 @@ class FromTheProxy(Building):
                            cwd=checkout, check=True, capture_output=True)
         done = self.build(SQUALL_LIBRARY=str(checkout), SQUALL_COVER="1")
         self.assertEqual(done.returncode, 0, done.stderr)
-        flags = f"{SIM} --seed 1 --seeds 10 --nodes 3 --faults partition --interval 1 --time-limit 4 --rate 200"
+        flags = f"sim {HOST} --seed 1 --seeds 10 --nodes 3 --faults partition --interval 1 --time-limit 4 --rate 200"
 
         self.assertIn("appends in flight", self.squall(1, f"{flags} --set max_inflight=1"))
         self.assertIn("v3.7.0-planted", json.loads(self.read("results.json"))["system"]["library"])

@@ -1,8 +1,9 @@
 """Versions, checkouts and known defects of a shipped system's library: library_versions_test.py SQUALL
 
-The system `sample` is installed beside a copy of squall. Its library is a Python file that says in which modes it fails.
+The system `sample` is installed beside a copy of squall. Its library says in which modes it fails.
 """
 import json
+import re
 import shutil
 import subprocess
 import sys
@@ -132,6 +133,7 @@ class Versions(Sample):
 
     def test_wrong_requests(self):
         self.assertIn("there is no directory", self.sample(64, "--library missing"))
+        self.assertIn("is empty", self.squall(64, f"{RUN} --system sample --library", ""))
         self.assertIn("is no version", self.sample(64, "--library-version ../1"))
         self.assertIn("has its own version", self.sample(64, "--library library --library-version 1.0.0"))
         self.assertIn("name it, as in", self.squall(64, f"{RUN} --library-version 1.0.0"))
@@ -142,12 +144,17 @@ class Versions(Sample):
         self.sample(1, "--library-version 1.0.0 --set mode=bold")
         self.store_plan()
         replay = "sim --plan plan.json --no-shrink"
+        self.environment["SQUALL_LIBRARY"] = "library"
+        self.assertIn("the plan keeps its library", self.squall(1, f"{replay} --system sample"))
+        self.environment["SQUALL_LIBRARY"] = ""
         for flags in "", "--system sample":
             shutil.rmtree(self.folder / "cache")
             self.assertIn("sample-raft 1.0.0", self.squall(1, f"{replay} {flags}"))
         self.assertIn("sample-raft 2.0.0", self.squall(0, f"{replay} --library-version 2.0.0"))
         self.store_plan(library_system=None, library_version=None)
         self.assertIn("sample-raft 0.9.0-4", self.squall(0, f"{replay} --system sample"))
+        self.environment["SQUALL_LIBRARY"] = "library"
+        self.assertIn("sample-raft 2.0.0-1-gabc", self.squall(0, f"{replay} --system sample"))
 
     def test_a_plan_of_a_checkout_keeps_its_program(self):
         self.sample(0, "--library library")
@@ -174,10 +181,19 @@ class Versions(Sample):
         write_library(self.library, "broken", {})
         self.assertIn("no system of the suite was built", self.squall(3, "suite s.toml --library library"))
         self.environment["SQUALL_LIBRARY"] = "library"
+        other = '[program.q]\nsystem = "sample"\nlibrary_version = "debian"'
+        (self.folder / "s.toml").write_text(SUITE.format(keys=other))
         self.squall(3, "suite s.toml")
         self.environment["SQUALL_LIBRARY"] = ""
         (self.folder / "s.toml").write_text(SUITE.format(keys='library = "library"'))
         self.assertIn("cannot be built", self.squall(3, "suite s.toml"))
+
+    def test_a_flag_replaces_the_version_of_a_searched_program(self):
+        text = SUITE.format(keys='library_version = "2.1.0"')
+        (self.folder / "s.toml").write_text(re.sub(r"nodes = 1\n.*\n.*\n", "search = true\n", text))
+        self.assertNotIn("VOID", self.squall(1, "suite s.toml"))
+        write_library(self.library, "2.2.0", {"bold": "a planted bug"})
+        self.assertIn("a planted bug", self.squall(1, "suite s.toml --library library"))
 
 
 class KnownDefects(Sample):
@@ -213,6 +229,15 @@ class KnownDefects(Sample):
         for version, code in ("1.0.0", 0), ("2.1.0", 1):
             (self.folder / "s.toml").write_text(SUITE.format(keys=f'library_version = "{version}"'))
             self.squall(code, "suite s.toml")
+
+    def test_a_new_failure_that_shrinks_into_a_known_one_counts(self):
+        (self.system / "library.toml").write_text(MANIFEST.replace('settings = { mode = "bold" }', ""))
+        write_library(self.library, "1.0.0", {"safe": "old defect", "fast": "new defect", "bold": "new defect"})
+        text = SUITE.format(keys='library = "library"').replace('set = ["mode=bold"]', "").replace("shrink = 0", "")
+        (self.folder / "s.toml").write_text(re.sub(r"nodes = 1\n.*\n.*\n", "swarm = true\n", text))
+        self.squall(1, "suite s.toml --out out")
+        shrunk, = self.folder.glob("out/**/shrunk/results.json")
+        self.assertIn("old defect", shrunk.read_text())
 
 
 if __name__ == "__main__":

@@ -26,5 +26,5 @@ squall_library(
           trees.cpp
           user_checkout.cpp
           user_sides.cpp
-  DEPS squall_harness_compare squall_harness_campaign squall_harness_suite_work
+  DEPS squall_harness_compare squall_harness_campaign
   THIRD_PARTY fmt::fmt Boost::filesystem nlohmann_json::nlohmann_json)

@@ -8,7 +8,6 @@
 #include "harness/jobs/compare/capabilities.hpp"
 #include "harness/jobs/compare/work/judged.hpp"
 #include "harness/jobs/experiment/live_line.hpp"
-#include "harness/jobs/suite/work/defect_labels.hpp"
 #include "harness/support/tier.hpp"
 
 namespace squall::harness::compare::work {
@@ -23,9 +22,8 @@ constexpr std::ptrdiff_t patch_kept_max = 24;
 std::vector<FailedGroup> CompareSession::groups_of(const campaign::Trial& trial) const {
     const Tier tier = trial.results().command == "sim" ? Tier::simulation : Tier::processes;
     std::vector<triage::Symptom> symptoms = trial.symptoms();
-    if (const Plan& plan = trial.results().plan; excuse && !symptoms.empty()) {
-        symptoms = suite::work::labelled(
-            std::move(symptoms), suite::work::known_defects_of(library_system, plan), plan);
+    if (label && !symptoms.empty()) {
+        label(symptoms, trial.results().plan);
     }
     if (trial.results().verdict == RunVerdict::void_run &&
         failed(outcome_of(trial.results()), never_ended)) {

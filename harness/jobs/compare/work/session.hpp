@@ -48,7 +48,8 @@ struct CompareSession {
     std::uint64_t pairs_max = UINT64_MAX;                  ///< In each tier.
     std::vector<std::string> ignored_checks = {};          ///< For the plans that no planner makes.
     triage::Excuse excuse = {};                            ///< May be empty.
-    std::string library_system = {};  ///< The shipped system whose known defects label failures.
+    /// Sets the known defects of the symptoms of a run. May be empty.
+    std::function<void(std::vector<triage::Symptom>&, const Plan&)> label = {};
 
     /// The directory, by suspect group, of a run whose plan the base failed in another way. A run
     /// that only the patch failed is better evidence, and replaces it in `order_failures`.

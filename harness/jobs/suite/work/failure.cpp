@@ -1,5 +1,6 @@
 #include "harness/jobs/suite/work/failure.hpp"
 
+#include <algorithm>
 #include <filesystem>
 #include <system_error>
 #include <utility>
@@ -35,11 +36,29 @@ ReadRun read_run(const std::string& directory, std::span<const std::string> igno
     return run;
 }
 
+/// Returns the known defect that explains the whole run. The shrunk run does not count, because it
+/// may fail the same check for another reason.
+std::string known_defect_of(const std::string& directory, std::span<const std::string> ignored) {
+    const Plan plan = experiment::read_plan(directory + "/plan.json");
+    const std::vector<KnownDefect> defects = known_defects_of(plan.library.system, plan);
+    if (defects.empty()) {
+        return "";
+    }
+    const ReadRun run = read_run(directory, ignored);
+    const experiment::NodeTraces traces = experiment::load_node_traces(directory, NodeNames(plan));
+    const auto symptoms =
+        labelled(triage::symptoms_of(run.results, run.events, traces.records, traces.messages),
+                 defects,
+                 plan);
+    return symptoms.empty() || std::ranges::count(symptoms, "", &triage::Symptom::known) > 0
+               ? ""
+               : symptoms.front().known;
+}
+
 /// Adds the cluster size, and the other violated checks of the whole run, because shrinking
 /// preserves only one.
 std::string stored_evidence(const triage::Evidence& evidence,
                             const triage::Symptom& symptom,
-                            const std::vector<KnownDefect>& defects,
                             std::uint32_t nodes,
                             const std::string& directory) {
     auto json = nlohmann::ordered_json::parse(triage::to_json(evidence, symptom.group));
@@ -52,9 +71,6 @@ std::string stored_evidence(const triage::Evidence& evidence,
     for (const checker::Check& check : whole.checks) {
         if (check.verdict == checker::Verdict::invalid && check.name != evidence.property) {
             json["also"].push_back(check.name);
-            if (!symptom.known.empty() && may_violate(defects, whole.plan, check.name)) {
-                json["also_known"].push_back(check.name);
-            }
         }
     }
     return json.dump();
@@ -86,17 +102,11 @@ store::NewFailure failure_of(const std::string& directory, std::span<const std::
     failure.signature = triage::signature(evidence);
     failure.check = evidence.property;
     failure.reason = run.results.reasons.empty() ? "" : run.results.reasons.front();
-    const Plan& plan = run.results.plan;
-    const std::vector<KnownDefect> defects = known_defects_of(plan.library.system, plan);
     const auto symptoms =
-        labelled(triage::symptoms_of(run.results, run.events, traces.records, traces.messages),
-                 defects,
-                 plan);
-    failure.evidence = stored_evidence(evidence,
-                                       symptoms.empty() ? triage::Symptom() : symptoms.front(),
-                                       defects,
-                                       run.results.plan.nodes,
-                                       directory);
+        triage::symptoms_of(run.results, run.events, traces.records, traces.messages);
+    triage::Symptom symptom = symptoms.empty() ? triage::Symptom() : symptoms.front();
+    symptom.known = known_defect_of(directory, ignored);
+    failure.evidence = stored_evidence(evidence, symptom, run.results.plan.nodes, directory);
     failure.faults = triage::words_of_faults(evidence);
     failure.command = fmt::format("{} {} --plan {}",
                                   as_shell_word(experiment::called_as()),

@@ -13,7 +13,6 @@
 #include <fmt/ranges.h>
 
 #include "harness/jobs/experiment/output_file.hpp"
-#include "harness/jobs/experiment/shipped_hosts.hpp"
 #include "harness/jobs/experiment/this_machine.hpp"
 #include "harness/jobs/request/plan_check.hpp"
 #include "harness/jobs/request/planner.hpp"
@@ -120,11 +119,9 @@ std::string read_suite_text(const std::string& path) {
 
 suite::Context suite_context(const std::string& suite_file, const request::Request& flags) {
     const std::string folder = fs::absolute(suite_file).parent_path();
-    return {experiment::this_machine(),
-            flags,
-            folder,
-            [folder](const std::string& bin) { return os::find_program(bin, folder); },
-            !experiment::library_of_environment().empty()};
+    return {experiment::this_machine(), flags, folder, [folder](const std::string& bin) {
+                return os::find_program(bin, folder);
+            }};
 }
 
 void measure_elections(std::vector<suite::Cell>& cells,
