@@ -133,6 +133,16 @@ static inline void squall_trace_commit(squall_tracer* tracer,
     squall_end(tracer->node);
 }
 
+/// For a library that does not tell whom it counted. Squall takes that from the messages.
+static inline void squall_trace_commit_index(squall_tracer* tracer,
+                                             unsigned long long index,
+                                             unsigned long long term) {
+    if (index != tracer->commit) {
+        tracer->commit = index;
+        squall_tell(tracer->node, "commit", "\"index\":%llu,\"term\":%llu", index, term);
+    }
+}
+
 /// Writes the applied entries. Call it after their commit is traced, and before the step ends.
 static inline void squall_trace_flush(squall_tracer* tracer) {
     if (tracer->unflushed_ > 0) {

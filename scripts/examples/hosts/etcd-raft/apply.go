@@ -14,19 +14,19 @@ func (n *node) apply() {
 	}
 	results := make([]result, 0, 8)
 	for i := range n.committed {
-		entry := &n.committed[i]
-		if entry.Index != n.applied+1 {
-			panic(fmt.Sprintf("the library offers entry %d as committed after entry %d", entry.Index, n.applied))
+		entry := ref(&n.committed[i])
+		if get(entry.Index) != n.applied+1 {
+			panic(fmt.Sprintf("the library offers entry %d as committed after entry %d", get(entry.Index), n.applied))
 		}
-		outcome := result{term: entry.Term}
-		if entry.Type != pb.EntryNormal {
+		outcome := result{term: get(entry.Term)}
+		if get(entry.Type) != pb.EntryNormal {
 			n.applyConfChange(entry)
 		} else if len(entry.Data) > 0 {
 			outcome.serial, outcome.response = n.execute(entry.Data)
 		}
-		n.applied, n.appliedTerm = entry.Index, entry.Term
-		n.tracer.Apply(n.lastApplied(), n.store.Digest(entry.Term, entry.Data))
-		if entry.Type != pb.EntryNormal {
+		n.applied, n.appliedTerm = get(entry.Index), get(entry.Term)
+		n.tracer.Apply(n.lastApplied(), n.store.Digest(get(entry.Term), entry.Data))
+		if get(entry.Type) != pb.EntryNormal {
 			n.traceConfiguration()
 		}
 		results = append(results, outcome)

@@ -30,7 +30,7 @@ func readSerial(data []byte) serial {
 
 type proposals struct {
 	last    serial
-	entries []pb.Entry // Not yet proposed.
+	entries []pbEntry  // Not yet proposed.
 	fresh   []proposal // The clients of these entries.
 	waiting []proposal // Oldest first.
 }
@@ -57,7 +57,7 @@ func (n *node) serveMutation(m squallhost.Message) {
 	if p.last++; n.settings.Forwarding {
 		command = p.last.bytes()
 	}
-	p.entries = append(p.entries, pb.Entry{Data: append(command, m.Body...)})
+	p.entries = append(p.entries, held(&pb.Entry{Data: append(command, m.Body...)}))
 	p.fresh = append(p.fresh, proposal{request: m.Request(), serial: p.last, expires: n.expiry()})
 	if !n.settings.BatchProposals {
 		n.propose()
@@ -73,17 +73,21 @@ func (n *node) propose() {
 	case len(p.entries) == 1:
 		accepted = n.raft.Propose(p.entries[0].Data) == nil
 	default:
-		entries := append([]pb.Entry(nil), p.entries...)
-		accepted = n.raft.Step(pb.Message{Type: pb.MsgProp, From: n.id, Entries: entries}) == nil
+		accepted = n.proposeAll(append([]pbEntry(nil), p.entries...))
 	}
 	for _, each := range p.fresh {
-		if each.term = n.raft.BasicStatus().Term; accepted {
+		if each.term = n.term(); accepted {
 			p.waiting = append(p.waiting, each)
 		} else {
 			n.env.Respond(each.request, squallhost.Unavailable)
 		}
 	}
 	p.entries, p.fresh = p.entries[:0], p.fresh[:0]
+}
+
+// proposeAll tells whether the library accepts the entries in one message.
+func (n *node) proposeAll(entries []pbEntry) bool {
+	return n.raft.Step(held(&pb.Message{Type: put(pb.MsgProp), From: put(n.id), Entries: entries})) == nil
 }
 
 // answerProposals is called for each applied entry. Without forwarding, entries need no serials,

@@ -5,28 +5,13 @@ package main
 import (
 	"log"
 	"os"
-	"reflect"
 
 	"go.etcd.io/etcd/raft"
-	pb "go.etcd.io/etcd/raft/raftpb"
 )
-
-// option returns a field that only newer versions of the library have.
-func option(config *raft.Config, name string) reflect.Value {
-	return reflect.ValueOf(config).Elem().FieldByName(name)
-}
-
-func offerNewerOptions() {
-	if option(&raft.Config{}, "MaxInflightBytes").IsValid() {
-		choices["max_inflight_bytes"] = []any{0, 256, 4096}
-	}
-	if option(&raft.Config{}, "StepDownOnRemoval").IsValid() {
-		choices["step_down_on_removal"] = []any{false, true}
-	}
-}
 
 // startRaft creates a follower from the storage and what has been applied.
 func (n *node) startRaft() {
+	preVote := n.settings.PreVote == true || n.settings.PreVote == "mixed" && n.env.Rand.Intn(2) == 0
 	config := raft.Config{
 		ID:                        n.id,
 		HeartbeatTick:             n.settings.HeartbeatTicks,
@@ -38,19 +23,25 @@ func (n *node) startRaft() {
 		MaxUncommittedEntriesSize: n.settings.MaxUncommitted,
 		MaxInflightMsgs:           n.settings.MaxInflight,
 		CheckQuorum:               n.settings.CheckQuorum,
-		PreVote:                   n.settings.PreVote == true || n.settings.PreVote == "mixed" && n.env.Rand.Intn(2) == 0,
+		PreVote:                   preVote,
 		DisableProposalForwarding: !n.settings.Forwarding,
 	}
 	if n.settings.ReadOnly == "lease" {
 		// The library has no leases without CheckQuorum.
 		config.ReadOnlyOption, config.CheckQuorum = raft.ReadOnlyLeaseBased, true
 	}
-	if field := option(&config, "MaxInflightBytes"); field.IsValid() && n.settings.MaxInflightBytes >= config.MaxSizePerMsg {
-		field.SetUint(n.settings.MaxInflightBytes)
+	if limit := n.settings.MaxInflightBytes; n.settings.FitMessages && limit != 0 && limit < config.MaxSizePerMsg {
+		config.MaxSizePerMsg = limit
 	}
-	if field := option(&config, "StepDownOnRemoval"); field.IsValid() {
-		field.SetBool(n.settings.StepDownOnRemoval)
+	if n.settings.MaxInflightBytes >= config.MaxSizePerMsg {
+		setOption(&config, "MaxInflightBytes", n.settings.MaxInflightBytes)
 	}
+	if n.fix.zeroSize && config.MaxSizePerMsg == 0 && config.MaxCommittedSizePerReady == 0 {
+		config.MaxCommittedSizePerReady = 1
+	}
+	setOption(&config, "StepDownOnRemoval", n.settings.StepDownOnRemoval)
+	setOption(&config, "AsyncStorageWrites", n.settings.AsyncWrites)
+	setOption(&config, "DisableConfChangeValidation", n.settings.TrustChanges && !n.settings.EagerChanges)
 	logger := &raft.DefaultLogger{Logger: log.New(os.Stderr, n.env.Name+" ", 0)}
 	if config.Logger = (quietLogger{logger}); n.settings.Verbose {
 		config.Logger = logger
@@ -65,20 +56,12 @@ type appliedStorage struct {
 	node *node
 }
 
-func (s appliedStorage) InitialState() (pb.HardState, pb.ConfState, error) {
+func (s appliedStorage) InitialState() (pbHardState, pbConfState, error) {
 	state, _, err := s.MemoryStorage.InitialState()
 	return state, s.node.members, err
 }
 
-func (s appliedStorage) Snapshot() (pb.Snapshot, error) { return s.node.offeredSnapshot() }
-
-// snapshotOf returns the snapshot of a MsgSnap, which is a pointer since 3.6.
-func snapshotOf(m *pb.Message) *pb.Snapshot {
-	if pointer, newer := any(&m.Snapshot).(**pb.Snapshot); newer {
-		return *pointer
-	}
-	return any(&m.Snapshot).(*pb.Snapshot)
-}
+func (s appliedStorage) Snapshot() (pbSnapshot, error) { return s.node.offeredSnapshot() }
 
 // quietLogger saves the time to format routine messages.
 type quietLogger struct{ raft.Logger }

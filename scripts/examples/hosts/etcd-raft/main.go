@@ -3,6 +3,9 @@ package main
 
 import "squallhost"
 
+// stickiness has the settings with which a node that hears its leader grants no vote.
+var stickiness = map[string]any{"check_quorum": true}
+
 func main() {
 	offerWorkarounds()
 	offerNewerOptions()
@@ -13,7 +16,7 @@ func main() {
 		Features: map[string]any{
 			"pre_vote":     map[string]any{"pre_vote": true},
 			"check_quorum": map[string]any{"check_quorum": true},
-			"stickiness":   map[string]any{"check_quorum": true},
+			"stickiness":   stickiness,
 			"read_index":   true,
 			"leases":       map[string]any{"read_only": "lease"},
 			"responses":    true,

@@ -23,38 +23,39 @@ func (n *node) mayChange() bool {
 // changeMembers begins the changes that are possible, or the first of them.
 func (n *node) changeMembers(changes []squallhost.Change) {
 	progress := n.raft.Status().Progress
-	var steps []pb.ConfChangeSingle
+	var steps []pbConfChangeSingle
 	leaves := false
 	for _, c := range changes {
 		id := squallhost.ID(c.Node)
 		if kind, possible := n.nextChange(progress, id, c.To); id == n.id && c.To != "voter" &&
 			(n.fix.removedLeader || !n.settings.SelfRemoval) {
 			leaves = true
-		} else if step := (pb.ConfChangeSingle{Type: kind, NodeID: id}); possible && n.keepsVoter(append(steps, step)) {
+		} else if step := held(&pb.ConfChangeSingle{Type: put(kind), NodeID: put(id)}); possible &&
+			n.keepsVoter(append(steps, step)) {
 			steps = append(steps, step)
 		}
 	}
 	switch transition, joint := transitions[n.settings.Joint]; {
 	case len(steps) > 0 && joint:
-		change := pb.ConfChangeV2{Transition: transition, Changes: steps}
+		change := &pb.ConfChangeV2{Transition: put(transition), Changes: steps}
 		if leavesItself, _ := change.EnterJoint(); leavesItself && n.fix.autoLeave {
-			change.Transition = pb.ConfChangeTransitionJointExplicit
+			change.Transition = put(pb.ConfChangeTransitionJointExplicit)
 		}
 		n.proposeChange(change)
 	case len(steps) > 0:
-		n.proposeChange(pb.ConfChange{Type: steps[0].Type, NodeID: steps[0].NodeID})
+		n.proposeChange(&pb.ConfChange{Type: steps[0].Type, NodeID: steps[0].NodeID})
 	case leaves:
 		n.handOver(progress)
 	}
 }
 
 // keepsVoter tells whether the steps leave a voter, which the application must ensure.
-func (n *node) keepsVoter(steps []pb.ConfChangeSingle) bool {
+func (n *node) keepsVoter(steps []pbConfChangeSingle) bool {
 	voters := len(n.members.Voters)
 	for _, step := range steps {
-		if step.Type == pb.ConfChangeAddNode {
+		if get(step.Type) == pb.ConfChangeAddNode {
 			voters++
-		} else if contains(n.members.Voters, step.NodeID) {
+		} else if contains(n.members.Voters, get(step.NodeID)) {
 			voters--
 		}
 	}
@@ -68,6 +69,16 @@ func (n *node) proposeChange(change pb.ConfChangeI) {
 	if n.settings.EagerChanges && !n.changeUnapplied() {
 		times += n.env.Rand.Intn(8)
 	}
+	if times > 1 && n.settings.BatchProposals && n.settings.BatchMessages {
+		kind, data, err := pb.MarshalConfChange(change)
+		must(err)
+		entries := make([]pbEntry, times)
+		for i := range entries {
+			entries[i] = held(&pb.Entry{Type: put(kind), Data: data})
+		}
+		n.proposedChange = n.proposeAll(entries) || n.proposedChange
+		return
+	}
 	for ; times > 0; times-- {
 		n.proposedChange = n.raft.ProposeConfChange(change) == nil || n.proposedChange
 	}
@@ -75,8 +86,8 @@ func (n *node) proposeChange(change pb.ConfChangeI) {
 
 // leaveJoint ends a joint configuration that the library does not leave by itself.
 func (n *node) leaveJoint() {
-	if len(n.members.VotersOutgoing) > 0 && !n.members.AutoLeave && n.leads() && !n.changeUnapplied() {
-		n.proposeChange(pb.ConfChangeV2{})
+	if len(n.members.VotersOutgoing) > 0 && !get(n.members.AutoLeave) && n.leads() && !n.changeUnapplied() {
+		n.proposeChange(&pb.ConfChangeV2{})
 	}
 }
 
@@ -109,16 +120,14 @@ func (n *node) nextChange(progress map[uint64]tracker.Progress, id uint64, to st
 }
 
 func (n *node) applyConfChange(entry *pb.Entry) {
-	var change interface {
-		pb.ConfChangeI
-		Unmarshal([]byte) error
-	} = &pb.ConfChange{}
-	if entry.Type == pb.EntryConfChangeV2 {
-		change = &pb.ConfChangeV2{}
+	var change pb.ConfChangeI
+	if get(entry.Type) == pb.EntryConfChangeV2 {
+		change = unmarshal(entry.Data, &pb.ConfChangeV2{})
+	} else {
+		change = unmarshal(entry.Data, &pb.ConfChange{})
 	}
-	must(change.Unmarshal(entry.Data))
-	n.priorCommit = n.raft.BasicStatus().Commit
-	n.members = *n.raft.ApplyConfChange(change)
+	n.priorCommit = n.commit()
+	n.members = held(n.raft.ApplyConfChange(change))
 	// A new member rejects any snapshot whose membership lacks it.
 	n.snapshotWanted = n.snapshotWanted || n.fix.newMember && n.sendsStoredSnapshots()
 }
@@ -129,14 +138,14 @@ func (n *node) changePending() bool { return len(n.members.VotersOutgoing) > 0 |
 // changeUnapplied is true for a new leader too, because a predecessor's entry may still replace its own.
 func (n *node) changeUnapplied() bool {
 	return n.proposedChange || n.isNewLeader() || hasConfChange(n.log.after(n.applied)) ||
-		n.batch != nil && hasConfChange(n.batch.Entries)
+		n.batch != nil && hasConfChange(n.batch.Entries) || n.threads.writesChange()
 }
 
-func (n *node) isNewLeader() bool { return n.leads() && n.appliedTerm < n.raft.BasicStatus().Term }
+func (n *node) isNewLeader() bool { return n.leads() && n.appliedTerm < n.term() }
 
-func hasConfChange(entries []pb.Entry) bool {
+func hasConfChange(entries []pbEntry) bool {
 	for i := range entries {
-		if entries[i].Type != pb.EntryNormal {
+		if get(entries[i].Type) != pb.EntryNormal {
 			return true
 		}
 	}

@@ -18,13 +18,14 @@ type node struct {
 
 	raft   *raft.RawNode
 	ticker ticker
-	log    wal
+	log    *wal
 
-	batch                    *batch     // Between Ready and Advance.
-	batchMemory              batch      // Saves an allocation for each Ready.
-	lagged                   bool       // The library got input while a batch waited.
-	committed                []pb.Entry // From a Ready, and not yet applied.
+	batch                    *batch    // Between Ready and Advance.
+	batchMemory              batch     // Saves an allocation for each Ready.
+	lagged                   bool      // The library got input while a batch waited.
+	committed                []pbEntry // From a Ready, and not yet applied.
 	storageStall, applyStall stall
+	threads                  threads // Replace the batch with AsyncStorageWrites.
 
 	// What the library may hold although no Ready has shown it.
 	receivedSnapshot uint64
@@ -32,7 +33,7 @@ type node struct {
 
 	// The state as of the last applied entry.
 	store       squallhost.Store
-	members     pb.ConfState
+	members     pbConfState
 	applied     uint64
 	appliedTerm uint64
 
@@ -44,8 +45,10 @@ type node struct {
 
 	tracer        *squallhost.Tracer
 	tracedRole    role
-	tracedEntries []pb.Entry // Of the latest batch that had any.
-	priorCommit   uint64     // The commit index when the membership last changed.
+	tracedEntries []pbEntry // Of the latest batch that had any.
+	durable       uint64    // The last index that was traced as durable.
+	tracedCommit  uint64
+	priorCommit   uint64 // The commit index when the membership last changed.
 }
 
 func newNode(env *squallhost.Env, start squallhost.Start) squallhost.Node {
@@ -69,13 +72,14 @@ func newNode(env *squallhost.Env, start squallhost.Start) squallhost.Node {
 	n.restore(checked(n.log.Snapshot()))
 	n.traceInit()
 	state := n.log.hardState()
-	if known := n.log.between(n.applied, state.Commit); n.settings.ResumeApplied && !hasConfChange(known) {
+	if known := n.log.between(n.applied, get(state.Commit)); n.settings.ResumeApplied && !hasConfChange(known) {
 		n.committed = append(n.committed, known...)
 		n.apply()
 	}
 	lendRand(env.Rand)
 	n.startRaft()
-	n.tracer.Commit(state.Commit, state.Term)
+	n.tracedCommit, n.threads.synced = get(state.Commit), get(state.Commit)
+	n.tracer.Commit(n.tracedCommit, get(state.Term))
 	if founds && n.settings.Bootstrap == "entries" {
 		n.foundByEntries(start.Founders)
 	}
@@ -86,11 +90,11 @@ func newNode(env *squallhost.Env, start squallhost.Start) squallhost.Node {
 // foundBySnapshot gives all founders the same first snapshot, as the library recommends. Later
 // members learn the membership from a snapshot too, because the log begins after it.
 func (n *node) foundBySnapshot(founders []string) {
-	first := pb.SnapshotMetadata{Index: 1, Term: 1}
+	members, one := &pb.ConfState{}, put(uint64(1))
 	for _, name := range founders {
-		first.ConfState.Voters = append(first.ConfState.Voters, squallhost.ID(name))
+		members.Voters = append(members.Voters, squallhost.ID(name))
 	}
-	n.log.remember(pb.Snapshot{Metadata: first}, pb.HardState{Term: 1, Commit: 1}, nil)
+	n.log.remember(newSnapshot(1, 1, held(members), nil), held(&pb.HardState{Term: one, Commit: one}), nil)
 }
 
 // foundByEntries begins the log with a change for each founder, as raft.StartNode does.
@@ -102,7 +106,7 @@ func (n *node) foundByEntries(founders []string) {
 	must(n.raft.Bootstrap(peers))
 }
 
-// Step stores the results of all messages with one sync, unless the role changes between them.
+// Step stores the results of all messages with one sync. Without batch_messages, each role has its own.
 func (n *node) Step(inbox []squallhost.Message) time.Duration {
 	lendRand(n.env.Rand)
 	// Ticks come first, because those that a follower slept through preceded the messages.
@@ -138,9 +142,11 @@ func (n *node) Step(inbox []squallhost.Message) time.Duration {
 
 func (n *node) leads() bool { return n.raft.BasicStatus().RaftState == raft.StateLeader }
 
-// drainIfRoleChanged keeps traces complete: a Ready shows only the last of several roles.
+func (n *node) term() uint64   { return get(n.raft.BasicStatus().Term) }
+func (n *node) commit() uint64 { return get(n.raft.BasicStatus().Commit) }
+
 func (n *node) drainIfRoleChanged() {
-	if n.role() != n.tracedRole {
+	if !n.settings.BatchMessages && n.role() != n.tracedRole {
 		n.drain()
 	}
 }

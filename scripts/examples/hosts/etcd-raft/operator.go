@@ -13,7 +13,11 @@ func (n *node) operate(m squallhost.Message) {
 	n.drain()
 	switch m.Type {
 	case "synced":
-		n.batch.stage = saved
+		if n.settings.AsyncWrites {
+			n.threads.stage = saved
+		} else {
+			n.batch.stage = saved
+		}
 	case "stall":
 		n.setStall(m.Stall())
 	case "action":
@@ -62,9 +66,13 @@ func (n *node) act(name string, seed uint64) {
 		}
 	case "hand_over":
 		n.raft.TransferLeader(member)
+	case "forget_leader":
+		if n.settings.ForgetLeader {
+			must(any(n.raft).(leaderForgetter).ForgetLeader())
+		}
 	case "empty_change":
 		if n.mayChange() {
-			n.proposeChange(pb.ConfChange{Type: pb.ConfChangeUpdateNode, NodeID: member})
+			n.proposeChange(&pb.ConfChange{Type: put(pb.ConfChangeUpdateNode), NodeID: put(member)})
 		}
 	}
 }

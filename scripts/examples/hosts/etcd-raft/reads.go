@@ -29,12 +29,12 @@ type read struct {
 func (n *node) serveRead(m squallhost.Message) {
 	status := n.raft.BasicStatus()
 	forwarded := status.RaftState != raft.StateLeader
-	if forwarded && (!n.settings.FollowerReads || status.Lead == raft.None) || n.mayBeLeaving() {
+	if forwarded && (!n.settings.FollowerReads || status.Lead == raft.None) || n.mayBeLeaving() || n.mayReadStale() {
 		n.env.Respond(m.Request(), squallhost.Unavailable)
 		return
 	}
 	n.reads.waiting = append(n.reads.waiting, read{request: m.Request(), key: string(m.Body.Get("key")),
-		term: status.Term, forwarded: forwarded, expires: n.expiry()})
+		term: get(status.Term), forwarded: forwarded, expires: n.expiry()})
 }
 
 // requestReadIndex begins one round for all new reads, and repeats those that may have been lost.
@@ -90,7 +90,7 @@ func (n *node) answerReads() {
 			n.env.Respond(r.request, n.store.Read(r.key))
 		case r.forwarded && r.expires < n.env.Now,
 			// The library forgets its rounds when it stops leading.
-			!r.forwarded && (!n.leads() || r.term != n.raft.BasicStatus().Term):
+			!r.forwarded && (!n.leads() || r.term != n.term()):
 			n.env.Respond(r.request, squallhost.Unavailable)
 		default:
 			waiting = append(waiting, r)

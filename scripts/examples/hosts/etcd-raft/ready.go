@@ -4,7 +4,6 @@ package main
 
 import (
 	"go.etcd.io/etcd/raft"
-	pb "go.etcd.io/etcd/raft/raftpb"
 	"squallhost"
 )
 
@@ -12,7 +11,7 @@ import (
 type batch struct {
 	raft.Ready
 	role  role
-	state pb.HardState
+	state pbHardState
 	match []squallhost.Match
 
 	stage                  stage
@@ -41,10 +40,25 @@ const (
 
 func (s stall) blocks(special bool) bool { return s == stopped || s == selective && special }
 
-func (n *node) lags() bool { return n.batch != nil || len(n.committed) > 0 }
+func (n *node) lags() bool {
+	return n.batch != nil || len(n.committed) > 0 || len(n.threads.writes) > 0
+}
 
 // drain handles every Ready as far as syncs and stalls allow.
 func (n *node) drain() {
+	if n.settings.AsyncWrites {
+		n.runThreads()
+	} else {
+		n.runBatches()
+	}
+	if !n.lags() {
+		n.resignIfRemoved()
+	}
+	n.answerReads()
+	n.reportMembers()
+}
+
+func (n *node) runBatches() {
 	if n.batch == nil {
 		n.apply()
 		n.snapshotIfDue()
@@ -55,11 +69,6 @@ func (n *node) drain() {
 		n.snapshotIfDue()
 	}
 	n.lagged = n.batch != nil
-	if !n.lags() {
-		n.resignIfRemoved()
-	}
-	n.answerReads()
-	n.reportMembers()
 }
 
 func (n *node) takeReady() bool {
@@ -109,8 +118,8 @@ func (n *node) anticipate(b *batch) {
 	if len(b.Entries) == 0 || !sends && !n.settings.ApplyEarly || hasConfChange(n.committed) {
 		return
 	}
-	if stored := n.log.hardState(); stored.Term != b.state.Term || stored.Vote != b.state.Vote ||
-		n.fix.singleVoter && b.state.Commit >= b.Entries[0].Index {
+	if stored := n.log.hardState(); get(stored.Term) != get(b.state.Term) || get(stored.Vote) != get(b.state.Vote) ||
+		n.fix.singleVoter && get(b.state.Commit) >= get(b.Entries[0].Index) {
 		return
 	}
 	n.traceRole(b.role)
@@ -143,9 +152,9 @@ func (n *node) sendAll(b *batch) {
 	}
 	b.sent = true
 	for i := range b.Messages {
-		// A later term can replace a vote or entries before they are saved. To acknowledge them is
-		// harmless, but looks like a missing sync.
-		if m := &b.Messages[i]; m.Term == 0 || m.Term >= b.state.Term || !n.lagged {
+		m := ref(&b.Messages[i])
+		stale := get(m.Term) != 0 && get(m.Term) < get(b.state.Term)
+		if !stale || !n.lagged || n.settings.StaleMessages {
 			n.send(m)
 		}
 	}

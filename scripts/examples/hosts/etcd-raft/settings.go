@@ -18,6 +18,9 @@ type settings struct {
 	MaxUncommitted    uint64 `json:"max_uncommitted_size"` // 0 is unlimited.
 	MaxInflightBytes  uint64 `json:"max_inflight_bytes"`   // Since 3.6; 0 is unlimited.
 	StepDownOnRemoval bool   `json:"step_down_on_removal"` // Since 3.6.
+	FitMessages       bool   `json:"fit_messages"`         // Lower MaxSizePerMsg, so that MaxInflightBytes applies.
+	TrustChanges      bool   `json:"trust_changes"`        // Since 3.6; DisableConfChangeValidation, unless eager.
+	ForgetLeader      bool   `json:"forget_leader"`        // Since 3.6; enables the action.
 	ReadOnly          string `json:"read_only"`
 	Verbose           bool   `json:"verbose"` // The library logs to stderr.
 
@@ -26,6 +29,9 @@ type settings struct {
 	AsyncSync     bool   `json:"async_sync"`     // The library gets input while a Ready is synced.
 	SendEarly     bool   `json:"send_early"`     // A leader sends before it syncs.
 	ApplyEarly    bool   `json:"apply_early"`    // A node applies before it syncs.
+	AsyncWrites   bool   `json:"async_writes"`   // Since 3.6; see threads.go.
+	BatchMessages bool   `json:"batch_messages"` // All input of a step shares a Ready, even across terms.
+	StaleMessages bool   `json:"stale_messages"` // Messages are sent even if a later term has begun.
 
 	Forwarding     bool `json:"forwarding"`      // Followers propose too.
 	BatchProposals bool `json:"batch_proposals"` // Those of one step share a message.
@@ -52,6 +58,9 @@ var choices = map[string][]any{
 	"max_size_per_msg":     {1 << 20, 0, 256, 4096},
 	"max_committed_size":   {0, 1, 200, 1 << 20},
 	"max_uncommitted_size": {0, 100, 1000, 1 << 20},
+	"max_inflight_bytes":   {0},
+	"step_down_on_removal": {false},
+	"fit_messages":         {true},
 	"read_only":            rarely("safe", "lease"),
 	"verbose":              {false},
 	"bootstrap":            {"snapshot", "entries"},
@@ -59,6 +68,8 @@ var choices = map[string][]any{
 	"async_sync":           {false, true},
 	"send_early":           {false, true},
 	"apply_early":          {false, true},
+	"batch_messages":       {false, true},
+	"stale_messages":       {true},
 	"forwarding":           {false, false, true},
 	"batch_proposals":      {false, true},
 	"follower_reads":       {false, true},
@@ -74,7 +85,9 @@ var choices = map[string][]any{
 }
 
 // ifAbsent has the behaviour from before a setting existed, where that is not its default.
-var ifAbsent = map[string]any{"workarounds": false, "fix_removed_leader": true, "fix_window": true}
+var ifAbsent = map[string]any{"workarounds": false, "fix_removed_leader": true, "fix_window": true,
+	"fix_zero_size": false, "fix_single_read": false, "fix_unsaved_vote": false,
+	"obsolete_workarounds": true, "fit_messages": false, "stale_messages": false}
 
 // rarely suits a value that excludes most faults.
 func rarely(usual, rare any) (values []any) {
@@ -126,6 +139,9 @@ func readSettings(given []byte) (s settings, fix workarounds) {
 	}
 	all = append(all, given[1:]...)
 	must(json.Unmarshal(all, &s))
+	// A plan for a newer version may ask for features that this one lacks.
+	s.AsyncWrites = s.AsyncWrites && choices["async_writes"] != nil
+	s.ForgetLeader = s.ForgetLeader && choices["forget_leader"] != nil
 	return s, readWorkarounds(all)
 }
 

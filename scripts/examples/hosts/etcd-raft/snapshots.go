@@ -14,12 +14,13 @@ func (n *node) snapshotIfDue() {
 	if n.settings.Snapshots == "eager" && n.applied >= checked(n.log.FirstIndex()) {
 		must(n.log.Compact(n.applied))
 	}
-	behind := n.applied - checked(n.log.Snapshot()).Metadata.Index
+	behind := n.applied - n.log.covered
 	if behind == 0 || behind < n.snapshotInterval && !n.snapshotWanted || n.storageStall != running {
 		return
 	}
 	n.snapshotWanted = false
-	checked(n.log.CreateSnapshot(n.applied, &n.members, n.store.Encode()))
+	checked(n.log.CreateSnapshot(n.applied, ref(&n.members), n.store.Encode()))
+	n.log.covered = n.applied
 	n.log.rewrite()
 	n.tracer.Snapshot(false, n.lastApplied(), n.store.Hash)
 	n.compact(n.settings.CompactionMargin)
@@ -27,30 +28,34 @@ func (n *node) snapshotIfDue() {
 
 // compact discards the entries that the snapshot covers, except for a margin.
 func (n *node) compact(margin uint64) {
-	if covered := checked(n.log.Snapshot()).Metadata.Index; covered >= checked(n.log.FirstIndex())+margin {
-		must(n.log.Compact(covered - margin))
+	if n.log.covered >= checked(n.log.FirstIndex())+margin {
+		must(n.log.Compact(n.log.covered - margin))
 	}
 }
 
-func (n *node) freshSnapshot() pb.Snapshot {
-	return pb.Snapshot{Data: n.store.Encode(),
-		Metadata: pb.SnapshotMetadata{ConfState: n.members, Index: n.applied, Term: n.appliedTerm}}
+func (n *node) freshSnapshot() pbSnapshot {
+	return newSnapshot(n.applied, n.appliedTerm, n.members, n.store.Encode())
+}
+
+func newSnapshot(index, term uint64, members pbConfState, data []byte) pbSnapshot {
+	last := &pb.SnapshotMetadata{ConfState: members, Index: put(index), Term: put(term)}
+	return held(&pb.Snapshot{Data: data, Metadata: held(last)})
 }
 
 // offeredSnapshot answers the library. One that is made on demand is not always ready.
-func (n *node) offeredSnapshot() (pb.Snapshot, error) {
+func (n *node) offeredSnapshot() (pbSnapshot, error) {
 	if n.settings.Snapshots == "stored" || n.settings.Snapshots == "newer" {
 		return n.log.Snapshot()
 	}
 	if n.applyStall != running || n.env.Rand.Intn(4) == 0 {
-		return pb.Snapshot{}, raft.ErrSnapshotTemporarilyUnavailable
+		return held(&pb.Snapshot{}), raft.ErrSnapshotTemporarilyUnavailable
 	}
 	return n.freshSnapshot(), nil
 }
 
 // sentSnapshot returns what the follower gets. A transport that moves snapshots out of band may
 // send another one than the library asked for.
-func (n *node) sentSnapshot(requested pb.Snapshot) pb.Snapshot {
+func (n *node) sentSnapshot(requested pbSnapshot) pbSnapshot {
 	switch n.settings.Snapshots {
 	case "newer":
 		return n.freshSnapshot()
@@ -64,14 +69,15 @@ func (n *node) sendsStoredSnapshots() bool {
 	return n.settings.Snapshots == "stored" || n.settings.Snapshots == "older"
 }
 
-func (n *node) restore(snapshot pb.Snapshot) {
+func (n *node) restore(snapshot pbSnapshot) {
 	n.store, n.members = squallhost.DecodeStore(snapshot.Data), snapshot.Metadata.ConfState
-	n.applied, n.appliedTerm = snapshot.Metadata.Index, snapshot.Metadata.Term
+	n.applied, n.appliedTerm = get(snapshot.Metadata.Index), get(snapshot.Metadata.Term)
 }
 
 // install continues from a leader's snapshot, which must be durable.
-func (n *node) install(snapshot pb.Snapshot) {
+func (n *node) install(snapshot pbSnapshot) {
 	n.restore(snapshot)
+	n.durable = n.applied
 	n.tracer.Snapshot(true, n.lastApplied(), n.store.Hash)
 	n.traceConfiguration()
 	// The snapshot does not tell which of them took effect.

@@ -22,7 +22,7 @@ var roleNames = [...]string{
 
 func (n *node) role() role {
 	status := n.raft.BasicStatus()
-	return role{status.RaftState, status.Term, status.Lead}
+	return role{status.RaftState, get(status.Term), status.Lead}
 }
 
 // match returns what a leader knows about its voters.
@@ -40,7 +40,8 @@ func (n *node) match() (match []squallhost.Match) {
 
 func (n *node) traceInit() {
 	state, last := n.log.hardState(), checked(n.log.LastIndex())
-	n.tracer.Init(state.Term, state.Vote, n.lastApplied(),
+	n.durable = last
+	n.tracer.Init(get(state.Term), get(state.Vote), n.lastApplied(),
 		squallhost.Position{Term: checked(n.log.Term(last)), Index: last}, n.store.Hash)
 	n.traceConfiguration()
 }
@@ -58,27 +59,45 @@ func (n *node) traceAppend(b *batch) {
 	// If the end of a batch was replaced before Advance, the library offers its beginning again.
 	entries := b.Entries
 	for old := n.tracedEntries; n.lagged && len(old) > 1 && len(entries) > 1 &&
-		old[0].Index == entries[0].Index && old[0].Term == entries[0].Term; {
+		get(old[0].Index) == get(entries[0].Index) && get(old[0].Term) == get(entries[0].Term); {
 		old, entries = old[1:], entries[1:]
 	}
 	n.tracedEntries = b.Entries
 	terms := make([]uint64, 0, 16)
 	for i := range entries {
-		terms = append(terms, entries[i].Term)
+		terms = append(terms, get(entries[i].Term))
 	}
-	n.tracer.Append(entries[0].Index, terms...)
+	n.tracer.Append(get(entries[0].Index), terms...)
 }
 
 // traceSaved must precede applying a change, while the voters are still those that committed it.
 func (n *node) traceSaved(b *batch) {
-	n.tracer.HardState(b.state.Term, b.state.Vote)
+	n.tracer.HardState(get(b.state.Term), get(b.state.Vote))
+	n.traceDurable(b)
+	n.traceCommit(b)
+}
+
+func (n *node) traceDurable(b *batch) {
 	if n.traceAppend(b); len(b.Entries) > 0 {
-		last := &b.Entries[len(b.Entries)-1]
-		n.tracer.Durable(squallhost.Position{Term: last.Term, Index: last.Index})
+		last := ref(&b.Entries[len(b.Entries)-1])
+		n.durable = get(last.Index)
+		n.tracer.Durable(squallhost.Position{Term: get(last.Term), Index: get(last.Index)})
 	}
+}
+
+func (n *node) traceCommit(b *batch) {
 	// If the voters have changed since a commit, the match indices no longer justify it.
-	if !raft.IsEmptyHardState(b.HardState) && (b.match == nil || b.state.Commit > n.priorCommit) {
-		n.tracer.Commit(b.state.Commit, b.state.Term, b.match...)
+	if !raft.IsEmptyHardState(b.HardState) && (b.match == nil || get(b.state.Commit) > n.priorCommit) {
+		n.tracedCommit = get(b.state.Commit)
+		n.tracer.Commit(n.tracedCommit, get(b.state.Term), b.match...)
+	}
+}
+
+// traceLearnedCommit reports a commit index that a storage thread has reached, unless it is known.
+func (n *node) traceLearnedCommit(index uint64) {
+	if index > n.tracedCommit && n.tracedRole.state != raft.StateLeader {
+		n.tracedCommit = index
+		n.tracer.Commit(index, n.tracedRole.term)
 	}
 }
 

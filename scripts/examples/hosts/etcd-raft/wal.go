@@ -17,41 +17,45 @@ const walFile = "wal"
 // behind the one that came with them.
 type wal struct {
 	*raft.MemoryStorage
-	env  *squallhost.Env
-	file *squallhost.Log
+	env     *squallhost.Env
+	file    *squallhost.Log
+	covered uint64 // The index of the snapshot.
 }
 
 // openWAL reads the files of an earlier life. The caller must call rewrite before it relies on the
 // result or saves anything: after a kill or a failed sync, data can be readable but not durable.
-func openWAL(env *squallhost.Env, files map[string][]byte) wal {
+func openWAL(env *squallhost.Env, files map[string][]byte) *wal {
 	file, records := squallhost.RecoverLog(env, files, walFile)
-	w := wal{raft.NewMemoryStorage(), env, file}
+	w := &wal{MemoryStorage: raft.NewMemoryStorage(), env: env, file: file}
+	must(w.SetHardState(held(&pb.HardState{})))
 	for i, record := range records {
 		w.replay(record, i == 0)
+	}
+	// The apply thread can take a snapshot before the append thread has stored its commit index.
+	if state := w.hardState(); get(state.Commit) < w.covered {
+		must(w.SetHardState(held(&pb.HardState{Term: state.Term, Vote: state.Vote, Commit: put(w.covered)})))
 	}
 	return w
 }
 
-func (w wal) replay(record []byte, hasSnapshot bool) {
-	var snapshot pb.Snapshot
-	var state pb.HardState
-	var entries []pb.Entry
+func (w *wal) replay(record []byte, hasSnapshot bool) {
+	var snapshot pbSnapshot
+	var entries []pbEntry
 	if hasSnapshot {
-		must(snapshot.Unmarshal(squallhost.TakeField(&record)))
+		snapshot = held(unmarshal(squallhost.TakeField(&record), &pb.Snapshot{}))
 	}
-	must(state.Unmarshal(squallhost.TakeField(&record)))
+	state := held(unmarshal(squallhost.TakeField(&record), &pb.HardState{}))
 	for len(record) > 0 {
-		var entry pb.Entry
-		must(entry.Unmarshal(squallhost.TakeField(&record)))
-		entries = append(entries, entry)
+		entries = append(entries, held(unmarshal(squallhost.TakeField(&record), &pb.Entry{})))
 	}
 	w.remember(snapshot, state, entries)
 }
 
 // remember changes only the memory. Each argument may be empty.
-func (w wal) remember(snapshot pb.Snapshot, state pb.HardState, entries []pb.Entry) {
+func (w *wal) remember(snapshot pbSnapshot, state pbHardState, entries []pbEntry) {
 	if !raft.IsEmptySnap(snapshot) {
 		must(w.ApplySnapshot(snapshot))
+		w.covered = get(snapshot.Metadata.Index)
 	}
 	if !raft.IsEmptyHardState(state) {
 		must(w.SetHardState(state))
@@ -61,37 +65,45 @@ func (w wal) remember(snapshot pb.Snapshot, state pb.HardState, entries []pb.Ent
 
 // save stores a Ready, durably if it has a snapshot or if sync is set. Otherwise it has no entries,
 // and its commit index can wait for the next record.
-func (w wal) save(ready *raft.Ready, sync, async bool) stage {
+func (w *wal) save(ready *raft.Ready, sync, async bool) stage {
 	w.remember(ready.Snapshot, ready.HardState, ready.Entries)
 	if !raft.IsEmptySnap(ready.Snapshot) {
 		w.rewrite()
 	} else if sync {
-		w.file.Append(encodeRecord(nil, w.hardState(), ready.Entries))
-		if async {
-			w.env.SyncAsync(walFile, 1)
-			return syncing
-		}
-		w.file.Sync()
+		w.record(ready.Entries)
+		return w.sync(async)
 	}
 	return saved
 }
 
-// rewrite atomically and durably replaces the file with the snapshot and what follows it.
-func (w wal) rewrite() {
-	snapshot := checked(w.Snapshot())
-	w.file.Replace(encodeRecord(&snapshot, w.hardState(), w.after(snapshot.Metadata.Index)))
+// record appends the entries and the latest hard state to the file.
+func (w *wal) record(entries []pbEntry) { w.file.Append(encodeRecord(nil, w.hardState(), entries)) }
+
+func (w *wal) sync(async bool) stage {
+	if async {
+		w.env.SyncAsync(walFile, 1)
+		return syncing
+	}
+	w.file.Sync()
+	return saved
 }
 
-func (w wal) hardState() pb.HardState {
+// rewrite atomically and durably replaces the file with the snapshot and what follows it.
+func (w *wal) rewrite() {
+	snapshot := checked(w.Snapshot())
+	w.file.Replace(encodeRecord(ref(&snapshot), w.hardState(), w.after(w.covered)))
+}
+
+func (w *wal) hardState() pbHardState {
 	state, _, err := w.InitialState()
 	return checked(state, err)
 }
 
 // after returns the entries above index, which must not be compacted.
-func (w wal) after(index uint64) []pb.Entry { return w.between(index, math.MaxUint64) }
+func (w *wal) after(index uint64) []pbEntry { return w.between(index, math.MaxUint64) }
 
 // between is like after, but ends at `last`.
-func (w wal) between(index, last uint64) []pb.Entry {
+func (w *wal) between(index, last uint64) []pbEntry {
 	if stored := checked(w.LastIndex()); stored < last {
 		last = stored
 	}
@@ -101,14 +113,14 @@ func (w wal) between(index, last uint64) []pb.Entry {
 	return checked(w.Entries(index+1, last+1, math.MaxUint64))
 }
 
-func encodeRecord(snapshot *pb.Snapshot, state pb.HardState, entries []pb.Entry) []byte {
+func encodeRecord(snapshot *pb.Snapshot, state pbHardState, entries []pbEntry) []byte {
 	record := make([]byte, 0, 256)
 	if snapshot != nil {
-		record = squallhost.AppendField(record, checked(snapshot.Marshal()))
+		record = squallhost.AppendField(record, marshal(snapshot))
 	}
-	record = squallhost.AppendField(record, checked(state.Marshal()))
+	record = squallhost.AppendField(record, marshal(ref(&state)))
 	for i := range entries {
-		record = squallhost.AppendField(record, checked(entries[i].Marshal()))
+		record = squallhost.AppendField(record, marshal(ref(&entries[i])))
 	}
 	return record
 }

@@ -13,27 +13,27 @@ const windowMargin = 8
 
 // watchWindows checks MaxInflightMsgs against the messages of each Ready. A follower's window has
 // the last index of every append that was streamed to it, and neither acknowledged nor sent again.
-func (n *node) watchWindows(messages []pb.Message) {
+func (n *node) watchWindows(messages []pbMessage) {
 	if n.fix.window {
 		return
 	}
 	for i := range messages {
-		m := &messages[i]
-		if m.Type != pb.MsgApp || len(m.Entries) == 0 {
+		m := ref(&messages[i])
+		if get(m.Type) != pb.MsgApp || len(m.Entries) == 0 {
 			continue
 		}
-		window := n.windows[m.To]
-		if len(window) > 0 && window[len(window)-1] != m.Index {
+		window := n.windows[get(m.To)]
+		if len(window) > 0 && window[len(window)-1] != get(m.Index) {
 			window = window[:0]
 		}
-		if window = append(window, m.Index+uint64(len(m.Entries))); len(window) > n.settings.MaxInflight {
-			window = n.unacknowledged(m.To, window)
+		if window = append(window, get(m.Index)+uint64(len(m.Entries))); len(window) > n.settings.MaxInflight {
+			window = n.unacknowledged(get(m.To), window)
 		}
 		if len(window) > n.settings.MaxInflight+windowMargin {
 			panic(fmt.Sprintf("the library has %d appends in flight to n%d, but MaxInflightMsgs is %d",
-				len(window), m.To, n.settings.MaxInflight))
+				len(window), get(m.To), n.settings.MaxInflight))
 		}
-		n.windows[m.To] = window
+		n.windows[get(m.To)] = window
 	}
 }
 

@@ -1,6 +1,8 @@
 package main
 
 import (
+	"math"
+
 	pb "go.etcd.io/etcd/raft/raftpb"
 	"squallhost"
 )
@@ -19,41 +21,60 @@ type workarounds struct {
 	window          bool // Do not rely on MaxInflightMsgs.
 	newMember       bool // Take a snapshot after each change.
 	changeCommit    bool // Sync the commit index before applying a change.
+	zeroSize        bool // Never leave both MaxSizePerMsg and MaxCommittedSizePerReady 0.
+	unsavedVote     bool // Request votes only once the candidate's own vote is durable.
+	singleRead      bool // A single voter accepts reads only once it has committed an entry of its term.
 }
 
-func (w *workarounds) switches() map[string]*bool {
-	return map[string]*bool{
-		"fix_auto_leave":       &w.autoLeave,
-		"fix_unsaved_snapshot": &w.unsavedSnapshot,
-		"fix_unapplied_change": &w.unappliedChange,
-		"fix_overtaken_change": &w.overtakenChange,
-		"fix_early_advance":    &w.earlyAdvance,
-		"fix_removed_leader":   &w.removedLeader,
-		"fix_repeated_read":    &w.repeatedRead,
-		"fix_forwarded_twice":  &w.forwardedTwice,
-		"fix_single_voter":     &w.singleVoter,
-		"fix_window":           &w.window,
-		"fix_new_member":       &w.newMember,
-		"fix_change_commit":    &w.changeCommit,
+// workaround is a switch, and the minor versions of the library that need it.
+type workaround struct {
+	on           *bool
+	since, fixed int
+}
+
+const unfixed = math.MaxInt
+
+func (w *workarounds) switches() map[string]workaround {
+	return map[string]workaround{
+		"fix_auto_leave":       {&w.autoLeave, 4, 5},
+		"fix_unsaved_snapshot": {&w.unsavedSnapshot, 4, 5},
+		"fix_unapplied_change": {&w.unappliedChange, 4, 5},
+		"fix_forwarded_twice":  {&w.forwardedTwice, 4, 5},
+		"fix_single_voter":     {&w.singleVoter, 4, 6},
+		"fix_window":           {&w.window, 4, 6},
+		"fix_repeated_read":    {&w.repeatedRead, 4, 7},
+		"fix_overtaken_change": {&w.overtakenChange, 4, unfixed},
+		"fix_early_advance":    {&w.earlyAdvance, 4, unfixed},
+		"fix_removed_leader":   {&w.removedLeader, 4, unfixed},
+		"fix_new_member":       {&w.newMember, 4, unfixed},
+		"fix_change_commit":    {&w.changeCommit, 4, unfixed},
+		"fix_unsaved_vote":     {&w.unsavedVote, 6, unfixed},
+		"fix_single_read":      {&w.singleRead, 6, unfixed},
+		"fix_zero_size":        {&w.zeroSize, 6, unfixed},
 	}
 }
 
 // offerWorkarounds adds the switches, whose value "auto" follows the setting `workarounds`. So half
-// of the sampled runs can meet the known defects, and the others look past them.
+// of the sampled runs can meet the known defects, and the others look past them. "auto" leaves out
+// those that this version does not need, which would only hide a regression.
 func offerWorkarounds() {
-	choices["workarounds"] = []any{true, false}
+	choices["workarounds"], choices["obsolete_workarounds"] = []any{true, false}, []any{false}
 	for name := range new(workarounds).switches() {
 		choices[name] = []any{"auto"}
 	}
 	// Every application needs these two, so failures without them say nothing about the library.
 	choices["fix_new_member"], choices["fix_change_commit"] = []any{true}, []any{true}
+	// This defect ends a run at once.
+	choices["fix_zero_size"] = []any{true, true, true, "auto"}
 }
 
 func readWorkarounds(settings squallhost.JSON) (w workarounds) {
-	all, switches := settings.Get("workarounds").Bool(), w.switches()
+	enabled, obsolete := settings.Get("workarounds").Bool(), settings.Get("obsolete_workarounds").Bool()
+	switches := w.switches()
 	settings.Each(func(name, value squallhost.JSON) bool {
-		if on := switches[string(name)]; on != nil {
-			*on = value.Bool() || all && value.Text() == "auto"
+		if each, known := switches[string(name)]; known {
+			needed := each.since <= minorVersion && minorVersion < each.fixed
+			*each.on = value.Bool() || value.Text() == "auto" && enabled && (needed || obsolete)
 		}
 		return true
 	})
@@ -68,16 +89,16 @@ func (n *node) mayCampaign() bool {
 	if n.fix.unsavedSnapshot && n.receivedSnapshot > n.applied {
 		return false
 	}
-	if commit := n.raft.BasicStatus().Commit; n.fix.unappliedChange && commit > n.applied {
+	if commit := n.commit(); n.fix.unappliedChange && commit > n.applied {
 		// Unsaved entries may be changes too.
-		return commit <= n.log.hardState().Commit && !hasConfChange(n.log.between(n.applied, commit))
+		return commit <= get(n.log.hardState().Commit) && !hasConfChange(n.log.between(n.applied, commit))
 	}
 	return true
 }
 
 // withholds tells whether a workaround treats a peer's message as lost.
 func (n *node) withholds(m *pb.Message) bool {
-	switch m.Type {
+	switch get(m.Type) {
 	case pb.MsgTimeoutNow:
 		// Without lag, the change is applied before the requests for votes leave.
 		return n.lags() && !n.mayCampaign()
@@ -89,7 +110,8 @@ func (n *node) withholds(m *pb.Message) bool {
 	case pb.MsgTransferLeader:
 		return n.fix.forwardedTwice && !n.leads()
 	case pb.MsgReadIndex:
-		return n.fix.forwardedTwice && !n.leads() || n.fix.repeatedRead && !n.reads.isNew(m.Entries[0].Data)
+		return n.fix.forwardedTwice && !n.leads() || n.mayReadStale() ||
+			n.fix.repeatedRead && !n.reads.isNew(m.Entries[0].Data)
 	}
 	return false
 }
@@ -99,6 +121,11 @@ func (n *node) withholds(m *pb.Message) bool {
 func (n *node) mayBeLeaving() bool {
 	return n.fix.removedLeader && n.leads() &&
 		(!contains(n.members.Voters, n.id) || n.isNewLeader() && hasConfChange(n.log.after(n.applied)))
+}
+
+// mayReadStale tells whether the library would return a commit index from before a restart.
+func (n *node) mayReadStale() bool {
+	return n.fix.singleRead && len(n.members.Voters) == 1 && n.isNewLeader()
 }
 
 // resignIfRemoved restarts the library on a leader that is no longer a voter. It would otherwise

@@ -1,49 +1,50 @@
-// A host that runs an unchanged hashicorp/raft, with its goroutines and its NetworkTransport, in
-// Squall's simulator (docs/reference/lockstep.md).
-//
-// Goroutines switch only inside the library or when they block, so the host needs no locks except
-// around syncs.
+// The host for hashicorp/raft, with the SDK's key-value store as its application.
 package main
 
 import (
+	"io"
+
+	"github.com/hashicorp/raft"
+	"hashicorp-raft/rafthost"
 	"squallhost"
 	"squallhost/sim"
 )
 
 func main() {
-	hello := squallhost.Hello{
-		Workloads: squallhost.StoreWorkloads,
-		Traces: []string{"init", "hard_state", "role", "append", "durable", "commit", "apply", "snapshot",
-			"configuration"},
-		Faults: []string{"partition", "packet", "ramp", "pause", "clock", "kill",
-			"power", "disk", "member", "transfer", "heal-quorum"},
-		Features: map[string]any{
-			"check_quorum": true,
-			"stickiness":   true,
-			"responses":    true,
-			"read_index":   true,
-			// VerifyLeader breaks `read-quorum` in almost every run, which would hide all else.
-			"leases": map[string]any{"reads": "verify", "strict_reads": false},
-		},
-		ElectionTimeoutMs: int(2 * timeout.Milliseconds()),
-		Connections:       true,
-		IndependentSyncs:  true,
-		Procedures:        true,
-		Stalls:            []string{"apply"},
-		Actions:           actionNames(),
-	}
-	declareSettings(&hello)
-	sim.Serve(hello, []string{"github.com/hashicorp/raft"}, startNode)
+	rafthost.Serve(rafthost.Application{
+		Workloads:  squallhost.StoreWorkloads,
+		NewMachine: func(*sim.Node) rafthost.Machine { return new(machine) },
+	})
 }
 
-// must makes an unexpected error a crash of the node.
-func must(err error) {
-	if err != nil {
-		panic(err)
-	}
+type machine struct{ store squallhost.Store }
+
+func (m *machine) Command(request squallhost.JSON) []byte { return request }
+func (m *machine) Apply(entry *raft.Log) any              { return m.store.Execute(entry.Data) }
+func (m *machine) Read(key string) squallhost.Response    { return m.store.Read(key) }
+
+func (m *machine) Response(_ squallhost.JSON, result any) squallhost.Response {
+	return result.(squallhost.Response)
 }
 
-func checked[T any](value T, err error) T {
-	must(err)
-	return value
+// hashSize is the length of the hash that begins an encoded Store. The host keeps its own.
+const hashSize = 8
+
+func (m *machine) Snapshot() (raft.FSMSnapshot, error) {
+	return image(m.store.Encode()[hashSize:]), nil
 }
+
+func (m *machine) Restore(source io.ReadCloser) error {
+	data, err := io.ReadAll(source)
+	m.store = squallhost.DecodeStore(append(make([]byte, hashSize), data...))
+	return err
+}
+
+type image []byte
+
+func (i image) Persist(to raft.SnapshotSink) error {
+	_, err := to.Write(i)
+	return err
+}
+
+func (image) Release() {}

@@ -60,6 +60,16 @@ type Hello struct {
 	Connections      bool              `json:"connections,omitempty"`
 	IndependentSyncs bool              `json:"independent_syncs,omitempty"`
 	SettingsIfAbsent map[string]any    `json:"settings_if_absent,omitempty"` // For plans older than a setting.
+
+	Variants map[string]any `json:"variants,omitempty"` // Legal deviations from the paper, as in Features.
+	Limits   *Limits        `json:"limits,omitempty"`
+}
+
+// Limits are what a system does not promise. Zero values declare nothing.
+type Limits struct {
+	LogInMemory      bool `json:"log_in_memory,omitempty"`
+	MinorityRestarts bool `json:"minority_restarts,omitempty"`
+	RecoversWithinMs int  `json:"recovers_within_ms,omitempty"`
 }
 
 // Exclusion names fault classes that a node with these settings need not survive.

@@ -46,6 +46,20 @@ func TestLinesAreReadInAnyOrder(t *testing.T) {
 	expect(t, []any{start.Life, string(start.Settings), start.Files}, `[2 {"a":1} map[é":[0 255]]]`)
 }
 
+func TestHelloDeclaresOnlyWhatIsSet(t *testing.T) {
+	for want, hello := range map[string]Hello{
+		``:                            {},
+		`,"restores":true`:            {Restores: true},
+		`,"variants":{"no_log":true}`: {Variants: map[string]any{"no_log": true}},
+		`,"limits":{"log_in_memory":true,"minority_restarts":true,"recovers_within_ms":5000}`: {
+			Limits: &Limits{LogInMemory: true, MinorityRestarts: true, RecoversWithinMs: 5000}},
+	} {
+		h := host{hello: hello, names: map[string]string{}}
+		h.handle(JSON(`{"src":"squall","dest":"host","body":{"type":"hello","version":1}}`))
+		expect(t, string(JSON(h.out).Get("body")), `{"type":"hello_ok","version":1`+want+`}`)
+	}
+}
+
 func TestInterleavedBodiesStayWhole(t *testing.T) {
 	env := newEnv()
 	outer := env.BodyOn("n1.1.1", "n2", "outer").Open("in").Text("text", "\"\n\xff")
@@ -77,9 +91,9 @@ func TestLogEndsBeforeAnyDamage(t *testing.T) {
 func TestStoreSurvivesSnapshots(t *testing.T) {
 	var store Store
 	for _, step := range [][2]string{
-		{`{"type":"cas","key":1,"from":1,"to":2}`, fmt.Sprint(missingKey)},
+		{`{"type":"cas","key":1,"from":1,"to":2}`, fmt.Sprint(MissingKey)},
 		{`{"type":"add","key":1,"delta":-2}`, `{add_ok }`},
-		{`{"type":"cas","key":1,"from":1,"to":2}`, fmt.Sprint(mismatch)},
+		{`{"type":"cas","key":1,"from":1,"to":2}`, fmt.Sprint(Mismatch)},
 		{`{"type":"txn","key":1}`, fmt.Sprint(Unsupported)},
 		{`{"type":"read","key":1}`, `{read_ok ,"value":-2}`},
 	} {

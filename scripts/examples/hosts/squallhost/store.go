@@ -29,9 +29,15 @@ var (
 	Unsupported = failure(10, "not supported")
 	Unavailable = failure(11, "not serving as the leader")
 	Indefinite  = failure(13, "the outcome is unknown")
-	missingKey  = failure(20, "no such key")
-	mismatch    = failure(22, "the value differs")
+	MissingKey  = failure(20, "no such key")
+	Mismatch    = failure(22, "the value differs")
 )
+
+// Done acknowledges a request of this type, such as "write".
+func Done(kind string) Response { return Response{kind: kind + "_ok"} }
+
+// Value answers a read with a JSON text.
+func Value(text string) Response { return Response{"read_ok", `,"value":` + text} }
 
 // Respond answers a client.
 func (e *Env) Respond(to Request, r Response) { e.Reply(to, r.kind, r.members) }
@@ -45,9 +51,9 @@ func Mutates(kind string) bool {
 func (s *Store) Read(key string) Response {
 	value, found := s.values[key]
 	if !found {
-		return missingKey
+		return MissingKey
 	}
-	return Response{"read_ok", `,"value":` + value}
+	return Value(value)
 }
 
 // Execute carries out the body of a client's request, which may also be a read.
@@ -61,10 +67,10 @@ func (s *Store) Execute(command JSON) Response {
 		value = string(command.Get("value"))
 	case "cas":
 		if !found && !command.Get("create_if_not_exists").Bool() {
-			return missingKey
+			return MissingKey
 		}
 		if found && value != string(command.Get("from")) {
-			return mismatch
+			return Mismatch
 		}
 		value = string(command.Get("to"))
 	case "append":
@@ -79,7 +85,7 @@ func (s *Store) Execute(command JSON) Response {
 		return Unsupported
 	}
 	s.Set(key, value)
-	return Response{kind: kind + "_ok"}
+	return Done(kind)
 }
 
 // Get returns the value of a key, or "".

@@ -1,7 +1,8 @@
 //! Seeded random numbers, also for the keys of `HashMap`.
 //!
 //! The standard library takes those keys from `getrandom`, once per thread. This module replaces
-//! that function, so the order of a map depends only on the seed and history of its own node.
+//! that function, so the order of a map depends only on the seed and history of its own node. It
+//! also replaces `getentropy` and `syscall`, the other ways to the kernel's generator.
 
 use std::cell::RefCell;
 use std::fs::File;
@@ -49,4 +50,37 @@ unsafe extern "C" fn getrandom(buffer: *mut u8, size: usize, _flags: u32) -> isi
         None => File::open("/dev/urandom")?.read_exact(bytes),
     });
     filled.map_or(-1, |()| size as isize)
+}
+
+#[no_mangle]
+unsafe extern "C" fn getentropy(buffer: *mut u8, size: usize) -> i32 {
+    getrandom(buffer, size, 0).min(0) as i32
+}
+
+/// The crate `getrandom` before 0.3, and so `rand` before 0.9, calls `syscall` instead. On these
+/// processors, Linux passes variadic integers like fixed ones.
+#[cfg(all(target_os = "linux", target_env = "gnu"))]
+#[cfg(not(target_feature = "crt-static"))]
+#[cfg(any(target_arch = "x86_64", target_arch = "aarch64"))]
+#[no_mangle]
+unsafe extern "C" fn syscall(number: i64, a: i64, b: i64, c: i64, d: i64, e: i64, f: i64) -> i64 {
+    use std::sync::atomic::{AtomicUsize, Ordering::Relaxed};
+    extern "C" {
+        fn dlsym(handle: isize, name: *const u8) -> usize;
+    }
+    const RTLD_NEXT: isize = -1;
+    const SYS_GETRANDOM: i64 = [278, 318][cfg!(target_arch = "x86_64") as usize];
+    // A lock would call this function.
+    static ORIGINAL: AtomicUsize = AtomicUsize::new(0);
+
+    if number == SYS_GETRANDOM {
+        return getrandom(a as *mut u8, b as usize, c as u32) as i64;
+    }
+    if ORIGINAL.load(Relaxed) == 0 {
+        ORIGINAL.store(dlsym(RTLD_NEXT, b"syscall\0".as_ptr()), Relaxed);
+    }
+    // SAFETY: This is the type of the C library's function.
+    let original: Option<unsafe extern "C" fn(i64, ...) -> i64> =
+        std::mem::transmute(ORIGINAL.load(Relaxed));
+    original.expect("the C library has syscall")(number, a, b, c, d, e, f)
 }

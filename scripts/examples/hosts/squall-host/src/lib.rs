@@ -7,8 +7,12 @@
 
 pub mod base64;
 mod entropy;
+pub mod fields;
+pub mod fs;
+pub mod journal;
 mod life;
 mod log;
+mod pending;
 mod serve;
 mod store;
 #[cfg(feature = "tokio")]
@@ -18,8 +22,11 @@ pub mod trace;
 use std::collections::BTreeMap;
 use std::time::Duration;
 
-pub use life::{effect, now, random, reply, send, send_on, stalled, sync, sync_directory, write};
+pub use fs::write;
+pub use journal::Journal;
+pub use life::{effect, now, random, reply, send, send_on, stalled, sync, sync_directory};
 pub use log::Log;
+pub use pending::Pending;
 pub use serde_json::{json, Value};
 pub use serve::serve;
 pub use store::{error, Store};
@@ -47,6 +54,29 @@ impl Start {
     /// Returns `heartbeat_ms`, `election_min_ms` or `election_max_ms`.
     pub fn timing(&self, field: &str) -> Duration {
         Duration::from_millis(integer(&self.body, field))
+    }
+
+    /// Returns a Boolean setting. Like `count` and `choice`, it ends the host if `--set` gave the
+    /// setting an unusable value, which is no defect of the node.
+    pub fn flag(&self, name: &str) -> bool {
+        self.setting(name, "true or false", Value::as_bool)
+    }
+
+    pub fn count(&self, name: &str) -> u64 {
+        self.setting(name, "a whole number", Value::as_u64)
+    }
+
+    pub fn choice(&self, name: &str, choices: &[&'static str]) -> &'static str {
+        let find = |value: &Value| choices.iter().copied().find(|choice| value == choice);
+        self.setting(name, &choices.join(" or "), find)
+    }
+
+    fn setting<T>(&self, name: &str, expected: &str, read: impl Fn(&Value) -> Option<T>) -> T {
+        let value = &self.settings[name];
+        read(value).unwrap_or_else(|| {
+            eprintln!("fatal error: squall: the setting {name} must be {expected}, not {value}");
+            std::process::exit(1)
+        })
     }
 }
 

@@ -6,7 +6,7 @@ use std::io::Write;
 use std::time::Duration;
 
 use crate::entropy::{self, Generator};
-use crate::{base64, integer, json, Message, Value};
+use crate::{integer, json, Message, Value};
 
 struct Life {
     name: String,
@@ -129,12 +129,6 @@ pub fn reply(request: &Message, mut body: Value) {
 pub fn effect(kind: &str, mut fields: Value) {
     fields["type"] = kind.into();
     send("squall", fields);
-}
-
-/// Appends to the file. Only a later incarnation sees it, in `Start::files`.
-pub fn write(file: &str, data: &[u8]) {
-    let data = base64::encode(data);
-    effect("write", json!({"file": file, "base64": data}));
 }
 
 /// Blocks the whole node: its later effects happen only when the file is durable.

@@ -1,4 +1,4 @@
-use crate::{effect, hash, json, sync, sync_directory, write, Start};
+use crate::{fs, hash, sync, sync_directory, write, Start};
 
 /// A file of records, each after its length and checksum. It survives torn and zeroed writes. It
 /// takes any damage for the end of the file, so a host that uses it must not declare `bit-flip`.
@@ -19,7 +19,7 @@ impl Log {
         }
         write(file, &[]);
         if size < content.len() {
-            effect("truncate", json!({"file": file, "size": size}));
+            fs::truncate(file, size);
         }
         sync(file);
         sync_directory();
@@ -37,10 +37,10 @@ impl Log {
         let content: Vec<u8> = records.iter().flat_map(|record| frame(record)).collect();
         // An interrupted replacement may have left this file.
         write(&new, &[]);
-        effect("truncate", json!({"file": new, "size": 0}));
+        fs::truncate(&new, 0);
         write(&new, &content);
         sync(&new);
-        effect("rename", json!({"file": new, "to": self.file}));
+        fs::rename(&new, &self.file);
         sync_directory();
     }
 }

@@ -74,6 +74,13 @@ pub fn commit(index: u64, term: u64, matched: &BTreeMap<u64, u64>) {
     }
 }
 
+/// Like [`commit`], for a library that hides its match indices. Squall derives them from messages.
+pub fn commit_index(index: u64, term: u64) {
+    if update("commit", &json!(index)) && index > 0 {
+        effect("commit", json!({"index": index, "term": term}));
+    }
+}
+
 /// The hash is that of the state after the entry.
 pub fn apply(entry: Position, hash: u64) {
     let fields = json!({"first": entry.index, "terms": [entry.term], "hashes": [hex(hash)]});

@@ -15,6 +15,14 @@ func simHash(typ *abi.MapType, key unsafe.Pointer, seed uintptr) uintptr {
 	return typ.Hasher(key, seed)
 }
 
+// simWordHash makes the hash of a key of one word agree with simHash.
+func simWordHash(typ *abi.MapType, m *Map, hash uintptr) uintptr {
+	if typ.Key.Pointers() {
+		return m.seed
+	}
+	return hash
+}
+
 func simHasAddress(typ *abi.Type, value unsafe.Pointer) bool {
 	switch typ.Kind() {
 	case abi.Pointer, abi.UnsafePointer, abi.Chan:

@@ -15,6 +15,7 @@ import (
 type SimNode struct {
 	OnPoint func(pc uintptr) // At each lock and channel operation, with the address of the call.
 	OnPanic func(cause any)  // Nothing of the node runs afterwards.
+	Atomics bool             // OnPoint also precedes each operation of sync/atomic.
 
 	bubble       synctestBubble // Only for its clock and timers, and to mark goroutines.
 	random, salt uint64
@@ -202,6 +203,13 @@ func simPoint(pc uintptr) {
 func SimLockPoint(lock unsafe.Pointer, pc uintptr) {
 	if uintptr(lock) < firstmoduledata.noptrdata || uintptr(lock) >= firstmoduledata.end {
 		simPoint(pc)
+	}
+}
+
+// SimAtomicPoint skips global variables, as SimLockPoint does.
+func SimAtomicPoint(address unsafe.Pointer, pc uintptr) {
+	if getg().bubble != nil && simNode.Atomics {
+		SimLockPoint(address, pc)
 	}
 }
 

@@ -10,6 +10,7 @@ package sim
 
 import (
 	"fmt"
+	"maps"
 	"math"
 	"os"
 	"runtime"
@@ -53,9 +54,10 @@ type Node struct {
 // Serve speaks the protocol until the input ends. For every life of every node it calls start in a
 // goroutine; messages wait until that returns.
 //
-// Locks and channel operations are scheduling points in the tested packages (import paths or "main")
-// and their subpackages. Serve adds the stalls "threads" and "storage" to hello, and the setting
-// "yield": goroutines switch at one point in so many, or with 0 only when they block.
+// Locks, channel operations and atomics are scheduling points in the tested packages (import paths or
+// "main") and their subpackages. Serve adds the stalls "threads" and "storage" to hello, and two
+// settings. With "yield", goroutines switch at one point in so many, or with 0 only when they block.
+// "atomics" is false in plans from before atomics were points, which so keep their schedules.
 func Serve(hello squallhost.Hello, tested []string, start func(*Node) Handler) {
 	points, err := newPoints(tested)
 	if err != nil {
@@ -79,6 +81,7 @@ func Serve(hello squallhost.Hello, tested []string, start func(*Node) Handler) {
 		epoch := 1e18 + with.Seed%1e5
 		l := &life{node: n, world: runtime.NewSimNode(uint64(with.Seed)), epoch: epoch, start: start}
 		l.world.OnPoint, l.world.OnPanic = n.reach, n.crash
+		l.world.Atomics = squallhost.JSON(with.Settings).Get("atomics").Bool()
 		return l
 	})
 }
@@ -90,11 +93,10 @@ func extend(hello squallhost.Hello) squallhost.Hello {
 			stalls = append(stalls, part)
 		}
 	}
-	settings := map[string][]any{"yield": {4, 1, 32, 0}}
-	for name, values := range hello.Settings {
-		settings[name] = values
-	}
-	hello.Stalls, hello.Settings = stalls, settings
+	settings, earlier := map[string][]any{"yield": {4, 1, 32, 0}, "atomics": {true}}, map[string]any{"atomics": false}
+	maps.Copy(settings, hello.Settings)
+	maps.Copy(earlier, hello.SettingsIfAbsent)
+	hello.Stalls, hello.Settings, hello.SettingsIfAbsent = stalls, settings, earlier
 	return hello
 }
 

@@ -8,8 +8,10 @@ compile_error!(
     "seeding tokio needs RUSTFLAGS=\"--cfg tokio_unstable\"; see docs/reference/rust.md"
 );
 
+mod calls;
 mod connection;
 mod schedule;
+mod timers;
 
 use std::cell::{Cell, RefCell};
 use std::collections::BTreeMap;
@@ -20,8 +22,10 @@ use ::tokio::runtime::{Builder, Runtime};
 use ::tokio::sync::{mpsc, oneshot};
 use ::tokio::time::{self, Instant};
 
+pub use calls::call;
 pub use connection::{listen, Connection};
 pub use schedule::{gate, preempt, spawn};
+pub use timers::{sleep, sleep_until, timeout, Timed};
 
 use crate::{effect, integer, json, now, Message, Node, Start, Value};
 
@@ -37,8 +41,8 @@ thread_local! {
 /// Like [`crate::serve()`], but each start of a node spawns `run` as a task.
 ///
 /// Unless `hello` says otherwise, it declares connections, independent syncs, the stalls `threads`
-/// and `storage`, and the setting `tick_ms`. Timers fire up to a tick late, because tokio does not
-/// reveal its next deadline.
+/// and `storage`, and the setting `tick_ms`. The timers of `tokio::time` fire up to a tick late.
+/// Those of this module are exact, so a host that uses no others should declare `["off"]`.
 pub fn serve<F>(mut hello: Value, run: impl Fn(Start, Inbox) -> F + Send + Sync + 'static)
 where
     F: Future<Output = ()> + Send + 'static,
@@ -85,7 +89,7 @@ async fn await_disk(kind: &str, mut fields: Value) {
 struct Tasks {
     runtime: Runtime,
     inbox: mpsc::UnboundedSender<Message>,
-    tick: Duration,
+    tick: Option<Duration>,
     /// The time on the node's clock that the runtime has reached.
     reached: Duration,
 }
@@ -103,11 +107,13 @@ impl Tasks {
             &crate::random().to_le_bytes(),
         ));
         connection::begin(start);
+        timers::begin();
+        let polls = start.settings["tick_ms"] != "off";
         let (sender, inbox) = mpsc::unbounded_channel();
         let tasks = Self {
             runtime: builder.build().expect("a runtime without I/O starts"),
             inbox: sender,
-            tick: Duration::from_millis(integer(&start.settings, "tick_ms").max(1)),
+            tick: polls.then(|| Duration::from_millis(start.count("tick_ms").max(1))),
             reached: now(),
         };
         (tasks, inbox)
@@ -123,7 +129,7 @@ impl Tasks {
             if let Some(done) = SYNCS.with(|syncs| syncs.borrow_mut().remove(&id)) {
                 let _ = done.send(()); // The task may have been cancelled.
             }
-        } else {
+        } else if let Some(message) = calls::deliver(message) {
             let _ = self.inbox.send(message); // The node may have dropped its inbox.
         }
     }
@@ -145,6 +151,8 @@ impl Node for Tasks {
             let _ = parked.await;
             assert!(Instant::now() == expected, "only Squall may move the clock");
         });
-        Some(self.reached + self.tick)
+        let tick = self.tick.map(|tick| self.reached + tick);
+        let deadlines = [tick.or_else(schedule::next), timers::next()];
+        deadlines.into_iter().flatten().min()
     }
 }

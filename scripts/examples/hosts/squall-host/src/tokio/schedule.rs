@@ -102,6 +102,11 @@ pub fn stall(body: &Value) {
     wake_until(Duration::MAX);
 }
 
+/// Returns when the next delayed task continues.
+pub fn next() -> Option<Duration> {
+    WAITING.with(|waiting| waiting.borrow().iter().map(|task| task.0).min())
+}
+
 pub fn wake_due() {
     wake_until(now());
 }

@@ -1,6 +1,6 @@
 // The library's NetworkTransport on simulated connections.
 
-package main
+package rafthost
 
 import (
 	"net"
@@ -21,6 +21,7 @@ func newTransport(n *node) *transport {
 	config := &raft.NetworkTransportConfig{Stream: &streams{n, make(chan struct{})}, Logger: n.logger,
 		MaxPool: s.MaxPool, Timeout: milliseconds(s.RPCMs)}
 	setOption(config, "MaxRPCsInFlight", s.MaxInFlight)
+	setOption(config, "MsgpackUseNewTimeFormat", s.NewTimes)
 	return &transport{raft.NewNetworkTransportWithConfig(config), n}
 }
 

@@ -1,7 +1,7 @@
 // Reflection lets one host serve many versions of the library, and read the private state that
 // traces need. The host never writes that state.
 
-package main
+package rafthost
 
 import (
 	"fmt"
@@ -24,9 +24,10 @@ func setOption(config any, name string, value any) {
 	}
 }
 
-// private points into a running library. Its getters would not do: they omit the match indices, and
-// wait for locks that a stalled goroutine may hold.
+// private points into a running library. Its getters would not do: they omit the match indices,
+// switch goroutines, and wait for locks that a stalled goroutine may hold.
 type private struct {
+	state                       *raft.RaftState
 	term, commit, applied       *uint64
 	latest, committed           *raft.Configuration
 	latestIndex, committedIndex *uint64
@@ -48,6 +49,7 @@ type matches = map[raft.ServerID]uint64
 func privateState(r *raft.Raft) private {
 	root := reflect.ValueOf(r)
 	return private{
+		state:          pointer[raft.RaftState](root, "state"),
 		term:           pointer[uint64](root, "currentTerm"),
 		commit:         pointer[uint64](root, "commitIndex"),
 		applied:        pointer[uint64](root, "lastApplied"),

@@ -1,6 +1,6 @@
 // A SnapshotStore that orders and discards snapshots as the library's FileSnapshotStore does.
 
-package main
+package rafthost
 
 import (
 	"bytes"

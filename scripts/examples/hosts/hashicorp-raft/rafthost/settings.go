@@ -1,7 +1,7 @@
 // The library's options and the ways to call it. The defaults avoid its known defects where an
 // application can (docs/found.md), and the swarm samples the other values.
 
-package main
+package rafthost
 
 import (
 	"encoding/json"
@@ -14,8 +14,8 @@ import (
 	"squallhost"
 )
 
-// timeout is the library's HeartbeatTimeout and ElectionTimeout. It is fixed, because the library
-// backs off for up to 10 s whatever its timeouts, and Squall's bounds must allow for that.
+// timeout is the library's usual and longest HeartbeatTimeout and ElectionTimeout. It is fixed, because
+// the library backs off for up to 10 s whatever its timeouts, and Squall's bounds must allow for that.
 const timeout = 500 * time.Millisecond
 
 // settings are the choices of one life. Each has its values: the default first, and likelier ones
@@ -27,12 +27,13 @@ type settings struct {
 	CommitMs         int    `json:"commit_ms" values:"[100,30,400]" scope:"start"`
 	LeaseMs          int    `json:"lease_ms" values:"[250,500]"`
 	SnapshotMs       int    `json:"snapshot_ms" values:"[500,100,3000]" scope:"start"`
-	ProtocolVersion  int    `json:"protocol_version" values:"[3,3,3,3,3,3,3,3,3,2]"`
+	ProtocolVersion  int    `json:"protocol_version" values:"[3,3,3,3,3,3,3,3,3,3,3,3,3,3,3,3,3,3,2,1]"`
 	ShutdownOnRemove bool   `json:"shutdown_on_remove" values:"[false,true]"`
 	RestoreOnStart   bool   `json:"restore_on_start" values:"[true,false]" scope:"start"`
 	Notify           bool   `json:"notify" values:"[false,true]" scope:"start"`
 	BatchApply       bool   `json:"batch_apply" values:"[false,true]" scope:"start" needs:"BatchApplyCh"`
-	PreVote          bool   `json:"pre_vote" values:"[true,false]" needs:"PreVoteDisabled"`
+	PreVote          bool   `json:"pre_vote" values:"[true,false]" scope:"start" needs:"PreVoteDisabled"`
+	UnequalTimeouts  bool   `json:"unequal_timeouts" values:"[false,false,true]"` // See sampleTimeouts.
 
 	// The transport. On the fast path, heartbeats bypass the library's main loop.
 	FastPath    bool `json:"fast_path" values:"[false,false,false,true]"`
@@ -40,6 +41,7 @@ type settings struct {
 	MaxPool     int  `json:"max_pool" values:"[3,1]" scope:"start"`
 	RPCMs       int  `json:"rpc_ms" values:"[2000,500,4000]"`
 	MaxInFlight int  `json:"max_in_flight" values:"[2,3,130]" scope:"start" needs:"MaxRPCsInFlight"`
+	NewTimes    bool `json:"new_time_format" values:"[false,true]" scope:"start" needs:"MsgpackUseNewTimeFormat"`
 
 	// The stores, and the optional interfaces of the state machine.
 	LogCache    int    `json:"log_cache" values:"[0,4,512]" scope:"start"`
@@ -50,12 +52,13 @@ type settings struct {
 	StoreErrors bool   `json:"store_errors" values:"[false,false,true]"` // Actions can make a write fail.
 
 	// The application's calls.
-	Reads       string `json:"reads" values:"[\"barrier\",\"verify\",\"verify\",\"log\"]"`
-	AskFirst    bool   `json:"ask_first" values:"[true,false]" scope:"start"` // State precedes Apply.
-	EnqueueMs   int    `json:"enqueue_ms" values:"[0,5,1000]" scope:"start"`  // 0 is unlimited.
-	Bootstrap   string `json:"bootstrap" values:"[\"resumable\",\"before\",\"live\"]"`
-	Changes     string `json:"changes" values:"[\"serial\",\"conditional\",\"concurrent\"]"`
-	ViaNonvoter bool   `json:"via_nonvoter" values:"[true,false]"`
+	Reads        string `json:"reads" values:"[\"barrier\",\"verify\",\"verify\",\"log\"]"`
+	AskFirst     bool   `json:"ask_first" values:"[true,false]" scope:"start"` // State precedes Apply.
+	EnqueueMs    int    `json:"enqueue_ms" values:"[0,5,1000]" scope:"start"`  // 0 is unlimited.
+	Bootstrap    string `json:"bootstrap" values:"[\"resumable\",\"before\",\"live\"]"`
+	Changes      string `json:"changes" values:"[\"serial\",\"conditional\",\"concurrent\"]"`
+	ViaNonvoter  bool   `json:"via_nonvoter" values:"[true,false]"`
+	QuickRestart bool   `json:"quick_restart" values:"[false,false,true]"` // NewRaft follows Shutdown at once.
 
 	// Workarounds.
 	FixDeposed  bool `json:"fix_deposed" values:"[true,true,true,false]"`  // See isOutdated.
@@ -85,9 +88,10 @@ func declareSettings(hello *squallhost.Hello) {
 	if hasOption("PreVoteDisabled") {
 		hello.Features["pre_vote"] = map[string]any{"pre_vote": true}
 	}
-	// Version 2 has neither nonvoters nor transfers.
-	hello.SettingExcludes = []squallhost.Exclusion{
-		{Settings: map[string]any{"protocol_version": 2}, Faults: []string{"member", "transfer", "operator"}},
+	// These versions have neither nonvoters nor transfers.
+	for _, version := range []int{2, 1} {
+		hello.SettingExcludes = append(hello.SettingExcludes, squallhost.Exclusion{
+			Settings: map[string]any{"protocol_version": version}, Faults: []string{"member", "transfer", "operator"}})
 	}
 }
 
@@ -110,12 +114,25 @@ func milliseconds(count int) time.Duration { return time.Duration(count) * time.
 
 func (n *node) enqueueLimit() time.Duration { return milliseconds(n.settings.EnqueueMs) }
 
+// sampleTimeouts returns a HeartbeatTimeout and an ElectionTimeout, which the library requires to be
+// in this order, and no shorter than the lease.
+func (n *node) sampleTimeouts() (heartbeat, election time.Duration) {
+	between := func(low time.Duration) time.Duration {
+		return low + (timeout-low)*time.Duration(n.Rand.Intn(3))/2
+	}
+	heartbeat = between(n.lease)
+	return heartbeat, between(heartbeat)
+}
+
 func (n *node) config() *raft.Config {
 	s, c := &n.settings, raft.DefaultConfig()
 	c.LocalID, c.Logger = raft.ServerID(n.Name), n.logger
 	c.ProtocolVersion = raft.ProtocolVersion(s.ProtocolVersion)
 	c.HeartbeatTimeout, c.ElectionTimeout = timeout, timeout
-	c.LeaderLeaseTimeout, c.CommitTimeout = milliseconds(s.LeaseMs), milliseconds(s.CommitMs)
+	if s.UnequalTimeouts {
+		c.HeartbeatTimeout, c.ElectionTimeout = n.sampleTimeouts()
+	}
+	c.LeaderLeaseTimeout, c.CommitTimeout = n.lease, milliseconds(s.CommitMs)
 	c.SnapshotInterval, c.SnapshotThreshold = milliseconds(s.SnapshotMs), n.Start.SnapshotInterval
 	c.TrailingLogs, c.MaxAppendEntries = s.TrailingLogs, s.MaxAppendEntries
 	c.ShutdownOnRemove, c.NoSnapshotRestoreOnStart = s.ShutdownOnRemove, !s.RestoreOnStart

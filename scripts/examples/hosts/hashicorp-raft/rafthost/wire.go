@@ -1,7 +1,7 @@
 // Each RPC travels as one message, whose standard fields repeat its content for Squall's rules
 // (docs/reference/messages.md). The library's bytes stay as they are.
 
-package main
+package rafthost
 
 import (
 	"fmt"

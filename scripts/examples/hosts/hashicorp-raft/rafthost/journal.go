@@ -1,12 +1,11 @@
-// The LogStore and the StableStore. As in raft-boltdb, a file has one writer at a time, and each call
-// is atomic and becomes visible only after its sync.
+// The default LogStore, and the StableStore. As in raft-boltdb, a file has one writer at a time, and
+// each call is atomic and becomes visible only after its sync.
 
-package main
+package rafthost
 
 import (
 	"encoding/binary"
 	"errors"
-	"fmt"
 	"sync"
 
 	"github.com/hashicorp/raft"
@@ -33,20 +32,28 @@ type journal struct {
 	node   *node
 	writer sync.Mutex
 	file   *squallhost.Log
+	logs   *journalLog
 }
 
 func (n *node) openStores() {
-	n.logs, n.votes = &logStore{entries: map[uint64]*raft.Log{}}, &stableStore{values: map[string][]byte{}}
-	n.logs.journal = n.openJournal("log")
-	n.votes.journal = n.logs.journal
-	if !n.settings.OneFile {
-		n.votes.journal = n.openJournal("votes")
+	n.votes = &stableStore{values: map[string][]byte{}}
+	if open := n.application.OpenLog; open != nil {
+		n.votes.journal = n.openJournal("rafthost-votes", nil)
+		n.logs = newLogStore(n, open(n.Node))
+		return
 	}
+	logs := &journalLog{entries: newEntries()}
+	logs.journal = n.openJournal("log", logs)
+	n.votes.journal = logs.journal
+	if !n.settings.OneFile {
+		n.votes.journal = n.openJournal("votes", nil)
+	}
+	n.logs = newLogStore(n, logs)
 }
 
-func (n *node) openJournal(name string) *journal {
+func (n *node) openJournal(name string, logs *journalLog) *journal {
 	file, records := squallhost.OpenLog(n.Node, n.Start.Files, name)
-	j := &journal{node: n, file: file}
+	j := &journal{node: n, file: file, logs: logs}
 	for _, record := range records {
 		j.replay(record)
 	}
@@ -58,7 +65,6 @@ func (j *journal) commit(record []byte) {
 	defer j.writer.Unlock()
 	j.file.Append(record)
 	j.file.Sync()
-	j.node.traceState()
 	j.replay(record)
 }
 
@@ -66,11 +72,11 @@ func (j *journal) replay(record []byte) {
 	switch rest := record[1:]; record[0] {
 	case entriesRecord:
 		for len(rest) > 0 {
-			j.node.logs.insert(&raft.Log{Index: takeNumber(&rest), Term: takeNumber(&rest),
+			j.logs.insert(&raft.Log{Index: takeNumber(&rest), Term: takeNumber(&rest),
 				Type: raft.LogType(takeNumber(&rest)), Data: squallhost.TakeField(&rest)})
 		}
 	case deletionRecord:
-		j.node.logs.remove(takeNumber(&rest), takeNumber(&rest))
+		j.logs.remove(takeNumber(&rest), takeNumber(&rest))
 	case keyRecord:
 		key := squallhost.TakeField(&rest)
 		j.node.votes.values[string(key)] = rest
@@ -91,47 +97,21 @@ func takeNumber(record *[]byte) uint64 {
 	return number
 }
 
-type logStore struct {
+type journalLog struct {
 	*journal
-	entries     map[uint64]*raft.Log // An installed snapshot can leave a gap.
-	first, last uint64               // Both are 0 without entries.
-	failNext    bool
-	failures    int
+	entries
 }
 
-func (s *logStore) insert(entry *raft.Log) {
-	if s.first == 0 || entry.Index < s.first {
-		s.first = entry.Index
-	}
-	s.entries[entry.Index], s.last = entry, max(s.last, entry.Index)
-}
-
-func (s *logStore) remove(from, to uint64) {
-	for index := max(from, s.first); index <= min(to, s.last); index++ {
-		delete(s.entries, index)
-	}
-	if len(s.entries) == 0 {
-		s.first, s.last = 0, 0
-		return
-	}
-	for s.entries[s.first] == nil {
-		s.first++
-	}
-	for s.entries[s.last] == nil {
-		s.last--
-	}
-}
-
-func (s *logStore) FirstIndex() (uint64, error) { return s.first, nil }
-func (s *logStore) LastIndex() (uint64, error)  { return s.last, nil }
+func (s *journalLog) FirstIndex() (uint64, error) { return s.first, nil }
+func (s *journalLog) LastIndex() (uint64, error)  { return s.last, nil }
 
 // IsMonotonic tells newer versions of the library that the store refuses gaps.
-func (s *logStore) IsMonotonic() bool { return s.node.settings.Monotonic }
+func (s *journalLog) IsMonotonic() bool { return s.node.settings.Monotonic }
 
-func (s *logStore) GetLog(index uint64, entry *raft.Log) error {
+func (s *journalLog) GetLog(index uint64, entry *raft.Log) error {
 	// A real store takes a lock here.
 	s.node.Yield()
-	stored := s.entries[index]
+	stored := s.byIndex[index]
 	if stored == nil {
 		return raft.ErrLogNotFound
 	}
@@ -139,45 +119,40 @@ func (s *logStore) GetLog(index uint64, entry *raft.Log) error {
 	return nil
 }
 
-func (s *logStore) StoreLog(entry *raft.Log) error { return s.StoreLogs([]*raft.Log{entry}) }
+func (s *journalLog) StoreLog(entry *raft.Log) error { return s.StoreLogs([]*raft.Log{entry}) }
 
-func (s *logStore) StoreLogs(entries []*raft.Log) error {
-	switch {
-	case len(entries) == 0:
-		return nil
-	case s.failNext && entries[0].Index > 1:
-		s.failNext = false
-		s.failures++
-		return errDiskFull
-	case s.IsMonotonic() && s.last > 0 && entries[0].Index != s.last+1:
-		return fmt.Errorf("entry %d cannot follow entry %d", entries[0].Index, s.last)
-	}
+func (s *journalLog) StoreLogs(entries []*raft.Log) error {
 	record := []byte{entriesRecord}
 	for _, entry := range entries {
 		record = appendNumbers(record, entry.Index, entry.Term, uint64(entry.Type))
 		record = squallhost.AppendField(record, entry.Data)
 	}
-	s.node.traceAppend(entries)
 	s.commit(record)
-	s.node.tracer.Durable(position(entries[len(entries)-1]))
 	return nil
 }
 
-func (s *logStore) DeleteRange(from, to uint64) error {
+func (s *journalLog) DeleteRange(from, to uint64) error {
 	s.commit(appendNumbers([]byte{deletionRecord}, from, to))
 	return nil
 }
 
 type stableStore struct {
 	*journal
-	values map[string][]byte
+	values   map[string][]byte
+	failNext bool
 }
 
 func (s *stableStore) Get(key []byte) ([]byte, error)       { return s.values[string(key)], nil }
 func (s *stableStore) GetUint64(key []byte) (uint64, error) { return s.number(string(key)), nil }
 
 func (s *stableStore) Set(key, value []byte) error {
+	// The library handles a failed write of a vote, but panics by design if it cannot store its term.
+	if s.failNext && string(key) == candidateKey {
+		s.failNext = false
+		return errDiskFull
+	}
 	s.commit(append(squallhost.AppendField([]byte{keyRecord}, key), value...))
+	s.node.traceState()
 	// The library writes a vote's term first, and its candidate second.
 	if s.term() != s.node.traced.term || string(key) == candidateKey {
 		s.node.traced.term = s.term()

@@ -1,7 +1,7 @@
 // Just enough MessagePack to read the library's RPCs in place. Its own decoder is slower, and has a
 // different import path in each major version.
 
-package main
+package rafthost
 
 // packed begins with an encoded value.
 type packed []byte

@@ -1,7 +1,7 @@
 // What the node tells Squall about itself (docs/reference/trace-format.md). The library reports few
 // of its changes, so the host looks for them before each effect and after each step.
 
-package main
+package rafthost
 
 import (
 	"slices"
@@ -30,11 +30,11 @@ func (n *node) traceInit() {
 	snapshot := n.snapshots.newest()
 	last := snapshot.last
 	if n.logs.last > last.Index {
-		last = position(n.logs.entries[n.logs.last])
+		last = position(n.logs.byIndex[n.logs.last])
 	}
 	index := snapshot.last.Index
 	n.traced = traced{term: n.votes.term(), commit: index, applied: index, snapshot: index}
-	n.tracer.Init(n.votes.term(), n.votes.vote(), snapshot.last, last, snapshot.store.Hash)
+	n.tracer.Init(n.votes.term(), n.votes.vote(), snapshot.last, last, snapshot.hash)
 }
 
 // traceState reports all that has changed. It never blocks.
@@ -45,12 +45,12 @@ func (n *node) traceState() {
 	}
 	n.traceRole(r)
 	pending := *r.latestIndex != *r.committedIndex || r.changing > 0
-	if count := r.currentTally(); count != nil && r.State() == raft.Leader {
+	if count := r.currentTally(); count != nil && *r.state == raft.Leader {
 		n.traceLeader(r, count)
 		pending = pending || *count.commit == 0 || n.membersChanged(r)
 	} else {
 		n.traceMembers(r)
-		pending = pending || r.State() == raft.Leader
+		pending = pending || *r.state == raft.Leader
 	}
 	// A new instance starts with the commit index 0, and a leader's tally is ahead of its index.
 	if *r.commit > n.traced.commit || *r.commit < r.lastCommit {
@@ -61,7 +61,7 @@ func (n *node) traceState() {
 	n.tracer.Members(n.traced.voters, n.traced.learners, pending)
 	// The state machine sees only commands, but a snapshot may end at any entry.
 	for r.machine.applied < *r.applied {
-		entry := n.logs.entries[r.machine.applied+1]
+		entry := n.logs.byIndex[r.machine.applied+1]
 		if entry == nil || entry.Type == raft.LogCommand {
 			break
 		}
@@ -76,9 +76,14 @@ func (n *node) traceRole(r *instance) {
 	// a new instance has forgotten the commit index.
 	excused := *r.commit < n.traced.membersIndex && n.traced.membersIndex <= n.traced.commit &&
 		slices.Contains(n.traced.learners, squallhost.ID(n.Name))
-	switch state := r.State(); {
+	if *r.state != raft.Candidate {
+		r.idleTerm = term
+	}
+	switch state := *r.state; {
 	case state == raft.Leader:
 		n.tracer.Role("leader", term, squallhost.ID(n.Name))
+	case state == raft.Candidate && !excused && n.settings.PreVote && term == r.idleTerm:
+		n.tracer.Role("pre_candidate", term, 0)
 	case state == raft.Candidate && !excused:
 		n.tracer.Role("candidate", term, 0)
 	case term == n.traced.leaderTerm:
@@ -205,7 +210,7 @@ func (n *node) replays(m *machine, index uint64) bool {
 func (n *node) traceApply(m *machine, entry *raft.Log) {
 	if !n.replays(m, entry.Index) {
 		n.traced.applied = entry.Index
-		n.tracer.Apply(position(entry), m.store.Hash)
+		n.tracer.Apply(position(entry), m.digest.Hash)
 	}
 	m.applied = entry.Index
 }
@@ -213,7 +218,7 @@ func (n *node) traceApply(m *machine, entry *raft.Log) {
 func (n *node) traceInstall(m *machine, s state) {
 	n.traceState()
 	t := &n.traced
-	n.tracer.Snapshot(!n.replays(m, s.last.Index), s.last, s.store.Hash)
+	n.tracer.Snapshot(!n.replays(m, s.last.Index), s.last, s.hash)
 	t.snapshot, t.membersIndex = s.last.Index, 0
 	t.applied, t.commit = max(t.applied, t.snapshot), max(t.commit, t.snapshot)
 }

@@ -1,6 +1,6 @@
 // Starting and restarting the library.
 
-package main
+package rafthost
 
 import (
 	"errors"
@@ -17,16 +17,18 @@ import (
 // node is one life of a server.
 type node struct {
 	*sim.Node
-	settings  settings
-	logger    hclog.Logger
-	tracer    *squallhost.Tracer
-	traced    traced
-	logs      *logStore
-	votes     *stableStore
-	snapshots *snapshotStore
-	listener  net.Listener
-	accepted  chan net.Conn
-	current   *instance // Nil while the library starts.
+	application Application
+	settings    settings
+	lease       time.Duration
+	logger      hclog.Logger
+	tracer      *squallhost.Tracer
+	traced      traced
+	logs        *logStore
+	votes       *stableStore
+	snapshots   *snapshotStore
+	listener    net.Listener
+	accepted    chan net.Conn
+	current     *instance // Nil while the library starts.
 }
 
 // instance is the library from NewRaft to Shutdown.
@@ -40,11 +42,16 @@ type instance struct {
 	readyTerm  uint64 // As leader of this term, it has applied all earlier entries.
 	changing   int    // The number of unfinished membership changes.
 	lastCommit uint64 // The commit index when the host last looked.
+	idleTerm   uint64 // Its term when it was last no candidate.
 }
 
-func startNode(env *sim.Node) sim.Handler {
-	n := &node{Node: env, tracer: squallhost.NewTracer(env.Env)}
+func startNode(env *sim.Node, application Application) sim.Handler {
+	n := &node{Node: env, application: application, tracer: squallhost.NewTracer(env.Env)}
 	n.settings = readSettings(env.Start.Settings)
+	n.lease = milliseconds(n.settings.LeaseMs)
+	if n.settings.UnequalTimeouts {
+		n.lease >>= n.Rand.Intn(2)
+	}
 	// Reports quote the warnings, with Squall's own times.
 	logging := hclog.LoggerOptions{Output: os.Stderr, Level: hclog.Warn, TimeFormat: " "}
 	if n.settings.Verbose {
@@ -61,7 +68,7 @@ func startNode(env *sim.Node) sim.Handler {
 }
 
 func (n *node) handle(m squallhost.Message) {
-	running := n.current != nil && n.current.State() != raft.Shutdown
+	running := n.current != nil && *n.current.state != raft.Shutdown
 	switch {
 	case m.Src != "squall" && running:
 		n.serve(n.current, m)
@@ -73,13 +80,14 @@ func (n *node) handle(m squallhost.Message) {
 }
 
 func (n *node) startLibrary() {
-	r := &instance{machine: &machine{node: n}, transport: newTransport(n), stopped: make(chan struct{})}
+	r := &instance{transport: newTransport(n), stopped: make(chan struct{})}
+	r.machine = &machine{node: n, own: n.application.NewMachine(n.Node)}
 	config := n.config()
 	if n.settings.Notify {
 		config.NotifyCh = n.watchLeadership()
 	}
-	if !n.settings.RestoreOnStart {
-		r.machine.restore(n.snapshots.newest())
+	if newest := n.snapshots.newest(); !n.settings.RestoreOnStart && newest.last.Index > 0 {
+		must(r.machine.restore(newest))
 	}
 	var logs raft.LogStore = n.logs
 	if n.settings.LogCache > 0 {
@@ -94,7 +102,7 @@ func (n *node) startLibrary() {
 		r.private = privateState(r.Raft)
 		r.RegisterObserver(raft.NewObserver(nil, false, func(*raft.Observation) bool {
 			n.traceState()
-			if r.State() == raft.Shutdown && !r.stopping {
+			if *r.state == raft.Shutdown && !r.stopping {
 				go n.restart(r)
 			}
 			return false
@@ -158,7 +166,8 @@ func (n *node) restart(r *instance) {
 	n.traceState()
 	n.current = nil
 	close(r.stopped)
-	// Squall does not know that the node forgets its leader, and still expects it to refuse votes.
-	time.Sleep(timeout)
+	if !n.settings.QuickRestart {
+		time.Sleep(timeout)
+	}
 	n.startLibrary()
 }

@@ -1,7 +1,7 @@
 // Membership changes, transfers and the other calls of an operator. Squall repeats a request until it
 // is done, so errors need no handling.
 
-package main
+package rafthost
 
 import (
 	"math/rand"
@@ -23,6 +23,8 @@ var actions = map[string]func(*node, *instance){
 	"close-streams": func(_ *node, r *instance) { r.transport.CloseStreams() },
 	"fail-append":   func(n *node, _ *instance) { n.logs.failNext = n.settings.StoreErrors },
 	"fail-snapshot": func(n *node, _ *instance) { n.snapshots.failNext = n.settings.StoreErrors },
+	"fail-delete":   func(n *node, _ *instance) { n.logs.failDeletion = n.settings.StoreErrors },
+	"fail-vote":     func(n *node, _ *instance) { n.votes.failNext = n.settings.StoreErrors },
 	"restart":       (*node).restart,
 	"reload":        (*node).reload,
 }
@@ -103,9 +105,14 @@ func (n *node) reload(r *instance) {
 	config.Elem().Set(old)
 	setOption(config.Interface(), "TrailingLogs", n.settings.TrailingLogs+uint64(rand.Intn(3)))
 	setOption(config.Interface(), "SnapshotThreshold", 1+n.Start.SnapshotInterval>>rand.Intn(4))
-	longer := timeout + milliseconds(rand.Intn(20))
-	setOption(config.Interface(), "HeartbeatTimeout", longer)
-	setOption(config.Interface(), "ElectionTimeout", longer)
+	heartbeat := timeout + milliseconds(rand.Intn(20))
+	election := heartbeat
+	if n.settings.UnequalTimeouts {
+		heartbeat, election = n.sampleTimeouts()
+		setOption(config.Interface(), "SnapshotInterval", milliseconds(n.settings.SnapshotMs>>rand.Intn(3)))
+	}
+	setOption(config.Interface(), "HeartbeatTimeout", heartbeat)
+	setOption(config.Interface(), "ElectionTimeout", election)
 	err, _ := library.MethodByName("ReloadConfig").Call([]reflect.Value{config.Elem()})[0].Interface().(error)
 	must(err)
 }

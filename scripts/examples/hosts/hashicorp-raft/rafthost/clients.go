@@ -1,6 +1,6 @@
 // Serving clients. Each request has its own goroutine.
 
-package main
+package rafthost
 
 import (
 	"errors"
@@ -13,16 +13,21 @@ import (
 func (n *node) serve(r *instance, m squallhost.Message) {
 	var response squallhost.Response
 	var err error
+	var command []byte
+	if m.Type != "read" || n.settings.Reads == "log" {
+		command = r.machine.own.Command(m.Body)
+	}
 	switch {
 	case n.settings.AskFirst && r.State() != raft.Leader:
 		err = raft.ErrNotLeader
-	case m.Type == "read" && n.settings.Reads != "log":
-		err = n.confirmRead(r)
-		response = r.machine.store.Read(string(m.Body.Get("key")))
+	case m.Type == "read" && command == nil:
+		if err = n.confirmRead(r); err == nil {
+			response = r.machine.own.Read(string(m.Body.Get("key")))
+		}
 	default:
-		future := r.Apply(m.Body, n.enqueueLimit())
+		future := r.Apply(command, n.enqueueLimit())
 		if err = n.await(r, future); err == nil {
-			response = future.Response().(squallhost.Response)
+			response = r.machine.own.Response(m.Body, future.Response())
 		} else if m.Type != "read" && !precedesAppend(err) {
 			n.fail(m, indefinite, err)
 			return
@@ -38,7 +43,7 @@ func (n *node) serve(r *instance, m squallhost.Message) {
 // confirmRead returns nil once the state machine has all writes that finished before the call.
 func (n *node) confirmRead(r *instance) error {
 	term := *r.term
-	if n.settings.Reads == "barrier" || r.readyTerm != term {
+	if n.settings.Reads != "verify" || r.readyTerm != term {
 		err := n.await(r, r.Barrier(n.enqueueLimit()))
 		if err == nil {
 			r.readyTerm = term
