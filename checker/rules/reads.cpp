@@ -41,12 +41,13 @@ void check_read(Cluster& cluster,
         if (step->after.role != Role::leader || process.stable_since >= read.moment) {
             return;  // Another leader or another quorum may have confirmed it.
         }
-    } else if (process.read_confirmed > read.moment) {
-        return;  // A leader gave it a read index, and that response was checked.
-    } else if (cluster.setup.variants.reads_through_log && process.leader_heard > read.moment &&
-               (process.learned_commit > read.committed ||
-                !cluster.findings.has(Evidence::commits))) {
-        return;  // Another leader may have committed the read's entry.
+    } else if (process.read_confirmed > read.moment ||
+               (cluster.setup.variants.reads_through_log && process.leader_heard > read.moment &&
+                (process.learned_commit > read.committed ||
+                 !cluster.findings.has(Evidence::commits)))) {
+        // A leader gave it a read index, and that response was checked. Or another leader may have
+        // committed the read's entry.
+        return;
     }
     // A transfer ends the lease, because its target may be elected at once.
     const bool transferred = process.transferred != 0 && process.transferred < read.moment;

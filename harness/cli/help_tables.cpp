@@ -164,6 +164,9 @@ std::string_view value_placeholder(std::string_view path, std::string_view flag)
     if ((path == "squall convert" || path == "squall report") && flag == "out") {
         return "FILE";
     }
+    if (flag == "limit" && path != "squall zoo") {
+        return "NAME";
+    }
     const auto* const found = std::ranges::find_if(
         placeholders, [flag](const FlagGroup& group) { return group.contains(flag); });
     return found == placeholders.end() ? std::string_view() : found->title;

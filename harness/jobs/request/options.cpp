@@ -167,6 +167,8 @@ constexpr std::string_view system_group = "System";
 constexpr std::string_view workload_group = "Workload";
 constexpr std::string_view fault_group = "Faults";
 constexpr std::string_view plan_group = "Plans and seeds";
+constexpr std::string_view library_group =
+    "The tested Raft (docs/reference/libraries.md, checks.md)";
 constexpr std::string_view program_group = "Your own program (docs/guides/program.md, simulate.md)";
 
 // Suite fingerprints hash the flags in this order, so rows do not move.
@@ -477,7 +479,7 @@ constexpr auto option_table = std::to_array<Option>({
      .type = Type::list,
      .form = "NAME",
      .works_with = every_source,
-     .group = program_group,
+     .group = library_group,
      .help = "Accept this variant of Raft, such as removed_leader_commits; may be repeated",
      .apply = apply_variant},
     {.name = "limit",
@@ -486,7 +488,7 @@ constexpr auto option_table = std::to_array<Option>({
      .form = "NAME",
      .needs = {Ability::processes},
      .works_with = swarm,
-     .group = program_group,
+     .group = library_group,
      .help = "Declare log_in_memory, minority_restarts or recovers_within=TIME; may be repeated",
      .apply = apply_limit},
     {.name = "model-program",
@@ -510,14 +512,14 @@ constexpr auto option_table = std::to_array<Option>({
      .form = "DIRECTORY",
      .needs = {Ability::program},
      .works_with = every_source,
-     .group = system_group,
+     .group = library_group,
      .help = "Checkout of the library that a shipped system, such as etcd-raft, is built with"},
     {.name = "library-version",
      .key = "program.library_version",
      .form = "VERSION",
      .needs = {Ability::program},
      .works_with = every_source,
-     .group = system_group,
+     .group = library_group,
      .help = "Release of that library, or debian for Debian's package; default: that of a stored "
              "plan, else the pinned release"},
     {.name = "like",

@@ -331,6 +331,7 @@ class Campaigns(Case):
             search = true
             seeds = 1
             """)
+        self.environment["SQUALL_BUILD_HOSTS"] = "0"
         self.assertRegex(self.squall(1, "suite s.toml --seed 1 --out night"), r"\n +nodes +[12]\n +faults ")
         cells = json.loads((self.folder / "night/summary.json").read_text())["cells"]
         # The store does not replicate, so the swarm's larger clusters fail.
@@ -350,6 +351,7 @@ class Shipped(Case):
             self.skipTest(done.stderr)
         self.assertEqual(done.returncode, 0, done.stdout + done.stderr)
         self.assertIn("; 0 unknown", done.stdout)
+        self.environment["SQUALL_BUILD_HOSTS"] = "0"
         self.assertIn(f"{name}/build ", self.squall(64, f"sim --seed 1 --system {name}"))
         self.environment["PATH"] += f":{ROOT}/build/hosts"
 

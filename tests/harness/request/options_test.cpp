@@ -58,11 +58,13 @@ const Sample* sample_of(const Option& option) {
         {"upgrade-from", {"/bin/false", "['/bin/false']"}},
         {"rollback", {"full", "'full'", "--upgrade-from /bin/false"}},
         {"ignore-check", {"term-growth,progress", "['term-growth', 'progress']"}},
+        {"variant", {"reads_through_log", "['reads_through_log']"}},
+        {"limit", {"minority_restarts", "['minority_restarts']"}},
         {"model-program",
          {R"x("sed -u 'c{"'"state":0,"states":[0]'"}'")x",
           R"(['sed', '-u', 'c{"state":0,"states":[0]}'])"}},
         {"arguments", {"--fast 'a b'"}}};
-    constexpr std::array choosing{"system", "bin", "like", "plan"};
+    constexpr std::array choosing{"system", "bin", "library", "library-version", "like", "plan"};
     return std::ranges::count(choosing, option.name) > 0 ? nullptr : &samples.at(option.name);
 }
 
@@ -162,7 +164,7 @@ TEST(OptionTable, EachOptionChangesThePlanOrIsReportedAndSurvivesPrinting) {
 TEST(OptionTable, AFlagAndItsKeyGiveTheSamePlan) {
     Plans plans;
     for (const Option& option : options()) {
-        if (option.key.empty()) {
+        if (option.key.empty() || sample_of(option) == nullptr) {
             continue;
         }
         const Sample& sample = *sample_of(option);

@@ -189,11 +189,9 @@ TEST_P(LibraryMoves, ARefusedNodeLeavesTheTransportOfAnotherAlone) {
     MemoryLogStore log;
     replica::ReplicaConfig config;
     config.core.id = 2;
+    const auto make = [] { return std::make_unique<IgnoringMachine>(); };
 
-    EXPECT_THROW(
-        Node(NodeParts{
-            config, log, leader_.transport, [] { return std::make_unique<IgnoringMachine>(); }}),
-        std::logic_error);
+    EXPECT_THROW(Node(NodeParts{config, log, leader_.transport, make}), std::logic_error);
 
     leader_.stop();
     EXPECT_EQ(leader_.transport.single_calls, 1);

@@ -70,7 +70,7 @@ std::string build_command(const CompareOptions& options, const UserCheckout& che
     if (options.library_host.empty()) {
         return options.build;
     }
-    const std::string first = options.build.empty() ? "true" : options.build;
+    std::string first = options.build.empty() ? "true" : options.build;
     if (!options.definition.empty()) {
         return first;  // A shipped service is built when its plan is made.
     }
