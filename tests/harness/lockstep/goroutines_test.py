@@ -122,7 +122,7 @@ class Runtime(unittest.TestCase):
         for request, message in ("panic", r"index out of range .* in main\.probe\."), ("unlock", "unlocked mutex"):
             crash, *later = self.steps(start(), line(request), step(), line("apply"), step(),
                                        start(), line("apply"), step())
-            self.assertRegex(crash, message)
+            self.assertRegex(crash, rf"{message}.*, at main\.go:\d+$")
             self.assertEqual(later, ["", "apply"])
 
     def test_thousands_of_lives_leave_nothing(self):
