@@ -40,8 +40,9 @@ type settings struct {
 	Pipeline    bool `json:"pipeline" values:"[true,false]" scope:"start"`
 	MaxPool     int  `json:"max_pool" values:"[3,1]" scope:"start"`
 	RPCMs       int  `json:"rpc_ms" values:"[2000,500,4000]"`
-	MaxInFlight int  `json:"max_in_flight" values:"[2,3,130]" scope:"start" needs:"MaxRPCsInFlight"`
+	MaxInFlight int  `json:"max_in_flight" values:"[2,3,130,1]" scope:"start" needs:"MaxRPCsInFlight"`
 	NewTimes    bool `json:"new_time_format" values:"[false,true]" scope:"start" needs:"MsgpackUseNewTimeFormat"`
+	Ports       bool `json:"ports" values:"[false,true]"` // A server's address differs from its id.
 
 	// The stores, and the optional interfaces of the state machine.
 	LogCache    int    `json:"log_cache" values:"[0,4,512]" scope:"start"`

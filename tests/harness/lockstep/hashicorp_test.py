@@ -46,7 +46,14 @@ class HashicorpRaft(Building):
         self.assert_replays_alone(["env", f"PATH={self.environment['PATH']}", "hashicorp-raft-host"], 2)
 
     def test_power_losses_and_actions(self) -> None:
-        self.squall(0, f"{SMALL} --faults power,action")
+        self.squall(0, f"{SMALL} --faults power,action --set ports=true --set trailing_logs=0")
+
+        # Without an interval, only RecoverCluster takes snapshots.
+        plan = json.loads(self.read("plan.json")) | {"snapshot_interval": 10**6}
+        plan["faults"] = [fault | {"shape": "one:recover"} for fault in plan["faults"] if fault["name"] == "action"]
+        (self.folder / "plan.json").write_text(json.dumps(plan))
+        self.squall(0, "sim --plan plan.json --no-shrink")
+        self.assertTrue(any('"installed":false' in self.read(f"nodes/{node}/output.jsonl") for node in (1, 2, 3)))
 
     def test_the_term_decreases_only_on_the_fast_path(self) -> None:
         self.squall(1, f"{SMALL} --faults partition,pause --seeds 300 --set fast_path=true")
