@@ -1,6 +1,7 @@
 #include "checker/rules/cluster.hpp"
 
 #include <iterator>
+#include <limits>
 
 #include <fmt/format.h>
 
@@ -41,6 +42,18 @@ void Node::give(LogId entry) {
 bool Node::was_given(LogId entry) const {
     const auto run = std::make_reverse_iterator(given.upper_bound(entry));
     return run != given.rend() && run->first.term == entry.term && run->second >= entry.index;
+}
+
+void Node::sync(LogId last) {
+    Index& index = synced[last.term == 0 ? std::numeric_limits<Term>::max() : last.term];
+    index = std::max(index, last.index);
+}
+
+bool Node::may_have_synced(LogId entry) const {
+    return entry.index == 0 ||
+           std::any_of(synced.lower_bound(entry.term), synced.end(), [entry](const auto& each) {
+               return each.second >= entry.index;
+           });
 }
 
 void Node::withdraw(const Request& append) {

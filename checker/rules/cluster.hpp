@@ -104,7 +104,9 @@ struct Node {
     std::set<std::pair<Term, NodeId>> pre_votes;
     Term replicated = 0;  ///< The latest term of which it has sent entries as the leader.
     Vote durable_vote;
-    Index durable_index = 0;  ///< Without steps an upper bound.
+    /// The highest durable index, by the term of its entry. Nothing is removed, because the event
+    /// of a truncation may precede an earlier acknowledgement.
+    std::map<Term, Index> synced;
 
     Vote promised;
     Claim promised_by;
@@ -123,6 +125,10 @@ struct Node {
     Contact& contact(NodeId peer);
     void give(LogId entry);
     [[nodiscard]] bool was_given(LogId entry) const;
+    /// Records that its log is durable up to the entry. In both functions, term 0 means any term.
+    void sync(LogId last);
+    /// A durable log that ends in an earlier term cannot contain the entry, however long it is.
+    [[nodiscard]] bool may_have_synced(LogId entry) const;
     /// Records that it rejected one copy of the append.
     void withdraw(const Request& append);
     /// Its own snapshots cover only committed entries that it may have accepted.

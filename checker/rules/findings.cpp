@@ -23,7 +23,6 @@ Findings::Findings(const Setup& setup)
     gain(Evidence::read_index, setup.features.read_index);
     gain(Evidence::lease_clocks, !setup.features.leases);
     gain(Evidence::members, setup.members != Members::unknown);
-    gain(Evidence::several_voters, setup.voters.size() > 1);
     gain(Evidence::durable_votes, setup.traces_hard_state);
     gain(Evidence::durable_log, setup.traces_durable);
     gain(Evidence::timeouts, setup.election_min > Duration{} && setup.election_max > Duration{});

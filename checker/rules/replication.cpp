@@ -50,6 +50,7 @@ void Replication::request_sent(Node& node, const Message& request) {
     } else if (request.kind == Kind::append_request) {
         leadership.end = any_index;
     }
+    leadership.sent_snapshot |= request.kind == Kind::snapshot;
     const Claim claim = keep(request);
     cluster_.findings.gain(Evidence::appends, request.kind == Kind::append_request && request.log);
     cluster_.findings.gain(Evidence::commits, request.commit.has_value());
@@ -147,8 +148,10 @@ void Replication::check_completeness(const Leadership& leadership, const Claim& 
 Replication::Support Replication::support(const Key& key,
                                           const Leadership& leadership,
                                           Index commit,
+                                          NodeId committer,
                                           const Node* tracer) {
-    const bool stored = tracer == nullptr || tracer->durable_index >= commit ||
+    const bool stored = tracer == nullptr ||
+                        tracer->may_have_synced({leadership.term_at(commit).value_or(0), commit}) ||
                         !cluster_.findings.has(Evidence::durable_log);
     const auto is_quorum = [&](const auto& holds) {
         const auto decides = [&holds](const TraceConfiguration& members) {
@@ -158,6 +161,12 @@ Replication::Support Replication::support(const Key& key,
                    ? cluster_.any_configuration(decides)
                    : std::ranges::any_of(tracer->process.deciding, decides);
     };
+    // A single voter commits without any message. Other leaders learn such a commit only from its
+    // requests, and a snapshot need not show its position.
+    if (is_quorum([&](NodeId voter) { return voter == key.second && stored; }) &&
+        (commit <= leadership.end || leadership.sent_snapshot || key.second == committer)) {
+        return Support::sufficient;
+    }
     Support best = Support::none;
     for (const auto& candidate : leadership.matches) {
         const Index index = candidate.second.index;
@@ -188,7 +197,7 @@ Replication::Support Replication::support(const Key& key,
 void Replication::require_support(const Node& node, Term term, Index commit, const Claim& claim) {
     const auto support_of = [&](const auto& each) {
         const bool traced = !claim && each.first.second == node.id;
-        return support(each.first, each.second, commit, traced ? &node : nullptr);
+        return support(each.first, each.second, commit, node.id, traced ? &node : nullptr);
     };
     // The commit index may come from an earlier term in which no request announced it.
     if (std::any_of(leaderships_.rbegin(), leaderships_.rend(), [&](const auto& each) {
@@ -383,7 +392,7 @@ void Replication::check_acceptance(Node& node, const Claim& response, const Requ
     // can then never commit it.
     if (index > cluster_.committed &&
         std::min(node.newest_leader, node.durable_vote.term) <= term) {
-        check_durable(cluster_, node, *response, index);
+        check_durable(cluster_, node, *response, entry);
     }
     if (entry.term != 0 && std::pair(term, index) >=
                                std::pair(node.acknowledged.term, node.acknowledged.entry.index)) {
@@ -424,11 +433,11 @@ void Replication::check_rejection(const Node& node,
     }
 }
 
-void check_durable(Cluster& cluster, const Node& node, const Message& response, Index index) {
-    if (index > node.durable_index && cluster.findings.applies(Rule::acknowledge_after_sync)) {
+void check_durable(Cluster& cluster, const Node& node, const Message& response, LogId entry) {
+    if (!node.may_have_synced(entry) && cluster.findings.applies(Rule::acknowledge_after_sync)) {
         cluster.report(Rule::acknowledge_after_sync,
                        node,
-                       fmt::format("acknowledged index {} before it was durable", index),
+                       fmt::format("acknowledged index {} before it was durable", entry.index),
                        {keep(response)});
     }
 }

@@ -39,6 +39,7 @@ class Replication {
         std::map<NodeId, Match> matches;
         Index commit = 0;
         Index end = 0;  ///< Of all the entries that it has sent or mentioned.
+        bool sent_snapshot = false;
 
         [[nodiscard]] std::optional<Term> term_at(Index index) const;
     };
@@ -57,6 +58,7 @@ class Replication {
     [[nodiscard]] Support support(const Key& key,
                                   const Leadership& leadership,
                                   Index commit,
+                                  NodeId committer,
                                   const Node* tracer);
     void count(const Claim& response, const Pairing& pairing);
     void check_acceptance(Node& node, const Claim& response, const Request& request);
@@ -73,7 +75,7 @@ class Replication {
 /// Records an append, a heartbeat or a snapshot at its receiver.
 void leader_request_delivered(Node& node, const Message& request);
 
-/// `index` must be durable when the node acknowledges it.
-void check_durable(Cluster& cluster, const Node& node, const Message& response, Index index);
+/// The entry must be durable when the node acknowledges it.
+void check_durable(Cluster& cluster, const Node& node, const Message& response, LogId entry);
 
 }  // namespace squall::checker::rules

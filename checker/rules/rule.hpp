@@ -23,7 +23,6 @@ enum class Evidence : std::uint8_t {
     commits,
     all_messages,
     members,
-    several_voters,
     intact_disks,
     intact_history,
     restarts,

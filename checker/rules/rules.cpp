@@ -221,10 +221,6 @@ void RuleChecker::Parts::configured(const TraceConfiguration& members) {
     if (members.voters.empty() || std::ranges::any_of(cluster.configurations, same)) {
         return;
     }
-    // A single voter elects itself and commits without any message.
-    if (members.voters.size() == 1) {
-        cluster.findings.lose(Evidence::several_voters);
-    }
     constexpr std::size_t configurations_max = 1000;
     if (cluster.configurations.size() == configurations_max) {
         cluster.findings.lose(Evidence::members);
@@ -250,8 +246,10 @@ void RuleChecker::traced(const TraceRecord& record) {
     Node& node = parts_->cluster.node(record.node);
     if (const auto* init = std::get_if<TraceInit>(&record.body)) {
         node.durable_vote = {init->term, init->vote};
-        node.durable_index = std::max(init->last_index, init->snapshot_index);
-        node.process.recovered = node.durable_index;
+        node.synced.clear();
+        node.sync({init->last_term, init->last_index});
+        node.sync({init->snapshot_term, init->snapshot_index});
+        node.process.recovered = std::max(init->last_index, init->snapshot_index);
         check_recovery(
             parts_->cluster,
             node,
@@ -261,10 +259,9 @@ void RuleChecker::traced(const TraceRecord& record) {
     } else if (const auto* state = std::get_if<TraceHardState>(&record.body)) {
         node.durable_vote = {state->term, state->vote};
     } else if (const auto* durable = std::get_if<TraceDurable>(&record.body)) {
-        // The event of a later truncation may precede an earlier acknowledgement.
-        node.durable_index = std::max(node.durable_index, durable->index);
+        node.sync({durable->term, durable->index});
     } else if (const auto* snapshot = std::get_if<TraceSnapshot>(&record.body)) {
-        node.durable_index = std::max(node.durable_index, snapshot->index);
+        node.sync({snapshot->term, snapshot->index});
     } else if (const auto* commit = std::get_if<TraceCommit>(&record.body)) {
         parts_->replication.commit_traced(node, *commit);
     } else if (const auto* members = std::get_if<TraceConfiguration>(&record.body);

@@ -105,7 +105,7 @@ void RuleChecker::Parts::begin_step(Node& node, const Step& step) {
     node.now = step.now;
     node.term = step.after.term;
     node.durable_vote = step.durable_vote;
-    node.durable_index = step.durable_index;
+    node.synced[0] = step.durable_index;
     cluster.setup.election_max = step.longest_timeout;
     if (step.reconfigured) {
         node.members = step.members;
@@ -156,7 +156,7 @@ void RuleChecker::Parts::response_in_step(Node& node, const Step& step, const Me
         check_rejection_in_step(cluster, node, logs[node.id], step, response);
     } else if (response.granted && response.index && response.term == node.term) {
         // In any other term, a later leader may have replaced the entries.
-        check_durable(cluster, node, response, *response.index);
+        check_durable(cluster, node, response, {0, *response.index});
         logs[node.id].acknowledge(*response.index);
         if (response.term > node.promised.term) {
             promise(node, {response.term, 0}, keep(response));

@@ -196,6 +196,67 @@ TEST(MessageRules, AnAcknowledgementMayOutliveEntriesThatALaterLeaderReplaced) {
                 {.members = Members::unknown, .traces_durable = true});
 }
 
+TEST(MessageRules, ALongerLogThatWasDurableDoesNotCoverItsReplacement) {
+    expect_rule("acknowledge-after-sync",
+                [](Wire& w, bool bug) {
+                    w.append(1, 2, 1, {1, 1}, {{1}, {1}});
+                    w.trace(2, TraceDurable{1, 3});
+                    w.trace(2, TraceHardState{2, 0});
+                    const Message replacement = w.append(3, 2, 2, {1, 1}, {{2}});
+                    if (!bug) {
+                        w.trace(2, TraceDurable{2, 2});
+                    }
+                    w.respond(replacement);
+                },
+                {.members = Members::unknown, .traces_durable = true});
+}
+
+TEST(CommitsWithoutMatch, DoNotCountALeaderForTheEntriesThatItReplaced) {
+    expect_rule("commit-quorum",
+                [](Wire& w, bool bug) {
+                    w.append(1, 3, 1, {}, {{1, 7}});
+                    w.trace(3, TraceDurable{1, 5});
+                    w.respond(w.ask(3, 2, 2, {1, 1}));
+                    w.trace(2, TraceDurable{2, 2});
+                    w.respond(w.append(3, 2, 2, {1, 1}, {{2}}));
+                    if (!bug) {
+                        w.trace(3, TraceDurable{2, 2});
+                    }
+                    w.trace(3, bare_commit(2, 2));
+                },
+                {.traces_durable = true});
+}
+
+TEST(CommitsWithoutMatch, NeedAQuorumAgainOnceASingleVoterHasAddedAnother) {
+    for (const bool bug : {false, true}) {
+        Wire w({.voters = {1}, .members = Members::traced});
+        w.trace(1, TraceConfiguration{0, {1}, {}, {2}});
+        w.append(1, 2, 1, {}, {{1}}, 1);
+        w.trace(1, bare_commit(2, 1));
+        w.trace(1, TraceConfiguration{3, {1, 2}, {}, {}});
+        w.respond(w.append(1, 2, 1, {1, 1}, {{1}, {1}}, 2));
+        w.trace(1, bare_commit(3, 1));
+        w.respond(w.ask(1, 2, 2, {1, 3}));
+        w.respond(w.append(1, 2, 2, {1, 3}, {{2}}, 3), !bug);
+        w.trace(1, bare_commit(4, 2));
+
+        EXPECT_EQ(w.broken(), bug ? "commit-quorum" : "");
+    }
+}
+
+TEST(MessageRules, AFormerSingleVoterExcusesOnlyTheCommitsThatItCanHaveMade) {
+    for (const bool bug : {false, true}) {
+        Wire w({.voters = {1}, .members = Members::traced});
+        w.append(1, 2, 1, {}, {{1}, {1}});
+        w.trace(2, TraceConfiguration{2, {1, 2, 3}, {}, {}});
+        w.respond(w.ask(2, 3, 2, {1, 2}));
+        w.respond(w.append(2, 3, 2, {}, {{1}, {1}}, 2));
+        w.append(2, 3, 2, {1, 2}, {{2}}, bug ? 3 : 2);
+
+        EXPECT_EQ(w.broken(), bug ? "commit-quorum" : "");
+    }
+}
+
 TEST(Variants, OtherRaftsNeedDurableEntriesOnlyUpToTheCommit) {
     for (const bool bug : {false, true}) {
         TracedCluster cluster(TraceOrder::real, false);
