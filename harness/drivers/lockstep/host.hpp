@@ -10,7 +10,8 @@ namespace squall::harness::lockstep {
 /// The host is of no further use. It is no std::exception, because it is a finding about the
 /// system under test and not a failure of the harness.
 struct HostFailure {
-    bool crash = false;   ///< It exited. Otherwise it violated the protocol, or reached a limit.
+    bool crash =
+        false;  ///< It exited or hangs. Otherwise it broke the protocol or reached a limit.
     std::string problem;  ///< A predicate for the subject "the host".
     /// Set for a limit of the simulator. A correct host can reach one, so the run is *unknown*.
     std::string remedy{};

@@ -194,17 +194,31 @@ void HostProcess::pump() {
                           .remedy = "look for an endless loop, or write less in one step"};
     }
     if (waited_ > patience_) {
-        throw HostFailure{
-            .problem = fmt::format(
-                "did not finish its response within {} s{}",
-                history::to_seconds(patience_),
-                output_.empty() ? ""
-                                : ", after the partial line " + lockstep::quoted_line(output_)),
-            .remedy =
-                "if it is slow, raise --init-timeout; otherwise look for unflushed output, an "
-                "endless loop, real I/O, or a loop that polls an atomic or TryLock, which must "
-                "sleep because the simulator does not preempt it"};
+        timed_out();
     }
+}
+
+void HostProcess::timed_out() {
+    const std::string problem = fmt::format(
+        "did not finish its response within {} s{}",
+        history::to_seconds(patience_),
+        output_.empty() ? "" : ", after the partial line " + lockstep::quoted_line(output_));
+    // Any other host may only be slow, or wait for a thread that the simulator does not run. The
+    // pipe is examined last, because the host may have responded just before it began to read.
+    pollfd output{from_host_.number(), POLLIN, 0};
+    if (!hello_ok_.empty() && input_.empty() && process_->child().only_awaits_input() &&
+        ::poll(&output, 1, 0) == 0) {
+        throw HostFailure{.crash = true,
+                          .problem = problem +
+                                     ", and waits for further input; it must end each step with "
+                                     "step_ok, and flush its output"};
+    }
+    throw HostFailure{
+        .problem = problem,
+        .remedy =
+            "if it is slow, raise --init-timeout; otherwise look for unflushed output, an "
+            "endless loop, a deadlock, real I/O, or a loop that polls without sleeping, "
+            "which the simulator does not preempt"};
 }
 
 void HostProcess::ended() {

@@ -52,6 +52,7 @@ class HostProcess final : public lockstep::Host {
     /// Returns false at the end of the stream.
     [[nodiscard]] bool read_into(const os::Descriptor& pipe, std::string& text);
     void read_errors();
+    [[noreturn]] void timed_out();
     [[noreturn]] void ended();
 
     std::vector<std::string> command_;

@@ -5,6 +5,7 @@
 #include <poll.h>
 #include <sched.h>
 #include <sys/prctl.h>
+#include <sys/syscall.h>
 #include <sys/timerfd.h>
 #include <sys/wait.h>
 #include <unistd.h>
@@ -17,6 +18,7 @@ extern "C" {
 #include <cstdint>
 #include <cstring>
 #include <filesystem>
+#include <fstream>
 #include <optional>
 #include <tuple>
 #include <utility>
@@ -317,6 +319,21 @@ bool Child::stopped() const {
         }
     }
     return !error;
+}
+
+bool Child::only_awaits_input() const {
+    std::error_code error;
+    std::filesystem::directory_iterator threads(fmt::format("/proc/{}/task", id()), error);
+    if (error || threads == std::filesystem::directory_iterator()) {
+        return false;
+    }
+    const std::filesystem::path thread = threads->path();
+    std::string call;  // "NUMBER ARGUMENTS...", or "running".
+    std::getline(std::ifstream(thread / "syscall"), call);
+    std::ifstream children(thread / "children");
+    return call.starts_with(fmt::format("{} 0x0 ", SYS_read)) && children.is_open() &&
+           children.peek() == EOF &&
+           threads.increment(error) == std::filesystem::directory_iterator() && !error;
 }
 
 }  // namespace squall::harness::os

@@ -67,6 +67,10 @@ class Child {
     /// After SIGSTOP: do all threads of the leader stand still? False when it has ended.
     [[nodiscard]] bool stopped() const;
 
+    /// Returns whether it can do nothing until it gets input: its only thread is blocked in a read
+    /// of its standard input, and it has no children. False if the kernel does not tell.
+    [[nodiscard]] bool only_awaits_input() const;
+
     /// Blocks until it has ended and is reaped, at most for `limit`. For teardown, when nobody runs
     /// the io_context. `on_exit` is not called any more.
     bool wait(std::chrono::milliseconds limit);

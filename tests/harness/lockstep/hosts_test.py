@@ -73,6 +73,11 @@ class Misbehaviour(Case):
         self.store(2, "preallocate", "--faults none --ignore-check protocol")
         self.store(2, "preallocate", "--faults none --seeds 2")
 
+    def test_a_host_that_only_waits_for_input_hangs_in_one_group(self) -> None:
+        output = self.store(1, "reads-on", "--faults none --no-shrink --init-timeout 0.5 --seeds 2 --keep-going")
+        self.assertIn("in 1 group", output)
+        self.assertIn("a step does not finish", output)
+
     def test_a_violation_before_a_limit_counts(self) -> None:
         self.squall(1, "sim --seed 1 --nodes 3 --keys 1 --time-limit 3 --faults none --no-shrink --bin", sys.executable,
                     "--", STORE, "preallocate")

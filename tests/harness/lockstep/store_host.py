@@ -66,6 +66,9 @@ class Store:
     def misbehave(self):
         if DEFECT == "hang":
             time.sleep(600)
+        if DEFECT == "reads-on":
+            print("waiting", os.getpid(), file=sys.stderr, flush=True)
+            sys.stdin.read()
         while DEFECT == "flood":
             os.write(1, b"x" * 65536)
         if DEFECT == "preallocate":
