@@ -90,9 +90,18 @@ std::string way_of(const Check& violation) {
     return shape_of(checker::in_released_words(sentence_of(violation)));
 }
 
+constexpr std::string_view before_place = ", at ";
+
+/// Returns whether the text ends with a line of a Rust or Go file, such as "raft.go:81".
+bool has_line(std::string_view text) {
+    const std::string_view file = text.substr(0, text.find_last_not_of("0123456789") + 1);
+    return file.size() < text.size() && (file.ends_with(".rs:") || file.ends_with(".go:"));
+}
+
 /// Records why the program ended, in its own words.
 void add_site(const Check& crash, Evidence& evidence) {
-    evidence.site = shape_of(std::string(why_ended(crash)));
+    const std::string_view words = why_ended(crash);
+    evidence.site = shape_of(std::string(words));
     if (checker::is_hang(crash.reason)) {
         // The last line of the log only shows where the hang began.
         evidence.former_site = std::exchange(evidence.site, "a step does not finish");
@@ -101,6 +110,11 @@ void add_site(const Check& crash, Evidence& evidence) {
         const std::string message = shape_of(panic->message);
         evidence.former_site = std::exchange(evidence.site, message.empty() ? "a panic" : message);
         evidence.place = panic->place;
+    } else if (const std::size_t at = words.rfind(before_place);
+               at != std::string_view::npos && has_line(words)) {
+        // Earlier versions of the Go SDK did not append the place.
+        evidence.former_site = evidence.site = shape_of(std::string(words.substr(0, at)));
+        evidence.place = words.substr(at + before_place.size());
     }
 }
 
@@ -170,9 +184,7 @@ std::string without_data(std::string_view shape) {
 }
 
 std::string without_line(const std::string& group) {
-    const std::size_t colon = group.find_last_not_of("0123456789");
-    return std::string_view(group).substr(0, colon + 1).ends_with(".rs:") ? group.substr(0, colon)
-                                                                          : group;
+    return has_line(group) ? group.substr(0, group.rfind(':')) : group;
 }
 
 Evidence evidence_of(const Results& results,

@@ -38,6 +38,15 @@ TEST(Panics, TwoLinesAreTwoGroupsExceptAcrossBuilds) {
               std::string::npos);
 }
 
+TEST(Panics, AGroupOfAGoHostHasTheLineAndKeepsItsEarlierName) {
+    const Symptom symptom = symptom_of_exit("index 7 is gone, at log.go:81", "a panic");
+
+    EXPECT_EQ(symptom.group, "no-crash: index _ is gone, at log.go:81");
+    EXPECT_EQ(without_line(symptom.group), "no-crash: index _ is gone, at log.go");
+    EXPECT_NE(to_json(symptom.evidence).find(R"("no-crash: index _ is gone")"), std::string::npos);
+    EXPECT_EQ(symptom_of_exit("gone, at index 81", "a panic").group, "no-crash: gone, at index _");
+}
+
 TEST(Panics, AnIncompleteReportIsNoPanic) {
     for (const char* log :
          {"", "panicked at ", "panicked at '", "panicked at 'a', ", "panic: a.rs:1"}) {
