@@ -203,9 +203,31 @@ int compare_sides(const compare::work::CompareOptions& options,
                                           [&] { write_all(session); });
 }
 
+/// A known defect of the base would hide a patch's violation of the same check. Returns the
+/// settings that it adds, which are those that neither the user nor a stored plan decides.
+std::vector<std::string> avoid_known_defects(compare::work::CompareOptions& options) {
+    if (!options.plan_file.empty() || options.plan.has("like")) {
+        return {};
+    }
+    std::vector<std::string> added = suite::work::compare_settings_of(options.library_host);
+    for (const auto& given :
+         {options.plan.list("set"), options.base_settings, options.patch_settings}) {
+        for (const std::string& setting : given) {
+            std::erase_if(added, [&setting](const std::string& each) {
+                return each.starts_with(setting.substr(0, setting.find('=')) + "=");
+            });
+        }
+    }
+    for (const std::string& setting : added) {
+        options.plan.add("set", setting);
+    }
+    return added;
+}
+
 int run(compare::work::CompareOptions options) {
     options = compare::work::with_system(std::move(options));
     compare::work::check_compare_options(options);
+    const std::vector<std::string> avoiding = avoid_known_defects(options);
     const std::vector<std::string> ignored_checks = read_ignored(options.plan.list("ignore-check"));
     std::optional<std::vector<std::string>> fault_classes = compare::work::chosen_faults(options);
     const triage::Excuse excuse = campaign::read_excuses(
@@ -223,6 +245,11 @@ int run(compare::work::CompareOptions options) {
         symptoms = suite::work::labelled(
             std::move(symptoms), suite::work::known_defects_of(system, plan), plan);
     };
+    if (!avoiding.empty()) {
+        session.found.remarks.push_back(fmt::format(
+            "to avoid the library's known defects, all plans have {}; --set overrides that",
+            fmt::join(avoiding, " ")));
+    }
     session.ignored_checks = ignored_checks;
     session.found.version = experiment::version();
     session.found.seed = options.seed.value_or(experiment::fresh_seed());

@@ -15,6 +15,7 @@
 #include "harness/jobs/campaign/work/report_run.hpp"
 #include "harness/jobs/experiment/tested_system.hpp"
 #include "harness/jobs/experiment/this_machine.hpp"
+#include "harness/jobs/request/plan_check.hpp"
 #include "harness/support/os/reaper.hpp"
 #include "harness/support/remark.hpp"
 #include "harness/verdict/judge/fault_counts.hpp"
@@ -137,7 +138,13 @@ int run(RunOptions options, const CLI::App& command) {
         }
     }
     const std::uint64_t seed = experiment::fresh_seed(options.plan);
-    request::Planner planner(options.plan, experiment::this_machine());
+    const systems::Machine& machine = experiment::this_machine();
+    // Planning would refuse a shipped host only after its build, which takes minutes.
+    if (const std::string name = options.plan.text("system");
+        machine.builds(name) && machine.find_definition(name).empty()) {
+        request::require_system(std::string(host_system), machine, Tier::processes);
+    }
+    request::Planner planner(options.plan, machine);
     if (many.search) {
         // The first plan probes the machine, which needs a process without threads.
         static_cast<void>(planner.searched(seed));

@@ -61,7 +61,8 @@ int mute(MuteOptions options) {
             "--file: is missing; an earlier Squall ran this suite, so that its file is not known");
     }
     const std::string text = suite::work::read_suite_text(path);
-    const suite::Context context = suite::work::suite_context(path);
+    suite::Context context = suite::work::suite_context(path);
+    context.uses_optional = false;
     const suite::SuiteFile before = suite::read_suite(text, path, context);
     if (const std::string reason =
             suite::quarantine_of(before.quarantine, last.cell, last.failure, suite::work::today());

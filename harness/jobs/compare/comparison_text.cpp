@@ -90,6 +90,9 @@ std::string to_text(const Comparison& comparison, const std::string& directory) 
              "failure",
              fmt::format(
                  "{}, {}: {}", failure.patch ? "patch" : "base", failure.check, failure.reason));
+        if (!failure.patch) {
+            line(out, "", "this is a failure of the base, which the patch did not cause");
+        }
         if (!failure.cause.empty()) {
             line(out, "cause", failure.cause);
         }

@@ -11,6 +11,7 @@
 #include <sstream>
 
 #include <fmt/format.h>
+#include <nlohmann/json.hpp>
 
 #include "harness/support/failure.hpp"
 #include "harness/support/os/find_program.hpp"
@@ -43,14 +44,33 @@ std::string provide_command(const Library& library) {
                        as_shell_word(library.system));
 }
 
+constexpr const char* provided_variable = "SQUALL_PROVIDED_HOSTS";
+
+/// The output of each command of `provide_command` in this process or in its parent.
+struct ProvidedHosts {
+    ProvidedHosts() {
+        const auto inherited =
+            nlohmann::json::parse(host_variable(provided_variable), nullptr, false);
+        if (inherited.is_object()) {
+            inherited.get_to(outputs);
+        }
+    }
+
+    std::mutex mutex;
+    std::map<std::string, std::string> outputs;
+};
+
+ProvidedHosts& provided_hosts() {
+    static ProvidedHosts hosts;
+    return hosts;
+}
+
 /// Runs each command only once, so that a suite neither repeats a failed build nor changes its
-/// program. The build's progress goes to standard error, and an interrupt from the terminal ends
-/// it.
+/// program when the checkout is edited. The build's progress goes to standard error, and an
+/// interrupt from the terminal ends it.
 std::string output_of_provide(const std::string& command) {
-    static std::mutex mutex;
-    static std::map<std::string, std::string> outputs;
-    const std::scoped_lock lock(mutex);
-    const auto [entry, is_new] = outputs.try_emplace(command);
+    const std::scoped_lock lock(provided_hosts().mutex);
+    const auto [entry, is_new] = provided_hosts().outputs.try_emplace(command);
     if (is_new) {
         // NOLINTNEXTLINE(cert-env33-c,bugprone-command-processor): every word is quoted.
         const std::unique_ptr<std::FILE, int (*)(std::FILE*)> pipe(::popen(command.c_str(), "re"),
@@ -123,6 +143,14 @@ std::string library_build_command(const std::string& name,
                                   const std::string& program) {
     return provide_command({.system = name, .version = {}, .directory = checkout}) + " " +
            as_shell_word(program);
+}
+
+std::pair<std::string, std::string> same_hosts_variable() {
+    const std::scoped_lock lock(provided_hosts().mutex);
+    // A child builds again if a path is not UTF-8, because its command then differs.
+    return {provided_variable,
+            nlohmann::json(provided_hosts().outputs)
+                .dump(-1, ' ', false, nlohmann::json::error_handler_t::replace)};
 }
 
 std::string provide_host(Library& library) {

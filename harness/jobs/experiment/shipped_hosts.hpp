@@ -2,6 +2,7 @@
 #pragma once
 
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "harness/run/plan/plan.hpp"
@@ -23,6 +24,9 @@ namespace squall::harness::experiment {
 [[nodiscard]] std::string library_build_command(const std::string& name,
                                                 const std::string& checkout,
                                                 const std::string& program);
+
+/// Returns the environment variable with which a child of Squall uses this process's programs.
+[[nodiscard]] std::pair<std::string, std::string> same_hosts_variable();
 
 /// Returns the system's program, and builds it if necessary. If `library` names neither a version
 /// nor a checkout, it gets those of the environment; without these, a program in PATH is used, and

@@ -7,12 +7,21 @@
 
 #include "harness/jobs/suite/summary.hpp"
 #include "harness/support/toml/fields.hpp"
+#include "harness/systems/services/settings.hpp"
 
 namespace squall::harness::suite {
 
 namespace {
 
 constexpr std::size_t defect_entries_max = 200;
+
+std::vector<std::string> read_manifest_texts(TomlFields& fields, const std::string& key) {
+    std::vector<Placed> placed;
+    fields.read_texts(key, placed, defect_entries_max);
+    std::vector<std::string> texts(placed.size());
+    std::ranges::transform(placed, texts.begin(), &Placed::text);
+    return texts;
+}
 
 std::optional<LibraryVersion> read_defect_version(TomlFields& fields, const std::string& key) {
     std::string text;
@@ -45,8 +54,14 @@ std::map<std::string, std::string> read_defect_settings(TomlFields& defect) {
     return settings;
 }
 
-/// Returns whether any node has this value at any of its starts.
+/// Returns whether any node has this value at any of its starts. A service's default never matches.
 bool uses_setting(const Plan& plan, const std::string& name, const std::string& value) {
+    if (!plan.service.empty()) {
+        const std::string text =
+            value.starts_with('"') ? nlohmann::json::parse(value).get<std::string>() : value;
+        return std::ranges::count(services::chosen_settings(plan.service, plan.service_file),
+                                  name + "=" + text) > 0;
+    }
     if (const auto varied = plan.host_node_settings.find(name);
         varied != plan.host_node_settings.end()) {
         return std::ranges::any_of(varied->second, [&value](const auto& by_start) {
@@ -60,7 +75,12 @@ bool uses_setting(const Plan& plan, const std::string& name, const std::string& 
 std::vector<Quarantine> entries_for(const std::vector<KnownDefect>& defects, const Plan& plan) {
     std::vector<Quarantine> entries;
     for (const KnownDefect& defect : defects) {
-        if (std::ranges::all_of(defect.settings, [&plan](const auto& setting) {
+        const bool triggered =
+            defect.faults.empty() ||
+            std::ranges::find_first_of(
+                defect.faults, plan.faults, {}, {}, &nemesis::PlannedFault::name) !=
+                defect.faults.end();
+        if (triggered && std::ranges::all_of(defect.settings, [&plan](const auto& setting) {
                 return uses_setting(plan, setting.first, setting.second);
             })) {
             for (const std::string& signature : defect.signatures) {
@@ -95,14 +115,11 @@ std::vector<KnownDefect> read_known_defects(const std::string& text,
     for (TomlFields& fields : root.tables("defect", defect_entries_max)) {
         KnownDefect defect;
         fields.read("reason", defect.reason);
-        std::vector<Placed> patterns;
-        fields.read_texts("signature", patterns, defect_entries_max);
-        if (defect.reason.empty() || patterns.empty()) {
-            fields.fail(patterns.empty() ? "signature" : "reason", "is missing");
+        defect.signatures = read_manifest_texts(fields, "signature");
+        if (defect.reason.empty() || defect.signatures.empty()) {
+            fields.fail(defect.signatures.empty() ? "signature" : "reason", "is missing");
         }
-        for (const Placed& pattern : patterns) {
-            defect.signatures.push_back(pattern.text);
-        }
+        defect.faults = read_manifest_texts(fields, "faults");
         defect.since = read_defect_version(fields, "since");
         defect.fixed = read_defect_version(fields, "fixed");
         defect.settings = read_defect_settings(fields);
@@ -112,11 +129,18 @@ std::vector<KnownDefect> read_known_defects(const std::string& text,
             defects.push_back(std::move(defect));
         }
     }
-    // The script hosts/provide reads these.
+    // The script hosts/provide and read_compare_settings read these.
     static_cast<void>(root.find("version"));
     static_cast<void>(root.find("fallback"));
+    static_cast<void>(root.find("compare_set"));
     root.finish();
     return defects;
+}
+
+std::vector<std::string> read_compare_settings(const std::string& text, const std::string& file) {
+    const TomlNode tree = parse_toml(text, file);
+    TomlFields root(tree, file, "");
+    return read_manifest_texts(root, "compare_set");
 }
 
 std::string known_defect(const std::vector<KnownDefect>& defects,

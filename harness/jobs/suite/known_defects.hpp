@@ -22,6 +22,8 @@ struct KnownDefect {
     std::optional<LibraryVersion> since;
     std::optional<LibraryVersion> fixed;
     std::map<std::string, std::string> settings;  ///< It needs these values, which are JSON text.
+    std::vector<std::string>
+        faults;  ///< It needs a fault of one of these classes, if there are any.
 };
 
 /// Returns the version in the last word, as in "go.etcd.io/raft/v3 v3.6.0-12-g1a2b3c4".
@@ -31,6 +33,10 @@ struct KnownDefect {
 [[nodiscard]] std::vector<KnownDefect> read_known_defects(const std::string& text,
                                                           const std::string& file,
                                                           std::optional<LibraryVersion> version);
+
+/// Returns the settings, each as NAME=VALUE, with which a comparison avoids the known defects.
+[[nodiscard]] std::vector<std::string> read_compare_settings(const std::string& text,
+                                                             const std::string& file);
 
 /// Returns the reason of the first defect that explains the symptom, or an empty string.
 [[nodiscard]] std::string known_defect(const std::vector<KnownDefect>& defects,

@@ -223,7 +223,8 @@ void read_system(TomlFields& fields, const Context& context, Program& program) {
     program.chooses_library =
         program.request.has("library") || program.request.has("library-version");
     if (optional && shipped) {
-        program.missing = obstacle_to_shipped(context, program);
+        program.missing =
+            context.uses_optional ? obstacle_to_shipped(context, program) : "it is not needed";
     }
     std::vector<Placed> arguments;
     fields.read_list("arguments", arguments, limits::list_max);
@@ -304,7 +305,7 @@ void require_requested_library(const SuiteFile& file, const Context& context) {
         }
         wanted = wanted || applies;
     }
-    if (wanted) {
+    if (wanted && context.uses_optional) {
         throw Failure(fmt::format("no system of the suite was built with the library that {} names",
                                   by_flag ? "the command line" : "the environment"));
     }

@@ -31,6 +31,8 @@ struct Context {
     std::string folder = {};  ///< Of the file.
     /// Where a program that the file names is, absolute; empty: there is none that can be run.
     std::function<std::string(const std::string& bin)> find_program = std::identity();
+    /// If false, optional shipped systems are left out, because their build may take minutes.
+    bool uses_optional = true;
 };
 
 struct Profile {

@@ -19,6 +19,10 @@ foreach(case IN ITEMS Versions KnownDefects)
   set_tests_properties(libraries.${case} PROPERTIES LABELS sim TIMEOUT 900 COST 8)
 endforeach()
 
+add_test(NAME libraries.Commands COMMAND ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/library_commands_test.py
+                                         $<TARGET_FILE:squall>)
+set_tests_properties(libraries.Commands PROPERTIES LABELS sim TIMEOUT 900 COST 5)
+
 add_test(NAME hosts.Declarations COMMAND ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/declarations_test.py
                                          $<TARGET_FILE:squall>)
 set_tests_properties(hosts.Declarations PROPERTIES LABELS sim TIMEOUT 900 COST 6)

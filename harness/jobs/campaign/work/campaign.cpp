@@ -9,6 +9,7 @@
 #include "harness/jobs/campaign/admission.hpp"
 #include "harness/jobs/campaign/sweep.hpp"
 #include "harness/jobs/campaign/work/keep_going.hpp"
+#include "harness/jobs/campaign/work/known_failures.hpp"
 #include "harness/jobs/campaign/work/plan_source.hpp"
 #include "harness/jobs/campaign/work/report_run.hpp"
 #include "harness/jobs/campaign/work/summary.hpp"
@@ -296,7 +297,8 @@ class CampaignLoop {
             groups_->add_failure(*run.trial);
             return delete_run(results.directory);
         }
-        if (failed && campaign_.outlasts_failures() && is_known(*run.trial)) {
+        if (failed && campaign_.outlasts_failures() &&
+            known_.explain(campaign_, *run.trial, tally_.finished())) {
             if (!known_example_.trial) {
                 std::swap(known_example_, run);
             }
@@ -308,23 +310,6 @@ class CampaignLoop {
         tally_.failed |= failed;
         rank = experiment::is_unrepeatable(results) ? std::max(rank, RunRank::fatal) : rank;
         keep(std::move(run), rank);
-    }
-
-    /// Returns whether known defects explain all symptoms, and announces each defect once.
-    bool is_known(const Trial& trial) {
-        const std::vector<triage::Symptom> symptoms = campaign_.symptoms_of(trial);
-        if (symptoms.empty() || std::ranges::count(symptoms, "", &triage::Symptom::known) > 0) {
-            return false;
-        }
-        for (const triage::Symptom& symptom : symptoms) {
-            if (known_seen_.insert(symptom.known).second) {
-                SweepMeter::clear();
-                remark("squall: run {} shows a known defect; the search continues: {}\n",
-                       tally_.finished(),
-                       symptom.known);
-            }
-        }
-        return true;
     }
 
     /// A known defect is still a violation, and is reported if the search has found no other.
@@ -485,7 +470,7 @@ class CampaignLoop {
     RunRank worst_ = RunRank::valid;
     FinishedRun example_;        ///< The first run of the worst rank.
     FinishedRun known_example_;  ///< The first run that showed only known defects.
-    std::set<std::string> known_seen_;
+    KnownFailures known_;
     bool example_reported_ = false;
     std::map<RunVerdict, std::string> stored_;
 };

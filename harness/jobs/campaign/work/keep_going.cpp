@@ -9,6 +9,7 @@
 
 #include "harness/jobs/campaign/group_outputs.hpp"
 #include "harness/jobs/campaign/shrink_run.hpp"
+#include "harness/jobs/campaign/work/known_failures.hpp"
 #include "harness/jobs/campaign/work/report_run.hpp"
 #include "harness/jobs/campaign/work/sweep_progress.hpp"
 #include "harness/jobs/compare/pair_plans.hpp"
@@ -135,6 +136,7 @@ void KeepGoing::store(FailureGroup& group, Trial& trial, bool stored_before) {
     std::error_code ignored;
     std::filesystem::remove_all(results.directory, ignored);
     kept.focus(group.example.symptom.group);
+    note_known_defects(campaign_, kept);
     kept.keep(results.directory);
     if (stored_before && !executor_.deterministic()) {
         // The run has just been moved out of another group's directory.

@@ -5,6 +5,7 @@
 
 #include "harness/drivers/process/process_cluster.hpp"
 #include "harness/jobs/campaign/shrink_run.hpp"
+#include "harness/jobs/campaign/work/known_failures.hpp"
 #include "harness/jobs/suite/work/runs_folder.hpp"
 #include "harness/support/remark.hpp"
 #include "harness/verdict/report/terminal.hpp"
@@ -73,14 +74,7 @@ int report_run(const Campaign& campaign, Trial& trial) {
             trial.identify(directory);
         }
     }
-    if (!campaign.known_defects.empty()) {
-        for (const triage::Symptom& symptom : campaign.symptoms_of(trial)) {
-            if (!symptom.known.empty()) {
-                results.remarks.push_back("this matches a known defect (docs/found.md): " +
-                                          symptom.known);
-            }
-        }
-    }
+    note_known_defects(campaign, trial);
     const bool valid = results.verdict == RunVerdict::valid;
     // A simulated plan that lists its operations has been shrunk already.
     const bool shrinks = options.shrink && results.verdict == RunVerdict::invalid &&

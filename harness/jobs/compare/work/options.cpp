@@ -77,7 +77,11 @@ CompareOptions with_system(CompareOptions options) {
     const systems::Machine& machine = experiment::this_machine();
     if (options.plan.has("like")) {
         const Plan like = machine.read_plan(options.plan.text("like"));
-        const std::string given = std::exchange(options.system, like.system_argument());
+        // The revisions are those of the plan's library, unless the user builds the program.
+        const bool library =
+            !like.library.system.empty() && !options.commands() && !options.plan.has("bin");
+        const std::string given =
+            std::exchange(options.system, library ? like.library.system : like.system_argument());
         if (given != CompareOptions().system && given != options.system) {
             machine.warn("--system: is ignored, because --like names the system");
         }

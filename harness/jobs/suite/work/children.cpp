@@ -6,6 +6,7 @@
 #include <boost/asio/io_context.hpp>
 
 #include "harness/jobs/experiment/called_as.hpp"
+#include "harness/jobs/experiment/shipped_hosts.hpp"
 
 namespace squall::harness::suite::work {
 
@@ -19,13 +20,14 @@ void SuiteChildren::start(std::uint32_t cell,
                           std::chrono::milliseconds timeout) {
     const auto now = SuiteClock::Steady::now();
     Running running{.task = std::move(task), .begun = now, .killed_at = now + timeout};
-    running.child =
-        std::make_unique<os::Child>(io_,
-                                    os::Command{.program = program_,
-                                                .arguments = std::move(arguments),
-                                                .log_file = log,
-                                                .environment = experiment::called_the_same()},
-                                    [this, cell](int status) { ended(cell, status); });
+    auto environment = experiment::called_the_same();
+    environment.insert(experiment::same_hosts_variable());
+    running.child = std::make_unique<os::Child>(io_,
+                                                os::Command{.program = program_,
+                                                            .arguments = std::move(arguments),
+                                                            .log_file = log,
+                                                            .environment = std::move(environment)},
+                                                [this, cell](int status) { ended(cell, status); });
     running_.emplace(cell, std::move(running));
 }
 

@@ -9,10 +9,21 @@
 
 namespace squall::harness::suite::work {
 
+namespace {
+
+/// Returns the path of the system's library.toml, or nothing if it has none.
+std::string library_manifest(const std::string& system) {
+    std::string file = experiment::shipped_host_file(system, "library.toml");
+    std::error_code ignored;
+    return experiment::is_shipped_host(system) && std::filesystem::exists(file, ignored) ? file
+                                                                                         : "";
+}
+
+}  // namespace
+
 std::vector<KnownDefect> known_defects_of(const std::string& system, const Plan& plan) {
-    const std::string file = experiment::shipped_host_file(system, "library.toml");
-    if (std::error_code ignored;
-        !experiment::is_shipped_host(system) || !std::filesystem::exists(file, ignored)) {
+    const std::string file = library_manifest(system);
+    if (file.empty()) {
         return {};
     }
     // Only the host knows the version of Debian's package or of a checkout.
@@ -20,6 +31,13 @@ std::vector<KnownDefect> known_defects_of(const std::string& system, const Plan&
     return read_known_defects(experiment::read_document(file, limits::file_bytes_max),
                               file,
                               release ? release : library_version(experiment::library_of(plan)));
+}
+
+std::vector<std::string> compare_settings_of(const std::string& system) {
+    const std::string file = library_manifest(system);
+    return file.empty() ? std::vector<std::string>()
+                        : read_compare_settings(
+                              experiment::read_document(file, limits::file_bytes_max), file);
 }
 
 std::vector<triage::Symptom> labelled(std::vector<triage::Symptom> symptoms,

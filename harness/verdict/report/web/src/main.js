@@ -136,7 +136,14 @@ function top(run) {
     run.verdict_meaning ? h("p", {}, h("b", {}, run.verdict_meaning)) : null,
     run.after_headline ? h("pre", { tabindex: 0 }, run.after_headline) : null,
     shorter(run),
+    notes(run, true),
     run.verdict === "invalid" ? null : aboutTheRun(run));
+}
+
+/** The remarks about known defects, or all others. @param {Run} run @param {boolean} known */
+function notes(run, known) {
+  return run.remarks.filter((remark) => remark.startsWith(run.known_defect_note) === known)
+    .map((remark) => h("p", {}, h("span", { class: "dim" }, "Note: "), remark));
 }
 
 /** @param {Run} run */
@@ -144,7 +151,7 @@ function aboutTheRun(run) {
   return [
     run.tested ? h("p", {}, h("span", { class: "dim" }, "Tested: "), run.tested) : null,
     run.settings ? h("p", {}, h("span", { class: "dim" }, "Settings: "), run.settings) : null,
-    run.remarks.map((remark) => h("p", {}, h("span", { class: "dim" }, "Note: "), remark)),
+    notes(run, false),
     run.command === "check"
       ? h("p", {}, `${run.counts}. Model ${run.configuration.workload}. squall ${run.version}.`)
       : h("p", {},

@@ -205,6 +205,7 @@ export function readRun(raw) {
  *   story: import("./story.js").Story, coverage: import("./coverage.js").Coverage, reproduction: string,
  *   notes: [number, string][], series: Record<"ok" | "fail" | "info" | "p50" | "p99" | "max", any[]> & { width: number },
  *   nodes: RawNode[], logs: [number, number, string][], logs_total: number, no_nodes: string, remarks: string[],
+ *   known_defect_note: string,
  *   routine_logs: boolean, settings: string, headline_check: string,
  *   log_excerpts: import("./quotes.js").Quote[], error_responses: import("./quotes.js").Quote[],
  *   operations: Operations }} Run */

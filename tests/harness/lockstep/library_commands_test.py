@@ -1,0 +1,62 @@
+"""What commands build, and what they take from library.toml: library_commands_test.py SQUALL"""
+import json
+import os
+import sys
+import unittest
+
+from library_versions_test import BUILD, MANIFEST, SUITE, Sample
+
+COMPARE = "compare --library library --base 1.0.0 --patch 1.0.1 --seed 1 --shrink-budget 0.1s --jobs 1"
+
+
+class Commands(Sample):
+    def test_a_suite_keeps_its_program_when_the_checkout_is_edited(self):
+        (self.system / "build").write_text(BUILD + 'echo broken | tee -a "$library" >>"$SQUALL_LIBRARY/go.mod"\n')
+        (self.folder / "s.toml").write_text(SUITE.format(keys='library = "library"'))
+        self.squall(0, "suite s.toml")
+        self.sample(3, "--library library")
+
+    def test_a_command_that_cannot_use_the_host_does_not_build_it(self):
+        self.assertIn("use squall sim", self.squall(64, "run --system sample"))
+        self.assertFalse((self.folder / "cache").exists())
+        (self.folder / "s.toml").write_text(SUITE.format(keys='library_version = "2.1.0"'))
+        self.squall(1, "suite s.toml")
+        (self.system / "main.c").touch()
+        self.assertNotIn("building", self.squall(0, "suite mute no-crash --reason known"))
+
+    def test_a_label_needs_one_of_its_faults(self):
+        (self.system / "library.toml").write_text(MANIFEST + 'faults = ["member", "pause"]\n')
+        flags = "--library-version 1.0.0 --set mode=bold --interval 0.5"
+        self.assertNotIn("known defect", self.sample(1, flags))
+        plan = json.loads(self.read("plan.json"))
+        plan["faults"] = [{"id": 1, "name": "pause", "shape": "one", "at_ms": 1000, "duration_ms": 100, "draw": 0}]
+        (self.folder / "p.json").write_text(json.dumps(plan))
+        self.assertIn("known defect", self.squall(1, "sim --plan p.json --no-shrink"))
+
+    def test_the_report_of_a_group_names_its_known_defect(self):
+        self.sample(1, "--library-version 1.0.0 --set mode=bold --seeds 1 --keep-going --out groups")
+        self.assertIn("The bold mode fails.", (self.folder / "groups/1/report.md").read_text())
+
+
+@unittest.skipUnless(os.environ.get("SQUALL_LONG_TESTS"), "takes ten seconds")
+class Comparisons(Sample):
+    def test_compare_avoids_known_defects_unless_told_otherwise(self):
+        (self.system / "library.toml").write_text('compare_set = ["mode=fast"]\n' + MANIFEST)
+        for version in "1.0.0", "1.0.1":
+            self.commit(version, {"safe": "old defect", "bold": "old defect"})
+        plans = "--system sample --nodes 1 --time-limit 1 --max-pairs 2"
+        output = self.squall(2, f"{COMPARE} {plans}")
+        self.assertIn("all plans have mode=fast", output)
+        self.assertNotIn("old defect", output)
+        self.assertIn("which the patch did not cause", self.squall(2, f"{COMPARE} {plans} --set mode=bold"))
+
+    def test_compare_takes_the_library_of_a_plan(self):
+        self.commit("1.0.0", {})
+        self.commit("1.0.1", {"safe": "a planted bug"})
+        self.sample(0)
+        self.store_plan()
+        self.assertIn("a planted bug", self.squall(1, f"{COMPARE} --like plan.json --max-pairs 20"))
+
+
+if __name__ == "__main__":
+    unittest.main(argv=[sys.argv[0], *(sys.argv[2:] or ["Commands", "Comparisons"])])
