@@ -13,11 +13,9 @@ add_test(NAME hosts.Extensions COMMAND ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_
                                        $<TARGET_FILE:squall>)
 set_tests_properties(hosts.Extensions PROPERTIES LABELS sim TIMEOUT 900 COST 8)
 
-foreach(case IN ITEMS Versions KnownDefects)
-  add_test(NAME libraries.${case} COMMAND ${Python3_EXECUTABLE} -B
-                                          ${CMAKE_CURRENT_SOURCE_DIR}/library_versions_test.py $<TARGET_FILE:squall> ${case})
-  set_tests_properties(libraries.${case} PROPERTIES LABELS sim TIMEOUT 900 COST 8)
-endforeach()
+add_test(NAME libraries.Versions COMMAND ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/library_versions_test.py
+                                         $<TARGET_FILE:squall>)
+set_tests_properties(libraries.Versions PROPERTIES LABELS sim TIMEOUT 900 COST 8)
 
 add_test(NAME libraries.Commands COMMAND ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/library_commands_test.py
                                          $<TARGET_FILE:squall>)

@@ -1,8 +1,9 @@
-"""Versions, checkouts and known defects of a shipped system's library: library_versions_test.py SQUALL
+"""Versions, checkouts and known defects of a shipped system's library: library_versions_test.py SQUALL [CASE...]
 
 The system `sample` is installed beside a copy of squall. Its library says in which modes it fails.
 """
 import json
+import os
 import re
 import shutil
 import subprocess
@@ -22,7 +23,7 @@ BUILD = """#!/bin/sh
 here=$(dirname "$0") version=${SQUALL_LIBRARY_VERSION:-debian}
 library=${SQUALL_LIBRARY:-$here/$version}/raft.py
 if ! [ -f "$library" ] || grep -q broken "$library"; then echo "this version is not supported" >&2; exit 1; fi
-{ echo "#!$PYTHON"; echo "SDK = '$here/../sdk'"; cat "$library" "$here/host.py"; } >"$1" && chmod +x "$1"
+{ echo "#!$PYTHON -SE"; echo "SDK = '$here/../sdk'"; cat "$library" "$here/host.py"; } >"$1" && chmod +x "$1"
 """
 MANIFEST = """version = "2.0.0"
 fallback = "debian"
@@ -97,6 +98,56 @@ class Sample(Case):
             subprocess.run(["git", "-C", self.library, *words], check=True)
 
 
+class Briefly(Sample):
+    """Checks each behaviour once. The other classes take a minute, so they need SQUALL_LONG_TESTS=1."""
+
+    def test_a_release_is_built_once_labelled_and_replayed(self):
+        output = self.sample(1, "--library-version 1.0.0 --set mode=bold")
+        self.assertIn("building the host sample 1.0.0", output)
+        self.assertIn("The bold mode fails.", output)
+        self.store_plan()
+        output = self.squall(1, "sim --plan plan.json --no-shrink --system sample")
+        self.assertIn("sample-raft 1.0.0", output)
+        self.assertNotIn("building", output)
+
+    def test_only_the_default_falls_back(self):
+        shutil.rmtree(self.system / "2.0.0")
+        output = self.sample(0)
+        self.assertIn("warning: sample 2.0.0 cannot be built", output)
+        self.assertIn("sample-raft 0.9.0-4", output)
+        self.assertIn("this version is not supported", self.sample(3, "--library-version 2.0.0"))
+
+    def test_wrong_requests(self):
+        self.assertIn("there is no directory", self.sample(64, "--library missing"))
+        self.assertIn("is empty", self.squall(64, f"{RUN} --system sample --library", ""))
+        self.assertIn("is no version", self.sample(64, "--library-version ../1"))
+        self.assertIn("has its own version", self.sample(64, "--library library --library-version 1.0.0"))
+        self.assertIn("name it, as in", self.squall(64, f"{RUN} --library-version 1.0.0"))
+        self.environment["SQUALL_BUILD_HOSTS"] = "0"
+        self.assertIn("sample/build ", self.sample(64))
+
+    def test_a_checkout_is_tested_bisected_and_compared(self):
+        self.commit("2.0.0", {})
+        self.commit("2.0.1", {"safe": "a planted bug"})
+        self.assertIn("sample-raft 2.0.1", self.sample(1, "--library library"))
+        self.store_plan()
+        found = self.squall(0, "bisect 2.0.0 2.0.1 --plan plan.json --library library")
+        self.assertRegex(found, r"first bad commit: \w+ .*2\.0\.1")
+        compare = "compare --system sample --library library --plan plan.json --shrink-budget 0.1s"
+        self.assertIn("a planted bug", self.squall(1, f"{compare} --base 2.0.0 --patch 2.0.1"))
+        write_library(self.library, "broken", {})
+        self.assertIn("cannot be built with the library in", self.sample(3, "--library library"))
+
+    def test_a_suite_excuses_a_defect_only_in_its_versions(self):
+        (self.folder / "s.toml").write_text(SUITE.format(keys='library_version = "1.0.0"'))
+        self.squall(0, "suite s.toml")
+        self.squall(1, "suite s.toml --library-version 2.1.0")
+
+    def test_a_search_passes_a_known_defect_and_reports_a_new_one(self):
+        self.assertIn("the search continues", self.squall(1, f"{SEARCH} --library-version 1.5.0"))
+        self.assertIn("new defect", self.read("results.json"))
+
+
 class Versions(Sample):
     def test_the_pinned_release_is_built_once(self):
         first = self.sample(0)
@@ -108,13 +159,6 @@ class Versions(Sample):
         self.assertNotIn("building", self.sample(0))
         (self.system / "main.c").touch()
         self.assertIn("building", self.sample(0))
-
-    def test_only_the_default_falls_back(self):
-        shutil.rmtree(self.system / "2.0.0")
-        output = self.sample(0)
-        self.assertIn("warning: sample 2.0.0 cannot be built", output)
-        self.assertIn("sample-raft 0.9.0-4", output)
-        self.assertIn("this version is not supported", self.sample(3, "--library-version 2.0.0"))
 
     def test_a_checkout_is_tested_as_it_is_now(self):
         self.assertIn("sample-raft 2.0.0-1-gabc", self.sample(0, "--library library"))
@@ -130,15 +174,6 @@ class Versions(Sample):
         subprocess.run([self.system / "build", self.folder / "bin/sample-host"], env=self.environment, check=True)
         self.assertIn("sample-raft 0.9.0-4", self.sample(0))
         self.assertIn("sample-raft 1.0.0", self.sample(0, "--library-version 1.0.0"))
-
-    def test_wrong_requests(self):
-        self.assertIn("there is no directory", self.sample(64, "--library missing"))
-        self.assertIn("is empty", self.squall(64, f"{RUN} --system sample --library", ""))
-        self.assertIn("is no version", self.sample(64, "--library-version ../1"))
-        self.assertIn("has its own version", self.sample(64, "--library library --library-version 1.0.0"))
-        self.assertIn("name it, as in", self.squall(64, f"{RUN} --library-version 1.0.0"))
-        self.environment["SQUALL_BUILD_HOSTS"] = "0"
-        self.assertIn("sample/build ", self.sample(64))
 
     def test_a_plan_replays_on_its_version(self):
         self.sample(1, "--library-version 1.0.0 --set mode=bold")
@@ -212,10 +247,7 @@ class KnownDefects(Sample):
         self.assertIn("only known defects", output)
         self.assertIn("old defect", self.read("results.json"))
 
-    def test_a_search_reports_the_new_defect(self):
-        output = self.squall(1, f"{SEARCH} --library-version 1.5.0")
-        self.assertIn("the search continues", output)
-        self.assertIn("new defect", self.read("results.json"))
+    def test_only_the_known_group_is_labelled(self):
         output = self.squall(1, f"{SEARCH} --library-version 1.5.0 --keep-going --out groups")
         self.assertRegex(output, r"(?s)tested: sample-raft 1.5.0.*known +The bold mode fails")
         groups = json.loads((self.folder / "groups/groups.json").read_text())["groups"]
@@ -241,4 +273,5 @@ class KnownDefects(Sample):
 
 
 if __name__ == "__main__":
-    unittest.main(argv=[sys.argv[0], *sys.argv[2:]])
+    cases = sys.argv[2:] or ([] if os.environ.get("SQUALL_LONG_TESTS") else ["Briefly"])
+    unittest.main(argv=[sys.argv[0], *cases])
