@@ -248,12 +248,23 @@ show_progress() {
   [ "$drawn" != yes ] || printf '\r\033[K' >&2
 }
 
-# unpack_debian PACKAGE DIRECTORY. Needs no root: without current package lists it fetches its own.
+# unpack_debian PACKAGE DIRECTORY [SOURCE]. The source `debian-dependencies` adds those that are not installed. Needs no
+# root: without current package lists it fetches its own.
 unpack_debian() (
   mkdir -p "$2/apt/lists/partial" && cd "$2/apt" || exit
   own_lists=(-o "Dir::State::Lists=$PWD/lists" -o "Dir::Cache=$PWD")
-  apt-get download -q "$1" || { apt-get "${own_lists[@]}" update -q && apt-get "${own_lists[@]}" download -q "$1"; } || exit
-  dpkg -x ./*.deb "$2" && rm -rf "$2/apt"
+  package=$1 source=${3:-debian}
+  download() {
+    local needed=()
+    [ "$source" = debian ] ||
+      mapfile -t needed < <(apt-get "$@" install -s --no-install-recommends "$package" | awk '$1 == "Inst" { print $2 }')
+    apt-get "$@" download -q "$package" "${needed[@]}"
+  }
+  download || { apt-get "${own_lists[@]}" update -q && download "${own_lists[@]}"; } || exit
+  for archive in ./*.deb; do
+    dpkg -x "$archive" "$2" || exit
+  done
+  rm -rf "$2/apt"
 )
 
 # fetch_peer SOURCE PACKAGE[=VERSION]: unpacks a package of debian or conda-forge into build/peers/PACKAGE[-VERSION]
@@ -269,7 +280,7 @@ fetch_peer() (
   echo "squall: unpacking $package ($1) into build/peers" >&2
   rm -rf "$directory"
   unpack=(micromamba create -y -p "$directory" --override-channels -c conda-forge "$package")
-  [ "$1" != debian ] || unpack=(unpack_debian "$package" "$directory")
+  [[ $1 != debian* ]] || unpack=(unpack_debian "$package" "$directory" "$1")
   if ! "${unpack[@]}" >"$directory.log" 2>&1 </dev/null; then
     echo "squall: could not fetch $package; see $directory.log" >&2
     rm -rf "$directory"
@@ -309,6 +320,24 @@ provide_go() {
     return 1
   fi
   export SQUALL_GO
+}
+
+# provide_rust HOST fetch|cached: if cargo is missing or too old for that host, puts Debian's newest Rust first in PATH.
+# It is only unpacked, because its package conflicts with Debian's older cargo.
+provide_rust() {
+  local directory=$squall_root/build/peers/cargo-web needed tool
+  [[ -f $squall_root/hosts/$1/Cargo.lock && ($2 == fetch || -f $directory/.complete) ]] || return 0
+  needed=$(sed -n 's/^rust-version = "\(.*\)"$/\1/p' "$squall_root/hosts/$1/Cargo.toml")
+  ! printf '%s\n' "cargo $needed" "$(cd / && cargo --version 2>/dev/null)" | sort -VC || return 0
+  fetch_peer debian-dependencies cargo-web || return
+  # Only these two programs and their children get the unpacked libraries.
+  for tool in cargo rustc; do
+    # shellcheck disable=SC2016  # The wrapper expands them.
+    [ -x "$directory/bin/$tool" ] || printf '%s\n' '#!/bin/sh' 'usr=${0%/*}/../usr' \
+      'LD_LIBRARY_PATH=$(echo "$usr"/lib/*-linux-gnu) exec "$usr/bin/${0##*/}" "$@"' |
+      install -D /dev/stdin "$directory/bin/$tool"
+  done
+  PATH=$directory/bin:$PATH
 }
 
 # go_cache: prints the directory that keeps compiled Go packages, beside the toolchain. Fails in a read-only checkout.
@@ -376,6 +405,9 @@ provide_hosts() {
     if names_system "$name" "$@"; then
       wanted=yes
       ! may_build || install_host_packages "$name" || true
+      provide_rust "$name" fetch || true
+    else
+      provide_rust "$name" cached  # A stored plan may need a build.
     fi
   done
   [ -n "$wanted" ] || PATH=$PATH:$squall_root/build/hosts
