@@ -48,7 +48,8 @@ type settings struct {
 	LogCache    int    `json:"log_cache" values:"[0,4,512]" scope:"start"`
 	OneFile     bool   `json:"one_file" values:"[true,false]" scope:"node"` // For the log and the votes.
 	Monotonic   bool   `json:"monotonic" values:"[false,true]" scope:"node" needs:"MaxRPCsInFlight"`
-	Retain      int    `json:"retain" values:"[2,1]" scope:"start"` // Snapshots.
+	Retain      int    `json:"retain" values:"[2,1]" scope:"start"`          // Snapshots.
+	PersistMs   int    `json:"persist_ms" values:"[0,50,500]" scope:"start"` // Between Snapshot and Persist.
 	Machine     string `json:"machine" values:"[\"plain\",\"batching\",\"configurations\"]" scope:"start"`
 	StoreErrors bool   `json:"store_errors" values:"[false,false,true]"` // Actions can make a write fail.
 
