@@ -94,6 +94,10 @@ class FaultBook {
     /// A fault has damaged the node's files: it may refuse to start.
     [[nodiscard]] bool rotten(NodeId node) const { return rotten_.contains(node); }
 
+    [[nodiscard]] bool lost_log(NodeId node) const {
+        return plan_.declared_limits.log_in_memory && restarted_.contains(node);
+    }
+
     /// Nodes that are down, planned or not, ascending.
     [[nodiscard]] std::vector<NodeId> down() const;
 

@@ -54,7 +54,9 @@ void LostNodes::give_up_the_rest() {
         rest.push_back(node);
     }
     rest = nemesis::shuffled(rest, history::Stream(plan_.seed, "quorum").bits(0, 0));
-    std::ranges::stable_partition(rest, [&](NodeId node) { return !faults_.rotten(node); });
+    // A node that has lost its log can rejoin only through a quorum of the others.
+    std::ranges::stable_partition(
+        rest, [&](NodeId node) { return !faults_.rotten(node) && !faults_.lost_log(node); });
     rest.erase(rest.begin(),
                rest.begin() + static_cast<std::ptrdiff_t>(nemesis::majority_of(rest.size())));
     std::ranges::sort(rest);

@@ -18,7 +18,7 @@ class LostNodes {
         : plan_(plan), output_(output), watch_(watch), faults_(faults) {}
 
     void exited_by_itself(const NodeExited& exited);
-    /// Keeps a random quorum, with intact disks if possible, and breaks the others permanently.
+    /// Keeps a random quorum, with intact logs if possible, and breaks the others permanently.
     void give_up_the_rest();
 
     void stop_requested() { note_stopped(exits_.stop_requested(output_.now())); }

@@ -45,6 +45,12 @@ class Declarations(Case):
         self.assertIn("; limits: only a minority restarts", self.squall(0, "sim --plan limited.json"))
         self.assertEqual(len(restarted()), 2)
 
+        plan["declared_limits"]["log_in_memory"] = plan["heal_quorum_only"] = True
+        (self.folder / "limited.json").write_text(json.dumps(plan))
+        self.squall(0, "sim --plan limited.json")
+        self.assertIn("for ever broken: " + " ".join(f"n{node}" for node in sorted(restarted())),
+                      self.read("history.jsonl"))
+
     def test_bad_declarations_name_a_remedy(self) -> None:
         self.assertIn("no_log", self.declaring(3, "none", {"variants": ["no_logs"]}))
         self.assertIn("log_in_memory", self.declaring(3, "none", {"limits": {"log_in_memry": True}}))
