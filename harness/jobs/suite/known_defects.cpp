@@ -129,12 +129,19 @@ std::vector<KnownDefect> read_known_defects(const std::string& text,
             defects.push_back(std::move(defect));
         }
     }
-    // The script hosts/provide and read_compare_settings read these.
-    static_cast<void>(root.find("version"));
-    static_cast<void>(root.find("fallback"));
-    static_cast<void>(root.find("compare_set"));
+    // The script hosts/provide and the functions below read these.
+    for (const char* key : {"version", "fallback", "name", "compare_set"}) {
+        static_cast<void>(root.find(key));
+    }
     root.finish();
     return defects;
+}
+
+std::string read_library_name(const std::string& text, const std::string& file) {
+    const TomlNode tree = parse_toml(text, file);
+    std::string name;
+    TomlFields(tree, file, "").read("name", name);
+    return name;
 }
 
 std::vector<std::string> read_compare_settings(const std::string& text, const std::string& file) {

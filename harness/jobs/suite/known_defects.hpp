@@ -34,6 +34,9 @@ struct KnownDefect {
                                                           const std::string& file,
                                                           std::optional<LibraryVersion> version);
 
+/// Returns the name by which the hosts of applications report the library, or nothing.
+[[nodiscard]] std::string read_library_name(const std::string& text, const std::string& file);
+
 /// Returns the settings, each as NAME=VALUE, with which a comparison avoids the known defects.
 [[nodiscard]] std::vector<std::string> read_compare_settings(const std::string& text,
                                                              const std::string& file);

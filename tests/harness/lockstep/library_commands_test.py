@@ -1,10 +1,11 @@
 """What commands build, and what they take from library.toml: library_commands_test.py SQUALL"""
 import json
 import os
+import subprocess
 import sys
 import unittest
 
-from library_versions_test import BUILD, MANIFEST, SUITE, Sample
+from library_versions_test import BUILD, MANIFEST, RUN, SUITE, Sample
 
 COMPARE = "compare --library library --base 1.0.0 --patch 1.0.1 --seed 1 --shrink-budget 0.1s --jobs 1"
 
@@ -32,6 +33,13 @@ class Commands(Sample):
         plan["faults"] = [{"id": 1, "name": "pause", "shape": "one", "at_ms": 1000, "duration_ms": 100, "draw": 0}]
         (self.folder / "p.json").write_text(json.dumps(plan))
         self.assertIn("known defect", self.squall(1, "sim --plan p.json --no-shrink"))
+
+    def test_an_application_gets_the_labels_of_the_library_that_it_names(self):
+        self.environment["SQUALL_LIBRARY_VERSION"] = "1.0.0"
+        subprocess.run([self.system / "build", self.folder / "application"], env=self.environment, check=True)
+        for name, known in ("sample-raft", True), ("other-raft", False):
+            (self.system / "library.toml").write_text(f'name = "{name}"\n' + MANIFEST)
+            self.assertEqual("known defect" in self.squall(1, f"{RUN} --bin ./application --set mode=bold"), known)
 
     def test_the_report_of_a_group_names_its_known_defect(self):
         self.sample(1, "--library-version 1.0.0 --set mode=bold --seeds 1 --keep-going --out groups")

@@ -19,10 +19,28 @@ std::string library_manifest(const std::string& system) {
                                                                                          : "";
 }
 
+/// Returns the library.toml whose `name` is that of the library in the host's hello, or nothing.
+std::string manifest_of_application(const Plan& plan) {
+    const std::string library = experiment::library_of(plan);
+    if (library.empty()) {
+        return "";
+    }
+    for (const std::string& system : experiment::shipped_hosts()) {
+        std::string file = library_manifest(system);
+        if (!file.empty() &&
+            read_library_name(experiment::read_document(file, limits::file_bytes_max), file) ==
+                library.substr(0, library.rfind(' '))) {
+            return file;
+        }
+    }
+    return "";
+}
+
 }  // namespace
 
 std::vector<KnownDefect> known_defects_of(const std::string& system, const Plan& plan) {
-    const std::string file = library_manifest(system);
+    const std::string file =
+        system.empty() ? manifest_of_application(plan) : library_manifest(system);
     if (file.empty()) {
         return {};
     }

@@ -8,7 +8,8 @@
 
 namespace squall::harness::suite::work {
 
-/// Returns the defects of the library that the plan runs, if `system` is a shipped one.
+/// Returns the defects of a shipped `system`, or if it is empty, of the library that the host
+/// names.
 [[nodiscard]] std::vector<KnownDefect> known_defects_of(const std::string& system,
                                                         const Plan& plan);
 
