@@ -19,6 +19,12 @@ rust-version = "1.63"
 sample = { version = "=1.0.0" }
 """
 PROGRAM = 'fn main() { print!("{} {}", env!("SQUALL_COMPILED_LIBRARY"), sample::ANSWER) }'
+HOST = """struct Idle;
+impl squall_host::Node for Idle {
+    fn step(&mut self, _: Vec<squall_host::Message>) -> Option<std::time::Duration> { None }
+}
+fn main() { sample::used(1, false); squall_host::serve(squall_host::json!({}), |_| Idle) }
+"""
 
 
 class Rust(Case):
@@ -33,9 +39,7 @@ class Rust(Case):
                               capture_output=True, check=False)
 
 
-class RustBuild(Rust):
-    """Needs no registry, because the library is a checkout."""
-
+class Sample(Rust):
     def setUp(self) -> None:
         super().setUp()
         self.write("host/Cargo.toml", MANIFEST)
@@ -48,6 +52,10 @@ class RustBuild(Rust):
         (self.folder / name).parent.mkdir(parents=True, exist_ok=True)
         (self.folder / name).write_text(text)
         os.utime(self.folder / name, (0, 0))
+
+
+class RustBuild(Sample):
+    """Needs no registry, because the library is a checkout."""
 
     def build(self, **variables: str) -> str:
         """Returns the program's output, or else the last line of the error."""
@@ -65,6 +73,11 @@ class RustBuild(Rust):
         self.assertIn("could not build with sample 1.2.0", self.build(SQUALL_LIBRARY="checkout"))
         self.assertEqual(sorted(os.listdir(self.folder / "host")), ["Cargo.toml", "src"])
         self.assertEqual(sorted(os.listdir(self.folder / "checkout")), ["Cargo.toml", "cache", "core"])
+
+    def test_the_toolchain_file_of_a_checkout_is_ignored(self) -> None:
+        self.write("rust-toolchain.toml", '[toolchain]\npath = "/missing"\n')
+        self.write(".cargo/config.toml", '[build]\nrustc = "/missing"\n')
+        self.assertEqual(self.build(SQUALL_LIBRARY="checkout"), "sample 1.2.0 1")
 
     def test_refusals_are_one_sentence(self) -> None:
         support = "; this host supports sample 1.*."
@@ -85,8 +98,24 @@ class RustBuild(Rust):
         self.assertEqual(len({number for drawn in (first, *others) for number in drawn}), 16)
 
 
-class FromCratesIo(Rust):
+class FromCratesIo(Sample):
     """Compiles each library for more than a minute."""
+
+    def test_coverage_tells_which_lines_of_a_checkout_ran(self) -> None:
+        self.write("host/Cargo.toml", MANIFEST + 'squall-host = { path = "../sdk/rust" }\n')
+        self.write("host/src/main.rs", HOST)
+        self.write("checkout/core/src/lib.rs", "pub fn used<T>(_: T, loud: bool) {\nif loud {\nprintln!();\n}}")
+        done = self.run_build(ROOT / "hosts/sdk/build-rust", "host", "program", "--crate", "sample", "--supported",
+                              "1.*", SQUALL_LIBRARY="checkout", SQUALL_COVER="1", CARGO_NET_RETRY="0")
+        if "host-counted/sdk/rust" not in done.stderr:
+            self.skipTest("crates.io or the LLVM tools of rustc are unavailable")
+        self.assertEqual(done.returncode, 0, done.stderr)
+        (self.folder / "counts").mkdir()
+        for variables in ({}, {"SQUALL_COVERAGE_DIR": "counts"}):
+            subprocess.run(["./program"], cwd=self.folder, env=variables, input=b"", check=True)
+        self.assertRegex((self.folder / "counts/lcov").read_text(),
+                         "/checkout/core/src/lib.rs\n(?:FN.*\n)*DA:1,1\nDA:2,1\nDA:3,0\n")
+        self.assertEqual(list(self.folder.glob("*.profraw")), [])
 
     def build(self, name: str) -> None:
         manifest = shutil.copytree(ROOT / "hosts", self.folder / "hosts", symlinks=True,
