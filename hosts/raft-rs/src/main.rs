@@ -18,7 +18,7 @@ fn settings() -> Value {
         "pre_vote": [true, true, false], "check_quorum": [true, true, true, false],
         "leases": rarely, "priority": [0, 0, 0, 1], "heartbeat_ticks": [1, 1, 2],
         "batch_append": [false, true], "skip_bcast_commit": [false, false, true],
-        "max_inflight": [256, 1, 2, 8], "max_size_per_msg": [1 << 20, 0, 300],
+        "max_inflight": [256, 1, 2, 8], "empty_log": [false, true], "max_size_per_msg": [1 << 20, 0, 300],
         "max_committed_size": [1 << 20, 1, 200], "max_uncommitted_size": [1 << 20, 1000, 300],
         // A Ready ends with `advance`, `advance_append` or `advance_append_async`.
         "advance": ["all", "append", "async", "async"],
@@ -33,7 +33,7 @@ fn settings() -> Value {
         "eager_changes": [false, true],
         "fix_removed_leader": fix, "fix_nonvoter_campaign": fix, "fix_unsaved_snapshot": fix,
         "fix_overtaken_change": fix, "fix_repeated_read": fix, "fix_forwarded_twice": fix,
-        "fix_empty_batch": fix,
+        "fix_empty_batch": fix, "fix_lost_commit": fix,
     })
 }
 
@@ -71,7 +71,7 @@ fn main() {
             "member", "transfer", "duplicate", "heal-quorum"],
         "stalls": ["storage", "apply"],
         "actions": ["snapshot", "request_snapshot", "campaign", "hand_over", "unreachable", "ping",
-            "resize_window", "free_buffers", "group_commit"],
+            "resize_window", "resize_ready", "skip_commits", "free_buffers", "group_commit"],
         "procedures": true,
         "features": {"pre_vote": {"pre_vote": true}, "check_quorum": {"check_quorum": true},
             "stickiness": {"check_quorum": true}, "leases": {"leases": true}, "read_index": true,
@@ -84,9 +84,8 @@ fn main() {
             {"settings": {"check_quorum": false}, "faults": ["heal-quorum"]},
             // The new voter may be one that stays broken.
             {"settings": {"direct_voters": true}, "faults": ["heal-quorum"]},
-            // The lease has no expiry: it lasts until the leader notices that it is deposed.
-            {"settings": {"leases": true}, "faults": ["partition", "packet", "ramp", "message",
-                "pause", "clock", "disk", "stall", "member", "transfer", "action"]},
+            // A lease is counted in ticks, which these faults delay.
+            {"settings": {"leases": true}, "faults": ["pause", "clock", "disk", "stall"]},
         ],
     });
     squall_host::serve(hello, node::Node::new);

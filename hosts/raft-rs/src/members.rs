@@ -67,9 +67,10 @@ impl Node {
     }
 
     pub fn apply_change(&mut self, entry: &Entry) {
-        // The library does not ask to sync a commit index. But a restart must not undo a change,
-        // since the operator may dispose of a removed node at once.
-        self.raw.mut_store().journal.sync();
+        // The library does not ask to sync a commit index, so a restart may undo this change.
+        if self.start.flag("fix_lost_commit") {
+            self.raw.mut_store().journal.sync();
+        }
         let outcome = if entry.entry_type == EntryType::EntryConfChange {
             (self.raw).apply_conf_change(&decode::<ConfChange>(&entry.data))
         } else {

@@ -33,10 +33,11 @@ pub struct Node {
 impl Node {
     pub fn new(start: Start) -> Node {
         let mut journal = Journal::open(&start);
-        if start.body["join"] != true && journal.last().index == 0 {
-            // The log begins after a snapshot, from which later members learn the founders.
+        // Later members learn the founders from a snapshot at index 1, or else know them already.
+        let index = u64::from(!start.flag("empty_log"));
+        if (start.body["join"] != true || index == 0) && journal.last().index == 0 {
             let founders = ConfState::from((start.nodes.iter().map(|name| number(name)), []));
-            let first = Position { term: 1, index: 1 };
+            let first = Position { term: index, index };
             journal.install(image(first, &founders, &Store::default()));
         }
         let (applied, members, store) = content(&decode(&journal.snapshot().data));
@@ -131,6 +132,8 @@ impl Node {
             "unreachable" if member != raw.raft.id => raw.report_unreachable(member),
             "ping" => raw.ping(),
             "resize_window" => (raw.raft).adjust_max_inflight_msgs(member, 1 << (random() % 9)),
+            "resize_ready" => (raw.raft).set_max_committed_size_per_ready(1 << (random() % 16)),
+            "skip_commits" => raw.skip_bcast_commit(random() % 2 == 0),
             "free_buffers" => raw.raft.maybe_free_inflight_buffers(),
             "group_commit" => {
                 raw.raft.enable_group_commit(true);

@@ -26,7 +26,8 @@ impl Node {
 
     fn handle_ready(&mut self) {
         let (mut ready, state) = (self.raw.ready(), self.raw.raft.hard_state());
-        self.raw.mut_store().write(&ready, state);
+        let ordered = self.start.flag("fix_lost_commit");
+        self.raw.mut_store().write(&ready, state, ordered);
         if !ready.snapshot().is_empty() {
             (self.applied, self.members, self.store) = content(ready.snapshot());
             self.committed.clear();

@@ -40,28 +40,22 @@ pub fn content(snapshot: &Snapshot) -> (Position, ConfState, Store) {
 }
 
 impl Disk {
-    /// After a crash, any prefix of these writes is a legal state. In particular, an entry never
+    /// After a crash, any prefix of these writes is a legal state. With `ordered`, an entry never
     /// survives without the commit index before it, which may have allowed a change of members.
-    pub fn write(
-        &mut self,
-        ready: &Ready,
-        HardState {
-            term, vote, commit, ..
-        }: HardState,
-    ) {
+    pub fn write(&mut self, ready: &Ready, new: HardState, ordered: bool) {
         let mut state = self.journal.hard_state();
-        if (state.term, state.vote) != (term, vote) {
-            (state.term, state.vote) = (term, vote);
+        if (state.term, state.vote) != (new.term, new.vote) {
+            (state.term, state.vote) = (new.term, new.vote);
             self.journal.set_hard_state(state);
         }
         if !ready.snapshot().is_empty() {
             let (last, members, store) = content(ready.snapshot());
             self.journal.install(image(last, &members, &store));
         }
-        let committed = ready.entries().partition_point(|e| e.index <= commit);
-        self.append(&ready.entries()[..committed]);
-        self.set_commit(commit);
-        self.append(&ready.entries()[committed..]);
+        let early = (ready.entries()).partition_point(|e| e.index <= new.commit || !ordered);
+        self.append(&ready.entries()[..early]);
+        self.set_commit(new.commit);
+        self.append(&ready.entries()[early..]);
     }
 
     pub fn set_commit(&mut self, commit: u64) {
