@@ -8,7 +8,7 @@ use openraft::storage::{EntryResponder, RaftSnapshotBuilder, RaftStateMachine};
 use openraft::type_config::alias::{self, EntryOf, LogIdOf, StoredMembershipOf};
 use openraft::{EntryPayload, LogIdOptionExt};
 use squall_host::tokio::{preempt, sync, sync_directory};
-use squall_host::{fs, Log, Start, Store, Value};
+use squall_host::{fs, random, Log, Start, Store, Value};
 
 use super::C;
 
@@ -22,6 +22,7 @@ pub struct Machine {
     saved: Saved,
     /// The applied entries, if the machine is durable.
     journal: Option<Log>,
+    defer_snapshots: bool,
 }
 
 impl Machine {
@@ -36,6 +37,7 @@ impl Machine {
             applied: Meta::default(),
             saved: Arc::new(saved.clone().into()),
             journal: start.flag("durable_machine").then_some(journal),
+            defer_snapshots: start.flag("defer_snapshots"),
         };
         if let Some(saved) = saved.filter(|_| machine.journal.is_some()) {
             machine.load(saved);
@@ -119,6 +121,13 @@ impl RaftStateMachine<C> for Machine {
             }
         }
         Ok(())
+    }
+
+    async fn try_create_snapshot_builder(&mut self, force: bool) -> Option<Builder> {
+        match self.defer_snapshots && !force && random() % 2 == 0 {
+            true => None,
+            false => Some(self.get_snapshot_builder().await),
+        }
     }
 
     async fn get_snapshot_builder(&mut self) -> Builder {

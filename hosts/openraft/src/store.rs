@@ -59,6 +59,7 @@ pub struct LogStore {
     background_flush: bool,
     save_committed: bool,
     short_reads: bool,
+    sync_truncations: bool,
 }
 
 impl LogStore {
@@ -83,6 +84,7 @@ impl LogStore {
             background_flush: start.flag("background_flush"),
             save_committed: start.flag("save_committed"),
             short_reads: start.flag("short_reads"),
+            sync_truncations: start.flag("sync_truncations"),
         }
     }
 
@@ -176,8 +178,11 @@ impl RaftLogStorage<C> for LogStore {
 
     async fn truncate_after(&mut self, last: Option<LogIdOf<C>>) -> io::Result<()> {
         self.write(Record::Truncate(last))?;
-        // A snapshot that is installed next must not be recovered beside the conflicting entries.
-        self.flush().await
+        // The trait does not say that a truncation must be durable (docs/found.md).
+        match self.sync_truncations {
+            true => self.flush().await,
+            false => Ok(()),
+        }
     }
 
     async fn purge(&mut self, last: LogIdOf<C>) -> io::Result<()> {

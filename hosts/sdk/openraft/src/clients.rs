@@ -1,11 +1,13 @@
 //! Serves Maelstrom's requests, with the kind of read that the setting `reads` selects.
 
-use std::sync::Arc;
+use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
+use futures_util::StreamExt;
 use openraft::errors::{ClientWriteError, RaftError};
+use openraft::raft::linearizable_read::LinearizerOption;
 use openraft::ReadPolicy;
-use squall_host::tokio::{call, timeout};
+use squall_host::tokio::{call, sleep, timeout};
 use squall_host::{error, fields, reply, Message, Start, Value};
 
 use crate::peers::{body, parse};
@@ -19,6 +21,10 @@ pub struct Clients<A: Application> {
     reads: &'static str,
     /// How long a follower waits for a read. openraft itself must end every other request.
     limit: Duration,
+    /// A read with an expired lease sends heartbeats, instead of failing.
+    renew_lease: bool,
+    /// The requests of the next batch, with the setting `batch_writes`.
+    batch: Option<Mutex<Vec<Message>>>,
 }
 
 impl<A: Application> Clients<A> {
@@ -28,12 +34,17 @@ impl<A: Application> Clients<A> {
             application,
             reads: start.choice("reads", &READS),
             limit: start.timing("election_max_ms"),
+            renew_lease: start.flag("renew_lease"),
+            batch: start.flag("batch_writes").then(Mutex::default),
         }
     }
 
     pub async fn serve(self: Arc<Self>, request: Message) {
         let response = if request.kind() != "read" || self.reads == "log" {
-            self.propose(&request.body).await
+            match &self.batch {
+                Some(batch) => return self.propose_batch(batch, request).await,
+                None => self.propose(&request.body).await,
+            }
         } else if self.confirm_read().await {
             self.application.read(&request.body)
         } else {
@@ -45,22 +56,47 @@ impl<A: Application> Clients<A> {
     async fn propose(&self, request: &Value) -> Value {
         match self.raft.client_write(A::command(request)).await {
             Ok(result) => A::response(request, result.data),
-            Err(RaftError::APIError(ClientWriteError::ForwardToLeader(_))) => {
-                error(11, "not the leader")
-            }
-            Err(_) => error(13, "the entry may still commit"),
+            Err(RaftError::APIError(refusal)) => Self::failure(refusal),
+            Err(fatal) => panic!("openraft stopped: {fatal}"),
+        }
+    }
+
+    /// The first request to wake proposes all that have arrived meanwhile.
+    async fn propose_batch(&self, batch: &Mutex<Vec<Message>>, request: Message) {
+        batch.lock().unwrap().push(request);
+        sleep(Duration::from_millis(5)).await;
+        let requests = std::mem::take(&mut *batch.lock().unwrap());
+        let commands = Vec::from_iter(requests.iter().map(|request| A::command(&request.body)));
+        let results = version::write_many(&self.raft, commands).await;
+        let mut results = results.expect("openraft stopped");
+        for request in requests {
+            let result = results.next().await.expect("each write has a result");
+            let response = match result.expect("openraft stopped") {
+                Ok(result) => A::response(&request.body, result.response),
+                Err(refusal) => Self::failure(refusal),
+            };
+            reply(&request, response);
+        }
+    }
+
+    fn failure(refusal: ClientWriteError<A::Types>) -> Value {
+        match refusal {
+            ClientWriteError::ForwardToLeader(_) => error(11, "not the leader"),
+            ClientWriteError::PreconditionFailed(_) => error(11, "another leadership has begun"),
+            _ => error(13, "the entry may still commit"),
         }
     }
 
     async fn confirm_read(&self) -> bool {
-        let policy = match (self.reads, self.raft.current_leader().await) {
+        let option = match (self.reads, self.raft.current_leader().await) {
             ("follower", Some(leader)) if leader != *self.raft.node_id() => {
                 return timeout(self.limit, self.follow(leader)).await == Ok(Some(()));
             }
-            ("lease", _) => ReadPolicy::LeaseRead,
-            _ => ReadPolicy::ReadIndex,
+            ("lease", _) if self.renew_lease => LinearizerOption::new(None, true),
+            ("lease", _) => ReadPolicy::LeaseRead.into(),
+            _ => ReadPolicy::ReadIndex.into(),
         };
-        version::confirm(&self.raft, policy).await
+        version::confirm(&self.raft, option).await
     }
 
     /// Returns once this node has applied the leader's read index.

@@ -78,14 +78,15 @@ pub async fn run<A: Application>(start: Start, mut inbox: Inbox) {
     let raft = Raft::<A>::new(id, config, network, log, machine).await;
     let raft = raft.unwrap_or_else(|error| panic!("openraft did not start: {error}"));
     tokio::spawn(operator::observe(raft.clone()));
-    if start.body["join"] != true {
+    let initializes = !start.flag("one_initializer") || start.nodes.first() == Some(&start.name);
+    if start.body["join"] != true && initializes {
         let founder = |name: &String| (number(name), NodeOf::<A::Types>::default());
         // openraft refuses this if the node has any state.
         let founders = BTreeMap::from_iter(start.nodes.iter().map(founder));
         let _ = raft.initialize(founders).await;
     }
     let clients = Arc::new(clients::Clients::new(&start, raft.clone(), application));
-    let direct = start.flag("direct_changes");
+    let (unary, start) = (start.flag("unary_handler"), Arc::new(start));
     let mut listener = listen();
     loop {
         let raft = raft.clone();
@@ -93,9 +94,9 @@ pub async fn run<A: Application>(start: Start, mut inbox: Inbox) {
             Some(connection) = listener.recv() => drop(spawn(peers::serve_stream(raft, connection))),
             Some(message) = inbox.recv() => match &message.src[..1] {
                 _ if !message.body["in_reply_to"].is_null() => {}
-                "n" => drop(spawn(peers::serve_call(raft, message))),
+                "n" => drop(spawn(peers::serve_call(raft, message, unary))),
                 "c" => drop(spawn(clients.clone().serve(message))),
-                _ => drop(spawn(operator::operate(raft, message, direct))),
+                _ => drop(spawn(operator::operate(raft, message, start.clone()))),
             },
         }
     }

@@ -23,7 +23,7 @@ use squall_host::tokio::{call, sleep_until, timeout, Connection};
 use squall_host::{base64, fields, random, Start, Value};
 use tokio::time::Instant;
 
-use crate::peers::{body, parse};
+use crate::peers::{body, parse, Appended};
 use crate::types::{position, term};
 use crate::version::{self, AppendResult, UnaryResult};
 use crate::{Application, SnapshotData, Types};
@@ -39,6 +39,8 @@ pub struct Network<A> {
     pipeline: bool,
     partial: bool,
     back_off: bool,
+    hints: bool,
+    cancel_snapshots: bool,
     timeout_factor: u32,
     application: PhantomData<A>,
 }
@@ -62,6 +64,8 @@ impl<C: Types, A: Application<Types = C>> Network<A> {
             pipeline: start.flag("pipeline"),
             partial: start.flag("partial_appends"),
             back_off: start.flag("back_off"),
+            hints: start.flag("conflict_hints"),
+            cancel_snapshots: start.flag("cancel_snapshots"),
             timeout_factor: start.count("rpc_timeout_factor").min(1000) as u32,
             application: PhantomData,
         }
@@ -71,6 +75,14 @@ impl<C: Types, A: Application<Types = C>> Network<A> {
         match self.back_off {
             true => Unreachable::new(&error).into(),
             false => NetworkError::new(&error).into(),
+        }
+    }
+
+    /// openraft's serializable form of a conflict has no hint.
+    fn received(&self, result: Appended<C>) -> Appended<C> {
+        match result {
+            Appended::Conflict(log_id, _) if !self.hints => Appended::Conflict(log_id, None),
+            result => result,
         }
     }
 
@@ -116,7 +128,8 @@ impl<C: Types, A: Application<Types = C>> Network<A> {
                 }
             };
             deadlines.pop_front();
-            Ok(Some((version::decode(parse(&response)), state)))
+            let result = self.received(parse(&response));
+            Ok(Some((version::decode(result), state)))
         };
         let responses = stream::try_unfold(state, next);
         Ok(Box::pin(responses.map(|response| {
@@ -146,7 +159,7 @@ impl<C: Types, A: Application<Types = C>> RaftNetworkV2<C> for Network<A> {
             request.entries.truncate(request.entries.len().div_ceil(2));
         }
         let result = self.call(append_request(&request), option).await?;
-        Ok(version::decode_unary(result))
+        Ok(version::decode_unary(self.received(result)))
     }
 
     fn stream_append<'s, S>(
@@ -183,14 +196,17 @@ impl<C: Types, A: Application<Types = C>> RaftNetworkV2<C> for Network<A> {
         &mut self,
         vote: VoteOf<C>,
         snapshot: SnapshotOf<C, SnapshotData<A>>,
-        _cancel: impl Future<Output = ReplicationClosed> + Send + 'static,
+        cancel: impl Future<Output = ReplicationClosed> + Send + 'static,
         option: RPCOption,
     ) -> Result<SnapshotResponse<C>, StreamingError<C>> {
         let last = position::<C>(snapshot.meta.last_log_id.as_ref());
         let raft = fields::snapshot(term::<C>(&vote), last);
         let data = base64::encode(&A::snapshot_to_bytes(snapshot.snapshot));
         let request = body("snapshot", &(vote, snapshot.meta, data), raft);
-        Ok(self.call(request, option).await?)
+        tokio::select! {
+            response = self.call(request, option) => Ok(response?),
+            closed = cancel, if self.cancel_snapshots => Err(closed.into()),
+        }
     }
 
     async fn transfer_leader(

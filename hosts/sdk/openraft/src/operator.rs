@@ -1,20 +1,21 @@
 //! What an operator sees and does: metrics, membership changes, transfers and triggers.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
 use std::time::Duration;
 
 use openraft::async_runtime::WatchReceiver;
 use openraft::entry::RaftPayload;
 use openraft::{ChangeMembers, Membership, RaftMetrics, ServerState};
 use squall_host::tokio::{sleep, spawn};
-use squall_host::{number, trace, Message, Value};
+use squall_host::{number, random, trace, Message, Start, Value};
 use tokio::task::JoinHandle;
 
 use crate::tracer::{self, Members};
 use crate::types::{members, position, vote};
 use crate::{Application, Raft, Types};
 
-pub const ACTIONS: [&str; 7] = [
+pub const ACTIONS: [&str; 9] = [
     "elect",
     "heartbeat",
     "snapshot",
@@ -22,6 +23,8 @@ pub const ACTIONS: [&str; 7] = [
     "blank",
     "reset_backoff",
     "refresh",
+    "purge_part",
+    "suspend_timer",
 ];
 
 /// Reports what only the metrics show, and ends joint configurations.
@@ -83,10 +86,10 @@ fn node(name: &Value) -> u64 {
 }
 
 /// Squall repeats its requests, so refusals are ignored.
-pub async fn operate<A: Application>(raft: Raft<A>, request: Message, direct: bool) {
+pub async fn operate<A: Application>(raft: Raft<A>, request: Message, start: Arc<Start>) {
     let (trigger, body) = (raft.trigger(), &request.body);
     match body["name"].as_str().unwrap_or(request.kind()) {
-        "change_members" => change_members(&raft, body, direct).await,
+        "change_members" => change_members(&raft, body, &start).await,
         "transfer" => drop(trigger.transfer_leader(node(&body["to"])).await),
         "elect" => drop(
             trigger
@@ -99,16 +102,35 @@ pub async fn operate<A: Application>(raft: Raft<A>, request: Message, direct: bo
         "blank" => drop(raft.write_blank().await),
         "reset_backoff" => drop(trigger.reset_backoff(current(&raft).voters).await),
         "refresh" => drop(trigger.refresh_server_state(None, None).await),
+        "purge_part" => {
+            let last = raft.metrics().borrow_watched().last_log_index.unwrap_or(0);
+            drop(trigger.purge_log(last.saturating_sub(random() % 32)).await);
+        }
+        "suspend_timer" => suspend_timer(&raft).await,
         _ => {}
     }
 }
 
+/// It is brief, because Squall expects progress after any action.
+async fn suspend_timer<A: Application>(raft: &Raft<A>) {
+    let timer = random() % 3;
+    let enable = |enabled| match timer {
+        0 => raft.runtime_config().tick(enabled),
+        1 => raft.runtime_config().heartbeat(enabled),
+        _ => raft.runtime_config().elect(enabled),
+    };
+    enable(false);
+    let millis = random() % raft.config().election_timeout_max;
+    sleep(Duration::from_millis(millis)).await;
+    enable(true);
+}
+
 /// Makes the next step towards the requested membership: adds nodes, removes learners, or changes
-/// the voters. With `direct`, it first tries the latter without a joint configuration.
+/// the voters.
 async fn change_members<C: Types, A: Application<Types = C>>(
     raft: &Raft<A>,
     request: &Value,
-    direct: bool,
+    start: &Start,
 ) {
     let now = current(raft);
     let mut voters = BTreeSet::from_iter(now.voters.clone());
@@ -126,12 +148,19 @@ async fn change_members<C: Types, A: Application<Types = C>>(
             added.insert(id, C::Node::default());
         }
     }
-    let change = if !added.is_empty() {
+    let change = if start.flag("batch_changes") {
+        ChangeMembers::Batch(vec![
+            ChangeMembers::AddNodes(added),
+            ChangeMembers::ReplaceAllVoters(voters),
+            ChangeMembers::RemoveNodes(removed),
+        ])
+    } else if !added.is_empty() {
         ChangeMembers::AddNodes(added)
     } else if !removed.is_empty() {
         ChangeMembers::RemoveNodes(removed)
     } else {
-        if direct {
+        // This needs no joint configuration, unless openraft refuses it.
+        if start.flag("direct_changes") {
             let new = Membership::new_with_defaults(vec![voters.clone()], nodes);
             if raft
                 .append_membership(new, C::Payload::blank(), [])

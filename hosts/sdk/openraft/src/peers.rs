@@ -51,8 +51,13 @@ fn append_response<C: Types>(request: &Value, result: AppendResult<C>) -> Value 
 pub async fn serve_call<C: Types, A: Application<Types = C>>(
     raft: Raft<A>,
     request: Message,
+    unary: bool,
 ) -> Option<()> {
     let mut response = match request.kind() {
+        "append" if unary => {
+            let result = version::append(&raft, parse(&request.body)).await?;
+            append_response::<C>(&request.body["raft"], result)
+        }
         "append" => {
             let mut results = Box::pin(raft.stream_append(stream::iter([parse(&request.body)])));
             append_response::<C>(&request.body["raft"], results.next().await?.ok()?)

@@ -17,6 +17,14 @@ pub fn hello<C: Types>() -> Value {
         "direct_changes": [false, true],
         "probe": [true, false],
         "suppress_heartbeats": [false, true],
+        "batch_writes": [false, true],
+        "batch_changes": [false, false, true],
+        "unary_handler": [false, true],
+        "conflict_hints": [true, false],
+        "cancel_snapshots": [false, true],
+        "renew_lease": [false, true],
+        "one_initializer": [false, true],
+        "step_down_ms": [150, 0, 600],
         "tick_ms": ["off"],
     });
     // These are fields of `Config`, and are omitted if this version lacks them.
@@ -29,6 +37,7 @@ pub fn hello<C: Types>() -> Value {
         "broadcast_submitted_on_append": [false, true],
         "reset_backoff_on_transfer_leader": [true, false],
         "max_in_snapshot_log_to_keep": [1000, 0, 3],
+        "backoff": ["200ms", "5ms ...100ms"],
         "purge_batch_size": [1, 8],
         "max_payload_entries": [300, 1, 4],
         "max_append_entries": [4096, 1],
@@ -51,6 +60,7 @@ pub fn hello<C: Types>() -> Value {
             "member", "transfer", "duplicate", "heal-quorum"],
         "stalls": ["threads", "storage", "apply"],
         "actions": operator::ACTIONS,
+        "procedures": true,
         "features": {
             "pre_vote": {"enable_pre_vote": true},
             "stickiness": true,
@@ -69,6 +79,8 @@ pub fn hello<C: Types>() -> Value {
             {"settings": {"reads": "lease"}, "faults": ["clock"]},
             // A leader that hears nobody would keep its followers from campaigning, for ever.
             {"settings": {"probe": false}, "faults": ["heal-quorum"]},
+            // The only node that knows the founders may be one that stays broken.
+            {"settings": {"one_initializer": true}, "faults": ["heal-quorum"]},
         ],
     })
 }
@@ -84,6 +96,7 @@ pub fn config(start: &Start) -> Config {
         "election_timeout_max": election,
         "install_snapshot_timeout": 2 * election,
         "quorum_loss_probe_interval": start.flag("probe").then_some(3 * election),
+        "removed_leader_step_down": {"After": start.count("step_down_ms")},
         "snapshot_policy": match start.body["snapshot_interval"].as_u64() {
             Some(0) | None => json!("Never"),
             Some(interval) => json!({ "LogsSinceLast": interval }),

@@ -1,7 +1,13 @@
 //! The counterpart of current.rs for openraft 0.10.0-alpha.37.
 
-use openraft::raft::{AppendEntriesResponse, StreamAppendError, VoteRequest};
-use openraft::{RaftTypeConfig, ReadPolicy};
+use futures_util::stream::BoxStream;
+use openraft::entry::RaftEntry;
+use openraft::errors::Fatal;
+use openraft::raft::linearizable_read::LinearizerOption;
+use openraft::raft::{
+    AppendEntriesRequest, AppendEntriesResponse, StreamAppendError, VoteRequest, WriteResult,
+};
+use openraft::RaftTypeConfig;
 
 pub use openraft::raft::{
     AppendEntriesResponse as UnaryResult, StreamAppendResult as AppendResult,
@@ -42,6 +48,23 @@ pub fn follows_transfer<C: Types>(request: &VoteRequest<C>) -> bool {
     request.leadership_transfer
 }
 
-pub async fn confirm<A: Application>(raft: &Raft<A>, policy: ReadPolicy) -> bool {
-    raft.ensure_linearizable(policy).await.is_ok()
+pub async fn append<C: Types, A: Application<Types = C>>(
+    raft: &Raft<A>,
+    request: AppendEntriesRequest<C>,
+) -> Option<AppendResult<C>> {
+    let before = request.prev_log_id.clone();
+    let last = request.entries.last().map(RaftEntry::log_id);
+    let response = raft.append_entries(request).await.ok()?;
+    Some(response.into_stream_result(before.clone(), last.or(before)))
+}
+
+pub async fn write_many<C: Types, A: Application<Types = C>>(
+    raft: &Raft<A>,
+    commands: Vec<C::D>,
+) -> Result<BoxStream<'static, Result<WriteResult<C>, Fatal<C>>>, Fatal<C>> {
+    raft.client_write_many(commands).await
+}
+
+pub async fn confirm<A: Application>(raft: &Raft<A>, option: LinearizerOption) -> bool {
+    raft.ensure_linearizable(option).await.is_ok()
 }

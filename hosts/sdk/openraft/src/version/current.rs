@@ -1,10 +1,14 @@
 //! The parts of openraft's API that changed in 0.10.2.
 
+use futures_util::stream::BoxStream;
+use openraft::errors::Fatal;
 use openraft::impls::{ChangeMembers, Membership};
 use openraft::raft::linearizable_read::LinearizerOption;
-use openraft::raft::{AppendError, ConflictHint, VoteRequest};
+use openraft::raft::{
+    AppendEntriesRequest, AppendError, ConflictHint, VoteRequest, WriteOption, WriteResult,
+};
 use openraft::type_config::alias::NodeOf;
-use openraft::{RaftTypeConfig, ReadPolicy};
+use openraft::RaftTypeConfig;
 
 pub use openraft::raft::{AppendResult, AppendResult as UnaryResult};
 
@@ -64,10 +68,27 @@ pub fn follows_transfer<C: Types>(request: &VoteRequest<C>) -> bool {
     request.leadership_transfer_from.is_some()
 }
 
+pub async fn append<C: Types, A: Application<Types = C>>(
+    raft: &Raft<A>,
+    request: AppendEntriesRequest<C>,
+) -> Option<AppendResult<C>> {
+    raft.append_entries(request).await.ok()
+}
+
+/// A leader makes the writes conditional on its current leadership.
+pub async fn write_many<C: Types, A: Application<Types = C>>(
+    raft: &Raft<A>,
+    commands: Vec<C::D>,
+) -> Result<BoxStream<'static, Result<WriteResult<C>, Fatal<C>>>, Fatal<C>> {
+    let leader = raft.as_leader().map(|own| own.to_committed_leader_id());
+    let option = leader.map_or_else(|_| WriteOption::default(), WriteOption::expect_leader);
+    raft.client_write_many(commands, option).await
+}
+
 /// Returns whether a local read is now linearizable.
-pub async fn confirm<A: Application>(raft: &Raft<A>, policy: ReadPolicy) -> bool {
+pub async fn confirm<A: Application>(raft: &Raft<A>, option: LinearizerOption) -> bool {
     let relaxed = raft.config().enable_relaxed_read == Some(true);
-    let option = LinearizerOption::from(policy).with_relaxed(relaxed);
+    let option = option.with_relaxed(relaxed);
     if raft.config().enable_local_lease_read != Some(true) {
         return raft.ensure_linearizable(option).await.is_ok();
     }
