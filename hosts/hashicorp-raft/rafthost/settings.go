@@ -73,6 +73,10 @@ type settings struct {
 	Verbose     bool `json:"verbose" values:"[false]"`      // The library also logs routine events.
 }
 
+// cautious has the values that are sampled without Application.ExposeLibrary.
+var cautious = map[string][]any{"fast_path": {false}, "store_errors": {false}, "reads": {"barrier", "log"},
+	"fix_deposed": {true}, "fix_target": {true}, "fix_shutdown": {true}}
+
 func declareSettings(hello *squallhost.Hello) {
 	hello.Settings, hello.SettingScopes = map[string][]any{}, map[string]string{}
 	for _, field := range reflect.VisibleFields(reflect.TypeOf(settings{})) {

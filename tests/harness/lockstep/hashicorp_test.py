@@ -84,6 +84,10 @@ class HashicorpRaft(Building):
 
         flags = f"{OWN} --faults power --snapshot-interval 5 --seeds 3 --"
         self.squall(0, flags, "none")
+        hello = '{"src":"squall","dest":"host","body":{"type":"hello","version":1}}\n'
+        for host, exposed in ([self.folder / "host", "none"], False), (["hashicorp-raft-host"], True):
+            answer = subprocess.check_output(host, input=hello, text=True, env=self.environment)
+            self.assertEqual(True in json.loads(answer)["body"]["settings"]["fast_path"], exposed)
         for defect, check in ("omit-field", "linearizable"), ("skip-sync", "durable-acknowledgement"):
             self.squall(1, flags, defect)
             self.assertIn(check, self.checks("invalid"))
