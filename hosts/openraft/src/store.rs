@@ -178,7 +178,7 @@ impl RaftLogStorage<C> for LogStore {
 
     async fn truncate_after(&mut self, last: Option<LogIdOf<C>>) -> io::Result<()> {
         self.write(Record::Truncate(last))?;
-        // The trait does not say that a truncation must be durable (docs/found.md).
+        // The trait does not say that a truncation must be durable.
         match self.sync_truncations {
             true => self.flush().await,
             false => Ok(()),
