@@ -79,6 +79,14 @@ Node& Cluster::node(NodeId id) {
     return place->second;
 }
 
+bool Cluster::may_decide_alone(const Node& node) const {
+    const auto alone = [&node](const TraceConfiguration& members) {
+        return checker::is_quorum(members, [&node](NodeId voter) { return voter == node.id; });
+    };
+    const std::vector<TraceConfiguration>& own = node.process.deciding;
+    return std::ranges::any_of(own.empty() ? configurations : own, alone);
+}
+
 bool Cluster::has_votes(const Node& candidate,
                         const std::set<std::pair<Term, NodeId>>& ballots,
                         Term term) const {

@@ -76,6 +76,7 @@ struct Process {
     Index recovered = 0;                 ///< The end of its log at its start, if it is traced.
     /// The traced configurations under which it may have decided the commits that it traces next.
     std::vector<TraceConfiguration> deciding;
+    Acknowledgement unsynced;  ///< Its latest of an entry whose index was durable only for another.
     std::optional<Index> inherited;  ///< The end of its log when it was elected.
 };
 
@@ -159,7 +160,8 @@ struct Cluster {
     Claim committed_by;
     Term led_term = 0;  ///< The highest term that has had a leader.
     Term highest_term = 0;
-    Index bootstrapped = 0;  ///< Entries up to here precede the first leader.
+    Index bootstrapped = 0;   ///< Entries up to here precede the first leader.
+    Index decided_alone = 0;  ///< A single voter may have committed up to here without a message.
     std::map<std::pair<Term, NodeId>, Claim> candidacies;
 
     Node& node(NodeId id);
@@ -187,6 +189,8 @@ struct Cluster {
         return setup.steps ? decides(decider.members) : any_configuration(decides);
     }
 
+    /// Returns whether the node may be the only voter of a configuration that it still uses.
+    [[nodiscard]] bool may_decide_alone(const Node& node) const;
     /// Returns whether the candidate and the senders of `ballots` for the term are a quorum.
     [[nodiscard]] bool has_votes(const Node& candidate,
                                  const std::set<std::pair<Term, NodeId>>& ballots,

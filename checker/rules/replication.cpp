@@ -50,7 +50,12 @@ void Replication::request_sent(Node& node, const Message& request) {
     } else if (request.kind == Kind::append_request) {
         leadership.end = any_index;
     }
-    leadership.sent_snapshot |= request.kind == Kind::snapshot;
+    if (cluster_.may_decide_alone(node)) {
+        const bool unplaced = request.kind == Kind::snapshot && !request.log;
+        cluster_.decided_alone = std::max({cluster_.decided_alone,
+                                           unplaced ? any_index : leadership.end,
+                                           request.commit.value_or(0)});
+    }
     const Claim claim = keep(request);
     cluster_.findings.gain(Evidence::appends, request.kind == Kind::append_request && request.log);
     cluster_.findings.gain(Evidence::commits, request.commit.has_value());
@@ -145,14 +150,15 @@ void Replication::check_completeness(const Leadership& leadership, const Claim& 
     cluster_.adopt(Rule::complete_leader, completeness_.invariant());
 }
 
+bool Replication::has_stored(const Node& node, Index index) const {
+    return node.may_have_synced({0, index}) || !cluster_.findings.has(Evidence::durable_log);
+}
+
 Replication::Support Replication::support(const Key& key,
                                           const Leadership& leadership,
                                           Index commit,
-                                          NodeId committer,
                                           const Node* tracer) {
-    const bool stored = tracer == nullptr ||
-                        tracer->may_have_synced({leadership.term_at(commit).value_or(0), commit}) ||
-                        !cluster_.findings.has(Evidence::durable_log);
+    const bool stored = tracer == nullptr || has_stored(*tracer, commit);
     const auto is_quorum = [&](const auto& holds) {
         const auto decides = [&holds](const TraceConfiguration& members) {
             return checker::is_quorum(members, holds);
@@ -161,12 +167,6 @@ Replication::Support Replication::support(const Key& key,
                    ? cluster_.any_configuration(decides)
                    : std::ranges::any_of(tracer->process.deciding, decides);
     };
-    // A single voter commits without any message. Other leaders learn such a commit only from its
-    // requests, and a snapshot need not show its position.
-    if (is_quorum([&](NodeId voter) { return voter == key.second && stored; }) &&
-        (commit <= leadership.end || leadership.sent_snapshot || key.second == committer)) {
-        return Support::sufficient;
-    }
     Support best = Support::none;
     for (const auto& candidate : leadership.matches) {
         const Index index = candidate.second.index;
@@ -195,9 +195,12 @@ Replication::Support Replication::support(const Key& key,
 /// `claim` announces the commit. If it is null, the node has traced the commit, and so its own
 /// leaderships are judged by its traced configurations and its traced disk.
 void Replication::require_support(const Node& node, Term term, Index commit, const Claim& claim) {
+    if (commit <= cluster_.decided_alone) {
+        return;
+    }
     const auto support_of = [&](const auto& each) {
         const bool traced = !claim && each.first.second == node.id;
-        return support(each.first, each.second, commit, node.id, traced ? &node : nullptr);
+        return support(each.first, each.second, commit, traced ? &node : nullptr);
     };
     // The commit index may come from an earlier term in which no request announced it.
     if (std::any_of(leaderships_.rbegin(), leaderships_.rend(), [&](const auto& each) {
@@ -223,6 +226,9 @@ void Replication::require_support(const Node& node, Term term, Index commit, con
 
 void Replication::commit_traced(Node& node, const TraceCommit& commit) {
     Process& process = node.process;
+    if (cluster_.may_decide_alone(node) && has_stored(node, commit.index)) {
+        cluster_.decided_alone = std::max(cluster_.decided_alone, commit.index);
+    }
     // A library may report a commit late, even after another election. A recovered commit index
     // was decided under configurations that this process has not traced.
     if (process.led_term > 0 &&
@@ -392,7 +398,10 @@ void Replication::check_acceptance(Node& node, const Claim& response, const Requ
     // can then never commit it.
     if (index > cluster_.committed &&
         std::min(node.newest_leader, node.durable_vote.term) <= term) {
-        check_durable(cluster_, node, *response, entry);
+        check_durable(cluster_, node, *response, index);
+        if (node.may_have_synced({0, index}) && !node.may_have_synced(entry)) {
+            node.process.unsynced = {term, entry, response};
+        }
     }
     if (entry.term != 0 && std::pair(term, index) >=
                                std::pair(node.acknowledged.term, node.acknowledged.entry.index)) {
@@ -433,12 +442,32 @@ void Replication::check_rejection(const Node& node,
     }
 }
 
-void check_durable(Cluster& cluster, const Node& node, const Message& response, LogId entry) {
-    if (!node.may_have_synced(entry) && cluster.findings.applies(Rule::acknowledge_after_sync)) {
+void check_durable(Cluster& cluster, const Node& node, const Message& response, Index index) {
+    if (!node.may_have_synced({0, index}) &&
+        cluster.findings.applies(Rule::acknowledge_after_sync)) {
         cluster.report(Rule::acknowledge_after_sync,
                        node,
-                       fmt::format("acknowledged index {} before it was durable", entry.index),
+                       fmt::format("acknowledged index {} before it was durable", index),
                        {keep(response)});
+    }
+}
+
+void log_synced(Cluster& cluster, Node& node, LogId last) {
+    node.sync(last);
+    // A source need not trace an index again when it replaces the entry. So only this event proves
+    // that the replacement was not yet durable.
+    if (const Acknowledgement& early = node.process.unsynced; early.claim && early.entry == last) {
+        cluster.report(Rule::acknowledge_after_sync,
+                       node,
+                       fmt::format("acknowledged entry {} of term {} before it was durable, while "
+                                   "its disk held only the entries that it replaced",
+                                   cluster.own(last.index),
+                                   last.term),
+                       {early.claim});
+    }
+    // A single voter may crash before it traces or announces this commit.
+    if (cluster.may_decide_alone(node)) {
+        cluster.decided_alone = std::max(cluster.decided_alone, last.index);
     }
 }
 

@@ -39,7 +39,6 @@ class Replication {
         std::map<NodeId, Match> matches;
         Index commit = 0;
         Index end = 0;  ///< Of all the entries that it has sent or mentioned.
-        bool sent_snapshot = false;
 
         [[nodiscard]] std::optional<Term> term_at(Index index) const;
     };
@@ -54,11 +53,11 @@ class Replication {
     void check_completeness(const Leadership& leadership, const Claim& claim);
     void check_commit(const Node& node, Leadership& leadership, const Claim& claim, Index commit);
     void require_support(const Node& node, Term term, Index commit, const Claim& claim);
+    [[nodiscard]] bool has_stored(const Node& node, Index index) const;
     /// `tracer` is the leader if it has traced this commit, or else null.
     [[nodiscard]] Support support(const Key& key,
                                   const Leadership& leadership,
                                   Index commit,
-                                  NodeId committer,
                                   const Node* tracer);
     void count(const Claim& response, const Pairing& pairing);
     void check_acceptance(Node& node, const Claim& response, const Request& request);
@@ -75,7 +74,10 @@ class Replication {
 /// Records an append, a heartbeat or a snapshot at its receiver.
 void leader_request_delivered(Node& node, const Message& request);
 
-/// The entry must be durable when the node acknowledges it.
-void check_durable(Cluster& cluster, const Node& node, const Message& response, LogId entry);
+/// `index` must be durable when the node acknowledges it.
+void check_durable(Cluster& cluster, const Node& node, const Message& response, Index index);
+
+/// Records a `durable` event.
+void log_synced(Cluster& cluster, Node& node, LogId last);
 
 }  // namespace squall::checker::rules

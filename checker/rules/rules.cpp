@@ -259,7 +259,7 @@ void RuleChecker::traced(const TraceRecord& record) {
     } else if (const auto* state = std::get_if<TraceHardState>(&record.body)) {
         node.durable_vote = {state->term, state->vote};
     } else if (const auto* durable = std::get_if<TraceDurable>(&record.body)) {
-        node.sync({durable->term, durable->index});
+        log_synced(parts_->cluster, node, {durable->term, durable->index});
     } else if (const auto* snapshot = std::get_if<TraceSnapshot>(&record.body)) {
         node.sync({snapshot->term, snapshot->index});
     } else if (const auto* commit = std::get_if<TraceCommit>(&record.body)) {

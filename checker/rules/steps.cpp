@@ -156,7 +156,7 @@ void RuleChecker::Parts::response_in_step(Node& node, const Step& step, const Me
         check_rejection_in_step(cluster, node, logs[node.id], step, response);
     } else if (response.granted && response.index && response.term == node.term) {
         // In any other term, a later leader may have replaced the entries.
-        check_durable(cluster, node, response, {0, *response.index});
+        check_durable(cluster, node, response, *response.index);
         logs[node.id].acknowledge(*response.index);
         if (response.term > node.promised.term) {
             promise(node, {response.term, 0}, keep(response));

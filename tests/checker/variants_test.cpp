@@ -207,28 +207,26 @@ TEST(MessageRules, ALongerLogThatWasDurableDoesNotCoverItsReplacement) {
                         w.trace(2, TraceDurable{2, 2});
                     }
                     w.respond(replacement);
+                    w.trace(2, TraceDurable{2, 2});
                 },
                 {.members = Members::unknown, .traces_durable = true});
 }
 
-TEST(CommitsWithoutMatch, DoNotCountALeaderForTheEntriesThatItReplaced) {
-    expect_rule("commit-quorum",
-                [](Wire& w, bool bug) {
-                    w.append(1, 3, 1, {}, {{1, 7}});
-                    w.trace(3, TraceDurable{1, 5});
-                    w.respond(w.ask(3, 2, 2, {1, 1}));
-                    w.trace(2, TraceDurable{2, 2});
-                    w.respond(w.append(3, 2, 2, {1, 1}, {{2}}));
-                    if (!bug) {
-                        w.trace(3, TraceDurable{2, 2});
-                    }
-                    w.trace(3, bare_commit(2, 2));
-                },
-                {.traces_durable = true});
+TEST(MessageRules, ASourceNeedNotTraceAReplacedIndexAsDurableAgain) {
+    Wire w({.members = Members::unknown, .traces_durable = true});
+    w.append(1, 2, 1, {}, {{1}, {1}});
+    w.trace(2, TraceDurable{1, 2});
+    w.respond(w.append(3, 2, 2, {1, 1}, {{2}}));
+    const Message next = w.append(3, 2, 2, {2, 2}, {{2}});
+    w.trace(2, TraceDurable{2, 3});
+    w.respond(next);
+
+    EXPECT_EQ(w.broken(), "");
 }
 
-TEST(CommitsWithoutMatch, NeedAQuorumAgainOnceASingleVoterHasAddedAnother) {
-    for (const bool bug : {false, true}) {
+TEST(MessageRules, ACommitNeedsAQuorumAgainOnceASingleVoterHasAddedAnother) {
+    for (const auto& [bug, traced] :
+         {std::pair(false, true), {true, true}, {false, false}, {true, false}}) {
         Wire w({.voters = {1}, .members = Members::traced});
         w.trace(1, TraceConfiguration{0, {1}, {}, {2}});
         w.append(1, 2, 1, {}, {{1}}, 1);
@@ -238,7 +236,11 @@ TEST(CommitsWithoutMatch, NeedAQuorumAgainOnceASingleVoterHasAddedAnother) {
         w.trace(1, bare_commit(3, 1));
         w.respond(w.ask(1, 2, 2, {1, 3}));
         w.respond(w.append(1, 2, 2, {1, 3}, {{2}}, 3), !bug);
-        w.trace(1, bare_commit(4, 2));
+        if (traced) {
+            w.trace(1, bare_commit(4, 2));
+        } else {
+            w.append(1, 2, 2, {2, 4}, {}, 4);
+        }
 
         EXPECT_EQ(w.broken(), bug ? "commit-quorum" : "");
     }
@@ -248,6 +250,7 @@ TEST(MessageRules, AFormerSingleVoterExcusesOnlyTheCommitsThatItCanHaveMade) {
     for (const bool bug : {false, true}) {
         Wire w({.voters = {1}, .members = Members::traced});
         w.append(1, 2, 1, {}, {{1}, {1}});
+        w.send({.kind = Kind::snapshot, .from = 1, .to = 2, .term = 1, .log = LogId{1, 1}});
         w.trace(2, TraceConfiguration{2, {1, 2, 3}, {}, {}});
         w.respond(w.ask(2, 3, 2, {1, 2}));
         w.respond(w.append(2, 3, 2, {}, {{1}, {1}}, 2));
