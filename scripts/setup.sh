@@ -322,8 +322,8 @@ provide_go() {
   export SQUALL_GO
 }
 
-# provide_rust HOST fetch|cached: if cargo is missing or too old for that host, puts Debian's newest Rust first in PATH.
-# It is only unpacked, because its package conflicts with Debian's older cargo.
+# provide_rust HOST fetch|cached: if cargo is missing or too old for that host, exports the directory of Debian's newest
+# Rust as SQUALL_RUST_BIN, for hosts/provide. It is only unpacked, because it conflicts with Debian's older cargo.
 provide_rust() {
   local directory=$squall_root/build/peers/cargo-web needed tool
   [[ -f $squall_root/hosts/$1/Cargo.lock && ($2 == fetch || -f $directory/.complete) ]] || return 0
@@ -337,7 +337,7 @@ provide_rust() {
       'LD_LIBRARY_PATH=$(echo "$usr"/lib/*-linux-gnu) exec "$usr/bin/${0##*/}" "$@"' |
       install -D /dev/stdin "$directory/bin/$tool"
   done
-  PATH=$directory/bin:$PATH
+  export SQUALL_RUST_BIN=$directory/bin
 }
 
 # go_cache: prints the directory that keeps compiled Go packages, beside the toolchain. Fails in a read-only checkout.

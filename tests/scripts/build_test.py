@@ -133,7 +133,7 @@ class ShippedSystems(Case):
         for name, text in ("build", ""), ("Cargo.lock", ""), ("Cargo.toml", 'rust-version = "1.88"\n'):
             self.write(f"hosts/crate/{name}", text)
         self.write("hosts/crate/packages.txt", "coreutils\n")
-        self.write("bin/squall", "#!/bin/sh\ncargo --version\n")
+        self.write("bin/squall", '#!/bin/sh\n"${SQUALL_RUST_BIN:+$SQUALL_RUST_BIN/}cargo" --version\n')
         self.write("new-cargo", "#!/bin/sh\necho cargo 1.100.0\n")
         self.write("tools/apt-get", "#!/bin/sh\ntouch one.deb\n")
         self.write("tools/dpkg", f'#!/bin/sh\ninstall -D "{self.scratch}/new-cargo" "$3/usr/bin/cargo"\n')
