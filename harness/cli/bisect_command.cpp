@@ -29,6 +29,11 @@ int run_bisect(const BisectFlags& flags) {
         throw UsageError(
             "--plan: is missing; name the plan of a failing run, or give its flags and --seed");
     }
+    if (asked.has("library-version")) {
+        throw UsageError(
+            "--library-version: bisect builds the commits of a checkout; name releases by their "
+            "tags");
+    }
     const systems::Machine& machine = experiment::this_machine();
     const std::string file = asked.text(asked.has("plan") ? "plan" : "like");
     const auto* system = systems::find_system(

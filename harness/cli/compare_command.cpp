@@ -246,9 +246,10 @@ int run(compare::work::CompareOptions options) {
             std::move(symptoms), suite::work::known_defects_of(system, plan), plan);
     };
     if (!avoiding.empty()) {
-        session.found.remarks.push_back(fmt::format(
-            "to avoid the library's known defects, all plans have {}; --set overrides that",
-            fmt::join(avoiding, " ")));
+        session.found.remarks.push_back(
+            fmt::format("to avoid the library's known defects, all plans have {}; code that needs "
+                        "other values is compared only with --set",
+                        fmt::join(avoiding, " ")));
     }
     session.ignored_checks = ignored_checks;
     session.found.version = experiment::version();

@@ -62,7 +62,9 @@ std::string groups_table(const FailureGroups& groups) {
     return text;
 }
 
-std::string groups_json(const FailureGroups& groups, RunVerdict verdict) {
+std::string groups_json(const FailureGroups& groups,
+                        RunVerdict verdict,
+                        const std::string& library) {
     using nlohmann::ordered_json;
     ordered_json rows = ordered_json::array();
     for (const FailureGroup& group : groups.all()) {
@@ -88,15 +90,21 @@ std::string groups_json(const FailureGroups& groups, RunVerdict verdict) {
     }
     const ordered_json whole{{"squall_groups", 1},
                              {"verdict", to_string(verdict)},
+                             {"library", library},
                              {"runs", groups.runs()},
                              {"failed", groups.failed_runs()},
                              {"groups", rows}};
     return whole.dump(2, ' ', false, ordered_json::error_handler_t::replace) + "\n";
 }
 
-std::string groups_junit(const FailureGroups& groups, RunVerdict verdict) {
+std::string groups_junit(const FailureGroups& groups,
+                         RunVerdict verdict,
+                         const std::string& library) {
     using Result = report::JunitCase::Result;
     report::JunitSuite suite{.name = "squall.search"};
+    if (!library.empty()) {
+        suite.properties.emplace_back("library", library);
+    }
     for (const FailureGroup& group : groups.all()) {
         suite.cases.push_back({.classname = suite.name,
                                .name = group.name,

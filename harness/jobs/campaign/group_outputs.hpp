@@ -10,8 +10,12 @@ namespace squall::harness::campaign {
 [[nodiscard]] std::string groups_table(const FailureGroups& groups);
 
 /// `verdict` is that of the whole search.
-[[nodiscard]] std::string groups_json(const FailureGroups& groups, RunVerdict verdict);
+[[nodiscard]] std::string groups_json(const FailureGroups& groups,
+                                      RunVerdict verdict,
+                                      const std::string& library);
 
-[[nodiscard]] std::string groups_junit(const FailureGroups& groups, RunVerdict verdict);
+[[nodiscard]] std::string groups_junit(const FailureGroups& groups,
+                                       RunVerdict verdict,
+                                       const std::string& library);
 
 }  // namespace squall::harness::campaign

@@ -486,7 +486,6 @@ constexpr auto option_table = std::to_array<Option>({
      .key = "program.limits",
      .type = Type::list,
      .form = "NAME",
-     .needs = {Ability::processes},
      .works_with = swarm,
      .group = library_group,
      .help = "Declare log_in_memory, minority_restarts or recovers_within=TIME; may be repeated",

@@ -49,6 +49,9 @@ class Page {
         add("<h1 class=\"{}\">{}</h1>\n",
             escape_markup(summary_.verdict),
             escape_markup(index_title(summary_) + ignored_words(summary_.ignored_checks)));
+        for (const std::string& library : summary_.libraries) {
+            add("<p><span class=\"dim\">Tested:</span> {}</p>\n", escape_markup(library));
+        }
         if (summary_.loopback) {
             add("<p>Services had no link faults, because they shared the loopback network.</p>\n");
         }

@@ -5,6 +5,7 @@
 
 #include <nlohmann/json.hpp>
 
+#include "checker/catalogue.hpp"
 #include "harness/jobs/suite/summary.hpp"
 #include "harness/support/toml/fields.hpp"
 #include "harness/systems/services/settings.hpp"
@@ -72,9 +73,14 @@ bool uses_setting(const Plan& plan, const std::string& name, const std::string& 
     return found != plan.host_settings.end() && found->second == value;
 }
 
-std::vector<Quarantine> entries_for(const std::vector<KnownDefect>& defects, const Plan& plan) {
+std::vector<Quarantine> entries_for(const std::vector<KnownDefect>& defects,
+                                    const Plan& plan,
+                                    bool of_liveness) {
     std::vector<Quarantine> entries;
     for (const KnownDefect& defect : defects) {
+        if (defect.only_liveness && !of_liveness) {
+            continue;
+        }
         const bool triggered =
             defect.faults.empty() ||
             std::ranges::find_first_of(
@@ -153,7 +159,8 @@ std::vector<std::string> read_compare_settings(const std::string& text, const st
 std::string known_defect(const std::vector<KnownDefect>& defects,
                          const Plan& plan,
                          const triage::Symptom& symptom) {
-    return quarantine_of(entries_for(defects, plan), "", symptom, "");
+    return quarantine_of(
+        entries_for(defects, plan, checker::is_of_service(symptom.check)), "", symptom, "");
 }
 
 }  // namespace squall::harness::suite

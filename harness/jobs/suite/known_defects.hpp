@@ -24,6 +24,8 @@ struct KnownDefect {
     std::map<std::string, std::string> settings;  ///< It needs these values, which are JSON text.
     std::vector<std::string>
         faults;  ///< It needs a fault of one of these classes, if there are any.
+    /// Set for an application, whose own store or state machine can cause any safety violation.
+    bool only_liveness = false;
 };
 
 /// Returns the version in the last word, as in "go.etcd.io/raft/v3 v3.6.0-12-g1a2b3c4".

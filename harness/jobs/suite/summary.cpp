@@ -152,6 +152,26 @@ void excuse_failures(const SuitePast& past, const std::string& why, CellLine& ce
     }
 }
 
+std::set<std::string> libraries_of(const SuitePast& past, const SuiteFile& file) {
+    std::set<store::RowId> cells;
+    for (const store::CellRow& cell : past.cells) {
+        const std::string system = cell.name.substr(cell.name.find('/') + 1) + "/";
+        if (std::ranges::any_of(file.programs, [&system](const Program& program) {
+                return !program.plan.library.system.empty() &&
+                       system.starts_with(program.name + "/");
+            })) {
+            cells.insert(cell.id);
+        }
+    }
+    std::set<std::string> libraries;
+    for (const store::AttemptRow& attempt : past.attempts) {
+        if (cells.contains(attempt.cell) && !attempt.program.version.empty()) {
+            libraries.insert(attempt.program.version);
+        }
+    }
+    return libraries;
+}
+
 }  // namespace
 
 std::size_t SuiteSummary::count(const std::string& wanted) const {
@@ -229,6 +249,7 @@ SuiteSummary summarise(const std::vector<SuitePast>& nights,
     summary.loopback =
         std::ranges::any_of(file.programs, [](const Program& each) { return each.plan.loopback; });
     summary.cells = cell_lines(past);
+    summary.libraries = libraries_of(past, file);
     std::map<std::string, std::string> quarantined;  // By signature, when all of it is.
     std::map<std::string, std::pair<std::size_t, std::string>> by_cell;
     std::set<std::string> counted;

@@ -4,6 +4,7 @@
 #include <cstdint>
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -61,6 +62,7 @@ struct SuiteSummary {
     std::string changed;    ///< Not empty: what was judged changed while the suite ran, and how.
     bool loopback = false;  ///< A service ran on the loopback network, so without link faults.
     std::vector<std::string> ignored_checks{};  ///< In any cell.
+    std::set<std::string> libraries{};  ///< The shipped ones that ran, each with its version.
 
     [[nodiscard]] std::size_t count(const std::string& verdict) const;
     [[nodiscard]] std::uint64_t seeds() const;

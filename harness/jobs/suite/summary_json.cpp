@@ -74,6 +74,9 @@ std::string to_json(const SuiteSummary& summary) {
               {"cells", Json::array()},
               {"nights", Json::array()},
               {"left_out", Json::array()}};
+    if (!summary.libraries.empty()) {
+        json["libraries"] = summary.libraries;
+    }
     if (!summary.ignored_checks.empty()) {
         json["ignored_checks"] = summary.ignored_checks;
     }

@@ -15,6 +15,9 @@ std::string junit(const SuiteSummary& summary) {
         suite.properties.emplace_back("ignored_checks",
                                       fmt::format("{}", fmt::join(summary.ignored_checks, ",")));
     }
+    for (const std::string& library : summary.libraries) {
+        suite.properties.emplace_back("library", library);
+    }
     for (const CellLine& cell : summary.cells) {
         const bool skipped = cell.state != store::CellState::done || cell.verdict == "quarantined";
         suite.cases.push_back({.classname = "squall." + cell.name.substr(0, cell.name.find('/')),

@@ -188,6 +188,9 @@ std::string terminal_text(const SuiteSummary& summary, const std::string& direct
     if (notes.size() > cells_max) {
         out += fmt::format("  ... and {} more cells in summary.json\n", notes.size() - cells_max);
     }
+    for (const std::string& library : summary.libraries) {
+        out += fmt::format("  tested          {}\n", history::visible(one_line(library)));
+    }
     out += fmt::format("  report          {}/index.html\n", directory);
     return out;
 }
@@ -201,6 +204,9 @@ std::string markdown(const SuiteSummary& summary) {
         time_text(summary.suite.started),
         summary.suite.version,
         summary.suite.seed);
+    for (const std::string& library : summary.libraries) {
+        add("Tested {}.\n", plain(library));
+    }
     bool heading = false;
     std::size_t shown = 0;
     for (const SuiteGroup& entry : summary.groups) {

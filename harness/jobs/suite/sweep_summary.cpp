@@ -32,6 +32,9 @@ std::string to_json(const SweepSummary& summary) {
     if (summary.missing_pairs) {
         json["missing_pairs"] = *summary.missing_pairs;
     }
+    if (!summary.library.empty()) {
+        json["library"] = summary.library;
+    }
     if (!summary.note.empty()) {
         json["note"] = summary.note;
     }
@@ -95,6 +98,7 @@ SweepSummary sweep_from_json(const std::string& text, const std::string& name) {
     }
     static_cast<void>(fields.find("missing_pairs"));  // For people; suites do not use it.
     static_cast<void>(fields.find("rules"));
+    static_cast<void>(fields.find("library"));
     fields.finish();
     return summary;
 }

@@ -29,6 +29,7 @@ struct SweepSummary {
     std::optional<std::vector<std::string>> missing_pairs{};
     std::vector<checker::RuleStatus> rules{};  ///< Written, but not read back.
     std::string note{};                        ///< It qualifies the verdict.
+    std::string library{};                     ///< As a host names it. Not read back.
 };
 
 [[nodiscard]] std::string to_json(const SweepSummary& summary);

@@ -18,6 +18,7 @@ class Declarations(Case):
         hello = {"limits": {"log_in_memory": True}}
         self.declaring(1, "forgets", {})
         self.assertIn("; limits: log in memory", self.declaring(0, "forgets", hello))
+        self.assertIn("; limits: log in memory", self.declaring(0, "forgets", {}, f"{SHORT} --limit log_in_memory"))
         swarm = "--swarm --seed 1 --seeds 3 --jobs 1 --nodes 1 --no-shrink"
         self.assertIn("; limits: log in memory", self.declaring(0, "forgets", hello, swarm))
         self.declaring(1, "evicts", hello)

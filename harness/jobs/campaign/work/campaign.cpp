@@ -370,6 +370,7 @@ class CampaignLoop {
     int conclude() {
         const RunVerdict verdict = tally_.verdict();
         suite::SweepSummary summary = summary_of(campaign_, tally_, effort_);
+        summary.library = experiment::library_of(campaign_.planner.common());
         std::string coverage;
         if (const search::Search* guided = plans_.measured_search()) {
             summary.missing_pairs = guided->pairs().missing(guided->possible());

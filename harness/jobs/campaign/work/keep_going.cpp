@@ -16,6 +16,7 @@
 #include "harness/jobs/experiment/called_as.hpp"
 #include "harness/jobs/experiment/read_files.hpp"
 #include "harness/jobs/experiment/run_directory.hpp"
+#include "harness/jobs/experiment/tested_system.hpp"
 #include "harness/jobs/suite/cells.hpp"
 #include "harness/jobs/suite/mute.hpp"
 #include "harness/jobs/suite/summary.hpp"
@@ -204,8 +205,9 @@ void KeepGoing::write(RunVerdict verdict) const {
             std::move(entries),
             {.group = group.name, .reason = group.quarantined() ? group.excuse : "not examined"});
     }
-    experiment::write_file(directory_ + "/groups.json", groups_json(groups_, verdict));
-    experiment::write_file(directory_ + "/junit.xml", groups_junit(groups_, verdict));
+    const std::string library = experiment::library_of(campaign_.planner.common());
+    experiment::write_file(directory_ + "/groups.json", groups_json(groups_, verdict, library));
+    experiment::write_file(directory_ + "/junit.xml", groups_junit(groups_, verdict, library));
     experiment::write_file(directory_ + "/quarantine.toml", entries);
 }
 

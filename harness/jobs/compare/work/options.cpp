@@ -86,6 +86,11 @@ CompareOptions with_system(CompareOptions options) {
             machine.warn("--system: is ignored, because --like names the system");
         }
     }
+    if (!options.plan_file.empty() && options.system == CompareOptions().system &&
+        !options.commands() && !options.plan.has("bin")) {
+        const std::string shipped = machine.read_plan(options.plan_file).library.system;
+        options.system = shipped.empty() ? options.system : shipped;
+    }
     if (!options.commands() && !options.plan.has("bin") && machine.builds(options.system)) {
         if (options.plan.has("library-version")) {
             throw UsageError(
@@ -113,6 +118,7 @@ CompareOptions with_system(CompareOptions options) {
     if (!options.plan.has("bin") && !located.program.empty() && located.service_file.empty()) {
         options.plan.set_command(located.program);  // That of a shipped host.
         options.plan.erase("library").erase("library-version");
+        options.library = located.library;
     }
     if (options.plan.has("arguments") && !options.base_command.empty()) {
         machine.warn(
@@ -235,9 +241,10 @@ std::string compare_command_line(const CompareOptions& options, std::uint64_t se
     }
     add("--build", options.build, "");
     add("--library", options.repository, usual.repository);
-    add("--system",
-        options.library_host.empty() ? options.system : options.library_host,
-        usual.system);
+    add("--library", options.library.directory, "");
+    add("--library-version", options.library.version, "");
+    const std::string shipped = options.library_host + options.library.system;
+    add("--system", shipped.empty() ? options.system : shipped, usual.system);
     for (const std::string& name : options.allowed_losses) {
         add("--allow-loss", name, "");
     }
@@ -252,7 +259,11 @@ std::string compare_command_line(const CompareOptions& options, std::uint64_t se
     line += fmt::format(" --seed {}", seed);
     add("--plan", options.plan_file, "");
     add("--pair", options.pair, "");
-    return line + as_shell_words(request::command_line(options.plan));
+    request::Request plan = options.plan;
+    if (!options.library.system.empty()) {
+        plan.erase("bin").erase("arguments");  // That program is in a cache, which may be deleted.
+    }
+    return line + as_shell_words(request::command_line(plan));
 }
 
 }  // namespace squall::harness::compare::work

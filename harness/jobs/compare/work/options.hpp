@@ -23,6 +23,8 @@ struct CompareOptions {
     std::string definition = {};  ///< The file of a service; from `with_system`.
     /// The shipped host that is built against each revision of its library; from `with_system`.
     std::string library_host = {};
+    /// The library of a shipped host that both sides run with other settings; from `with_system`.
+    Library library = {};
     std::string repository = ".";  ///< A directory of the checkout that has the revisions.
     std::vector<std::string> allowed_losses = {};  ///< Names of capabilities.
     std::string budget = "10m";

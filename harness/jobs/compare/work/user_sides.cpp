@@ -252,7 +252,10 @@ campaign::NodeProgram user_side(const CompareOptions& options,
 
 std::string name_of(const CompareOptions& options, const SideFlags& side) {
     std::vector<std::string> parts{side.revision, side.command};
-    if (side.revision.empty() && side.command.empty()) {
+    if (side.command.empty() && !options.library.system.empty()) {
+        const Library& library = options.library;
+        parts.insert(parts.end(), {library.system, library.version, library.directory});
+    } else if (side.revision.empty() && side.command.empty()) {
         parts.push_back(options.plan.has("bin") ? options.plan.text("bin") : options.system);
     }
     parts.insert(parts.end(), side.settings.begin(), side.settings.end());

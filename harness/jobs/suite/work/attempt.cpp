@@ -118,6 +118,7 @@ void read_files(const AttemptOrder& order, store::AttemptEnd& end) {
     }
     if (end.verdict == "invalid") {
         end.failures.push_back(failure_of(run));
+        open_report_with_group(run);
     }
 }
 

@@ -46,9 +46,14 @@ std::vector<KnownDefect> known_defects_of(const std::string& system, const Plan&
     }
     // Only the host knows the version of Debian's package or of a checkout.
     const auto release = library_version(plan.library.version);
-    return read_known_defects(experiment::read_document(file, limits::file_bytes_max),
-                              file,
-                              release ? release : library_version(experiment::library_of(plan)));
+    std::vector<KnownDefect> defects =
+        read_known_defects(experiment::read_document(file, limits::file_bytes_max),
+                           file,
+                           release ? release : library_version(experiment::library_of(plan)));
+    for (KnownDefect& defect : defects) {
+        defect.only_liveness = system.empty();
+    }
+    return defects;
 }
 
 std::vector<std::string> compare_settings_of(const std::string& system) {

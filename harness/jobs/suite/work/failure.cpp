@@ -10,6 +10,7 @@
 #include <nlohmann/json.hpp>
 
 #include "harness/jobs/experiment/called_as.hpp"
+#include "harness/jobs/experiment/cause.hpp"
 #include "harness/jobs/experiment/read_files.hpp"
 #include "harness/jobs/experiment/run_directory.hpp"
 #include "harness/jobs/experiment/stored_verdict.hpp"
@@ -18,6 +19,7 @@
 #include "harness/verdict/judge/results.hpp"
 #include "harness/verdict/report/words.hpp"
 #include "harness/verdict/triage/symptom.hpp"
+#include "history/assert.hpp"
 
 namespace squall::harness::suite::work {
 namespace {
@@ -76,7 +78,29 @@ std::string stored_evidence(const triage::Evidence& evidence,
     return json.dump();
 }
 
+std::string reason_of_check(const Results& results, const std::string& name) {
+    const auto check = std::ranges::find(results.checks, name, &checker::Check::name);
+    SQUALL_ASSERT(check != results.checks.end());
+    return name + ": " + check->reason;
+}
+
 }  // namespace
+
+void open_report_with_group(const std::string& directory) {
+    const std::string told_by = is_shrunk(directory) ? directory + "/shrunk" : directory;
+    ReadRun run = read_run(told_by, {});
+    // Only a run with two symptoms has a headline that is not its group's: the more severe one.
+    const auto symptoms = triage::symptoms_of(run.results, run.events, {});
+    if (symptoms.size() < 2) {
+        return;
+    }
+    const auto traces = experiment::load_node_traces(told_by, NodeNames(run.results.plan));
+    run.results.directory = told_by;
+    experiment::name_cause(
+        run.results, run.events, traces.records, traces.messages, symptoms.front().check);
+    experiment::quote_logs(run.results, run.events, traces);
+    experiment::write_pages(told_by, run.results, run.events, traces);
+}
 
 store::NewFailure failure_of(const std::string& directory, std::span<const std::string> ignored) {
     std::string told_by = is_shrunk(directory) ? directory + "/shrunk" : directory;
@@ -104,6 +128,9 @@ store::NewFailure failure_of(const std::string& directory, std::span<const std::
     failure.reason = run.results.reasons.empty() ? "" : run.results.reasons.front();
     const auto symptoms =
         triage::symptoms_of(run.results, run.events, traces.records, traces.messages);
+    if (symptoms.size() > 1) {
+        failure.reason = reason_of_check(run.results, symptoms.front().check);
+    }
     triage::Symptom symptom = symptoms.empty() ? triage::Symptom() : symptoms.front();
     symptom.known = known_defect_of(directory, ignored);
     failure.evidence = stored_evidence(evidence, symptom, run.results.plan.nodes, directory);

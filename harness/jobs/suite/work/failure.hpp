@@ -13,6 +13,9 @@ namespace squall::harness::suite::work {
 [[nodiscard]] store::NewFailure failure_of(const std::string& directory,
                                            std::span<const std::string> ignored = {});
 
+/// Makes the reports of the run, or of its shrunk version, begin with the finding of its group.
+void open_report_with_group(const std::string& directory);
+
 [[nodiscard]] bool is_shrunk(const std::string& directory);
 
 /// Its faults are all of the run's, and not those that it takes; says so, and why.

@@ -100,6 +100,7 @@ std::optional<store::NewFailure> SuiteShrinker::result(const suite::FailedIn& wh
                            : unknown ? "it did not fail again"
                                      : "shrinking ended with " + os::describe_exit(wait_status));
         }
+        open_report_with_group(directory + "/run");
         groups_.add(where, failure);
         return failure;
     } catch (const std::exception&) {

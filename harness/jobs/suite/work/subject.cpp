@@ -138,6 +138,10 @@ JudgedProgram judged_program(const suite::Cell& cell,
     if (program.tested.version.empty() && cell.like.starts_programs(cell.tier)) {
         const auto found = experiment::find_tested_system(cell.like, directory).tested;
         program.tested.version = found ? found->version : "";
+        // A shipped host changes with Squall, so only its library's version is of interest.
+        if (found && !found->library.empty() && !cell.like.library.system.empty()) {
+            program.tested.version = found->library;
+        }
     }
     if (program.tested.version.empty()) {
         program.tested.version = experiment::version();  // Squall's own Raft.
