@@ -214,11 +214,8 @@ impl<C: Types, A: Application<Types = C>> RaftNetworkV2<C> for Network<A> {
         request: TransferLeaderRequest<C>,
         option: RPCOption,
     ) -> Outcome<C, TransferLeaderResponse<C>> {
-        // Every voter is told, but only the target campaigns.
-        let raft = match *request.to_node_id() == self.peer {
-            true => fields::transfer(term::<C>(request.from_leader())),
-            false => fields::other(),
-        };
+        // Only the target campaigns, but this releases every voter from the leader's lease.
+        let raft = fields::transfer(term::<C>(request.from_leader()));
         self.call(body("transfer", &request, raft), option).await
     }
 }
