@@ -36,6 +36,6 @@ squall_library(
           summary_junit.cpp
           summary_text.cpp
           sweep_summary.cpp
-  DEPS squall_harness squall_harness_report squall_harness_request squall_harness_services squall_harness_store
-       squall_harness_toml squall_harness_triage squall_suite_web
+  DEPS squall_harness squall_harness_report squall_harness_request squall_harness_store squall_harness_toml squall_harness_triage
+       squall_suite_web
   THIRD_PARTY fmt::fmt nlohmann_json::nlohmann_json)

@@ -8,7 +8,6 @@
 #include "checker/catalogue.hpp"
 #include "harness/jobs/suite/summary.hpp"
 #include "harness/support/toml/fields.hpp"
-#include "harness/systems/services/settings.hpp"
 
 namespace squall::harness::suite {
 
@@ -55,14 +54,8 @@ std::map<std::string, std::string> read_defect_settings(TomlFields& defect) {
     return settings;
 }
 
-/// Returns whether any node has this value at any of its starts. A service's default never matches.
+/// Returns whether any node has this value at any of its starts.
 bool uses_setting(const Plan& plan, const std::string& name, const std::string& value) {
-    if (!plan.service.empty()) {
-        const std::string text =
-            value.starts_with('"') ? nlohmann::json::parse(value).get<std::string>() : value;
-        return std::ranges::count(services::chosen_settings(plan.service, plan.service_file),
-                                  name + "=" + text) > 0;
-    }
     if (const auto varied = plan.host_node_settings.find(name);
         varied != plan.host_node_settings.end()) {
         return std::ranges::any_of(varied->second, [&value](const auto& by_start) {

@@ -21,7 +21,7 @@ class Commands(Sample):
         self.sample(3, "--library library")
 
     def test_a_command_that_cannot_use_the_host_does_not_build_it(self):
-        self.assertIn("use squall sim", self.squall(64, "run --system sample"))
+        self.assertIn("use squall sim", self.squall(64, "run --seed 1 --system sample"))
         self.assertIn("by their tags", self.squall(64, "bisect a b --seed 1 --system sample --library-version 1.0.0"))
         self.assertFalse((self.folder / "cache").exists())
         (self.folder / "s.toml").write_text(SUITE.format(keys='library_version = "2.1.0"'))

@@ -2,10 +2,13 @@
 
 #include <filesystem>
 
+#include <nlohmann/json.hpp>
+
 #include "harness/jobs/experiment/read_files.hpp"
 #include "harness/jobs/experiment/shipped_hosts.hpp"
 #include "harness/jobs/experiment/tested_system.hpp"
 #include "harness/jobs/suite/suite_file.hpp"
+#include "harness/systems/services/settings.hpp"
 
 namespace squall::harness::suite::work {
 
@@ -66,8 +69,15 @@ std::vector<std::string> compare_settings_of(const std::string& system) {
 std::vector<triage::Symptom> labelled(std::vector<triage::Symptom> symptoms,
                                       const std::vector<KnownDefect>& defects,
                                       const Plan& plan) {
+    if (defects.empty()) {
+        return symptoms;
+    }
+    Plan with_settings = plan;
+    for (const auto& [name, text] : services::setting_values(plan.service, plan.service_file)) {
+        with_settings.host_settings[name] = nlohmann::json(text).dump();
+    }
     for (triage::Symptom& symptom : symptoms) {
-        symptom.known = known_defect(defects, plan, symptom);
+        symptom.known = known_defect(defects, with_settings, symptom);
     }
     return symptoms;
 }
