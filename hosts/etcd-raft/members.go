@@ -133,6 +133,10 @@ func (n *node) applyConfChange(entry *pb.Entry) {
 	case "skip":
 		return
 	case "clear":
+		// With trust_changes, it can reach a joint configuration, which admits no simple change.
+		if n.settings.TrustChanges && len(n.members.VotersOutgoing) > 0 {
+			return
+		}
 		change = &pb.ConfChange{Type: put(pb.ConfChangeRemoveNode), NodeID: put(raft.None)}
 	}
 	n.priorCommit = n.commit()
