@@ -33,7 +33,7 @@ fn settings() -> Value {
         "eager_changes": [false, true],
         "fix_removed_leader": fix, "fix_nonvoter_campaign": fix, "fix_unsaved_snapshot": fix,
         "fix_overtaken_change": fix, "fix_repeated_read": fix, "fix_forwarded_twice": fix,
-        "fix_empty_batch": fix, "fix_lost_commit": fix,
+        "fix_empty_batch": fix, "fix_lost_commit": fix, "fix_unsaved_term": fix,
     })
 }
 
@@ -69,14 +69,13 @@ fn main() {
             "configuration"],
         "faults": ["partition", "packet", "ramp", "pause", "clock", "kill", "power", "disk",
             "member", "transfer", "duplicate", "heal-quorum"],
-        "stalls": ["storage", "apply"],
+        "stalls": ["storage", "apply"], "procedures": true,
         "actions": ["snapshot", "request_snapshot", "campaign", "hand_over", "unreachable", "ping",
             "resize_window", "resize_ready", "skip_commits", "free_buffers", "group_commit"],
-        "procedures": true,
         "features": {"pre_vote": {"pre_vote": true}, "check_quorum": {"check_quorum": true},
             "stickiness": {"check_quorum": true}, "leases": {"leases": true}, "read_index": true,
             "responses": true},
-        "settings": settings(),
+        "settings": settings(), "settings_if_absent": {"fix_unsaved_term": false},
         "setting_scopes": {"priority": "node", "advance": "start", "batch_inputs": "node",
             "max_inflight": "node", "max_size_per_msg": "start", "max_committed_size": "start"},
         "setting_excludes": [

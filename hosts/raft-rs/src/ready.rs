@@ -34,12 +34,16 @@ impl Node {
             crate::members::trace_configuration(self.applied.index, &self.members);
         }
         self.observe(true);
-        peers::send(self.raw.raft.term, ready.take_messages());
+        // A single voter leads at once, and its term is durable only when it has committed.
+        let early = self.members.voters.len() == 1 && !self.raw.raft.commit_to_current_term();
+        if !(early && self.start.flag("fix_unsaved_term")) {
+            peers::send(self.raw.raft.term, ready.take_messages());
+        }
         for read in ready.take_read_states() {
             (self.pending).confirm_read(request_id(&read.request_ctx), read.index);
         }
         self.committed.extend(ready.take_committed_entries());
-        let messages = ready.take_persisted_messages();
+        let messages = [ready.take_messages(), ready.take_persisted_messages()].concat();
         if self.advance == "async" {
             let sync = self.syncing + u64::from(ready.must_sync());
             self.unsaved.push((sync, ready.number(), messages));
