@@ -119,12 +119,25 @@ func (n *node) nextChange(progress map[uint64]tracker.Progress, id uint64, to st
 	}
 }
 
+// rejections are the contexts of changes that the state machine rejects, in the two legal ways.
+var rejections = [...]string{"skip", "clear"}
+
 func (n *node) applyConfChange(entry *pb.Entry) {
 	var change pb.ConfChangeI
 	if get(entry.Type) == pb.EntryConfChangeV2 {
 		change = unmarshal(entry.Data, &pb.ConfChangeV2{})
 	} else {
 		change = unmarshal(entry.Data, &pb.ConfChange{})
+	}
+	switch string(change.AsV2().Context) {
+	case "skip":
+		return
+	case "clear":
+		// With trust_changes, it can reach a joint configuration, which admits no simple change.
+		if n.settings.TrustChanges && len(n.members.VotersOutgoing) > 0 {
+			return
+		}
+		change = &pb.ConfChange{Type: put(pb.ConfChangeRemoveNode), NodeID: put(raft.None)}
 	}
 	n.priorCommit = n.commit()
 	n.members = held(n.raft.ApplyConfChange(change))

@@ -45,7 +45,8 @@ func (n *node) setStall(s squallhost.Stall) {
 	}
 }
 
-var actions = []string{"snapshot", "compact", "campaign", "unreachable", "hand_over", "empty_change"}
+var actions = []string{"snapshot", "compact", "campaign", "unreachable", "hand_over", "empty_change",
+	"rejected_change", "empty_proposal"}
 
 // act makes a call that is legal on any node at any time. The library may refuse it.
 func (n *node) act(name string, seed uint64) {
@@ -73,6 +74,16 @@ func (n *node) act(name string, seed uint64) {
 	case "empty_change":
 		if n.mayChange() {
 			n.proposeChange(&pb.ConfChange{Type: put(pb.ConfChangeUpdateNode), NodeID: put(member)})
+		}
+	case "rejected_change":
+		// It changes nothing, so a follower may forward it, and the network may duplicate it.
+		if n.mayChange() || !n.leads() {
+			n.proposeChange(&pb.ConfChange{Type: put(pb.ConfChangeRemoveNode), NodeID: put(member),
+				Context: []byte(rejections[seed>>8&1])})
+		}
+	case "empty_proposal":
+		if !n.mayBeLeaving() {
+			_ = n.raft.Propose(nil)
 		}
 	}
 }

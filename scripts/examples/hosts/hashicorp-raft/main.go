@@ -12,8 +12,9 @@ import (
 
 func main() {
 	rafthost.Serve(rafthost.Application{
-		Workloads:  squallhost.StoreWorkloads,
-		NewMachine: func(*sim.Node) rafthost.Machine { return new(machine) },
+		Workloads:     squallhost.StoreWorkloads,
+		NewMachine:    func(*sim.Node) rafthost.Machine { return new(machine) },
+		ExposeLibrary: true,
 	})
 }
 

@@ -16,7 +16,6 @@ import (
 	"runtime"
 	"runtime/debug"
 	"strconv"
-	"strings"
 	"syscall"
 	"time"
 	"unsafe"
@@ -522,27 +521,10 @@ func (e *Env) guard(run func()) {
 	defer func() {
 		if cause := recover(); cause != nil {
 			fmt.Fprintf(os.Stderr, "%s: panic: %v\n%s", e.Name, cause, debug.Stack())
-			e.Crash(DescribePanic(cause))
+			e.Crash(DescribePanic(cause) + PanicPlace())
 		}
 	}()
 	run()
-}
-
-// DescribePanic returns the message for a panic that the caller is recovering from. Errors of the
-// runtime look alike, so they get the name of the function that failed.
-func DescribePanic(cause any) string {
-	if _, generic := cause.(runtime.Error); generic {
-		callers := make([]uintptr, 32)
-		frames := runtime.CallersFrames(callers[:runtime.Callers(1, callers)])
-		panicked := false
-		for frame, more := frames.Next(); more; frame, more = frames.Next() {
-			if panicked && !strings.HasPrefix(frame.Function, "runtime.") {
-				return fmt.Sprintf("%v in %s", cause, frame.Function)
-			}
-			panicked = panicked || frame.Function == "runtime.gopanic"
-		}
-	}
-	return fmt.Sprint(cause)
 }
 
 func check(err error) {

@@ -3,6 +3,9 @@ package squallhost
 import (
 	"encoding/json"
 	"fmt"
+	"io"
+	"log"
+	"runtime"
 	"strings"
 	"testing"
 )
@@ -119,4 +122,23 @@ func TestTracerMergesOnlyNeighboursAndKeepsTheOrder(t *testing.T) {
 		events = append(events, body.Get("type").Text()+string(body.Get("first"))+string(body.Get("terms")))
 	}
 	expect(t, events, "[role apply1[3,3] apply4[3] sync]")
+}
+
+func TestAPanicNamesTheLineThatCausedIt(t *testing.T) {
+	var absent map[int]int
+	_, _, line, _ := runtime.Caller(0)
+	for offset, fail := range []func(){
+		func() { panic("direct") },
+		func() { log.New(io.Discard, "", 0).Panicf("logged") },
+		func() { absent[0] = 0 },
+	} {
+		func() {
+			defer func() {
+				_ = recover()
+				expect(t, PanicPlace(), fmt.Sprintf(", at squallhost_test.go:%d", line+2+offset))
+			}()
+			fail()
+		}()
+	}
+	expect(t, PanicPlace(), "")
 }

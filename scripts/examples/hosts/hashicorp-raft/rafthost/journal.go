@@ -174,8 +174,8 @@ func (s *stableStore) term() uint64 { return s.number(termKey) }
 
 // vote returns the candidate of the current term, or 0.
 func (s *stableStore) vote() uint64 {
-	if name := s.values[candidateKey]; len(name) > 0 && s.number(voteTermKey) == s.term() {
-		return squallhost.ID(string(name))
+	if address := s.values[candidateKey]; len(address) > 0 && s.number(voteTermKey) == s.term() {
+		return squallhost.ID(nameAt(string(address)))
 	}
 	return 0
 }

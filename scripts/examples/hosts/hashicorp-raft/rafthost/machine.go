@@ -6,6 +6,7 @@ import (
 	"bytes"
 	"encoding/binary"
 	"io"
+	"time"
 
 	"github.com/hashicorp/raft"
 	"squallhost"
@@ -115,6 +116,10 @@ type image struct {
 }
 
 func (i *image) Persist(to raft.SnapshotSink) error {
+	// Commands that are applied meanwhile must not reach the snapshot.
+	if delay := i.node.settings.PersistMs; delay > 0 {
+		time.Sleep(milliseconds(delay))
+	}
 	last := positionOf(to.ID())
 	header := binary.LittleEndian.AppendUint64(appendNumbers(nil, last.Term, last.Index), i.hash)
 	to.(*sink).data = header

@@ -39,6 +39,7 @@ type instance struct {
 	transport  *transport
 	stopped    chan struct{} // Closed when the shutdown is complete.
 	stopping   bool
+	recovers   bool   // RecoverCluster follows the shutdown.
 	readyTerm  uint64 // As leader of this term, it has applied all earlier entries.
 	changing   int    // The number of unfinished membership changes.
 	lastCommit uint64 // The commit index when the host last looked.
@@ -117,7 +118,7 @@ func (n *node) startLibrary() {
 
 func (n *node) founders() (c raft.Configuration) {
 	for _, name := range n.Start.Founders {
-		c.Servers = append(c.Servers, raft.Server{ID: raft.ServerID(name), Address: raft.ServerAddress(name)})
+		c.Servers = append(c.Servers, raft.Server{ID: raft.ServerID(name), Address: n.address(name)})
 	}
 	return c
 }
@@ -166,6 +167,9 @@ func (n *node) restart(r *instance) {
 	n.traceState()
 	n.current = nil
 	close(r.stopped)
+	if r.recovers {
+		n.recoverCluster(r)
+	}
 	if !n.settings.QuickRestart {
 		time.Sleep(timeout)
 	}

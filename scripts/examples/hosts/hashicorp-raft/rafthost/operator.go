@@ -12,10 +12,11 @@ import (
 	"squallhost"
 )
 
-// actions are legal on any node at any time. Restore and RecoverCluster are missing, because they
-// discard acknowledged writes by design.
+// actions are legal on any node at any time. Restore is missing, because by design the leader then
+// commits ahead of its followers.
 var actions = map[string]func(*node, *instance){
 	"snapshot":      func(_ *node, r *instance) { r.Snapshot() },
+	"export":        func(_ *node, r *instance) { export(r.Snapshot()) },
 	"barrier":       func(n *node, r *instance) { r.Barrier(n.enqueueLimit()) },
 	"verify":        func(_ *node, r *instance) { r.VerifyLeader() },
 	"step-down":     (*node).stepDown,
@@ -25,7 +26,9 @@ var actions = map[string]func(*node, *instance){
 	"fail-snapshot": func(n *node, _ *instance) { n.snapshots.failNext = n.settings.StoreErrors },
 	"fail-delete":   func(n *node, _ *instance) { n.logs.failDeletion = n.settings.StoreErrors },
 	"fail-vote":     func(n *node, _ *instance) { n.votes.failNext = n.settings.StoreErrors },
+	"fail-close":    func(n *node, _ *instance) { n.snapshots.failClose = n.settings.StoreErrors },
 	"restart":       (*node).restart,
+	"recover":       func(n *node, r *instance) { r.recovers = true; n.restart(r) },
 	"reload":        (*node).reload,
 }
 
@@ -50,7 +53,7 @@ func (n *node) operate(r *instance, m squallhost.Message) {
 	case "transfer":
 		to := m.Body.Get("to").Text()
 		if voters, _ := split(r.latest.Servers); !n.settings.FixTarget || slices.Contains(voters, squallhost.ID(to)) {
-			r.LeadershipTransferToServer(raft.ServerID(to), raft.ServerAddress(to))
+			r.LeadershipTransferToServer(raft.ServerID(to), n.address(to))
 		}
 	case "change_members":
 		if r.changing > 0 {
@@ -67,6 +70,30 @@ func (n *node) operate(r *instance, m squallhost.Message) {
 	}
 }
 
+// export opens a snapshot as a backup would.
+func export(future raft.SnapshotFuture) {
+	if future.Error() == nil {
+		// A newer snapshot may have replaced it.
+		if _, source, err := future.Open(); err == nil {
+			must(source.Close())
+		}
+	}
+}
+
+// recoverCluster replaces the log of a stopped instance by a snapshot. The library implicitly commits
+// all entries, and gives the members the index 1, so the host calls it only if both are true already.
+// No entry remains, which other runs would not expect.
+func (n *node) recoverCluster(r *instance) {
+	if n.settings.TrailingLogs > 0 || *r.latestIndex != 1 || n.traced.applied < n.logs.last {
+		return
+	}
+	fsm := &machine{node: n, own: n.application.NewMachine(n.Node)}
+	err := raft.RecoverCluster(n.config(), fsm, n.logs, n.votes, n.snapshots, r.transport, *r.latest)
+	if !n.settings.StoreErrors {
+		must(err)
+	}
+}
+
 // stepDown lets the library choose a successor.
 func (n *node) stepDown(r *instance) {
 	if _, learners := split(r.latest.Servers); !n.settings.FixTarget || len(learners) == 0 {
@@ -75,7 +102,7 @@ func (n *node) stepDown(r *instance) {
 }
 
 func (n *node) changeMember(r *instance, change squallhost.Change) {
-	id, address, limit := raft.ServerID(change.Node), raft.ServerAddress(change.Node), n.enqueueLimit()
+	id, address, limit := raft.ServerID(change.Node), n.address(change.Node), n.enqueueLimit()
 	var previous uint64
 	if n.settings.Changes == "conditional" {
 		previous = *r.latestIndex

@@ -6,6 +6,8 @@
 package rafthost
 
 import (
+	"maps"
+
 	"github.com/hashicorp/raft"
 	"squallhost"
 	"squallhost/sim"
@@ -35,6 +37,9 @@ type Application struct {
 	Workloads []string
 	// Packages are import paths, or "main", whose locks, channels and atomics also switch goroutines.
 	Packages []string
+	// ExposeLibrary also samples the settings that trigger the library's known defects, and that run
+	// no further code of the application.
+	ExposeLibrary bool
 }
 
 // Serve speaks the protocol until the input ends.
@@ -64,7 +69,9 @@ func Serve(application Application) {
 		Stalls:            []string{"apply"},
 		Actions:           actionNames(),
 	}
-	declareSettings(&hello)
+	if declareSettings(&hello); !application.ExposeLibrary {
+		maps.Copy(hello.Settings, cautious)
+	}
 	tested := append([]string{"github.com/hashicorp/raft"}, application.Packages...)
 	sim.Serve(hello, tested, func(env *sim.Node) sim.Handler { return startNode(env, application) })
 }

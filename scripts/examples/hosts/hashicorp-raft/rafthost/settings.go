@@ -40,14 +40,16 @@ type settings struct {
 	Pipeline    bool `json:"pipeline" values:"[true,false]" scope:"start"`
 	MaxPool     int  `json:"max_pool" values:"[3,1]" scope:"start"`
 	RPCMs       int  `json:"rpc_ms" values:"[2000,500,4000]"`
-	MaxInFlight int  `json:"max_in_flight" values:"[2,3,130]" scope:"start" needs:"MaxRPCsInFlight"`
+	MaxInFlight int  `json:"max_in_flight" values:"[2,3,130,1]" scope:"start" needs:"MaxRPCsInFlight"`
 	NewTimes    bool `json:"new_time_format" values:"[false,true]" scope:"start" needs:"MsgpackUseNewTimeFormat"`
+	Ports       bool `json:"ports" values:"[false,true]"` // A server's address differs from its id.
 
 	// The stores, and the optional interfaces of the state machine.
 	LogCache    int    `json:"log_cache" values:"[0,4,512]" scope:"start"`
 	OneFile     bool   `json:"one_file" values:"[true,false]" scope:"node"` // For the log and the votes.
 	Monotonic   bool   `json:"monotonic" values:"[false,true]" scope:"node" needs:"MaxRPCsInFlight"`
-	Retain      int    `json:"retain" values:"[2,1]" scope:"start"` // Snapshots.
+	Retain      int    `json:"retain" values:"[2,1]" scope:"start"`          // Snapshots.
+	PersistMs   int    `json:"persist_ms" values:"[0,50,500]" scope:"start"` // Between Snapshot and Persist.
 	Machine     string `json:"machine" values:"[\"plain\",\"batching\",\"configurations\"]" scope:"start"`
 	StoreErrors bool   `json:"store_errors" values:"[false,false,true]"` // Actions can make a write fail.
 
@@ -70,6 +72,10 @@ type settings struct {
 	StrictReads bool `json:"strict_reads" values:"[false]"` // `read-quorum` applies to VerifyLeader.
 	Verbose     bool `json:"verbose" values:"[false]"`      // The library also logs routine events.
 }
+
+// cautious has the values that are sampled without Application.ExposeLibrary.
+var cautious = map[string][]any{"fast_path": {false}, "store_errors": {false}, "reads": {"barrier", "log"},
+	"fix_deposed": {true}, "fix_target": {true}, "fix_shutdown": {true}}
 
 func declareSettings(hello *squallhost.Hello) {
 	hello.Settings, hello.SettingScopes = map[string][]any{}, map[string]string{}

@@ -21,7 +21,8 @@ type snapshotStore struct {
 	file     *squallhost.Log
 	retained []snapshot // Newest first.
 	created  int
-	failNext bool
+
+	failNext, failClose bool // The next Write or Close of a sink fails.
 }
 
 type snapshot struct {
@@ -116,6 +117,10 @@ func (s *sink) Cancel() error {
 }
 
 func (s *sink) Close() error {
+	if !s.closed && s.store.failClose {
+		s.closed, s.store.failClose = true, false
+		return errDiskFull
+	}
 	if !s.closed {
 		s.closed, s.meta.Size = true, int64(len(s.data))
 		s.store.add(s.snapshot)

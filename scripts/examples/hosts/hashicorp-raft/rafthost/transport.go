@@ -4,6 +4,7 @@ package rafthost
 
 import (
 	"net"
+	"strings"
 	"time"
 
 	"github.com/hashicorp/raft"
@@ -38,6 +39,18 @@ func (t *transport) AppendEntriesPipeline(id raft.ServerID, to raft.ServerAddres
 	return t.NetworkTransport.AppendEntriesPipeline(id, to)
 }
 
+const port = ":8300"
+
+// address returns where a server listens. Before protocol version 3, that must be its id.
+func (n *node) address(name string) raft.ServerAddress {
+	if n.settings.Ports && n.settings.ProtocolVersion >= 3 {
+		name += port
+	}
+	return raft.ServerAddress(name)
+}
+
+func nameAt(address string) string { return strings.TrimSuffix(address, port) }
+
 // listen opens the node's port, which outlives each instance's transport.
 func (n *node) listen() {
 	n.Label, n.Observe = label, observe
@@ -55,7 +68,7 @@ type streams struct {
 	closed chan struct{}
 }
 
-func (s *streams) Addr() net.Addr { return s.node.listener.Addr() }
+func (s *streams) Addr() net.Addr { return sim.Addr(s.node.address(s.node.Name)) }
 
 func (s *streams) Close() error {
 	close(s.closed)
@@ -72,7 +85,7 @@ func (s *streams) Accept() (net.Conn, error) {
 }
 
 func (s *streams) Dial(to raft.ServerAddress, limit time.Duration) (net.Conn, error) {
-	conn, err := s.node.Dial(string(to), limit)
+	conn, err := s.node.Dial(nameAt(string(to)), limit)
 	if err != nil {
 		return nil, err
 	}

@@ -6,6 +6,8 @@
 #![allow(unknown_lints, unexpected_cfgs)] // Cargo 1.63 cannot declare `tokio_unstable`.
 
 pub mod base64;
+#[cfg(feature = "coverage")]
+mod coverage;
 mod entropy;
 pub mod fields;
 pub mod fs;

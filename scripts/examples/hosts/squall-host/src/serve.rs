@@ -32,6 +32,8 @@ pub fn serve<N: Node + 'static>(
     hello["type"] = "hello_ok".into();
     hello["version"] = 1.into();
     report_panics();
+    #[cfg(feature = "coverage")]
+    crate::coverage::discard();
     let create: Create = Arc::new(move |start| Box::new(create(start)));
     let (main, turns) = channel();
     let mut host = Box::new(Host {
@@ -51,6 +53,10 @@ pub fn serve<N: Node + 'static>(
         host.check(outcome);
     }
     host.nodes.into_values().for_each(Incarnation::stop);
+    #[cfg(feature = "coverage")]
+    if let Ok(directory) = std::env::var("SQUALL_COVERAGE_DIR") {
+        crate::coverage::write(&directory).expect("cannot write the coverage");
+    }
 }
 
 /// A hook also sees the panics of tasks, which an async runtime would swallow.

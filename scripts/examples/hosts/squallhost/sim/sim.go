@@ -166,7 +166,7 @@ func (n *Node) handle(m squallhost.Message) {
 // crash sends the stack to the node's log, because its addresses do not repeat.
 func (n *Node) crash(cause any) {
 	fmt.Fprintf(os.Stderr, "%s: panic: %v\n%s", n.Name, cause, debug.Stack())
-	n.Crash(squallhost.DescribePanic(cause))
+	n.Crash(squallhost.DescribePanic(cause) + squallhost.PanicPlace())
 }
 
 func (n *Node) nextSerial() uint64 {
