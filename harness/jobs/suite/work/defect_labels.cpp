@@ -16,7 +16,7 @@ namespace {
 
 /// Returns the path of the system's library.toml, or nothing if it has none.
 std::string library_manifest(const std::string& system) {
-    std::string file = experiment::shipped_host_file(system, "library.toml");
+    const std::string file = experiment::shipped_host_file(system, "library.toml");
     std::error_code ignored;
     return experiment::is_shipped_host(system) && std::filesystem::exists(file, ignored) ? file
                                                                                          : "";
