@@ -99,7 +99,9 @@ void open_report_with_group(const std::string& directory) {
     experiment::name_cause(
         run.results, run.events, traces.records, traces.messages, symptoms.front().check);
     experiment::quote_logs(run.results, run.events, traces);
-    experiment::write_pages(told_by, run.results, run.events, traces);
+    // A full disk must not cost the failure its group; the earlier reports then remain.
+    static_cast<void>(experiment::exit_after_writing(
+        0, [&] { experiment::write_pages(told_by, run.results, run.events, traces); }));
 }
 
 store::NewFailure failure_of(const std::string& directory, std::span<const std::string> ignored) {
