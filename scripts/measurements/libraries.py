@@ -1,17 +1,22 @@
-"""Bugs from the history of the Go libraries, put back into a copy of Debian 12's version.
+"""Bugs from the history of the libraries, put back into a copy of a release.
 
 library_bugs/SYSTEM.toml has `library`, its import path, and a table for each bug, harmless patch or fix. Each has
 `what` and `edits`. An edit replaces the only match of the regular expression `find` in `file`, or in its function
 `within`, with `put`, where \\g<0> is the match. A bug that only wastes resources names its metric as `cost`, and counts
 as reported if compare lists that among the significant changes.
+
+The release is Debian 12's, unless the file has a `version` of the Go module or crate. Its `parts` are crates that the
+library depends on, with their versions. Each is copied into a directory of its name, so that edits can reach it.
 """
+import json
+import os
 import re
 import shutil
 import tomllib
 from pathlib import Path
 from typing import Any, Literal
 
-from .runner import ROOT, Run, Squall, checks, provide, read_json, require, require_among, row, scratch
+from .runner import ROOT, Run, Squall, checks, provide, read_json, require, require_among, row, scratch, scratch_file
 
 System = Literal["etcd-raft", "hashicorp-raft"]
 
@@ -19,12 +24,25 @@ System = Literal["etcd-raft", "hashicorp-raft"]
 def edited(text: str, edit: dict[str, str], place: str) -> str:
     begin, end = 0, len(text)
     if within := edit.get("within"):
-        functions = list(re.finditer(rf"(?ms)^func (\([^)]*\) )?{re.escape(within)}\(.*?^}}", text))
+        name = re.escape(within)
+        go, rust = rf"^func (?:\([^)]*\) )?{name}\(.*?^}}", rf"^( *)[\w() ]*\bfn {name}[(<].*?^\1}}"
+        functions = list(re.finditer(f"(?ms){go}|{rust}", text))
         require(len(functions) == 1, f"{place}: {len(functions)} functions are named {within}")
         begin, end = functions[0].span()
     part, matches = re.subn(edit["find"], edit["put"], text[begin:end])
     require(matches == 1, f"{place}: '{edit['find']}' matches {matches} times; it must match once")
     return text[:begin] + part + text[end:]
+
+
+def download(name: str, version: str) -> Path:
+    """Returns the sources of a release in the cache of Go or Cargo. Only the names of Go modules have a slash."""
+    if "/" in name:
+        return Path(json.loads(Run("go", "mod", "download", "-json", f"{name}@v{version}").expect(0).stdout)["Dir"])
+    Run("cargo", "info", f"{name}@{version}").expect(0)
+    cache = Path(os.environ.get("CARGO_HOME") or Path.home() / ".cargo", "registry/src")
+    copies = sorted(cache.glob(f"*/{name}-{version}"))
+    require(copies, f"Cargo did not unpack {name} {version} in {cache}")
+    return copies[0]
 
 
 class Library:
@@ -34,12 +52,22 @@ class Library:
         self.system, self.file = system, data or Path(__file__).with_name("library_bugs") / f"{system}.toml"
         require(self.file.is_file(), f"there is no file {self.file}")
         self.data = tomllib.loads(self.file.read_text())
-        provide(system)
-        source = Path("/usr/share/gocode/src", self.data["library"])
-        require(source.is_dir(), f"{source} is missing; install the packages of the host {system}")
-        self.root = shutil.copytree(source, scratch() / "library")
+        if version := self.data.get("version"):
+            source = download(self.data["library"], version)
+        else:
+            provide(system)
+            source = Path("/usr/share/gocode/src", self.data["library"])
+            require(source.is_dir(), f"{source} is missing; install the packages of the host {system}")
+        self.root = scratch() / "library"
+        Run("cp", "-rL", "--no-preserve=mode", source, self.root).expect(0)  # Go's cache is read-only.
+        for part, release in self.data.get("parts", {}).items():
+            shutil.copytree(download(part, release), self.root / part)
+            path = {"file": "Cargo.toml", "find": rf"\[dependencies\.{part}]", "put": rf'\g<0>\npath = "{part}"'}
+            self.edit(path, "parts")
         self.git("init")
         self.commit()
+        if version:
+            self.git(f"tag v{version}")  # It selects the known defects.
 
     def commit(self) -> None:
         self.git("add .")
@@ -54,9 +82,17 @@ class Library:
     def apply(self, kind: str, name: str) -> None:
         self.git("checkout .")
         for edit in self.data[kind][name]["edits"]:
-            file, place = self.root / edit["file"], f"{self.file}: {kind}.{name}: {edit['file']}"
-            require(file.is_file(), f"{place}: the library has no such file")
-            file.write_text(edited(file.read_text(), edit, place))
+            self.edit(edit, f"{kind}.{name}")
+
+    def edit(self, edit: dict[str, str], table: str) -> None:
+        file, place = self.root / edit["file"], f"{self.file}: {table}: {edit['file']}"
+        require(file.is_file(), f"{place}: the library has no such file")
+        file.write_text(edited(file.read_text(), edit, place))
+
+    def sides(self) -> list[str]:
+        """Returns the flags with which `squall compare`, in `root`, judges the applied patch and shrinks nothing."""
+        patch = scratch_file("change.patch", self.git("diff"))
+        return ["--system", self.system, "--base", "HEAD", "--patch", str(patch), "--shrink-budget", "1ms"]
 
     def host(self) -> Path:
         program = scratch() / "host"
@@ -93,11 +129,8 @@ def library_bugs(system: System, *names: str, by: Literal["compare", "search"] =
         out, common = scratch() / "out", f"--seed {seed} --jobs {jobs} {flags}"
         costly = False
         if by == "compare":
-            patch = out.with_name("change.patch")
-            patch.write_text(library.git("diff"))
-            run = squall(f"compare --base HEAD --shrink-budget 1ms {common}", system=system, patch=patch,
-                         budget=budget, out=out, cwd=library.root).expect(0, 1, 2)
-            found = read_json(out / "compare.json")
+            run = squall(f"compare {common}", *library.sides(), budget=budget, out=out, cwd=library.root)
+            found = read_json(run.expect(0, 1, 2).out / "compare.json")
             result = ": ".join([found["verdict"], *found["reasons"][:1]])
             if cost := library.data[kinds[name]][name].get("cost"):
                 first_screen = (out / "compare.md").read_text().partition("<details>")[0]
