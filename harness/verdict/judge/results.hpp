@@ -2,10 +2,12 @@
 // detectors said.
 #pragma once
 
+#include <algorithm>
 #include <cstdint>
 #include <map>
 #include <optional>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "checker/check.hpp"
@@ -128,6 +130,12 @@ struct Results {
     bool ended_at_violation = false;
     Time monotonic_origin{};           ///< See RunRecord.
     double operations_per_second = 0;  ///< Completed ok, main phase.
+
+    /// Returns null if the run has no such check.
+    [[nodiscard]] const checker::Check* find_check(std::string_view name) const {
+        const auto found = std::ranges::find(checks, name, &checker::Check::name);
+        return found == checks.end() ? nullptr : &*found;
+    }
 };
 
 }  // namespace squall::harness

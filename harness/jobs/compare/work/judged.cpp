@@ -174,9 +174,4 @@ void tell(const Results& results, const std::string& directory, compare::KeptFai
     tell_story(results, {.events = events, .traces = traces, .names = names}, failure);
 }
 
-const checker::Check* find_check(const Results& results, const std::string& name) {
-    const auto found = std::ranges::find(results.checks, name, &checker::Check::name);
-    return found == results.checks.end() ? nullptr : &*found;
-}
-
 }  // namespace squall::harness::compare::work

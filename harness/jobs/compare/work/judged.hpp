@@ -78,7 +78,4 @@ void tell(const campaign::Trial& trial, compare::KeptFailure& failure);
 /// The same for the run in a directory.
 void tell(const Results& results, const std::string& directory, compare::KeptFailure& failure);
 
-/// Of the check of that name: its reason and its details. Null when there is none.
-[[nodiscard]] const checker::Check* find_check(const Results& results, const std::string& name);
-
 }  // namespace squall::harness::compare::work

@@ -129,7 +129,7 @@ std::string CompareSession::keep(const compare::PairOutcome& pair,
     failure.profile = pair.profile;
     failure.seed = pair.seed;
     failure.patch = patch;
-    if (const checker::Check* shown_check = find_check(results, check)) {
+    if (const checker::Check* shown_check = results.find_check(check)) {
         failure.reason = shown_check->reason;
         failure.simulator_died = shown_check->detector == simulator_crash;
         failure.details = shown_check->details;

@@ -118,7 +118,7 @@ void shrink_failure(CompareSession& session,
     }
     const Results results =
         experiment::read_results(directory + "/shrunk/results.json", shrunk.plan);
-    if (const checker::Check* check = find_check(results, failure.check)) {
+    if (const checker::Check* check = results.find_check(failure.check)) {
         failure.reason = check->reason;
         failure.details = check->details;
         failure.rule = check->rule;

@@ -78,12 +78,6 @@ std::string stored_evidence(const triage::Evidence& evidence,
     return json.dump();
 }
 
-std::string reason_of_check(const Results& results, const std::string& name) {
-    const auto check = std::ranges::find(results.checks, name, &checker::Check::name);
-    SQUALL_ASSERT(check != results.checks.end());
-    return name + ": " + check->reason;
-}
-
 }  // namespace
 
 void open_report_with_group(const std::string& directory) {
@@ -131,7 +125,9 @@ store::NewFailure failure_of(const std::string& directory, std::span<const std::
     const auto symptoms =
         triage::symptoms_of(run.results, run.events, traces.records, traces.messages);
     if (symptoms.size() > 1) {
-        failure.reason = reason_of_check(run.results, symptoms.front().check);
+        const checker::Check* check = run.results.find_check(symptoms.front().check);
+        SQUALL_ASSERT(check != nullptr);
+        failure.reason = check->name + ": " + check->reason;
     }
     triage::Symptom symptom = symptoms.empty() ? triage::Symptom() : symptoms.front();
     symptom.known = known_defect_of(directory, ignored);
