@@ -193,7 +193,13 @@ std::string library_of(const Plan& plan) {
     try {
         const systems::System* system = systems::find_system(plan.system);
         const HostOffer* offer = system != nullptr ? system->offer(plan, this_machine()) : nullptr;
-        return offer != nullptr ? offer->library : "";
+        if (offer != nullptr || plan.library.system.empty() || plan.program.empty()) {
+            return offer != nullptr ? offer->library : "";
+        }
+        const os::ScratchDirectory scratch("");
+        const os::ToolResult said =
+            run_bounded({plan.program.front(), "--version"}, scratch.path());
+        return said.code == 0 ? version_line(said.output) : "";
     } catch (const std::runtime_error&) {
         return {};  // The run reports a host that does not start.
     }
@@ -255,7 +261,7 @@ TestedSystem find_tested_system(const Plan& plan, const std::string& directory) 
     }
     tested.previous =
         previous_version(plan, service ? command : std::vector<std::string>(), directory);
-    tested.library = library_of(plan);
+    tested.library = service ? "" : library_of(plan);  // The version of a service names it.
     tested.settings = settings_of(plan, std::move(settings));
     return {tested.version.empty() ? std::nullopt : std::optional(std::move(tested)),
             std::move(problem)};

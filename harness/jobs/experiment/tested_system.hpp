@@ -15,7 +15,8 @@ struct TestedSystem {
     std::string problem;           ///< Why a command that was to tell did not.
 };
 
-/// Returns the library and its version as the plan's host names them, or an empty string.
+/// Returns the library and its version as the plan's host or shipped service names them, or an
+/// empty string.
 [[nodiscard]] std::string library_of(const Plan& plan);
 
 /// The first line with a number that the program's own command says; else the commit of the
