@@ -65,6 +65,7 @@ constexpr std::array anomaly_rows{
     Row{Anomaly::learner_campaigned, "learner-campaigned", "a learner campaigned"},
     Row{Anomaly::non_atomic, "non-atomic", "non-atomic access to several keys"},
     Row{Anomaly::forgot_led_term, "forgot-led-term", "a leader forgot its term"},
+    Row{Anomaly::behind_while_idle, "behind-while-idle", "a node stays behind in an idle cluster"},
 };
 
 const Row& row_of(Anomaly anomaly) {

@@ -50,6 +50,8 @@ enum class Anomaly : std::uint8_t {
     non_atomic,  ///< Each key alone is linearizable.
     // What nodes must remember.
     forgot_led_term,
+    // Replication without new writes.
+    behind_while_idle,
 };
 
 /// "stale-read": for files.

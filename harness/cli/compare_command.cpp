@@ -30,6 +30,7 @@
 #include "harness/jobs/experiment/this_machine.hpp"
 #include "harness/jobs/experiment/version.hpp"
 #include "harness/jobs/suite/work/defect_labels.hpp"
+#include "harness/search/families.hpp"
 #include "harness/support/exit_code.hpp"
 #include "harness/support/failure.hpp"
 #include "harness/support/os/reaper.hpp"
@@ -70,7 +71,7 @@ void name_replays(const compare::work::CompareOptions& options,
         compare::work::CompareOptions again = options;
         const bool real = failure.tier == Tier::processes;
         // Only its plan file names a branch.
-        const bool drawn = failure.profile == "general" || failure.profile == "short";
+        const bool drawn = search::find_family(failure.profile).has_value();
         if (!real && drawn && !options.described() && options.plan_file.empty() &&
             options.pair.empty()) {
             compare::work::CompareOptions pair = options;

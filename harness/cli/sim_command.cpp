@@ -27,6 +27,7 @@ int run(SimOptions options, const CLI::App& command) {
     require_range("--jobs", many.jobs, 1, jobs_max);
     if (many.search) {
         options.plan.add("swarm", "", request::Rank::flag, "--search");
+        options.plan.searches = true;
     }
     watch_for_aborts();
     const std::uint64_t seed = experiment::fresh_seed(options.plan);

@@ -91,13 +91,16 @@ void Clients::hasten(Time now, Duration gap_max) {
 }
 
 void Clients::run_due(Time now, bool disturbed) {
+    // A main phase that is extended for more operations needs its clients again.
+    const bool idle = plan_.idle_from > Time{} && !plan_.operations && now >= plan_.idle_from &&
+                      now < plan_.time_limit;
     while (!due_.empty() && due_.top().first <= now) {
         const std::uint32_t index = due_.top().second;
         due_.pop();
-        invoke_next(index, now);
+        idle ? wait(index, plan_.time_limit) : invoke_next(index, now);
     }
     // Without a fault, a node holds requests because it is overloaded, and must not get more.
-    disturbed_ = disturbed && !stopped_;
+    disturbed_ = disturbed && !stopped_ && !idle;
     for (NodeId node = 1; disturbed_ && node < flows_.size(); ++node) {
         if (flows_[node].waiting > 0 && flows_[node].next_read <= now) {
             read_from(node, now);

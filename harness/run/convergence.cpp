@@ -11,7 +11,8 @@ namespace squall::harness {
 
 Duration convergence_time_max(const Plan& plan) {
     // Each node may be restarted once and paused once, and each time a bound begins again.
-    return (2 * plan.nodes + 5) * (plan.recovery_bound + plan.late_bound);
+    const std::uint32_t idle_bounds = plan.idle_from > Time{} ? 2 : 0;
+    return (2 * plan.nodes + 5 + idle_bounds) * (plan.recovery_bound + plan.late_bound);
 }
 
 Convergence::Convergence(const Plan& plan,

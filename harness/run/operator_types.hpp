@@ -20,6 +20,8 @@ struct LeaderView {
     MemberDetails details{};
     /// Every node has a configuration that records disks, so it would recognize an empty one.
     bool disks_known = false;
+    /// The system lets a removed server return empty with its id, without telling the disks apart.
+    bool reuses_ids = false;
 };
 
 /// One request to a leader. Empty: nothing is missing.

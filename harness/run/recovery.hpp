@@ -12,6 +12,14 @@
 
 namespace squall::harness {
 
+/// A member that stayed behind the leader of an idle cluster.
+struct IdleLag {
+    NodeId node = 0;  ///< 0: there was none.
+    std::uint64_t applied = 0;
+    NodeId leader = 0;
+    std::uint64_t target = 0;  ///< The leader's applied index.
+};
+
 struct RecoveryFacts {
     bool observed = false;  ///< False if the run ended early or its final reads failed.
     /// The nodes that neither served nor redirected, with their last error.
@@ -27,6 +35,7 @@ struct RecoveryFacts {
     bool write_missing = false;
     bool failed_over = false;
     std::vector<NodeId> irreplaceable;  ///< No request succeeded while they were paused.
+    IdleLag idle_lag;
 };
 
 /// Returns the verdict without excuses for a stalled machine. `quorum_only` means that some nodes

@@ -10,6 +10,7 @@
 #include "harness/run/fault_retries.hpp"
 #include "harness/run/faults.hpp"
 #include "harness/run/final_reads.hpp"
+#include "harness/run/idle_replicas.hpp"
 #include "harness/run/lost_nodes.hpp"
 #include "harness/run/operations.hpp"
 #include "harness/run/output.hpp"
@@ -88,6 +89,7 @@ class Run::Impl {
                                     clients_.next_due().value_or(never),
                                     finals_.next_due().value_or(never),
                                     convergence_.next_due(output_.now()).value_or(never),
+                                    idle_.next_due().value_or(never),
                                     audit_.next_due().value_or(never)});
         return wake == never ? std::nullopt : std::optional<Time>(wake);
     }
@@ -295,7 +297,8 @@ class Run::Impl {
                 }
                 return false;
             case Phase::heal:
-                if (healed(now) && convergence_.revive(now)) {
+                if (healed(now) && convergence_.revive(now) && idle_.await(now)) {
+                    convergence_.note(idle_.lag());
                     begin_settle();
                     return true;
                 }
@@ -432,6 +435,7 @@ class Run::Impl {
     FinalReads finals_;
     Audit audit_;
     Convergence convergence_;
+    IdleReplicas idle_{plan_, watch_, faults_};
     Phase phase_ = Phase::before;
     PhaseTimes times_{plan_};
     FailoverProbe probe_{plan_, faults_};

@@ -1,6 +1,8 @@
 squall_library(squall_harness_search WARM UNIT runs SOURCES
   avoidance.cpp
   bursts.cpp
+  families.cpp
+  family_plans.cpp
   features.cpp
   implied_traces.cpp
   long_faults.cpp

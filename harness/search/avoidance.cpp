@@ -14,6 +14,15 @@ std::set<std::string> ingredients_of(const Plan& plan) {
     for (const nemesis::PlannedFault& fault : plan.faults) {
         ingredients.insert(fault.name);
     }
+    // The absence of something is an ingredient too, so that the search can favour its presence.
+    for (const char* name : {"member", "transfer", "kill", "power", "disk", "stall", "action"}) {
+        if (!ingredients.contains(name)) {
+            ingredients.insert(fmt::format("no {}", name));
+        }
+    }
+    constexpr std::uint64_t frequent_snapshots_max = 30;
+    ingredients.insert(plan.snapshot_interval <= frequent_snapshots_max ? "frequent snapshots"
+                                                                        : "rare snapshots");
     for (const auto& [name, value] : plan.host_settings) {
         ingredients.insert(
             fmt::format("{}={}", name, plan.host_node_settings.contains(name) ? "mixed" : value));

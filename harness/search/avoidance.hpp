@@ -1,6 +1,6 @@
-// Steers a search that continues after failures away from the settings and fault classes with which
-// it keeps failing, because such runs hide rarer failures. Nothing is excluded entirely, and a
-// search without failures is unaffected. Pure.
+// Steers a search away from the settings and fault classes with which its runs fail to be useful:
+// they end in a failure that hides rarer ones, or they miss the patch under test. Nothing is
+// excluded entirely, and a search without such runs is unaffected. Pure.
 #pragma once
 
 #include <cstdint>
@@ -13,7 +13,8 @@
 
 namespace squall::harness::search {
 
-/// Returns the plan's fault classes, and its settings as NAME=VALUE.
+/// Returns the plan's fault classes, the main ones that it lacks, how often it takes snapshots, and
+/// its settings as NAME=VALUE.
 [[nodiscard]] std::set<std::string> ingredients_of(const Plan& plan);
 
 /// The percentage of plans to skip, by ingredient.

@@ -105,13 +105,11 @@ FeatureSet possible_features(const Plan& plan, const Scope& scope) {
     FeatureSet possible;
     for (std::size_t i = 0; i < feature_count; ++i) {
         const auto feature = static_cast<Feature>(i);
-        possible.set(feature,
-                     plan.has(Ability::declarations) ? host_offers(plan, feature)
-                     : is_fault(feature)             ? scope.allows(class_of(feature))
-                                                     : plan.has(Ability::tuning));
-    }
-    for (const Feature declared : {stall, action}) {
-        possible.set(declared, plan.host_survives(to_string(declared)));
+        const bool offered =
+            plan.has(Ability::declarations) || feature == stall || feature == action
+                ? host_offers(plan, feature)
+                : is_fault(feature) || plan.has(Ability::tuning);
+        possible.set(feature, offered && (!is_fault(feature) || scope.allows(class_of(feature))));
     }
     possible.set(other, !scope.other_classes().empty());
     if (!scope.newest) {

@@ -93,6 +93,11 @@ struct Scope {
 
     [[nodiscard]] bool allows(std::string_view fault_class) const;
 
+    /// Whether a minority may stay broken, which kills nodes or cuts their links.
+    [[nodiscard]] bool allows_lost_minority() const {
+        return allows("kill") && allows("partition");
+    }
+
     /// Returns the classes for which Feature::other stands.
     [[nodiscard]] std::vector<std::string> other_classes() const;
 };

@@ -1,6 +1,7 @@
 #include "harness/search/search.hpp"
 
 #include <algorithm>
+#include <iterator>
 #include <utility>
 
 #include <fmt/format.h>
@@ -13,18 +14,13 @@
 namespace squall::harness::search {
 namespace {
 
-/// Swarm plans keep large clusters, high load and long faults in the search. Each costs about as
-/// much as five others.
-bool is_swarm_turn(std::uint64_t number) {
-    return number % 20 == 19;
-}
-
 // In election timeouts.
 constexpr int branch_length = 6;
 constexpr int branch_start_max = 30;
 
 /// Bounds the memory of a long search.
 constexpr std::size_t states_max = 50'000;
+constexpr std::size_t marks_max = 1'000'000;
 
 Time main_phase_start(const RunRecord& record) {
     const auto found = std::ranges::find_if(record.events, [](const history::Event& event) {
@@ -50,39 +46,42 @@ std::vector<Feature> branch_faults(const Plan& parent, const Scope& scope) {
 
 }  // namespace
 
-const char* to_string(Method method) {
-    constexpr std::array names{"general", "short", "branch", "change"};
-    return names.at(static_cast<std::size_t>(method));
-}
-
 Observation observe(Method method,
                     const RunRecord& record,
                     const Results& results,
                     std::span<const checker::TraceRecord> traces,
                     std::span<const NodeMessage> messages) {
-    Observation seen;
-    seen.features = exercised_features(results, traces);
     const Plan& plan = record.plan;
+    Observation seen;
+    seen.method = method;
+    // A node takes a step for each request, for most trace records, and for each heartbeat.
+    const Duration beat = std::max(plan.timing.heartbeat, Duration(std::chrono::milliseconds(1)));
+    seen.cost = static_cast<double>(1 + record.events.size() + traces.size()) +
+                static_cast<double>(plan.nodes * (record.elapsed / beat));
+    seen.features = exercised_features(results, traces);
     seen.ingredients = ingredients_of(plan);
-    if (method != Method::swarm) {
-        seen.plan = std::make_shared<const Plan>(plan);
-        const Time origin = main_phase_start(record);
-        seen.moments = moments_of(plan, origin, traces);
-        if (plan.leader_by_messages && std::ranges::none_of(traces, [](const auto& event) {
-                return std::holds_alternative<checker::TraceRole>(event.body);
-            })) {
-            const std::vector<Moment> implied = moments_of(plan, origin, implied_traces(messages));
-            if (implied.size() > seen.moments.size()) {
-                seen.moments = implied;
-            }
+    const Time origin = main_phase_start(record);
+    std::vector<Moment> moments = moments_of(plan, origin, traces);
+    if (plan.leader_by_messages && std::ranges::none_of(traces, [](const auto& event) {
+            return std::holds_alternative<checker::TraceRole>(event.body);
+        })) {
+        const std::vector<Moment> implied = moments_of(plan, origin, implied_traces(messages));
+        if (implied.size() > moments.size()) {
+            moments = implied;
         }
+    }
+    std::ranges::transform(moments, std::back_inserter(seen.states), &Moment::state);
+    // A branch repeats the start of its parent, which costs too much under a high load.
+    if (method != Method::swarm && method != Method::loaded) {
+        seen.plan = std::make_shared<const Plan>(plan);
         // A branch that ends before the first operation could not be judged.
         const auto first =
             std::ranges::find(record.events, history::EventType::invoke, &history::Event::type);
         const Time earliest = first == record.events.end() ? Time::max() : first->time - origin;
-        std::erase_if(seen.moments, [&](const Moment& moment) {
+        std::erase_if(moments, [&](const Moment& moment) {
             return moment.at < earliest || moment.at > branch_start_max * plan.timing.election_max;
         });
+        seen.moments = std::move(moments);
     }
     return seen;
 }
@@ -111,7 +110,8 @@ Plan branch(const Plan& parent, const Moment& moment, const Scope& scope, Draws&
     Plan plan = parent;
     std::erase_if(plan.faults, [at](const auto& fault) { return fault.at >= at; });
     plan.time_limit = at + branch_length * timeout;
-    if (draws.percent(25) && survives(plan, "heal-quorum")) {
+    if (draws.percent(25) && survives(plan, "heal-quorum") && scope.allows_lost_minority() &&
+        plan.idle_from == Time{}) {
         // The faults then end in the middle of their effects, and a minority never returns.
         plan.time_limit = at + draws.share(timeout, 5, 200);
         plan.heal_quorum_only = true;
@@ -135,12 +135,15 @@ Plan branch(const Plan& parent, const Moment& moment, const Scope& scope, Draws&
                    .kinds = kinds,
                    .draw = draws.bits(),
                    .rot = !needs_members(parent)},
-                  plan);
+                  plan,
+                  scope);
     }
     tidy_faults(plan);
     if (needs_members(parent) && !needs_members(plan)) {
-        const bool transfers = possible_features(parent, scope).has(Feature::transfer);
-        const std::array request{transfers ? Feature::transfer : Feature::joint};
+        const FeatureSet possible = possible_features(parent, scope);
+        const std::array request{possible.has(Feature::transfer) ? Feature::transfer
+                                 : possible.has(Feature::joint)  ? Feature::joint
+                                                                 : Feature::procedures};
         add_burst({.at = at, .focus = focus, .kinds = request, .draw = draws.bits()}, plan);
         plan.faults.back().at = at + draws.share(plan.time_limit - at, 0, 90);
         tidy_faults(plan);
@@ -189,34 +192,103 @@ std::optional<Search::Point> Search::Pool::choose(Draws& draws) {
     return best->point;
 }
 
+Search::Search(SearchOptions options) : options_(std::move(options)) {
+    for (std::uint64_t number = 0; number < lag; ++number) {
+        Draws draws(seed_of(number), "search/choice");
+        turns_.at(number) = choose_turn(draws);
+    }
+}
+
+/// Searches with nearby seeds must not share plans. Forty bits make a repeated seed unlikely, and
+/// are exact in JSON.
+std::uint64_t Search::seed_of(std::uint64_t number) const {
+    return history::Stream(options_.seed, "search/seeds").bits(number, 0) >> 24U;
+}
+
 Proposal Search::propose(std::uint64_t number) const {
-    const std::uint64_t seed = options_.seed + number;
+    const std::uint64_t seed = seed_of(number);
     if (options_.scope.real_time) {
-        return {Method::short_plan, plan_avoiding(avoidance_.rates(), seed, options_.swarm)};
+        return {Method::short_plan, plan_avoiding(failures_.rates(), seed, options_.swarm)};
     }
-    if (const std::optional<Point>& point = next_.at(number % lag)) {
+    const Turn& turn = turns_.at(number % lag);
+    if (turn.point) {
         Draws draws(seed, "search/branch");
-        return {point->method, branch(*point->plan, point->moment, options_.scope, draws)};
+        return {turn.method, branch(*turn.point->plan, turn.point->moment, options_.scope, draws)};
     }
-    const SkipRates& rates = skip_rates_.at(number % lag);
-    if (is_swarm_turn(number)) {
-        return {Method::swarm, plan_avoiding(rates, seed, options_.swarm)};
-    }
-    const auto plan_of = [this](std::uint64_t drawn) {
-        return short_plan(options_.swarm(drawn), options_.scope);
+    const auto plan_of = [&](std::uint64_t drawn) {
+        Plan plan = family_plan(turn.method, options_.swarm(drawn), options_.scope);
+        plan.heal_quorum_only = plan.heal_quorum_only && options_.scope.allows_lost_minority();
+        return plan;
     };
-    return {Method::short_plan, plan_avoiding(rates, seed, plan_of)};
+    return {turn.method, plan_avoiding(turn.skip_rates, seed, plan_of)};
+}
+
+std::uint64_t Search::count_new(const Observation& seen,
+                                Draws& draws,
+                                std::vector<Moment>& rare_code) {
+    constexpr std::uint32_t rare_runs_max = 3;
+    std::uint64_t count = 0;
+    const auto add = [&](std::uint64_t mark) {
+        const bool fits = runs_by_mark_.size() < marks_max || runs_by_mark_.contains(mark);
+        const std::uint32_t runs = fits ? ++runs_by_mark_[mark] : UINT32_MAX;
+        count += runs == 1 ? 1U : 0U;
+        return runs;
+    };
+    std::ranges::for_each(seen.states, add);
+    for (const std::uint64_t block : seen.code) {
+        // Counters do not tell when a block ran. Early in the search, every block looks rare.
+        if (add(block) <= rare_runs_max && told_ > lag && !seen.moments.empty()) {
+            rare_code.push_back(draws.one_of(seen.moments));
+            rare_code.back().state = block;
+        }
+    }
+    return count;
+}
+
+SkipRates Search::skip_rates() const {
+    SkipRates rates = failures_.rates();
+    for (const Avoidance* avoidance : {&without_effect_, &not_reaching_}) {
+        for (const auto& [ingredient, rate] : avoidance->rates()) {
+            rates[ingredient] = std::max(rates[ingredient], rate);
+        }
+    }
+    return rates;
+}
+
+Search::Turn Search::choose_turn(Draws& draws) {
+    // The swarm draws its own fault classes.
+    Turn turn{.method = portfolio_.choose(draws, !options_.scope.classes, options_.branches),
+              .point = {},
+              .skip_rates = {}};
+    if (turn.method == Method::branch) {
+        turn.point = draws.percent(60) ? changed_.choose(draws) : std::nullopt;
+        turn.method = turn.point ? Method::change : Method::branch;
+        turn.point = turn.point ? turn.point : rare_.choose(draws);
+        turn.method = turn.point ? turn.method : Method::short_plan;
+    }
+    if (!turn.point) {
+        turn.skip_rates = skip_rates();
+    }
+    return turn;
 }
 
 void Search::tell(const Observation& seen) {
     const std::uint64_t number = told_++ + lag;
-    Draws draws(options_.seed + number, "search/choice");
+    Draws draws(seed_of(number), "search/choice");
     pairs_.add(seen.features);
-    avoidance_.add(seen.ingredients, seen.failed);
-    skip_rates_.at(number % lag) = avoidance_.rates();
+    failures_.add(seen.ingredients, seen.failed);
+    // A branch inherits the effect from its parent, and so says nothing about its ingredients.
+    if (seen.had_effect && !is_branch(seen.method)) {
+        without_effect_.add(seen.ingredients, !*seen.had_effect);
+    }
+    if (seen.reached_change && !is_branch(seen.method)) {
+        not_reaching_.add(seen.ingredients, !*seen.reached_change);
+    }
+    std::vector<Moment> moments = seen.moments;
+    portfolio_.add(seen.method, seen.cost, count_new(seen, draws, moments));
     // A branch of a failed run would mostly repeat its failure.
     if (seen.plan && !seen.failed) {
-        rare_.add(seen.plan, seen.moments, draws);
+        rare_.add(seen.plan, moments, draws);
         // A difference is a better guide than a changed line that merely ran.
         if (seen.differs && !std::exchange(differs_, true)) {
             changed_ = {};
@@ -225,17 +297,7 @@ void Search::tell(const Observation& seen) {
             changed_.add(seen.plan, seen.changes, draws);
         }
     }
-    std::optional<Point>& next = next_.at(number % lag);
-    next.reset();
-    if (!options_.branches || is_swarm_turn(number) || !draws.percent(50)) {
-        return;
-    }
-    next = draws.percent(60) ? changed_.choose(draws) : std::nullopt;
-    if (next) {
-        next->method = Method::change;
-    } else {
-        next = rare_.choose(draws);
-    }
+    turns_.at(number % lag) = choose_turn(draws);
 }
 
 std::string Search::summary() const {

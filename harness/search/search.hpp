@@ -1,7 +1,7 @@
-// A guided search over plans. It interleaves swarm plans, short plans, and branches: an earlier
-// plan up to a rare state, followed by new faults. Simulations repeat, so a branch is an ordinary
-// plan. The sequence of plans depends only on the seed and on the runs, not on the number of
-// threads.
+// A guided search over plans. It interleaves several families of new plans, and branches: an
+// earlier plan up to a rare state, followed by new faults. Simulations repeat, so a branch is an
+// ordinary plan. The sequence of plans depends only on the seed and on the runs, not on the number
+// of threads.
 #pragma once
 
 #include <array>
@@ -11,23 +11,19 @@
 #include <memory>
 #include <optional>
 #include <span>
+#include <unordered_map>
 #include <vector>
 
 #include "harness/run/node_message.hpp"
 #include "harness/run/plan/draws.hpp"
 #include "harness/run/record.hpp"
 #include "harness/search/avoidance.hpp"
+#include "harness/search/families.hpp"
 #include "harness/search/features.hpp"
 #include "harness/search/states.hpp"
 #include "harness/verdict/judge/results.hpp"
 
 namespace squall::harness::search {
-
-/// `change` is a branch at a point where a patch had an effect.
-enum class Method : std::uint8_t { swarm, short_plan, branch, change };
-
-/// Returns "general", "short", "branch" or "change".
-[[nodiscard]] const char* to_string(Method method);
 
 struct Proposal {
     Method method = Method::swarm;
@@ -36,10 +32,18 @@ struct Proposal {
 
 /// The lessons of one run.
 struct Observation {
+    Method method = Method::short_plan;
+    double cost = 1;  ///< Proportional to the run's CPU time, but the same on every machine.
+    std::vector<std::uint64_t> states;  ///< All abstract states, also those unfit for a branch.
+    /// Identifies each block of the tested code that ran, if its build counts them.
+    std::vector<std::uint64_t> code;
     std::shared_ptr<const Plan> plan;  ///< Null if the run cannot be branched from.
     std::vector<Moment> moments;
     std::vector<Moment> changes;  ///< See `mark_change`.
     bool differs = false;         ///< `changes` begin at a known difference.
+    /// Whether a patch had an effect, and whether its code ran. Empty: that is not known.
+    std::optional<bool> had_effect;
+    std::optional<bool> reached_change;
     FeatureSet features;
     std::set<std::string> ingredients;
     /// Set by a caller that continues after failures. The search then avoids similar plans.
@@ -78,7 +82,7 @@ class Search {
     /// Plan n depends only on the runs up to n - lag, so that many can run in parallel.
     static constexpr std::uint64_t lag = 64;
 
-    explicit Search(SearchOptions options) : options_(std::move(options)) {}
+    explicit Search(SearchOptions options);
 
     /// Run `number - lag` must have been told, and run `number` must not. Under that condition,
     /// calls may be concurrent with each other and with `tell`.
@@ -98,7 +102,6 @@ class Search {
     struct Point {
         std::shared_ptr<const Plan> plan;
         Moment moment;
-        Method method = Method::branch;
     };
 
     /// Keeps one point for each state, and prefers the states that are rare and early.
@@ -125,14 +128,31 @@ class Search {
         std::uint64_t runs_ = 0;
     };
 
+    /// What `tell` has decided for a plan.
+    struct Turn {
+        Method method = Method::short_plan;
+        std::optional<Point> point;  ///< Of a branch.
+        SkipRates skip_rates;
+    };
+
+    /// Returns the number of states and blocks that no earlier run has reached. Adds a moment of
+    /// the run to `rare_code` for each block that few runs have.
+    std::uint64_t count_new(const Observation& seen, Draws& draws, std::vector<Moment>& rare_code);
+    [[nodiscard]] SkipRates skip_rates() const;
+    [[nodiscard]] Turn choose_turn(Draws& draws);
+    [[nodiscard]] std::uint64_t seed_of(std::uint64_t number) const;
+
     SearchOptions options_;
+    Portfolio portfolio_;
+    std::unordered_map<std::uint64_t, std::uint32_t> runs_by_mark_;  ///< By state or block.
     Pool rare_;
     Pool changed_;
     bool differs_ = false;  ///< Then `changed_` has only points at differences.
     PairCoverage pairs_;
-    std::array<std::optional<Point>, lag> next_{};  ///< By plan number modulo `lag`.
-    Avoidance avoidance_;
-    std::array<SkipRates, lag> skip_rates_{};  ///< Indexed like `next_`.
+    std::array<Turn, lag> turns_{};  ///< By plan number modulo `lag`.
+    Avoidance failures_;
+    Avoidance without_effect_;
+    Avoidance not_reaching_;
     std::uint64_t told_ = 0;
 };
 

@@ -7,16 +7,18 @@
 
 #include <fmt/format.h>
 
+#include "harness/run/large_values.hpp"
 #include "harness/run/plan/crash_points.hpp"
 #include "harness/run/plan/draws.hpp"
 #include "harness/run/plan/swarm.hpp"
 #include "harness/run/plan/swarm_limits.hpp"
 #include "harness/run/plan/triggers.hpp"
 #include "harness/search/bursts.hpp"
+#include "harness/search/family_plans.hpp"
 #include "harness/search/long_faults.hpp"
 #include "harness/search/narrow_links.hpp"
+#include "history/assert.hpp"
 #include "nemesis/member_words.hpp"
-#include "nemesis/topology.hpp"
 #include "workloads/workload.hpp"
 
 namespace squall::harness::search {
@@ -168,27 +170,6 @@ void add_bootstrap(Draws& draws, Plan& plan) {
                            .detail = nemesis::describe(joining)});
 }
 
-/// On loopback a round trip takes microseconds, so faults would seldom meet a message in flight,
-/// and candidates would seldom compete.
-void add_latency(Draws& draws, Plan& plan) {
-    const Duration delay = draws.share(plan.timing.election_min, 1, 10);
-    std::vector<NodeId> all(plan.nodes);
-    std::iota(all.begin(), all.end(), NodeId{1});
-    nemesis::LinkFault links;
-    for (const nemesis::Link& link : nemesis::one_way(all, all)) {
-        links.rules[link] = {.delay = delay, .jitter = delay};
-    }
-    plan.faults.push_back({.id = plan.faults.size() + 1,
-                           .name = "packet",
-                           .shape = "delay",
-                           .duration = plan.time_limit,
-                           .nodes = all,
-                           .action = std::move(links),
-                           .detail = fmt::format("delay all messages by {:.0f} to {:.0f} ms",
-                                                 1000 * history::to_seconds(delay),
-                                                 2000 * history::to_seconds(delay))});
-}
-
 /// The choices that all faults of a plan share.
 struct Mixture {
     std::vector<Feature> faults;  ///< Repeated entries are likelier.
@@ -336,17 +317,22 @@ void draw_faults(Draws& draws,
     draw_bursts(draws, mixture, scope, plan);
 }
 
-}  // namespace
-
-Plan short_plan(Plan plan, const Scope& scope, const FeatureSet& required) {
+Plan draw_plan(Method method, Plan plan, const Scope& scope, const FeatureSet& required) {
     Draws draws(plan.seed, "search/short");
     plan.faults.clear();
     plan.extra_checks.clear();
     draw_size(draws, scope, plan);
+    resize_for_family(method, scope, plan);
+    // The special kinds of short plan would undo what the other families are for.
+    const bool plain = method == Method::short_plan;
     const bool free = required == FeatureSet();
     const FeatureSet possible = fitting_features(draws, scope, plan, free);
     FeatureSet features = draw_features(draws, possible, required);
-    const bool dense = free && draws.percent(scope.real_time ? 25 : plan.facts().dense_percent);
+    features.set(Feature::snapshots,
+                 features.has(Feature::snapshots) ||
+                     (method == Method::idle && possible.has(Feature::snapshots)));
+    const bool dense = free && method != Method::loaded &&
+                       draws.percent(scope.real_time ? 25 : plan.facts().dense_percent);
     if (dense || (faults_among(features).empty() && !possible.has(Feature::partition))) {
         features = with_few_faults(draws, features, possible);
     }
@@ -356,7 +342,7 @@ Plan short_plan(Plan plan, const Scope& scope, const FeatureSet& required) {
         draw_extremes(draws, plan);
     }
     scope.fix(plan);
-    const bool only_ramps = free && draw_only_ramps(possible, scope, plan);
+    const bool only_ramps = free && plain && draw_only_ramps(possible, scope, plan);
     if (plan.snapshot_time != Duration{}) {
         plan.snapshot_time = usual_snapshot_time(plan);
     }
@@ -367,12 +353,26 @@ Plan short_plan(Plan plan, const Scope& scope, const FeatureSet& required) {
         draw_extra_checks(plan);
         draw_distance(plan, features.has(Feature::mistakes) ? 40 : 15);
     }
-    if (!only_ramps) {
+    if (method == Method::loaded) {
+        // A lease is unsafe beyond the agreed drift, and the costly checks would take minutes.
+        features.set(Feature::clock, features.has(Feature::clock) && plan.lease == Duration{});
+        std::erase(plan.extra_checks, "storage-rules");
+        draw_leader_changes(faults_among(features), possible, scope, plan);
+    } else if (!only_ramps) {
         draw_faults(draws, features, possible, dense, scope, plan);
     }
-    if (free) {
+    if (method == Method::idle) {
+        make_idle(possible, scope, plan);
+    } else if (method == Method::background) {
+        add_background(possible, scope, plan);
+    } else if (free && plain) {
         draw_narrow_links(scope, plan);
-        sample_restores(plan);
+        if (scope.allows("restore")) {
+            sample_restores(plan);
+        }
+    }
+    if (!plain) {
+        set_value_bytes(plan, plan.value_bytes);  // The limits were drawn after a given size.
     }
     tidy_faults(plan);
     // The simulator of an earlier version knows no triggers.
@@ -388,6 +388,17 @@ Plan short_plan(Plan plan, const Scope& scope, const FeatureSet& required) {
         observe_fully(plan);
     }
     return plan;
+}
+
+}  // namespace
+
+Plan short_plan(Plan plan, const Scope& scope, const FeatureSet& required) {
+    return draw_plan(Method::short_plan, std::move(plan), scope, required);
+}
+
+Plan family_plan(Method method, Plan plan, const Scope& scope) {
+    SQUALL_ASSERT(!is_branch(method));
+    return method == Method::swarm ? plan : draw_plan(method, std::move(plan), scope, {});
 }
 
 }  // namespace squall::harness::search

@@ -4,6 +4,7 @@
 #pragma once
 
 #include "harness/run/plan/plan.hpp"
+#include "harness/search/families.hpp"
 #include "harness/search/features.hpp"
 
 namespace squall::harness::search {
@@ -11,5 +12,8 @@ namespace squall::harness::search {
 /// Redraws the size, load, settings and faults of a swarm plan from its seed. The system, the bug
 /// and the workload stay. The plan has all `required` features that are possible.
 [[nodiscard]] Plan short_plan(Plan plan, const Scope& scope, const FeatureSet& required = {});
+
+/// Turns a swarm plan into one of the family, which must not be that of branches.
+[[nodiscard]] Plan family_plan(Method method, Plan plan, const Scope& scope);
 
 }  // namespace squall::harness::search

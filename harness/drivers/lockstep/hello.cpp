@@ -139,6 +139,12 @@ void read_further_faults(const nlohmann::json& body, HostOffer& offer) {
         }
         offer.faults.emplace_back("operator");
     }
+    if (read_switch(body, "reuses_ids")) {
+        if (std::ranges::count(offer.faults, "operator") == 0) {
+            reject("reuses_ids", "needs procedures");
+        }
+        offer.faults.emplace_back(reused_ids);
+    }
     if (read_switch(body, "restores")) {
         offer.faults.emplace_back("restore");
     }

@@ -44,6 +44,7 @@ void HostedCluster::on(sim::MembersWatched&& /*event*/) {
     for (const Member& each : members_) {
         if (each.node.running() && each.told.role == raft::Role::leader && each.node.members()) {
             leaders.push_back(view_of(each));
+            leaders.back().reuses_ids = plan_.host_survives(reused_ids);
         }
     }
     if (leaders.empty()) {
@@ -67,6 +68,9 @@ void HostedCluster::settle_members(const LeaderView& leader) {
     for (const NodeId node : news.replaced) {
         Member& gone = member(node);
         kill(gone);
+        if (members_book_.identity(node).server == gone.node.server()) {
+            observer_.rules().lost_state(gone.node.server());
+        }
         gone.node.replace(now_, members_book_.identity(node).server);
         restart(gone);
     }

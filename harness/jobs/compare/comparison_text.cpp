@@ -1,5 +1,7 @@
 // The terminal's summary of a comparison.
 
+#include <algorithm>
+
 #include <fmt/format.h>
 
 #include "harness/jobs/compare/comparison_words.hpp"
@@ -49,6 +51,13 @@ std::string to_text(const Comparison& comparison, const std::string& directory) 
     std::string out = fmt::format("{}\n", report::upper(to_string(comparison.decision.verdict)));
     for (const std::string& reason : comparison.decision.reasons) {
         out += fmt::format("  {}\n", reason);
+    }
+    for (const std::string& group : comparison.decider.groups().unproven()) {
+        if (std::ranges::none_of(comparison.decision.reasons, [&](const std::string& reason) {
+                return reason.starts_with(group);
+            })) {
+            line(out, "also", group);
+        }
     }
     for (const MetricDifference& each : comparison.metrics) {
         if (clear(each, comparison.alpha_of_interval)) {

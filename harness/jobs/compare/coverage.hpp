@@ -26,6 +26,9 @@ struct RunCoverage {
     std::vector<ChangedLine> lines = {};     ///< Changed lines of which some part ran, in order.
     std::vector<std::uint64_t> sites = {};   ///< Executions, by index into PatchSites::sites.
     std::vector<std::uint64_t> counts = {};  ///< Executions, by index into ProbeMap::probes.
+    /// Identifies each block that ran, changed or not, with the magnitude of its count. Only hosts
+    /// count all of their code.
+    std::vector<std::uint64_t> blocks = {};
 };
 
 /// Relates the counters of a build to the sites of its patch. Threads may share it.

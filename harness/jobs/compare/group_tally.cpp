@@ -57,6 +57,8 @@ void GroupTally::count_groups(const PairOutcome& pair) {
         if (fails_alone(pair.patch, pair.base, group.name)) {
             row.fair.against += fair ? 1U : 0U;
             row.seeds.insert(pair.seed);
+        } else if (!has_group(pair.base, group.name)) {
+            row.masked_seeds.insert(pair.seed);
         }
     }
     base_checks_.insert(pair.base.safety.begin(), pair.base.safety.end());
@@ -124,7 +126,8 @@ GroupTally::State GroupTally::state(const std::string& group) const {
     if (row.seeds.empty()) {
         // The base failed these plans in another way: the patch may turn a crash into data loss.
         constexpr std::uint64_t rare_runs_max = 5;
-        return new_violation || row.patch > rare_runs_max ? State::suspect : State::rare;
+        return new_violation || row.patch > rare_runs_max || owes_variations(row) ? State::suspect
+                                                                                  : State::rare;
     }
     constexpr std::uint64_t clean_runs_min = 100;
     const double share = patch_share(row);
@@ -136,7 +139,8 @@ GroupTally::State GroupTally::state(const std::string& group) const {
     if (evident || chance <= alpha_) {
         return State::introduced;
     }
-    return new_violation || base_checks_.empty() || share < narrow_share || chance < doubtful_chance
+    return new_violation || base_checks_.empty() || share < narrow_share ||
+                   chance < doubtful_chance || owes_variations(row)
                ? State::suspect
                : State::rare;
 }
@@ -154,16 +158,19 @@ bool GroupTally::blames(const std::string& group) const {
     return decides(group) && state(group) >= State::introduced;
 }
 
-bool GroupTally::wants_variation(const std::string& group) const {
-    if (!decides(group) || blames(group)) {
-        return false;
-    }
+bool GroupTally::owes_variations(const Row& row) const {
     // Each failure of the patch alone pays for more variations, so a fruitless plan is soon left.
-    const Row& row = rows_.at(group);
+    // With another seed, the base may escape a failure that has masked the group.
+    constexpr std::size_t masked_max = 3;
+    const std::uint64_t failures =
+        row.seeds.size() + (is_unseen(row) ? std::min(row.masked_seeds.size(), masked_max) : 0);
     const std::uint64_t per_failure =
         (is_unseen(row) ? 40U : 10U) * std::uint64_t{patch_share(row) < narrow_share ? 3U : 1U};
-    return row.seeds.size() > 4 * row.fair.opposite &&
-           row.variations.all < per_failure * row.seeds.size();
+    return failures > 4 * row.fair.opposite && row.variations.all < per_failure * failures;
+}
+
+bool GroupTally::wants_variation(const std::string& group) const {
+    return decides(group) && !blames(group) && owes_variations(rows_.at(group));
 }
 
 std::vector<std::string> GroupTally::sentences(const std::set<State>& states) const {
@@ -203,6 +210,9 @@ std::vector<std::string> GroupTally::proofs() const {
 
 std::vector<std::string> GroupTally::doubts() const {
     std::vector<std::string> found = sentences({State::suspect});
+    for (std::string& sentence : found) {
+        sentence += "; raise --budget to decide it";
+    }
     if (10 * both_failed_ > 9 * pairs_.all) {
         found.push_back(
             fmt::format("both sides failed {} of {} plans, which could hide a new failure; avoid "
@@ -211,6 +221,10 @@ std::vector<std::string> GroupTally::doubts() const {
                         pairs_.all));
     }
     return found;
+}
+
+std::vector<std::string> GroupTally::unproven() const {
+    return sentences({State::rare, State::suspect});
 }
 
 std::vector<std::string> GroupTally::notes() const {

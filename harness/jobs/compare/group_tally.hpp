@@ -37,6 +37,8 @@ class GroupTally {
         std::uint64_t patch = 0;
         Discordant fair;                ///< Without branches, which follow the patch's runs.
         std::set<std::uint64_t> seeds;  ///< With which the patch failed alone.
+        /// With which the patch had this group, while the base failed only in other ways.
+        std::set<std::uint64_t> masked_seeds;
         Pairs variations;
         bool repeated = false;  ///< A failure of the patch repeated exactly.
     };
@@ -70,10 +72,15 @@ class GroupTally {
     [[nodiscard]] std::vector<std::string> doubts() const;
     [[nodiscard]] std::vector<std::string> notes() const;
 
+    /// Returns a sentence for each group that is neither known nor proven to be the patch's.
+    [[nodiscard]] std::vector<std::string> unproven() const;
+
     [[nodiscard]] const std::map<std::string, Row>& rows() const { return rows_; }
 
   private:
     void count_groups(const PairOutcome& pair);
+    /// Returns whether the row's failures have paid for variations that have not run yet.
+    [[nodiscard]] bool owes_variations(const Row& row) const;
     [[nodiscard]] double patch_share(const Row& row) const;
     [[nodiscard]] std::vector<std::string> sentences(const std::set<State>& states) const;
 

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <map>
 #include <set>
+#include <tuple>
 #include <utility>
 #include <vector>
 
@@ -86,6 +87,56 @@ std::optional<double> elections_in(const RunRecord& record,
     return static_cast<double>(terms.empty() ? *record.leader_changes + 1 : terms.size());
 }
 
+/// From the start of healing until the first request that was sent after it succeeded.
+std::optional<double> recovery_ms(std::span<const history::Operation> operations, Time healed) {
+    Time served = Time::max();
+    for (const history::Operation& operation : operations) {
+        if (operation.outcome == history::Outcome::ok && operation.invoked_at >= healed) {
+            served = std::min(served, operation.completed_at);
+        }
+    }
+    return served == Time::max() ? std::nullopt
+                                 : std::optional(1e3 * history::to_seconds(served - healed));
+}
+
+/// The longest time that a node took to apply an entry after the first node had. It counts from
+/// the latest start or end of a fault if that is later, so that it measures no fault's duration.
+std::optional<double> catch_up_ms(const RunRecord& record,
+                                  std::span<const checker::TraceRecord> traces) {
+    std::set<Time> disturbances{Time::min()};
+    for (const history::Event& event : record.events) {
+        if (event.fault) {
+            disturbances.insert(event.time);
+        }
+    }
+    std::vector<std::tuple<Time, NodeId, std::uint64_t>> steps;  // With the applied index.
+    for (const checker::TraceRecord& each : traces) {
+        const Time at = Time(each.raw_time_ns) - record.monotonic_origin;
+        if (const auto* apply = std::get_if<checker::TraceApply>(&each.body);
+            apply != nullptr && !apply->terms.empty()) {
+            steps.emplace_back(at, each.node, apply->first + apply->terms.size() - 1);
+        } else if (const auto* snapshot = std::get_if<checker::TraceSnapshot>(&each.body)) {
+            steps.emplace_back(at, each.node, snapshot->index);
+        }
+    }
+    std::ranges::sort(steps);
+    std::map<std::uint64_t, Time> first_applied;  // By the last index of each step forwards.
+    std::map<NodeId, std::uint64_t> applied;
+    std::optional<double> longest;
+    for (const auto& [at, node, index] : steps) {
+        const auto oldest = first_applied.upper_bound(applied[node]);
+        if (index > applied[node] && oldest != first_applied.end()) {
+            const Time since = std::max(oldest->second, *std::prev(disturbances.upper_bound(at)));
+            longest = std::max(longest.value_or(0), 1e3 * history::to_seconds(at - since));
+        }
+        applied[node] = std::max(applied[node], index);
+        if (first_applied.empty() || index > first_applied.rbegin()->first) {
+            first_applied[index] = at;
+        }
+    }
+    return longest;
+}
+
 std::optional<double> percent_completed(const CapabilityUse& use) {
     if (use.attempts == 0) {
         return std::nullopt;
@@ -108,7 +159,8 @@ Measured measure(const RunRecord& record,
     std::uint64_t asked = 0;
     std::uint64_t unanswered = 0;
     Duration waited{};
-    for (const history::Operation& operation : history::pair(record.events).operations) {
+    const std::vector<history::Operation> all = history::pair(record.events).operations;
+    for (const history::Operation& operation : all) {
         asked += operation.final_read ? 0U : 1U;
         unanswered +=
             !operation.final_read && operation.outcome == history::Outcome::info ? 1U : 0U;
@@ -132,6 +184,10 @@ Measured measure(const RunRecord& record,
     measured[7] = elections_in(record, traces);
     measured[8] = percent_completed(transfers_in(record, traces));
     measured[9] = percent_completed(member_changes_in(record));
+    measured[10] = recovery_ms(all, phase.second);
+    if (facts != nullptr || record.monotonic_origin.count() > 0) {
+        measured[11] = catch_up_ms(record, traces);
+    }
     if (facts != nullptr) {
         if (served > 0) {
             measured[3] = static_cast<double>(facts->messages) / operations;

@@ -19,7 +19,7 @@ struct Metric {
     bool more_is_better = false;
 };
 
-inline constexpr std::array<Metric, 11> metrics{{
+inline constexpr std::array<Metric, 13> metrics{{
     {"operations served", "1/s", true},
     {"latency of operations", "ms", false},
     {"time without a leader", "% of the run", false},
@@ -30,6 +30,8 @@ inline constexpr std::array<Metric, 11> metrics{{
     {"elections", "per run", false},
     {"completed leadership transfers", "% of requests", true},
     {"completed membership changes", "% of requests", true},
+    {"time to recover", "ms after healing", false},
+    {"time to catch up", "ms, longest of a run", false},
     {"processor time", "ms per simulated second", false},
 }};
 

@@ -27,11 +27,8 @@ std::optional<Plan> plan_of_mix(std::string_view mix,
          {"members", joint},
          {"transactions", partition}}};
     Plan plan = swarm_plan(seed, {.newest = scope.newest});
-    if (mix == "general") {
-        return plan;
-    }
-    if (mix == "short") {
-        return search::short_plan(std::move(plan), scope);
+    if (const auto family = search::find_family(mix)) {
+        return search::family_plan(*family, std::move(plan), scope);
     }
     std::string replacement = mix.starts_with("near ") ? "short" : "";
     for (const auto& [name, feature] : former_mixes) {

@@ -11,8 +11,9 @@
 namespace squall::harness::compare {
 
 /// Returns the plan that `--pair MIX:SEED` names, or nothing if there is no such mix. The mixes are
-/// "general", "short", and "short-NAME" with a feature related to the mix NAME of 0.1.0. Throws
-/// UsageError for the mixes of 0.1.0 themselves, because another plan could pass in their place.
+/// the families of the search, and "short-NAME" with a feature related to the mix NAME of 0.1.0.
+/// Throws UsageError for the mixes of 0.1.0 themselves, because another plan could pass in their
+/// place.
 [[nodiscard]] std::optional<Plan> plan_of_mix(std::string_view mix,
                                               std::uint64_t seed,
                                               const search::Scope& scope);

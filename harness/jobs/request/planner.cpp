@@ -58,6 +58,9 @@ Planner::Planner(Request request, const systems::Machine& machine)
         abilities_ = system.abilities();
         offer_ = system.offer(common_, machine);
         drawn_ = request_.has("swarm") && abilities_.has(Ability::simulation);
+        if (drawn_ && request_.searches && request_.has("faults")) {
+            choose_searched_faults();
+        }
         request_ = admit(request_, common_, machine, drawn_ ? "swarm" : "");
         if (offer_ != nullptr) {
             warn_of_host_settings(
@@ -243,11 +246,6 @@ Plan Planner::plan(std::uint64_t seed) const {
 std::optional<std::uint32_t> Planner::given_nodes() const {
     const bool given = request_.has("nodes") || request_.has("node-count");
     return given ? std::optional(common_.nodes) : std::nullopt;
-}
-
-search::Scope Planner::simulated_scope() const {
-    return {
-        .fix = [nodes = given_nodes()](Plan& plan) { plan.nodes = nodes.value_or(plan.nodes); }};
 }
 
 Plan Planner::swarm(std::uint64_t seed) const {

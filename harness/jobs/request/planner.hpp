@@ -28,7 +28,7 @@ class Planner {
                                 bool newest = true,
                                 const search::FeatureSet& required = {}) const;
 
-    /// Returns the scope of a simulated search, which keeps a given cluster size.
+    /// Returns the scope of a simulated search, which keeps a given cluster size and given faults.
     [[nodiscard]] search::Scope simulated_scope() const;
 
     /// Returns the arguments that give that plan on any machine, or nothing if they would depend on
@@ -43,6 +43,7 @@ class Planner {
   private:
     void read_stored(const std::string& file);
     void choose_faults();
+    void choose_searched_faults();
     void choose_pace();
     void leave_out_clocks();
     void choose_audit(Plan& plan) const;
@@ -59,6 +60,7 @@ class Planner {
     const HostOffer* offer_ = nullptr;
     /// The swarm draws the whole plan. For other systems it varies the options that were not given.
     bool drawn_ = false;
+    std::optional<std::vector<std::string>> searched_classes_;  ///< See `simulated_scope`.
     bool reduced_ = false;  ///< This machine lacks a fault that `all` includes elsewhere.
 };
 

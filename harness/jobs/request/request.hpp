@@ -13,6 +13,8 @@ namespace squall::harness::request {
 struct Request {
     Tier tier = Tier::processes;
     std::vector<Given> values = {};
+    /// The plans are for a simulated search, which unlike the swarm can keep to some fault classes.
+    bool searches = false;
 
     /// Adds a value. The default place is the flag. Throws UsageError for a wrong type or range.
     Request& add(std::string_view name,

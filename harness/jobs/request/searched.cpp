@@ -81,7 +81,47 @@ void keep_given(const Request& request, const Plan& given, Plan& plan) {
                               : std::min(plan.pinned_clients, plan.concurrency - 1);
 }
 
+/// Real runs are too few to learn from, so the families have fixed shares of the plans.
+search::Method draw_family(const Request& request, std::uint64_t seed) {
+    using enum search::Method;
+    const std::uint64_t point = Draws(seed, "search/families").between(0, 99);
+    // An idle plan has no audit, and heals all nodes.
+    const bool may_idle = !request.has("write-once-rate") && request.text("heal") != "quorum";
+    return point < 15               ? loaded
+           : point < 25             ? background
+           : point < 33 && may_idle ? idle
+                                    : short_plan;
+}
+
 }  // namespace
+
+void Planner::choose_searched_faults() {
+    const std::string text = request_.text("faults");
+    request_.erase("faults");
+    if (text == "all") {
+        return;
+    }
+    at_place("--faults", [&] {
+        Plan plan = common_;
+        plan.nodes = given_nodes().value_or(plan.nodes);
+        const systems::Profile profile(plan, request_.tier, *machine_);
+        plan.fault_classes = read_fault_classes(text, profile);
+        require_fault_classes(profile);
+        if (const auto solitary = std::ranges::find_if(plan.fault_classes, needs_own_schedule);
+            solitary != plan.fault_classes.end()) {
+            refuse("{} needs a whole run of its own; use --seeds instead of --search", *solitary);
+        }
+        searched_classes_ = plan.fault_classes;
+    });
+}
+
+search::Scope Planner::simulated_scope() const {
+    search::Scope scope{.classes = searched_classes_, .fix = [nodes = given_nodes()](Plan& plan) {
+                            plan.nodes = nodes.value_or(plan.nodes);
+                        }};
+    scope.narrow_links = scope.allows("bandwidth");
+    return scope;
+}
 
 Plan Planner::searched(std::uint64_t seed, bool newest, const search::FeatureSet& required) const {
     SQUALL_ASSERT(request_.tier == Tier::processes);
@@ -123,12 +163,21 @@ Plan Planner::searched(std::uint64_t seed, bool newest, const search::FeatureSet
     scope.fix(plan);
     plan.fault_classes.clear();
     draw_faults(plan);  // Without classes, this sets only the fields that all new plans have.
-    plan = search::short_plan(std::move(plan), scope, required);
+    const search::Method family =
+        required == search::FeatureSet() ? draw_family(request_, seed) : search::Method::short_plan;
+    plan = family == search::Method::short_plan
+               ? search::short_plan(std::move(plan), scope, required)
+               : search::family_plan(family, std::move(plan), scope);
+    if (family == search::Method::idle) {
+        plan.audit = false;
+        plan.write_once_rate = 0;
+        return plan;
+    }
 
     if (!request_.has("heal") || request_.text("heal") == "drawn") {
         // The minority that never heals is killed or cut off.
-        plan.heal_quorum_only = draws.percent(20) && scope.allows("kill") &&
-                                scope.allows("partition") && owes_service_with_quorum(plan);
+        plan.heal_quorum_only =
+            draws.percent(20) && scope.allows_lost_minority() && owes_service_with_quorum(plan);
     }
     if (!request_.has("write-once-rate")) {
         // Without traces, only the audit detects a lost write or a diverged replica.

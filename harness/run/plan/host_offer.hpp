@@ -24,6 +24,7 @@ struct SettingExclusion {
 
 /// In `faults`, so that a plan records it.
 inline constexpr const char* independent_syncs = "independent-syncs";
+inline constexpr const char* reused_ids = "reused-ids";
 
 /// Declared names, each with the values of settings that it requires, as JSON text.
 using Declarations = std::map<std::string, std::map<std::string, std::string>, std::less<>>;

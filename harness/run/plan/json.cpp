@@ -234,6 +234,7 @@ void map_optional_fields(PlanFields& fields, Plan& plan) {
     fields.if_set("kills_need_data", plan.kills_need_data);
     fields.if_set("aims_at_local_reads", plan.aims_at_local_reads);
     fields.if_set("mix_period_ms", plan.mix_period);
+    fields.if_set("idle_from_ms", plan.idle_from);
     fields.if_set("followers_serve", plan.followers_serve);
     fields.if_set("lease_ms", plan.lease);
     fields.if_set("consistency_model", plan.consistency_model);
@@ -304,6 +305,9 @@ void validate_plan_fields(const JsonFields& fields, const Plan& plan) {
     }
     if (plan.write_once_rate > 0 && !plan.audit) {
         fields.fail("write_once_rate", R"(requires "audit": true)");
+    }
+    if (plan.idle_from > Time{} && plan.audit) {
+        fields.fail("idle_from_ms", R"(requires "audit": false, because the audit keeps writing)");
     }
     const double operations = plan.rate * std::chrono::duration<double>(plan.time_limit).count();
     if (operations > limits::operations_max) {

@@ -279,6 +279,9 @@ struct Plan {
     /// Out of `checker::variant_names`. A host may declare further ones when it starts.
     std::vector<std::string> variants{};
     DeclaredLimits declared_limits{};
+    /// Clients generate no operation from then until the time limit, and after healing the members
+    /// must catch up before any new request (IdleReplicas). 0: the clients never rest.
+    Time idle_from{};
 
     /// Returns the facts of `system`. It compares names, so hot paths keep the result.
     [[nodiscard]] const SystemFacts& facts() const;

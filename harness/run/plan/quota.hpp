@@ -14,7 +14,9 @@ namespace squall::harness {
     if (plan.operations) {
         return plan.operations->size();
     }
-    const auto drawn = static_cast<std::uint64_t>(plan.rate * history::to_seconds(plan.time_limit));
+    const Duration busy =
+        plan.idle_from > Time{} ? std::min(plan.idle_from, plan.time_limit) : plan.time_limit;
+    const auto drawn = static_cast<std::uint64_t>(plan.rate * history::to_seconds(busy));
     return drawn - std::min<std::uint64_t>(drawn, plan.deleted_operations.size());
 }
 

@@ -127,7 +127,8 @@ std::string gap_of_seeds(const RunTally& tally, std::uint64_t ok_wanted) {
     if (tally.ok_operations < ok_wanted) {
         missing.push_back(too_few_operations(tally, ok_wanted));
     }
-    const bool covered = missing.empty() || tally.unknown == tally.untraced_only;
+    const bool covered =
+        missing.empty() || (tally.unknown == tally.untraced_only && !tally.pools_classes);
     return covered ? "" : fmt::format("coverage: {}", fmt::join(missing, "; "));
 }
 

@@ -45,6 +45,8 @@ struct RunTally {
     CampaignPolicy policy = {};
     std::vector<std::string> required = {};  ///< Fault classes that must take effect in some run.
     std::uint64_t ok_wanted = UINT64_MAX;    ///< Successful operations that one run needs.
+    /// No single run needs the required classes, so only their sum can show that one is missing.
+    bool pools_classes = false;
     bool faults_wait = false;
     std::uint64_t runs_wanted = 0;  ///< A replay needs all its repeats to rule out a rare failure.
 

@@ -189,6 +189,9 @@ Cause cause_of(const Results& results,
     if (checker::is_of_service(violation.name) && kept_from_a_follower(results, nodes)) {
         return {"progress", "a leader does not send its entries to a node that follows it"};
     }
+    if (violation.anomaly == Anomaly::behind_while_idle) {
+        return {violation.name, "a node does not catch up without new requests", violation.node};
+    }
     if (violation.name == "convergence" && violation.anomaly) {
         return {violation.name,
                 violation.anomaly == Anomaly::nobody_served ? "no node took over"

@@ -159,6 +159,28 @@ TEST(KnownFailures, AKnownCrashDoesNotExcuseANewKindOfViolation) {
     }
 }
 
+TEST(KnownFailures, AGroupThatAFailureOfTheBaseMasksIsVariedUntilItIsDecided) {
+    using enum compare::GroupTally::State;
+    const auto failing = [](const char* group) {
+        return compare::SideOutcome{
+            .judged = true, .service = {"progress"}, .groups = {{group, "progress"}}};
+    };
+    const compare::SideOutcome clean{.judged = true};
+    for (const bool real : {true, false}) {
+        compare::GroupTally tally(0.002);
+        tally.add({.seed = 1, .base = failing("old"), .patch = failing("new"), .by_groups = true});
+        EXPECT_EQ(tally.state("new"), suspect);
+
+        for (std::uint64_t seed = 2; tally.wants_variation("new"); ++seed) {
+            tally.add_variation(
+                "new", {.seed = seed, .base = clean, .patch = real ? failing("new") : clean});
+        }
+
+        EXPECT_EQ(tally.state("new"), real ? introduced : rare);
+        EXPECT_EQ(tally.unproven().size(), real ? 0U : 1U);
+    }
+}
+
 TEST(KnownFailures, AKnownGroupDoesNotHideAnotherCheck) {
     compare::PairOutcome pair{.by_groups = true};
     pair.base = {.judged = true, .safety = {"vote-once"}, .groups = {{"vote-once", "vote-once"}}};

@@ -3,6 +3,7 @@
 #include <gtest/gtest.h>
 
 #include "harness/jobs/compare/decider.hpp"
+#include "harness/jobs/compare/metrics.hpp"
 #include "history/notes.hpp"
 
 namespace squall::harness::compare {
@@ -128,6 +129,29 @@ TEST_F(Capabilities, AFixOfStaleReadsMayStopFollowersFromServing) {
                                 .patch = {.judged = true}});
     }
     EXPECT_EQ(decider.decision().verdict, Verdict::fixes_failures);
+}
+
+TEST_F(Capabilities, RecoveryAndCatchingUpAreTimedFromTheEndOfTheFault) {
+    const auto apply = [&](int at, NodeId node, std::uint64_t index) {
+        traces.push_back({.node = node,
+                          .raw_time_ns = Time(Ms(at)).count(),
+                          .body = checker::TraceApply{.first = index, .terms = {1}}});
+    };
+    read(500, 1, 1);
+    request_transfer();
+    event(3000, history::EventType::note).text =
+        history::to_text(history::PhaseBegan{history::RunPhase::heal});
+    read(3250, 1, 1);
+    apply(1100, 1, 1);
+    apply(1200, 1, 2);
+    apply(1130, 2, 1);
+    apply(2400, 3, 2);
+    const SimulatorFacts facts;
+
+    const Measured measured = measure(record, traces, &facts);
+
+    EXPECT_DOUBLE_EQ(measured[10].value(), 250);
+    EXPECT_DOUBLE_EQ(measured[11].value(), 400);
 }
 
 }  // namespace

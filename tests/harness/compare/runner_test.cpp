@@ -46,8 +46,8 @@ TEST_F(Runner, AcceptsThePlansOfASearch) {
                               .patch = {.simulator = SQUALL_RUNNER},
                               .planner = request::Planner(request::Request().add("swarm", ""),
                                                           experiment::this_machine())};
-    SimulatedPairs pairs(session, sides, 2, [](std::uint64_t seed) {
-        return seed < 200 ? swarm_plan(seed) : throw Failure("enough");
+    SimulatedPairs pairs(session, sides, 1, [drawn = 0](std::uint64_t seed) mutable {
+        return ++drawn < 200 ? swarm_plan(seed) : throw Failure("enough");
     });
 
     EXPECT_THROW(pairs.go(CompareSession::Clock::time_point::max()), Failure);
@@ -55,7 +55,7 @@ TEST_F(Runner, AcceptsThePlansOfASearch) {
     EXPECT_TRUE(pairs.scope().newest);
     const Tally all = session.found.decider.total();
     const Tally branches = session.found.decider.tallies().at({Tier::simulation, "branch"});
-    EXPECT_GE(all.identical, 200U);
+    EXPECT_GE(all.identical, 190U);
     EXPECT_GT(branches.pairs, 20U);
     EXPECT_EQ(branches.sampled, 0U);
     EXPECT_GT(all.sampled, 100U);

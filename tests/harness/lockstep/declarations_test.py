@@ -7,6 +7,7 @@ from typing import Any
 
 from hosts_test import STORE, Case
 
+IDLE = str(Path(__file__).with_name("idle_host.py"))
 SHORT = "--seed 1 --jobs 1 --nodes 1 --time-limit 3 --interval 0.5 --rate 60 --no-shrink"
 
 
@@ -52,7 +53,29 @@ class Declarations(Case):
         self.assertIn("for ever broken: " + " ".join(f"n{node}" for node in sorted(restarted())),
                       self.read("history.jsonl"))
 
+    def test_a_leader_must_replicate_without_new_requests(self) -> None:
+        def run(code: int, defect: str, flags: str) -> str:
+            return self.squall(code, f"sim {flags} --no-shrink --bin", sys.executable, "--", IDLE, defect)
+
+        run(0, "lazy", "--seed 1 --nodes 3 --time-limit 3 --rate 30 --faults none")
+        cut = {"id": 1, "name": "partition", "shape": "one", "nodes": [3], "at_ms": 1000, "duration_ms": 1500}
+        plan = {**json.loads(self.read("plan.json")), "faults": [cut], "idle_from_ms": 2000}
+        (self.folder / "idle.json").write_text(json.dumps(plan))
+        self.assertIn("n3 does not catch up while the healed cluster is idle", run(1, "lazy", "--plan idle.json"))
+        run(0, "correct", "--plan idle.json")
+        # The final reads make the same leader replicate.
+        (self.folder / "busy.json").write_text(json.dumps({**plan, "idle_from_ms": 0}))
+        run(0, "lazy", "--plan busy.json")
+
+    def test_a_search_keeps_to_the_named_faults(self) -> None:
+        flags = "--search --seed 1 --seeds 30 --jobs 1 --nodes 1 --no-shrink --faults"
+        self.declaring(1, "forgets", {}, f"{flags} kill")
+        self.declaring(0, "forgets", {}, f"{flags} none")
+        self.assertIn("no pause took effect", self.declaring(2, "forgets", {}, f"{flags} pause"))
+        self.assertIn("--seeds instead", self.squall(64, "sim --search --faults catch-up"))
+
     def test_bad_declarations_name_a_remedy(self) -> None:
+        self.assertIn("needs procedures", self.declaring(3, "none", {"reuses_ids": True}))
         self.assertIn("no_log", self.declaring(3, "none", {"variants": ["no_logs"]}))
         self.assertIn("log_in_memory", self.declaring(3, "none", {"limits": {"log_in_memry": True}}))
         self.assertIn("from 1000", self.declaring(3, "none", {"limits": {"recovers_within_ms": 5}}))

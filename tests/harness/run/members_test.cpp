@@ -64,6 +64,20 @@ TEST(MembersBook, AJoinerThatRefusesTheClusterIsRemovedBeforeItIsEmptied) {
     EXPECT_EQ(book.next_request(leader).changes.at(0).to, Place::voter);
 }
 
+TEST(MembersBook, AnIdIsReusedOnlyIfThatIsDeclaredAndNoOtherMemberIsAway) {
+    const auto replaced = [](bool declared, Place second) {
+        MembersBook book = book_of_three();
+        book.begin(7, member_fault(3, nemesis::MemberWay::replaced));
+        LeaderView leader = view(1, 1, true);
+        leader.places = {{1, Place::voter}, {2, second}};
+        leader.reuses_ids = declared;
+        return book.see(leader).replaced == std::vector<NodeId>{3} && book.identity(3).server == 3;
+    };
+    EXPECT_TRUE(replaced(true, Place::voter));
+    EXPECT_FALSE(replaced(false, Place::voter));
+    EXPECT_FALSE(replaced(true, Place::learner));
+}
+
 // Node 2 is down, for example: the cluster can still lose node 3.
 TEST(MembersBook, WhatCannotBeDoneNowKeepsNothingElseWaiting) {
     MembersBook book = book_of_three();

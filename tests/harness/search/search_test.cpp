@@ -53,7 +53,9 @@ TEST(Search, PassesTheCorrectRaftAndCoversAllPairs) {
     }
 
     EXPECT_THAT(search.pairs().missing(search.possible()), IsEmpty());
-    EXPECT_GT(methods[Method::swarm], 50);
+    for (const Method family : {Method::swarm, Method::loaded, Method::idle, Method::background}) {
+        EXPECT_GT(methods[family], 10) << to_string(family);
+    }
     EXPECT_GT(methods[Method::branch], 300);
     EXPECT_EQ(methods[Method::change], 0);
 }
@@ -127,21 +129,91 @@ TEST(Branch, ReachesTheStateOfItsParentAfterStorage) {
 
 TEST(Search, BranchesWhereAPatchHadAnEffect) {
     Search search = search_for("");
-    constexpr std::uint64_t marked = 3;
+    std::optional<std::uint64_t> marked;
     int changes = 0;
     for (std::uint64_t number = 0; number < 2 * Search::lag; ++number) {
         const Proposal next = search.propose(number);
         Tried run = try_plan(next);
-        if (number == marked) {
+        if (!marked && !run.seen.moments.empty()) {
+            marked = next.plan.seed;
             mark_change(run.simulation.record, nullptr, run.seen);
         }
         search.tell(run.seen);
         if (next.method == Method::change) {
             ++changes;
-            EXPECT_EQ(next.plan.seed, 1 + marked);
+            EXPECT_EQ(next.plan.seed, marked);
         }
     }
     EXPECT_GT(changes, 5);
+}
+
+TEST(Search, SharesNoPlanWithANearbySeed) {
+    std::set<std::uint64_t> seeds;
+    for (const std::uint64_t seed : {1U, 2U, 3U}) {
+        const Search search = search_for("", seed);
+        for (std::uint64_t number = 0; number < Search::lag; ++number) {
+            seeds.insert(search.propose(number).plan.seed);
+        }
+    }
+    EXPECT_EQ(seeds.size(), 3 * Search::lag);
+}
+
+TEST(Search, KeepsToTheClassesOfItsScope) {
+    Search search({.seed = 1,
+                   .swarm = [](std::uint64_t seed) { return swarm_plan(seed); },
+                   .scope = {.classes = {{"kill", "member"}}, .narrow_links = false}});
+    std::set<std::string> names;
+    for (std::uint64_t number = 0; number < 3 * Search::lag; ++number) {
+        const Proposal next = search.propose(number);
+        EXPECT_FALSE(next.plan.heal_quorum_only);
+        for (const nemesis::PlannedFault& fault : next.plan.faults) {
+            names.insert(fault.name);
+        }
+        search.tell(try_plan(next).seen);
+    }
+    EXPECT_THAT(names, ElementsAre("kill", "member"));
+}
+
+TEST(Search, FavoursTheSettingThatReachesAPatch) {
+    const HostOffer host{.workloads = {"register"},
+                         .faults = {"kill"},
+                         .settings = {{"mode", {"1", "2", "3", "4"}}}};
+    const auto share_with = [&](bool measured) {
+        Search search({.seed = 1, .swarm = [&](std::uint64_t seed) {
+                           return swarm_plan(seed, {.host = &host});
+                       }});
+        int reaching = 0;
+        for (std::uint64_t number = 0; number < 500; ++number) {
+            const Plan plan = search.propose(number).plan;
+            const bool reaches = plan.host_settings.at("mode") == "4";
+            Observation seen{.ingredients = ingredients_of(plan)};
+            seen.reached_change = measured ? std::optional(reaches) : std::nullopt;
+            search.tell(seen);
+            reaching += reaches && number >= 300 ? 1 : 0;
+        }
+        return reaching / 2;
+    };
+    EXPECT_LT(share_with(false), 35);
+    EXPECT_GT(share_with(true), 50);
+}
+
+TEST(Search, BranchesFromARunThatReachedRareCode) {
+    const auto branches_from_it = [](bool rare) {
+        Search search = search_for("");
+        constexpr std::uint64_t special = 2 * Search::lag;
+        int branches = 0;
+        for (std::uint64_t number = 0; number < 4 * Search::lag; ++number) {
+            const Proposal next = search.propose(number);
+            branches += is_branch(next.method) && next.plan.seed == special ? 1 : 0;
+            // All runs have the same state, and the special one reaches it latest.
+            const Time at = std::chrono::seconds(number == special ? 2 : 1);
+            search.tell({.code = {rare && number == special ? 8U : 7U},
+                         .plan = std::make_shared<Plan>(short_plan(swarm_plan(number), {})),
+                         .moments = {{1, at, 1}}});
+        }
+        return branches;
+    };
+    EXPECT_GT(branches_from_it(true), branches_from_it(false) + 5);
 }
 
 TEST(ShortPlan, KeepsToItsScope) {

@@ -103,6 +103,10 @@ class CampaignLoop {
                 fmt::format(".search-{}", campaign.first_seed), options_.out);
         } else {
             tally_.require_coverage_of(campaign.planner.plan(campaign.first_seed));
+            if (const auto named = campaign.planner.simulated_scope().classes) {
+                tally_.required = *named;
+                tally_.pools_classes = true;
+            }
         }
         if (options_.time) {
             meter_.until = options_.begun + *options_.time;

@@ -111,7 +111,8 @@ void serve() {
     say(
         fmt::format("{{\"squall_runner\":{},\"members\":true,\"transactions\":true,\"queues\":true,"
                     "\"retries\":true,\"search\":true,\"extra_checks\":true,\"mistakes\":true,"
-                    "\"ignored_checks\":true,\"triggers\":true,\"sizes\":true,\"upkeep\":true}}\n",
+                    "\"ignored_checks\":true,\"triggers\":true,\"sizes\":true,\"upkeep\":true,"
+                    "\"idle\":true}}\n",
                     compare::runner_version));
     Recording last;
     for (std::string line = read_line(); !line.empty(); line = read_line()) {

@@ -10,6 +10,7 @@
 #include "harness/jobs/compare/line_sites.hpp"
 #include "harness/jobs/experiment/host_process.hpp"
 #include "harness/support/failure.hpp"
+#include "history/random.hpp"
 #include "history/text_input.hpp"
 
 namespace squall::harness::compare::work {
@@ -111,7 +112,19 @@ RunCoverage HostCoverage::of_run(const ProfileDirectory& directory) const {
     for (const Probe& probe : map->probes) {
         counts.push_back(profile[names.at(map->patch.files[probe.file].path)][probe.at].count);
     }
-    return map->of_run(std::move(counts));
+    RunCoverage coverage = map->of_run(std::move(counts));
+    for (const auto& [name, blocks] : profile) {
+        const history::Stream marks(0, name);
+        for (const auto& [begin, block] : blocks) {
+            if (block.count > 0) {
+                // Once, a few times, or often: larger counts only follow the length of the run.
+                const std::uint64_t magnitude = block.count == 1 ? 0 : block.count < 8 ? 1 : 2;
+                coverage.blocks.push_back(
+                    marks.bits(begin.line, std::uint64_t{begin.column} << 2U | magnitude));
+            }
+        }
+    }
+    return coverage;
 }
 
 std::shared_ptr<const HostCoverage> find_host_coverage(const Plan& plan,

@@ -194,6 +194,7 @@ request::Request plan_options(const CompareOptions& options) {
     if (options.has(Ability::command) && !options.base_command.empty()) {
         plan.set_command(split_command("--base-cmd", options.base_command));
     }
+    plan.searches = plan.has("swarm");
     // The swarm of a host leaves only a few options open. In 0.2.0 a cluster size ruled it out, so
     // that combination needs --search.
     const bool sized = plan.has("nodes") || plan.has("node-count");

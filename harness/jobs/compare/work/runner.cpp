@@ -195,6 +195,7 @@ void CompareRunner::launch() {
     knows_triggers_ = json.value("triggers", false);
     knows_sizes_ = json.value("sizes", false);
     knows_upkeep_ = json.value("upkeep", false);
+    knows_idle_ = json.value("idle", false);
 }
 
 Plan CompareRunner::without_unknown_faults(Plan plan) const {
@@ -219,6 +220,7 @@ Plan CompareRunner::without_unknown_faults(Plan plan) const {
         std::erase(plan.fault_classes, "bandwidth");
         std::erase_if(plan.faults, [](const auto& fault) { return fault.name == "bandwidth"; });
     }
+    plan.idle_from = knows_idle_ ? plan.idle_from : Time{};
     if (!knows_upkeep_) {
         std::erase_if(plan.faults, nemesis::is_upkeep);
         plan.link_latency = {};

@@ -64,6 +64,7 @@ class CompareRunner {
     bool knows_queues_ = false;  ///< And locks.
     bool knows_retries_ = false;
     bool knows_search_ = false;
+    bool knows_idle_ = false;
     bool knows_extra_checks_ = false;
     bool knows_ignored_checks_ = false;
     bool knows_sizes_ = false;     ///< The class `bandwidth`, and large values.

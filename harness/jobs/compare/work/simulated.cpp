@@ -50,6 +50,11 @@ search::Observation observe_pair(search::Method method, const JudgedPair& pair) 
     } else if (!pair.outcome.identical || !pair.coverage.lines.empty()) {
         search::mark_change(trial.record(), first_difference(pair), seen);
     }
+    seen.had_effect = !pair.outcome.identical;
+    if (!pair.coverage.counts.empty()) {
+        seen.reached_change = pair.coverage.reached;
+    }
+    seen.code = pair.coverage.blocks;
     seen.failed = pair.base.trial.verdict() == TrialVerdict::failed;
     return seen;
 }
@@ -160,8 +165,7 @@ SimulatedPairs::Tried SimulatedPairs::try_pair(campaign::Executor& base,
     search::Proposal next = search_->propose(number);
     keep_to_faults(session_.fault_classes, false, next.plan);
     next.plan.ignored_checks = session_.ignored_checks;
-    const bool drawn =
-        next.method == search::Method::swarm || next.method == search::Method::short_plan;
+    const bool drawn = !search::is_branch(next.method);
     compare::PairOutcome outcome{.profile = search::to_string(next.method),
                                  .seed = next.plan.seed,
                                  .base_run = drawn ? BaseRun::planned : BaseRun::after_patch};
@@ -228,7 +232,7 @@ void SimulatedPairs::take(JudgedPair& pair) {
     keep(pair, false);
     keep(pair, true);
     for (const FailedGroup& group : pair.outcome.patch.groups) {
-        if (fails_alone(pair.outcome.patch, pair.outcome.base, group.name)) {
+        if (std::ranges::count(pair.outcome.base.groups, group.name, &FailedGroup::name) == 0) {
             vary(pair.plan, group.name);
         }
     }
