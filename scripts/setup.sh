@@ -304,9 +304,12 @@ provide_clang_tidy() {
   export SQUALL_CLANG_TIDY
 }
 
+# hosts/provide reads this line for its cache key.
+squall_go_version=1.26.3
+
 # provide_go: exports as SQUALL_GO a toolchain that hosts/sdk/go/go_overlay.py supports. Debian has none.
 provide_go() {
-  local version=1.26.3
+  local version=$squall_go_version
   local directory=$squall_root/build/peers/go-nocgo-$version
   if [ -n "${SQUALL_GO:-}" ]; then
     return 0

@@ -127,6 +127,12 @@ chmod +x "$1"
         self.assertEqual(self.run_host(CC="false", CFLAGS="-O1"), (0, "packaged", 5))
         self.assertEqual(self.run_host(CC="false", CFLAGS="-O2"), (3, "", 6))
 
+    def test_a_go_host_follows_the_toolchain_that_is_fetched(self) -> None:
+        (self.root / "hosts/sample/main.go").touch()
+        self.assertEqual([self.run_host(SQUALL_GO="false")[2] for _ in range(2)], [1, 1])
+        (self.root / "scripts/setup.sh").write_text(SETUP.read_text().replace("go_version=1.", "go_version=2."))
+        self.assertEqual(self.run_host(SQUALL_GO="false")[2], 2)
+
 
 if __name__ == "__main__":
     unittest.main(argv=sys.argv[:1], verbosity=2)
