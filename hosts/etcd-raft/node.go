@@ -8,7 +8,7 @@ import (
 	"squallhost"
 )
 
-// node is one life of a server: it feeds a RawNode and carries out what that asks for.
+// node is one life of a server: it feeds the library and carries out what that asks for.
 type node struct {
 	env              *squallhost.Env
 	id               uint64
@@ -16,7 +16,7 @@ type node struct {
 	fix              workarounds
 	snapshotInterval uint64
 
-	raft   *raft.RawNode
+	raft   library
 	ticker ticker
 	log    *wal
 
@@ -99,11 +99,13 @@ func (n *node) foundBySnapshot(founders []string) {
 
 // foundByEntries begins the log with a change for each founder, as raft.StartNode does.
 func (n *node) foundByEntries(founders []string) {
-	peers := make([]raft.Peer, len(founders))
+	peers, voters := make([]raft.Peer, len(founders)), make([]uint64, len(founders))
 	for i, name := range founders {
-		peers[i].ID = squallhost.ID(name)
+		peers[i].ID, voters[i] = squallhost.ID(name), squallhost.ID(name)
 	}
 	must(n.raft.Bootstrap(peers))
+	// Unlike later changes, these take effect before they are applied.
+	n.tracer.Configuration(0, voters, nil, nil)
 }
 
 // Step stores the results of all messages with one sync. Without batch_messages, each role has its own.
@@ -138,6 +140,13 @@ func (n *node) Step(inbox []squallhost.Message) time.Duration {
 	n.drain()
 	n.expireProposals()
 	return n.ticker.deadline(n.leads() || len(n.reads.waiting) > 0)
+}
+
+// Stop frees the goroutine of a Node.
+func (n *node) Stop() {
+	if running, has := n.raft.(squallhost.Stopper); has {
+		running.Stop()
+	}
 }
 
 func (n *node) leads() bool { return n.raft.BasicStatus().RaftState == raft.StateLeader }

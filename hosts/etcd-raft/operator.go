@@ -69,7 +69,7 @@ func (n *node) act(name string, seed uint64) {
 		n.raft.TransferLeader(member)
 	case "forget_leader":
 		if n.settings.ForgetLeader {
-			must(any(n.raft).(leaderForgetter).ForgetLeader())
+			must(n.raft.(leaderForgetter).ForgetLeader())
 		}
 	case "empty_change":
 		if n.mayChange() {

@@ -10,6 +10,8 @@ from pathlib import Path
 from hosts_test import ROOT, Case
 
 HOST = "--bin ./host --no-shrink --jobs 1"
+NODE = "--set node=true --set bootstrap=entries"
+STORAGE = "--snapshot-interval 10 --set racing_compaction=true --set short_entries=true"
 
 
 class Building(Case):
@@ -62,6 +64,8 @@ class FromTheProxy(Building):
                 self.assertRegex(output, rf"; 0 unknown(?s:.*)tested: \S+/v3 {version} ")
                 self.squall(0, f"sim {HOST} --seed 1 --nodes 3 --time-limit 5 --interval 1 --rate 30")
                 self.assert_replays_alone([self.folder / "host"], 2)
+                self.squall(0, f"sim {HOST} --seed 1 --nodes 3 --time-limit 5 --interval 1 {NODE} {STORAGE}")
+                self.assert_replays_alone([self.folder / "host"], 2)
 
     def test_asynchronous_writes(self) -> None:
         self.release("3.7.0")
@@ -81,6 +85,21 @@ class FromTheProxy(Building):
         self.assert_defect("linearizable", "--nodes 1 --faults kill,disk --interval 1 --time-limit 10 --rate 1000 "
                                            "--keys 1 --set async_writes=true", 150, "fix_single_read")
 
+    def test_an_early_advance_admits_two_leaders(self) -> None:
+        self.release("3.7.0")
+        self.squall(0, f"sim {HOST} --seed 4 --rate 10 --time-limit 8 --faults none --set workarounds=false")
+        # Three nodes do not apply the removal of two of them, and then form a majority of the old voters.
+        faults = [("stall", "one:apply", 1000, 6000, [3, 4, 5]), ("member", "shrink", 1200, 6000, [4, 5]),
+                  ("partition", "minority", 3000, 3000, [1, 2]), ("kill", "leader", 3010, 10, [])]
+        plan = json.loads(self.read("plan.json")) | {"faults": [
+            dict(zip(("name", "shape", "at_ms", "duration_ms", "nodes"), fault), id=number, draw=4)
+            for number, fault in enumerate(faults, 1)]}
+        (self.folder / "plan.json").write_text(json.dumps(plan))
+
+        self.squall(1, "sim --plan plan.json --no-shrink")
+        self.assertIn("election-safety", self.checks("invalid"))
+        self.squall(0, "sim --plan plan.json --set fix_early_advance=true")
+
     def test_a_checkout_is_named_covered_and_not_shielded(self) -> None:
         checkout = shutil.copytree(self.download("3.7.0"), self.folder / "raft", copy_function=shutil.copyfile)
         for directory, _, _ in os.walk(checkout):
@@ -89,6 +108,8 @@ class FromTheProxy(Building):
         window = checkout / "tracker/inflights.go"
         self.assertIn("in.count == in.size", window.read_text())
         window.write_text(window.read_text().replace("size:     size,", "size:     1000,"))
+        for name, line in ("node.go", "case <-advancec:"), ("log.go", "\tif err == ErrCompacted {\n"):
+            (checkout / name).write_text((checkout / name).read_text().replace(line, f'{line}panic("planted");'))
         for words in "init", "add .", "commit -m planted", "tag v3.7.0-planted":
             subprocess.run(["git", "-c", "user.name=Test", "-c", "user.email=test@example.invalid", *words.split()],
                            cwd=checkout, check=True, capture_output=True)
@@ -102,6 +123,8 @@ class FromTheProxy(Building):
                        env={"GOCOVERDIR": str(self.folder)}, capture_output=True)
         self.assertTrue(any(b"go.etcd.io/raft/v3/tracker" in file.read_bytes()
                             for file in self.folder.glob("covmeta.*")))
+        self.assertRegex(self.squall(1, f"{flags} {NODE} --keep-going"), r"in 1 group(?s:.*)planted, at node.go")
+        self.assertIn("planted, at log.go", self.squall(1, f"{flags} {STORAGE} --set compaction_margin=1000"))
         self.squall(0, f"{flags} --set max_inflight=1 --set obsolete_workarounds=true")
 
 

@@ -1,13 +1,48 @@
-// Creating a RawNode that depends on nothing outside the simulation.
+// Creating an instance of the library that depends on nothing outside the simulation.
 
 package main
 
 import (
 	"log"
+	"math"
 	"os"
 
 	"go.etcd.io/etcd/raft"
+	pb "go.etcd.io/etcd/raft/raftpb"
+	"go.etcd.io/etcd/raft/tracker"
+	"squallhost"
 )
+
+// library is a RawNode, or a Node in its form.
+type library interface {
+	inspector
+	Bootstrap([]raft.Peer) error
+	HasReady() bool
+	Ready() raft.Ready
+	Advance(raft.Ready)
+	Tick()
+	TickQuiesced()
+	Campaign() error
+	Propose([]byte) error
+	ProposeConfChange(pb.ConfChangeI) error
+	Step(pbMessage) error
+	ApplyConfChange(pb.ConfChangeI) *pb.ConfState
+	Status() raft.Status
+	ReadIndex([]byte)
+	TransferLeader(uint64)
+	ReportUnreachable(uint64)
+	ReportSnapshot(uint64, raft.SnapshotStatus)
+}
+
+type inspector interface {
+	BasicStatus() raft.BasicStatus
+	WithProgress(func(uint64, raft.ProgressType, tracker.Progress))
+}
+
+// startChannels starts a Node. channels.go replaces it if the build has the deterministic runtime.
+var startChannels = func(*squallhost.Env, *raft.Config) library {
+	panic("fatal error: squall: the setting node needs a host that was built with Go 1.26 or 1.27")
+}
 
 // startRaft creates a follower from the storage and what has been applied.
 func (n *node) startRaft() {
@@ -46,7 +81,11 @@ func (n *node) startRaft() {
 	if config.Logger = (quietLogger{logger}); n.settings.Verbose {
 		config.Logger = logger
 	}
-	n.raft = checked(raft.NewRawNode(&config))
+	if n.Stop(); n.settings.Node {
+		n.raft = startChannels(n.env, &config)
+	} else {
+		n.raft = checked(raft.NewRawNode(&config))
+	}
 	n.traceRole(n.role())
 }
 
@@ -62,6 +101,27 @@ func (s appliedStorage) InitialState() (pbHardState, pbConfState, error) {
 }
 
 func (s appliedStorage) Snapshot() (pbSnapshot, error) { return s.node.offeredSnapshot() }
+
+func (s appliedStorage) Term(index uint64) (uint64, error) {
+	s.race(index)
+	return s.MemoryStorage.Term(index)
+}
+
+// Entries may stop early if there is a limit, as a storage does that counts sizes in its own way.
+func (s appliedStorage) Entries(from, to, limit uint64) ([]pbEntry, error) {
+	s.race(from - 1)
+	if n := s.node; n.settings.ShortEntries && limit != math.MaxUint64 && to > from+1 && n.env.Rand.Intn(2) == 0 {
+		to -= uint64(n.env.Rand.Int63n(int64(to - from)))
+	}
+	return s.MemoryStorage.Entries(from, to, limit)
+}
+
+// race may compact an entry after the library has checked FirstIndex, as another thread could.
+func (s appliedStorage) race(index uint64) {
+	if n := s.node; n.settings.RacingCompaction && index < n.log.covered && n.env.Rand.Intn(4) == 0 {
+		n.compact(0)
+	}
+}
 
 // quietLogger saves the time to format routine messages.
 type quietLogger struct{ raft.Logger }

@@ -24,6 +24,7 @@ type settings struct {
 	ReadOnly          string `json:"read_only"`
 	Verbose           bool   `json:"verbose"` // The library logs to stderr.
 
+	Node          bool   `json:"node"`           // Instead of a RawNode; see channels.go.
 	Bootstrap     string `json:"bootstrap"`      // What holds the founders.
 	ResumeApplied bool   `json:"resume_applied"` // Config.Applied may be beyond the snapshot.
 	AsyncSync     bool   `json:"async_sync"`     // The library gets input while a Ready is synced.
@@ -44,6 +45,8 @@ type settings struct {
 	SelfRemoval  bool   `json:"self_removal"`  // A leader proposes its own removal or demotion.
 
 	CompactionMargin uint64 `json:"compaction_margin"` // Entries kept for slow followers.
+	RacingCompaction bool   `json:"racing_compaction"` // Reads of the storage can return ErrCompacted.
+	ShortEntries     bool   `json:"short_entries"`     // They can return fewer entries than would fit.
 	Snapshots        string `json:"snapshots"`         // See offeredSnapshot and sentSnapshot.
 	ReportSent       bool   `json:"report_sent"`       // A snapshot counts as finished once it is sent.
 	Unreachable      int    `json:"unreachable"`       // One in so many sends is reported as failed.
@@ -79,6 +82,8 @@ var choices = map[string][]any{
 	"direct_voters":        {false, false, true},
 	"self_removal":         {false, false, false, true},
 	"compaction_margin":    {20, 0, 3, 100},
+	"racing_compaction":    {false, false, true},
+	"short_entries":        {false, false, true},
 	"snapshots":            {"stored", "fresh", "newer", "older", "eager"},
 	"report_sent":          {false, true},
 	"unreachable":          {0, 0, 10, 100},
@@ -142,6 +147,8 @@ func readSettings(given []byte) (s settings, fix workarounds) {
 	// A plan for a newer version may ask for features that this one lacks.
 	s.AsyncWrites = s.AsyncWrites && choices["async_writes"] != nil
 	s.ForgetLeader = s.ForgetLeader && choices["forget_leader"] != nil
+	// Node.Step does not report dropped proposals, so only serials can match a batch with its results.
+	s.BatchProposals = s.BatchProposals && (s.Forwarding || !s.Node)
 	return s, readWorkarounds(all)
 }
 

@@ -519,7 +519,7 @@ func (h *host) flush() {
 // guard turns a panic into `crashed`. The stack goes to stderr, because its addresses do not repeat.
 func (e *Env) guard(run func()) {
 	defer func() {
-		if cause := recover(); cause != nil {
+		if cause := recover(); cause != nil && !e.crashed {
 			fmt.Fprintf(os.Stderr, "%s: panic: %v\n%s", e.Name, cause, debug.Stack())
 			e.Crash(DescribePanic(cause) + PanicPlace())
 		}
