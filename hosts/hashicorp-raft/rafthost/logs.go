@@ -1,4 +1,4 @@
-// The library's view of a LogStore, which adds traces and failed writes.
+// The library's view of a LogStore, which adds traces and failures.
 
 package rafthost
 
@@ -70,6 +70,22 @@ func (s *logStore) remember(entry *raft.Log) {
 func (s *logStore) IsMonotonic() bool {
 	own, declares := s.LogStore.(interface{ IsMonotonic() bool })
 	return declares && own.IsMonotonic()
+}
+
+func (s *logStore) FirstIndex() (uint64, error) {
+	return unlessFailing(s.node, readBounds, checked(s.LogStore.FirstIndex()))
+}
+
+func (s *logStore) LastIndex() (uint64, error) {
+	return unlessFailing(s.node, readBounds, checked(s.LogStore.LastIndex()))
+}
+
+func (s *logStore) GetLog(index uint64, entry *raft.Log) error {
+	if s.node.fails(readEntry) {
+		s.failures++
+		return errInjected
+	}
+	return s.LogStore.GetLog(index, entry)
 }
 
 func (s *logStore) StoreLog(entry *raft.Log) error { return s.StoreLogs([]*raft.Log{entry}) }

@@ -28,7 +28,11 @@ type node struct {
 	snapshots   *snapshotStore
 	listener    net.Listener
 	accepted    chan net.Conn
-	current     *instance // Nil while the library starts.
+	armed       map[call]bool // The next of these calls fails.
+	injected    int           // The failures in this life.
+	explained   int           // The errors that they have caused at starts.
+	restoring   *backup       // While Restore runs.
+	current     *instance     // Nil while the library starts.
 }
 
 // instance is the library from NewRaft to Shutdown.
@@ -47,7 +51,7 @@ type instance struct {
 }
 
 func startNode(env *sim.Node, application Application) sim.Handler {
-	n := &node{Node: env, application: application, tracer: squallhost.NewTracer(env.Env)}
+	n := &node{Node: env, application: application, tracer: squallhost.NewTracer(env.Env), armed: map[call]bool{}}
 	n.settings = readSettings(env.Start.Settings)
 	n.lease = milliseconds(n.settings.LeaseMs)
 	if n.settings.UnequalTimeouts {
@@ -85,7 +89,7 @@ func (n *node) startLibrary() {
 	r.machine = &machine{node: n, own: n.application.NewMachine(n.Node)}
 	config := n.config()
 	if n.settings.Notify {
-		config.NotifyCh = n.watchLeadership()
+		config.NotifyCh = n.watchLeadership(r)
 	}
 	if newest := n.snapshots.newest(); !n.settings.RestoreOnStart && newest.last.Index > 0 {
 		must(r.machine.restore(newest))
@@ -99,7 +103,14 @@ func (n *node) startLibrary() {
 	}
 	// The library's goroutines must not run before the host can trace them.
 	n.Atomically(func() {
-		r.Raft = checked(raft.NewRaft(config, r.machine.variant(), logs, n.votes, n.snapshots, r.transport))
+		for r.Raft == nil {
+			library, err := raft.NewRaft(config, r.machine.variant(), logs, n.votes, n.snapshots, r.transport)
+			r.Raft = library
+			n.expectFailure(err)
+		}
+		if n.injected > 0 && r.LastIndex() < n.traced.applied {
+			panic("NewRaft has started from an older snapshot, and lost applied entries")
+		}
 		r.private = privateState(r.Raft)
 		r.RegisterObserver(raft.NewObserver(nil, false, func(*raft.Observation) bool {
 			n.traceState()
@@ -111,6 +122,9 @@ func (n *node) startLibrary() {
 		n.current = r
 	})
 	n.traceState()
+	if n.settings.Observe {
+		n.observe(r)
+	}
 	if !n.Start.Join && n.settings.Bootstrap == "live" {
 		go r.BootstrapCluster(n.founders())
 	}
@@ -137,19 +151,8 @@ func (n *node) bootstrap(config *raft.Config, transport raft.Transport) {
 	}
 	err := raft.BootstrapCluster(config, n.logs, votes, n.snapshots, transport, n.founders())
 	if !errors.Is(err, raft.ErrCantBootstrap) {
-		must(err)
+		n.expectFailure(err)
 	}
-}
-
-// watchLeadership returns a NotifyCh whose reader stalls with the state machine.
-func (n *node) watchLeadership() chan<- bool {
-	changes := make(chan bool)
-	go func() {
-		for range changes {
-			n.Apply.Wait()
-		}
-	}()
-	return changes
 }
 
 // restart shuts the library down, unless it has done so itself, and starts it on the same stores.

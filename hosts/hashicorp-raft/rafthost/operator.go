@@ -12,8 +12,7 @@ import (
 	"squallhost"
 )
 
-// actions are legal on any node at any time. Restore is missing, because by design the leader then
-// commits ahead of its followers.
+// actions are legal on any node at any time.
 var actions = map[string]func(*node, *instance){
 	"snapshot":      func(_ *node, r *instance) { r.Snapshot() },
 	"export":        func(_ *node, r *instance) { export(r.Snapshot()) },
@@ -27,6 +26,10 @@ var actions = map[string]func(*node, *instance){
 	"fail-delete":   func(n *node, _ *instance) { n.logs.failDeletion = n.settings.StoreErrors },
 	"fail-vote":     func(n *node, _ *instance) { n.votes.failNext = n.settings.StoreErrors },
 	"fail-close":    func(n *node, _ *instance) { n.snapshots.failClose = n.settings.StoreErrors },
+	"fail-read":     func(n *node, _ *instance) { n.arm(n.settings.ReadErrors, storeCalls) },
+	"fail-machine":  func(n *node, _ *instance) { n.arm(n.settings.MachineErrors, machineCalls) },
+	"move":          (*node).move,
+	"restore":       (*node).restoreBackup,
 	"restart":       (*node).restart,
 	"recover":       func(n *node, r *instance) { r.recovers = true; n.restart(r) },
 	"reload":        (*node).reload,
@@ -70,16 +73,6 @@ func (n *node) operate(r *instance, m squallhost.Message) {
 	}
 }
 
-// export opens a snapshot as a backup would.
-func export(future raft.SnapshotFuture) {
-	if future.Error() == nil {
-		// A newer snapshot may have replaced it.
-		if _, source, err := future.Open(); err == nil {
-			must(source.Close())
-		}
-	}
-}
-
 // recoverCluster replaces the log of a stopped instance by a snapshot. The library implicitly commits
 // all entries, and gives the members the index 1, so the host calls it only if both are true already.
 // No entry remains, which other runs would not expect.
@@ -90,7 +83,7 @@ func (n *node) recoverCluster(r *instance) {
 	fsm := &machine{node: n, own: n.application.NewMachine(n.Node)}
 	err := raft.RecoverCluster(n.config(), fsm, n.logs, n.votes, n.snapshots, r.transport, *r.latest)
 	if !n.settings.StoreErrors {
-		must(err)
+		n.expectFailure(err)
 	}
 }
 
@@ -121,6 +114,27 @@ func (n *node) changeMember(r *instance, change squallhost.Change) {
 		future = r.AddVoter(id, address, previous, limit)
 	}
 	_ = future.Error()
+	r.changing--
+}
+
+// move gives a member another address. Older protocols identify a member by its address, so there
+// the deprecated calls repeat the configuration instead.
+func (n *node) move(r *instance) {
+	if !n.settings.Moves || len(r.latest.Servers) == 0 || r.changing > 0 {
+		return
+	}
+	member, add := r.latest.Servers[rand.Intn(len(r.latest.Servers))], r.AddNonvoter
+	// For a voter, AddNonvoter too changes only the address.
+	if member.Suffrage == raft.Voter && rand.Intn(2) == 0 {
+		add = r.AddVoter
+	}
+	r.changing++
+	if n.settings.ProtocolVersion < 3 {
+		_ = r.AddPeer(member.Address).Error()
+		_ = r.RemovePeer("n99").Error()
+	} else {
+		_ = add(member.ID, withPort(string(member.ID), rand.Intn(100)), *r.latestIndex, n.enqueueLimit()).Error()
+	}
 	r.changing--
 }
 

@@ -43,15 +43,19 @@ type settings struct {
 	MaxInFlight int  `json:"max_in_flight" values:"[2,3,130,1]" scope:"start" needs:"MaxRPCsInFlight"`
 	NewTimes    bool `json:"new_time_format" values:"[false,true]" scope:"start" needs:"MsgpackUseNewTimeFormat"`
 	Ports       bool `json:"ports" values:"[false,true]"` // A server's address differs from its id.
+	Moves       bool `json:"moves" values:"[false,true]"` // An action changes addresses.
+	Provider    bool `json:"address_provider" values:"[false,true]" scope:"start"`
 
 	// The stores, and the optional interfaces of the state machine.
-	LogCache    int    `json:"log_cache" values:"[0,4,512]" scope:"start"`
-	OneFile     bool   `json:"one_file" values:"[true,false]" scope:"node"` // For the log and the votes.
-	Monotonic   bool   `json:"monotonic" values:"[false,true]" scope:"node" needs:"MaxRPCsInFlight"`
-	Retain      int    `json:"retain" values:"[2,1]" scope:"start"`          // Snapshots.
-	PersistMs   int    `json:"persist_ms" values:"[0,50,500]" scope:"start"` // Between Snapshot and Persist.
-	Machine     string `json:"machine" values:"[\"plain\",\"batching\",\"configurations\"]" scope:"start"`
-	StoreErrors bool   `json:"store_errors" values:"[false,false,true]"` // Actions can make a write fail.
+	LogCache      int    `json:"log_cache" values:"[0,4,512]" scope:"start"`
+	OneFile       bool   `json:"one_file" values:"[true,false]" scope:"node"` // For the log and the votes.
+	Monotonic     bool   `json:"monotonic" values:"[false,true]" scope:"node" needs:"MaxRPCsInFlight"`
+	Retain        int    `json:"retain" values:"[2,1]" scope:"start"`          // Snapshots.
+	PersistMs     int    `json:"persist_ms" values:"[0,50,500]" scope:"start"` // Between Snapshot and Persist.
+	Machine       string `json:"machine" values:"[\"plain\",\"batching\",\"configurations\"]" scope:"start"`
+	StoreErrors   bool   `json:"store_errors" values:"[false,false,true]"` // Actions can make a write fail.
+	ReadErrors    bool   `json:"read_errors" values:"[false,false,true]"`  // See failures.go.
+	MachineErrors bool   `json:"machine_errors" values:"[false,false,true]"`
 
 	// The application's calls.
 	Reads        string `json:"reads" values:"[\"barrier\",\"verify\",\"verify\",\"log\"]"`
@@ -60,7 +64,10 @@ type settings struct {
 	Bootstrap    string `json:"bootstrap" values:"[\"resumable\",\"before\",\"live\"]"`
 	Changes      string `json:"changes" values:"[\"serial\",\"conditional\",\"concurrent\"]"`
 	ViaNonvoter  bool   `json:"via_nonvoter" values:"[true,false]"`
-	QuickRestart bool   `json:"quick_restart" values:"[false,false,true]"` // NewRaft follows Shutdown at once.
+	QuickRestart bool   `json:"quick_restart" values:"[false,false,true]"`         // NewRaft follows Shutdown at once.
+	Extensions   bool   `json:"extensions" values:"[false,true]"`                  // ApplyLog replaces Apply.
+	Restores     bool   `json:"restores" values:"[false,false,true]"`              // See backups.go.
+	Observe      bool   `json:"observe" values:"[false,false,true]" scope:"start"` // See watchers.go.
 
 	// Workarounds.
 	FixDeposed  bool `json:"fix_deposed" values:"[true,true,true,false]"`  // See isOutdated.
@@ -75,7 +82,8 @@ type settings struct {
 
 // cautious has the values that are sampled without Application.ExposeLibrary.
 var cautious = map[string][]any{"fast_path": {false}, "store_errors": {false}, "reads": {"barrier", "log"},
-	"fix_deposed": {true}, "fix_target": {true}, "fix_shutdown": {true}}
+	"fix_deposed": {true}, "fix_target": {true}, "fix_shutdown": {true},
+	"read_errors": {false}, "machine_errors": {false}, "restores": {false}, "moves": {false}, "extensions": {false}}
 
 func declareSettings(hello *squallhost.Hello) {
 	hello.Settings, hello.SettingScopes = map[string][]any{}, map[string]string{}

@@ -53,10 +53,13 @@ func (s *snapshotStore) List() (list []*raft.SnapshotMeta, _ error) {
 		meta := each.meta
 		list = append(list, &meta)
 	}
-	return list, nil
+	return unlessFailing(s.node, listSnapshots, list)
 }
 
 func (s *snapshotStore) Open(id string) (*raft.SnapshotMeta, io.ReadCloser, error) {
+	if s.node.fails(openSnapshot) {
+		return nil, nil, errInjected
+	}
 	for _, each := range s.retained {
 		if each.meta.ID == id {
 			return &each.meta, io.NopCloser(bytes.NewReader(each.data)), nil
@@ -67,6 +70,9 @@ func (s *snapshotStore) Open(id string) (*raft.SnapshotMeta, io.ReadCloser, erro
 
 func (s *snapshotStore) Create(version raft.SnapshotVersion, index, term uint64, members raft.Configuration,
 	membersIndex uint64, _ raft.Transport) (raft.SnapshotSink, error) {
+	if s.node.fails(createSnapshot) {
+		return nil, errInjected
+	}
 	s.created++
 	id := fmt.Sprintf("%d-%d-%d.%d", term, index, s.node.Start.Life, s.created)
 	return &sink{store: s, snapshot: snapshot{meta: raft.SnapshotMeta{Version: version, ID: id, Index: index,
@@ -123,7 +129,7 @@ func (s *sink) Close() error {
 	}
 	if !s.closed {
 		s.closed, s.meta.Size = true, int64(len(s.data))
-		s.store.add(s.snapshot)
+		s.store.node.storeSnapshot(s.snapshot)
 	}
 	return nil
 }

@@ -49,11 +49,28 @@ class HashicorpRaft(Building):
         self.squall(0, f"{SMALL} --faults power,action --set ports=true --set trailing_logs=0")
 
         # Without an interval, only RecoverCluster takes snapshots.
-        plan = json.loads(self.read("plan.json")) | {"snapshot_interval": 10**6}
-        plan["faults"] = [fault | {"shape": "one:recover"} for fault in plan["faults"] if fault["name"] == "action"]
+        self.assertIn('"installed":false', self.only("one:recover", snapshot_interval=10**6))
+
+    def only(self, shape: str, *flags: str, **changes: int) -> str:
+        """Repeats the last run with one action instead of its faults, and returns all outputs and logs."""
+        plan = json.loads(self.read("plan.json")) | changes
+        plan["faults"] = [fault | {"shape": shape} for fault in plan["faults"] if fault["name"] == "action"]
         (self.folder / "plan.json").write_text(json.dumps(plan))
-        self.squall(0, "sim --plan plan.json --no-shrink")
-        self.assertTrue(any('"installed":false' in self.read(f"nodes/{node}/output.jsonl") for node in (1, 2, 3)))
+        self.squall(0, "sim --plan plan.json --no-shrink", *flags)
+        return "".join(self.read(f"nodes/{node}/{name}") for node in range(1, plan["nodes"] + 1)
+                       for name in ("output.jsonl", "log"))
+
+    def test_actions_that_need_a_setting(self) -> None:
+        for action, setting, evidence in [("fail-read", "read_errors", "a transient failure"),
+                                          ("fail-machine", "machine_errors", "a transient failure"),
+                                          ("move", "moves", '"configuration","index":(?!1,)'),
+                                          ("restore", "restores", r'"append".*\n.*"file":"snapshots.next"')]:
+            with self.subTest(action):
+                self.squall(0, f"{SMALL.replace('--nodes 3', '--nodes 1')} --faults action --snapshot-interval 5",
+                            "--set", "extensions=true", "--set", "observe=true")
+                self.assertNotRegex(self.only(f"one:{action}"), evidence)
+                self.assertRegex(self.only(f"one:{action}", "--set", f"{setting}=true"), evidence)
+                self.assert_replays_alone(["env", f"PATH={self.environment['PATH']}", "hashicorp-raft-host"], 1)
 
     def test_the_term_decreases_only_on_the_fast_path(self) -> None:
         self.squall(1, f"{SMALL} --faults partition,pause --seeds 300 --set fast_path=true")

@@ -3,8 +3,10 @@
 package rafthost
 
 import (
+	"encoding/binary"
 	"errors"
 	"fmt"
+	"hash/crc32"
 
 	"github.com/hashicorp/raft"
 	"squallhost"
@@ -25,7 +27,7 @@ func (n *node) serve(r *instance, m squallhost.Message) {
 			response = r.machine.own.Read(string(m.Body.Get("key")))
 		}
 	default:
-		future := r.Apply(command, n.enqueueLimit())
+		future := n.apply(r, command)
 		if err = n.await(r, future); err == nil {
 			response = r.machine.own.Response(m.Body, future.Response())
 		} else if m.Type != "read" && !precedesAppend(err) {
@@ -38,6 +40,19 @@ func (n *node) serve(r *instance, m squallhost.Message) {
 		return
 	}
 	n.Respond(m.Request(), response)
+}
+
+func (n *node) apply(r *instance, command []byte) raft.ApplyFuture {
+	if n.settings.Extensions {
+		return r.ApplyLog(raft.Log{Data: command, Extensions: extensionOf(command)}, n.enqueueLimit())
+	}
+	return r.Apply(command, n.enqueueLimit())
+}
+
+// extensionOf is empty for some commands, so that a reused buffer would show.
+func extensionOf(command []byte) []byte {
+	sum := crc32.ChecksumIEEE(command)
+	return binary.LittleEndian.AppendUint32(nil, sum)[:sum%5]
 }
 
 // confirmRead returns nil once the state machine has all writes that finished before the call.

@@ -72,8 +72,12 @@ func (j *journal) replay(record []byte) {
 	switch rest := record[1:]; record[0] {
 	case entriesRecord:
 		for len(rest) > 0 {
-			j.logs.insert(&raft.Log{Index: takeNumber(&rest), Term: takeNumber(&rest),
-				Type: raft.LogType(takeNumber(&rest)), Data: squallhost.TakeField(&rest)})
+			entry := &raft.Log{Index: takeNumber(&rest), Term: takeNumber(&rest),
+				Type: raft.LogType(takeNumber(&rest)), Data: squallhost.TakeField(&rest)}
+			if j.node.settings.Extensions {
+				entry.Extensions = squallhost.TakeField(&rest)
+			}
+			j.logs.insert(entry)
 		}
 	case deletionRecord:
 		j.logs.remove(takeNumber(&rest), takeNumber(&rest))
@@ -125,7 +129,9 @@ func (s *journalLog) StoreLogs(entries []*raft.Log) error {
 	record := []byte{entriesRecord}
 	for _, entry := range entries {
 		record = appendNumbers(record, entry.Index, entry.Term, uint64(entry.Type))
-		record = squallhost.AppendField(record, entry.Data)
+		if record = squallhost.AppendField(record, entry.Data); s.node.settings.Extensions {
+			record = squallhost.AppendField(record, entry.Extensions)
+		}
 	}
 	s.commit(record)
 	return nil
@@ -142,8 +148,13 @@ type stableStore struct {
 	failNext bool
 }
 
-func (s *stableStore) Get(key []byte) ([]byte, error)       { return s.values[string(key)], nil }
-func (s *stableStore) GetUint64(key []byte) (uint64, error) { return s.number(string(key)), nil }
+func (s *stableStore) Get(key []byte) ([]byte, error) {
+	return unlessFailing(s.node, readVote, s.values[string(key)])
+}
+
+func (s *stableStore) GetUint64(key []byte) (uint64, error) {
+	return unlessFailing(s.node, readVote, s.number(string(key)))
+}
 
 func (s *stableStore) Set(key, value []byte) error {
 	// The library handles a failed write of a vote, but panics by design if it cannot store its term.

@@ -45,6 +45,9 @@ func (m *machine) variant() raft.FSM {
 func (m *machine) admit(entry *raft.Log) {
 	m.node.Apply.Wait()
 	m.node.traceState()
+	if m.node.settings.Extensions && !bytes.Equal(entry.Extensions, extensionOf(entry.Data)) {
+		panic("the library has changed the extensions of an entry")
+	}
 	m.digest.Digest(entry.Term, entry.Data)
 	m.node.traceApply(m, entry)
 }
@@ -78,7 +81,9 @@ func (m configurationMachine) StoreConfiguration(index uint64, members raft.Conf
 }
 
 func (m *machine) Snapshot() (raft.FSMSnapshot, error) {
-	m.node.Apply.Wait()
+	if m.node.Apply.Wait(); m.node.fails(takeSnapshot) {
+		return nil, errInjected
+	}
 	own, err := m.own.Snapshot()
 	return &image{own, m.node, m.digest.Hash}, err
 }
@@ -87,6 +92,9 @@ func (m *machine) Restore(source io.ReadCloser) error {
 	data, err := io.ReadAll(source)
 	if err != nil {
 		return err
+	}
+	if m.node.fails(restoreSnapshot) {
+		return errInjected
 	}
 	restored := decodeImage(data)
 	if m.node.current != nil {
@@ -121,8 +129,9 @@ func (i *image) Persist(to raft.SnapshotSink) error {
 		time.Sleep(milliseconds(delay))
 	}
 	last := positionOf(to.ID())
-	header := binary.LittleEndian.AppendUint64(appendNumbers(nil, last.Term, last.Index), i.hash)
-	to.(*sink).data = header
+	if to.(*sink).data = (state{last: last, hash: i.hash}).encode(); i.node.fails(persistSnapshot) {
+		return errInjected
+	}
 	if err := i.FSMSnapshot.Persist(to); err != nil {
 		return err
 	}
@@ -131,6 +140,10 @@ func (i *image) Persist(to raft.SnapshotSink) error {
 	}
 	i.node.tracer.Snapshot(false, last, i.hash)
 	return nil
+}
+
+func (s state) encode() []byte {
+	return append(binary.LittleEndian.AppendUint64(appendNumbers(nil, s.last.Term, s.last.Index), s.hash), s.data...)
 }
 
 func decodeImage(data []byte) (s state) {

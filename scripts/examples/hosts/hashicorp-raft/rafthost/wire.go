@@ -174,8 +174,9 @@ func (w *wire) labelRequest(r rpc) (kind, members string) {
 }
 
 func (w *wire) labelResponse(request, r rpc) (kind, members string) {
-	// Squall does not know of the failed write, and would take this for a rejection of the position.
-	if request.count > 0 && !r.granted && request.failures != w.node.logs.failures {
+	// Squall does not know of the store's failure, and would take this for a rejection of the position.
+	if (request.count > 0 || w.node.settings.ReadErrors && request.kind == appendEntries) && !r.granted &&
+		request.failures != w.node.logs.failures {
 		return request.kind.name + "Response", harmless
 	}
 	out := w.commonFields(request.kind.response, r.term)
