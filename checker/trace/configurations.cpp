@@ -171,15 +171,24 @@ void Configurations::settle_overlap(const TraceRecord& record, const TraceCommit
 /// A demoted voter may campaign until its demotion is committed (dissertation §4.2.2).
 void Configurations::campaigns(const TraceRecord& record, const TracedLife& life) {
     const Told* told = last_told(record);
-    if (told != nullptr && told->configuration.index <= life.commit &&
-        std::ranges::count(told->configuration.learners, record.node) > 0 &&
-        std::ranges::count(electors(told->configuration), record.node) == 0) {
-        invariant_.violate(TraceEventId::of(record),
-                           told->event,
-                           fmt::format("n{} campaigned, although it is a learner in its committed "
-                                       "configuration",
-                                       record.node),
-                           Anomaly::learner_campaigned);
+    const auto only_learns = [&record](const Told& each) {
+        return std::ranges::count(each.configuration.learners, record.node) > 0 &&
+               std::ranges::count(electors(each.configuration), record.node) == 0;
+    };
+    if (told == nullptr || !only_learns(*told)) {
+        return;
+    }
+    // The node need not know it, but a configuration is committed before the next one is appended.
+    const auto& known = lives_.at(record.node).configurations;
+    const bool committed = told->configuration.index <= life.commit;
+    if (committed || (known.size() > 1 && only_learns(std::prev(known.end(), 2)->second))) {
+        invariant_.violate(
+            TraceEventId::of(record),
+            told->event,
+            fmt::format("n{} campaigned, although it is a learner in its {}",
+                        record.node,
+                        committed ? "committed configuration" : "two latest configurations"),
+            Anomaly::learner_campaigned);
     }
 }
 

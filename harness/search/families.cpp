@@ -20,7 +20,8 @@ constexpr std::array<Family, method_count> families{{{"general", 10, 5},
                                                      {"change", 0, 1},
                                                      {"loaded", 15, 10},
                                                      {"idle", 8, 1},
-                                                     {"background", 17, 2}}};
+                                                     {"background", 17, 2},
+                                                     {"escalation", 0, 1}}};
 
 }  // namespace
 

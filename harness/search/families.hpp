@@ -19,14 +19,15 @@ enum class Method : std::uint8_t {
     loaded,      ///< Long and busy, with one change of leader after another.
     idle,        ///< The clients stop early, and the replicas must converge without them.
     background,  ///< A short plan under a condition that lasts for the whole run.
+    escalation,  ///< A failed plan with further faults; see escalation.hpp.
 };
-inline constexpr std::size_t method_count = static_cast<std::size_t>(Method::background) + 1;
+inline constexpr std::size_t method_count = static_cast<std::size_t>(Method::escalation) + 1;
 
-/// Returns "general", "short", "branch", "change", "loaded", "idle" or "background".
+/// Returns "general" for the swarm, "short", or else the name of the enumerator.
 [[nodiscard]] const char* to_string(Method method);
 
 [[nodiscard]] constexpr bool is_branch(Method method) {
-    return method == Method::branch || method == Method::change;
+    return method == Method::branch || method == Method::change || method == Method::escalation;
 }
 
 /// Returns the method of this name, unless it is a branch: only a seed is needed for its plans.
@@ -40,7 +41,7 @@ class Portfolio {
     /// `cost` is in any unit that is proportional to CPU time, and must be positive.
     void add(Method method, double cost, std::uint64_t new_states);
 
-    /// Never returns `change`, which shares the time of `branch`.
+    /// `branch` stands for all kinds of branch.
     [[nodiscard]] Method choose(Draws& draws, bool swarms, bool branches) const;
 
   private:

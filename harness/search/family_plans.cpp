@@ -76,8 +76,43 @@ void stall_all_threads(Draws& draws, Plan& plan) {
            plan);
 }
 
-void slow_one_disk(Draws& draws, Plan& plan) {
-    const NodeId node = any_node(draws, plan);
+/// Slow storage does harm when a crash takes back what the node has already acted on. So the node
+/// is often given the chance to lead, and then crashes and returns at once.
+void crash_slow_node(Draws& draws, const FeatureSet& possible, NodeId node, Plan& plan) {
+    const Duration timeout = plan.timing.election_max;
+    const bool power = possible.has(Feature::power);
+    if ((!power && !possible.has(Feature::kill)) || !draws.percent(60)) {
+        return;
+    }
+    for (Time at = draws.share(timeout, 150, 300); at < plan.time_limit;
+         at += draws.share(timeout, 150, 400)) {
+        if (possible.has(Feature::transfer) && draws.percent(50)) {
+            append({.name = "transfer",
+                    .shape = "follower",
+                    .at = at,
+                    .duration = timeout,
+                    .nodes = {node}},
+                   plan);
+        } else if (possible.has(Feature::partition) && draws.percent(70)) {
+            append({.name = "partition",
+                    .shape = "leader",
+                    .at = at,
+                    .duration = draws.share(timeout, 50, 150),
+                    .draw = draws.bits()},
+                   plan);
+        }
+        at += draws.share(timeout, 5, 150);
+        append({.name = power ? "power" : "kill",
+                .shape = "one",
+                .at = at,
+                .duration = draws.time(1, 50),
+                .draw = draws.bits(),
+                .nodes = {node}},
+               plan);
+    }
+}
+
+void slow_one_disk(Draws& draws, NodeId node, Plan& plan) {
     const Duration delay = draws.share(plan.timing.election_max, 5, draws.percent(50) ? 30 : 150);
     append({.name = "disk",
             .shape = "slow",
@@ -217,6 +252,7 @@ void add_background(const FeatureSet& possible, const Scope& scope, Plan& plan) 
     for (int count = draws.percent(30) ? 2 : 1; count > 0 && !left.empty(); --count) {
         const Condition condition = draws.one_of(left);
         std::erase(left, condition);
+        const NodeId node = any_node(draws, plan);
         switch (condition) {
             case Condition::threads:
                 stall_all_threads(draws, plan);
@@ -225,14 +261,17 @@ void add_background(const FeatureSet& possible, const Scope& scope, Plan& plan) 
                 add_hiccups(draws, {.name = "pause", .shape = "one"}, 0, 60, plan);
                 break;
             case Condition::disk:
-                slow_one_disk(draws, plan);
+                slow_one_disk(draws, node, plan);
+                crash_slow_node(draws, possible, node, plan);
                 break;
             case Condition::storage:
+                add_hiccups(draws, {.name = "stall", .shape = "one:storage"}, node, 200, plan);
+                crash_slow_node(draws, possible, node, plan);
+                break;
             case Condition::apply:
                 add_hiccups(draws,
-                            {.name = "stall",
-                             .shape = condition == Condition::apply ? "one:apply" : "one:storage"},
-                            draws.percent(50) ? any_node(draws, plan) : 0,
+                            {.name = "stall", .shape = "one:apply"},
+                            draws.percent(50) ? node : 0,
                             200,
                             plan);
                 break;

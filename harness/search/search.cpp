@@ -1,6 +1,7 @@
 #include "harness/search/search.hpp"
 
 #include <algorithm>
+#include <cmath>
 #include <iterator>
 #include <utility>
 
@@ -44,6 +45,27 @@ std::vector<Feature> branch_faults(const Plan& parent, const Scope& scope) {
     return faults;
 }
 
+/// Isolates one end of a message that is sent shortly before `at`. A timed fault rarely falls
+/// between two steps of the protocol.
+nemesis::PlannedFault cut_at_message(const Plan& plan, Time at, Draws& draws) {
+    using enum nemesis::TriggerTarget;
+    const Duration timeout = plan.timing.election_max;
+    const Time from = std::max(at - draws.share(timeout, 20, 250), Time(1));
+    const auto last = std::ranges::max_element(plan.faults, {}, &nemesis::PlannedFault::id);
+    return {.id = last == plan.faults.end() ? 1 : last->id + 1,
+            .name = "partition",
+            .shape = "one",
+            .at = from,
+            .duration = draws.share(timeout, 10, 150),
+            .draw = draws.bits(),
+            .when = nemesis::Trigger{
+                .kind = draws.one_of(std::array{"@vote", "@append", "@append", "@acceptance"}),
+                // The first message of a kind after a silence belongs to a new term.
+                .quiet = draws.share(timeout, 0, 60),
+                .within = at - from + timeout,
+                .target = draws.percent(50) ? source : receiver}};
+}
+
 }  // namespace
 
 Observation observe(Method method,
@@ -70,10 +92,14 @@ Observation observe(Method method,
             moments = implied;
         }
     }
+    seen.precursor = find_precursor(results, origin, traces);
     std::ranges::transform(moments, std::back_inserter(seen.states), &Moment::state);
     // A branch repeats the start of its parent, which costs too much under a high load.
-    if (method != Method::swarm && method != Method::loaded) {
+    const bool cheap = method != Method::swarm && method != Method::loaded;
+    if (cheap || seen.precursor) {
         seen.plan = std::make_shared<const Plan>(plan);
+    }
+    if (cheap) {
         // A branch that ends before the first operation could not be judged.
         const auto first =
             std::ranges::find(record.events, history::EventType::invoke, &history::Event::type);
@@ -151,6 +177,40 @@ Plan branch(const Plan& parent, const Moment& moment, const Scope& scope, Draws&
     return plan;
 }
 
+Plan escalate(const Plan& parent, const Moment& moment, const Scope& scope, Draws& draws) {
+    const Duration timeout = parent.timing.election_max;
+    Plan plan = parent;
+    const Time at = std::clamp(moment.at, Time{}, parent.time_limit);
+    plan.time_limit = at + branch_length * timeout;
+    plan.idle_from = {};
+    // Later faults could hide the harm.
+    if (draws.percent(50)) {
+        std::erase_if(plan.faults, [at](const auto& fault) { return fault.at > at; });
+    }
+    // Without writes, there is nothing to lose.
+    const double busy_rate = std::ceil(30 / history::to_seconds(timeout));
+    plan.rate = draws.percent(20) ? std::max(plan.rate, busy_rate) : plan.rate;
+    const std::vector<Feature> faults = branch_faults(parent, scope);
+    for (std::uint64_t left = faults.empty() ? 0 : draws.between(1, 3); left > 0; --left) {
+        const std::array kind{draws.one_of(faults)};
+        const Duration lead = draws.percent(50) ? draws.share(timeout, 0, 150) : Duration{};
+        const NodeId focus =
+            draws.percent(30) ? moment.node : static_cast<NodeId>(draws.between(1, plan.nodes));
+        add_burst({.at = std::max(at - lead, Time(std::chrono::microseconds(1))),
+                   .focus = focus,
+                   .kinds = kind,
+                   .draw = draws.bits()},
+                  plan,
+                  scope);
+    }
+    if (plan.has(Ability::messages) && scope.newest && draws.percent(50) &&
+        possible_features(parent, scope).has(Feature::partition)) {
+        plan.faults.push_back(cut_at_message(plan, at, draws));
+    }
+    tidy_faults(plan);
+    return plan;
+}
+
 void Search::Pool::add(const std::shared_ptr<const Plan>& plan,
                        std::span<const Moment> moments,
                        Draws& draws) {
@@ -213,7 +273,8 @@ Proposal Search::propose(std::uint64_t number) const {
     const Turn& turn = turns_.at(number % lag);
     if (turn.point) {
         Draws draws(seed, "search/branch");
-        return {turn.method, branch(*turn.point->plan, turn.point->moment, options_.scope, draws)};
+        const auto derive = turn.method == Method::escalation ? escalate : branch;
+        return {turn.method, derive(*turn.point->plan, turn.point->moment, options_.scope, draws)};
     }
     const auto plan_of = [&](std::uint64_t drawn) {
         Plan plan = family_plan(turn.method, options_.swarm(drawn), options_.scope);
@@ -260,7 +321,12 @@ Search::Turn Search::choose_turn(Draws& draws) {
     Turn turn{.method = portfolio_.choose(draws, !options_.scope.classes, options_.branches),
               .point = {},
               .skip_rates = {}};
-    if (turn.method == Method::branch) {
+    if (const auto start = turn.method == Method::branch && draws.percent(40)
+                               ? escalations_.choose()
+                               : std::nullopt) {
+        turn.method = Method::escalation;
+        turn.point = {start->plan, start->moment};
+    } else if (turn.method == Method::branch) {
         turn.point = draws.percent(60) ? changed_.choose(draws) : std::nullopt;
         turn.method = turn.point ? Method::change : Method::branch;
         turn.point = turn.point ? turn.point : rare_.choose(draws);
@@ -276,7 +342,12 @@ void Search::tell(const Observation& seen) {
     const std::uint64_t number = told_++ + lag;
     Draws draws(seed_of(number), "search/choice");
     pairs_.add(seen.features);
-    failures_.add(seen.ingredients, seen.failed);
+    if (seen.method != Method::escalation) {
+        failures_.add(seen.ingredients, seen.failed);
+    }
+    if (seen.plan && seen.precursor) {
+        escalations_.add(seen.plan, *seen.precursor);
+    }
     // A branch inherits the effect from its parent, and so says nothing about its ingredients.
     if (seen.had_effect && !is_branch(seen.method)) {
         without_effect_.add(seen.ingredients, !*seen.had_effect);

@@ -18,6 +18,7 @@
 #include "harness/run/plan/draws.hpp"
 #include "harness/run/record.hpp"
 #include "harness/search/avoidance.hpp"
+#include "harness/search/escalation.hpp"
 #include "harness/search/families.hpp"
 #include "harness/search/features.hpp"
 #include "harness/search/states.hpp"
@@ -44,6 +45,7 @@ struct Observation {
     /// Whether a patch had an effect, and whether its code ran. Empty: that is not known.
     std::optional<bool> had_effect;
     std::optional<bool> reached_change;
+    std::optional<Precursor> precursor;
     FeatureSet features;
     std::set<std::string> ingredients;
     /// Set by a caller that continues after failures. The search then avoids similar plans.
@@ -66,6 +68,12 @@ void mark_change(const RunRecord& record, const checker::TraceRecord* first, Obs
                           const Moment& moment,
                           const Scope& scope,
                           Draws& draws);
+
+/// Returns `parent` with further faults shortly before and after the moment.
+[[nodiscard]] Plan escalate(const Plan& parent,
+                            const Moment& moment,
+                            const Scope& scope,
+                            Draws& draws);
 
 struct SearchOptions {
     std::uint64_t seed = 0;
@@ -147,6 +155,7 @@ class Search {
     std::unordered_map<std::uint64_t, std::uint32_t> runs_by_mark_;  ///< By state or block.
     Pool rare_;
     Pool changed_;
+    Escalations escalations_;
     bool differs_ = false;  ///< Then `changed_` has only points at differences.
     PairCoverage pairs_;
     std::array<Turn, lag> turns_{};  ///< By plan number modulo `lag`.

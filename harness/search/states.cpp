@@ -24,6 +24,7 @@ enum class TracedRole : std::uint8_t { follower, pre_candidate, candidate, leade
 struct NodeView {
     TracedRole role = TracedRole::follower;
     std::uint64_t term = 0;
+    std::uint64_t saved_term = 0;
     std::uint64_t last_term = 0;
     std::uint64_t last_index = 0;
     std::uint64_t commit = 0;
@@ -56,6 +57,14 @@ class Abstraction {
                (leader == 0 ? 0 : standing(leader));
     }
 
+    [[nodiscard]] std::set<std::uint64_t> standings() const {
+        std::set<std::uint64_t> all;
+        for (NodeId node = 1; node < nodes_.size(); ++node) {
+            all.insert(standing(node));
+        }
+        return all;
+    }
+
   private:
     static std::optional<Step> when(bool holds, Step step) {
         return holds ? std::optional(step) : std::nullopt;
@@ -69,6 +78,7 @@ class Abstraction {
     std::optional<Step> follow(NodeView& node, const checker::TraceInit& init) const {
         const bool again = node.term > 0 || init.term > 0;
         node = {.term = init.term,
+                .saved_term = init.term,
                 .last_term = init.last_term,
                 .last_index = init.last_index,
                 .commit = init.snapshot_index,
@@ -78,6 +88,7 @@ class Abstraction {
 
     static std::optional<Step> follow(NodeView& node, const checker::TraceHardState& state) {
         node.term = std::max(node.term, state.term);
+        node.saved_term = state.term;
         return when(state.vote != 0, Step::vote);
     }
 
@@ -141,6 +152,7 @@ class Abstraction {
         const auto flag = [&bits](bool holds) { bits = bits << 1U | (holds ? 1U : 0U); };
         flag(node.term < term_max_);
         flag(node.last_term < node.term);
+        flag(node.role == TracedRole::leader && node.saved_term < node.term);
         flag(node.last_index < commit_max_);
         flag(node.restarted && now_ - *node.restarted < plan_.timing.election_max);
         const checker::TraceConfiguration* members = node.members;
@@ -178,6 +190,15 @@ std::vector<Moment> moments_of(const Plan& plan,
         }
     }
     return moments;
+}
+
+std::set<std::uint64_t> standings_after(const Plan& plan,
+                                        std::span<const checker::TraceRecord> traces) {
+    Abstraction abstraction(plan);
+    for (const checker::TraceRecord& record : traces) {
+        static_cast<void>(abstraction.add(record));
+    }
+    return abstraction.standings();
 }
 
 }  // namespace squall::harness::search

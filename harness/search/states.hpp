@@ -4,6 +4,7 @@
 #pragma once
 
 #include <cstdint>
+#include <set>
 #include <span>
 #include <vector>
 
@@ -14,7 +15,7 @@ namespace squall::harness::search {
 
 struct Moment {
     /// The kind of event, whether there are leases, and the standing of the event's node and of the
-    /// leader: role, term, log, membership and a recent restart.
+    /// leader: role, term and whether it is saved, log, membership and a recent restart.
     std::uint64_t state = 0;
     Time at{};  ///< Since the start of the main phase.
     NodeId node = 0;
@@ -25,5 +26,9 @@ struct Moment {
 [[nodiscard]] std::vector<Moment> moments_of(const Plan& plan,
                                              Time origin,
                                              std::span<const checker::TraceRecord> traces);
+
+/// Returns the different standings of all nodes after these records.
+[[nodiscard]] std::set<std::uint64_t> standings_after(const Plan& plan,
+                                                      std::span<const checker::TraceRecord> traces);
 
 }  // namespace squall::harness::search

@@ -193,5 +193,17 @@ TEST(MembershipRules, ALearnerDoesNotCampaign) {
     EXPECT_EQ(campaigns(3, false), std::nullopt);
 }
 
+TEST(MembershipRules, OnlyItsOwnUncommittedDemotionLetsALearnerCampaign) {
+    const auto campaigns = [](const TraceConfiguration& before) {
+        TracedCluster cluster;
+        cluster.start(3).add(3, TraceAppend{1, {1}}).add(3, before);
+        cluster.add(3, TraceAppend{2, {1}}).add(3, TraceConfiguration{2, {1, 2}, {}, {3}});
+        return cluster.add(3, TraceRole{"pre_candidate", 1, 0}).check("membership").anomaly;
+    };
+
+    EXPECT_EQ(campaigns({1, {1, 2, 4}, {}, {3}}), Anomaly::learner_campaigned);
+    EXPECT_EQ(campaigns({1, {1, 2, 3}, {}, {}}), std::nullopt);
+}
+
 }  // namespace
 }  // namespace squall::checker

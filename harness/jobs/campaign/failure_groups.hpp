@@ -35,6 +35,7 @@ struct FailureGroup {
         std::string directory;
         std::string replay;
         std::uint64_t events = 0;
+        std::string harm = {};  ///< See search::harm_in. Shrinking preserves it.
         bool repeats = true;
         bool shrunk = false;
     } example;

@@ -21,6 +21,7 @@
 #include "harness/jobs/suite/mute.hpp"
 #include "harness/jobs/suite/summary.hpp"
 #include "harness/jobs/suite/work/outputs.hpp"
+#include "harness/search/escalation.hpp"
 #include "harness/support/remark.hpp"
 #include "harness/verdict/report/words.hpp"
 
@@ -96,6 +97,12 @@ void KeepGoing::add_failure(Trial& trial) {
         // The example of a group must not be a known defect that hides a new one.
         const bool news = symptom.known.empty() && !group.example.symptom.known.empty();
         const bool hides = !symptom.known.empty() && group.known.empty();
+        // A run that shows the harm of a broken rule is the better example, whatever its length.
+        const std::string harm =
+            simulated && triage::harms_consistency(symptom.check) ? search::harm_in(results) : "";
+        const bool better = harm.empty() == group.example.harm.empty()
+                                ? 2 * results.events < group.example.events
+                                : !harm.empty();
         if (group.failures == 1) {
             SweepMeter::clear();
             remark("squall: run {}: group {}{}: {}\n",
@@ -105,11 +112,10 @@ void KeepGoing::add_failure(Trial& trial) {
                    : symptom.known.empty() ? ""
                                            : " (known)",
                    group.name);
-        } else if (!news && (hides || !simulated || !excuse.empty() ||
-                             2 * results.events >= group.example.events)) {
+        } else if (!news && (hides || !simulated || !excuse.empty() || !better)) {
             continue;  // Only a much shorter run is worth storing, because it shrinks faster.
         }
-        group.example = {.symptom = symptom, .events = results.events};
+        group.example = {.symptom = symptom, .events = results.events, .harm = harm};
         // A full disk must not hide the failures.
         static_cast<void>(experiment::exit_after_writing(0, [&] {
             store(group, trial, std::exchange(stored, true));
@@ -153,7 +159,8 @@ void KeepGoing::shrink_group(FailureGroup& group, ShrinkOptions options) {
     options.budget -= groups_.absent_values(group).empty() ? Duration{} : options.budget / 5;
     options.group = example.symptom.group;
     options.quiet = true;
-    const auto run = read_failed_run(example.directory, example.symptom.check);
+    const auto run = read_failed_run(example.directory,
+                                     example.harm.empty() ? example.symptom.check : example.harm);
     const shrink::Shrunk shrunk = shrink_run(executor_, run.value(), options);
     const std::string directory = example.directory + "/shrunk";
     if (std::error_code ignored; !std::filesystem::exists(directory + "/results.json", ignored)) {
