@@ -117,6 +117,13 @@ class FromCratesIo(Sample):
                          "/checkout/core/src/lib.rs\n(?:FN.*\n)*DA:1,1\nDA:2,1\nDA:3,0\n")
         self.assertEqual(list(self.folder.glob("*.profraw")), [])
 
+        (self.folder / "refused/indexed").mkdir(parents=True)
+        done = subprocess.run(["./program"], cwd=self.folder, env={"SQUALL_COVERAGE_DIR": "refused"}, input="",
+                              text=True, capture_output=True, check=False)
+        self.assertEqual(done.returncode, 1)
+        self.assertRegex(done.stderr, "cannot write the coverage: .*llvm-profdata.* failed: exit status: 1")
+        self.assertFalse((self.folder / "refused/lcov").exists())
+
     def build(self, name: str) -> None:
         manifest = shutil.copytree(ROOT / "hosts", self.folder / "hosts", symlinks=True,
                                    ignore=shutil.ignore_patterns("target")) / name / "Cargo.toml"

@@ -55,7 +55,10 @@ pub fn serve<N: Node + 'static>(
     host.nodes.into_values().for_each(Incarnation::stop);
     #[cfg(feature = "coverage")]
     if let Ok(directory) = std::env::var("SQUALL_COVERAGE_DIR") {
-        crate::coverage::write(&directory).expect("cannot write the coverage");
+        if let Err(problem) = crate::coverage::write(&directory) {
+            eprintln!("cannot write the coverage: {problem}");
+            std::process::exit(1)
+        }
     }
 }
 
