@@ -7,7 +7,6 @@ use squall_host::trace::{self, Position};
 use squall_host::{base64, error, now, number, random, Journal, Pending, Start, Store};
 
 use crate::members::trace_configuration;
-use crate::peers::request_id;
 use crate::storage::{content, decode, image, Disk};
 
 pub struct Node {
@@ -27,6 +26,8 @@ pub struct Node {
     pub members: ConfState,
     pub store: Store,
     seen_reads: BTreeSet<u64>,
+    /// The peers whose window an action has set to 0.
+    closed: Vec<u64>,
     next_tick: Duration,
 }
 
@@ -63,6 +64,7 @@ impl Node {
             members,
             store,
             seen_reads: BTreeSet::new(),
+            closed: Vec::new(),
         }
     }
 
@@ -98,7 +100,7 @@ impl Node {
             MsgTimeoutNow => !self.may_campaign(),
             MsgTransferLeader => self.start.flag("fix_forwarded_twice") && !self.leads(),
             MsgReadIndex if self.start.flag("fix_repeated_read") => {
-                !self.seen_reads.insert(request_id(&m.entries[0].data))
+                !self.seen_reads.insert(Pending::id(&m.entries[0].data))
             }
             _ => false,
         };
@@ -124,6 +126,7 @@ impl Node {
         let member = *ids.get(random() as usize % ids.len().max(1)).unwrap_or(&0);
         let eligible = self.raw.raft.promotable() || !self.start.flag("fix_nonvoter_campaign");
         let (campaigns, raw) = (eligible && self.may_campaign(), &mut self.raw);
+        let priority = self.start.count("priority") as i64;
         match name {
             "snapshot" => raw.store().snapshot_wanted.set(true),
             "request_snapshot" if self.start.flag("ask_snapshots") => _ = raw.request_snapshot(),
@@ -140,6 +143,14 @@ impl Node {
                 let groups = Vec::from_iter(ids.iter().map(|id| (*id, 1 + random() % 2)));
                 raw.raft.assign_commit_groups(&groups);
             }
+            "clear_groups" => raw.raft.clear_commit_group(),
+            "close_window" => {
+                raw.raft.adjust_max_inflight_msgs(member, 0);
+                self.closed.push(member);
+            }
+            "check_quorum" => raw.raft.set_check_quorum(true),
+            "set_priority" => raw.set_priority(priority * (random() as i64 % 2)),
+            "abort_transfer" => raw.raft.abort_leader_transfer(),
             _ => {}
         }
     }
@@ -155,9 +166,14 @@ impl Node {
         if self.may_campaign() {
             self.raw.tick();
         }
-        // Group commit needs more than a majority, so it must not last.
-        if self.raw.raft.group_commit() && random() % 4 == 0 {
-            self.raw.raft.enable_group_commit(false);
+        // These results of actions can prevent progress, so they must not last.
+        let (raft, usual) = (&mut self.raw.raft, crate::config(&self.start, 0));
+        let changed = raft.group_commit() || raft.check_quorum != usual.check_quorum;
+        if (changed || !self.closed.is_empty()) && random() % 4 == 0 {
+            raft.enable_group_commit(false);
+            raft.set_check_quorum(usual.check_quorum);
+            let reopen = |id| raft.adjust_max_inflight_msgs(id, usual.max_inflight_msgs);
+            self.closed.drain(..).for_each(reopen);
         }
         self.leave_explicitly();
     }
@@ -183,13 +199,12 @@ impl squall_host::Node for Node {
             self.raw.on_entries_fetched(context);
         }
         for message in inbox {
-            let text = |field: &str| message.body[field].as_str().unwrap();
             match (&message.src[..1], message.kind()) {
-                ("n", _) => self.receive(decode(&base64::decode(text("pb")))),
+                ("n", _) => self.receive(decode(&base64::decode(message.text("pb")))),
                 ("c", _) => self.serve(message),
                 (_, "synced") => self.synced = self.raw.mut_store().journal.synced(&message)?,
-                (_, "action") => self.act(text("name")),
-                (_, "transfer") if self.leads() => self.raw.transfer_leader(number(text("to"))),
+                (_, "action") => self.act(message.text("name")),
+                (_, "transfer") if self.leads() => self.raw.transfer_leader(message.node("to")),
                 (_, "change_members") => self.change_members(message.body["changes"].as_array()?),
                 _ => {}
             }

@@ -1,21 +1,16 @@
 //! Each body has the library's message in `pb`, and a description for Squall's rules in `raft`.
 
 use raft::prelude::{Message, MessageType::*};
-use squall_host::{base64, fields, json, trace::Position, Value};
+use squall_host::{base64, fields, json, trace::Position, Pending, Value};
 
 use crate::storage::{content, encode};
-
-/// Returns the id of a request from the context of its entry or read, or else 0.
-pub fn request_id(context: &[u8]) -> u64 {
-    context.try_into().map_or(0, u64::from_le_bytes)
-}
 
 /// Forwarded requests have no term, and get that of the sender.
 fn describe(m: &Message, own_term: u64) -> Value {
     let (term, index) = (m.log_term, m.index);
     let log = Position { term, index };
     let term = if m.term == 0 { own_term } else { m.term };
-    let token = request_id(m.entries.first().map_or(&m.context, |entry| &entry.data));
+    let token = Pending::id(m.entries.first().map_or(&m.context, |entry| &entry.data));
     let entries = m.entries.iter().map(|e| fields::entry(e.term, &e.data));
     match m.msg_type {
         MsgRequestPreVote => fields::vote_request(term, log, true, false),

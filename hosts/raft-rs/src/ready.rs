@@ -1,10 +1,10 @@
 //! The way of a Ready to the disk, the network and the state machine.
 
 use raft::prelude::*;
-use squall_host::{json, stalled, trace, trace::Position};
+use squall_host::{json, stalled, trace, trace::Position, Pending};
 
 use crate::node::Node;
-use crate::peers::{self, request_id};
+use crate::peers;
 use crate::storage::{content, image};
 
 impl Node {
@@ -40,7 +40,7 @@ impl Node {
             peers::send(self.raw.raft.term, ready.take_messages());
         }
         for read in ready.take_read_states() {
-            (self.pending).confirm_read(request_id(&read.request_ctx), read.index);
+            (self.pending).confirm_read(Pending::id(&read.request_ctx), read.index);
         }
         self.committed.extend(ready.take_committed_entries());
         let messages = [ready.take_messages(), ready.take_persisted_messages()].concat();
@@ -60,7 +60,7 @@ impl Node {
             self.raw.advance_append(ready)
         };
         if let Some(commit) = light.commit_index() {
-            self.raw.mut_store().set_commit(commit);
+            self.raw.mut_store().journal.set_commit(commit);
         }
         self.observe(false);
         peers::send(self.raw.raft.term, light.take_messages());
@@ -95,7 +95,7 @@ impl Node {
             let Entry { term, index, .. } = entry;
             assert_eq!(index, self.applied.index + 1, "a gap in committed entries");
             self.applied = Position { term, index };
-            self.execute(request_id(&entry.context), &entry.data);
+            self.execute(Pending::id(&entry.context), &entry.data);
             trace::apply(self.applied, self.store.hash);
             if entry.entry_type != EntryType::EntryNormal {
                 self.apply_change(&entry);

@@ -43,26 +43,15 @@ impl Disk {
     /// After a crash, any prefix of these writes is a legal state. With `ordered`, an entry never
     /// survives without the commit index before it, which may have allowed a change of members.
     pub fn write(&mut self, ready: &Ready, new: HardState, ordered: bool) {
-        let mut state = self.journal.hard_state();
-        if (state.term, state.vote) != (new.term, new.vote) {
-            (state.term, state.vote) = (new.term, new.vote);
-            self.journal.set_hard_state(state);
-        }
+        self.journal.set_vote(new.term, new.vote);
         if !ready.snapshot().is_empty() {
             let (last, members, store) = content(ready.snapshot());
             self.journal.install(image(last, &members, &store));
         }
         let early = (ready.entries()).partition_point(|e| e.index <= new.commit || !ordered);
         self.append(&ready.entries()[..early]);
-        self.set_commit(new.commit);
+        self.journal.set_commit(new.commit);
         self.append(&ready.entries()[early..]);
-    }
-
-    pub fn set_commit(&mut self, commit: u64) {
-        let mut state = self.journal.hard_state();
-        if std::mem::replace(&mut state.commit, commit) != commit {
-            self.journal.set_hard_state(state);
-        }
     }
 
     fn append(&mut self, entries: &[Entry]) {

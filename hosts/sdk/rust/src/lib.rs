@@ -96,6 +96,17 @@ impl Message {
         self.body["type"].as_str().unwrap_or_default()
     }
 
+    /// Returns a field of the body, which must be a string.
+    pub fn text(&self, field: &str) -> &str {
+        let text = self.body[field].as_str();
+        text.unwrap_or_else(|| panic!("{field} must be a string in {}", self.body))
+    }
+
+    /// Returns the [`number`] of the node that a field names.
+    pub fn node(&self, field: &str) -> u64 {
+        number(self.text(field))
+    }
+
     fn is_control(&self, kind: &str) -> bool {
         self.src == "squall" && self.kind() == kind
     }

@@ -38,6 +38,11 @@ impl Pending {
         self.last_id
     }
 
+    /// Returns the id in a context made with `to_le_bytes`, or else 0, which no request has.
+    pub fn id(context: &[u8]) -> u64 {
+        context.try_into().map_or(0, u64::from_le_bytes)
+    }
+
     /// Responds, unless the id is another incarnation's or already has its response.
     pub fn respond(&mut self, id: u64, response: Value) {
         if let Some(request) = self.requests.remove(&id) {

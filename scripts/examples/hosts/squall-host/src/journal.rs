@@ -117,6 +117,18 @@ impl Journal {
         self.file.append(&hard_state_record(state));
     }
 
+    /// Like [`Self::set_hard_state`], but writes only a change.
+    pub fn set_vote(&mut self, term: u64, vote: u64) {
+        let HardState { commit, .. } = self.hard_state;
+        self.update(HardState { term, vote, commit });
+    }
+
+    /// Like [`Self::set_hard_state`], but writes only a change.
+    pub fn set_commit(&mut self, commit: u64) {
+        let HardState { term, vote, .. } = self.hard_state;
+        self.update(HardState { term, vote, commit });
+    }
+
     /// Replaces the log from `first` on, unless `entries` is empty. They are durable after the
     /// next sync.
     pub fn append(&mut self, first: u64, entries: Vec<Entry>) {
@@ -186,6 +198,12 @@ impl Journal {
             self.entries.drain(..(index - self.base.index) as usize);
             self.base = base;
             self.rewrite();
+        }
+    }
+
+    fn update(&mut self, state: HardState) {
+        if state != self.hard_state {
+            self.set_hard_state(state);
         }
     }
 
