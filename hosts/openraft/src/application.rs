@@ -2,12 +2,18 @@
 
 use std::sync::{Arc, Mutex};
 
+use futures_util::FutureExt;
+use openraft::impls::ProgressResponder;
+use openraft::raft::ClientWriteResult;
 use squall_host::{Start, Store, Value};
-use squall_openraft::Application;
+use squall_openraft::{Application, Responder};
 
 use super::{machine, store, C};
 
-pub struct Host(Arc<Mutex<Store>>);
+pub struct Host {
+    values: Arc<Mutex<Store>>,
+    responders: bool,
+}
 
 impl Application for Host {
     type Types = C;
@@ -16,7 +22,10 @@ impl Application for Host {
 
     fn open(start: &Start) -> (Self, Self::Log, Self::Machine) {
         let machine = machine::Machine::open(start);
-        let host = Host(machine.values.clone());
+        let host = Host {
+            values: machine.values.clone(),
+            responders: start.flag("responders"),
+        };
         (host, store::LogStore::open(start), machine)
     }
 
@@ -28,12 +37,30 @@ impl Application for Host {
         result
     }
 
+    fn responder(&self) -> Option<Responder<C>> {
+        let (responder, commit, result) = self
+            .responders
+            .then(ProgressResponder::<C, ClientWriteResult<C>>::new)?;
+        let checked = async {
+            let (commit, result) = (commit.await.ok(), result.await.ok()?);
+            if let Ok(applied) = &result {
+                assert_eq!(
+                    commit,
+                    Some(applied.log_id),
+                    "on_commit named another entry"
+                );
+            }
+            Some(result)
+        };
+        Some((responder, checked.boxed()))
+    }
+
     fn read(&self, request: &Value) -> Value {
-        self.0.lock().unwrap().read(request)
+        self.values.lock().unwrap().read(request)
     }
 
     fn digest(&self) -> u64 {
-        self.0.lock().unwrap().hash
+        self.values.lock().unwrap().hash
     }
 
     fn snapshot_to_bytes(snapshot: String) -> Vec<u8> {

@@ -92,6 +92,7 @@ impl RaftSnapshotBuilder<C> for Builder {
     type SnapshotData = String;
 
     async fn build_snapshot(&mut self) -> io::Result<Snapshot> {
+        squall_openraft::store_error()?;
         save(&self.0, &self.1).await?;
         Ok(self.1.clone())
     }

@@ -42,7 +42,9 @@ fn main() {
     settings["short_reads"] = json!([false, true]);
     settings["durable_machine"] = json!([false, true]);
     settings["defer_snapshots"] = json!([false, true]);
+    settings["responders"] = json!([false, true]);
     settings["sync_truncations"] = json!([true, true, true, false]);
+    hello["settings_if_absent"]["responders"] = json!(false);
     hello["setting_scopes"] = json!({"background_flush": "node", "durable_machine": "node",
         "save_committed": "node", "max_in_snapshot_log_to_keep": "node"});
     squall_host::tokio::serve(hello, |start, inbox| match start.flag("standard_leader") {

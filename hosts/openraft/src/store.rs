@@ -116,6 +116,7 @@ impl RaftLogReader<C> for LogStore {
         R: RangeBounds<u64> + Clone + Debug + Send,
     {
         preempt().await;
+        squall_openraft::store_error()?;
         let state = self.state();
         Ok(state.entries.range(range).map(|at| at.1.clone()).collect())
     }

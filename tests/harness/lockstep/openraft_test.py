@@ -2,7 +2,9 @@
 
 FromCratesIo takes minutes, so it needs SQUALL_LONG_TESTS=1. CARGO_TARGET_DIR keeps the compiled crates between runs.
 """
+import json
 import os
+import re
 import shutil
 import subprocess
 import sys
@@ -58,6 +60,25 @@ class FromCratesIo(Openraft):
                                         "--snapshot-interval 10 --faults partition,stall")
                 self.assertIn(f"openraft {version}", output)
                 self.assert_replays_alone([self.folder / "host"], 1)
+                self.check_restarts_and_reversion()
+
+    def check_restarts_and_reversion(self) -> None:
+        flags = "sim --bin ./host --seed 1 --nodes 3 --time-limit 12 --rate 30 --no-shrink"
+        self.squall(0, f"{flags} --faults action --interval 1 --set responders=true")
+        plan = json.loads(self.read("plan.json"))
+        for number, fault in enumerate(plan["faults"]):
+            fault["shape"] = ("leader:shutdown", "leader:store_error")[number % 2]
+        (self.folder / "plan.json").write_text(json.dumps(plan))
+        for setting, stops in (("shutdowns=true", True), ("store_errors=true", True), ("shutdowns=false", False)):
+            self.squall(0, f"sim --plan plan.json --no-shrink --set {setting}")
+            # Without other faults, only a restart ends a leadership within its term.
+            resigns = re.compile(r'(?s)"role":"leader"(,"term":\d+,).*?"leader":0,"role":"follower"\1')
+            outputs = [self.read(f"nodes/{node}/output.jsonl") for node in (1, 2, 3)]
+            self.assertEqual(any(map(resigns.search, outputs)), stops, setting)
+            self.assert_replays_alone([self.folder / "host"], 1)
+        for way, code in (("always", 0), ("next", 0), ("never", 1)):
+            output = self.squall(code, f"{flags} --faults restore --set log_reversion={way}")
+            self.assertEqual("log reversion is not allowed" in output, way == "never")
 
     def test_both_defects_are_found_and_their_twins_are_valid(self) -> None:
         self.assertLessEqual(len((APPLICATION / "src/main.rs").read_text().splitlines()), 80)

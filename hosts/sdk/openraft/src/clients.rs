@@ -3,12 +3,14 @@
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
-use futures_util::StreamExt;
-use openraft::errors::{ClientWriteError, RaftError};
+use futures_util::{stream, StreamExt};
+use openraft::errors::ClientWriteError;
 use openraft::raft::linearizable_read::LinearizerOption;
-use openraft::ReadPolicy;
+use openraft::raft::ClientWriteResult;
+use openraft::type_config::alias::DOf;
+use openraft::{ReadPolicy, ServerState};
 use squall_host::tokio::{call, sleep, timeout};
-use squall_host::{error, fields, reply, Message, Start, Value};
+use squall_host::{error, fields, random, reply, Message, Start, Value};
 
 use crate::peers::{body, parse};
 use crate::{tracer, version, Application, Raft};
@@ -54,11 +56,32 @@ impl<A: Application> Clients<A> {
     }
 
     async fn propose(&self, request: &Value) -> Value {
-        match self.raft.client_write(A::command(request)).await {
-            Ok(result) => A::response(request, result.data),
-            Err(RaftError::APIError(refusal)) => Self::failure(refusal),
-            Err(fatal) => panic!("openraft stopped: {fatal}"),
+        match self.write(A::command(request)).await {
+            Some(Ok(result)) => A::response(request, result.data),
+            Some(Err(refusal)) => Self::failure(refusal),
+            None => self.stopped().await,
         }
+    }
+
+    async fn write(&self, command: DOf<A::Types>) -> Option<ClientWriteResult<A::Types>> {
+        let Some((responder, result)) = self.application.responder() else {
+            return match self.raft.client_write(command).await {
+                Ok(result) => Some(Ok(result)),
+                Err(error) => error.into_api_error().map(Err),
+            };
+        };
+        let submitted = match random() % 2 {
+            0 => self.raft.client_write_ff(command, Some(responder)).await,
+            _ => self.raft.write(command).responder(responder).await,
+        };
+        submitted.ok()?;
+        result.await
+    }
+
+    /// A write may lack a result only if openraft stops. Otherwise it fails the check `unanswered`.
+    async fn stopped(&self) -> Value {
+        let _ = (self.raft.wait(None).state(ServerState::Shutdown, "write")).await;
+        error(13, "openraft stopped")
     }
 
     /// The first request to wake proposes all that have arrived meanwhile.
@@ -68,12 +91,12 @@ impl<A: Application> Clients<A> {
         let requests = std::mem::take(&mut *batch.lock().unwrap());
         let commands = Vec::from_iter(requests.iter().map(|request| A::command(&request.body)));
         let results = version::write_many(&self.raft, commands).await;
-        let mut results = results.expect("openraft stopped");
+        let mut results = results.unwrap_or_else(|_| stream::empty().boxed()).fuse();
         for request in requests {
-            let result = results.next().await.expect("each write has a result");
-            let response = match result.expect("openraft stopped") {
-                Ok(result) => A::response(&request.body, result.response),
-                Err(refusal) => Self::failure(refusal),
+            let response = match results.next().await {
+                Some(Ok(Ok(result))) => A::response(&request.body, result.response),
+                Some(Ok(Err(refusal))) => Self::failure(refusal),
+                _ => self.stopped().await,
             };
             reply(&request, response);
         }

@@ -4,11 +4,13 @@
 //! front end, an operator and the traces, and samples openraft's configuration.
 
 mod clients;
+mod duties;
 mod log;
 mod machine;
 mod network;
 mod operator;
 mod peers;
+mod restarts;
 mod runtime;
 mod settings;
 mod tracer;
@@ -19,12 +21,17 @@ mod version;
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
+use std::time::Duration;
 
+use futures_util::future::BoxFuture;
+use openraft::raft::ClientWriteResult;
 use openraft::storage::{RaftLogStorage, RaftStateMachine};
-use openraft::type_config::alias::{DOf, NodeOf, ROf};
-use squall_host::tokio::{listen, spawn, Inbox};
+use openraft::type_config::alias::{DOf, NodeOf, ROf, WriteResponderOf};
+use squall_host::tokio::{listen, sleep, spawn, Inbox};
 use squall_host::{number, Start, Value};
+use tokio::sync::Mutex;
 
+pub use restarts::store_error;
 pub use runtime::Runtime;
 pub use settings::hello;
 pub use version::Types;
@@ -44,6 +51,11 @@ pub trait Application: Sized + Send + Sync + 'static {
 
     fn response(request: &Value, result: ROf<Self::Types>) -> Value;
 
+    /// Returns a responder for the next write, which then uses `client_write_ff` or `write`.
+    fn responder(&self) -> Option<Responder<Self::Types>> {
+        None
+    }
+
     /// Responds to a `read` from the state machine, once openraft has confirmed it.
     fn read(&self, request: &Value) -> Value;
 
@@ -61,6 +73,12 @@ pub trait Application: Sized + Send + Sync + 'static {
 pub type SnapshotData<A> =
     <<A as Application>::Machine as RaftStateMachine<<A as Application>::Types>>::SnapshotData;
 
+/// A responder, and a future of its result, which is `None` if openraft drops the responder.
+pub type Responder<C> = (
+    WriteResponderOf<C>,
+    BoxFuture<'static, Option<ClientWriteResult<C>>>,
+);
+
 type Raft<A> = openraft::Raft<<A as Application>::Types, machine::Traced<A>>;
 
 /// Runs until the input ends. Pass [`hello()`], with any changes, such as more `workloads`.
@@ -71,13 +89,45 @@ pub fn serve<A: Application>(hello: Value) {
 /// Runs one incarnation of a node, for a host that chooses among applications.
 pub async fn run<A: Application>(start: Start, mut inbox: Inbox) {
     let (id, config) = (number(&start.name), Arc::new(settings::config(&start)));
-    let (application, log, machine) = A::open(&start);
-    let application = Arc::new(application);
-    let (log, machine) = machine::recover(&start, application.clone(), log, machine).await;
-    let network = network::Network::<A>::new(&start);
-    let raft = Raft::<A>::new(id, config, network, log, machine).await;
-    let raft = raft.unwrap_or_else(|error| panic!("openraft did not start: {error}"));
-    tokio::spawn(operator::observe(raft.clone()));
+    let (application, mut log, mut machine) = A::open(&start);
+    machine::recover(&start, &application, &mut log, &mut machine).await;
+    let (start, application) = (Arc::new(start), Arc::new(application));
+    // Each instance of openraft holds these locks until it drops its stores.
+    let (log, machine) = (Arc::new(Mutex::new(log)), Arc::new(Mutex::new(machine)));
+    loop {
+        let machine = machine::Traced {
+            application: application.clone(),
+            inner: machine.clone().lock_owned().await,
+        };
+        let traced = log::Traced(log.clone().lock_owned().await);
+        let network = network::Network::<A>::new(&start);
+        restarts::allow_stop(false);
+        match Raft::<A>::new(id, config.clone(), network, traced, machine).await {
+            Ok(raft) => {
+                // A restarted leader skips the pre-vote, which Squall allows once for each action.
+                restarts::fail_stores_for(Duration::ZERO);
+                tokio::select! {
+                    biased;
+                    _ = tokio::spawn(operator::observe(raft.clone())) => {}
+                    _ = dispatch(&raft, &start, application.clone(), &mut inbox) => {}
+                }
+                raft.shutdown().await.expect("openraft does not panic");
+            }
+            Err(error) => restarts::check_stop("did not start", error),
+        }
+        log::settle(&mut *log.lock().await).await;
+        sleep(start.timing("heartbeat_ms")).await;
+    }
+}
+
+/// Passes all input to one instance of openraft. It never returns.
+async fn dispatch<A: Application>(
+    raft: &Raft<A>,
+    start: &Arc<Start>,
+    application: Arc<A>,
+    inbox: &mut Inbox,
+) {
+    duties::begin(raft, start);
     let initializes = !start.flag("one_initializer") || start.nodes.first() == Some(&start.name);
     if start.body["join"] != true && initializes {
         let founder = |name: &String| (number(name), NodeOf::<A::Types>::default());
@@ -85,9 +135,8 @@ pub async fn run<A: Application>(start: Start, mut inbox: Inbox) {
         let founders = BTreeMap::from_iter(start.nodes.iter().map(founder));
         let _ = raft.initialize(founders).await;
     }
-    let clients = Arc::new(clients::Clients::new(&start, raft.clone(), application));
-    let (unary, start) = (start.flag("unary_handler"), Arc::new(start));
-    let mut listener = listen();
+    let clients = Arc::new(clients::Clients::new(start, raft.clone(), application));
+    let (unary, mut listener) = (start.flag("unary_handler"), listen());
     loop {
         let raft = raft.clone();
         tokio::select! {

@@ -4,16 +4,29 @@ use std::io;
 
 use futures_util::FutureExt;
 use openraft::entry::RaftEntry;
-use openraft::storage::{IOFlushed, LogState, RaftLogStorage};
+use openraft::storage::{IOFlushed, LogState, RaftLogReader, RaftLogStorage};
 use openraft::type_config::alias::{LogIdOf, StoredMembershipOf, VoteOf};
 use openraft::type_config::TypeConfigExt;
 use squall_host::trace;
+use tokio::sync::OwnedMutexGuard;
 
 use crate::tracer::{self, Members};
 use crate::types::{members, position, vote};
-use crate::Types;
+use crate::{store_error, Types};
 
-pub struct Traced<L>(pub L);
+pub struct Traced<L>(pub OwnedMutexGuard<L>);
+
+/// openraft takes all that it finds at its start for durable. Saving the vote makes it so, because
+/// a store must complete its writes in order.
+pub async fn settle<C: Types>(log: &mut impl RaftLogStorage<C>) {
+    tracer::with(|tracer| trace::role("follower", tracer.vote.term, 0));
+    let vote = log.get_log_reader().await.read_vote().await;
+    if let Some(vote) = vote.expect("the vote cannot be read") {
+        let saved = log.save_vote(&vote).await;
+        saved.expect("the vote cannot be saved");
+        tracer::with(tracer::Tracer::flushed);
+    }
+}
 
 pub fn memberships<C: Types>(entries: &[C::Entry]) -> Vec<Members> {
     let stored = entries.iter().filter_map(|entry| {
@@ -35,6 +48,7 @@ impl<C: Types, L: RaftLogStorage<C>> RaftLogStorage<C> for Traced<L> {
     }
 
     async fn save_vote(&mut self, new: &VoteOf<C>) -> io::Result<()> {
+        store_error()?;
         tracer::with(|tracer| tracer.saving(vote::<C>(new)));
         self.0.save_vote(new).await?;
         tracer::with(|tracer| tracer.saved(vote::<C>(new)));
@@ -42,8 +56,8 @@ impl<C: Types, L: RaftLogStorage<C>> RaftLogStorage<C> for Traced<L> {
     }
 
     async fn save_committed(&mut self, last: Option<LogIdOf<C>>) -> io::Result<()> {
-        let term = tracer::with(|tracer| tracer.vote.term);
-        trace::commit_index(position::<C>(last.as_ref()).index, term);
+        tracer::with(|tracer| tracer.committed(position::<C>(last.as_ref()).index));
+        store_error()?;
         self.0.save_committed(last).await
     }
 
@@ -55,6 +69,7 @@ impl<C: Types, L: RaftLogStorage<C>> RaftLogStorage<C> for Traced<L> {
     where
         I: IntoIterator<Item = C::Entry, IntoIter: Send> + Send,
     {
+        store_error()?;
         let entries = Vec::from_iter(entries);
         let added = entries.iter().map(|new| position::<C>(Some(&new.log_id())));
         let added = Vec::from_iter(added.filter(|new| new.index > 0));
@@ -67,6 +82,7 @@ impl<C: Types, L: RaftLogStorage<C>> RaftLogStorage<C> for Traced<L> {
             let Ok(result): Result<io::Result<()>, _> = flushed.await else {
                 return;
             };
+            let result = result.and_then(|()| store_error());
             let current = tracer::with(|tracer| tracer.truncations == truncations);
             if let Some(last) = added.last().filter(|_| current && result.is_ok()) {
                 tracer::with(|tracer| tracer.confirmed(*last));
@@ -81,11 +97,13 @@ impl<C: Types, L: RaftLogStorage<C>> RaftLogStorage<C> for Traced<L> {
     }
 
     async fn truncate_after(&mut self, last: Option<LogIdOf<C>>) -> io::Result<()> {
+        store_error()?;
         tracer::with(|tracer| tracer.truncated(position::<C>(last.as_ref())));
         self.0.truncate_after(last).await
     }
 
     async fn purge(&mut self, last: LogIdOf<C>) -> io::Result<()> {
+        store_error()?;
         self.0.purge(last).await
     }
 }

@@ -9,22 +9,23 @@ use openraft::storage::{EntryResponder, RaftLogReader, RaftLogStorage, RaftState
 use openraft::type_config::alias::{LogIdOf, SnapshotMetaOf, SnapshotOf, StoredMembershipOf};
 use squall_host::tokio::gate;
 use squall_host::{trace, Start};
+use tokio::sync::OwnedMutexGuard;
 
 use crate::types::{members, position, vote};
-use crate::{log, tracer, Application, SnapshotData, Types};
+use crate::{log, store_error, tracer, Application, SnapshotData, Types};
 
 pub struct Traced<A: Application> {
-    application: Arc<A>,
-    inner: A::Machine,
+    pub application: Arc<A>,
+    pub inner: OwnedMutexGuard<A::Machine>,
 }
 
 /// Reads the recovered state for the first traces.
 pub async fn recover<C: Types, A: Application<Types = C>>(
     start: &Start,
-    application: Arc<A>,
-    mut log: A::Log,
-    mut inner: A::Machine,
-) -> (log::Traced<A::Log>, Traced<A>) {
+    application: &A,
+    log: &mut A::Log,
+    inner: &mut A::Machine,
+) {
     let read = async {
         let (state, mut reader) = (log.get_log_state().await?, log.get_log_reader().await);
         let first = state.last_purged_log_id.map_or(0, |id| id.index + 1);
@@ -37,12 +38,11 @@ pub async fn recover<C: Types, A: Application<Types = C>>(
         let snapshot = inner.get_current_snapshot().await?;
         // Otherwise openraft installs the snapshot first.
         if snapshot.is_none_or(|snapshot| snapshot.meta.last_log_id <= applied) {
-            restored(&*application, applied.as_ref(), &stored);
+            restored(application, applied.as_ref(), &stored);
         }
         io::Result::Ok(())
     };
     read.await.expect("the stores cannot be read");
-    (log::Traced(log), Traced { application, inner })
 }
 
 fn restored<C: Types>(
@@ -67,6 +67,7 @@ impl<C: Types, A: Application<Types = C>> RaftStateMachine<C> for Traced<A> {
     where
         S: Stream<Item = io::Result<EntryResponder<C>>> + Unpin + Send,
     {
+        store_error()?;
         let mut last = None;
         let gated = entries.then(|item| async {
             gate("apply").await;
@@ -94,6 +95,7 @@ impl<C: Types, A: Application<Types = C>> RaftStateMachine<C> for Traced<A> {
         data: SnapshotData<A>,
     ) -> io::Result<()> {
         gate("apply").await;
+        store_error()?;
         self.inner.install_snapshot(meta, data).await?;
         restored(
             &*self.application,
@@ -104,6 +106,7 @@ impl<C: Types, A: Application<Types = C>> RaftStateMachine<C> for Traced<A> {
     }
 
     async fn get_current_snapshot(&mut self) -> io::Result<Option<SnapshotOf<C, SnapshotData<A>>>> {
+        store_error()?;
         self.inner.get_current_snapshot().await
     }
 }

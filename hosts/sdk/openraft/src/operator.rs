@@ -6,16 +6,17 @@ use std::time::Duration;
 
 use openraft::async_runtime::WatchReceiver;
 use openraft::entry::RaftPayload;
-use openraft::{ChangeMembers, Membership, RaftMetrics, ServerState};
+use openraft::vote::{RaftLeaderId, RaftVote};
+use openraft::{ChangeMembers, Membership, Precondition, RaftMetrics, ServerState};
 use squall_host::tokio::{sleep, spawn};
 use squall_host::{number, random, trace, Message, Start, Value};
 use tokio::task::JoinHandle;
 
 use crate::tracer::{self, Members};
 use crate::types::{members, position, vote};
-use crate::{Application, Raft, Types};
+use crate::{restarts, Application, Raft, Types};
 
-pub const ACTIONS: [&str; 9] = [
+pub const ACTIONS: [&str; 12] = [
     "elect",
     "heartbeat",
     "snapshot",
@@ -25,12 +26,18 @@ pub const ACTIONS: [&str; 9] = [
     "refresh",
     "purge_part",
     "suspend_timer",
+    "switch_pre_vote",
+    "shutdown",
+    "store_error",
 ];
 
-/// Reports what only the metrics show, and ends joint configurations.
+/// Reports what only the metrics show, and ends joint configurations, until openraft stops.
 pub async fn observe<C: Types, A: Application<Types = C>>(raft: Raft<A>) {
     let (mut metrics, mut finishing) = (raft.metrics(), None::<JoinHandle<()>>);
     loop {
+        if let Err(error) = &metrics.borrow_watched().running_state {
+            return restarts::check_stop("stopped", error);
+        }
         let joint = report(&metrics.borrow_watched());
         if joint && finishing.as_ref().is_none_or(JoinHandle::is_finished) {
             finishing = Some(spawn(leave_joint(raft.clone())));
@@ -41,10 +48,6 @@ pub async fn observe<C: Types, A: Application<Types = C>>(raft: Raft<A>) {
 
 /// Returns whether the node leads a committed joint configuration.
 fn report<C: Types>(now: &RaftMetrics<C>) -> bool {
-    // A fatal error is no panic.
-    if let Err(error) = &now.running_state {
-        panic!("openraft stopped: {error}");
-    }
     let (used, vote) = (members::<C>(&now.membership_config), vote::<C>(&now.vote));
     let (leads, joint) = (now.state == ServerState::Leader, !used.outgoing.is_empty());
     let committed = *now.membership_config.log_id() <= now.local_committed;
@@ -107,20 +110,31 @@ pub async fn operate<A: Application>(raft: Raft<A>, request: Message, start: Arc
             drop(trigger.purge_log(last.saturating_sub(random() % 32)).await);
         }
         "suspend_timer" => suspend_timer(&raft).await,
+        // With `enable_pre_vote`, the host has promised pre-votes.
+        "switch_pre_vote" if raft.config().enable_pre_vote != Some(true) => {
+            raft.runtime_config().pre_vote(random() % 2 == 0);
+        }
+        "shutdown" if start.flag("shutdowns") => {
+            restarts::allow_stop(true);
+            raft.shutdown().await.expect("openraft does not panic");
+        }
+        "store_error" if start.flag("store_errors") => {
+            restarts::fail_stores_for(start.timing("election_min_ms"));
+        }
         _ => {}
     }
 }
 
 /// It is brief, because Squall expects progress after any action.
 async fn suspend_timer<A: Application>(raft: &Raft<A>) {
-    let timer = random() % 3;
+    let (timer, config, switches) = (random() % 3, raft.config(), raft.runtime_config());
     let enable = |enabled| match timer {
-        0 => raft.runtime_config().tick(enabled),
-        1 => raft.runtime_config().heartbeat(enabled),
-        _ => raft.runtime_config().elect(enabled),
+        0 => switches.tick(enabled && config.enable_tick),
+        1 => switches.heartbeat(enabled && config.enable_heartbeat),
+        _ => switches.elect(enabled && config.enable_elect),
     };
     enable(false);
-    let millis = random() % raft.config().election_timeout_max;
+    let millis = random() % config.election_timeout_max;
     sleep(Duration::from_millis(millis)).await;
     enable(true);
 }
@@ -132,7 +146,7 @@ async fn change_members<C: Types, A: Application<Types = C>>(
     request: &Value,
     start: &Start,
 ) {
-    let now = current(raft);
+    let (now, guards) = (current(raft), guards(raft, start));
     let mut voters = BTreeSet::from_iter(now.voters.clone());
     let mut nodes = BTreeSet::from_iter([now.voters, now.outgoing, now.learners.clone()].concat());
     let (mut added, mut removed, mut retain) = (BTreeMap::new(), BTreeSet::new(), false);
@@ -154,6 +168,9 @@ async fn change_members<C: Types, A: Application<Types = C>>(
             ChangeMembers::ReplaceAllVoters(voters),
             ChangeMembers::RemoveNodes(removed),
         ])
+    } else if !added.is_empty() && start.flag("blocking_learners") {
+        let (id, node) = added.pop_first().expect("it is not empty");
+        return drop(raft.add_learner(id, node, true).await);
     } else if !added.is_empty() {
         ChangeMembers::AddNodes(added)
     } else if !removed.is_empty() {
@@ -162,15 +179,31 @@ async fn change_members<C: Types, A: Application<Types = C>>(
         // This needs no joint configuration, unless openraft refuses it.
         if start.flag("direct_changes") {
             let new = Membership::new_with_defaults(vec![voters.clone()], nodes);
-            if raft
-                .append_membership(new, C::Payload::blank(), [])
-                .await
-                .is_ok()
-            {
+            let appended = raft.append_membership(new, C::Payload::blank(), guards.clone());
+            if appended.await.is_ok() {
                 return;
             }
         }
         ChangeMembers::ReplaceAllVoters(voters)
     };
-    let _ = raft.change_membership(change, retain).await;
+    let _ = match guards.is_empty() {
+        true => raft.change_membership(change, retain).await,
+        false => raft.change_membership_if(change, retain, guards).await,
+    };
+}
+
+/// With `guarded_changes`, a change needs the leader and the membership that it was derived from.
+fn guards<A: Application>(raft: &Raft<A>, start: &Start) -> Vec<Precondition<A::Types>> {
+    if !start.flag("guarded_changes") {
+        return Vec::new();
+    }
+    let now = raft.metrics().borrow_watched().clone();
+    vec![
+        Precondition::CommittedLeaderId {
+            committed_leader_id: now.vote.leader_id().to_committed(),
+        },
+        Precondition::LastMembershipLogId {
+            last_membership_log_id: now.membership_config.log_id().clone(),
+        },
+    ]
 }

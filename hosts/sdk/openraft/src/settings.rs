@@ -6,8 +6,13 @@ use squall_host::{json, Start, Value};
 use crate::types::Leader;
 use crate::{clients, operator, Types};
 
+/// A leader accepts a follower's lost entries never, by `allow_log_reversion`, or by
+/// `allow_next_revert`.
+pub const REVERSIONS: [&str; 3] = ["never", "always", "next"];
+
 /// Returns the fields of `hello_ok` (docs/reference/lockstep.md) for the workload `lin-kv`.
 pub fn hello<C: Types>() -> Value {
+    let (mostly, rarely) = ([true, true, true, false], [false, false, false, true]);
     let mut settings = json!({
         "reads": clients::READS,
         "pipeline": [false, true],
@@ -25,10 +30,22 @@ pub fn hello<C: Types>() -> Value {
         "renew_lease": [false, true],
         "one_initializer": [false, true],
         "step_down_ms": [150, 0, 600],
+        "manual_step_down": rarely,
+        "blocking_learners": [false, true],
+        "guarded_changes": [false, true],
+        "log_reversion": REVERSIONS,
+        // These enable the actions `shutdown` and `store_error`.
+        "shutdowns": [false, true],
+        "store_errors": [false, true],
         "tick_ms": ["off"],
     });
     // These are fields of `Config`, and are omitted if this version lacks them.
     let fields = json!({
+        // duties.rs replaces a disabled timer.
+        "enable_tick": mostly,
+        "enable_heartbeat": mostly,
+        "enable_elect": mostly,
+        "replication_lag_threshold": [5000, 0],
         "enable_pre_vote": [false, true],
         "enable_local_lease_read": [false, true],
         "enable_relaxed_read": [false, true],
@@ -49,10 +66,16 @@ pub fn hello<C: Types>() -> Value {
     });
     let defaults = json!(Config::default());
     for (name, values) in fields.as_object().unwrap() {
-        if defaults.get(name).is_some() {
+        // The alpha releases lack `Trigger::tick`.
+        if defaults.get(name).is_some() && !(cfg!(feature = "alpha") && name == "enable_tick") {
             settings[name] = values.clone();
         }
     }
+    // In plans that precede these settings, they have their defaults.
+    let later = "manual_step_down blocking_learners guarded_changes log_reversion shutdowns \
+        store_errors enable_tick enable_heartbeat enable_elect replication_lag_threshold";
+    let default = |name| Some((name, settings.get(name)?[0].clone()));
+    let if_absent = Value::from_iter(later.split(' ').filter_map(default));
     json!({
         "traces": ["init", "hard_state", "role", "append", "durable", "commit", "apply", "snapshot",
             "configuration"],
@@ -61,6 +84,7 @@ pub fn hello<C: Types>() -> Value {
         "stalls": ["threads", "storage", "apply"],
         "actions": operator::ACTIONS,
         "procedures": true,
+        "restores": true,
         "features": {
             "pre_vote": {"enable_pre_vote": true},
             "stickiness": true,
@@ -75,8 +99,10 @@ pub fn hello<C: Types>() -> Value {
             "reads_through_log": {"reads": "log"},
         },
         "settings": settings,
+        "settings_if_absent": if_absent,
         "setting_excludes": [
             {"settings": {"reads": "lease"}, "faults": ["clock"]},
+            {"settings": {"log_reversion": "never"}, "faults": ["restore"]},
             // A leader that hears nobody would keep its followers from campaigning, for ever.
             {"settings": {"probe": false}, "faults": ["heal-quorum"]},
             // The only node that knows the founders may be one that stays broken.
@@ -96,7 +122,11 @@ pub fn config(start: &Start) -> Config {
         "election_timeout_max": election,
         "install_snapshot_timeout": 2 * election,
         "quorum_loss_probe_interval": start.flag("probe").then_some(3 * election),
-        "removed_leader_step_down": {"After": start.count("step_down_ms")},
+        "removed_leader_step_down": match start.flag("manual_step_down") {
+            true => json!("Never"),
+            false => json!({"After": start.count("step_down_ms")}),
+        },
+        "allow_log_reversion": start.choice("log_reversion", &REVERSIONS) == "always",
         "snapshot_policy": match start.body["snapshot_interval"].as_u64() {
             Some(0) | None => json!("Never"),
             Some(interval) => json!({ "LogsSinceLast": interval }),

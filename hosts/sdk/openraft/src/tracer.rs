@@ -29,6 +29,7 @@ pub struct Tracer {
     overwritten: Log,
     last: Position,
     durable: u64,
+    committed: u64,
     /// A confirmation is outdated if the log was truncated after its append.
     pub truncations: u64,
     /// That of the state machine, and then those of the log.
@@ -54,6 +55,7 @@ pub fn begin(start: &Start, vote: Vote, last: Position, members: Vec<Members>) {
         overwritten,
         last,
         durable: last.index,
+        committed: 0,
         truncations: 0,
         members,
         initialized: false,
@@ -92,7 +94,7 @@ impl Tracer {
         }
         self.vote = vote;
         // A store must complete its writes in order.
-        self.confirmed(self.last);
+        self.flushed();
         trace::hard_state(vote.term, self.ballot);
         match (vote.node == self.me, vote.elected) {
             (true, true) => trace::role("leader", vote.term, vote.node),
@@ -115,6 +117,18 @@ impl Tracer {
         if last.index > self.durable {
             self.durable = last.index;
             trace::durable(last);
+        }
+    }
+
+    pub fn flushed(&mut self) {
+        self.confirmed(self.last);
+    }
+
+    /// After a shutdown, openraft may learn an earlier commit index again.
+    pub fn committed(&mut self, index: u64) {
+        if index > self.committed {
+            self.committed = index;
+            trace::commit_index(index, self.vote.term);
         }
     }
 
