@@ -69,6 +69,7 @@ squall_library(
           run/roles.cpp
           run/node_flags.cpp
           run/node_message.cpp
+          run/go_panic.cpp
           run/idle_replicas.cpp
           run/large_values.cpp
           run/operations.cpp

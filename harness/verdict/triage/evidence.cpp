@@ -13,6 +13,7 @@
 #include "checker/catalogue.hpp"
 #include "checker/former_words.hpp"
 #include "checker/progress.hpp"
+#include "harness/run/go_panic.hpp"
 #include "harness/run/rust_panic.hpp"
 #include "harness/run/telling_line.hpp"
 #include "harness/verdict/triage/client_view.hpp"
@@ -115,6 +116,9 @@ void add_site(const Check& crash, Evidence& evidence) {
         // Earlier versions of the Go SDK did not append the place.
         evidence.former_site = evidence.site = shape_of(std::string(words.substr(0, at)));
         evidence.place = words.substr(at + before_place.size());
+    } else if (!words.empty()) {
+        evidence.place = go_panic_place(crash.details.at(1));
+        evidence.former_site = evidence.place.empty() ? "" : evidence.site;
     }
 }
 

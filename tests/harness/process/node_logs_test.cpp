@@ -32,7 +32,7 @@ TEST(LastWords, BeginWithTheReasonOfALongStack) {
 
     const std::string words = last_words(directory / "log", 5);
 
-    EXPECT_EQ(words.substr(0, words.find('\n')), "panic: index out of range");
+    EXPECT_EQ(words.substr(0, words.find('\n')), "panic: index out of range, at main.go:0");
     EXPECT_TRUE(words.ends_with("/src/main.go:99"));
 }
 

@@ -47,6 +47,23 @@ TEST(Panics, AGroupOfAGoHostHasTheLineAndKeepsItsEarlierName) {
     EXPECT_EQ(symptom_of_exit("gone, at index 81", "a panic").group, "no-crash: gone, at index _");
 }
 
+TEST(Panics, AGroupOfAGoProcessHasTheLineOfItsOwnCodeAndKeepsItsEarlierName) {
+    const std::string head = "started\npanic: index 7 is gone\n\ngoroutine 9 [running]:\n";
+    const std::string logger = "log.(*Logger).Panicf(0xc0)\n\t/go/src/log/log.go:3 +0x5\n";
+    const std::string own = "raft.(*raftLog).commitTo(0xc0)\n\t/a b/raft@v3/log.go:81 +0x1f\n";
+
+    const Symptom symptom = symptom_of_exit(head + logger + own);
+
+    EXPECT_EQ(symptom.group, "no-crash: panic: index _ is gone, at log.go:81");
+    EXPECT_NE(to_json(symptom.evidence).find(R"("no-crash: panic: index _ is gone")"),
+              std::string::npos);
+    for (const std::string& cut : {head,
+                                   "panic: index 7 is gone\n...\ngoroutine 2 [select]:\n" + own,
+                                   head + logger + "\ngoroutine 1 [select]:\n" + own}) {
+        EXPECT_EQ(symptom_of_exit(cut).group, "no-crash: panic: index _ is gone");
+    }
+}
+
 TEST(Panics, AnIncompleteReportIsNoPanic) {
     for (const char* log :
          {"", "panicked at ", "panicked at '", "panicked at 'a', ", "panic: a.rs:1"}) {

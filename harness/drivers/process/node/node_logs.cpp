@@ -11,6 +11,7 @@
 
 #include <fmt/format.h>
 
+#include "harness/run/go_panic.hpp"
 #include "harness/run/root_cause.hpp"
 #include "harness/run/telling_line.hpp"
 #include "harness/support/os/descriptor.hpp"
@@ -55,7 +56,12 @@ std::string last_lines_with_reason(const std::string& log_file, std::size_t line
         const std::size_t first = begin == std::string::npos ? 0 : begin + 1;
         const std::string_view line = std::string_view(before).substr(first, end - first);
         if (tells_why(line)) {
-            const std::string reason = std::string(line.substr(0, reason_bytes_max)) + "\n...\n";
+            // The frame that names the place is among the lines that are left out.
+            const std::string place = go_panic_place(std::string_view(before).substr(first));
+            const std::string reason = fmt::format("{}{}{}\n...\n",
+                                                   line.substr(0, reason_bytes_max),
+                                                   place.empty() ? "" : ", at ",
+                                                   place);
             return reason + words.substr(std::min(reason.size(), words.size()));
         }
         end = begin;
