@@ -178,7 +178,13 @@ std::vector<PlaceChange> MembersBook::missing_changes(const LeaderView& leader) 
         }
     }
     for (const auto& [server, place] : leader.places) {
-        if (is_foreign_id(server)) {
+        // A delayed request can add a server that has been replaced meanwhile.
+        const auto was_it = [server](const Node& node) {
+            return server < node.identity.server &&
+                   server % servers_apart == node.identity.server % servers_apart;
+        };
+        if (is_foreign_id(server) || (std::ranges::any_of(nodes_, was_it) &&
+                                      std::ranges::count(details.joining, server) == 0)) {
             changes.push_back({server, Place::nobody});
         }
     }

@@ -51,14 +51,22 @@ void HostedCluster::on(sim::MembersWatched&& /*event*/) {
         return;
     }
     std::ranges::stable_sort(leaders, {}, &LeaderView::term);
+    // A request that waits on a slow node could still add the server that is about to be replaced.
+    const bool current = std::ranges::none_of(
+        members_, [](const Member& each) { return each.node.holds_request(); });
     if (leaders.back().term >= latest_led_) {
-        settle_members(leaders.back());
+        LeaderView latest = leaders.back();
+        latest.settled = latest.details.committed = latest.settled && current;
+        settle_members(latest);
     }
     const LeaderView& view = leaders[members_stream_.below(leaders.size(), 0, ++members_watched_)];
     Member& asked = member(view.node);
     const MembersRequest request = members_book_.next_request(view);
     if (asked.node.running() && (request.leader != 0 || !request.changes.empty())) {
         asked.node.offer(asked.node.line_from_squall(request_fields(request)));
+        if (!request.changes.empty()) {
+            asked.node.note_request();
+        }
         advance(asked);
     }
 }

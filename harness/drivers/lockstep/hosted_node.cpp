@@ -177,6 +177,8 @@ std::string HostedNode::begin_step(Time now) {
     constexpr std::size_t usual_input_bytes = 500;
     std::string input = std::exchange(life_.start_line, {});
     input.reserve(usual_input_bytes);
+    life_.steps_on_request = life_.lines_to_request > 0;
+    life_.lines_to_request -= std::min(life_.lines_to_request, life_.batch_max);
     for (std::size_t left = std::exchange(life_.batch_max, SIZE_MAX);
          left > 0 && !life_.inbox.empty();
          --left) {

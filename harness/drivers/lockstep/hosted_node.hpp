@@ -62,6 +62,15 @@ class HostedNode final : public sim::VirtualMachine {
                life_.effects.empty();
     }
 
+    /// The latest line of the inbox asks for a change of members.
+    void note_request() { life_.lines_to_request = life_.inbox.size(); }
+
+    /// Whether `members` may not reflect such a request yet.
+    [[nodiscard]] bool holds_request() const {
+        return life_.lines_to_request > 0 ||
+               (life_.steps_on_request && (life_.stepping || !life_.effects.empty()));
+    }
+
     [[nodiscard]] bool in_first_step() const { return life_.steps == 1; }
 
     [[nodiscard]] bool stepping() const { return life_.stepping; }
@@ -127,7 +136,9 @@ class HostedNode final : public sim::VirtualMachine {
         std::string start_line;  ///< Until the first step.
         std::deque<std::string> inbox;
         std::size_t batch_max = SIZE_MAX;
-        std::size_t waiting_bytes = 0;  ///< Of the inbox and the queued writes.
+        std::size_t lines_to_request = 0;  ///< Of the inbox, up to the latest noted request.
+        bool steps_on_request = false;     ///< The latest step took such a line.
+        std::size_t waiting_bytes = 0;     ///< Of the inbox and the queued writes.
         bool due = false;
         bool stepping = false;
         std::uint64_t steps = 0;

@@ -204,5 +204,21 @@ TEST(HostedFiles, ImpossibleOperationsAreTheHostsFault) {
     EXPECT_THROW(after_power_loss({DiskOperation{Kind::write, "a", "x", UINT64_MAX}}), HostFailure);
 }
 
+TEST(HostedNode, HoldsARequestUntilTheEffectsOfItsStepAreReleased) {
+    StartedNode started;
+    HostedNode& node = started.node;
+    node.deliver("{}");
+    node.note_request();
+    EXPECT_TRUE(node.holds_request());
+
+    started.step({synced("log"), MembersReport{}});
+    EXPECT_FALSE(node.next_effect());
+    EXPECT_TRUE(node.holds_request());
+
+    ASSERT_TRUE(started.finish_write());
+    EXPECT_TRUE(node.next_effect());
+    EXPECT_FALSE(node.holds_request());
+}
+
 }  // namespace
 }  // namespace squall::harness::lockstep

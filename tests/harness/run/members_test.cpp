@@ -78,6 +78,23 @@ TEST(MembersBook, AnIdIsReusedOnlyIfThatIsDeclaredAndNoOtherMemberIsAway) {
     EXPECT_FALSE(replaced(true, Place::learner));
 }
 
+TEST(MembersBook, AReplacedServerThatALateRequestHasAddedIsRemoved) {
+    MembersBook book = book_of_three();
+    nemesis::Fault fault;
+    fault.action = nemesis::MemberFault{
+        {3}, nemesis::MemberWay::replaced, {.id = nemesis::ReplacementId::fresh}};
+    book.begin(7, fault);
+    LeaderView leader = view(1, 1, true);
+    leader.places.erase(3);
+    ASSERT_EQ(book.see(leader).replaced, std::vector<NodeId>{3});
+
+    const MembersRequest request = book.next_request(view(1, 1, true));
+
+    ASSERT_EQ(request.changes.size(), 1U);
+    EXPECT_EQ(request.changes[0].node, 3U);
+    EXPECT_EQ(request.changes[0].to, Place::nobody);
+}
+
 // Node 2 is down, for example: the cluster can still lose node 3.
 TEST(MembersBook, WhatCannotBeDoneNowKeepsNothingElseWaiting) {
     MembersBook book = book_of_three();
