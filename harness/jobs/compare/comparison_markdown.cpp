@@ -240,6 +240,8 @@ std::string to_markdown(const Comparison& comparison) {
     } else {
         out += "\nOne side does not build:\n\n" + report::code_block(comparison.compiler_output);
     }
+    list(
+        "**Also undecided:**", comparison.decider.further_groups(comparison.decision.verdict), out);
     list("**Changed elsewhere and not part of this comparison:**", comparison.not_taken, out);
     list("**Notes:**", comparison.remarks, out);
     if (!built) {

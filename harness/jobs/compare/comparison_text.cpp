@@ -1,7 +1,5 @@
 // The terminal's summary of a comparison.
 
-#include <algorithm>
-
 #include <fmt/format.h>
 
 #include "harness/jobs/compare/comparison_words.hpp"
@@ -52,12 +50,9 @@ std::string to_text(const Comparison& comparison, const std::string& directory) 
     for (const std::string& reason : comparison.decision.reasons) {
         out += fmt::format("  {}\n", reason);
     }
-    for (const std::string& group : comparison.decider.groups().unproven()) {
-        if (std::ranges::none_of(comparison.decision.reasons, [&](const std::string& reason) {
-                return reason.starts_with(group);
-            })) {
-            line(out, "also", group);
-        }
+    for (const std::string& group :
+         comparison.decider.further_groups(comparison.decision.verdict)) {
+        line(out, "also", group);
     }
     for (const MetricDifference& each : comparison.metrics) {
         if (clear(each, comparison.alpha_of_interval)) {

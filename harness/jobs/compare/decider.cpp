@@ -456,6 +456,15 @@ Decision Decider::decision(const std::string& cut_short) const {
     return good.reasons.empty() ? Decision{Verdict::no_difference, shared_failures()} : good;
 }
 
+std::vector<std::string> Decider::further_groups(Verdict verdict) const {
+    using enum GroupTally::State;
+    if (verdict == Verdict::no_difference) {
+        return {};
+    }
+    return verdict == Verdict::could_not_tell ? groups_.sentences({rare})
+                                              : groups_.sentences({rare, suspect});
+}
+
 Tally Decider::total(std::optional<Tier> tier) const {
     Tally sum;
     for (const auto& [where, tally] : tallies_) {

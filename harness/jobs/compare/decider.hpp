@@ -149,6 +149,9 @@ class Decider {
     /// found says nothing, and this is why.
     [[nodiscard]] Decision decision(const std::string& cut_short = "") const;
 
+    /// Returns the undecided groups of the patch that are not among the reasons for this verdict.
+    [[nodiscard]] std::vector<std::string> further_groups(Verdict verdict) const;
+
     /// Returns the sum over one tier, or over both.
     [[nodiscard]] Tally total(std::optional<Tier> tier = std::nullopt) const;
 

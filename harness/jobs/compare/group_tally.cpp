@@ -126,8 +126,8 @@ GroupTally::State GroupTally::state(const std::string& group) const {
     if (row.seeds.empty()) {
         // The base failed these plans in another way: the patch may turn a crash into data loss.
         constexpr std::uint64_t rare_runs_max = 5;
-        return new_violation || row.patch > rare_runs_max || owes_variations(row) ? State::suspect
-                                                                                  : State::rare;
+        return new_violation || row.patch > rare_runs_max || row.unfinished ? State::suspect
+                                                                            : State::rare;
     }
     constexpr std::uint64_t clean_runs_min = 100;
     const double share = patch_share(row);
@@ -140,7 +140,7 @@ GroupTally::State GroupTally::state(const std::string& group) const {
         return State::introduced;
     }
     return new_violation || base_checks_.empty() || share < narrow_share ||
-                   chance < doubtful_chance || owes_variations(row)
+                   chance < doubtful_chance || row.unfinished
                ? State::suspect
                : State::rare;
 }
@@ -158,7 +158,11 @@ bool GroupTally::blames(const std::string& group) const {
     return decides(group) && state(group) >= State::introduced;
 }
 
-bool GroupTally::owes_variations(const Row& row) const {
+bool GroupTally::wants_variation(const std::string& group) const {
+    if (!decides(group) || blames(group)) {
+        return false;
+    }
+    const Row& row = rows_.at(group);
     // Each failure of the patch alone pays for more variations, so a fruitless plan is soon left.
     // With another seed, the base may escape a failure that has masked the group.
     constexpr std::size_t masked_max = 3;
@@ -169,8 +173,8 @@ bool GroupTally::owes_variations(const Row& row) const {
     return failures > 4 * row.fair.opposite && row.variations.all < per_failure * failures;
 }
 
-bool GroupTally::wants_variation(const std::string& group) const {
-    return decides(group) && !blames(group) && owes_variations(rows_.at(group));
+void GroupTally::end_variations(const std::string& group) {
+    rows_.at(group).unfinished = wants_variation(group);
 }
 
 std::vector<std::string> GroupTally::sentences(const std::set<State>& states) const {
@@ -221,10 +225,6 @@ std::vector<std::string> GroupTally::doubts() const {
                         pairs_.all));
     }
     return found;
-}
-
-std::vector<std::string> GroupTally::unproven() const {
-    return sentences({State::rare, State::suspect});
 }
 
 std::vector<std::string> GroupTally::notes() const {

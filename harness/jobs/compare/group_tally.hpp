@@ -40,7 +40,8 @@ class GroupTally {
         /// With which the patch had this group, while the base failed only in other ways.
         std::set<std::uint64_t> masked_seeds;
         Pairs variations;
-        bool repeated = false;  ///< A failure of the patch repeated exactly.
+        bool unfinished = false;  ///< The time ran out during its variations.
+        bool repeated = false;    ///< A failure of the patch repeated exactly.
     };
 
     enum class State : std::uint8_t { known, rare, suspect, introduced, more_frequent };
@@ -58,6 +59,9 @@ class GroupTally {
     /// Returns whether more variations could show that the group is the patch's.
     [[nodiscard]] bool wants_variation(const std::string& group) const;
 
+    /// No further variation runs for now. If more are wanted, the group stays a suspect.
+    void end_variations(const std::string& group);
+
     /// Returns whether the group is judged here, and not by a confirmation of its check.
     [[nodiscard]] bool decides(const std::string& group) const;
 
@@ -72,17 +76,14 @@ class GroupTally {
     [[nodiscard]] std::vector<std::string> doubts() const;
     [[nodiscard]] std::vector<std::string> notes() const;
 
-    /// Returns a sentence for each group that is neither known nor proven to be the patch's.
-    [[nodiscard]] std::vector<std::string> unproven() const;
+    /// Returns a sentence for each group of the patch that is in one of these states.
+    [[nodiscard]] std::vector<std::string> sentences(const std::set<State>& states) const;
 
     [[nodiscard]] const std::map<std::string, Row>& rows() const { return rows_; }
 
   private:
     void count_groups(const PairOutcome& pair);
-    /// Returns whether the row's failures have paid for variations that have not run yet.
-    [[nodiscard]] bool owes_variations(const Row& row) const;
     [[nodiscard]] double patch_share(const Row& row) const;
-    [[nodiscard]] std::vector<std::string> sentences(const std::set<State>& states) const;
 
     double alpha_;
     bool by_groups_ = false;  ///< As in PairOutcome.

@@ -193,12 +193,11 @@ std::string library_of(const Plan& plan) {
     try {
         const systems::System* system = systems::find_system(plan.system);
         const HostOffer* offer = system != nullptr ? system->offer(plan, this_machine()) : nullptr;
-        if (offer != nullptr || plan.library.system.empty() || plan.program.empty()) {
+        if (offer != nullptr || plan.library.system.empty()) {
             return offer != nullptr ? offer->library : "";
         }
         const os::ScratchDirectory scratch("");
-        const os::ToolResult said =
-            run_bounded({plan.program.front(), "--version"}, scratch.path());
+        const os::ToolResult said = run_bounded({plan.program.at(0), "--version"}, scratch.path());
         return said.code == 0 ? version_line(said.output) : "";
     } catch (const std::runtime_error&) {
         return {};  // The run reports a host that does not start.

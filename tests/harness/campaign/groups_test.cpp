@@ -169,15 +169,17 @@ TEST(KnownFailures, AGroupThatAFailureOfTheBaseMasksIsVariedUntilItIsDecided) {
     for (const bool real : {true, false}) {
         compare::GroupTally tally(0.002);
         tally.add({.seed = 1, .base = failing("old"), .patch = failing("new"), .by_groups = true});
+        tally.end_variations("new");
         EXPECT_EQ(tally.state("new"), suspect);
 
         for (std::uint64_t seed = 2; tally.wants_variation("new"); ++seed) {
             tally.add_variation(
                 "new", {.seed = seed, .base = clean, .patch = real ? failing("new") : clean});
         }
+        tally.end_variations("new");
 
         EXPECT_EQ(tally.state("new"), real ? introduced : rare);
-        EXPECT_EQ(tally.unproven().size(), real ? 0U : 1U);
+        EXPECT_EQ(tally.sentences({rare}).size(), real ? 0U : 1U);
     }
 }
 

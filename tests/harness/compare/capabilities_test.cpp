@@ -146,6 +146,10 @@ TEST_F(Capabilities, RecoveryAndCatchingUpAreTimedFromTheEndOfTheFault) {
     apply(1200, 1, 2);
     apply(1130, 2, 1);
     apply(2400, 3, 2);
+    for (std::size_t i = 0; i < record.events.size(); ++i) {
+        record.events[i].index = i;
+        record.events[i].client = record.events[i].function.empty() ? -1 : 1;
+    }
     const SimulatorFacts facts;
 
     const Measured measured = measure(record, traces, &facts);

@@ -72,7 +72,7 @@ class Declarations(Case):
         self.declaring(1, "forgets", {}, f"{flags} kill")
         self.declaring(0, "forgets", {}, f"{flags} none")
         self.assertIn("no pause took effect", self.declaring(2, "forgets", {}, f"{flags} pause"))
-        self.assertIn("--seeds instead", self.squall(64, "sim --search --faults catch-up"))
+        self.assertIn("--seeds instead", self.squall(64, "sim --search --seed 1 --faults catch-up"))
 
     def test_bad_declarations_name_a_remedy(self) -> None:
         self.assertIn("needs procedures", self.declaring(3, "none", {"reuses_ids": True}))

@@ -298,6 +298,7 @@ void SimulatedPairs::vary(const Plan& plan, const std::string& group) {
          .until = session_.begun + history::from_seconds(session_.found.budget_seconds) + overtime,
          .stop_requests = &session_.stop_requests},
         make_lane);
+    decider.groups().end_variations(group);
 }
 
 }  // namespace squall::harness::compare::work
