@@ -42,8 +42,9 @@ pub struct Journal {
     snapshot: Snapshot,
     base: Position,
     entries: VecDeque<Entry>,
-    /// The id of each unfinished sync, with the state and last index that it makes durable.
-    syncs: VecDeque<(u64, HardState, u64)>,
+    /// The id of each unfinished sync, with the state and last entry that it makes durable. That
+    /// entry counts even if it is replaced meanwhile, because its acknowledgement may still be sent.
+    syncs: VecDeque<(u64, HardState, Position)>,
     last_sync: u64,
 }
 
@@ -140,22 +141,19 @@ impl Journal {
             self.file.append(&entry_record(index, &entry));
             self.put(index, entry);
         }
-        for (_, _, last) in &mut self.syncs {
-            *last = (first - 1).min(*last);
-        }
     }
 
     /// Makes everything durable, and blocks the whole node meanwhile.
     pub fn sync(&mut self) {
         sync(&self.file.file);
         self.syncs.clear();
-        self.trace_durable(self.hard_state, self.last().index);
+        self.trace_durable(self.hard_state, self.last());
     }
 
     /// Begins a sync that blocks nothing, and returns its id. The ids increase from 1.
     pub fn begin_sync(&mut self) -> u64 {
         self.last_sync += 1;
-        let (id, last) = (self.last_sync, self.last().index);
+        let (id, last) = (self.last_sync, self.last());
         effect("sync", json!({"file": self.file.file, "id": id}));
         self.syncs.push_back((id, self.hard_state, last));
         id
@@ -251,9 +249,9 @@ impl Journal {
         self.entries.push_back(entry);
     }
 
-    fn trace_durable(&self, state: HardState, last: u64) {
+    fn trace_durable(&self, state: HardState, last: Position) {
         trace::hard_state(state.term, state.vote);
-        if let Some(last) = self.position(last).filter(|last| last.index > 0) {
+        if last.index > 0 {
             trace::durable(last);
         }
     }
