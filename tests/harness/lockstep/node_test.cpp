@@ -211,7 +211,7 @@ TEST(HostedNode, HoldsARequestUntilTheEffectsOfItsStepAreReleased) {
     node.note_request();
     EXPECT_TRUE(node.holds_request());
 
-    started.step({synced("log"), MembersReport{}});
+    started.step({appended("log", "a"), synced("log"), MembersReport{}});
     EXPECT_FALSE(node.next_effect());
     EXPECT_TRUE(node.holds_request());
 
