@@ -9,6 +9,7 @@
 #include "harness/jobs/request/plan_check.hpp"
 #include "harness/run/large_values.hpp"
 #include "harness/run/plan/crash_points.hpp"
+#include "harness/run/plan/host_settings.hpp"
 #include "harness/run/plan/limits.hpp"
 #include "harness/run/plan/swarm.hpp"
 #include "harness/run/plan/triggers.hpp"
@@ -124,6 +125,9 @@ void Planner::choose_faults() {
             seconds,
             common_.rate * seconds,
             limits::operations_max);
+    }
+    if (offer_ != nullptr && request_.has("faults")) {
+        allow_named_faults(*offer_, fault_words(request_.text("faults")), common_);
     }
     const systems::Profile profile(common_, request_.tier, *machine_);
     at_place("--workload", [&profile] { profile.system.require_requests(profile); });

@@ -4,8 +4,10 @@
 #include "harness/jobs/request/plan_check.hpp"
 #include "harness/jobs/request/planner.hpp"
 #include "harness/run/plan/draws.hpp"
+#include "harness/run/plan/host_settings.hpp"
 #include "harness/run/plan/permanent_fault.hpp"
 #include "harness/run/plan/swarm.hpp"
+#include "harness/search/bursts.hpp"
 #include "harness/search/short_plan.hpp"
 #include "harness/systems/profile.hpp"
 #include "history/assert.hpp"
@@ -104,12 +106,22 @@ void Planner::choose_searched_faults() {
     at_place("--faults", [&] {
         Plan plan = common_;
         plan.nodes = given_nodes().value_or(plan.nodes);
+        if (offer_ != nullptr) {
+            allow_named_faults(*offer_, fault_words(text), plan);
+        }
         const systems::Profile profile(plan, request_.tier, *machine_);
         plan.fault_classes = read_fault_classes(text, profile);
         require_fault_classes(profile);
         if (const auto solitary = std::ranges::find_if(plan.fault_classes, needs_own_schedule);
             solitary != plan.fault_classes.end()) {
             refuse("{} needs a whole run of its own; use --seeds instead of --search", *solitary);
+        }
+        const search::Scope scope{.classes = plan.fault_classes};
+        for (const std::string& name : plan.fault_classes) {
+            if (std::ranges::count(search::usable_classes(plan, scope), name) == 0 &&
+                std::ranges::count(scope.other_classes(), name) == 0) {
+                refuse("the host does not declare {}; use --seeds instead of --search", name);
+            }
         }
         searched_classes_ = plan.fault_classes;
     });

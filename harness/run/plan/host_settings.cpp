@@ -1,6 +1,7 @@
 #include "harness/run/plan/host_settings.hpp"
 
 #include <algorithm>
+#include <iterator>
 #include <set>
 
 #include "nemesis/host_faults.hpp"
@@ -121,6 +122,18 @@ std::vector<std::string> allowed_faults(const HostOffer& offer,
         }
     }
     return faults;
+}
+
+void allow_named_faults(const HostOffer& offer, const std::vector<std::string>& names, Plan& plan) {
+    for (const std::string& name : names) {
+        if (!plan.host_survives(name) && !offer.limits.exclude(name)) {
+            std::ranges::copy_if(offer.faults,
+                                 std::back_inserter(plan.host_faults),
+                                 [&](const std::string& offered) {
+                                     return offered.substr(0, offered.find(':')) == name;
+                                 });
+        }
+    }
 }
 
 void adopt_declarations(const HostOffer& offer, Plan& plan) {

@@ -30,6 +30,9 @@ void fix_host_settings(const HostSettings& fixed, Plan& plan);
                                                       const HostSettings& fixed,
                                                       const Plan& plan);
 
+/// Adds the offered classes among `names` to a plan whose settings have excluded them entirely.
+void allow_named_faults(const HostOffer& offer, const std::vector<std::string>& names, Plan& plan);
+
 /// Gives a new plan the host's limits, and the variants that depend on no setting.
 void adopt_declarations(const HostOffer& offer, Plan& plan);
 

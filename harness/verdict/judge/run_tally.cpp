@@ -124,11 +124,12 @@ std::string gap_of_seeds(const RunTally& tally, std::uint64_t ok_wanted) {
             missing.push_back(fmt::format("no {} took effect {}in any seed", name, where));
         }
     }
-    if (tally.ok_operations < ok_wanted) {
+    const bool lacks_named_class = tally.pools_classes && !missing.empty();
+    if (tally.ok_operations < ok_wanted && !lacks_named_class) {
         missing.push_back(too_few_operations(tally, ok_wanted));
     }
     const bool covered =
-        missing.empty() || (tally.unknown == tally.untraced_only && !tally.pools_classes);
+        missing.empty() || (tally.unknown == tally.untraced_only && !lacks_named_class);
     return covered ? "" : fmt::format("coverage: {}", fmt::join(missing, "; "));
 }
 

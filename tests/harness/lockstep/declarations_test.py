@@ -71,8 +71,16 @@ class Declarations(Case):
         flags = "--search --seed 1 --seeds 30 --jobs 1 --nodes 1 --no-shrink --faults"
         self.declaring(1, "forgets", {}, f"{flags} kill")
         self.declaring(0, "forgets", {}, f"{flags} none")
-        self.assertIn("no pause took effect", self.declaring(2, "forgets", {}, f"{flags} pause"))
+        self.assertIn("does not declare pause", self.declaring(64, "forgets", {}, f"{flags} pause"))
+        few = "sim --search --seed 1 --seeds 2 --faults partition,kill,pause,clock,packet,ramp,disk,transfer"
+        self.assertIn("took effect in any seed", self.squall(2, few))
         self.assertIn("--seeds instead", self.squall(64, "sim --search --seed 1 --faults catch-up"))
+
+    def test_a_named_fault_overrides_an_exclusion_by_the_default_settings(self) -> None:
+        hello = {"actions": ["noop"], "setting_excludes": [{"settings": {"syncs": True}, "faults": ["action"]}]}
+        self.declaring(0, "none", hello, f"{SHORT} --faults all")
+        # The store crashes when it gets the call.
+        self.assertIn("KeyError: 'action'", self.declaring(1, "none", hello, f"{SHORT} --faults action"))
 
     def test_bad_declarations_name_a_remedy(self) -> None:
         self.assertIn("needs procedures", self.declaring(3, "none", {"reuses_ids": True}))
