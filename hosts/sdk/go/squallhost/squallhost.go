@@ -55,6 +55,7 @@ type Hello struct {
 	Stalls           []string          `json:"stalls,omitempty"`
 	Actions          []string          `json:"actions,omitempty"`
 	Procedures       bool              `json:"procedures,omitempty"`
+	ReusesIDs        bool              `json:"reuses_ids,omitempty"` // Needs Procedures.
 	Restores         bool              `json:"restores,omitempty"`
 	Connections      bool              `json:"connections,omitempty"`
 	IndependentSyncs bool              `json:"independent_syncs,omitempty"`

@@ -52,6 +52,7 @@ func TestLinesAreReadInAnyOrder(t *testing.T) {
 func TestHelloDeclaresOnlyWhatIsSet(t *testing.T) {
 	for want, hello := range map[string]Hello{
 		``:                            {},
+		`,"reuses_ids":true`:          {ReusesIDs: true},
 		`,"restores":true`:            {Restores: true},
 		`,"variants":{"no_log":true}`: {Variants: map[string]any{"no_log": true}},
 		`,"limits":{"log_in_memory":true,"minority_restarts":true,"recovers_within_ms":5000}`: {
