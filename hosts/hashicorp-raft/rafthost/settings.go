@@ -68,6 +68,7 @@ type settings struct {
 	Extensions   bool   `json:"extensions" values:"[false,true]"`                  // ApplyLog replaces Apply.
 	Restores     bool   `json:"restores" values:"[false,false,true]"`              // See backups.go.
 	Observe      bool   `json:"observe" values:"[false,false,true]" scope:"start"` // See watchers.go.
+	Inspect      bool   `json:"inspect" values:"[false,false,true]" scope:"start"` // GetConfiguration precedes NewRaft.
 
 	// Workarounds.
 	FixDeposed  bool `json:"fix_deposed" values:"[true,true,true,false]"`  // See isOutdated.
@@ -102,6 +103,9 @@ func declareSettings(hello *squallhost.Hello) {
 	if hasOption("PreVoteDisabled") {
 		hello.Features["pre_vote"] = map[string]any{"pre_vote": true}
 	}
+	// A founder that hears of a term before its bootstrap knows no members until a leader reaches it.
+	hello.SettingExcludes = append(hello.SettingExcludes, squallhost.Exclusion{
+		Settings: map[string]any{"bootstrap": "live"}, Faults: []string{"heal-quorum"}})
 	// These versions have neither nonvoters nor transfers.
 	for _, version := range []int{2, 1} {
 		hello.SettingExcludes = append(hello.SettingExcludes, squallhost.Exclusion{

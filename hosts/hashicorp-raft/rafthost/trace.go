@@ -13,7 +13,7 @@ import (
 // traced is what Squall has been told in this life, which may span several instances.
 type traced struct {
 	term, commit, applied uint64
-	snapshot              uint64 // The index of the one that was last restored.
+	snapshot              uint64 // The index of the one that was last restored, also at a start.
 	leader, leaderTerm    uint64 // The last leader whose request the node accepted.
 
 	members          []raft.Server

@@ -46,7 +46,7 @@ class HashicorpRaft(Building):
         self.assert_replays_alone(["env", f"PATH={self.environment['PATH']}", "hashicorp-raft-host"], 2)
 
     def test_power_losses_and_actions(self) -> None:
-        self.squall(0, f"{SMALL} --faults power,action --set ports=true --set trailing_logs=0")
+        self.squall(0, f"{SMALL} --faults power,action --set ports=true --set trailing_logs=0 --set inspect=true")
 
         # Without an interval, only RecoverCluster takes snapshots.
         self.assertIn('"installed":false', self.only("one:recover", snapshot_interval=10**6))

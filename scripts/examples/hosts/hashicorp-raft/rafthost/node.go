@@ -6,6 +6,7 @@ import (
 	"errors"
 	"net"
 	"os"
+	"slices"
 	"time"
 
 	"github.com/hashicorp/go-hclog"
@@ -101,6 +102,7 @@ func (n *node) startLibrary() {
 	if !n.Start.Join {
 		n.bootstrap(config, r.transport)
 	}
+	offline := n.inspect()
 	// The library's goroutines must not run before the host can trace them.
 	n.Atomically(func() {
 		for r.Raft == nil {
@@ -111,7 +113,11 @@ func (n *node) startLibrary() {
 		if n.injected > 0 && r.LastIndex() < n.traced.applied {
 			panic("NewRaft has started from an older snapshot, and lost applied entries")
 		}
+		n.traced.snapshot = max(n.traced.snapshot, r.machine.applied)
 		r.private = privateState(r.Raft)
+		if offline != nil && n.injected == 0 && !slices.Equal(offline, r.latest.Servers) {
+			panic("GetConfiguration and NewRaft have read different members from the same stores")
+		}
 		r.RegisterObserver(raft.NewObserver(nil, false, func(*raft.Observation) bool {
 			n.traceState()
 			if *r.state == raft.Shutdown && !r.stopping {
@@ -128,6 +134,18 @@ func (n *node) startLibrary() {
 	if !n.Start.Join && n.settings.Bootstrap == "live" {
 		go r.BootstrapCluster(n.founders())
 	}
+}
+
+// inspect may read the members from the stores, without a running instance.
+func (n *node) inspect() []raft.Server {
+	if !n.settings.Inspect {
+		return nil
+	}
+	_, unconnected := raft.NewInmemTransport(n.address(n.Name))
+	fsm := &machine{node: n, own: n.application.NewMachine(n.Node)}
+	members, err := raft.GetConfiguration(n.config(), fsm, n.logs, n.votes, n.snapshots, unconnected)
+	n.expectFailure(err)
+	return members.Servers
 }
 
 func (n *node) founders() (c raft.Configuration) {
