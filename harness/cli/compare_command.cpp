@@ -2,6 +2,7 @@
 #include "harness/cli/compare_command.hpp"
 
 #include <algorithm>
+#include <cmath>
 #include <cstdio>
 #include <ctime>
 #include <filesystem>
@@ -181,6 +182,13 @@ int compare_sides(const compare::work::CompareOptions& options,
         }
         session.found.decision = session.found.decider.decision(
             cut_short(session, fingerprint_of(options, sides).change_since(judged.text())));
+        if (const auto factor = session.found.decider.missing_budget();
+            factor && session.found.decision.verdict == compare::Verdict::could_not_tell &&
+            options.plan_file.empty() && options.pair.empty() && !options.max_pairs) {
+            session.found.remarks.push_back(
+                fmt::format("at this speed, a pass needs about --budget {:.0f}s",
+                            std::ceil(*factor * session.found.compare_seconds)));
+        }
         session.order_failures();
         if (!session.ignored_checks.empty()) {
             session.found.decision.reasons.push_back(

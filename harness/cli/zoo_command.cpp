@@ -227,7 +227,7 @@ void add_zoo_command(CLI::App& app, Command* chosen) {
         "--search", options.search, "Use the guided search instead of the swarm (--tier sim)");
     command
         ->add_flag(
-            "--no-branches", options.no_branches, "With --search: use only short and swarm plans")
+            "--no-branches", options.no_branches, "With --search: use no branches of earlier plans")
         ->needs("--search");
     command->add_flag("--no-shrink", options.no_shrink, "Do not shrink failing runs (--tier sim)");
     command->add_option(

@@ -456,6 +456,14 @@ Decision Decider::decision(const std::string& cut_short) const {
     return good.reasons.empty() ? Decision{Verdict::no_difference, shared_failures()} : good;
 }
 
+std::optional<double> Decider::missing_budget() const {
+    constexpr double margin = 1.5;
+    const std::uint64_t sampled = total(Tier::simulation).sampled;
+    return simulated_ && sampled > 0 && sampled < simulated_min
+               ? std::optional(margin * simulated_min / static_cast<double>(sampled))
+               : std::nullopt;
+}
+
 std::vector<std::string> Decider::further_groups(Verdict verdict) const {
     using enum GroupTally::State;
     if (verdict == Verdict::no_difference) {

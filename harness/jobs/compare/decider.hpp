@@ -149,6 +149,10 @@ class Decider {
     /// found says nothing, and this is why.
     [[nodiscard]] Decision decision(const std::string& cut_short = "") const;
 
+    /// Returns by which factor the budget must grow for enough simulated pairs, with a margin.
+    /// Returns nothing if there are enough, or if more time would bring none.
+    [[nodiscard]] std::optional<double> missing_budget() const;
+
     /// Returns the undecided groups of the patch that are not among the reasons for this verdict.
     [[nodiscard]] std::vector<std::string> further_groups(Verdict verdict) const;
 

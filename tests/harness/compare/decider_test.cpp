@@ -362,5 +362,17 @@ TEST(PairOutcome, AVoidSimulationHasNotEnded) {
     EXPECT_FALSE(outcome_of(results).judged);
 }
 
+TEST(Decider, EstimatesTheBudgetThatAPassNeeds) {
+    Decider decider;
+    EXPECT_FALSE(decider.missing_budget());
+    for (int pairs = 1; pairs <= 100; ++pairs) {
+        decider.add(PairOutcome{.base = {.judged = true}, .patch = {.judged = true}});
+        if (pairs == 25) {
+            EXPECT_EQ(decider.missing_budget(), 6);
+        }
+    }
+    EXPECT_FALSE(decider.missing_budget());
+}
+
 }  // namespace
 }  // namespace squall::harness::compare
