@@ -1,5 +1,6 @@
 //! Serves Maelstrom's requests, with the kind of read that the setting `reads` selects.
 
+use std::iter::zip;
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
@@ -27,6 +28,7 @@ pub struct Clients<A: Application> {
     renew_lease: bool,
     /// The requests of the next batch, with the setting `batch_writes`.
     batch: Option<Mutex<Vec<Message>>>,
+    batch_responders: bool,
 }
 
 impl<A: Application> Clients<A> {
@@ -38,6 +40,7 @@ impl<A: Application> Clients<A> {
             limit: start.timing("election_max_ms"),
             renew_lease: start.flag("renew_lease"),
             batch: start.flag("batch_writes").then(Mutex::default),
+            batch_responders: start.flag("batch_responders"),
         }
     }
 
@@ -45,7 +48,10 @@ impl<A: Application> Clients<A> {
         let response = if request.kind() != "read" || self.reads == "log" {
             match &self.batch {
                 Some(batch) => return self.propose_batch(batch, request).await,
-                None => self.propose(&request.body).await,
+                None => {
+                    let result = self.write(A::command(&request.body)).await;
+                    self.response(&request.body, result).await
+                }
             }
         } else if self.confirm_read().await {
             self.application.read(&request.body)
@@ -55,8 +61,12 @@ impl<A: Application> Clients<A> {
         reply(&request, response);
     }
 
-    async fn propose(&self, request: &Value) -> Value {
-        match self.write(A::command(request)).await {
+    async fn response(
+        &self,
+        request: &Value,
+        result: Option<ClientWriteResult<A::Types>>,
+    ) -> Value {
+        match result {
             Some(Ok(result)) => A::response(request, result.data),
             Some(Err(refusal)) => Self::failure(refusal),
             None => self.stopped().await,
@@ -90,6 +100,20 @@ impl<A: Application> Clients<A> {
         sleep(Duration::from_millis(5)).await;
         let requests = std::mem::take(&mut *batch.lock().unwrap());
         let commands = Vec::from_iter(requests.iter().map(|request| A::command(&request.body)));
+        let responder = |_| {
+            self.batch_responders
+                .then(|| self.application.responder())?
+        };
+        let responders = Option::<Vec<_>>::from_iter(requests.iter().map(responder));
+        if let Some(responders) = responders.filter(|_| self.batch_responders) {
+            let (responders, results): (Vec<_>, Vec<_>) = responders.into_iter().unzip();
+            let writes = zip(commands, responders.into_iter().map(Some)).collect();
+            version::submit_many(&self.raft, writes).await;
+            for (request, result) in zip(requests, results) {
+                reply(&request, self.response(&request.body, result.await).await);
+            }
+            return;
+        }
         let results = version::write_many(&self.raft, commands).await;
         let mut results = results.unwrap_or_else(|_| stream::empty().boxed()).fuse();
         for request in requests {

@@ -23,12 +23,12 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::time::Duration;
 
-use futures_util::future::BoxFuture;
+use futures_util::future::{BoxFuture, FutureExt};
 use openraft::raft::ClientWriteResult;
 use openraft::storage::{RaftLogStorage, RaftStateMachine};
 use openraft::type_config::alias::{DOf, NodeOf, ROf, WriteResponderOf};
 use squall_host::tokio::{listen, sleep, spawn, Inbox};
-use squall_host::{number, Start, Value};
+use squall_host::{number, random, Start, Value};
 use tokio::sync::Mutex;
 
 pub use restarts::store_error;
@@ -102,8 +102,9 @@ pub async fn run<A: Application>(start: Start, mut inbox: Inbox) {
         let traced = log::Traced(log.clone().lock_owned().await);
         let network = network::Network::<A>::new(&start);
         restarts::allow_stop(false);
-        match Raft::<A>::new(id, config.clone(), network, traced, machine).await {
+        match Raft::<A>::build(id, config.clone(), network, traced, machine).await {
             Ok(raft) => {
+                launch(raft.clone(), &start);
                 // A restarted leader skips the pre-vote, which Squall allows once for each action.
                 restarts::fail_stores_for(Duration::ZERO);
                 tokio::select! {
@@ -118,6 +119,15 @@ pub async fn run<A: Application>(start: Start, mut inbox: Inbox) {
         log::settle(&mut *log.lock().await).await;
         sleep(start.timing("heartbeat_ms")).await;
     }
+}
+
+/// `Raft::new` is `build` and `run`. With `late_run`, requests can arrive between the two.
+fn launch<A: Application>(raft: Raft<A>, start: &Start) {
+    if !start.flag("late_run") {
+        return raft.run();
+    }
+    let delay = Duration::from_millis(random() % raft.config().election_timeout_min);
+    spawn(sleep(delay).map(move |()| raft.run()));
 }
 
 /// Passes all input to one instance of openraft. It never returns.

@@ -116,6 +116,7 @@ pub async fn operate<A: Application>(raft: Raft<A>, request: Message, start: Arc
         }
         "shutdown" if start.flag("shutdowns") => {
             restarts::allow_stop(true);
+            raft.run(); // Otherwise `observe` might never see it stop.
             raft.shutdown().await.expect("openraft does not panic");
         }
         "store_error" if start.flag("store_errors") => {

@@ -23,6 +23,9 @@ pub fn hello<C: Types>() -> Value {
         "probe": [true, false],
         "suppress_heartbeats": [false, true],
         "batch_writes": [false, true],
+        // With `batch_writes` and the application's responders, this selects `write_many`.
+        "batch_responders": [false, true],
+        "late_run": [false, true],
         "batch_changes": [false, false, true],
         "unary_handler": [false, true],
         "conflict_hints": [true, false],
@@ -73,7 +76,8 @@ pub fn hello<C: Types>() -> Value {
     }
     // In plans that precede these settings, they have their defaults.
     let later = "manual_step_down blocking_learners guarded_changes log_reversion shutdowns \
-        store_errors enable_tick enable_heartbeat enable_elect replication_lag_threshold";
+        store_errors enable_tick enable_heartbeat enable_elect replication_lag_threshold \
+        batch_responders late_run";
     let default = |name| Some((name, settings.get(name)?[0].clone()));
     let if_absent = Value::from_iter(later.split(' ').filter_map(default));
     json!({

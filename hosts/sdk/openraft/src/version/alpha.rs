@@ -7,6 +7,7 @@ use openraft::raft::linearizable_read::LinearizerOption;
 use openraft::raft::{
     AppendEntriesRequest, AppendEntriesResponse, StreamAppendError, VoteRequest, WriteResult,
 };
+use openraft::type_config::alias::WriteResponderOf;
 use openraft::RaftTypeConfig;
 
 pub use openraft::raft::{
@@ -63,6 +64,15 @@ pub async fn write_many<C: Types, A: Application<Types = C>>(
     commands: Vec<C::D>,
 ) -> Result<BoxStream<'static, Result<WriteResult<C>, Fatal<C>>>, Fatal<C>> {
     raft.client_write_many(commands).await
+}
+
+pub async fn submit_many<C: Types, A: Application<Types = C>>(
+    raft: &Raft<A>,
+    writes: Vec<(C::D, Option<WriteResponderOf<C>>)>,
+) {
+    for (command, responder) in writes {
+        let _ = raft.client_write_ff(command, responder).await;
+    }
 }
 
 pub async fn confirm<A: Application>(raft: &Raft<A>, option: LinearizerOption) -> bool {

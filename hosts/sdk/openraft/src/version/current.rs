@@ -7,7 +7,7 @@ use openraft::raft::linearizable_read::LinearizerOption;
 use openraft::raft::{
     AppendEntriesRequest, AppendError, ConflictHint, VoteRequest, WriteOption, WriteResult,
 };
-use openraft::type_config::alias::NodeOf;
+use openraft::type_config::alias::{NodeOf, WriteResponderOf};
 use openraft::RaftTypeConfig;
 
 pub use openraft::raft::{AppendResult, AppendResult as UnaryResult};
@@ -83,6 +83,14 @@ pub async fn write_many<C: Types, A: Application<Types = C>>(
     let leader = raft.as_leader().map(|own| own.to_committed_leader_id());
     let option = leader.map_or_else(|_| WriteOption::default(), WriteOption::expect_leader);
     raft.client_write_many(commands, option).await
+}
+
+/// If openraft has stopped, it drops the responders.
+pub async fn submit_many<C: Types, A: Application<Types = C>>(
+    raft: &Raft<A>,
+    writes: Vec<(C::D, Option<WriteResponderOf<C>>)>,
+) {
+    let _ = raft.write_many(writes).await;
 }
 
 /// Returns whether a local read is now linearizable.
