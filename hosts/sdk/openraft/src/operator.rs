@@ -1,6 +1,7 @@
 //! What an operator sees and does: metrics, membership changes, transfers and triggers.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::future::Future;
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -51,7 +52,7 @@ fn report<C: Types>(now: &RaftMetrics<C>) -> bool {
     let (used, vote) = (members::<C>(&now.membership_config), vote::<C>(&now.vote));
     let (leads, joint) = (now.state == ServerState::Leader, !used.outgoing.is_empty());
     let committed = *now.membership_config.log_id() <= now.local_committed;
-    trace::members(&used.voters, &used.learners, joint || !committed);
+    report_members(now, 0);
 
     // A leader may resign, or resume after a restart, without a new vote.
     if vote.elected && vote.node == now.id && tracer::with(|tracer| tracer.vote == vote) {
@@ -68,6 +69,27 @@ fn report<C: Types>(now: &RaftMetrics<C>) -> bool {
         assert!(agrees, "openraft uses a membership that is not its latest");
     }
     leads && joint && committed
+}
+
+/// A change is pending from its call on, because it may wait in openraft's queue for a slow disk.
+/// Squall could otherwise replace a server that the change is about to add.
+fn report_members<C: Types>(now: &RaftMetrics<C>, new_calls: i64) {
+    let calls = tracer::with(|tracer| {
+        tracer.changes += new_calls;
+        tracer.changes
+    });
+    assert!(calls >= 0, "a call ended twice");
+    let used = members::<C>(&now.membership_config);
+    let committed = *now.membership_config.log_id() <= now.local_committed;
+    let pending = calls > 0 || !committed || !used.outgoing.is_empty();
+    trace::members(&used.voters, &used.learners, pending);
+}
+
+async fn pending<A: Application, T>(raft: &Raft<A>, call: impl Future<Output = T>) -> T {
+    report_members(&raft.metrics().borrow_watched(), 1);
+    let result = call.await;
+    report_members(&raft.metrics().borrow_watched(), -1);
+    result
 }
 
 /// openraft leaves it to the application to complete a change that an earlier leader began.
@@ -181,15 +203,15 @@ async fn change_members<C: Types, A: Application<Types = C>>(
         if start.flag("direct_changes") {
             let new = Membership::new_with_defaults(vec![voters.clone()], nodes);
             let appended = raft.append_membership(new, C::Payload::blank(), guards.clone());
-            if appended.await.is_ok() {
+            if pending(raft, appended).await.is_ok() {
                 return;
             }
         }
         ChangeMembers::ReplaceAllVoters(voters)
     };
     let _ = match guards.is_empty() {
-        true => raft.change_membership(change, retain).await,
-        false => raft.change_membership_if(change, retain, guards).await,
+        true => pending(raft, raft.change_membership(change, retain)).await,
+        false => pending(raft, raft.change_membership_if(change, retain, guards)).await,
     };
 }
 

@@ -32,6 +32,8 @@ pub struct Tracer {
     committed: u64,
     /// A confirmation is outdated if the log was truncated after its append.
     pub truncations: u64,
+    /// The calls that may still change the membership.
+    pub changes: i64,
     /// That of the state machine, and then those of the log.
     members: Vec<Members>,
     initialized: bool,
@@ -57,6 +59,7 @@ pub fn begin(start: &Start, vote: Vote, last: Position, members: Vec<Members>) {
         durable: last.index,
         committed: 0,
         truncations: 0,
+        changes: 0,
         members,
         initialized: false,
     }));
