@@ -169,9 +169,14 @@ async fn change_members<C: Types, A: Application<Types = C>>(
     request: &Value,
     start: &Start,
 ) {
-    let (now, guards) = (current(raft), guards(raft, start));
+    let now = current(raft);
+    // openraft would join a third set of voters to a joint configuration, which no trace can
+    // express. Guards keep a change from meeting one that this node has not shown yet.
+    let joint = !now.outgoing.is_empty();
+    let overlaps = joint || tracer::with(|tracer| tracer.changes > 0);
+    let guards = guards(raft, overlaps || start.flag("guarded_changes"));
     let mut voters = BTreeSet::from_iter(now.voters.clone());
-    let mut nodes = BTreeSet::from_iter([now.voters, now.outgoing, now.learners.clone()].concat());
+    let mut nodes = BTreeSet::from_iter([&now.voters[..], &now.outgoing, &now.learners].concat());
     let (mut added, mut removed, mut retain) = (BTreeMap::new(), BTreeSet::new(), false);
     for change in request["changes"].as_array().expect("changes is a list") {
         let id = node(&change["node"]);
@@ -185,7 +190,8 @@ async fn change_members<C: Types, A: Application<Types = C>>(
             added.insert(id, C::Node::default());
         }
     }
-    let change = if start.flag("batch_changes") {
+    let third = joint && !voters.iter().eq(&now.voters) && !voters.iter().eq(&now.outgoing);
+    let change = if start.flag("batch_changes") && !third {
         ChangeMembers::Batch(vec![
             ChangeMembers::AddNodes(added),
             ChangeMembers::ReplaceAllVoters(voters),
@@ -207,6 +213,9 @@ async fn change_members<C: Types, A: Application<Types = C>>(
                 return;
             }
         }
+        if third {
+            return;
+        }
         ChangeMembers::ReplaceAllVoters(voters)
     };
     let _ = match guards.is_empty() {
@@ -215,9 +224,9 @@ async fn change_members<C: Types, A: Application<Types = C>>(
     };
 }
 
-/// With `guarded_changes`, a change needs the leader and the membership that it was derived from.
-fn guards<A: Application>(raft: &Raft<A>, start: &Start) -> Vec<Precondition<A::Types>> {
-    if !start.flag("guarded_changes") {
+/// A guarded change needs the leader and the membership that it was derived from.
+fn guards<A: Application>(raft: &Raft<A>, guarded: bool) -> Vec<Precondition<A::Types>> {
+    if !guarded {
         return Vec::new();
     }
     let now = raft.metrics().borrow_watched().clone();

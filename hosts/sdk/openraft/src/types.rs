@@ -61,6 +61,7 @@ pub fn position<C: Types>(id: Option<&LogIdOf<C>>) -> Position {
 
 pub fn members<C: Types>(stored: &StoredMembershipOf<C>) -> Members {
     let sets = stored.membership().get_joint_config().iter();
+    assert!(sets.len() <= 2, "fatal error: squall: too many voter sets");
     let mut sets = sets.rev().map(|set| Vec::from_iter(set.clone()));
     let votes = |node: &u64| stored.voter_ids().any(|voter| voter == *node);
     let nodes = stored.membership().nodes().map(|node| *node.0);
