@@ -83,7 +83,7 @@ type settings struct {
 
 // cautious has the values that are sampled without Application.ExposeLibrary.
 var cautious = map[string][]any{"fast_path": {false}, "store_errors": {false}, "reads": {"barrier", "log"},
-	"fix_deposed": {true}, "fix_target": {true}, "fix_shutdown": {true},
+	"fix_deposed": {true}, "fix_target": {true}, "fix_shutdown": {true}, "bootstrap": {"resumable"},
 	"read_errors": {false}, "machine_errors": {false}, "restores": {false}, "moves": {false}, "extensions": {false}}
 
 func declareSettings(hello *squallhost.Hello) {

@@ -80,6 +80,17 @@ class HashicorpRaft(Building):
         self.assertRegex(self.read("report.md"), r"\): \[(WARN|ERROR)\]")
         self.squall(0, "sim --plan runs/latest/plan.json --set fast_path=false")
 
+    def test_an_interrupted_bootstrap_has_its_own_symptom(self) -> None:
+        self.squall(0, f"{SMALL.replace('--nodes 3', '--nodes 1')} --faults power")
+        plan = json.loads(self.read("plan.json")) | {"time_limit_ms": 2000}
+        # These times fall between the two writes of BootstrapCluster.
+        for bootstrap, at_ms in ("before", 33.5), ("live", 34.5):
+            plan["faults"] = [{"id": 1, "name": "power", "shape": "all", "at_ms": at_ms, "duration_ms": 100, "draw": 1}]
+            (self.folder / "plan.json").write_text(json.dumps(plan))
+            replay = "sim --plan plan.json --no-shrink --set"
+            self.assertIn("an interrupted BootstrapCluster", self.squall(1, replay, f"bootstrap={bootstrap}"))
+            self.squall(0, replay, "bootstrap=resumable")
+
     def test_verify_leader_counts_old_responses(self) -> None:
         self.squall(1, f"{SMALL} --faults none --seeds 50 --set reads=verify --set strict_reads=true")
 

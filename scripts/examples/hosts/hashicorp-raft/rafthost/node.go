@@ -131,8 +131,22 @@ func (n *node) startLibrary() {
 	if n.settings.Observe {
 		n.observe(r)
 	}
-	if !n.Start.Join && n.settings.Bootstrap == "live" {
+	if live := !n.Start.Join && n.settings.Bootstrap == "live"; live && n.isHalfFounded() {
+		go func() { checkResumed(r.BootstrapCluster(n.founders()).Error()) }()
+	} else if live {
 		go r.BootstrapCluster(n.founders())
+	}
+}
+
+// isHalfFounded tells whether the only founder has a term but no members, which no peer can supply.
+func (n *node) isHalfFounded() bool {
+	return len(n.Start.Founders) == 1 && n.votes.term() > 0 && n.logs.last == 0 && len(n.snapshots.retained) == 0
+}
+
+// checkResumed gives this outage a symptom of its own, so that its label hides no other.
+func checkResumed(err error) {
+	if errors.Is(err, raft.ErrCantBootstrap) {
+		panic("an interrupted BootstrapCluster cannot be repeated")
 	}
 }
 
@@ -170,6 +184,8 @@ func (n *node) bootstrap(config *raft.Config, transport raft.Transport) {
 	err := raft.BootstrapCluster(config, n.logs, votes, n.snapshots, transport, n.founders())
 	if !errors.Is(err, raft.ErrCantBootstrap) {
 		n.expectFailure(err)
+	} else if n.isHalfFounded() {
+		checkResumed(err)
 	}
 }
 
