@@ -317,6 +317,15 @@ void draw_faults(Draws& draws,
     draw_bursts(draws, mixture, scope, plan);
 }
 
+void complete_family(Method method, const FeatureSet& possible, const Scope& scope, Plan& plan) {
+    if (method == Method::idle) {
+        make_idle(possible, scope, plan);
+    } else if (method == Method::background) {
+        add_background(possible, scope, plan);
+    }
+    set_value_bytes(plan, plan.value_bytes);  // The limits were drawn after a given size.
+}
+
 Plan draw_plan(Method method, Plan plan, const Scope& scope, const FeatureSet& required) {
     Draws draws(plan.seed, "search/short");
     plan.faults.clear();
@@ -361,18 +370,13 @@ Plan draw_plan(Method method, Plan plan, const Scope& scope, const FeatureSet& r
     } else if (!only_ramps) {
         draw_faults(draws, features, possible, dense, scope, plan);
     }
-    if (method == Method::idle) {
-        make_idle(possible, scope, plan);
-    } else if (method == Method::background) {
-        add_background(possible, scope, plan);
-    } else if (free && plain) {
+    if (!plain) {
+        complete_family(method, possible, scope, plan);
+    } else if (free) {
         draw_narrow_links(scope, plan);
         if (scope.allows("restore")) {
             sample_restores(plan);
         }
-    }
-    if (!plain) {
-        set_value_bytes(plan, plan.value_bytes);  // The limits were drawn after a given size.
     }
     tidy_faults(plan);
     // The simulator of an earlier version knows no triggers.

@@ -92,7 +92,7 @@ class FromTheProxy(Building):
         faults = [("stall", "one:apply", 1000, 6000, [3, 4, 5]), ("member", "shrink", 1200, 6000, [4, 5]),
                   ("partition", "minority", 3000, 3000, [1, 2]), ("kill", "leader", 3010, 10, [])]
         plan = json.loads(self.read("plan.json")) | {"faults": [
-            dict(zip(("name", "shape", "at_ms", "duration_ms", "nodes"), fault), id=number, draw=4)
+            dict(zip(("name", "shape", "at_ms", "duration_ms", "nodes"), fault, strict=True), id=number, draw=4)
             for number, fault in enumerate(faults, 1)]}
         (self.folder / "plan.json").write_text(json.dumps(plan))
 

@@ -57,9 +57,10 @@ TEST(Panics, AGroupOfAGoProcessHasTheLineOfItsOwnCodeAndKeepsItsEarlierName) {
     EXPECT_EQ(symptom.group, "no-crash: panic: index _ is gone, at log.go:81");
     EXPECT_NE(to_json(symptom.evidence).find(R"("no-crash: panic: index _ is gone")"),
               std::string::npos);
-    for (const std::string& cut : {head,
-                                   "panic: index 7 is gone\n...\ngoroutine 2 [select]:\n" + own,
-                                   head + logger + "\ngoroutine 1 [select]:\n" + own}) {
+    const std::vector incomplete{head,
+                                 "panic: index 7 is gone\n...\ngoroutine 2 [select]:\n" + own,
+                                 head + logger + "\ngoroutine 1 [select]:\n" + own};
+    for (const std::string& cut : incomplete) {
         EXPECT_EQ(symptom_of_exit(cut).group, "no-crash: panic: index _ is gone");
     }
 }
