@@ -64,6 +64,8 @@ class FromCratesIo(Openraft):
 
     def check_restarts_and_reversion(self) -> None:
         flags = "sim --bin ./host --seed 1 --nodes 3 --time-limit 12 --rate 30 --no-shrink"
+        self.squall(0, f"{flags} --faults kill --set late_run=true --set responders=true --set batch_writes=true "
+                       "--set batch_responders=true")
         self.squall(0, f"{flags} --faults action --interval 1 --set responders=true")
         plan = json.loads(self.read("plan.json"))
         for number, fault in enumerate(plan["faults"]):
