@@ -23,7 +23,9 @@ class IdleReplicas {
     /// bounds. Only a leader that has lasted for a whole bound can leave a node behind.
     [[nodiscard]] bool await(Time now);
 
-    [[nodiscard]] std::optional<Time> next_due() const { return done_ ? std::nullopt : next_; }
+    [[nodiscard]] std::optional<Time> next_due(Time now) const {
+        return done_ || next_ <= now ? std::nullopt : next_;
+    }
 
     [[nodiscard]] const IdleLag& lag() const { return lag_; }
 

@@ -353,8 +353,7 @@ void MembersBook::replace(NodeId node, const LeaderView& leader, News& news) {
     const bool usual = known.replacement.id == nemesis::ReplacementId::usual;
     const bool same_id = (usual ? usual_id_ : known.replacement.id) == nemesis::ReplacementId::same;
     // A node that knows no disks could take the new server's vote for the old one's. That is
-    // harmless only if no other server is away, because those that missed the removal are then too
-    // few for a majority with it.
+    // harmless if all others are voters that know of the removal.
     const bool harmless = leader.reuses_ids && nodes_.size() >= 3 && away_.size() == 1 &&
                           leader.places.size() + 1 == nodes_.size() &&
                           std::ranges::all_of(leader.places, [](const auto& member) {

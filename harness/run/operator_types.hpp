@@ -20,7 +20,8 @@ struct LeaderView {
     MemberDetails details{};
     /// Every node has a configuration that records disks, so it would recognize an empty one.
     bool disks_known = false;
-    /// The system lets a removed server return empty with its id, without telling the disks apart.
+    /// The system lets a removed server return empty with its id, without telling the disks apart,
+    /// and every member has saved this configuration.
     bool reuses_ids = false;
 };
 

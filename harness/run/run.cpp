@@ -89,7 +89,7 @@ class Run::Impl {
                                     clients_.next_due().value_or(never),
                                     finals_.next_due().value_or(never),
                                     convergence_.next_due(output_.now()).value_or(never),
-                                    idle_.next_due().value_or(never),
+                                    idle_.next_due(output_.now()).value_or(never),
                                     audit_.next_due().value_or(never)});
         return wake == never ? std::nullopt : std::optional<Time>(wake);
     }

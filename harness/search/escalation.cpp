@@ -57,9 +57,10 @@ void Escalations::add(const std::shared_ptr<const Plan>& plan, const Precursor& 
 
 std::optional<Escalations::Start> Escalations::choose() {
     constexpr std::uint64_t tries_max = 200;
+    constexpr std::uint64_t check_tries_max = 3000;
     Entry* least = nullptr;
     for (auto& [situation, entry] : entries_) {
-        if (!proven_.contains(entry.first) &&
+        if (!proven_.contains(entry.first) && tries_by_check_[entry.first] < check_tries_max &&
             entry.tries < (least == nullptr ? tries_max : least->tries)) {
             least = &entry;
         }
@@ -68,6 +69,7 @@ std::optional<Escalations::Start> Escalations::choose() {
         return std::nullopt;
     }
     ++least->tries;
+    ++tries_by_check_[least->first];
     return least->start;
 }
 

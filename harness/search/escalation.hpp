@@ -58,6 +58,7 @@ class Escalations {
     };
 
     std::map<std::pair<std::set<std::string>, std::set<std::uint64_t>>, Entry> entries_;
+    std::map<std::string, std::uint64_t> tries_by_check_;  ///< By the first check.
     std::set<std::string> proven_;  ///< The first checks of the runs that did harm.
 };
 

@@ -45,6 +45,21 @@ std::vector<Feature> branch_faults(const Plan& parent, const Scope& scope) {
     return faults;
 }
 
+/// Adds a request after the moment if `plan` has lost all that made its parent need members.
+void keep_members(
+    const Plan& parent, const Moment& moment, const Scope& scope, Draws& draws, Plan& plan) {
+    const Time at = moment.at;
+    if (needs_members(parent) && !needs_members(plan)) {
+        const FeatureSet possible = possible_features(parent, scope);
+        const std::array request{possible.has(Feature::transfer) ? Feature::transfer
+                                 : possible.has(Feature::joint)  ? Feature::joint
+                                                                 : Feature::procedures};
+        add_burst({.at = at, .focus = moment.node, .kinds = request, .draw = draws.bits()}, plan);
+        plan.faults.back().at = at + draws.share(plan.time_limit - at, 0, 90);
+        tidy_faults(plan);
+    }
+}
+
 /// Isolates one end of a message that is sent shortly before `at`. A timed fault rarely falls
 /// between two steps of the protocol.
 nemesis::PlannedFault cut_at_message(const Plan& plan, Time at, Draws& draws) {
@@ -165,15 +180,7 @@ Plan branch(const Plan& parent, const Moment& moment, const Scope& scope, Draws&
                   scope);
     }
     tidy_faults(plan);
-    if (needs_members(parent) && !needs_members(plan)) {
-        const FeatureSet possible = possible_features(parent, scope);
-        const std::array request{possible.has(Feature::transfer) ? Feature::transfer
-                                 : possible.has(Feature::joint)  ? Feature::joint
-                                                                 : Feature::procedures};
-        add_burst({.at = at, .focus = focus, .kinds = request, .draw = draws.bits()}, plan);
-        plan.faults.back().at = at + draws.share(plan.time_limit - at, 0, 90);
-        tidy_faults(plan);
-    }
+    keep_members(parent, {.at = at, .node = focus}, scope, draws, plan);
     return plan;
 }
 
@@ -208,6 +215,7 @@ Plan escalate(const Plan& parent, const Moment& moment, const Scope& scope, Draw
         plan.faults.push_back(cut_at_message(plan, at, draws));
     }
     tidy_faults(plan);
+    keep_members(parent, {.at = at, .node = moment.node}, scope, draws, plan);
     return plan;
 }
 

@@ -44,7 +44,6 @@ void HostedCluster::on(sim::MembersWatched&& /*event*/) {
     for (const Member& each : members_) {
         if (each.node.running() && each.told.role == raft::Role::leader && each.node.members()) {
             leaders.push_back(view_of(each));
-            leaders.back().reuses_ids = plan_.host_survives(reused_ids);
         }
     }
     if (leaders.empty()) {
@@ -57,6 +56,11 @@ void HostedCluster::on(sim::MembersWatched&& /*event*/) {
     if (leaders.back().term >= latest_led_) {
         LeaderView latest = leaders.back();
         latest.settled = latest.details.committed = latest.settled && current;
+        latest.reuses_ids = plan_.host_survives(reused_ids) &&
+                            std::ranges::all_of(members_, [&latest](const Member& each) {
+                                return !latest.places.contains(each.node.server()) ||
+                                       each.node.has_saved(latest.places);
+                            });
         settle_members(latest);
     }
     const LeaderView& view = leaders[members_stream_.below(leaders.size(), 0, ++members_watched_)];

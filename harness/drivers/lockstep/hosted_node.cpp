@@ -339,7 +339,12 @@ void HostedNode::follow(checker::TraceBody& event) {
         // A host may not declare its own disk replaced, which would excuse a lost vote.
         init->replaced = std::exchange(emptied_, false);
         life_.applied = init->snapshot_index;
+        life_.durable = init->last_index;
         life_.standing.term = init->term;
+    } else if (const auto* durable = std::get_if<checker::TraceDurable>(&event)) {
+        life_.durable = durable->index;
+    } else if (const auto* members = std::get_if<checker::TraceConfiguration>(&event)) {
+        life_.configured = members->index;
     } else if (const auto* role = std::get_if<checker::TraceRole>(&event)) {
         life_.standing = {role_named(role->role), role->term, role->leader};
     } else if (const auto* apply = std::get_if<checker::TraceApply>(&event);

@@ -117,6 +117,12 @@ class HostedNode final : public sim::VirtualMachine {
 
     [[nodiscard]] const std::optional<MembersReport>& members() const { return life_.members; }
 
+    /// Whether the node reports these members, and its traces show no unsaved configuration.
+    [[nodiscard]] bool has_saved(const Places& places) const {
+        return life_.members && life_.members->places == places &&
+               life_.durable >= life_.configured;
+    }
+
     void set_members(MembersReport report) { life_.members = std::move(report); }
 
   private:
@@ -155,6 +161,8 @@ class HostedNode final : public sim::VirtualMachine {
         raft::Standing standing;
         std::optional<raft::Standing> inferred;
         std::uint64_t applied = 0;
+        std::uint64_t durable = 0;     ///< The last index on its disk.
+        std::uint64_t configured = 0;  ///< The index of its configuration.
         std::optional<MembersReport> members;
     };
 

@@ -226,7 +226,8 @@ void Planner::leave_out_clocks() {
 }
 
 void Planner::choose_audit(Plan& plan) const {
-    if (request_.tier == Tier::processes && !request_.has("write-once-rate")) {
+    if (request_.tier == Tier::processes && !request_.has("write-once-rate") &&
+        plan.idle_from == Time{}) {
         plan.audit = true;
         plan.write_once_rate = usual_write_once_rate(plan);
     }

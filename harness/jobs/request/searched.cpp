@@ -84,11 +84,12 @@ void keep_given(const Request& request, const Plan& given, Plan& plan) {
 }
 
 /// Real runs are too few to learn from, so the families have fixed shares of the plans.
-search::Method draw_family(const Request& request, std::uint64_t seed) {
+search::Method draw_family(const Request& request, const Plan& plan) {
     using enum search::Method;
-    const std::uint64_t point = Draws(seed, "search/families").between(0, 99);
-    // An idle plan has no audit, and heals all nodes.
-    const bool may_idle = !request.has("write-once-rate") && request.text("heal") != "quorum";
+    const std::uint64_t point = Draws(plan.seed, "search/families").between(0, 99);
+    // An idle plan has no audit, and heals all nodes. Only our own nodes report what they applied.
+    const bool may_idle = plan.has(Ability::own_raft) && !request.has("write-once-rate") &&
+                          request.text("heal") != "quorum";
     return point < 15               ? loaded
            : point < 25             ? background
            : point < 33 && may_idle ? idle
@@ -176,7 +177,7 @@ Plan Planner::searched(std::uint64_t seed, bool newest, const search::FeatureSet
     plan.fault_classes.clear();
     draw_faults(plan);  // Without classes, this sets only the fields that all new plans have.
     const search::Method family =
-        required == search::FeatureSet() ? draw_family(request_, seed) : search::Method::short_plan;
+        required == search::FeatureSet() ? draw_family(request_, plan) : search::Method::short_plan;
     plan = family == search::Method::short_plan
                ? search::short_plan(std::move(plan), scope, required)
                : search::family_plan(family, std::move(plan), scope);

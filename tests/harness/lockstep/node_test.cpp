@@ -204,6 +204,20 @@ TEST(HostedFiles, ImpossibleOperationsAreTheHostsFault) {
     EXPECT_THROW(after_power_loss({DiskOperation{Kind::write, "a", "x", UINT64_MAX}}), HostFailure);
 }
 
+TEST(HostedNode, HasSavedAConfigurationOnlyOnceItsEntryIsDurable) {
+    StartedNode started;
+    const auto trace = [&](checker::TraceBody event) { started.node.follow(event); };
+    const Places places{{1, Place::voter}};
+    trace(checker::TraceConfiguration{5, {1}, {}, {}});
+    started.node.set_members({.places = places});
+    EXPECT_FALSE(started.node.has_saved(places));
+
+    trace(checker::TraceDurable{1, 5});
+
+    EXPECT_TRUE(started.node.has_saved(places));
+    EXPECT_FALSE(started.node.has_saved({{1, Place::voter}, {2, Place::voter}}));
+}
+
 TEST(HostedNode, HoldsARequestUntilTheEffectsOfItsStepAreReleased) {
     StartedNode started;
     HostedNode& node = started.node;

@@ -216,6 +216,36 @@ TEST(Search, BranchesFromARunThatReachedRareCode) {
     EXPECT_GT(branches_from_it(true), branches_from_it(false) + 5);
 }
 
+TEST(Search, EscalationsRepeatTheBrokenRule) {
+    Search search = search_for("term-not-persisted");
+    std::uint64_t escalations = 0;
+    std::uint64_t repeated = 0;
+    for (std::uint64_t number = 0; number < 600; ++number) {
+        const Proposal next = search.propose(number);
+        Tried run = try_plan({next.method, plan_from_json(to_json(next.plan), "plan.json")});
+        run.seen.failed = run.results.verdict == RunVerdict::invalid;
+        escalations += next.method == Method::escalation ? 1U : 0U;
+        repeated += next.method == Method::escalation && run.seen.precursor ? 1U : 0U;
+        search.tell(run.seen);
+    }
+    EXPECT_GT(escalations, 5U);
+    EXPECT_GT(2 * repeated, escalations);
+}
+
+TEST(Escalations, EndOnceARunShowsTheHarm) {
+    const auto plan = std::make_shared<const Plan>();
+    Precursor precursor{.first = "vote-once", .checks = {"vote-once"}};
+    Escalations escalations;
+    EXPECT_FALSE(escalations.choose());
+    escalations.add(plan, precursor);
+    EXPECT_TRUE(escalations.choose());
+
+    precursor.harmful = true;
+    escalations.add(plan, precursor);
+
+    EXPECT_FALSE(escalations.choose());
+}
+
 TEST(ShortPlan, KeepsToItsScope) {
     for (std::uint64_t seed = 1; seed <= 300; ++seed) {
         const Plan old = short_plan(swarm_plan(seed, {.newest = false}), {.newest = false});

@@ -113,7 +113,7 @@ void KeepGoing::add_failure(Trial& trial) {
                                            : " (known)",
                    group.name);
         } else if (!news && (hides || !simulated || !excuse.empty() || !better)) {
-            continue;  // Only a much shorter run is worth storing, because it shrinks faster.
+            continue;  // Otherwise only a much shorter run is worth storing: it shrinks faster.
         }
         group.example = {.symptom = symptom, .events = results.events, .harm = harm};
         // A full disk must not hide the failures.
