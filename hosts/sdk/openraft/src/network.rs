@@ -101,10 +101,11 @@ impl<C: Types, A: Application<Types = C>> Network<A> {
         body(if pre_vote { "pre_vote" } else { "vote" }, request, raft)
     }
 
-    async fn pipeline<S>(&self, input: S, limit: Duration) -> Outcome<C, Responses<'_, C>>
+    async fn pipeline<S>(&self, input: S, ttl: Duration) -> Outcome<C, Responses<'_, C>>
     where
         S: Stream<Item = AppendEntriesRequest<C>> + Send + Unpin + 'static,
     {
+        let limit = ttl * self.timeout_factor;
         let connection = timeout(limit * 2, Connection::connect(&format!("n{}", self.peer))).await;
         let connection = connection.unwrap_or_else(|late| Err(late.into()));
         let connection = connection.map_err(|error| self.failure(error))?;
@@ -118,7 +119,8 @@ impl<C: Types, A: Application<Types = C>> Network<A> {
                         let mut request = append_request(&request);
                         request["raft"]["token"] = (random() >> 11).into();
                         connection.send(request)?;
-                        deadlines.push_back(Instant::now() + limit);
+                        // The follower may sync each earlier append before it responds.
+                        deadlines.push_back(Instant::now() + limit + ttl * deadlines.len() as u32);
                     }
                     response = connection.receive(), if oldest.is_some() => break response?,
                     Some(()) = async { Some(sleep_until(oldest?).await) } => {
@@ -171,7 +173,7 @@ impl<C: Types, A: Application<Types = C>> RaftNetworkV2<C> for Network<A> {
         S: Stream<Item = AppendEntriesRequest<C>> + Send + Unpin + 'static,
     {
         match self.pipeline {
-            true => Box::pin(self.pipeline(input, option.soft_ttl() * self.timeout_factor)),
+            true => Box::pin(self.pipeline(input, option.soft_ttl())),
             false => stream_append_sequential(self, input, option),
         }
     }
