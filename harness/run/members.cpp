@@ -351,7 +351,6 @@ void MembersBook::replace(NodeId node, const LeaderView& leader, News& news) {
     known.replaced = known.replaced && wanted;
     const bool due = (wanted && !known.replaced) || known.identity.wiped;
     const bool usual = known.replacement.id == nemesis::ReplacementId::usual;
-    const bool same_id = (usual ? usual_id_ : known.replacement.id) == nemesis::ReplacementId::same;
     // A node that knows no disks could take the new server's vote for the old one's. That is
     // harmless if all others are voters that know of the removal.
     const bool harmless = leader.reuses_ids && nodes_.size() >= 3 && away_.size() == 1 &&
@@ -359,6 +358,8 @@ void MembersBook::replace(NodeId node, const LeaderView& leader, News& news) {
                           std::ranges::all_of(leader.places, [](const auto& member) {
                               return member.second == Place::voter;
                           });
+    const bool same_id = (usual && harmless) ||
+                         (usual ? usual_id_ : known.replacement.id) == nemesis::ReplacementId::same;
     if (!due || place_of(leader, node) != Place::nobody ||
         (same_id && !leader.disks_known && !known.identity.wiped && !harmless)) {
         return;

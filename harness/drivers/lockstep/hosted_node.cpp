@@ -119,7 +119,7 @@ void HostedNode::start(Time now, const nemesis::ChangedSettings& changed) {
             R"("heartbeat_ms":{},"election_min_ms":{},"election_max_ms":{},"snapshot_interval":{},)"
             R"("settings":{{{}}},"files":{})",
             fmt::join(founders, R"(","n)"),
-            std::ranges::count(founders, server_) == 0,
+            replaced_ || std::ranges::count(founders, server_) == 0,
             incarnation_,
             stream_.bits(id_ * node_draws + life_seed, incarnation_) >> unused_seed_bits,
             read_clock(now).count(),
@@ -137,6 +137,7 @@ void HostedNode::replace(Time now, ServerId server) {
     disk_.replace(now);
     journaled_.reset();
     server_ = server;
+    replaced_ = true;
     name_ = fmt::format("n{}", server);
     emptied_ = true;
 }

@@ -183,7 +183,8 @@ class HostedNode final : public sim::VirtualMachine {
     Duration step_max_;
     ServerId server_;
     std::string name_;
-    bool emptied_ = false;  ///< No `init` was traced since the disk was replaced.
+    bool emptied_ = false;   ///< No `init` was traced since the disk was replaced.
+    bool replaced_ = false;  ///< Then it joins, even with the id of a founder.
     bool unsynced_truncation_ = false;
     std::optional<JournaledFiles> journaled_;  ///< With `ordered_journal`, in place of Life::files.
     std::uint64_t steps_ = 0;

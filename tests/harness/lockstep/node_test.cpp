@@ -218,6 +218,18 @@ TEST(HostedNode, HasSavedAConfigurationOnlyOnceItsEntryIsDurable) {
     EXPECT_FALSE(started.node.has_saved({{1, Place::voter}, {2, Place::voter}}));
 }
 
+TEST(HostedNode, JoinsAfterAReplacementThatKeepsAFoundersId) {
+    const Plan plan;
+    for (const bool replaced : {false, true}) {
+        HostedNode node(plan, 1, false, false);
+        if (replaced) {
+            node.replace({}, 1);
+        }
+        node.start({});
+        EXPECT_EQ(node.begin_step({}).find(R"("join":true)") != std::string::npos, replaced);
+    }
+}
+
 TEST(HostedNode, HoldsARequestUntilTheEffectsOfItsStepAreReleased) {
     StartedNode started;
     HostedNode& node = started.node;

@@ -66,12 +66,17 @@ TEST(MembersBook, AJoinerThatRefusesTheClusterIsRemovedBeforeItIsEmptied) {
 
 TEST(MembersBook, AnIdIsReusedOnlyIfThatIsDeclaredAndNoOtherMemberIsAway) {
     const auto replaced = [](bool declared, Place second) {
-        MembersBook book = book_of_three();
+        Plan plan;
+        plan.nodes = 3;
+        MembersBook book(plan, nemesis::ReplacementId::fresh, [](NodeId, std::uint32_t) {
+            return std::string();
+        });
         book.begin(7, member_fault(3, nemesis::MemberWay::replaced));
         LeaderView leader = view(1, 1, true);
         leader.places = {{1, Place::voter}, {2, second}};
         leader.reuses_ids = declared;
-        return book.see(leader).replaced == std::vector<NodeId>{3} && book.identity(3).server == 3;
+        EXPECT_EQ(book.see(leader).replaced, std::vector<NodeId>{3});
+        return book.identity(3).server == 3;
     };
     EXPECT_TRUE(replaced(true, Place::voter));
     EXPECT_FALSE(replaced(false, Place::voter));
