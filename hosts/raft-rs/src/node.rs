@@ -81,7 +81,12 @@ impl Node {
     pub fn observe(&self, log_is_traced: bool) {
         let raft = &self.raw.raft;
         let role = ["follower", "candidate", "leader", "pre_candidate"][raft.state as usize];
-        trace::role(role, raft.term, raft.leader_id);
+        // With the workaround, a single voter does not act as the leader before its term is saved.
+        let held =
+            self.start.flag("fix_unsaved_term") && !raft.store().journal.has_saved(raft.term);
+        if !(held && self.leads()) {
+            trace::role(role, raft.term, raft.leader_id);
+        }
         let decided = self.leads() && raft.commit_to_current_term();
         if decided || log_is_traced {
             let peers = raft.prs().iter().filter(|_| decided);

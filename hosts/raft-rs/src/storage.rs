@@ -49,16 +49,10 @@ impl Disk {
             self.journal.install(image(last, &members, &store));
         }
         let early = (ready.entries()).partition_point(|e| e.index <= new.commit || !ordered);
-        self.append(&ready.entries()[..early]);
+        let mut entries = ready.entries().iter().map(|e| (e.index, e.term, encode(e)));
+        self.journal.extend(entries.by_ref().take(early));
         self.journal.set_commit(new.commit);
-        self.append(&ready.entries()[early..]);
-    }
-
-    fn append(&mut self, entries: &[Entry]) {
-        let parts = entries.iter().map(|entry| (entry.term, encode(entry)));
-        let stored = parts.map(|(term, data)| journal::Entry { term, data });
-        let first = entries.first().map_or(0, |entry| entry.index);
-        self.journal.append(first, stored.collect());
+        self.journal.extend(entries);
     }
 }
 

@@ -46,6 +46,7 @@ pub struct Journal {
     /// entry counts even if it is replaced meanwhile, because its acknowledgement may still be sent.
     syncs: VecDeque<(u64, HardState, Position)>,
     last_sync: u64,
+    saved_term: u64,
 }
 
 impl Journal {
@@ -67,6 +68,7 @@ impl Journal {
             entries: VecDeque::new(),
             syncs: VecDeque::new(),
             last_sync: 0,
+            saved_term: 0,
         };
         records.iter().for_each(|record| journal.replay(record));
         let Snapshot { last, hash, .. } = journal.snapshot;
@@ -141,6 +143,19 @@ impl Journal {
             self.file.append(&entry_record(index, &entry));
             self.put(index, entry);
         }
+    }
+
+    /// Like [`Self::append`], for consecutive entries that are given as index, term and data.
+    pub fn extend(&mut self, entries: impl Iterator<Item = (u64, u64, Vec<u8>)>) {
+        let mut entries = entries.peekable();
+        let first = entries.peek().map_or(0, |entry| entry.0);
+        let stored = entries.map(|(_, term, data)| Entry { term, data });
+        self.append(first, stored.collect());
+    }
+
+    /// Returns whether a sync of this incarnation has saved `term` or a later one.
+    pub fn has_saved(&self, term: u64) -> bool {
+        self.saved_term >= term
     }
 
     /// Makes everything durable, and blocks the whole node meanwhile.
@@ -249,7 +264,8 @@ impl Journal {
         self.entries.push_back(entry);
     }
 
-    fn trace_durable(&self, state: HardState, last: Position) {
+    fn trace_durable(&mut self, state: HardState, last: Position) {
+        self.saved_term = state.term;
         trace::hard_state(state.term, state.vote);
         if last.index > 0 {
             trace::durable(last);
