@@ -41,7 +41,7 @@ class Case(unittest.TestCase):
 
 class Short(Case):
     def test_two_panics_are_two_groups_with_their_settings(self):
-        index, term = self.sim(1, "out", "--search --seeds 5", "index=70 term=30")
+        index, term = self.sim(1, "out", "--search --seeds 8", "index=70 term=30")
 
         self.assertEqual((index["settings"], term["settings"]), ({"cache": [True]}, {}))
         self.assertGreater(index["failures"], 1)

@@ -16,7 +16,7 @@ from hosts_test import ROOT, Case
 
 SQUALL = Path(sys.argv[1])
 RUN = "sim --seed 1 --nodes 1 --faults none --time-limit 2 --rate 30 --no-shrink"
-SEARCH = "sim --system sample --search --seed 1 --seeds 12 --nodes 1 --no-shrink --jobs 1"
+SEARCH = "sim --system sample --search --seed 2 --seeds 12 --nodes 1 --no-shrink --jobs 1"
 RELEASES = {"debian": {}, "1.0.0": {"bold": "old defect"}, "1.5.0": {"bold": "old defect", "fast": "new defect"},
             "1.6.0": {"safe": "old defect"}, "2.0.0": {}, "2.1.0": {"bold": "old defect"}}
 BUILD = """#!/bin/sh
