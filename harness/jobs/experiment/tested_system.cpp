@@ -15,6 +15,7 @@
 #include "harness/jobs/experiment/program_files.hpp"
 #include "harness/jobs/experiment/this_machine.hpp"
 #include "harness/support/failure.hpp"
+#include "harness/support/os/files.hpp"
 #include "harness/support/os/find_program.hpp"
 #include "harness/support/os/tool.hpp"
 #include "harness/systems/services/launch.hpp"
