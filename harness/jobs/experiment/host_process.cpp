@@ -112,6 +112,12 @@ void HostProcess::finish() {
     process_->child().wait(std::chrono::ceil<std::chrono::milliseconds>(patience_));
 }
 
+std::shared_ptr<os::SharedProcessor> HostProcess::share_processor() {
+    auto shared = std::make_shared<os::SharedProcessor>(process_->child().id());
+    processor_ = shared;
+    return shared;
+}
+
 void HostProcess::send(std::string_view lines) {
     input_ += lines;
     step_bytes_ = 0;
@@ -170,13 +176,16 @@ void HostProcess::read_errors() {
 }
 
 void HostProcess::pump() {
+    const auto began = std::chrono::steady_clock::now();
+    if (const auto processor = processor_.lock()) {
+        processor->take_turn(began);
+    }
     if (!input_.empty()) {
         write_input();
     }
     std::array<pollfd, 3> pipes{{{from_host_.number(), POLLIN, 0},
                                  {from_errors_.number(), POLLIN, 0},
                                  {input_.empty() ? -1 : to_host_.number(), POLLOUT, 0}}};
-    const auto began = std::chrono::steady_clock::now();
     const int ready = ::poll(pipes.data(), pipes.size(), static_cast<int>(wait_slice.count()));
     // Time in which Squall itself was stopped does not count against the host.
     waited_ += std::min<history::Duration>(std::chrono::steady_clock::now() - began, wait_slice);

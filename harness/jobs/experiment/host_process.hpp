@@ -13,6 +13,7 @@
 #include "harness/drivers/lockstep/host.hpp"
 #include "harness/run/plan/host_offer.hpp"
 #include "harness/support/os/descriptor.hpp"
+#include "harness/support/os/shared_processor.hpp"
 
 namespace squall::harness::experiment {
 
@@ -27,6 +28,9 @@ class HostProcess final : public lockstep::Host {
 
     /// Ends the input, and gives the host the time of a step to write its coverage and exit.
     void finish();
+
+    /// The host runs on the caller's processor for as long as the result lives.
+    [[nodiscard]] std::shared_ptr<os::SharedProcessor> share_processor();
 
     void send(std::string_view lines) override;
     [[nodiscard]] std::string_view receive() override;
@@ -62,6 +66,7 @@ class HostProcess final : public lockstep::Host {
     os::Descriptor from_host_;
     os::Descriptor from_errors_;
     std::unique_ptr<Process> process_;
+    std::weak_ptr<os::SharedProcessor> processor_;
     std::string hello_ok_;
     HostOffer offer_;
 

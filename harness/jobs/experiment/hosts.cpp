@@ -30,6 +30,7 @@ checker::Check check_determinism(const Plan& plan,
     checker::Check check{.name = std::string(determinism), .detector = "protocol"};
     for (int repeat = 0; repeat < repeats && check.details.empty(); ++repeat) {
         HostProcess host(plan.program, plan.start_bound);
+        const auto processor = host.share_processor();
         check.details = transcript.first_difference(host, repeat == 0 ? SIZE_MAX : beginning_steps);
     }
     if (!check.details.empty()) {
@@ -163,7 +164,10 @@ SimulatedRun Hosts::run_once(Plan plan,
     lockstep::HostSession session{
         .host = *host, .offer = host->offer(), .unbatched = when == SelfCheck::always};
     SimulatedRun done;
-    done.simulation = simulate_host(plan, session, cutoff);
+    {
+        const auto processor = host->share_processor();
+        done.simulation = simulate_host(plan, session, cutoff);
+    }
     done.simulation.digest = session.transcript.digest();
     RunRecord& record = done.simulation.record;
     show_mapping(record);

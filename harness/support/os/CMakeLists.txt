@@ -7,6 +7,7 @@ squall_library(
           huge_pages.cpp
           own_program.cpp
           reaper.cpp
+          shared_processor.cpp
           stale_mounts.cpp
           sync_watcher.cpp
           tool.cpp
