@@ -23,7 +23,10 @@ HOST = """struct Idle;
 impl squall_host::Node for Idle {
     fn step(&mut self, _: Vec<squall_host::Message>) -> Option<std::time::Duration> { None }
 }
-fn main() { sample::used(1, false); squall_host::serve(squall_host::json!({}), |_| Idle) }
+fn main() {
+    (sample::used(1, false), sample::used("", false), sample::copied(), sample::caller());
+    squall_host::serve(squall_host::json!({}), |_| Idle)
+}
 """
 
 
@@ -104,25 +107,24 @@ class FromCratesIo(Sample):
     def test_coverage_tells_which_lines_of_a_checkout_ran(self) -> None:
         self.write("host/Cargo.toml", MANIFEST + 'squall-host = { path = "../sdk/rust" }\n')
         self.write("host/src/main.rs", HOST)
-        self.write("checkout/core/src/lib.rs", "pub fn used<T>(_: T, loud: bool) {\nif loud {\nprintln!();\n}}")
+        self.write("checkout/core/src/lib.rs", "pub fn used<T>(_: T, loud: bool) {\nif loud {\nprintln!();\n}}\n"
+                   "#[inline] pub fn copied() {}\npub fn caller() { copied() }\npub fn unused<T>() {}")
         done = self.run_build(ROOT / "hosts/sdk/build-rust", "host", "program", "--crate", "sample", "--supported",
                               "1.*", SQUALL_LIBRARY="checkout", SQUALL_COVER="1", CARGO_NET_RETRY="0")
         if "host-counted/sdk/rust" not in done.stderr:
-            self.skipTest("crates.io or the LLVM tools of rustc are unavailable")
+            self.skipTest("crates.io or the profiler of rustc is unavailable")
         self.assertEqual(done.returncode, 0, done.stderr)
         (self.folder / "counts").mkdir()
         for variables in ({}, {"SQUALL_COVERAGE_DIR": "counts"}):
             subprocess.run(["./program"], cwd=self.folder, env=variables, input=b"", check=True)
         self.assertRegex((self.folder / "counts/lcov").read_text(),
-                         "/checkout/core/src/lib.rs\n(?:FN.*\n)*DA:1,1\nDA:2,1\nDA:3,0\n")
+                         "/checkout/core/src/lib.rs\nDA:1,2\nDA:2,2\nDA:3,0\nDA:4,2\nDA:5,2\nDA:6,1\nDA:7,0\n")
         self.assertEqual(list(self.folder.glob("*.profraw")), [])
 
-        (self.folder / "refused/indexed").mkdir(parents=True)
-        done = subprocess.run(["./program"], cwd=self.folder, env={"SQUALL_COVERAGE_DIR": "refused"}, input="",
+        done = subprocess.run(["./program"], cwd=self.folder, env={"SQUALL_COVERAGE_DIR": "missing"}, input="",
                               text=True, capture_output=True, check=False)
         self.assertEqual(done.returncode, 1)
-        self.assertRegex(done.stderr, "cannot write the coverage: .*llvm-profdata.* failed: exit status: 1")
-        self.assertFalse((self.folder / "refused/lcov").exists())
+        self.assertIn("cannot write the coverage: No such file", done.stderr)
 
     def build(self, name: str) -> None:
         manifest = shutil.copytree(ROOT / "hosts", self.folder / "hosts", symlinks=True,

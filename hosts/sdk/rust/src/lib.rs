@@ -1,8 +1,8 @@
 //! A host for Squall's simulator (docs/reference/rust.md, docs/reference/lockstep.md).
 //!
 //! Implement [`Node`] and call [`serve()`], or enable the feature `tokio` and use that module.
-//! Each incarnation of a node has its own thread, and only one of them runs at a time. The
-//! functions of this crate act for the node of the calling thread, and panic on other threads.
+//! Each incarnation of a node has its own stack and thread-local state, and only one runs at a
+//! time. The functions of this crate act for the calling node, and end the host on other threads.
 #![allow(unknown_lints, unexpected_cfgs)] // Cargo 1.63 cannot declare `tokio_unstable`.
 
 pub mod base64;
@@ -12,6 +12,7 @@ mod entropy;
 pub mod fields;
 pub mod fs;
 pub mod journal;
+mod lane;
 mod life;
 mod log;
 mod pending;

@@ -1,23 +1,18 @@
-//! The main loop. The thread of the node that stepped last reads on, and passes the [`Host`]
-//! directly to the next one. So a step costs at most one switch between threads.
+//! The main loop.
 
+use std::cell::RefCell;
 use std::collections::BTreeMap;
 use std::error::Error;
 use std::fs::File;
 use std::io::{self, BufRead, BufReader, BufWriter, Write};
 use std::os::unix::io::FromRawFd;
 use std::panic::{self, AssertUnwindSafe};
-use std::sync::mpsc::{channel, Receiver, Sender};
-use std::sync::Arc;
-use std::thread::{self, JoinHandle};
 use std::time::Duration;
 
-use serde_json::value::RawValue;
-
+use crate::lane::Lane;
 use crate::{base64, fs, json, life, Message, Node, Start, Value};
 
-type Create = Arc<dyn Fn(Start) -> Box<dyn Node> + Send + Sync>;
-type Fields<'a> = BTreeMap<String, &'a RawValue>;
+type Create = dyn Fn(Start) -> Box<dyn Node> + Sync;
 type Outcome<T> = Result<T, Box<dyn Error>>;
 
 /// Runs until the input ends. `hello` has the fields of `hello_ok`, and `create` is called for
@@ -34,23 +29,18 @@ pub fn serve<N: Node + 'static>(
     report_panics();
     #[cfg(feature = "coverage")]
     crate::coverage::discard();
-    let create: Create = Arc::new(move |start| Box::new(create(start)));
-    let (main, turns) = channel();
-    let mut host = Box::new(Host {
+    let mut host = Host {
+        hello,
+        create: Box::new(move |start| Box::new(create(start))),
         input: BufReader::with_capacity(1 << 16, io::stdin()),
-        output: BufWriter::new(take_standard_output()),
-        line: String::new(),
+        output: BufWriter::with_capacity(1 << 16, take_standard_output()),
         line_number: 0,
         nodes: BTreeMap::new(),
-        main,
-    });
-    loop {
-        host = (host.pass_on(None).or_else(|| turns.recv().ok())).expect("a node returns the host");
-        if host.line.is_empty() {
-            break;
-        }
-        let outcome = host.control(&hello, &create);
-        host.check(outcome);
+    };
+    if let Err(problem) = host.run() {
+        let number = host.line_number;
+        eprintln!("input line {number}: {problem}; run this host with squall sim --bin");
+        std::process::exit(1)
     }
     host.nodes.into_values().for_each(Incarnation::stop);
     #[cfg(feature = "coverage")]
@@ -85,107 +75,90 @@ fn take_standard_output() -> File {
     }
 }
 
-/// Only the thread that owns the host runs.
 struct Host {
+    hello: Value,
+    create: Box<Create>,
     input: BufReader<io::Stdin>,
     output: BufWriter<File>,
-    /// The latest line, which is empty at the end of the input.
-    line: String,
     line_number: u64,
     nodes: BTreeMap<String, Incarnation>,
-    /// The main thread starts and stops the others.
-    main: Sender<Box<Host>>,
 }
 
 impl Host {
-    /// Reads up to the next line that a thread must handle. Returns the host if that is the caller,
-    /// which is a node or else the main thread.
-    fn pass_on(mut self: Box<Self>, caller: Option<&str>) -> Option<Box<Self>> {
-        let outcome = self.read();
-        let next = self.check(outcome);
-        if next.as_deref() == caller {
-            return Some(self);
-        }
-        let thread = next.map_or(&self.main, |node| &self.nodes[&node].turns);
-        thread.clone().send(self).expect("the thread is waiting");
-        None
-    }
-
-    /// Returns the node that must step, or `None` for the main thread.
-    ///
-    /// It builds no `Value`: with the feature `preserve_order`, that would change the hash keys of
-    /// this thread's node by the input of another.
-    fn read(&mut self) -> Outcome<Option<String>> {
+    fn run(&mut self) -> Outcome<()> {
+        let mut line = String::new();
         loop {
             if !self.input.buffer().contains(&b'\n') {
                 self.output.flush()?;
             }
-            self.line.clear();
+            line.clear();
             self.line_number += 1;
-            if self.input.read_line(&mut self.line)? == 0 {
-                return Ok(None);
-            } else if self.line.trim().is_empty() {
-                continue;
-            }
-            let envelope: Fields = serde_json::from_str(&self.line)?;
-            let dest = text(&envelope, "dest").ok_or("dest is missing")?;
-            let kind = match text(&envelope, "src").ok_or("src is missing")?.as_str() {
-                "squall" => envelope.get("body").and_then(|body| kind_of(body)),
-                _ => None,
-            };
-            if matches!(kind.as_deref(), Some("hello" | "start" | "stop")) {
-                return Ok(None);
-            }
-            let node = self.nodes.get_mut(&dest).ok_or("dest has not started")?;
-            node.lines.push(std::mem::take(&mut self.line));
-            if kind.as_deref() == Some("step") {
-                return Ok(Some(dest));
+            if self.input.read_line(&mut line)? == 0 {
+                return Ok(());
+            } else if let Some((dest, now)) = plain_step(&line) {
+                self.step(dest, now)?;
+            } else if !line.trim().is_empty() {
+                let (dest, message) = plain_message(&line).map_or_else(|| parse(&line), Ok)?;
+                self.handle(dest, message)?;
             }
         }
     }
 
-    /// Handles `hello`, `start` or `stop`.
-    fn control(&mut self, hello: &Value, create: &Create) -> Outcome<()> {
-        let (dest, message) = parse(&self.line)?;
-        if message.is_control("hello") {
-            let line = json!({"src": "host", "dest": "squall", "body": hello});
-            writeln!(self.output, "{line}")?;
-        } else if let Some(previous) = self.nodes.remove(&dest) {
-            previous.stop();
-        }
-        if message.is_control("start") {
-            let start = read_start(&dest, message.body).ok_or("start is malformed")?;
-            let node = Incarnation::spawn(start, create.clone())?;
-            self.nodes.insert(dest, node);
+    fn handle(&mut self, dest: String, message: Message) -> Outcome<()> {
+        match (message.src == "squall").then(|| message.kind()) {
+            Some("hello") => {
+                let line = json!({"src": "host", "dest": "squall", "body": self.hello});
+                writeln!(self.output, "{line}")?;
+            }
+            Some("step") => {
+                let now = message.body["now"].as_u64().ok_or("now is missing")?;
+                self.step(&dest, now)?;
+            }
+            Some(kind @ ("start" | "stop")) => {
+                if let Some(previous) = self.nodes.remove(&dest) {
+                    previous.stop();
+                }
+                if kind == "start" {
+                    let start = read_start(&dest, message.body).ok_or("start is malformed")?;
+                    self.nodes.insert(dest, Incarnation::spawn(start)?);
+                }
+            }
+            _ => {
+                let node = self.nodes.get_mut(&dest).ok_or("dest has not started")?;
+                node.inbox.push(message);
+            }
         }
         Ok(())
     }
 
-    /// Returns the time of the node's step, and the messages before it.
-    fn take_step(&mut self, node: &str) -> Outcome<(Duration, Vec<Message>)> {
-        let node = self.nodes.get_mut(node).expect("the node is running");
-        let messages = node.lines.drain(..).map(|line| Ok(parse(&line)?.1));
-        let mut inbox: Vec<Message> = messages.collect::<Outcome<_>>()?;
-        let step = inbox.pop().expect("the last line is the step");
-        let now = step.body["now"].as_u64().ok_or("now is missing")?;
-        Ok((Duration::from_nanos(now), inbox))
-    }
-
-    fn check<T>(&self, outcome: Outcome<T>) -> T {
-        outcome.unwrap_or_else(|problem| {
-            let number = self.line_number;
-            eprintln!("input line {number}: {problem}; run this host with squall sim --bin");
-            std::process::exit(1)
-        })
+    fn step(&mut self, dest: &str, now: u64) -> Outcome<()> {
+        let node = self.nodes.get_mut(dest).ok_or("dest has not started")?;
+        let lines = node.step(Duration::from_nanos(now), &self.create);
+        Ok(self.output.write_all(&lines)?)
     }
 }
 
-fn text(fields: &Fields, name: &str) -> Option<String> {
-    serde_json::from_str(fields.get(name)?.get()).ok()
+/// Most lines are steps, so Squall's own spelling of one is read without a parser.
+fn plain_step(line: &str) -> Option<(&str, u64)> {
+    let (dest, rest) = name_after(r#"{"src":"squall","dest":""#, line)?;
+    let now = rest.strip_prefix(r#","body":{"type":"step","now":"#)?;
+    Some((dest, now.strip_suffix("}}\n")?.parse().ok()?))
 }
 
-fn kind_of(body: &RawValue) -> Option<String> {
-    text(&serde_json::from_str(body.get()).ok()?, "type")
+/// Like [`parse`], if the envelope has Squall's own spelling and no connection.
+fn plain_message(line: &str) -> Option<(String, Message)> {
+    let (src, rest) = name_after(r#"{"src":""#, line)?;
+    let (dest, rest) = name_after(r#","dest":""#, rest)?;
+    let body = rest.strip_prefix(r#","body":"#)?.strip_suffix("}\n")?;
+    let (src, conn, body) = (src.into(), None, body.parse().ok()?);
+    Some((dest.into(), Message { src, conn, body }))
+}
+
+/// Splits off a name and its closing quote.
+fn name_after<'a>(prefix: &str, text: &'a str) -> Option<(&'a str, &'a str)> {
+    let text = text.strip_prefix(prefix)?;
+    let (name, rest) = text.split_at(text.bytes().position(|it| !it.is_ascii_alphanumeric())?);
+    Some((name, rest.strip_prefix('"')?))
 }
 
 /// Returns the line's destination and message.
@@ -206,7 +179,7 @@ fn read_start(name: &str, mut body: Value) -> Option<Start> {
     for (file, data) in body["files"].take().as_object()? {
         files.insert(file.clone(), base64::decode(data.as_str()?));
     }
-    // The node's thread must not panic outside a step, because it may own the host.
+    // The node's thread must not panic outside a step.
     body["seed"].as_u64().and(body["now"].as_u64())?;
     Some(Start {
         name: name.to_owned(),
@@ -217,53 +190,45 @@ fn read_start(name: &str, mut body: Value) -> Option<Start> {
     })
 }
 
-/// A thread separates the node's thread-local state, such as hash keys, from that of other nodes.
+thread_local!(static NODE: RefCell<Option<Box<dyn Node>>> = RefCell::default());
+
+/// A lane separates the node's thread-local state, such as hash keys, from that of other nodes.
 struct Incarnation {
+    /// The node is created in its first step.
+    start: Option<Start>,
     /// The input since its last step.
-    lines: Vec<String>,
-    turns: Sender<Box<Host>>,
-    thread: JoinHandle<()>,
+    inbox: Vec<Message>,
+    lane: Lane,
 }
 
 impl Incarnation {
-    fn spawn(start: Start, create: Create) -> io::Result<Self> {
-        let (turns, own_turns) = channel();
-        let thread = thread::Builder::new()
-            .name(start.name.clone())
-            .stack_size(8 << 20)
-            .spawn(move || run_node(start, create, own_turns))?;
-        Ok(Self {
-            lines: Vec::new(),
-            turns,
-            thread,
-        })
+    fn spawn(start: Start) -> io::Result<Self> {
+        let mut lane = Lane::spawn(&start.name)?;
+        lane.run(|| {
+            life::begin(&start.name, &start.body);
+            fs::begin(&start.files);
+        });
+        let (start, inbox) = (Some(start), Vec::new());
+        Ok(Self { start, inbox, lane })
     }
 
-    fn stop(self) {
-        drop(self.turns);
-        // A real kill runs no destructors, so a panic in one does not count.
-        let _ = self.thread.join();
-    }
-}
-
-fn run_node(start: Start, create: Create, turns: Receiver<Box<Host>>) {
-    life::begin(&start.name, &start.body);
-    fs::begin(&start.files);
-    let name = start.name.clone();
-    let (mut start, mut node, mut kept) = (Some(start), None, None);
-    while let Some(mut host) = kept.or_else(|| turns.recv().ok()) {
-        let step = host.take_step(&name);
-        let (now, inbox) = host.check(step);
-        let wake = panic::catch_unwind(AssertUnwindSafe(|| {
-            // The node is created in its first step, while all other threads wait.
+    /// Returns the lines of the step.
+    fn step(&mut self, now: Duration, create: &Create) -> Vec<u8> {
+        let (start, inbox) = (&mut self.start, std::mem::take(&mut self.inbox));
+        let step = AssertUnwindSafe(|| {
             if let Some(start) = start.take() {
-                node = Some(create(start));
+                NODE.with(|node| node.replace(Some(create(start))));
             }
             life::begin_step(now, &inbox);
-            node.as_mut()?.step(inbox)
-        }));
-        let written = host.output.write_all(&life::end_step(wake.unwrap_or(None)));
-        host.check(written.map_err(Into::into));
-        kept = host.pass_on(Some(&name));
+            NODE.with(|node| node.borrow_mut().as_mut()?.step(inbox))
+        });
+        (self.lane).run(|| life::end_step(panic::catch_unwind(step).unwrap_or(None)))
+    }
+
+    fn stop(mut self) {
+        // A real kill runs no destructors, so a panic in one does not count.
+        let free = || drop(NODE.with(RefCell::take));
+        self.lane.run(|| drop(panic::catch_unwind(free)));
+        self.lane.stop();
     }
 }

@@ -1,14 +1,15 @@
-//! Writes LCOV for `squall compare`. hosts/sdk/build-rust supplies the counters and the tools.
+//! Writes LCOV for `squall compare`, from the table that hosts/sdk/rust_coverage.py describes.
 
 use std::error::Error;
-use std::ffi::CString;
-use std::fs;
+use std::fmt::Write;
+use std::fs::{self, File};
 use std::os::raw::c_char;
-use std::process::{Command, Stdio};
+use std::os::unix::fs::FileExt;
 
 extern "C" {
     fn __llvm_profile_set_filename(name: *const c_char);
-    fn __llvm_profile_write_file() -> i32;
+    fn __llvm_profile_begin_counters() -> *const i64;
+    fn __llvm_profile_end_counters() -> *const i64;
 }
 
 /// The runtime would otherwise leave a file in the working directory when the process exits.
@@ -18,36 +19,51 @@ pub fn discard() {
 }
 
 pub fn write(directory: &str) -> Result<(), Box<dyn Error>> {
-    let (raw, indexed) = (format!("{directory}/raw"), format!("{directory}/indexed"));
-    let name = CString::new(raw.as_str())?;
-    // SAFETY: As above, and all nodes have stopped.
-    let status = unsafe {
-        __llvm_profile_set_filename(name.as_ptr());
-        __llvm_profile_write_file()
+    // SAFETY: These are the ends of one array, and all nodes have stopped.
+    let counters = unsafe {
+        let first = __llvm_profile_begin_counters();
+        std::slice::from_raw_parts(
+            first,
+            __llvm_profile_end_counters().offset_from(first) as usize,
+        )
     };
-    discard();
-    if status != 0 {
-        return Err(format!("cannot write {raw}").into());
+    let mut lcov = String::new();
+    for row in read_table()?.lines() {
+        match row.split_once(',').filter(|_| row.starts_with("DA:")) {
+            Some((line, sums)) => {
+                let count = sums
+                    .split('|')
+                    .map(|sum| evaluate(sum, counters))
+                    .fold(0, i64::max);
+                writeln!(lcov, "{line},{count}")?;
+            }
+            None => writeln!(lcov, "{row}")?,
+        }
     }
-    run(Command::new(env!("SQUALL_LLVM_PROFDATA"))
-        .args(["merge", "--sparse", "--output", &indexed, &raw]))?;
-    let lcov = run(Command::new(env!("SQUALL_LLVM_COV"))
-        .args(["export", "--format=lcov", "--num-threads=1"])
-        .args(["--skip-functions", "--skip-branches"])
-        // Each crate would otherwise put its own directory before the relative names.
-        .args(["--compilation-dir=.", "--ignore-filename-regex=^/"])
-        .args(["--instr-profile", &indexed])
-        .arg(std::env::current_exe()?))?;
-    fs::write(format!("{directory}/lcov"), lcov)?;
-    Ok(fs::remove_file(raw).and(fs::remove_file(indexed))?)
+    Ok(fs::write(format!("{directory}/lcov"), lcov)?)
 }
 
-/// Returns the output of a tool only if it succeeds, because partial counts would mislead.
-fn run(tool: &mut Command) -> Result<Vec<u8>, String> {
-    let problem = match tool.stderr(Stdio::inherit()).output() {
-        Ok(done) if done.status.success() => return Ok(done.stdout),
-        Ok(done) => done.status.to_string(),
-        Err(problem) => problem.to_string(),
+fn read_table() -> Result<String, Box<dyn Error>> {
+    let (program, mut size) = (File::open("/proc/self/exe")?, [0; 8]);
+    let end = program.metadata()?.len() - 8;
+    program.read_exact_at(&mut size, end)?;
+    let size = u64::from_le_bytes(size);
+    let start = end.checked_sub(size).filter(|_| size > 0);
+    let start = start.ok_or("the program has no table of its counters")?;
+    let mut table = vec![0; size as usize];
+    program.read_exact_at(&mut table, start)?;
+    Ok(String::from_utf8(table)?)
+}
+
+fn evaluate(sum: &str, counters: &[i64]) -> i64 {
+    let term = |(sign, place): (&str, &str)| {
+        let count = counters[place.parse::<usize>().expect("a sign precedes a number")];
+        if sign == "+" {
+            count
+        } else {
+            -count
+        }
     };
-    Err(format!("{:?} failed: {problem}", tool.get_program()))
+    let places = sum.split(['+', '-']).skip(1);
+    sum.matches(['+', '-']).zip(places).map(term).sum()
 }

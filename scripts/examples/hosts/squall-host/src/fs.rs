@@ -7,7 +7,7 @@
 use std::cell::RefCell;
 use std::collections::BTreeMap;
 
-use crate::{base64, effect, json};
+use crate::{base64, effect, json, life::formatted};
 
 type Files = BTreeMap<String, Vec<u8>>;
 
@@ -43,8 +43,10 @@ pub fn read_at(file: &str, offset: usize, size: usize) -> Option<Vec<u8>> {
 
 /// Appends to the file, and creates it if necessary.
 pub fn write(file: &str, data: &[u8]) {
-    let fields = json!({"file": file, "base64": base64::encode(data)});
-    effect("write", fields);
+    let (name, text) = (serde_json::to_string(file).unwrap(), base64::encode(data));
+    formatted(format_args!(
+        r#"{{"base64":"{text}","file":{name},"type":"write"}}"#
+    ));
     change(|files| files.entry(file.into()).or_default().extend(data));
 }
 

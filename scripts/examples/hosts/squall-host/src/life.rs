@@ -18,11 +18,16 @@ struct Life {
 }
 
 impl Life {
-    fn emit(&mut self, dest: &str, conn: Option<&str>, body: &Value) {
-        let (out, src) = (&mut self.output, &self.name);
-        let conn = conn.map_or(String::new(), |id| format!(r#""conn":{},"#, json!(id)));
-        write!(out, r#"{{"src":"{src}","dest":"{dest}",{conn}"body":"#).unwrap();
-        serde_json::to_writer(&mut *out, body).unwrap();
+    fn emit(&mut self, dest: &str, conn: Option<&str>, body: impl FnOnce(&mut Vec<u8>)) {
+        let out = &mut self.output;
+        for part in [r#"{"src":""#, &self.name, r#"","dest":""#, dest, "\","] {
+            out.extend(part.as_bytes());
+        }
+        if let Some(id) = conn {
+            write!(out, r#""conn":{},"#, json!(id)).unwrap();
+        }
+        out.extend(br#""body":"#);
+        body(out);
         out.extend(b"}\n");
     }
 }
@@ -70,8 +75,12 @@ pub fn begin_step(now: Duration, inbox: &[Message]) {
 pub fn end_step(wake: Option<Duration>) -> Vec<u8> {
     let wake = wake.and_then(|time| i64::try_from(time.as_nanos()).ok());
     with(|life| {
-        life.emit("squall", None, &json!({"type": "step_ok", "wake": wake}));
-        std::mem::take(&mut life.output)
+        life.emit("squall", None, |out| {
+            out.extend(br#"{"type":"step_ok","wake":"#);
+            serde_json::to_writer(&mut *out, &wake).unwrap();
+            out.push(b'}');
+        });
+        std::mem::replace(&mut life.output, Vec::with_capacity(1000))
     })
 }
 
@@ -81,18 +90,23 @@ pub fn crash(message: &str) {
         if let Ok(Some(life)) = life.try_borrow_mut().as_deref_mut() {
             if !std::mem::replace(&mut life.crashed, true) {
                 let body = json!({"type": "crashed", "message": message});
-                life.emit("squall", None, &body);
+                life.emit("squall", None, |out| write!(out, "{body}").unwrap());
             }
         }
     });
 }
 
-fn emit(dest: &str, conn: Option<&str>, body: Value) {
+fn emit(dest: &str, conn: Option<&str>, body: impl FnOnce(&mut Vec<u8>)) {
     with(|life| {
         if !life.crashed {
-            life.emit(dest, conn, &body);
+            life.emit(dest, conn, body);
         }
     })
+}
+
+/// Sends Squall a body that is already JSON, which is faster for frequent effects.
+pub fn formatted(body: std::fmt::Arguments) {
+    emit("squall", None, |out| out.write_fmt(body).unwrap());
 }
 
 /// Returns the time on the node's monotonic clock, which stands still during a step.
@@ -112,12 +126,13 @@ pub fn stalled(part: &str) -> bool {
 
 /// Sends a message that may be lost or overtaken.
 pub fn send(dest: &str, body: Value) {
-    emit(dest, None, body);
+    emit(dest, None, |out| serde_json::to_writer(out, &body).unwrap());
 }
 
 /// Sends data, `connect`, `close` or `reset` on a connection.
 pub fn send_on(conn: &str, dest: &str, body: Value) {
-    emit(dest, Some(conn), body);
+    let write = |out: &mut Vec<u8>| serde_json::to_writer(out, &body).unwrap();
+    emit(dest, Some(conn), write);
 }
 
 pub fn reply(request: &Message, mut body: Value) {
