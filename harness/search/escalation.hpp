@@ -11,6 +11,7 @@
 #include <span>
 #include <string>
 #include <utility>
+#include <vector>
 
 #include "harness/run/plan/draws.hpp"
 #include "harness/search/states.hpp"
@@ -26,6 +27,8 @@ struct Precursor {
     std::string first;                  ///< The check that was violated then.
     std::set<std::string> checks;       ///< All violated checks of consistency.
     std::set<std::uint64_t> standings;  ///< Of the nodes at that moment.
+    std::vector<Time> steps{};          ///< The last protocol events of that node until then.
+    bool forgot = false;                ///< The violation showed when the node restarted.
     bool harmful = false;
 };
 
@@ -42,7 +45,7 @@ class Escalations {
   public:
     struct Start {
         std::shared_ptr<const Plan> plan;
-        Moment moment;
+        Precursor precursor;
     };
 
     void add(const std::shared_ptr<const Plan>& plan, const Precursor& precursor);
@@ -53,7 +56,6 @@ class Escalations {
   private:
     struct Entry {
         Start start;
-        std::string first;
         std::uint64_t tries = 0;
     };
 

@@ -77,15 +77,18 @@ void stall_all_threads(Draws& draws, Plan& plan) {
 }
 
 /// Slow storage does harm when a crash takes back what the node has already acted on. So the node
-/// is often given the chance to lead, and then crashes and returns at once.
-void crash_slow_node(Draws& draws, const FeatureSet& possible, NodeId node, Plan& plan) {
+/// is often given the chance to lead, and then crashes and returns at once. With `sticks`, its disk
+/// stops in between: a node that is always slow falls behind, and is seldom elected.
+void crash_slow_node(
+    Draws& draws, const FeatureSet& possible, NodeId node, Plan& plan, bool sticks = false) {
     const Duration timeout = plan.timing.election_max;
     const bool power = possible.has(Feature::power);
-    if ((!power && !possible.has(Feature::kill)) || !draws.percent(60)) {
+    if ((!power && !possible.has(Feature::kill)) || !(sticks || draws.percent(60))) {
         return;
     }
     for (Time at = draws.share(timeout, 150, 300); at < plan.time_limit;
          at += draws.share(timeout, 150, 400)) {
+        const Time begin = at;
         if (possible.has(Feature::transfer) && draws.percent(50)) {
             append({.name = "transfer",
                     .shape = "follower",
@@ -102,6 +105,14 @@ void crash_slow_node(Draws& draws, const FeatureSet& possible, NodeId node, Plan
                    plan);
         }
         at += draws.share(timeout, 5, 150);
+        if (sticks) {
+            append({.name = "disk",
+                    .shape = "stuck",
+                    .at = begin,
+                    .duration = at - begin + std::chrono::milliseconds(1),
+                    .nodes = {node}},
+                   plan);
+        }
         append({.name = power ? "power" : "kill",
                 .shape = "one",
                 .at = at,
@@ -283,6 +294,43 @@ void add_background(const FeatureSet& possible, const Scope& scope, Plan& plan) 
                 break;
         }
     }
+}
+
+void change_sides(
+    Draws& draws, const FeatureSet& possible, NodeId node, Time since, Time at, Plan& plan) {
+    SQUALL_ASSERT(since < at);
+    const Duration later = draws.share(plan.timing.election_max, 100, 300);
+    std::vector<NodeId> peers = nemesis::others(every_node(plan), {node});
+    for (bool early = draws.percent(50); !peers.empty(); early = !early) {
+        const NodeId peer = draws.one_of(peers);
+        std::erase(peers, peer);
+        append({.name = "partition",
+                .shape = "one",
+                .at = early ? since : at,
+                .duration = early ? at - since : later,
+                .nodes = {peer}},
+               plan);
+    }
+    // A lease is unsafe beyond the agreed drift.
+    if (possible.has(Feature::clock) && plan.lease == Duration{} && draws.percent(70)) {
+        nemesis::ClockFault fast;
+        fast.rules[node].rate = 10;
+        append({.name = "clock",
+                .shape = "drift-fast",
+                .at = at,
+                .duration = plan.timing.election_max / 10,
+                .nodes = {node},
+                .action = std::move(fast),
+                .detail = fmt::format("clock: n{} runs 10 times as fast", node)},
+               plan);
+    }
+}
+
+void draw_early_crashes(Draws& draws, const FeatureSet& possible, NodeId node, Plan& plan) {
+    plan.faults.clear();
+    plan.time_limit = draws.share(plan.timing.election_max, 600, 1200);
+    plan.rate = std::max(plan.rate, rate_of(draws.between(10, 30), plan));
+    crash_slow_node(draws, possible, node, plan, possible.has(Feature::disk));
 }
 
 void add_latency(Draws& draws, Plan& plan) {

@@ -24,6 +24,15 @@ void make_idle(const FeatureSet& possible, const Scope& scope, Plan& plan);
 /// Adds one or two conditions that last for the whole run, if the system allows any.
 void add_background(const FeatureSet& possible, const Scope& scope, Plan& plan);
 
+/// A node that forgets or breaks a promise does harm if it deals with one part of the cluster
+/// before and with the rest afterwards. So this isolates half of its peers from `since` until `at`,
+/// and then the others. Often, a fast clock then lets the node act first.
+void change_sides(
+    Draws& draws, const FeatureSet& possible, NodeId node, Time since, Time at, Plan& plan);
+
+/// Replaces all faults with many chances for the node to crash before its disk has caught up.
+void draw_early_crashes(Draws& draws, const FeatureSet& possible, NodeId node, Plan& plan);
+
 /// Delays all messages for the whole run. On a local network a round trip takes microseconds, so
 /// faults would seldom meet a message in flight, and candidates would seldom compete.
 void add_latency(Draws& draws, Plan& plan);

@@ -8,6 +8,7 @@
 #include <fmt/format.h>
 
 #include "harness/search/bursts.hpp"
+#include "harness/search/family_plans.hpp"
 #include "harness/search/implied_traces.hpp"
 #include "harness/search/short_plan.hpp"
 #include "history/notes.hpp"
@@ -79,6 +80,36 @@ nemesis::PlannedFault cut_at_message(const Plan& plan, Time at, Draws& draws) {
                 .quiet = draws.share(timeout, 0, 60),
                 .within = at - from + timeout,
                 .target = draws.percent(50) ? source : receiver}};
+}
+
+void add_faults_around(
+    const Plan& parent, const Moment& moment, const Scope& scope, Draws& draws, Plan& plan) {
+    const Duration timeout = parent.timing.election_max;
+    const Time at = moment.at;
+    // Later faults could hide the harm.
+    if (draws.percent(50)) {
+        std::erase_if(plan.faults, [at](const auto& fault) { return fault.at > at; });
+    }
+    // Without writes, there is nothing to lose.
+    const double busy_rate = std::ceil(30 / history::to_seconds(timeout));
+    plan.rate = draws.percent(20) ? std::max(plan.rate, busy_rate) : plan.rate;
+    const std::vector<Feature> faults = branch_faults(parent, scope);
+    for (std::uint64_t left = faults.empty() ? 0 : draws.between(1, 3); left > 0; --left) {
+        const std::array kind{draws.one_of(faults)};
+        const Duration lead = draws.percent(50) ? draws.share(timeout, 0, 150) : Duration{};
+        const NodeId focus =
+            draws.percent(30) ? moment.node : static_cast<NodeId>(draws.between(1, plan.nodes));
+        add_burst({.at = std::max(at - lead, Time(std::chrono::microseconds(1))),
+                   .focus = focus,
+                   .kinds = kind,
+                   .draw = draws.bits()},
+                  plan,
+                  scope);
+    }
+    if (plan.has(Ability::messages) && scope.newest && draws.percent(50) &&
+        possible_features(parent, scope).has(Feature::partition)) {
+        plan.faults.push_back(cut_at_message(plan, at, draws));
+    }
 }
 
 }  // namespace
@@ -184,38 +215,37 @@ Plan branch(const Plan& parent, const Moment& moment, const Scope& scope, Draws&
     return plan;
 }
 
-Plan escalate(const Plan& parent, const Moment& moment, const Scope& scope, Draws& draws) {
-    const Duration timeout = parent.timing.election_max;
+Plan escalate(const Escalations::Start& start, const Scope& scope, Draws& draws) {
+    const Plan& parent = *start.plan;
+    const Precursor& precursor = start.precursor;
+    const NodeId node = precursor.moment.node;
+    const FeatureSet possible = possible_features(parent, scope);
+    const Time at = std::clamp(precursor.moment.at, Time{}, parent.time_limit);
     Plan plan = parent;
-    const Time at = std::clamp(moment.at, Time{}, parent.time_limit);
-    plan.time_limit = at + branch_length * timeout;
+    plan.time_limit = at + branch_length * parent.timing.election_max;
     plan.idle_from = {};
-    // Later faults could hide the harm.
-    if (draws.percent(50)) {
-        std::erase_if(plan.faults, [at](const auto& fault) { return fault.at > at; });
-    }
-    // Without writes, there is nothing to lose.
-    const double busy_rate = std::ceil(30 / history::to_seconds(timeout));
-    plan.rate = draws.percent(20) ? std::max(plan.rate, busy_rate) : plan.rate;
-    const std::vector<Feature> faults = branch_faults(parent, scope);
-    for (std::uint64_t left = faults.empty() ? 0 : draws.between(1, 3); left > 0; --left) {
-        const std::array kind{draws.one_of(faults)};
-        const Duration lead = draws.percent(50) ? draws.share(timeout, 0, 150) : Duration{};
-        const NodeId focus =
-            draws.percent(30) ? moment.node : static_cast<NodeId>(draws.between(1, plan.nodes));
-        add_burst({.at = std::max(at - lead, Time(std::chrono::microseconds(1))),
-                   .focus = focus,
-                   .kinds = kind,
-                   .draw = draws.bits()},
-                  plan,
-                  scope);
-    }
-    if (plan.has(Ability::messages) && scope.newest && draws.percent(50) &&
-        possible_features(parent, scope).has(Feature::partition)) {
-        plan.faults.push_back(cut_at_message(plan, at, draws));
+    if (precursor.forgot && draws.percent(30)) {
+        // The settings allow the loss, but what was lost in this run may be useless.
+        plan.seed = draws.bits();
+        draw_early_crashes(draws, possible, node, plan);
+    } else if (possible.has(Feature::partition) && !precursor.steps.empty() &&
+               precursor.steps.back() < at && draws.percent(60)) {
+        std::erase_if(plan.faults, [at](const auto& fault) { return fault.at >= at; });
+        for (nemesis::PlannedFault& fault : plan.faults) {
+            fault.duration = std::min(fault.duration, at - fault.at);
+        }
+        // The cut must precede the messages that the step sends.
+        const Time since = draws.one_of(precursor.steps) - Duration(1);
+        change_sides(draws, possible, node, since, at, plan);
+    } else {
+        add_faults_around(parent, {.at = at, .node = node}, scope, draws, plan);
     }
     tidy_faults(plan);
-    keep_members(parent, {.at = at, .node = moment.node}, scope, draws, plan);
+    keep_members(parent,
+                 {.at = at < plan.time_limit ? at : plan.time_limit / 2, .node = node},
+                 scope,
+                 draws,
+                 plan);
     return plan;
 }
 
@@ -279,10 +309,12 @@ Proposal Search::propose(std::uint64_t number) const {
         return {Method::short_plan, plan_avoiding(failures_.rates(), seed, options_.swarm)};
     }
     const Turn& turn = turns_.at(number % lag);
+    Draws draws(seed, "search/branch");
+    if (turn.escalated) {
+        return {turn.method, escalate(*turn.escalated, options_.scope, draws)};
+    }
     if (turn.point) {
-        Draws draws(seed, "search/branch");
-        const auto derive = turn.method == Method::escalation ? escalate : branch;
-        return {turn.method, derive(*turn.point->plan, turn.point->moment, options_.scope, draws)};
+        return {turn.method, branch(*turn.point->plan, turn.point->moment, options_.scope, draws)};
     }
     const auto plan_of = [&](std::uint64_t drawn) {
         Plan plan = family_plan(turn.method, options_.swarm(drawn), options_.scope);
@@ -328,19 +360,20 @@ Search::Turn Search::choose_turn(Draws& draws) {
     // The swarm draws its own fault classes.
     Turn turn{.method = portfolio_.choose(draws, !options_.scope.classes, options_.branches),
               .point = {},
+              .escalated = {},
               .skip_rates = {}};
-    if (const auto start = turn.method == Method::branch && draws.percent(40)
-                               ? escalations_.choose()
-                               : std::nullopt) {
+    if (turn.method == Method::branch && draws.percent(40)) {
+        turn.escalated = escalations_.choose();
+    }
+    if (turn.escalated) {
         turn.method = Method::escalation;
-        turn.point = {start->plan, start->moment};
     } else if (turn.method == Method::branch) {
         turn.point = draws.percent(60) ? changed_.choose(draws) : std::nullopt;
         turn.method = turn.point ? Method::change : Method::branch;
         turn.point = turn.point ? turn.point : rare_.choose(draws);
         turn.method = turn.point ? turn.method : Method::short_plan;
     }
-    if (!turn.point) {
+    if (!is_branch(turn.method)) {
         turn.skip_rates = skip_rates();
     }
     return turn;

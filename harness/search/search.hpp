@@ -69,11 +69,8 @@ void mark_change(const RunRecord& record, const checker::TraceRecord* first, Obs
                           const Scope& scope,
                           Draws& draws);
 
-/// Returns `parent` with further faults shortly before and after the moment.
-[[nodiscard]] Plan escalate(const Plan& parent,
-                            const Moment& moment,
-                            const Scope& scope,
-                            Draws& draws);
+/// Returns the plan of `start` with further faults shortly before and after its moment.
+[[nodiscard]] Plan escalate(const Escalations::Start& start, const Scope& scope, Draws& draws);
 
 struct SearchOptions {
     std::uint64_t seed = 0;
@@ -140,6 +137,7 @@ class Search {
     struct Turn {
         Method method = Method::short_plan;
         std::optional<Point> point;  ///< Of a branch.
+        std::optional<Escalations::Start> escalated;
         SkipRates skip_rates;
     };
 

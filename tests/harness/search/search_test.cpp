@@ -232,6 +232,36 @@ TEST(Search, EscalationsRepeatTheBrokenRule) {
     EXPECT_GT(2 * repeated, escalations);
 }
 
+TEST(Escalations, PutTheNodeAmongOtherPeersAfterItsViolation) {
+    using namespace std::chrono_literals;
+    Plan parent = swarm_plan(1);
+    parent.nodes = 5;
+    parent.faults.clear();
+    const Escalations::Start start{std::make_shared<const Plan>(parent),
+                                   {.moment = {.at = 900ms, .node = 2}, .steps = {700ms}}};
+    int plans = 0;
+    for (std::uint64_t seed = 0; seed < 20; ++seed) {
+        Draws draws(seed, "test");
+        std::set<NodeId> before;
+        std::set<NodeId> after;
+        for (const auto& fault : escalate(start, {}, draws).faults) {
+            if (fault.name == "partition" && fault.at == 700ms - 1ns) {
+                EXPECT_EQ(fault.at + fault.duration, 900ms);
+                before.insert(fault.nodes.at(0));
+            } else if (fault.name == "partition" && fault.at == 900ms && !before.empty()) {
+                after.insert(fault.nodes.at(0));
+            }
+        }
+        if (!before.empty()) {
+            ++plans;
+            EXPECT_EQ(before.size(), 2U);
+            before.merge(after);
+            EXPECT_THAT(before, ElementsAre(1, 3, 4, 5));
+        }
+    }
+    EXPECT_GT(plans, 5);
+}
+
 TEST(Escalations, EndOnceARunShowsTheHarm) {
     const auto plan = std::make_shared<const Plan>();
     Precursor precursor{.first = "vote-once", .checks = {"vote-once"}};
