@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <array>
-#include <numeric>
 
 #include <fmt/format.h>
 
@@ -62,13 +61,8 @@ class BurstWriter {
           draws_(burst.draw, "burst"),
           at_(burst.at),
           focus_(burst.focus),
-          all_(plan.nodes),
-          rot_(burst.rot && plan.nodes >= 3 && survives(plan, "bit-flip")) {
-        std::iota(all_.begin(), all_.end(), NodeId{1});
-        for (const PlannedFault& fault : plan.faults) {
-            last_id_ = std::max(last_id_, fault.id);
-        }
-    }
+          all_(every_node(plan)),
+          rot_(burst.rot && plan.nodes >= 3 && survives(plan, "bit-flip")) {}
 
     void add(Feature kind) {
         PlannedFault fault = timed();
@@ -127,7 +121,7 @@ class BurstWriter {
     }
 
     void append(PlannedFault fault) {
-        fault.id = ++last_id_;
+        fault.id = next_fault_id(plan_);
         plan_.faults.push_back(std::move(fault));
     }
 
@@ -247,7 +241,6 @@ class BurstWriter {
     NodeId focus_;
     nemesis::Nodes all_;
     bool rot_;
-    FaultId last_id_ = 0;
 };
 
 }  // namespace

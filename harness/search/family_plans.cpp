@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <array>
 #include <cmath>
-#include <numeric>
 
 #include <fmt/format.h>
 
@@ -18,17 +17,8 @@ namespace {
 using nemesis::PlannedFault;
 
 void append(PlannedFault fault, Plan& plan) {
-    fault.id = 1;
-    for (const PlannedFault& other : plan.faults) {
-        fault.id = std::max(fault.id, other.id + 1);
-    }
+    fault.id = next_fault_id(plan);
     plan.faults.push_back(std::move(fault));
-}
-
-std::vector<NodeId> every_node(const Plan& plan) {
-    std::vector<NodeId> all(plan.nodes);
-    std::iota(all.begin(), all.end(), NodeId{1});
-    return all;
 }
 
 NodeId any_node(Draws& draws, const Plan& plan) {

@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <array>
 #include <cmath>
-#include <numeric>
 
 #include "harness/run/large_values.hpp"
 #include "harness/run/plan/draws.hpp"
@@ -35,8 +34,7 @@ nemesis::PlannedFault lasting_limit(Draws& draws, const Plan& plan) {
     const nemesis::LinkRule rule{.kbit_per_s = static_cast<std::uint32_t>(
                                      sufficient_kbit_per_s(plan) * draws.between(100, 200) / 100),
                                  .queue = plan.recovery_bound / 3};
-    std::vector<NodeId> all(plan.nodes);
-    std::iota(all.begin(), all.end(), NodeId{1});
+    const std::vector<NodeId> all = every_node(plan);
     nemesis::LinkFault links;
     for (const nemesis::Link& link : nemesis::one_way(all, all)) {
         links.rules[link] = rule;
@@ -67,11 +65,7 @@ void draw_narrow_links(const Scope& scope, Plan& plan) {
         return;
     }
     draw_large_values(draws, draws.one_of(std::array{1U, 8U, 8U, 64U, 512U}), scope, plan);
-    FaultId id = 1;
-    for (const nemesis::PlannedFault& fault : plan.faults) {
-        id = std::max(id, fault.id + 1);
-    }
-    plan.faults.push_back({.id = id,
+    plan.faults.push_back({.id = next_fault_id(plan),
                            .name = "bandwidth",
                            .shape = draws.one_of(std::array{"one", "all", "leader"}),
                            .at = draws.share(plan.time_limit, 10, 60),

@@ -18,11 +18,7 @@ bool is_plain_crash(const nemesis::PlannedFault& fault) {
 class CrashPoints {
   public:
     explicit CrashPoints(Plan& plan)
-        : plan_(plan), draws_(plan.seed, "crash-points"), timeout_(plan.timing.election_max) {
-        for (const nemesis::PlannedFault& fault : plan.faults) {
-            last_id_ = std::max(last_id_, fault.id);
-        }
-    }
+        : plan_(plan), draws_(plan.seed, "crash-points"), timeout_(plan.timing.election_max) {}
 
     void add_to(const std::vector<nemesis::PlannedFault>& crashes) {
         // A search has many first starts, and each interruption delays its run.
@@ -87,7 +83,7 @@ class CrashPoints {
     Plan& plan_;
     Draws draws_;
     Duration timeout_;
-    FaultId last_id_ = 0;
+    FaultId last_id_ = next_fault_id(plan_) - 1;
 };
 
 }  // namespace

@@ -82,6 +82,17 @@ bool survives(const Plan& plan, std::string_view fault) {
     return !plan.has(Ability::declarations) || plan.host_survives(fault);
 }
 
+nemesis::FaultId next_fault_id(const Plan& plan) {
+    const auto last = std::ranges::max_element(plan.faults, {}, &nemesis::PlannedFault::id);
+    return last == plan.faults.end() ? 1 : last->id + 1;
+}
+
+std::vector<NodeId> every_node(const Plan& plan) {
+    std::vector<NodeId> all(plan.nodes);
+    std::iota(all.begin(), all.end(), NodeId{1});
+    return all;
+}
+
 const std::string& node_program(const Plan& plan, const std::string& node_binary) {
     return plan.program.empty() ? node_binary : plan.program.front();
 }
@@ -169,8 +180,7 @@ bool has_mistakes(const Plan& plan) {
 }
 
 std::vector<NodeId> founders_of(const Plan& plan) {
-    std::vector<NodeId> founders(plan.nodes);
-    std::iota(founders.begin(), founders.end(), NodeId{1});
+    std::vector<NodeId> founders = every_node(plan);
     for (const nemesis::PlannedFault& fault : plan.faults) {
         const auto* member =
             fault.action ? std::get_if<nemesis::MemberFault>(&*fault.action) : nullptr;

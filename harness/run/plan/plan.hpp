@@ -312,6 +312,12 @@ struct Plan {
 /// Returns whether the simulator may draw this fault: always, unless a host does not declare it.
 [[nodiscard]] bool survives(const Plan& plan, std::string_view fault);
 
+/// Returns an id above those of all the plan's faults.
+[[nodiscard]] nemesis::FaultId next_fault_id(const Plan& plan);
+
+/// Returns the plan's nodes in ascending order.
+[[nodiscard]] std::vector<NodeId> every_node(const Plan& plan);
+
 /// Returns the executable of a real node: the plan's own, or else `node_binary`.
 [[nodiscard]] const std::string& node_program(const Plan& plan, const std::string& node_binary);
 

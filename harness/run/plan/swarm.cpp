@@ -234,13 +234,9 @@ void ambush_leader(Draws& draws, Plan& plan) {
     const Duration lease = plan.lease;
     const std::array<std::string_view, 4> companies{"", "kill", "kill", "transfer"};
     const std::string_view company = draws.one_of(companies);
-    nemesis::FaultId id = 0;
-    for (const nemesis::PlannedFault& fault : plan.faults) {
-        id = std::max(id, fault.id);
-    }
     const auto add = [&](std::string_view name, std::string_view shape, Time at, Duration length) {
         nemesis::PlannedFault fault;
-        fault.id = ++id;
+        fault.id = next_fault_id(plan);
         fault.name = name;
         fault.shape = shape;
         fault.at = at;
@@ -276,10 +272,6 @@ void add_lease(Plan& plan) {
 void add_member_class(Plan& plan, std::string_view name, Duration interval, Draws* favourites) {
     // A majority of few members could be lost for good.
     std::erase_if(plan.faults, [](const auto& fault) { return fault.shape == "bit-flip"; });
-    nemesis::FaultId last = 0;
-    for (const nemesis::PlannedFault& fault : plan.faults) {
-        last = std::max(last, fault.id);
-    }
     plan.followers_serve = draw_followers_serve(plan.seed);
     std::vector<nemesis::PlannedFault> changes = nemesis::make_schedule(
         std::array{nemesis::find_fault_class(name)},
@@ -288,7 +280,7 @@ void add_member_class(Plan& plan, std::string_view name, Duration interval, Draw
                                     .length = plan.time_limit,
                                     .interval = interval,
                                     .election_timeout = plan.timing.election_max,
-                                    .first_id = last + 1,
+                                    .first_id = next_fault_id(plan),
                                     .mistakes = Draws(plan.seed, "swarm/mistakes").percent(88),
                                     .declared = plan.host_faults});
     if (favourites != nullptr) {

@@ -73,11 +73,7 @@ class TriggerWriter {
         : plan_(plan),
           draws_(plan.seed, "triggers"),
           timeout_(plan.timing.election_max),
-          room_(plan.faults.size()) {
-        for (const PlannedFault& fault : plan.faults) {
-            last_id_ = std::max(last_id_, fault.id);
-        }
-    }
+          room_(plan.faults.size()) {}
 
     /// The next message on a link is nearly always a heartbeat. One after a silence is of a rare
     /// type.
@@ -162,7 +158,7 @@ class TriggerWriter {
     Draws draws_;
     Duration timeout_;
     std::size_t room_;  ///< For further entries, so that half of all stay timed.
-    FaultId last_id_ = 0;
+    FaultId last_id_ = next_fault_id(plan_) - 1;
     Time armed_until_{};
 };
 

@@ -94,8 +94,7 @@ std::optional<Plan> last_burst_repeated(const ObservedRun& run) {
         return std::nullopt;
     }
     Plan plan = *once;
-    const auto ids =
-        std::ranges::max_element(run.plan.faults, {}, &nemesis::PlannedFault::id)->id + 1;
+    const nemesis::FaultId ids = next_fault_id(run.plan);
     for (std::uint32_t copy = 1; copy < copies; ++copy) {
         for (nemesis::PlannedFault fault : once->faults) {
             fault.id += copy * ids;
