@@ -240,6 +240,9 @@ Check progress_check(std::span<const Event> events,
                         history::to_seconds(watched),
                         history::to_seconds(limits.recovery_bound));
     } else {
+        const bool withheld =
+            recovery.success != nullptr &&
+            recovery.success->time - healed_at <= limits.recovery_bound + limits.withheld;
         fail(check,
              Anomaly::nobody_served,
              fmt::format(
@@ -247,7 +250,7 @@ Check progress_check(std::span<const Event> events,
                  recovery.asked,
                  history::to_seconds(std::min(watched, limits.recovery_bound)),
                  owed(recovery, limits)),
-             excused);
+             withheld ? "they were withheld while an idle replica was behind" : excused);
         if (recovery.success != nullptr) {
             check.details.push_back(
                 fmt::format("the first success came after {:.3f} s",

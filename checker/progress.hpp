@@ -21,6 +21,9 @@ inline constexpr int final_phase_bounds = 5;
 struct ProgressLimits {
     history::Duration recovery_bound{};    ///< From healing to the first success.
     history::Duration election_timeout{};  ///< The longest one of the cluster.
+    /// The first request was sent this much later than usual. A success that is late by no more is
+    /// *unknown*.
+    history::Duration withheld{};
 };
 
 /// Did the machine let the harness and the nodes run? Zero in the simulator.

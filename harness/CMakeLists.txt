@@ -77,6 +77,7 @@ squall_library(
           run/read_sweep.cpp
           run/receptions.cpp
           run/recovery.cpp
+          run/replica_reads.cpp
           run/root_cause.cpp
           run/run.cpp
           run/rust_panic.cpp

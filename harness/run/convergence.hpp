@@ -39,7 +39,7 @@ class Convergence {
     /// the audit follows, because `progress` has already failed.
     void start(Time now, std::optional<workloads::Request> probe);
 
-    void note(const IdleLag& lag) { facts_.idle_lag = lag; }
+    void note(const IdleFacts& idle) { facts_.idle = idle; }
 
     /// Skips the failover, because the user has asked for the run to end.
     void hurry() { hurried_ = true; }

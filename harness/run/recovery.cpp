@@ -54,19 +54,13 @@ checker::Check convergence_check(const Plan& plan, const RecoveryFacts& facts, b
             "cluster",
             seconds,
             nemesis::to_text(facts.irreplaceable));
-    } else if (const IdleLag& lag = facts.idle_lag; lag.node != 0) {
-        check.node = lag.node;
-        check.anomaly = checker::Anomaly::behind_while_idle;
-        check.reason = fmt::format(
-            "n{} stayed at index {} for {:.3f} s, the bound, while the healed cluster was idle and "
-            "its leader n{} had applied index {}",
-            lag.node,
-            lag.applied,
-            seconds,
-            lag.leader,
-            lag.target);
     } else {
-        check.verdict = checker::Verdict::valid;
+        check.verdict = facts.idle.verdict;
+        check.node = facts.idle.node;
+        check.reason = facts.idle.reason;
+        if (check.verdict == checker::Verdict::invalid) {
+            check.anomaly = checker::Anomaly::behind_while_idle;
+        }
     }
     return check;
 }

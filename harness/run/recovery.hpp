@@ -12,12 +12,13 @@
 
 namespace squall::harness {
 
-/// A member that stayed behind the leader of an idle cluster.
-struct IdleLag {
-    NodeId node = 0;  ///< 0: there was none.
-    std::uint64_t applied = 0;
-    NodeId leader = 0;
-    std::uint64_t target = 0;  ///< The leader's applied index.
+/// The comparison of the replicas before any new request (idle_replicas.hpp).
+struct IdleFacts {
+    checker::Verdict verdict = checker::Verdict::valid;
+    NodeId node = 0;
+    std::string reason{};
+    bool unobservable = false;  ///< The system does not reveal the state of a replica.
+    Duration withheld{};        ///< For so long, the comparison delayed the final reads.
 };
 
 struct RecoveryFacts {
@@ -35,7 +36,7 @@ struct RecoveryFacts {
     bool write_missing = false;
     bool failed_over = false;
     std::vector<NodeId> irreplaceable;  ///< No request succeeded while they were paused.
-    IdleLag idle_lag;
+    IdleFacts idle;
 };
 
 /// Returns the verdict without excuses for a stalled machine. `quorum_only` means that some nodes

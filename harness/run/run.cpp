@@ -89,7 +89,7 @@ class Run::Impl {
                                     clients_.next_due().value_or(never),
                                     finals_.next_due().value_or(never),
                                     convergence_.next_due(output_.now()).value_or(never),
-                                    idle_.next_due(output_.now()).value_or(never),
+                                    idle_.next_due().value_or(never),
                                     audit_.next_due().value_or(never)});
         return wake == never ? std::nullopt : std::optional<Time>(wake);
     }
@@ -131,7 +131,9 @@ class Run::Impl {
 
     [[nodiscard]] const RecoveryFacts& recovery() const { return convergence_.facts(); }
 
-    [[nodiscard]] const ReplicaComparison& replicas() const { return audit_.replicas(); }
+    [[nodiscard]] const ReplicaComparison& replicas() const {
+        return plan_.audit ? audit_.replicas() : idle_.replicas();
+    }
 
     [[nodiscard]] std::optional<std::uint64_t> leader_changes() const {
         const std::uint64_t changes = leader_changes_.value_or(watch_.leader_changes());
@@ -158,6 +160,8 @@ class Run::Impl {
                         if (!audited->owner.final_reader) {
                             convergence_.see(output_.now(), *audited);
                         }
+                    } else {
+                        idle_.complete(replied.op, replied.answer);
                     }
                 },
                 [this](const FaultBegun& begun) {
@@ -297,8 +301,7 @@ class Run::Impl {
                 }
                 return false;
             case Phase::heal:
-                if (healed(now) && convergence_.revive(now) && idle_.await(now)) {
-                    convergence_.note(idle_.lag());
+                if (healed(now) && convergence_.revive(now)) {
                     begin_settle();
                     return true;
                 }
@@ -307,7 +310,7 @@ class Run::Impl {
                 if (awaits_write_ && now >= times_.entered() + plan_.recovery_bound) {
                     stop_clients();
                 }
-                if (!awaits_write_ && operations_.open() == 0 && settled(now)) {
+                if (idle_.await(now) && !awaits_write_ && operations_.open() == 0 && settled(now)) {
                     begin_final();
                     return true;
                 }
@@ -372,6 +375,7 @@ class Run::Impl {
         enter(Phase::settle);
         operations_.limit_late(times_.settle_latest());
         audit_.healed();
+        idle_.start(output_.now(), times_.settle_latest(), *generator_);
     }
 
     void begin_final() {
@@ -379,6 +383,7 @@ class Run::Impl {
             output_.note(history::NotSettled{});
         }
         enter(Phase::final_reads);
+        convergence_.note(idle_.facts());
         operations_.limit_late(Time::max());
         leader_changes_ = watch_.leader_changes();
         std::vector<NodeId> gone;
@@ -435,7 +440,7 @@ class Run::Impl {
     FinalReads finals_;
     Audit audit_;
     Convergence convergence_;
-    IdleReplicas idle_{plan_, watch_, faults_};
+    IdleReplicas idle_{plan_, output_, watch_, faults_};
     Phase phase_ = Phase::before;
     PhaseTimes times_{plan_};
     FailoverProbe probe_{plan_, faults_};

@@ -170,7 +170,7 @@ RunRecord run_processes(const Plan& plan, const ProcessOptions& options) {
     FollowedRecorder recorder(options.run_directory + "/history.jsonl", follower);
     recorder.expect(events_expected(plan));
     std::optional<history::FileRecorder> audit;
-    if (plan.audit) {
+    if (plan.audit || plan.idle_from > Time{}) {
         audit.emplace(options.run_directory + "/audit.jsonl");
     }
     boost::asio::io_context io(1);

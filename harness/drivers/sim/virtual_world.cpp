@@ -131,7 +131,7 @@ checker::Check VirtualWorld::converge(const RunRecord& record, std::span<const N
     constexpr Duration between_writes = milliseconds(50);
     const Plan& plan = record.plan;
     if (checker::Check observed = convergence_check(plan, record.recovery, !without.empty());
-        observed.verdict != checker::Verdict::valid) {
+        observed.verdict == checker::Verdict::invalid) {
         return observed;
     }
     const raft::Index committed = highest_commit(without);
@@ -154,6 +154,7 @@ checker::Check VirtualWorld::converge(const RunRecord& record, std::span<const N
     facts.committed = committed;
     facts.members_missing = !members_book_.restored();
     facts.write_missing = !written;
+    facts.idle = record.recovery.idle;
     return convergence_check(plan, facts, !without.empty());
 }
 

@@ -87,9 +87,9 @@ void keep_given(const Request& request, const Plan& given, Plan& plan) {
 search::Method draw_family(const Request& request, const Plan& plan) {
     using enum search::Method;
     const std::uint64_t point = Draws(plan.seed, "search/families").between(0, 99);
-    // An idle plan has no audit, and heals all nodes. Its check needs positions in the log.
-    const bool may_idle = plan.has(Ability::positions) && !request.has("write-once-rate") &&
-                          request.text("heal") != "quorum";
+    // An idle plan has no audit, and heals all nodes. Its check needs log positions or local reads.
+    const bool may_idle = (plan.has(Ability::positions) || plan.has(Ability::optional_requests)) &&
+                          !request.has("write-once-rate") && request.text("heal") != "quorum";
     return point < 15               ? loaded
            : point < 25             ? background
            : point < 33 && may_idle ? idle

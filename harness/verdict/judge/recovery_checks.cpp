@@ -142,7 +142,8 @@ std::vector<checker::Check> recovery_checks(const Evidence& evidence) {
     const RunRecord& record = evidence.record;
     const Plan& plan = record.plan;
     const checker::ProgressLimits limits{.recovery_bound = plan.recovery_bound,
-                                         .election_timeout = plan.timing.election_max};
+                                         .election_timeout = plan.timing.election_max,
+                                         .withheld = record.recovery.idle.withheld};
     const checker::LagFacts lag{.recovery_loop_lag_max = excusing_lag(record)};
     const auto writes = plan.audit ? recovery_writes(record) : checker::RecoveryWrites{};
     std::vector checks{checker::progress_check(record.events, limits, lag, writes)};
@@ -207,6 +208,11 @@ void remark_on_recovery(const RunRecord& record, Results& results) {
                         in_time,
                         answers_wanted(plan),
                         history::to_seconds(record.realised.time_limit - plan.time_limit)));
+    }
+    if (record.recovery.idle.unobservable) {
+        results.remarks.emplace_back(
+            "the replicas of the idle cluster were not compared, which needs log positions, "
+            "digests, or local reads and a workload of registers");
     }
     if (const auto& nodes = record.recovery.assumed_redirects; !nodes.empty()) {
         results.remarks.push_back(fmt::format(

@@ -49,6 +49,10 @@ target_compile_definitions(
                             ETCD_FOLDER="${PROJECT_SOURCE_DIR}/build/peers/etcd-server/usr/bin"
                             CONSUL_FOLDER="${PROJECT_SOURCE_DIR}/build/peers/consul/bin")
 
+add_test(NAME idle_service COMMAND ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/idle_test.py
+                                   $<TARGET_FILE:squall>)
+set_tests_properties(idle_service PROPERTIES LABELS process TIMEOUT 600 SKIP_RETURN_CODE 77)
+
 add_test(NAME check_assumptions COMMAND ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/assumptions_test.py
                                         $<TARGET_FILE:squall>)
 set_tests_properties(check_assumptions PROPERTIES LABELS sim TIMEOUT 400)

@@ -3,6 +3,7 @@
 
 Clients use HTTP and peers UDP. PEERS is NODE=HOST:PORT,... and includes this node. With DROP_ONE_IN above 0, the node
 has a defect: once it was partitioned from a peer, it silently skips one of so many writes while it is a follower.
+With LAZY in its environment, a leader sends entries only shortly after a client's request.
 """
 import contextlib
 import hashlib
@@ -57,6 +58,7 @@ class Service:
     def __init__(self, raft):
         self.raft = defect.raft = raft
         defect.replayed = raft.last
+        self.asked = 0
         self.udp = socket.socket(socket.AF_INET, socket.SOCK_DGRAM)
         self.udp.bind(peers[me])
         self.udp.setblocking(False)
@@ -103,6 +105,7 @@ class Service:
             value = raft.store.get(maelstrom.canon(key))
             self.respond(client, 404 if value is None else 200, value or "")
         else:
+            self.asked = time.monotonic()
             old, _, new = body.rpartition(":")
             asked = {"GET": {"type": "read"}, "PUT": {"type": "write", "value": new},
                      "POST": {"type": "cas", "from": old, "to": new}}[method]
@@ -134,6 +137,8 @@ class Service:
                     self.clients[source.accept()[0]] = ""
                 else:
                     self.from_client(source)
+            if "LAZY" in os.environ:
+                self.raft.batch = 200 if time.monotonic() - self.asked < SILENCE else 0
             messages, wait = self.raft.turn()
             for message in messages:
                 self.send(message)

@@ -55,14 +55,21 @@ class Declarations(Case):
 
     def test_a_leader_must_replicate_without_new_requests(self) -> None:
         def run(code: int, defect: str, flags: str) -> str:
-            return self.squall(code, f"sim {flags} --no-shrink --bin", sys.executable, "--", IDLE, defect)
+            return self.squall(code, f"sim {flags} --no-shrink --bin", sys.executable, "--", IDLE, *defect.split())
 
         run(0, "lazy", "--seed 1 --nodes 3 --time-limit 3 --rate 30 --faults none")
         cut = {"id": 1, "name": "partition", "shape": "one", "nodes": [3], "at_ms": 1000, "duration_ms": 1500}
         plan = {**json.loads(self.read("plan.json")), "faults": [cut], "idle_from_ms": 2000}
         (self.folder / "idle.json").write_text(json.dumps(plan))
         self.assertIn("n3 does not catch up while the healed cluster is idle", run(1, "lazy", "--plan idle.json"))
+        self.assertEqual(self.checks("invalid"), {"convergence"})
         run(0, "correct", "--plan idle.json")
+        self.assertIn("undecided: no leader was seen to last, and n3 had", run(2, "restless", "--plan idle.json"))
+        # The wait for the replicas counts towards the recovery bound.
+        bound = (plan["time_limit_ms"] + plan["recovery_bound_ms"]) / 1000
+        run(0, f"correct {bound - 0.2}", "--plan idle.json")
+        run(1, f"correct {bound + 0.1}", "--plan idle.json")
+        self.assertEqual(self.checks("invalid"), {"progress"})
         # The final reads make the same leader replicate.
         (self.folder / "busy.json").write_text(json.dumps({**plan, "idle_from_ms": 0}))
         run(0, "lazy", "--plan busy.json")

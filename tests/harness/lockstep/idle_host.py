@@ -1,4 +1,8 @@
-"""A store on n1, which the others follow. With the argument `lazy`, n1 replicates only when a request arrives."""
+"""A store on n1, which the others follow: idle_host.py DEFECT [SECONDS].
+
+If it is `lazy` or `restless`, n1 replicates only when a request arrives, and if `restless`, it also begins one term
+after another. With SECONDS, it refuses requests from the second second until then.
+"""
 import json
 import sys
 from pathlib import Path
@@ -7,7 +11,7 @@ sys.path.insert(0, str(Path(__file__).resolve().parents[3] / "scripts/examples")
 import maelstrom
 
 HEARTBEAT_NS = 50_000_000
-applied, values = {}, {}
+applied, values, clock = {}, {}, {}
 
 
 def emit(src, dest, kind, **fields):
@@ -32,14 +36,20 @@ for message in map(json.loads, sys.stdin):
     elif body["type"] == "start":
         applied[node] = 0
         values.clear()
+        clock[node] = [body["now"], 0]
         emit(node, "squall", "role", role="leader" if node == "n1" else "follower", term=1, leader=1)
     elif body["type"] == "step":
+        clock[node][1] = body["now"] - clock[node][0]
         beats = node == "n1" and sys.argv[1] != "lazy"
-        if beats:
+        if beats and sys.argv[1] == "restless":
+            emit(node, "squall", "role", role="leader", term=1 + clock[node][1] // HEARTBEAT_NS, leader=1)
+        elif beats:
             replicate()
         emit(node, "squall", "step_ok", wake=body["now"] + HEARTBEAT_NS if beats else None)
     elif body["type"] == "copy":
         apply(node, body["count"])
+    elif "msg_id" in body and sys.argv[2:] and 2 < clock["n1"][1] / 1e9 < float(sys.argv[2]):
+        emit(node, message["src"], "error", code=11, in_reply_to=body["msg_id"])
     elif body["type"] != "stop":
         result = maelstrom.execute(values, maelstrom.operation(body))
         emit(node, message["src"], result.pop("type"), **result, in_reply_to=body["msg_id"])
