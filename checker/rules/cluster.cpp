@@ -75,6 +75,7 @@ Node& Cluster::node(NodeId id) {
     if (first) {
         place->second.id = id;
         place->second.name = name(id);
+        place->second.lease = setup.features.leases ? setup.lease : Duration{};
     }
     return place->second;
 }

@@ -92,11 +92,11 @@ struct Node {
     /// Its own clock with steps. Otherwise a lower bound on the time for which it has been running.
     Time now{};
     Time last_sent{};
+    Duration lease{};  ///< For so long after a quorum's responses, it may serve reads alone.
 
     // With steps only.
     Term term = 0;
     TraceConfiguration members;
-    Duration lease{};
     Duration election_min{};
 
     Heard heard;

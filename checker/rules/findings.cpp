@@ -21,7 +21,8 @@ Findings::Findings(const Setup& setup)
     gain(Evidence::check_quorum, setup.features.check_quorum);
     gain(Evidence::stickiness, setup.features.stickiness);
     gain(Evidence::read_index, setup.features.read_index);
-    gain(Evidence::lease_clocks, !setup.features.leases);
+    gain(Evidence::leases, setup.lease > Duration{});
+    gain(Evidence::lease_clocks, !setup.features.leases || setup.lease > Duration{});
     gain(Evidence::members, setup.members != Members::unknown);
     gain(Evidence::durable_votes, setup.traces_hard_state);
     gain(Evidence::durable_log, setup.traces_durable);

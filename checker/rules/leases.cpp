@@ -24,9 +24,29 @@ void Leases::learn(const Message& request) {
                                 request.commit >= entry_.index);
 }
 
+bool Leases::forbids(const Cluster& cluster, const Node& node, const Message& message) const {
+    const Promise& promise = promises_.at(node.id);
+    const Term term = promise.request->term;
+    if (message.kind != Kind::vote_request &&
+        !(message.kind == Kind::vote_response && message.granted)) {
+        return false;
+    }
+    // Within one process, a pre-vote may have been decided before the promise, and have waited for
+    // the disk. A vote for a later term cannot.
+    const bool after_promise = message.pre_vote ? promise.restarted : message.term > term;
+    if (cluster.setup.lease == Duration{}) {
+        // A vote may be part of a transfer, which releases the voter. A pre-vote never is.
+        return after_promise && message.pre_vote;
+    }
+    return after_promise && term > given_up_ && term >= node.released_below;
+}
+
 void Leases::sent(Cluster& cluster, const Node& node, const Message& message) {
     if (is_leader_request(message.kind)) {
         learn(message);
+    } else if ((message.kind == Kind::transfer || message.kind == Kind::vote_request) &&
+               !node.led.empty()) {
+        given_up_ = std::max(given_up_, *node.led.rbegin());
     }
     if (!committed_ || node.clock_fault || node.forgetful) {
         return;
@@ -43,17 +63,14 @@ void Leases::sent(Cluster& cluster, const Node& node, const Message& message) {
         }
         return;
     }
-    // A vote may be part of a transfer, which releases the voter. A pre-vote never is.
-    const bool supports =
-        message.pre_vote && (message.granted || message.kind == Kind::vote_request);
-    // Within one process, the pre-vote may have been decided before the promise, and have waited
-    // for the disk. A tenth of the lease is left for clock drift.
-    if (supports && promise.request && promise.restarted &&
-        message.sent < promise.request->sent + lease_ * 9 / 10) {
+    // A tenth of the lease is left for clock drift.
+    if (promise.request && message.sent < promise.request->sent + lease_ * 9 / 10 &&
+        forbids(cluster, node, message)) {
         cluster.report(Rule::lease_promise,
                        node,
-                       fmt::format("supported an election after a restart, although the lease that "
-                                   "it had promised to n{} had not expired",
+                       fmt::format("supported an election{}, although the lease that it had "
+                                   "promised to n{} had not expired",
+                                   promise.restarted ? " after a restart" : "",
                                    cluster.name(promise.request->from)),
                        {keep(message), promise.request});
     }

@@ -29,7 +29,7 @@ struct RuleChecker::Parts {
     Voting voting;
     Replication replication;
     std::map<NodeId, OwedLog> logs;
-    Leases leases;
+    Leases leases{cluster.setup.lease};
     std::string suspended;
 };
 

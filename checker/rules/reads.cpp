@@ -64,16 +64,16 @@ void check_read(Cluster& cluster,
     if (index && *index < process.inherited.value_or(0)) {
         report(Rule::read_committed, "before it had committed an entry of its own term");
     } else if (!cluster.is_quorum(node, confirms)) {
-        report(Rule::read_quorum,
-               fmt::format("although no quorum had acknowledged it as leader {}",
-                           leased ? "within the lease" : "since the read arrived"),
-               process.last_response);
         // This case of a leased read can be judged without the nodes' clocks.
-        if (transferred) {
+        if (transferred && cluster.setup.features.leases) {
             report(Rule::lease_after_transfer,
                    "without a quorum, although its leadership transfer had ended the lease",
                    process.last_response);
         }
+        report(Rule::read_quorum,
+               fmt::format("although no quorum had acknowledged it as leader {}",
+                           leased ? "within the lease" : "since the read arrived"),
+               process.last_response);
     }
 }
 

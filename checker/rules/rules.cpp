@@ -206,6 +206,7 @@ void RuleChecker::clock_fault(NodeId id, bool active) {
 
 void RuleChecker::called(NodeId node) {
     ++parts_->cluster.node(node).process.direct_campaigns;
+    parts_->leases.release(node);
 }
 
 void RuleChecker::suspend(std::string missing) {

@@ -37,6 +37,9 @@ struct Setup {
     /// Bounds of the election timeout, including any later setting. 0: unknown.
     Duration election_min{};
     Duration election_max{};
+    /// The declared length of the lease that each acknowledgement promises. 0: only configurations
+    /// can set one.
+    Duration lease{};
     /// Out of Plan::ignored_checks: rules that report nothing.
     std::vector<std::string> ignored{};
     /// Maps a server id to its node, if a replacement gets a new id.

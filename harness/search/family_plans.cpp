@@ -3,9 +3,11 @@
 #include <algorithm>
 #include <array>
 #include <cmath>
+#include <cstdlib>
 
 #include <fmt/format.h>
 
+#include "harness/run/plan/swarm.hpp"
 #include "harness/search/bursts.hpp"
 #include "history/assert.hpp"
 #include "nemesis/host_faults.hpp"
@@ -321,6 +323,50 @@ void draw_early_crashes(Draws& draws, const FeatureSet& possible, NodeId node, P
     plan.time_limit = draws.share(plan.timing.election_max, 600, 1200);
     plan.rate = std::max(plan.rate, rate_of(draws.between(10, 30), plan));
     crash_slow_node(draws, possible, node, plan, possible.has(Feature::disk));
+}
+
+void add_bounded_drift(Draws& draws, std::uint32_t tolerated_percent, Plan& plan) {
+    const NodeId slow = any_node(draws, plan);
+    const double permille = 8.0 * tolerated_percent;
+    nemesis::ClockFault clocks;
+    for (const NodeId node : every_node(plan)) {
+        clocks.rules[node].rate = (1000 + (node == slow ? -permille : permille)) / 1000;
+    }
+    append({.name = "clock",
+            .shape = "drift-slow",
+            .at = plan.timing.heartbeat,
+            .duration = plan.time_limit,
+            .nodes = {slow},
+            .action = std::move(clocks),
+            .detail = fmt::format(
+                "clock: n{0} runs {1:g} % slow, the others {1:g} % fast", slow, permille / 10)},
+           plan);
+}
+
+void stress_declared_lease(const FeatureSet& possible, const Scope& scope, Plan& plan) {
+    Draws draws(plan.seed, "search/lease");
+    const std::vector<std::string> drift =
+        nemesis::declared_variants(plan.host_faults, lease_reads);
+    if (drift.empty() || plan.nodes < 3 || !possible.has(Feature::partition) ||
+        !draws.percent(50)) {
+        return;
+    }
+    // Few leases outlast an election timeout. The isolated leader must get reads during its own.
+    const Duration timeout = plan.timing.election_max;
+    plan.time_limit = std::chrono::seconds(1) + 8 * timeout;
+    plan.rate = rate_of(30, plan);
+    plan.pinned_clients = 2 * plan.nodes;
+    plan.concurrency = 3 * plan.nodes;
+    plan.faults.clear();
+    const Feature company =
+        draws.one_of(std::array{Feature::partition, Feature::kill, Feature::transfer});
+    ambush_leader(draws, timeout, possible.has(company) ? to_string(company) : "", plan);
+    const auto tolerated =
+        static_cast<std::uint32_t>(std::strtoul(drift.front().c_str(), nullptr, 10));
+    // The rules excuse a node whose clock drifts, so some plans go without.
+    if (tolerated > 0 && scope.allows("clock") && draws.percent(50)) {
+        add_bounded_drift(draws, tolerated, plan);
+    }
 }
 
 void add_latency(Draws& draws, Plan& plan) {

@@ -1,6 +1,7 @@
 // What distinguishes loaded, idle and background plans from short ones. See Method.
 #pragma once
 
+#include <cstdint>
 #include <vector>
 
 #include "harness/search/families.hpp"
@@ -32,6 +33,13 @@ void change_sides(
 
 /// Replaces all faults with many chances for the node to crash before its disk has caught up.
 void draw_early_crashes(Draws& draws, const FeatureSet& possible, NodeId node, Plan& plan);
+
+/// Lets one clock run slow and the others fast for the whole run, just within the drift that a
+/// lease tolerates.
+void add_bounded_drift(Draws& draws, std::uint32_t tolerated_percent, Plan& plan);
+
+/// If a host's leaders read from a declared lease, aims some of its short plans at that.
+void stress_declared_lease(const FeatureSet& possible, const Scope& scope, Plan& plan);
 
 /// Delays all messages for the whole run. On a local network a round trip takes microseconds, so
 /// faults would seldom meet a message in flight, and candidates would seldom compete.

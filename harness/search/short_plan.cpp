@@ -5,8 +5,6 @@
 #include <cmath>
 #include <numeric>
 
-#include <fmt/format.h>
-
 #include "harness/run/large_values.hpp"
 #include "harness/run/plan/crash_points.hpp"
 #include "harness/run/plan/draws.hpp"
@@ -137,23 +135,6 @@ void draw_extra_checks(Plan& plan) {
             plan.extra_checks.emplace_back(name);
         }
     }
-}
-
-/// A lease is safe only within the agreed drift of 5 %, so its clocks stay just inside that.
-void add_bounded_drift(NodeId slow, Plan& plan) {
-    nemesis::ClockFault clocks;
-    for (NodeId node = 1; node <= plan.nodes; ++node) {
-        clocks.rules[node].rate = node == slow ? 0.96 : 1.04;
-    }
-    plan.faults.push_back(
-        {.id = 1,
-         .name = "clock",
-         .shape = "drift-slow",
-         .at = plan.timing.heartbeat,
-         .duration = plan.time_limit,
-         .nodes = {slow},
-         .action = std::move(clocks),
-         .detail = fmt::format("clock: n{} runs 4 % slow, the others 4 % fast", slow)});
 }
 
 /// The cluster grows from one node, whose log then begins with a configuration of it alone.
@@ -290,7 +271,7 @@ void draw_faults(Draws& draws,
                  Plan& plan) {
     if (features.has(Feature::leases) && features.has(Feature::clock)) {
         features.set(Feature::clock, false);
-        add_bounded_drift(static_cast<NodeId>(draws.between(1, plan.nodes)), plan);
+        add_bounded_drift(draws, 5, plan);
     }
     if (scope.real_time && features.has(Feature::procedures) && scope.allows("partition") &&
         scope.allows("packet") && draws.percent(50)) {
@@ -374,6 +355,7 @@ Plan draw_plan(Method method, Plan plan, const Scope& scope, const FeatureSet& r
         complete_family(method, possible, scope, plan);
     } else if (free) {
         draw_narrow_links(scope, plan);
+        stress_declared_lease(possible, scope, plan);
         if (scope.allows("restore")) {
             sample_restores(plan);
         }

@@ -231,6 +231,31 @@ DeclaredLimits read_limits(const nlohmann::json& object) {
     return limits;
 }
 
+DeclaredLease read_lease(const nlohmann::json& object) {
+    if (!object.is_object()) {
+        reject("lease", "must be an object");
+    }
+    for (const auto& entry : object.items()) {
+        require_known(
+            "lease", entry.key(), std::to_array<std::string_view>({"length", "drift_percent"}));
+    }
+    const nlohmann::json drift = object.value("drift_percent", nlohmann::json(0U));
+    if (!drift.is_number_unsigned() || drift > 50) {
+        reject("lease.drift_percent", "must be an integer from 0 to 50");
+    }
+    DeclaredLease lease{.drift_percent = drift.get<std::uint32_t>()};
+    const nlohmann::json length = object.value("length", nlohmann::json());
+    if (length == "election_min_ms" || length == "election_max_ms") {
+        lease.timeout = length.get<std::string>();
+    } else if (length.is_number() && length >= 1 && length <= 60'000) {
+        lease.length = history::from_seconds(length.get<double>() / 1000);
+    } else {
+        reject("lease.length",
+               R"(must be 1 to 60000 milliseconds, "election_min_ms" or "election_max_ms")");
+    }
+    return lease;
+}
+
 nlohmann::json hello_body(std::string_view line) {
     const bool bounded =
         line.size() <= hello_bytes_max && !history::nests_deeper(line, hello_depth_max);
@@ -279,6 +304,9 @@ HostOffer read_offer(std::string_view hello_ok, std::span<const std::string_view
     offer.features = read_declarations(body, "features", declarable_features, offer);
     offer.variants = read_declarations(body, "variants", checker::variant_names, offer);
     offer.limits = read_limits(body.value("limits", nlohmann::json::object()));
+    if (const auto lease = body.find("lease"); lease != body.end()) {
+        offer.lease = read_lease(*lease);
+    }
     read_further_faults(body, offer);
     read_scopes(body.value("setting_scopes", nlohmann::json::object()), offer);
     read_exclusions(body.value("setting_excludes", nlohmann::json::array()), offer);

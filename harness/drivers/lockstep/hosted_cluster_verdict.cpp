@@ -40,11 +40,17 @@ checker::rules::Setup HostedCluster::rule_setup() const {
                       .read_index = declares("read_index"),
                       .leases = declares("leases")};
     setup.variants = variants_of(session_.offer, plan_);
+    const NodeTiming& timing = plan_.timing;
+    if (const std::optional<DeclaredLease>& lease = session_.offer.lease) {
+        setup.lease = lease->timeout.empty()                ? lease->length
+                      : lease->timeout == "election_min_ms" ? timing.election_min
+                                                            : timing.election_max;
+        setup.features.read_index = setup.features.read_index || setup.features.leases;
+    }
     setup.reads = setup.features.read_index;
     setup.traces_hard_state = traces.contains("init") && traces.contains("hard_state");
     setup.traces_durable = traces.contains("init") && traces.contains("durable");
     // Libraries round timeouts to ticks, and many draw up to twice the shortest one.
-    const NodeTiming& timing = plan_.timing;
     setup.election_min = timing.election_min - timing.heartbeat;
     if (session_.offer.election_timeout && setup.features.stickiness) {
         // Stickiness lasts for the shortest timeout, and this host states only its longest.

@@ -25,6 +25,14 @@ struct SettingExclusion {
 /// In `faults`, so that a plan records it.
 inline constexpr const char* independent_syncs = "independent-syncs";
 inline constexpr const char* reused_ids = "reused-ids";
+/// In a plan's `host_faults` if leaders read from a declared lease. The variant is its drift.
+inline constexpr const char* lease_reads = "lease";
+
+struct DeclaredLease {
+    std::string timeout{};       ///< The field of `start` that is its length.
+    history::Duration length{};  ///< Only without `timeout`.
+    std::uint32_t drift_percent = 0;
+};
 
 /// Declared names, each with the values of settings that it requires, as JSON text.
 using Declarations = std::map<std::string, std::map<std::string, std::string>, std::less<>>;
@@ -47,6 +55,7 @@ struct HostOffer {
     std::optional<std::map<std::string, std::string>> settings_if_absent{};
     Declarations variants{};
     DeclaredLimits limits{};
+    std::optional<DeclaredLease> lease{};
 };
 
 }  // namespace squall::harness

@@ -112,6 +112,11 @@ std::vector<std::string> allowed_faults(const HostOffer& offer,
         }
     }
     std::vector<std::string> faults = offer.faults;
+    if (const auto reads = offer.features.find("leases");
+        offer.lease && reads != offer.features.end() && ever_set(plan, reads->second)) {
+        excluded.insert("clock");  // A lease is unsafe beyond its declared drift.
+        faults.push_back(lease_reads + (":" + std::to_string(offer.lease->drift_percent)));
+    }
     std::erase_if(faults, [&](const std::string& name) {
         return excluded.contains(name) || excluded.contains(name.substr(0, name.find(':'))) ||
                offer.limits.exclude(name);

@@ -228,33 +228,6 @@ void draw_faults(Draws& draws, const SwarmOptions& options, Plan& plan) {
     choose_favourites(draws, plan.faults);
 }
 
-/// What a lease has to withstand: a leader that is cut off while it counts on the others, who die
-/// and come back at that moment, or one that hears nobody while somebody is asked to take over.
-void ambush_leader(Draws& draws, Plan& plan) {
-    const Duration lease = plan.lease;
-    const std::array<std::string_view, 4> companies{"", "kill", "kill", "transfer"};
-    const std::string_view company = draws.one_of(companies);
-    const auto add = [&](std::string_view name, std::string_view shape, Time at, Duration length) {
-        nemesis::PlannedFault fault;
-        fault.id = next_fault_id(plan);
-        fault.name = name;
-        fault.shape = shape;
-        fault.at = at;
-        fault.duration = length;
-        fault.draw = draws.between(0, std::numeric_limits<std::uint32_t>::max());
-        plan.faults.push_back(std::move(fault));
-    };
-    const Duration pause = 2 * lease + 3 * plan.timing.election_max;
-    for (Time at = milliseconds(800) + lease; at + 2 * lease <= plan.time_limit; at += pause) {
-        add("partition", company == "transfer" ? "deaf-leader" : "leader", at, 2 * lease);
-        if (company == "kill") {
-            add("kill", "followers", at + draws.time(0, 20), draws.time(5, 50));
-        } else if (company == "transfer") {
-            add("transfer", "follower", at + draws.time(0, 10), draws.time(60, 120));
-        }
-    }
-}
-
 /// A lease rests on clocks that can be trusted.
 void add_lease(Plan& plan) {
     Draws draws(plan.seed, "swarm/lease");
@@ -263,7 +236,8 @@ void add_lease(Plan& plan) {
     if (!bent && draws.percent(60)) {
         plan.lease = plan.timing.election_min * static_cast<Duration::rep>(draws.between(1, 6)) / 2;
         if (draws.percent(50)) {
-            ambush_leader(draws, plan);
+            ambush_leader(
+                draws, plan.lease, draws.one_of(std::array{"", "kill", "kill", "transfer"}), plan);
         }
     }
 }
@@ -470,6 +444,28 @@ void draw_for_host(const HostOffer& host, const SwarmOptions& options, Plan& pla
 }
 
 }  // namespace
+
+void ambush_leader(Draws& draws, Duration lease, std::string_view company, Plan& plan) {
+    const auto add = [&](std::string_view name, std::string_view shape, Time at, Duration length) {
+        nemesis::PlannedFault fault;
+        fault.id = next_fault_id(plan);
+        fault.name = name;
+        fault.shape = shape;
+        fault.at = at;
+        fault.duration = length;
+        fault.draw = draws.between(0, std::numeric_limits<std::uint32_t>::max());
+        plan.faults.push_back(std::move(fault));
+    };
+    const Duration pause = 2 * lease + 3 * plan.timing.election_max;
+    for (Time at = milliseconds(800) + lease; at + 2 * lease <= plan.time_limit; at += pause) {
+        add("partition", company == "transfer" ? "deaf-leader" : "leader", at, 2 * lease);
+        if (company == "kill") {
+            add("kill", "followers", at + draws.time(0, 20), draws.time(5, 50));
+        } else if (company == "transfer") {
+            add("transfer", "follower", at + draws.time(0, 10), draws.time(60, 120));
+        }
+    }
+}
 
 void sample_restores(Plan& plan) {
     Draws draws(plan.seed, "swarm/restores");

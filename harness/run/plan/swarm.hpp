@@ -5,7 +5,9 @@
 #pragma once
 
 #include <cstdint>
+#include <string_view>
 
+#include "harness/run/plan/draws.hpp"
 #include "harness/run/plan/host_offer.hpp"
 #include "harness/run/plan/plan.hpp"
 
@@ -29,6 +31,11 @@ struct SwarmOptions {
 /// Everything about a run of the key-value store but the bug. Names only faults that the nodes of
 /// raft-node can be given.
 [[nodiscard]] Plan swarm_plan(std::uint64_t seed, const SwarmOptions& options = {});
+
+/// Adds what a lease has to withstand: a leader that is cut off while it counts on the others. With
+/// the `company` "kill", they die and return at that moment. With "transfer", the leader only hears
+/// nothing, and is asked to transfer its role.
+void ambush_leader(Draws& draws, Duration lease, std::string_view company, Plan& plan);
 
 /// In some plans for a host that declares restores, replaces all faults by them.
 void sample_restores(Plan& plan);

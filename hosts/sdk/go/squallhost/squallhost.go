@@ -63,6 +63,7 @@ type Hello struct {
 
 	Variants map[string]any `json:"variants,omitempty"` // Legal deviations from the paper, as in Features.
 	Limits   *Limits        `json:"limits,omitempty"`
+	Lease    map[string]any `json:"lease,omitempty"` // With "length" and optionally "drift_percent".
 }
 
 // Limits are what a system does not promise. Zero values declare nothing.
