@@ -246,8 +246,8 @@ struct SettingChange {
 /// The latest value of each setting that faults have changed on one node.
 using ChangedSettings = std::map<std::string, std::string>;
 
-/// Whether the data directory of a stopped node is copied, or replaced by that copy.
-enum class BackupStep : std::uint8_t { none, take, restore };
+/// Whether the data directory of a stopped node is copied, replaced by that copy, or emptied.
+enum class BackupStep : std::uint8_t { none, take, restore, wipe };
 
 /// A graceful stop now, or a kill in the simulator; started again when healed. The changes of
 /// version and settings are permanent.

@@ -7,6 +7,7 @@
 
 #include "nemesis/built_in_class.hpp"
 #include "nemesis/choices.hpp"
+#include "nemesis/restart.hpp"
 #include "nemesis/targets.hpp"
 #include "nemesis/timetable.hpp"
 
@@ -117,6 +118,10 @@ std::vector<std::string> declared_variants(std::span<const std::string> declared
 }
 
 std::string required_declaration(const PlannedFault& planned) {
+    if (planned.action ? backup_step_of(*planned.action) == BackupStep::wipe
+                       : uses_backups(planned.name) && planned.shape == "wipe") {
+        return std::string(wipe_variant);
+    }
     if (!planned.action) {
         return planned.name == "stall" || planned.name == "action"
                    ? fmt::format("{}:{}", planned.name, variant_in(planned.shape))

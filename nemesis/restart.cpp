@@ -151,9 +151,17 @@ class BackupRestore final : public BuiltInClass {
     [[nodiscard]] std::vector<PlannedFault> schedule(
         const ScheduleParameters& parameters) const override {
         const Duration timeout = parameters.election_timeout;
+        const bool wipes =
+            name() == restore_fault && std::ranges::count(parameters.declared, wipe_variant) > 0;
         std::vector<PlannedFault> faults;
         for (Timetable timetable(parameters, name()); !timetable.over() && timetable.fits(3.5);) {
             PlannedFault step = entry_at(timetable, 0, name(), "backup", timeout / 4);
+            if (wipes && step.draw % 2 == 0) {
+                step.shape = "wipe";
+                faults.push_back(step);
+                timetable.advance((timeouts_to_notice_restore + 1) * timeout);
+                continue;
+            }
             faults.push_back(step);
             const Duration age = timetable.duration("restore", {2.5, 5}) - step.duration;
             step.shape = "restore";
@@ -167,8 +175,8 @@ class BackupRestore final : public BuiltInClass {
     [[nodiscard]] std::optional<Fault> resolve(const PlannedFault& planned,
                                                const ClusterView& view) const override {
         RestartFault fault{planned.nodes};
-        if (planned.shape == "backup") {
-            fault.backup = BackupStep::take;
+        if (planned.shape == "backup" || planned.shape == "wipe") {
+            fault.backup = planned.shape == "wipe" ? BackupStep::wipe : BackupStep::take;
             if (fault.nodes.empty()) {
                 fault.nodes = shuffled(others(live_nodes(view), {view.leader}), planned.draw);
             }
@@ -207,8 +215,9 @@ std::string describe(const RestartFault& fault) {
                                                                : "upgrade: roll back ";
     std::string words = verb + to_text(fault.nodes);
     if (fault.backup != BackupStep::none) {
-        words += fault.backup == BackupStep::take ? " after copying its data directory"
-                                                  : " from the copied data directory";
+        words += fault.backup == BackupStep::take   ? " after copying its data directory"
+                 : fault.backup == BackupStep::wipe ? " with an empty data directory"
+                                                    : " from the copied data directory";
     }
     for (const SettingChange& change : fault.settings) {
         words += &change == fault.settings.data() ? " with " : ", ";

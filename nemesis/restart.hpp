@@ -14,6 +14,8 @@ inline constexpr std::string_view upgrade_fault = "upgrade";
 inline constexpr std::string_view settings_fault = "settings";
 inline constexpr std::string_view restore_fault = "restore";
 inline constexpr std::string_view clone_fault = "clone";
+/// A host declares so that the class `restore` may also empty the disk of a member.
+inline constexpr std::string_view wipe_variant = "restore:wipe";
 
 /// Returns whether the class starts nodes from a copy of a data directory.
 [[nodiscard]] constexpr bool uses_backups(std::string_view fault_class) {

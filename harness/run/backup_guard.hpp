@@ -1,6 +1,7 @@
 // Admits only the restores that a cluster can notice. No Raft survives a node that forgets entries
 // or votes unseen, so the node must return to a leader that remembers what it had acknowledged.
-// Stored and shrunk plans obey this too. Part of FaultBook; pure.
+// A wiped node must also catch up before any other fault. Stored and shrunk plans obey this too.
+// Part of FaultBook; pure.
 #pragma once
 
 #include <cstdint>
@@ -49,6 +50,8 @@ class BackupGuard {
                                                        bool clones,
                                                        Duration duration) const;
 
+    [[nodiscard]] bool is_calm(Time now, Time serving_since) const;
+
     const Plan& plan_;
     const ClusterWatch& watch_;
     const ServingMeter& serving_;
@@ -56,7 +59,8 @@ class BackupGuard {
     std::optional<Backup> backup_;
     NodeId restored_ = 0;  ///< Its leader may not have noticed yet.
     Time noticed_at_{};
-    Time calm_at_{};  ///< From then on, earlier faults no longer threaten the leader.
+    std::uint64_t lost_index_ = 0;  ///< A wiped node must apply this again.
+    Time calm_at_{};                ///< From then on, earlier faults no longer threaten the leader.
 };
 
 }  // namespace squall::harness

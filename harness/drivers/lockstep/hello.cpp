@@ -11,6 +11,7 @@
 #include "harness/run/plan/host_settings.hpp"
 #include "harness/support/suggestion.hpp"
 #include "history/text_input.hpp"
+#include "nemesis/restart.hpp"
 
 namespace squall::harness::lockstep {
 
@@ -147,6 +148,12 @@ void read_further_faults(const nlohmann::json& body, HostOffer& offer) {
     }
     if (read_switch(body, "restores")) {
         offer.faults.emplace_back("restore");
+    }
+    if (read_switch(body, "wipes")) {
+        if (!read_switch(body, "restores") || !offer.traces.contains("apply")) {
+            reject("wipes", R"(needs restores, and "apply" among the traces)");
+        }
+        offer.faults.emplace_back(nemesis::wipe_variant);
     }
     if (read_switch(body, "independent_syncs")) {
         offer.faults.emplace_back(independent_syncs);

@@ -57,7 +57,7 @@ void HostedCluster::start_node(NodeId id) {
     Member& owner = member(id);
     const nemesis::BackupStep backup = faults_.take_backup_step(id);
     const bool forgot = plan_.declared_limits.log_in_memory && owner.node.incarnation() > 0;
-    if (forgot || owner.node.disk().rotten() || backup == nemesis::BackupStep::restore) {
+    if (forgot || owner.node.disk().rotten() || backup >= nemesis::BackupStep::restore) {
         observer_.rules().lost_state(owner.node.server());
     }
     observer_.started(owner.node.server());
@@ -67,6 +67,8 @@ void HostedCluster::start_node(NodeId id) {
     const auto& changed = faults_.changed_settings();
     if (backup == nemesis::BackupStep::restore) {
         owner.node.restore(now_, backup_);
+    } else if (backup == nemesis::BackupStep::wipe) {
+        owner.node.replace(now_, owner.node.server());
     }
     owner.node.start(now_, changed.contains(id) ? changed.at(id) : nemesis::ChangedSettings());
     if (backup == nemesis::BackupStep::take) {

@@ -29,10 +29,11 @@ void HostedCluster::require_declared_faults() const {
         }
     }
     for (const nemesis::PlannedFault& fault : plan_.faults) {
+        const std::string variant = nemesis::required_declaration(fault);
         const std::string needed = fault.name == "operator" ? fault.name
-                                   : nemesis::uses_backups(fault.name)
+                                   : variant.empty() && nemesis::uses_backups(fault.name)
                                        ? "restore"
-                                       : nemesis::required_declaration(fault);
+                                       : variant;
         if (!needed.empty() && std::ranges::count(session_.offer.faults, needed) == 0) {
             throw Failure(fmt::format("the host does not declare the fault {} of the plan",
                                       quoted_line(needed)));

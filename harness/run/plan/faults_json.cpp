@@ -189,7 +189,7 @@ void map_parameters(PlanFields& fields, nemesis::RestartFault& fault) {
         });
     }
     if (fields.has("backup", fault.backup != nemesis::BackupStep::none)) {
-        constexpr std::array<std::string_view, 3> steps{"none", "take", "restore"};
+        constexpr std::array<std::string_view, 4> steps{"none", "take", "restore", "wipe"};
         map_enumerator(fields, "backup", fault.backup, steps);
         fields.require(fault.nodes.size() == 1, "nodes", "must be one node for a backup");
     }

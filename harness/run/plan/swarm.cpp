@@ -17,6 +17,7 @@
 #include "history/random.hpp"
 #include "nemesis/fault_class.hpp"
 #include "nemesis/mistake.hpp"
+#include "nemesis/restart.hpp"
 #include "workloads/workload.hpp"
 
 namespace squall::harness {
@@ -474,11 +475,28 @@ void sample_restores(Plan& plan) {
     }
     const Duration timeout = plan.timing.election_max;
     plan.heal_quorum_only = false;
+    if (plan.host_survives(nemesis::wipe_variant) && draws.percent(60)) {
+        // The other faults come first, and leave terms, members and snapshots to be forgotten.
+        std::erase_if(plan.faults,
+                      [&plan](const auto& fault) { return fault.at >= plan.time_limit; });
+        for (nemesis::PlannedFault& fault : plan.faults) {
+            fault.duration = std::min(fault.duration, plan.time_limit - fault.at);
+        }
+        plan.faults.push_back({.id = next_fault_id(plan),
+                               .name = "restore",
+                               .shape = "wipe",
+                               .at = plan.time_limit + draws.share(timeout, 400, 700),
+                               .duration = draws.share(timeout, 5, 200),
+                               .draw = draws.bits()});
+        plan.time_limit = plan.faults.back().at + 3 * timeout;
+        return;
+    }
     plan.faults = nemesis::find_fault_class("restore")->schedule({.seed = draws.bits(),
                                                                   .nodes = plan.nodes,
                                                                   .length = plan.time_limit,
                                                                   .interval = 4 * timeout,
-                                                                  .election_timeout = timeout});
+                                                                  .election_timeout = timeout,
+                                                                  .declared = plan.host_faults});
 }
 
 Plan swarm_plan(std::uint64_t seed, const SwarmOptions& options) {

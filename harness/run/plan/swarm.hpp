@@ -37,7 +37,7 @@ struct SwarmOptions {
 /// nothing, and is asked to transfer its role.
 void ambush_leader(Draws& draws, Duration lease, std::string_view company, Plan& plan);
 
-/// In some plans for a host that declares restores, replaces all faults by them.
+/// In some plans for a host that declares restores, replaces all faults by them, or adds a wipe.
 void sample_restores(Plan& plan);
 
 }  // namespace squall::harness

@@ -57,6 +57,7 @@ type Hello struct {
 	Procedures       bool              `json:"procedures,omitempty"`
 	ReusesIDs        bool              `json:"reuses_ids,omitempty"` // Needs Procedures.
 	Restores         bool              `json:"restores,omitempty"`
+	Wipes            bool              `json:"wipes,omitempty"` // Needs Restores.
 	Connections      bool              `json:"connections,omitempty"`
 	IndependentSyncs bool              `json:"independent_syncs,omitempty"`
 	SettingsIfAbsent map[string]any    `json:"settings_if_absent,omitempty"` // For plans older than a setting.

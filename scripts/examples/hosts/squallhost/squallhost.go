@@ -57,12 +57,14 @@ type Hello struct {
 	Procedures       bool              `json:"procedures,omitempty"`
 	ReusesIDs        bool              `json:"reuses_ids,omitempty"` // Needs Procedures.
 	Restores         bool              `json:"restores,omitempty"`
+	Wipes            bool              `json:"wipes,omitempty"` // Needs Restores.
 	Connections      bool              `json:"connections,omitempty"`
 	IndependentSyncs bool              `json:"independent_syncs,omitempty"`
 	SettingsIfAbsent map[string]any    `json:"settings_if_absent,omitempty"` // For plans older than a setting.
 
 	Variants map[string]any `json:"variants,omitempty"` // Legal deviations from the paper, as in Features.
 	Limits   *Limits        `json:"limits,omitempty"`
+	Lease    map[string]any `json:"lease,omitempty"` // With "length" and optionally "drift_percent".
 }
 
 // Limits are what a system does not promise. Zero values declare nothing.
