@@ -153,6 +153,54 @@ TEST(MessageRules, ATransferEndsTheLeaseOfItsTerm) {
     expect_rule("lease-after-transfer", script, {.features = {.read_index = true, .leases = true}});
 }
 
+constexpr Duration declared_lease = milliseconds(100);
+
+TEST(MessageRules, ADeclaredLeaseBindsAVoterUntilItExpiresOrItsLeaderGivesItUp) {
+    enum Excuse : std::uint8_t { none, expiry, transfer, campaign, call, excuses };
+
+    for (int excuse = none; excuse < excuses; ++excuse) {
+        for (const bool restart : {false, true}) {
+            Wire w({.lease = declared_lease});
+            w.begin();
+            w.now += milliseconds(1);
+            w.respond(w.append(1, 2, 1, {1, 1}));
+            if (restart) {
+                w.rules.started(2);
+            }
+            w.now += milliseconds(excuse == expiry ? 100 : 80);
+            if (excuse == transfer) {
+                w.send({.kind = Kind::transfer, .from = 1, .to = 3, .term = 1});
+            } else if (excuse == campaign) {
+                w.ask(1, 3, 2, {1, 1}, true);
+            } else if (excuse == call) {
+                w.rules.called(2);
+            }
+            w.ask(2, 3, 2, {1, 1});
+            EXPECT_EQ(w.broken(), excuse == none ? "lease-promise" : "") << excuse;
+        }
+    }
+}
+
+TEST(MessageRules, ADeclaredLeaseAllowsReadsUntilItExpiresOrTheLeaderTransfers) {
+    const auto broken = [](int elapsed_ms, bool transfers) {
+        Wire w({.features = {.read_index = true, .leases = true}, .lease = declared_lease});
+        w.begin();
+        for (int elapsed = 0; elapsed < elapsed_ms; elapsed += 10) {
+            w.now += milliseconds(10);
+            w.append(1, 3, 1, {});
+        }
+        if (transfers) {
+            w.send({.kind = Kind::transfer, .from = 1, .to = 2, .term = 1});
+        }
+        w.rules.read_began(1, 1);
+        w.rules.read_ended(1, 1, true);
+        return w.broken();
+    };
+    EXPECT_EQ(broken(90, false), "");
+    EXPECT_EQ(broken(110, false), "read-quorum");
+    EXPECT_EQ(broken(10, true), "lease-after-transfer");
+}
+
 TEST(MessageRules, ATransferNeedsARequest) {
     expect_rule(
         "transfer-requested",

@@ -1,5 +1,5 @@
-"""Changed settings, restored backups and clones on hosts, programs and services, each with a broken system and its
-correct twin: administration_test.py SQUALL CLASS"""
+"""Changed settings, restored backups, clones, wipes and leases on hosts, programs and services, each with a broken
+system and its correct twin: administration_test.py SQUALL CLASS"""
 import json
 import sys
 import unittest
@@ -8,7 +8,28 @@ from hosts_test import EXAMPLES, Case
 
 DECLARATIONS = ("serve(make_node,", 'serve(make_node, restores=True, setting_scopes={"batch": "start"},')
 ONE_FILE_NAME = ('f"{me}.jsonl"', '"log.jsonl"')
+WIPES = ("features=[", "wipes=True, features=[")
+# A leader reads locally while a quorum has acknowledged a request of the last election timeout.
+LEASE = [
+    ('features=["', 'lease={"length": 300}, features=["leases", "'),
+    ("self.beat_at = election, 0, 0", "self.beat_at = election, now(), 0\n        self.sent, self.acked = {}, {}"),
+    ("self.seq += 1\n", "self.seq += 1\n                self.sent[self.seq] = now()\n"),
+    ("self.heard[src] = now()\n", 'self.heard[src], self.acked[src] = now(), self.sent[body["seq"]]\n'),
+    ('        if body["term"] > self.term:\n',
+     '        if body["type"] == "candidate" and now() - self.heard_leader < self.election:\n            return\n'
+     '        if body["term"] > self.term:\n'),
+    ("        self.journal.write([self.last + 1, self.term, op])\n",
+     "        leased = 1 + sum(now() - at < self.election for at in self.acked.values()) >= self.majority\n"
+     '        if kind == "read" and leased and self.log[self.commit][0] == self.term:\n'
+     "            return execute(self.store, op)\n"
+     "        self.journal.write([self.last + 1, self.term, op])\n")]
 DEFECTS = {
+    "lease": LEASE,
+    "endless-lease": [*LEASE, ("now() - at < self.election", "True")],
+    "wipes": [WIPES],
+    # A leader relies on a follower to keep at least its first entry.
+    "first": [WIPES,
+              ("# Each gap once.\n", '\n                assert body["match"] or not self.match[src], "empty log"\n')],
     "none": [],
     "portable": [ONE_FILE_NAME],
     # A node records its name in its log, and signs its messages with the name that it finds there.
@@ -132,6 +153,32 @@ class Hosts(Administration):
         late = {**early, "at_ms": restore["at_ms"] + restore["duration_ms"]}
         self.replay(1, {**plan, "faults": [backup, restore, late]})
         self.assertIn("has yet to notice", self.read("history.jsonl"))
+
+    def test_wipe(self) -> None:
+        self.assertIn("empty log", self.example(1, "first", "--faults restore --no-shrink --seeds 4"))
+        plan = {**json.loads(self.read("realised.json")), "fault_classes": []}
+        wipe = plan["faults"][-1]
+        self.assertRegex(wipe["detail"], r"^restart n\d with an empty data directory$")
+        self.example(0, "wipes", "--faults none")
+        self.replay(0, plan)
+        self.assertIn(wipe["detail"], self.injected())
+        # The node's lost vote or acknowledgement could matter in an election.
+        cut = {"id": 99, "name": "partition", "shape": "leader", "duration_ms": 100}
+        self.replay(0, {**plan, "faults": [{**cut, "at_ms": wipe["at_ms"] - 200}, wipe]})
+        self.assertNotIn(wipe["detail"], self.injected())
+        self.replay(0, {**plan, "faults": [wipe, {**cut, "at_ms": wipe["at_ms"] + wipe["duration_ms"] + 100}]})
+        self.assertIn("has yet to catch up", self.read("history.jsonl"))
+        self.example(0, "none", "--faults none")
+        self.assertIn("does not declare", self.replay(3, plan))
+
+    def test_a_lease_must_expire(self) -> None:
+        self.example(0, "lease", "--faults none")
+        plan = {**json.loads(self.read("plan.json")), "pinned_clients": 3, "rate": 100,
+                "faults": [{"id": 1, "name": "partition", "shape": "leader", "at_ms": 1500, "duration_ms": 1000}]}
+        self.assertNotIn("clock", plan["host_faults"])
+        self.replay(0, plan)
+        self.example(0, "endless-lease", "--faults none")
+        self.assertIn("no quorum had acknowledged it as leader within the lease", self.replay(1, plan))
 
     def test_clone(self):
         self.example(0, "portable", "--faults clone")

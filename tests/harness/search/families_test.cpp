@@ -1,6 +1,7 @@
 #include "harness/search/families.hpp"
 
 #include <map>
+#include <set>
 
 #include <gtest/gtest.h>
 
@@ -98,6 +99,29 @@ TEST(Families, BackgroundPlansHaveEachConditionThatAHostDeclares) {
         }
     }
     EXPECT_EQ(lasting, (std::set<std::string>{"clock", "disk", "stall"}));
+}
+
+TEST(Families, ShortPlansStressADeclaredLeaseWithinItsDriftAndWipeMembers) {
+    const HostOffer host{.workloads = {"register"},
+                         .faults = {"partition", "clock", "transfer", "restore", "restore:wipe"},
+                         .features = {{"leases", {}}},
+                         .lease = DeclaredLease{.drift_percent = 10}};
+    std::set<double> rates;
+    std::set<std::string> shapes;
+    for (std::uint64_t seed = 1; seed <= 100; ++seed) {
+        const Plan plan = short_plan(swarm_plan(seed, {.host = &host}), {});
+        for (const nemesis::PlannedFault& fault : plan.faults) {
+            shapes.insert(fault.shape);
+            if (fault.name == "clock") {
+                for (const auto& [node, rule] :
+                     std::get<nemesis::ClockFault>(fault.action.value()).rules) {
+                    rates.insert(rule.rate);
+                }
+            }
+        }
+    }
+    EXPECT_EQ(rates, (std::set{0.92, 1.08}));
+    EXPECT_TRUE(shapes.contains("wipe"));
 }
 
 }  // namespace
