@@ -95,6 +95,7 @@ class BurstWriter {
             shape_message(fault);
         } else {
             shape_request(kind, fault);
+            hide_change(fault);
         }
         append(std::move(fault));
     }
@@ -201,6 +202,23 @@ class BurstWriter {
         if (!group && fault.shape != "leader" && draws_.percent(70)) {
             fault.nodes = {focus_};
         }
+    }
+
+    /// Sometimes isolates the node that a membership change is about, and lets it return while the
+    /// change still holds. It then acts on a membership that the others have left.
+    void hide_change(PlannedFault& change) {
+        Draws draws(change.draw, "burst/hidden");
+        if (change.name != "member" || change.nodes.empty() || !draws.percent(30) ||
+            !possible_features(plan_, scope_).has(Feature::partition)) {
+            return;
+        }
+        const Duration absence = draws.share(plan_.timing.election_max, 100, 450);
+        append({.name = "partition",
+                .shape = "one",
+                .at = change.at,
+                .duration = absence,
+                .nodes = change.nodes});
+        change.duration = absence + draws.share(plan_.timing.election_max, 200, 600);
     }
 
     /// Adds the first injection of the class's own schedule, which may have several steps.
