@@ -1,5 +1,6 @@
 //! A host that runs the crate `raft` (tikv/raft-rs) in Squall's simulator.
 
+mod limits;
 mod members;
 mod node;
 mod peers;
@@ -26,7 +27,9 @@ fn settings() -> Value {
         "batch_inputs": [false, true],
         "async_fetch": [false, false, true], "compaction_margin": [20, 0, 3],
         // Enables the action `request_snapshot`.
-        "ask_snapshots": [false, false, false, true],
+        "ask_snapshots": [false, true],
+        // Actions that disturb no leader also happen at any time, and a fetch takes several steps.
+        "stray_calls": [false, true], "slow_fetch": [false, true],
         "forwarding": [false, false, true], "follower_reads": [false, true],
         "joint": ["off", "auto", "implicit", "explicit"], "direct_voters": [false, false, true],
         // The library has to refuse overlapping changes.
@@ -34,6 +37,8 @@ fn settings() -> Value {
         "fix_removed_leader": fix, "fix_nonvoter_campaign": fix, "fix_unsaved_snapshot": fix,
         "fix_overtaken_change": fix, "fix_repeated_read": fix, "fix_forwarded_twice": fix,
         "fix_empty_batch": fix, "fix_lost_commit": fix, "fix_unsaved_term": fix,
+        "fix_snapshot_request": fix, "fix_priority": fix, "fix_silent_learner": fix,
+        "fix_unsaved_entries": fix,
     })
 }
 
@@ -76,7 +81,10 @@ fn main() {
         "features": {"pre_vote": {"pre_vote": true}, "check_quorum": {"check_quorum": true},
             "stickiness": {"check_quorum": true}, "leases": {"leases": true}, "read_index": true,
             "responses": true},
-        "settings": settings(), "settings_if_absent": {"fix_unsaved_term": false},
+        "settings": settings(),
+        "settings_if_absent": {"fix_unsaved_term": false, "fix_snapshot_request": false,
+            "fix_priority": false, "fix_silent_learner": false, "fix_unsaved_entries": false,
+            "stray_calls": false, "slow_fetch": false},
         "setting_scopes": {"priority": "node", "advance": "start", "batch_inputs": "node",
             "max_inflight": "node", "max_size_per_msg": "start", "max_committed_size": "start"},
         "setting_excludes": [

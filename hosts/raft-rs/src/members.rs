@@ -76,7 +76,8 @@ impl Node {
         } else {
             (self.raw).apply_conf_change(&decode::<ConfChangeV2>(&entry.data))
         };
-        // All nodes reject a change that would leave no voter.
+        self.limits.windows.clear(); // A peer that returns has the usual window.
+                                     // All nodes reject a change that would leave no voter.
         if let Ok(members) = outcome {
             trace_configuration(entry.index, &members);
             self.members = members;

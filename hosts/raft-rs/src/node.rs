@@ -6,8 +6,19 @@ use raft::prelude::{MessageType::*, *};
 use squall_host::trace::{self, Position};
 use squall_host::{base64, error, now, number, random, Journal, Pending, Start, Store};
 
+use crate::limits::Limits;
 use crate::members::trace_configuration;
 use crate::storage::{content, decode, image, Disk};
+
+const HARMLESS: [&str; 7] = [
+    "snapshot",
+    "request_snapshot",
+    "unreachable",
+    "ping",
+    "resize_window",
+    "resize_ready",
+    "free_buffers",
+];
 
 pub struct Node {
     pub raw: RawNode<Disk>,
@@ -25,6 +36,10 @@ pub struct Node {
     pub applied: Position,
     pub members: ConfState,
     pub store: Store,
+    pub limits: Limits,
+    /// The term and leader after the last input, and when a leader was last known.
+    leader: (u64, u64),
+    led: Duration,
     seen_reads: BTreeSet<u64>,
     /// The peers whose window an action has set to 0.
     closed: Vec<u64>,
@@ -46,11 +61,22 @@ impl Node {
             journal,
             fetches: start.flag("async_fetch").then(Default::default),
             snapshot_wanted: false.into(),
+            requested: 0.into(),
         };
         let logger = slog::Logger::root(slog::Discard, slog::o!());
         trace_configuration(applied.index, &members);
+        let config = crate::config(&start, applied.index);
         Node {
-            raw: RawNode::new(&crate::config(&start, applied.index), disk, &logger).unwrap(),
+            raw: RawNode::new(&config, disk, &logger).unwrap(),
+            limits: Limits {
+                message: [config.max_size_per_msg, u64::MAX]
+                    [usize::from(start.flag("batch_append"))],
+                ready: config.max_committed_size_per_ready,
+                uncommitted: config.max_uncommitted_size,
+                windows: Default::default(),
+            },
+            leader: (0, 0),
+            led: now(),
             advance: start.choice("advance", &["all", "append", "async"]),
             syncing: 0,
             synced: 0,
@@ -97,7 +123,10 @@ impl Node {
 
     fn may_campaign(&self) -> bool {
         let log = &self.raw.raft.raft_log;
-        log.applied >= self.applied.index || !self.start.flag("fix_unsaved_snapshot")
+        let unsaved =
+            self.members.voters.len() == 1 && !self.leads() && log.persisted < log.last_index();
+        (log.applied >= self.applied.index || !self.start.flag("fix_unsaved_snapshot"))
+            && !(unsaved && self.start.flag("fix_unsaved_entries"))
     }
 
     fn receive(&mut self, m: Message) {
@@ -107,10 +136,30 @@ impl Node {
             MsgReadIndex if self.start.flag("fix_repeated_read") => {
                 !self.seen_reads.insert(Pending::id(&m.entries[0].data))
             }
+            // The library would drop acknowledged entries for a snapshot that it no longer wants.
+            MsgSnapshot if self.start.flag("fix_snapshot_request") => {
+                m.get_snapshot().get_metadata().index < self.raw.raft.pending_request_snapshot
+            }
             _ => false,
         };
+        let (raft, start) = (&mut self.raw.raft, &self.start);
+        let usual = (raft.priority, raft.pre_vote);
+        if m.term > raft.term && start.flag("fix_snapshot_request") {
+            raft.pending_request_snapshot = raft::INVALID_INDEX;
+        }
+        let stuck = raft.term == 0 || now() > self.led + 3 * start.timing("election_max_ms");
+        if stuck
+            && matches!(m.msg_type, MsgRequestVote | MsgRequestPreVote)
+            && start.flag("fix_priority")
+        {
+            raft.priority = 0;
+        }
+        // With pre-votes, the library tells a leader of an earlier term.
+        raft.pre_vote |=
+            m.term < raft.term && !raft.promotable() && start.flag("fix_silent_learner");
         // The only errors are for dropped proposals, and for responses from former members.
         let _ = withheld || self.raw.step(m).is_ok();
+        (self.raw.raft.priority, self.raw.raft.pre_vote) = usual;
     }
 
     fn serve(&mut self, request: squall_host::Message) {
@@ -123,6 +172,8 @@ impl Node {
             self.raw.read_index(context);
         } else if !serves || self.raw.propose(context, command.into_bytes()).is_err() {
             self.pending.respond(id, error(11, "not serving"));
+        } else if self.leads() {
+            self.limits.check_proposals(&self.raw.raft);
         }
     }
 
@@ -139,8 +190,11 @@ impl Node {
             "hand_over" => raw.transfer_leader(member),
             "unreachable" if member != raw.raft.id => raw.report_unreachable(member),
             "ping" => raw.ping(),
-            "resize_window" => (raw.raft).adjust_max_inflight_msgs(member, 1 << (random() % 9)),
-            "resize_ready" => (raw.raft).set_max_committed_size_per_ready(1 << (random() % 16)),
+            "resize_window" => self.resize(member, 1 << (random() % 9)),
+            "resize_ready" => {
+                self.limits.ready = 1 << (random() % 16);
+                raw.raft.set_max_committed_size_per_ready(self.limits.ready);
+            }
             "skip_commits" => raw.skip_bcast_commit(random() % 2 == 0),
             "free_buffers" => raw.raft.maybe_free_inflight_buffers(),
             "group_commit" => {
@@ -150,13 +204,30 @@ impl Node {
             }
             "clear_groups" => raw.raft.clear_commit_group(),
             "close_window" => {
-                raw.raft.adjust_max_inflight_msgs(member, 0);
+                self.resize(member, 0);
                 self.closed.push(member);
             }
             "check_quorum" => raw.raft.set_check_quorum(true),
             "set_priority" => raw.set_priority(priority * (random() as i64 % 2)),
             "abort_transfer" => raw.raft.abort_leader_transfer(),
             _ => {}
+        }
+    }
+
+    fn resize(&mut self, id: u64, window: usize) {
+        self.raw.raft.adjust_max_inflight_msgs(id, window);
+        if let Some(peer) = self.raw.raft.prs().get(id) {
+            self.limits.windows.insert(id, (window, peer.ins.count()));
+        }
+    }
+
+    /// They are most frequent after a change of leader, when the state is least settled.
+    fn make_stray_calls(&mut self) {
+        let leader = (self.raw.raft.term, self.raw.raft.leader_id);
+        let changed = std::mem::replace(&mut self.leader, leader) != leader;
+        if self.start.flag("stray_calls") && (changed || random() % 64 == 0) {
+            let chosen = HARMLESS.iter().filter(|_| random() % 3 == 0);
+            chosen.for_each(|name| self.act(name));
         }
     }
 
@@ -177,14 +248,37 @@ impl Node {
         if (changed || !self.closed.is_empty()) && random() % 4 == 0 {
             raft.enable_group_commit(false);
             raft.set_check_quorum(usual.check_quorum);
-            let reopen = |id| raft.adjust_max_inflight_msgs(id, usual.max_inflight_msgs);
-            self.closed.drain(..).for_each(reopen);
+            let closed = std::mem::take(&mut self.closed);
+            closed
+                .into_iter()
+                .for_each(|id| self.resize(id, usual.max_inflight_msgs));
+        }
+        // A requested snapshot may need the commit that the request prevents, so both sides give up.
+        if self.start.flag("fix_snapshot_request") && random() % 8 == 0 {
+            self.raw.raft.pending_request_snapshot = raft::INVALID_INDEX;
+            for (_, peer) in self.raw.raft.mut_prs().iter_mut() {
+                peer.pending_request_snapshot = raft::INVALID_INDEX;
+            }
         }
         self.leave_explicitly();
     }
 
     fn after_input(&mut self) {
         self.observe(false);
+        self.make_stray_calls();
+        let raft = &self.raw.raft;
+        if raft.leader_id != 0 {
+            self.led = now();
+        }
+        if raft.snap().is_some() {
+            self.limits.windows.clear();
+        }
+        self.limits.check_windows(raft);
+        let possible = raft.store().requested.take() <= raft.raft_log.last_index() || !self.leads();
+        assert!(
+            possible || !self.start.flag("fix_snapshot_request"),
+            "the library requests a snapshot beyond its log"
+        );
         let is_empty = |m: &Message| m.msg_type == MsgAppend && m.entries.is_empty();
         let risky = self.start.flag("fix_empty_batch") && self.raw.raft.msgs.iter().any(is_empty);
         (self.raw).set_batch_append(self.start.flag("batch_append") && !risky);
@@ -201,7 +295,12 @@ impl squall_host::Node for Node {
     fn step(&mut self, inbox: Vec<squall_host::Message>) -> Option<Duration> {
         let fetched = self.raw.store().fetches.as_ref().map(|all| all.take());
         for context in fetched.unwrap_or_default() {
-            self.raw.on_entries_fetched(context);
+            match &self.raw.store().fetches {
+                Some(all) if self.start.flag("slow_fetch") && random() % 4 != 0 => {
+                    all.borrow_mut().push(context)
+                }
+                _ => self.raw.on_entries_fetched(context),
+            }
         }
         for message in inbox {
             match (&message.src[..1], message.kind()) {

@@ -34,6 +34,8 @@ impl Node {
             crate::members::trace_configuration(self.applied.index, &self.members);
         }
         self.observe(true);
+        self.limits
+            .check_ready(ready.committed_entries(), ready.messages());
         // A single voter leads at once, and its term is durable only when it has committed.
         let early = self.members.voters.len() == 1 && !self.raw.raft.commit_to_current_term();
         if !(early && self.start.flag("fix_unsaved_term")) {
@@ -59,6 +61,8 @@ impl Node {
         } else {
             self.raw.advance_append(ready)
         };
+        self.limits
+            .check_ready(light.committed_entries(), light.messages());
         if let Some(commit) = light.commit_index() {
             self.raw.mut_store().journal.set_commit(commit);
         }

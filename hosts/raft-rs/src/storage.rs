@@ -12,6 +12,8 @@ pub struct Disk {
     /// The reads that the library awaits, if the setting `async_fetch` is on.
     pub fetches: Option<RefCell<Vec<GetEntriesContext>>>,
     pub snapshot_wanted: Cell<bool>,
+    /// The highest index that the library has requested a snapshot for.
+    pub requested: Cell<u64>,
 }
 
 pub fn encode(message: &impl Proto) -> Vec<u8> {
@@ -72,6 +74,7 @@ impl Storage for Disk {
         max_size: impl Into<Option<u64>>,
         context: GetEntriesContext,
     ) -> Result<Vec<Entry>> {
+        assert!(low <= high, "the library reads a reversed range");
         self.journal.entry(low).ok_or(Compacted)?;
         if let (Some(fetches), true) = (&self.fetches, context.can_async() && random() % 4 == 0) {
             fetches.borrow_mut().push(context);
@@ -99,6 +102,7 @@ impl Storage for Disk {
 
     /// A node rejects a snapshot from before it was added.
     fn snapshot(&self, request_index: u64, to: u64) -> Result<Snapshot> {
+        self.requested.set(self.requested.get().max(request_index));
         let snapshot: Snapshot = decode(&self.journal.snapshot().data);
         let last = snapshot.get_metadata();
         let c = last.get_conf_state();

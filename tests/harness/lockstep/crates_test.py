@@ -158,6 +158,28 @@ class FromCratesIo(Sample):
         self.assertIn("is a learner", self.squall(1, f"{flags} --seeds 40 --set fix_nonvoter_campaign=false"))
         self.squall(0, f"{flags} --seeds 5")
 
+    def test_raft_rs_must_keep_its_limits(self) -> None:
+        self.environment.setdefault("CARGO_TARGET_DIR", str(self.folder / "target"))
+        self.build("raft-rs")
+        flags = ("sim --bin ./raft-rs-host --seed 1 --seeds 10 --jobs 1 --no-shrink --time-limit 5 --rate 200 "
+                 "--faults partition,pause --interval 1 --set stray_calls=true --set max_size_per_msg=0 "
+                 "--set max_uncommitted_size=300 --set ask_snapshots=true")
+        self.squall(0, flags)
+        cache = Path(os.environ.get("CARGO_HOME") or Path.home() / ".cargo")
+        release = next(cache.glob("registry/src/*/raft-0.7.0"))
+        for file, old, new, message in (
+                ("raft.rs", "max_msg_size: c.max_size_per_msg", "max_msg_size: 1000", "exceeds max_size_per_msg"),
+                ("raft.rs", "_per_ready = size", "_per_ready = size + 1000", "exceeds max_committed_size_per_ready"),
+                ("raft.rs", "size + self.uncommitted_size <=", "size <=", "exceed max_uncommitted_size"),
+                ("raft.rs", "set_cap(cap)", "set_cap(cap * 64)", "exceeds its max_inflight_msgs"),
+                ("raft.rs", "_snapshot = request_index;", "_snapshot = request_index + 9;", "beyond its log")):
+            with self.subTest(message):
+                shutil.copytree(release, self.folder / "raft", dirs_exist_ok=True)
+                self.write(f"raft/src/{file}", (release / "src" / file).read_text().replace(old, new))
+                done = self.run_build(ROOT / "hosts/raft-rs/build", "raft-rs-host", SQUALL_LIBRARY="raft")
+                self.assertEqual(done.returncode, 0, done.stderr)
+                self.assertIn(message, self.squall(1, flags))
+
 
 if __name__ == "__main__":
     cases = sys.argv[2:] or ["RustBuild", *(["FromCratesIo"] if os.environ.get("SQUALL_LONG_TESTS") else [])]
