@@ -3,7 +3,7 @@
 use std::sync::{Arc, Mutex};
 
 use futures_util::FutureExt;
-use openraft::impls::ProgressResponder;
+use openraft::impls::{BasicNode, ProgressResponder};
 use openraft::raft::ClientWriteResult;
 use squall_host::{Start, Store, Value};
 use squall_openraft::{Application, Responder};
@@ -61,6 +61,10 @@ impl Application for Host {
 
     fn digest(&self) -> u64 {
         self.values.lock().unwrap().hash
+    }
+
+    fn address(number: u64) -> BasicNode {
+        BasicNode::new(number)
     }
 
     fn snapshot_to_bytes(snapshot: String) -> Vec<u8> {

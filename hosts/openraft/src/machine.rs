@@ -7,6 +7,7 @@ use futures_util::{Stream, TryStreamExt};
 use openraft::storage::{EntryResponder, RaftSnapshotBuilder, RaftStateMachine};
 use openraft::type_config::alias::{self, EntryOf, LogIdOf, StoredMembershipOf};
 use openraft::{EntryPayload, LogIdOptionExt};
+use serde::de::IgnoredAny;
 use squall_host::tokio::{preempt, sync, sync_directory};
 use squall_host::{fs, random, Log, Start, Store, Value};
 
@@ -32,10 +33,12 @@ impl Machine {
             let (meta, snapshot) = serde_json::from_slice(&bytes).unwrap();
             Snapshot { meta, snapshot }
         });
+        // A durable machine need not offer its snapshot after a restart.
+        let forgets = start.flag("durable_machine") && start.flag("forget_snapshots");
         let mut machine = Machine {
             values: Arc::default(),
             applied: Meta::default(),
-            saved: Arc::new(saved.clone().into()),
+            saved: Arc::new(saved.clone().filter(|_| !forgets).into()),
             journal: start.flag("durable_machine").then_some(journal),
             defer_snapshots: start.flag("defer_snapshots"),
         };
@@ -69,6 +72,12 @@ impl Machine {
         }
         Value::Null
     }
+}
+
+/// Returns the last entry of the saved snapshot.
+pub fn covered() -> Option<LogIdOf<C>> {
+    let (meta, _): (Meta, IgnoredAny) = serde_json::from_slice(&fs::read("snapshot")?).unwrap();
+    meta.last_log_id
 }
 
 /// A build may finish after a newer snapshot was installed, and must not replace it.

@@ -44,9 +44,11 @@ fn main() {
     settings["defer_snapshots"] = json!([false, true]);
     settings["responders"] = json!([false, true]);
     settings["sync_truncations"] = json!([true, true, true, false]);
+    settings["forget_snapshots"] = json!([false, true]);
     hello["settings_if_absent"]["responders"] = json!(false);
+    hello["settings_if_absent"]["forget_snapshots"] = json!(false);
     hello["setting_scopes"] = json!({"background_flush": "node", "durable_machine": "node",
-        "save_committed": "node", "max_in_snapshot_log_to_keep": "node"});
+        "save_committed": "node", "stray_calls": "node", "max_in_snapshot_log_to_keep": "node"});
     squall_host::tokio::serve(hello, |start, inbox| match start.flag("standard_leader") {
         true => run::<standard::application::Host>(start, inbox).boxed(),
         false => run::<advanced::application::Host>(start, inbox).boxed(),

@@ -9,12 +9,13 @@ use std::sync::{Arc, Mutex, MutexGuard};
 use openraft::storage::{IOFlushed, LogState, RaftLogReader, RaftLogStorage};
 use openraft::type_config::alias::{EntryOf, LogIdOf, VoteOf};
 use openraft::type_config::TypeConfigExt;
+use openraft::LogIdOptionExt;
 use serde::{Deserialize, Serialize};
 use squall_host::tokio::{preempt, spawn, sync};
 use squall_host::{Log, Start};
 use tokio::sync::mpsc::{unbounded_channel, UnboundedSender};
 
-use super::C;
+use super::{machine::covered, C};
 
 #[derive(Serialize, Deserialize)]
 enum Record {
@@ -34,6 +35,35 @@ struct State {
 }
 
 impl State {
+    fn last(&self) -> Option<LogIdOf<C>> {
+        self.entries
+            .values()
+            .next_back()
+            .map(|last| last.log_id)
+            .or(self.purged)
+    }
+
+    /// Returns whether openraft's contract allows this write.
+    fn allows(&self, record: &Record) -> bool {
+        match record {
+            Record::Vote(vote) => self.vote.is_none_or(|old| old <= *vote),
+            Record::Entry(new) => {
+                new.log_id.index == self.last().next_index() && Some(new.log_id) > self.last()
+            }
+            Record::Truncate(last) => *last >= self.purged,
+            // A durable machine may be ahead of the whole log.
+            Record::Purge(last) => {
+                Some(*last) >= self.purged
+                    && (Some(*last) <= covered() || Some(*last) > self.last())
+            }
+            Record::Committed(last) => *last <= self.last(),
+        }
+    }
+
+    fn read(&self, range: impl RangeBounds<u64>) -> Vec<EntryOf<C>> {
+        self.entries.range(range).map(|at| at.1.clone()).collect()
+    }
+
     fn replay(&mut self, record: Record) {
         match record {
             Record::Vote(vote) => self.vote = Some(vote),
@@ -56,6 +86,8 @@ pub struct LogStore {
     file: Log,
     /// Each is called after the next sync.
     callbacks: UnboundedSender<IOFlushed<C>>,
+    /// The end of this reader's last range.
+    requested: u64,
     background_flush: bool,
     save_committed: bool,
     short_reads: bool,
@@ -81,6 +113,7 @@ impl LogStore {
             state: Arc::new(state.into()),
             file,
             callbacks,
+            requested: 0,
             background_flush: start.flag("background_flush"),
             save_committed: start.flag("save_committed"),
             short_reads: start.flag("short_reads"),
@@ -93,7 +126,13 @@ impl LogStore {
     }
 
     fn write(&self, record: Record) -> io::Result<()> {
-        self.file.append(&serde_json::to_vec(&record)?);
+        let text = serde_json::to_string(&record)?;
+        let kind = text.split('"').nth(1).unwrap_or_default();
+        assert!(
+            self.state().allows(&record),
+            "openraft breaks its store's contract: {kind}"
+        );
+        self.file.append(text.as_bytes());
         self.state().replay(record);
         Ok(())
     }
@@ -117,13 +156,23 @@ impl RaftLogReader<C> for LogStore {
     {
         preempt().await;
         squall_openraft::store_error()?;
-        let state = self.state();
-        Ok(state.entries.range(range).map(|at| at.1.clone()).collect())
+        Ok(self.state().read(range))
     }
 
     async fn limited_get_log_entries(&mut self, from: u64, to: u64) -> io::Result<Vec<EntryOf<C>>> {
-        let limit = if self.short_reads { from + 2 } else { to };
-        self.try_get_log_entries(from..to.min(limit)).await
+        assert!(from <= to, "openraft reads a reversed range");
+        preempt().await;
+        // Each place counts as a kind of call, and a seek is much rarer than a sequential read.
+        match (1..from).contains(&std::mem::replace(&mut self.requested, to)) {
+            true => squall_openraft::store_error()?,
+            false => squall_openraft::store_error()?,
+        }
+        let (state, limit) = (self.state(), if self.short_reads { from + 2 } else { to });
+        assert!(
+            from >= state.purged.next_index(),
+            "openraft replicates purged entries"
+        );
+        Ok(state.read(from..to.min(limit)))
     }
 
     async fn read_vote(&mut self) -> io::Result<Option<VoteOf<C>>> {
@@ -136,10 +185,9 @@ impl RaftLogStorage<C> for LogStore {
 
     async fn get_log_state(&mut self) -> io::Result<LogState<C>> {
         let state = self.state();
-        let last = state.entries.values().next_back().map(|last| last.log_id);
         Ok(LogState {
             last_purged_log_id: state.purged,
-            last_log_id: last.or(state.purged),
+            last_log_id: state.last(),
         })
     }
 

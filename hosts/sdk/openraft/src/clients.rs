@@ -1,5 +1,6 @@
 //! Serves Maelstrom's requests, with the kind of read that the setting `reads` selects.
 
+use std::future::Future;
 use std::iter::zip;
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
@@ -29,6 +30,17 @@ pub struct Clients<A: Application> {
     /// The requests of the next batch, with the setting `batch_writes`.
     batch: Option<Mutex<Vec<Message>>>,
     batch_responders: bool,
+    impatient: bool,
+}
+
+/// An impatient application drops some calls before they return.
+pub async fn abandon<T>(call: impl Future<Output = T>, impatient: bool) -> Option<T> {
+    match impatient && random() % 16 == 0 {
+        true => timeout(Duration::from_millis(random() % 10), call)
+            .await
+            .ok(),
+        false => Some(call.await),
+    }
 }
 
 impl<A: Application> Clients<A> {
@@ -41,24 +53,27 @@ impl<A: Application> Clients<A> {
             renew_lease: start.flag("renew_lease"),
             batch: start.flag("batch_writes").then(Mutex::default),
             batch_responders: start.flag("batch_responders"),
+            impatient: start.flag("impatient"),
         }
     }
 
     pub async fn serve(self: Arc<Self>, request: Message) {
-        let response = if request.kind() != "read" || self.reads == "log" {
-            match &self.batch {
-                Some(batch) => return self.propose_batch(batch, request).await,
-                None => {
-                    let result = self.write(A::command(&request.body)).await;
-                    self.response(&request.body, result).await
-                }
+        let writes = request.kind() != "read" || self.reads == "log";
+        if let Some(batch) = self.batch.as_ref().filter(|_| writes) {
+            return self.propose_batch(batch, request).await;
+        }
+        let response = async {
+            if writes {
+                let result = self.write(A::command(&request.body)).await;
+                self.response(&request.body, result).await
+            } else if self.confirm_read().await {
+                self.application.read(&request.body)
+            } else {
+                error(11, "no leader confirmed the read")
             }
-        } else if self.confirm_read().await {
-            self.application.read(&request.body)
-        } else {
-            error(11, "no leader confirmed the read")
         };
-        reply(&request, response);
+        let response = abandon(response, self.impatient).await;
+        reply(&request, response.unwrap_or_else(|| error(13, "abandoned")));
     }
 
     async fn response(
@@ -135,7 +150,7 @@ impl<A: Application> Clients<A> {
     }
 
     async fn confirm_read(&self) -> bool {
-        let option = match (self.reads, self.raft.current_leader().await) {
+        let mut option = match (self.reads, self.raft.current_leader().await) {
             ("follower", Some(leader)) if leader != *self.raft.node_id() => {
                 return timeout(self.limit, self.follow(leader)).await == Ok(Some(()));
             }
@@ -143,6 +158,9 @@ impl<A: Application> Clients<A> {
             ("lease", _) => ReadPolicy::LeaseRead.into(),
             _ => ReadPolicy::ReadIndex.into(),
         };
+        if self.impatient && random() % 8 == 0 {
+            option = option.with_wait_timeout(Duration::from_millis(random() % 10));
+        }
         version::confirm(&self.raft, option).await
     }
 

@@ -3,6 +3,7 @@
 //! Implement [`Application`] and call [`serve`]. This crate supplies the network, the clients'
 //! front end, an operator and the traces, and samples openraft's configuration.
 
+mod audit;
 mod clients;
 mod duties;
 mod log;
@@ -19,7 +20,6 @@ mod types;
 #[cfg_attr(not(feature = "alpha"), path = "version/current.rs")]
 mod version;
 
-use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -28,7 +28,7 @@ use openraft::raft::ClientWriteResult;
 use openraft::storage::{RaftLogStorage, RaftStateMachine};
 use openraft::type_config::alias::{DOf, NodeOf, ROf, WriteResponderOf};
 use squall_host::tokio::{listen, sleep, spawn, Inbox};
-use squall_host::{number, random, Start, Value};
+use squall_host::{number, random, Log, Start, Value};
 use tokio::sync::Mutex;
 
 pub use restarts::store_error;
@@ -65,6 +65,11 @@ pub trait Application: Sized + Send + Sync + 'static {
         0
     }
 
+    /// Returns a node's details with a new address for each number. The default never moves a node.
+    fn address(_number: u64) -> NodeOf<Self::Types> {
+        Default::default()
+    }
+
     fn snapshot_to_bytes(snapshot: SnapshotData<Self>) -> Vec<u8>;
 
     fn snapshot_from_bytes(bytes: Vec<u8>) -> SnapshotData<Self>;
@@ -91,6 +96,16 @@ pub async fn run<A: Application>(start: Start, mut inbox: Inbox) {
     let (id, config) = (number(&start.name), Arc::new(settings::config(&start)));
     let (application, mut log, mut machine) = A::open(&start);
     machine::recover(&start, &application, &mut log, &mut machine).await;
+    restarts::begin(&start);
+    let marks = start.flag("audit").then(|| {
+        let (marks, records) = Log::open(&start, "squall.applied");
+        (
+            marks,
+            records
+                .last()
+                .map_or(0, |mark| u64::from_le_bytes(mark[..].try_into().unwrap())),
+        )
+    });
     let (start, application) = (Arc::new(start), Arc::new(application));
     // Each instance of openraft holds these locks until it drops its stores.
     let (log, machine) = (Arc::new(Mutex::new(log)), Arc::new(Mutex::new(machine)));
@@ -100,11 +115,14 @@ pub async fn run<A: Application>(start: Start, mut inbox: Inbox) {
             inner: machine.clone().lock_owned().await,
         };
         let traced = log::Traced(log.clone().lock_owned().await);
-        let network = network::Network::<A>::new(&start);
+        let network = network::Network::<A>::new(&start, &config);
         restarts::allow_stop(false);
         match Raft::<A>::build(id, config.clone(), network, traced, machine).await {
             Ok(raft) => {
                 launch(raft.clone(), &start);
+                if let Some(marks) = marks.clone() {
+                    spawn(audit::run(raft.clone(), marks));
+                }
                 // A restarted leader skips the pre-vote, which Squall allows once for each action.
                 restarts::fail_stores_for(Duration::ZERO);
                 tokio::select! {
@@ -138,12 +156,23 @@ async fn dispatch<A: Application>(
     inbox: &mut Inbox,
 ) {
     duties::begin(raft, start);
+    let (strays, impatient) = (start.flag("stray_calls"), start.flag("impatient"));
+    let stray = |name| spawn(operator::act(raft.clone(), name, start.clone()));
+    if strays {
+        let _ = operator::HARMLESS.map(stray);
+    }
     let initializes = !start.flag("one_initializer") || start.nodes.first() == Some(&start.name);
     if start.body["join"] != true && initializes {
-        let founder = |name: &String| (number(name), NodeOf::<A::Types>::default());
+        let (raft, founders) = (raft.clone(), operator::founders::<A>(start));
+        let delay = 3 * raft.config().election_timeout_max;
         // openraft refuses this if the node has any state.
-        let founders = BTreeMap::from_iter(start.nodes.iter().map(founder));
-        let _ = raft.initialize(founders).await;
+        let initialize = async move { drop(raft.initialize(founders).await) };
+        match start.flag("late_initialize") {
+            true => drop(spawn(
+                sleep(Duration::from_millis(random() % delay)).then(|()| initialize),
+            )),
+            false => initialize.await,
+        }
     }
     let clients = Arc::new(clients::Clients::new(start, raft.clone(), application));
     let (unary, mut listener) = (start.flag("unary_handler"), listen());
@@ -153,8 +182,16 @@ async fn dispatch<A: Application>(
             Some(connection) = listener.recv() => drop(spawn(peers::serve_stream(raft, connection))),
             Some(message) = inbox.recv() => match &message.src[..1] {
                 _ if !message.body["in_reply_to"].is_null() => {}
-                "n" => drop(spawn(peers::serve_call(raft, message, unary))),
-                "c" => drop(spawn(clients.clone().serve(message))),
+                "n" => {
+                    let call = peers::serve_call(raft, message, unary);
+                    spawn(clients::abandon(call, impatient));
+                }
+                "c" => {
+                    if strays && random() % 8 == 0 {
+                        stray(operator::HARMLESS[random() as usize % operator::HARMLESS.len()]);
+                    }
+                    spawn(clients.clone().serve(message));
+                }
                 _ => drop(spawn(operator::operate(raft, message, start.clone()))),
             },
         }

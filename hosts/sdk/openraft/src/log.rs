@@ -10,6 +10,7 @@ use openraft::type_config::TypeConfigExt;
 use squall_host::trace;
 use tokio::sync::OwnedMutexGuard;
 
+use crate::restarts::linger;
 use crate::tracer::{self, Members};
 use crate::types::{members, position, vote};
 use crate::{store_error, Types};
@@ -26,6 +27,8 @@ pub async fn settle<C: Types>(log: &mut impl RaftLogStorage<C>) {
         saved.expect("the vote cannot be saved");
         tracer::with(tracer::Tracer::flushed);
     }
+    // The next instance never hears of the earlier appends.
+    tracer::with(|tracer| (tracer.truncations, tracer.reported) = (tracer.truncations + 1, 0));
 }
 
 pub fn memberships<C: Types>(entries: &[C::Entry]) -> Vec<Members> {
@@ -44,6 +47,7 @@ impl<C: Types, L: RaftLogStorage<C>> RaftLogStorage<C> for Traced<L> {
     }
 
     async fn get_log_reader(&mut self) -> L::LogReader {
+        linger().await;
         self.0.get_log_reader().await
     }
 
@@ -57,6 +61,7 @@ impl<C: Types, L: RaftLogStorage<C>> RaftLogStorage<C> for Traced<L> {
 
     async fn save_committed(&mut self, last: Option<LogIdOf<C>>) -> io::Result<()> {
         tracer::with(|tracer| tracer.committed(position::<C>(last.as_ref()).index));
+        linger().await;
         store_error()?;
         self.0.save_committed(last).await
     }
@@ -75,17 +80,23 @@ impl<C: Types, L: RaftLogStorage<C>> RaftLogStorage<C> for Traced<L> {
         let added = Vec::from_iter(added.filter(|new| new.index > 0));
         tracer::with(|tracer| tracer.appended(&added, memberships::<C>(&entries)));
 
-        let truncations = tracer::with(|tracer| tracer.truncations);
+        let (truncations, vote) = tracer::with(|tracer| (tracer.truncations, tracer.vote));
         let (signal, flushed) = C::oneshot();
         let mut forward = Box::pin(async move {
             // If the store drops the callback, openraft never hears of it either.
             let Ok(result): Result<io::Result<()>, _> = flushed.await else {
                 return;
             };
+            linger().await; // Callbacks may overtake each other.
             let result = result.and_then(|()| store_error());
             let current = tracer::with(|tracer| tracer.truncations == truncations);
             if let Some(last) = added.last().filter(|_| current && result.is_ok()) {
-                tracer::with(|tracer| tracer.confirmed(*last));
+                tracer::with(|tracer| {
+                    tracer.confirmed(*last);
+                    if tracer.vote == vote {
+                        tracer.reported = tracer.reported.max(last.index);
+                    }
+                });
             }
             callback.io_completed(result);
         });
@@ -93,6 +104,7 @@ impl<C: Types, L: RaftLogStorage<C>> RaftLogStorage<C> for Traced<L> {
         if (&mut forward).now_or_never().is_none() {
             tokio::spawn(forward);
         }
+        linger().await;
         Ok(())
     }
 
@@ -103,6 +115,7 @@ impl<C: Types, L: RaftLogStorage<C>> RaftLogStorage<C> for Traced<L> {
     }
 
     async fn purge(&mut self, last: LogIdOf<C>) -> io::Result<()> {
+        linger().await;
         store_error()?;
         self.0.purge(last).await
     }

@@ -17,16 +17,18 @@ use openraft::raft::{
     VoteRequest, VoteResponse,
 };
 use openraft::type_config::alias::{SnapshotOf, VoteOf};
-use openraft::{RaftNetworkFactory, RaftNetworkV2};
+use openraft::vote::{RaftLeaderId, RaftVote};
+use openraft::{Config, LogIdOptionExt, RaftNetworkFactory, RaftNetworkV2};
 use serde::de::DeserializeOwned;
-use squall_host::tokio::{call, sleep_until, timeout, Connection};
-use squall_host::{base64, fields, random, Start, Value};
+use squall_host::tokio::{call, sleep_until, spawn, timeout, Connection};
+use squall_host::{base64, fields, json, random, Start, Value};
 use tokio::time::Instant;
 
 use crate::peers::{body, parse, Appended};
-use crate::types::{position, term};
+use crate::tracer::{self, Refusal};
+use crate::types::{position, term, vote};
 use crate::version::{self, AppendResult, UnaryResult};
-use crate::{Application, SnapshotData, Types};
+use crate::{restarts, Application, SnapshotData, Types};
 
 /// This many appends of a stream may await their responses.
 const WINDOW: usize = 16;
@@ -36,6 +38,12 @@ type Responses<'s, C> = BoxStream<'s, Outcome<C, AppendResult<C>>>;
 
 pub struct Network<A> {
     peer: u64,
+    /// The peer's details when the client was created, as JSON.
+    address: String,
+    created: Instant,
+    max_entries: u64,
+    eager: bool,
+    empty: bool,
     pipeline: bool,
     partial: bool,
     back_off: bool,
@@ -43,6 +51,19 @@ pub struct Network<A> {
     cancel_snapshots: bool,
     timeout_factor: u32,
     application: PhantomData<A>,
+}
+
+fn check_append<C: Types>(request: &AppendEntriesRequest<C>, limit: u64) {
+    let mut entries = (request.prev_log_id.next_index()..).zip(&request.entries);
+    let consecutive = entries.all(|(index, entry)| entry.index() == index);
+    assert!(
+        consecutive,
+        "openraft sends entries that do not follow prev_log_id"
+    );
+    assert!(
+        request.entries.len() as u64 <= limit,
+        "openraft exceeds max_payload_entries"
+    );
 }
 
 fn append_request<C: Types>(request: &AppendEntriesRequest<C>) -> Value {
@@ -58,9 +79,14 @@ fn append_request<C: Types>(request: &AppendEntriesRequest<C>) -> Value {
 }
 
 impl<C: Types, A: Application<Types = C>> Network<A> {
-    pub fn new(start: &Start) -> Self {
+    pub fn new(start: &Start, config: &Config) -> Self {
         Network {
             peer: 0,
+            address: String::new(),
+            created: Instant::now(),
+            max_entries: config.max_payload_entries,
+            eager: start.flag("eager_streams"),
+            empty: start.flag("empty_appends"),
             pipeline: start.flag("pipeline"),
             partial: start.flag("partial_appends"),
             back_off: start.flag("back_off"),
@@ -86,7 +112,15 @@ impl<C: Types, A: Application<Types = C>> Network<A> {
         }
     }
 
+    fn check_address(&self) -> Outcome<C, ()> {
+        match tracer::with(|tracer| tracer.moved.contains(&self.address)) {
+            true => Err(Unreachable::new(&io::Error::other("the peer has moved")).into()),
+            false => Ok(()),
+        }
+    }
+
     async fn call<T: DeserializeOwned>(&self, request: Value, option: RPCOption) -> Outcome<C, T> {
+        self.check_address()?;
         let limit = option.soft_ttl() * self.timeout_factor;
         match call(&format!("n{}", self.peer), request, limit).await {
             Ok(response) => Ok(parse(&response)),
@@ -94,17 +128,31 @@ impl<C: Types, A: Application<Types = C>> Network<A> {
         }
     }
 
-    fn vote_request(request: &VoteRequest<C>, pre_vote: bool) -> Value {
+    async fn ask(
+        &self,
+        request: VoteRequest<C>,
+        option: RPCOption,
+        pre_vote: bool,
+    ) -> Outcome<C, VoteResponse<C>> {
         let last = position::<C>(request.last_log_id.as_ref());
-        let transfer = version::follows_transfer(request);
+        let transfer = version::follows_transfer(&request);
         let raft = fields::vote_request(term::<C>(&request.vote), last, pre_vote, transfer);
-        body(if pre_vote { "pre_vote" } else { "vote" }, request, raft)
+        let message = body(if pre_vote { "pre_vote" } else { "vote" }, &request, raft);
+        let response: VoteResponse<C> = self.call(message, option).await?;
+        let refusal = (!response.vote_granted).then(|| Refusal {
+            term: response.vote.leader_id().term(),
+            candidacy: (!pre_vote).then(|| vote::<C>(&request.vote)),
+            asked: self.created,
+        });
+        tracer::with(|tracer| tracer.refusal = refusal.or(tracer.refusal));
+        Ok(response)
     }
 
     async fn pipeline<S>(&self, input: S, ttl: Duration) -> Outcome<C, Responses<'_, C>>
     where
         S: Stream<Item = AppendEntriesRequest<C>> + Send + Unpin + 'static,
     {
+        self.check_address()?;
         let limit = ttl * self.timeout_factor;
         let connection = timeout(limit * 2, Connection::connect(&format!("n{}", self.peer))).await;
         let connection = connection.unwrap_or_else(|late| Err(late.into()));
@@ -143,8 +191,15 @@ impl<C: Types, A: Application<Types = C>> Network<A> {
 impl<C: Types, A: Application<Types = C>> RaftNetworkFactory<C> for Network<A> {
     type Network = Self;
 
-    async fn new_client(&mut self, peer: u64, _: &C::Node) -> Self {
-        Network { peer, ..*self }
+    async fn new_client(&mut self, peer: u64, node: &C::Node) -> Self {
+        let (address, created) = (json!(node).to_string(), Instant::now());
+        restarts::linger().await;
+        Network {
+            peer,
+            address,
+            created,
+            ..*self
+        }
     }
 }
 
@@ -156,7 +211,9 @@ impl<C: Types, A: Application<Types = C>> RaftNetworkV2<C> for Network<A> {
         mut request: AppendEntriesRequest<C>,
         option: RPCOption,
     ) -> Outcome<C, UnaryResult<C>> {
-        if self.partial {
+        if self.empty && random() % 8 == 0 {
+            request.entries.clear();
+        } else if self.partial {
             // A transport may send a prefix, for example to limit the size of its messages.
             request.entries.truncate(request.entries.len().div_ceil(2));
         }
@@ -172,6 +229,21 @@ impl<C: Types, A: Application<Types = C>> RaftNetworkV2<C> for Network<A> {
     where
         S: Stream<Item = AppendEntriesRequest<C>> + Send + Unpin + 'static,
     {
+        let limit = self.max_entries;
+        let mut input = input
+            .inspect(move |request| check_append(request, limit))
+            .boxed();
+        if self.eager {
+            // This task reads ahead, and may outlive the stream of responses.
+            let (sender, mut queue) = tokio::sync::mpsc::channel(2);
+            spawn(async move {
+                while let Some(request) = input.next().await {
+                    sender.send(request).await.ok()?;
+                }
+                Some(())
+            });
+            input = stream::poll_fn(move |context| queue.poll_recv(context)).boxed();
+        }
         match self.pipeline {
             true => Box::pin(self.pipeline(input, option.soft_ttl())),
             false => stream_append_sequential(self, input, option),
@@ -183,7 +255,7 @@ impl<C: Types, A: Application<Types = C>> RaftNetworkV2<C> for Network<A> {
         request: VoteRequest<C>,
         option: RPCOption,
     ) -> Outcome<C, VoteResponse<C>> {
-        self.call(Self::vote_request(&request, false), option).await
+        self.ask(request, option, false).await
     }
 
     async fn pre_vote(
@@ -191,7 +263,7 @@ impl<C: Types, A: Application<Types = C>> RaftNetworkV2<C> for Network<A> {
         request: VoteRequest<C>,
         option: RPCOption,
     ) -> Outcome<C, VoteResponse<C>> {
-        self.call(Self::vote_request(&request, true), option).await
+        self.ask(request, option, true).await
     }
 
     async fn full_snapshot(

@@ -7,17 +7,18 @@ use std::time::Duration;
 
 use openraft::async_runtime::WatchReceiver;
 use openraft::entry::RaftPayload;
+use openraft::type_config::alias::NodeOf;
 use openraft::vote::{RaftLeaderId, RaftVote};
 use openraft::{ChangeMembers, Membership, Precondition, RaftMetrics, ServerState};
 use squall_host::tokio::{sleep, spawn};
-use squall_host::{number, random, trace, Message, Start, Value};
+use squall_host::{json, number, random, trace, Message, Start, Value};
 use tokio::task::JoinHandle;
 
 use crate::tracer::{self, Members};
 use crate::types::{members, position, vote};
 use crate::{restarts, Application, Raft, Types};
 
-pub const ACTIONS: [&str; 12] = [
+pub const ACTIONS: [&str; 15] = [
     "elect",
     "heartbeat",
     "snapshot",
@@ -30,6 +31,19 @@ pub const ACTIONS: [&str; 12] = [
     "switch_pre_vote",
     "shutdown",
     "store_error",
+    "force_election",
+    "hand_over",
+    "move",
+];
+
+/// These disturb no leader, so `stray_calls` makes them in any state.
+pub const HARMLESS: [&str; 6] = [
+    "heartbeat",
+    "snapshot",
+    "purge_part",
+    "blank",
+    "move",
+    "inspect",
 ];
 
 /// Reports what only the metrics show, and ends joint configurations, until openraft stops.
@@ -112,10 +126,28 @@ fn node(name: &Value) -> u64 {
 
 /// Squall repeats its requests, so refusals are ignored.
 pub async fn operate<A: Application>(raft: Raft<A>, request: Message, start: Arc<Start>) {
-    let (trigger, body) = (raft.trigger(), &request.body);
+    let body = &request.body;
     match body["name"].as_str().unwrap_or(request.kind()) {
         "change_members" => change_members(&raft, body, &start).await,
-        "transfer" => drop(trigger.transfer_leader(node(&body["to"])).await),
+        "transfer" => drop(raft.trigger().transfer_leader(node(&body["to"])).await),
+        name => act(raft, name, start).await,
+    }
+}
+
+pub async fn act<A: Application>(raft: Raft<A>, name: &str, start: Arc<Start>) {
+    let trigger = raft.trigger();
+    match name {
+        "force_election" => drop(trigger.elect(false).await),
+        "hand_over" => drop(trigger.transfer_leader(any(&current(&raft).voters)).await),
+        "move" => move_node(&raft).await,
+        "inspect" => {
+            let _ = raft.get_snapshot().await;
+            let _ = raft.with_state_machine(|_| Box::pin(async {})).await;
+            if raft.is_initialized().await.unwrap_or(false) {
+                let again = raft.initialize(founders::<A>(&start)).await;
+                assert!(again.is_err(), "openraft was initialized twice");
+            }
+        }
         "elect" => drop(
             trigger
                 .elect(raft.config().enable_pre_vote == Some(true))
@@ -126,7 +158,10 @@ pub async fn operate<A: Application>(raft: Raft<A>, request: Message, start: Arc
         "purge" => drop(trigger.purge_log(u64::MAX - 1).await),
         "blank" => drop(raft.write_blank().await),
         "reset_backoff" => drop(trigger.reset_backoff(current(&raft).voters).await),
-        "refresh" => drop(trigger.refresh_server_state(None, None).await),
+        "refresh" => {
+            tracer::with(|tracer| tracer.refreshed = true);
+            drop(trigger.refresh_server_state(None, None).await);
+        }
         "purge_part" => {
             let last = raft.metrics().borrow_watched().last_log_index.unwrap_or(0);
             drop(trigger.purge_log(last.saturating_sub(random() % 32)).await);
@@ -145,6 +180,41 @@ pub async fn operate<A: Application>(raft: Raft<A>, request: Message, start: Arc
             restarts::fail_stores_for(start.timing("election_min_ms"));
         }
         _ => {}
+    }
+}
+
+pub fn founders<A: Application>(start: &Start) -> BTreeMap<u64, NodeOf<A::Types>> {
+    let founder = |name: &String| (number(name), Default::default());
+    start.nodes.iter().map(founder).collect()
+}
+
+/// Returns 0, which names no node, if there is none.
+fn any(nodes: &[u64]) -> u64 {
+    *nodes
+        .get(random() as usize % nodes.len().max(1))
+        .unwrap_or(&0)
+}
+
+/// Once the new address is committed, this node no longer reaches the peer at the old one.
+async fn move_node<C: Types, A: Application<Types = C>>(raft: &Raft<A>) {
+    let (now, guards) = (current(raft), guards(raft, true));
+    let id = any(&[now.voters, now.learners].concat());
+    let old = raft
+        .metrics()
+        .borrow_watched()
+        .membership_config
+        .get_node(&id)
+        .cloned();
+    let change = ChangeMembers::SetNodes([(id, A::address(random()))].into());
+    if now.outgoing.is_empty()
+        && raft
+            .change_membership_if(change, true, guards)
+            .await
+            .is_ok()
+    {
+        // A node that is added again has the default address.
+        let old = old.filter(|old| *old != C::Node::default());
+        tracer::with(|tracer| tracer.moved.extend(old.map(|old| json!(old).to_string())));
     }
 }
 
@@ -174,7 +244,8 @@ async fn change_members<C: Types, A: Application<Types = C>>(
     // express. Guards keep a change from meeting one that this node has not shown yet.
     let joint = !now.outgoing.is_empty();
     let overlaps = joint || tracer::with(|tracer| tracer.changes > 0);
-    let guards = guards(raft, overlaps || start.flag("guarded_changes"));
+    let relative = !joint && start.flag("relative_changes");
+    let guards = guards(raft, overlaps || relative || start.flag("guarded_changes"));
     let mut voters = BTreeSet::from_iter(now.voters.clone());
     let mut nodes = BTreeSet::from_iter([&now.voters[..], &now.outgoing, &now.learners].concat());
     let (mut added, mut removed, mut retain) = (BTreeMap::new(), BTreeSet::new(), false);
@@ -213,15 +284,28 @@ async fn change_members<C: Types, A: Application<Types = C>>(
                 return;
             }
         }
-        if third {
-            return;
+        match (third, relative) {
+            (true, _) => return,
+            (_, true) => difference(&now.voters.into_iter().collect(), &voters),
+            _ => ChangeMembers::ReplaceAllVoters(voters),
         }
-        ChangeMembers::ReplaceAllVoters(voters)
     };
     let _ = match guards.is_empty() {
         true => pending(raft, raft.change_membership(change, retain)).await,
         false => pending(raft, raft.change_membership_if(change, retain, guards)).await,
     };
+}
+
+fn difference<N: openraft::Node>(
+    old: &BTreeSet<u64>,
+    new: &BTreeSet<u64>,
+) -> ChangeMembers<u64, N> {
+    let (add, remove) = (ChangeMembers::AddVoterIds, ChangeMembers::RemoveVoters);
+    match (new - old, old - new) {
+        (added, removed) if removed.is_empty() => add(added),
+        (added, removed) if added.is_empty() => remove(removed),
+        (added, removed) => ChangeMembers::Batch(vec![add(added), remove(removed)]),
+    }
 }
 
 /// A guarded change needs the leader and the membership that it was derived from.

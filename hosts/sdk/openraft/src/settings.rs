@@ -10,9 +10,8 @@ use crate::{clients, operator, Types};
 /// `allow_next_revert`.
 pub const REVERSIONS: [&str; 3] = ["never", "always", "next"];
 
-/// Returns the fields of `hello_ok` (docs/reference/lockstep.md) for the workload `lin-kv`.
-pub fn hello<C: Types>() -> Value {
-    let (mostly, rarely) = ([true, true, true, false], [false, false, false, true]);
+fn settings() -> Value {
+    let rarely = [false, false, false, true];
     let mut settings = json!({
         "reads": clients::READS,
         "pipeline": [false, true],
@@ -40,10 +39,31 @@ pub fn hello<C: Types>() -> Value {
         // These enable the actions `shutdown` and `store_error`.
         "shutdowns": [false, true],
         "store_errors": [false, true],
+        "flaky_store": [false, false, true],
+        "slow_calls": [false, true],
+        "stray_calls": [false, true],
+        "late_initialize": rarely,
+        "relative_changes": [false, true],
+        "impatient": rarely,
+        "eager_streams": [false, true],
+        "empty_appends": rarely,
+        "audit": [false, true, true, true],
         "tick_ms": ["off"],
     });
-    // These are fields of `Config`, and are omitted if this version lacks them.
-    let fields = json!({
+    let defaults = json!(Config::default());
+    for (name, values) in config_fields().as_object().unwrap() {
+        // The alpha releases lack `Trigger::tick`.
+        if defaults.get(name).is_some() && !(cfg!(feature = "alpha") && name == "enable_tick") {
+            settings[name] = values.clone();
+        }
+    }
+    settings
+}
+
+/// These are omitted if this version of `Config` lacks them.
+fn config_fields() -> Value {
+    let mostly = [true, true, true, false];
+    json!({
         // duties.rs replaces a disabled timer.
         "enable_tick": mostly,
         "enable_heartbeat": mostly,
@@ -66,18 +86,17 @@ pub fn hello<C: Types>() -> Value {
         "api_channel_size": [65536, 1],
         "notification_channel_size": [65536, 1],
         "state_machine_channel_size": [1024, 1],
-    });
-    let defaults = json!(Config::default());
-    for (name, values) in fields.as_object().unwrap() {
-        // The alpha releases lack `Trigger::tick`.
-        if defaults.get(name).is_some() && !(cfg!(feature = "alpha") && name == "enable_tick") {
-            settings[name] = values.clone();
-        }
-    }
+    })
+}
+
+/// Returns the fields of `hello_ok` (docs/reference/lockstep.md) for the workload `lin-kv`.
+pub fn hello<C: Types>() -> Value {
+    let settings = settings();
     // In plans that precede these settings, they have their defaults.
     let later = "manual_step_down blocking_learners guarded_changes log_reversion shutdowns \
         store_errors enable_tick enable_heartbeat enable_elect replication_lag_threshold \
-        batch_responders late_run";
+        batch_responders late_run flaky_store slow_calls stray_calls late_initialize \
+        relative_changes impatient eager_streams empty_appends audit";
     let default = |name| Some((name, settings.get(name)?[0].clone()));
     let if_absent = Value::from_iter(later.split(' ').filter_map(default));
     json!({
@@ -88,7 +107,10 @@ pub fn hello<C: Types>() -> Value {
         "stalls": ["threads", "storage", "apply"],
         "actions": operator::ACTIONS,
         "procedures": true,
+        "reuses_ids": true,
         "restores": true,
+        "wipes": true,
+        "lease": {"length": "election_max_ms"},
         "features": {
             "pre_vote": {"enable_pre_vote": true},
             "stickiness": true,
@@ -105,12 +127,14 @@ pub fn hello<C: Types>() -> Value {
         "settings": settings,
         "settings_if_absent": if_absent,
         "setting_excludes": [
-            {"settings": {"reads": "lease"}, "faults": ["clock"]},
             {"settings": {"log_reversion": "never"}, "faults": ["restore"]},
             // A leader that hears nobody would keep its followers from campaigning, for ever.
             {"settings": {"probe": false}, "faults": ["heal-quorum"]},
             // The only node that knows the founders may be one that stays broken.
             {"settings": {"one_initializer": true}, "faults": ["heal-quorum"]},
+            {"settings": {"late_initialize": true}, "faults": ["heal-quorum"]},
+            // A restarted leader skips the pre-vote, which Squall allows only after a fault.
+            {"settings": {"flaky_store": true, "enable_pre_vote": true, "enable_leader_restore": true}},
         ],
     })
 }

@@ -20,6 +20,14 @@ pub struct Members {
     pub learners: Vec<u64>,
 }
 
+/// A response that refused a vote, or else a pre-vote.
+#[derive(Clone, Copy)]
+pub struct Refusal {
+    pub term: u64,
+    pub candidacy: Option<Vote>,
+    pub asked: tokio::time::Instant,
+}
+
 pub struct Tracer {
     me: u64,
     pub vote: Vote,
@@ -27,8 +35,15 @@ pub struct Tracer {
     /// and only then is it recorded in `overwritten`.
     ballot: u64,
     overwritten: Log,
-    last: Position,
-    durable: u64,
+    pub last: Position,
+    pub durable: u64,
+    /// The last entry that was appended and confirmed since the last vote or truncation.
+    pub reported: u64,
+    pub refusal: Option<Refusal>,
+    /// Whether `refresh_server_state` may have ended a campaign.
+    pub refreshed: bool,
+    /// The peers' former addresses, as JSON.
+    pub moved: Vec<String>,
     committed: u64,
     /// A confirmation is outdated if the log was truncated after its append.
     pub truncations: u64,
@@ -57,6 +72,10 @@ pub fn begin(start: &Start, vote: Vote, last: Position, members: Vec<Members>) {
         overwritten,
         last,
         durable: last.index,
+        reported: 0,
+        refusal: None,
+        refreshed: false,
+        moved: Vec::new(),
         committed: 0,
         truncations: 0,
         changes: 0,
@@ -95,7 +114,7 @@ impl Tracer {
         if vote.term != self.vote.term {
             self.ballot = vote.node;
         }
-        self.vote = vote;
+        (self.vote, self.reported) = (vote, 0);
         // A store must complete its writes in order.
         self.flushed();
         trace::hard_state(vote.term, self.ballot);
@@ -137,7 +156,7 @@ impl Tracer {
 
     pub fn truncated(&mut self, last: Position) {
         self.truncations += 1;
-        self.last = last;
+        (self.last, self.reported) = (last, 0);
         self.durable = self.durable.min(last.index);
         self.members.retain(|members| members.index <= last.index);
         trace::append(last.index + 1, []);
