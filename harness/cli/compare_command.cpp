@@ -300,10 +300,11 @@ void add_compare_command(CLI::App& app, Command* chosen) {
     auto options = std::make_shared<compare::work::CompareOptions>();
     add_compare_options(*command, *options);
     command
-        ->add_option("--allow-loss",
-                     options->allowed_losses,
-                     "What the patch removes on purpose: transfers, membership-changes, "
-                     "follower-reads or follower-writes")
+        ->add_option(
+            "--allow-loss",
+            options->allowed_losses,
+            "What the patch removes on purpose: transfers, membership-changes, "
+            "follower-reads, follower-writes, stable-leaders, prompt-recovery or prompt-catch-up")
         ->type_name("LIST")
         ->delimiter(',')
         ->allow_extra_args(false);

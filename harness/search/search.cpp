@@ -24,13 +24,6 @@ constexpr int branch_start_max = 30;
 constexpr std::size_t states_max = 50'000;
 constexpr std::size_t marks_max = 1'000'000;
 
-Time main_phase_start(const RunRecord& record) {
-    const auto found = std::ranges::find_if(record.events, [](const history::Event& event) {
-        return history::begins(event, history::RunPhase::main);
-    });
-    return found == record.events.end() ? Time{} : found->time;
-}
-
 /// Whether nodes agree on members is decided at the start of a run, so a branch must not change it.
 std::vector<Feature> branch_faults(const Plan& parent, const Scope& scope) {
     FeatureSet possible = possible_features(parent, scope);
@@ -67,8 +60,7 @@ nemesis::PlannedFault cut_at_message(const Plan& plan, Time at, Draws& draws) {
     using enum nemesis::TriggerTarget;
     const Duration timeout = plan.timing.election_max;
     const Time from = std::max(at - draws.share(timeout, 20, 250), Time(1));
-    const auto last = std::ranges::max_element(plan.faults, {}, &nemesis::PlannedFault::id);
-    return {.id = last == plan.faults.end() ? 1 : last->id + 1,
+    return {.id = next_fault_id(plan),
             .name = "partition",
             .shape = "one",
             .at = from,
@@ -113,6 +105,13 @@ void add_faults_around(
 }
 
 }  // namespace
+
+Time main_phase_start(const RunRecord& record) {
+    const auto found = std::ranges::find_if(record.events, [](const history::Event& event) {
+        return history::begins(event, history::RunPhase::main);
+    });
+    return found == record.events.end() ? Time{} : found->time;
+}
 
 Observation observe(Method method,
                     const RunRecord& record,
@@ -336,6 +335,7 @@ std::uint64_t Search::count_new(const Observation& seen,
         return runs;
     };
     std::ranges::for_each(seen.states, add);
+    const std::uint64_t states = count;
     for (const std::uint64_t block : seen.code) {
         // Counters do not tell when a block ran. Early in the search, every block looks rare.
         if (add(block) <= rare_runs_max && told_ > lag && !seen.moments.empty()) {
@@ -343,6 +343,7 @@ std::uint64_t Search::count_new(const Observation& seen,
             rare_code.back().state = block;
         }
     }
+    code_marks_ += count - states;
     return count;
 }
 
@@ -413,7 +414,11 @@ void Search::tell(const Observation& seen) {
 }
 
 std::string Search::summary() const {
-    return fmt::format("{} abstract states; {}", rare_.size(), pairs_.summary(possible()));
+    return fmt::format(
+        "{} abstract states; {}{}",
+        rare_.size(),
+        code_marks_ == 0 ? "" : fmt::format("{} counts of the host's code; ", code_marks_),
+        pairs_.summary(possible()));
 }
 
 FeatureSet Search::possible() const {

@@ -52,6 +52,9 @@ struct Observation {
     bool failed = false;
 };
 
+/// Returns the time from which the moments and the faults of a run count.
+[[nodiscard]] Time main_phase_start(const RunRecord& record);
+
 /// `traces` must be in the order of their times.
 [[nodiscard]] Observation observe(Method method,
                                   const RunRecord& record,
@@ -161,6 +164,7 @@ class Search {
     Avoidance without_effect_;
     Avoidance not_reaching_;
     std::uint64_t told_ = 0;
+    std::uint64_t code_marks_ = 0;  ///< The keys of `runs_by_mark_` that are blocks.
 };
 
 }  // namespace squall::harness::search

@@ -96,7 +96,7 @@ MAY_INCLUDE["harness/jobs/scorecard"] = WITH_CAMPAIGNS | {"raft/zoo"}
 MAY_INCLUDE["harness/jobs/suite/work"] = WITH_CAMPAIGNS | {"harness/jobs/suite", "harness/verdict/store", "harness/support/toml", "harness/verdict/triage"}
 MAY_INCLUDE["harness/jobs/compare/work"] = WITH_CAMPAIGNS | {"harness/jobs/compare"}
 MAY_INCLUDE["harness/jobs/campaign/work"] = WITH_CAMPAIGNS | {
-    "harness/jobs/compare", "harness/jobs/suite", "harness/jobs/suite/work"}
+    "harness/jobs/compare", "harness/jobs/compare/work", "harness/jobs/suite", "harness/jobs/suite/work"}
 MAY_INCLUDE["harness/testing"] = WITH_CAMPAIGNS | {"raft", "raft/replica", "raft/server"}
 MAY_INCLUDE["harness/cli"] = {folder for folder in MAY_INCLUDE if not folder.startswith("raft")}
 # The headers of the checker's face that its parts may include: what a check, a model and an engine are.

@@ -42,6 +42,11 @@ const sim::Simulation* Trial::simulation() const {
     return run == nullptr ? nullptr : &run->simulation;
 }
 
+std::shared_ptr<const lockstep::Transcript> Trial::take_transcript() {
+    auto* run = std::get_if<experiment::SimulatedRun>(&run_);
+    return run == nullptr ? nullptr : std::move(run->transcript);
+}
+
 const RunRecord& Trial::record() const {
     const sim::Simulation* simulated = simulation();
     return simulated != nullptr ? simulated->record : std::get<experiment::ProcessRun>(run_).record;
@@ -158,6 +163,9 @@ Trial Simulator::run(const Plan& plan, const TrialOptions& options) {
                           options.traces ? experiment::SelfCheck::always : options.self_check,
                           options.process.environment,
                           options.cutoff);
+        if (!options.transcript) {
+            done.transcript.reset();
+        }
     } else {
         done.simulation = sim::simulate(plan,
                                         {.keep_traces = options.traces || options.records,
@@ -171,6 +179,15 @@ Trial Simulator::run(const Plan& plan, const TrialOptions& options) {
         trial.explain();
     }
     return trial;
+}
+
+bool Simulator::repeats(const Plan& plan, Trial& other) {
+    const auto transcript = other.take_transcript();
+    const Plan own = host_.applied_to(plan);
+    // The settings are part of the input.
+    return transcript && own.host_settings == other.record().plan.host_settings &&
+           own.host_node_settings == other.record().plan.host_node_settings &&
+           hosts_.repeats(own, *transcript);
 }
 
 Plan NodeProgram::applied_to(Plan plan) const {

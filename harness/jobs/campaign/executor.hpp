@@ -3,6 +3,7 @@
 #pragma once
 
 #include <atomic>
+#include <memory>
 #include <string>
 #include <variant>
 #include <vector>
@@ -35,6 +36,9 @@ class Trial {
 
     /// Returns null for a run on real processes.
     [[nodiscard]] const sim::Simulation* simulation() const;
+
+    /// Returns null without TrialOptions::transcript.
+    [[nodiscard]] std::shared_ptr<const lockstep::Transcript> take_transcript();
 
     /// Returns the nodes' traces. A simulation has them only with TrialOptions::traces.
     [[nodiscard]] std::vector<checker::TraceRecord> traces() const;
@@ -76,6 +80,7 @@ struct TrialOptions {
     bool records = false;   ///< A simulation keeps trace records in the order of their times.
     bool messages = false;  ///< With `records`, it also keeps messages.
     experiment::Cutoff cutoff = {};  ///< Of a host.
+    bool transcript = false;         ///< A host's run keeps it, for Executor::repeats.
 };
 
 /// Returns options for a trial that may end as soon as `check` is violated; empty means any check.
@@ -89,6 +94,9 @@ class Executor {
 
     /// Throws Failure if the run cannot be started.
     [[nodiscard]] virtual Trial run(const Plan& plan, const TrialOptions& options) = 0;
+
+    /// Returns true only if its run of the plan would be the same as `other`, which ran elsewhere.
+    [[nodiscard]] virtual bool repeats(const Plan& /*plan*/, Trial& /*other*/) { return false; }
 
     /// Whether equal plans give equal runs. If not, `run` must allow concurrent calls.
     [[nodiscard]] virtual bool deterministic() const = 0;
@@ -129,6 +137,8 @@ class Simulator final : public Executor {
     Simulator(checker::Budget budget, NodeProgram host) : budget_(budget), host_(std::move(host)) {}
 
     [[nodiscard]] Trial run(const Plan& plan, const TrialOptions& options) override;
+
+    [[nodiscard]] bool repeats(const Plan& plan, Trial& other) override;
 
     [[nodiscard]] bool deterministic() const override { return true; }
 

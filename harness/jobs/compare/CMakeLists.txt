@@ -33,6 +33,7 @@ squall_library(squall_harness_compare COLD UNIT commands SOURCES
   probes.cpp
   real_programs.cpp
   sequential_test.cpp
+  setbacks.cpp
   source_outline.cpp
   DEPS squall_harness_recorded squall_harness_report squall_harness_search squall_nemesis
   THIRD_PARTY fmt::fmt nlohmann_json::nlohmann_json Boost::headers)

@@ -175,6 +175,19 @@ double Decider::alpha_of_next_around() const {
     return alpha_of_test() / std::exp2(1 + std::ranges::count_if(confirmations_, of_service));
 }
 
+double Decider::alpha_of_next_setback() const {
+    return alpha_of_test() / static_cast<double>((setback_tests_ + 1) * (setback_tests_ + 2));
+}
+
+void Decider::add(const SetbackTrial& trial) {
+    if (const auto tested = trial.tested()) {
+        ++setback_tests_;
+        if (const auto proof = trial.proof()) {
+            setbacks_.emplace(setbacks.at(*tested).name, *proof);
+        }
+    }
+}
+
 void Decider::add(const PairOutcome& pair) {
     Tally& tally = tallies_[{pair.tier, pair.profile}];
     if (pair.base_run == BaseRun::none) {
@@ -264,12 +277,16 @@ std::vector<std::string> Decider::proofs() const {
     return found;
 }
 
-void Decider::add_follower_losses(Decision& good, Decision& bad) const {
+void Decider::add_costs(Decision& good, Decision& bad) const {
     const bool fix = convicts(turned(total().safety), alpha_of_test());
     for (const Confirmation& each : confirmations_) {
         if (of_followers(each.check) && proved(each)) {
             (fix ? good : bad).reasons.push_back(proof_words(each));
         }
+    }
+    for (const auto& [name, proof] : setbacks_) {
+        (fix || convicts(turned(total().service), alpha_of_test()) ? good : bad)
+            .reasons.push_back(proof);
     }
 }
 
@@ -415,9 +432,10 @@ bool Decider::convicted_by(const std::string& check) const {
             return true;
         }
     }
-    return std::ranges::any_of(confirmations_, [&](const Confirmation& each) {
-        return each.check == check && proved(each) && (of_service(each) || !base_has(check));
-    });
+    return setbacks_.contains(check) ||
+           std::ranges::any_of(confirmations_, [&](const Confirmation& each) {
+               return each.check == check && proved(each) && (of_service(each) || !base_has(check));
+           });
 }
 
 bool Decider::settled() const {
@@ -441,7 +459,7 @@ Decision Decider::decision(const std::string& cut_short) const {
     };
     test("safety", all.safety);
     test("liveness", all.service);
-    add_follower_losses(good, bad);
+    add_costs(good, bad);
     if (!bad.reasons.empty()) {
         bad.reasons.insert(bad.reasons.end(), good.reasons.begin(), good.reasons.end());
         return bad;

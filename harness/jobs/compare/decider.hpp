@@ -21,6 +21,7 @@
 #include "harness/jobs/compare/group_tally.hpp"
 #include "harness/jobs/compare/pair_outcome.hpp"
 #include "harness/jobs/compare/sequential_test.hpp"
+#include "harness/jobs/compare/setbacks.hpp"
 #include "harness/support/tier.hpp"
 
 namespace squall::harness::compare {
@@ -128,8 +129,14 @@ class Decider {
 
     void add(const Confirmation& confirmation);
 
-    /// Whether a loss of this capability is neither allowed nor proven.
+    /// Whether this setback, or a loss of this capability, is neither allowed nor proven.
     [[nodiscard]] bool watches_loss(const std::string& capability) const;
+
+    /// Returns the error rate for the next test of a setback. Together, they get `alpha_of_test`.
+    [[nodiscard]] double alpha_of_next_setback() const;
+
+    /// Takes a trial that has ended.
+    void add(const SetbackTrial& trial);
 
     /// Takes a run outside the pairs. A safety failure that only the patch has prevents a pass.
     void add_unpaired(const SideOutcome& run, bool patch) {
@@ -192,7 +199,8 @@ class Decider {
     }
 
     [[nodiscard]] std::vector<std::string> proofs() const;
-    void add_follower_losses(Decision& good, Decision& bad) const;
+    /// Adds the losses that a fix of other failures excuses.
+    void add_costs(Decision& good, Decision& bad) const;
     [[nodiscard]] std::vector<std::string> open_questions() const;
     [[nodiscard]] std::vector<std::string> too_few_pairs(const Tally& simulated,
                                                          const Tally& real) const;
@@ -210,6 +218,8 @@ class Decider {
     std::string patch_alone_problem_;
     std::map<std::pair<Tier, std::string>, Tally> tallies_;
     std::vector<Confirmation> confirmations_;
+    std::uint64_t setback_tests_ = 0;
+    std::map<std::string, std::string> setbacks_;  ///< The proofs, by name.
     std::map<std::string, DeviatingRuns> deviations_;
     std::set<std::string> base_failed_;   ///< Checks of both kinds.
     std::set<std::string> patch_failed_;  ///< The same, looked into or not.

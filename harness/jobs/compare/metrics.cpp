@@ -71,13 +71,15 @@ double uncovered(std::vector<Interval> intervals, const Interval& phase) {
     return history::to_seconds(missing);
 }
 
-/// Counts the terms that had a candidate. Without traces, only a new leader shows an election.
+/// Counts the terms that had a leader, and unless `won` is set, those that only had a candidate.
+/// Without traces, only a new leader shows an election.
 std::optional<double> elections_in(const RunRecord& record,
-                                   std::span<const checker::TraceRecord> traces) {
+                                   std::span<const checker::TraceRecord> traces,
+                                   bool won) {
     std::set<std::uint64_t> terms;
     for (const checker::TraceRecord& event : traces) {
         const auto* role = std::get_if<checker::TraceRole>(&event.body);
-        if (role != nullptr && (role->role == "candidate" || role->role == "leader")) {
+        if (role != nullptr && ((role->role == "candidate" && !won) || role->role == "leader")) {
             terms.insert(role->term);
         }
     }
@@ -181,7 +183,10 @@ Measured measure(const RunRecord& record,
         // Silence must not look like lower latency.
         measured[5] = 100 * static_cast<double>(unanswered) / static_cast<double>(asked);
     }
-    measured[7] = elections_in(record, traces);
+    measured[7] = elections_in(record, traces, false);
+    if (const auto leaders = elections_in(record, traces, true)) {
+        measured[12] = *leaders - 1;
+    }
     measured[8] = percent_completed(transfers_in(record, traces));
     measured[9] = percent_completed(member_changes_in(record));
     measured[10] = recovery_ms(all, phase.second);

@@ -19,7 +19,7 @@ struct Metric {
     bool more_is_better = false;
 };
 
-inline constexpr std::array<Metric, 13> metrics{{
+inline constexpr std::array<Metric, 14> metrics{{
     {"operations served", "1/s", true},
     {"latency of operations", "ms", false},
     {"time without a leader", "% of the run", false},
@@ -32,6 +32,7 @@ inline constexpr std::array<Metric, 13> metrics{{
     {"completed membership changes", "% of requests", true},
     {"time to recover", "ms after healing", false},
     {"time to catch up", "ms, longest of a run", false},
+    {"changes of leader", "per run", false},
     {"processor time", "ms per simulated second", false},
 }};
 

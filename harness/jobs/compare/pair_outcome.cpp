@@ -4,6 +4,7 @@
 
 #include "checker/catalogue.hpp"
 #include "harness/jobs/compare/capabilities.hpp"
+#include "harness/jobs/compare/setbacks.hpp"
 #include "harness/support/tier.hpp"
 #include "harness/verdict/judge/trial_verdict.hpp"
 #include "harness/verdict/report/words.hpp"
@@ -16,7 +17,7 @@ const char* word_of(Tier tier) {
 
 FindingKind kind_of(const std::string& check) {
     return check == never_ended || find_capability(check) != nullptr ||
-                   checker::is_of_service(check)
+                   find_setback(check) != nullptr || checker::is_of_service(check)
                ? FindingKind::service
                : FindingKind::safety;
 }

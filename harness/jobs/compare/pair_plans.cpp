@@ -1,6 +1,8 @@
 #include "harness/jobs/compare/pair_plans.hpp"
 
+#include <algorithm>
 #include <array>
+#include <cmath>
 #include <utility>
 
 #include <fmt/format.h>
@@ -55,6 +57,15 @@ Plan neighbour(const Plan& plan, std::uint64_t number) {
     Plan other = plan;
     other.seed = history::Stream(plan.seed, "neighbour").bits(number, 0);
     return other;
+}
+
+Plan under_load(Plan plan) {
+    constexpr double requests_per_timeout = 250;
+    plan.rate = std::max(
+        plan.rate, std::ceil(requests_per_timeout / history::to_seconds(plan.timing.election_max)));
+    plan.concurrency = std::max(plan.concurrency, 3 * plan.nodes);
+    plan.pinned_clients = std::min(plan.pinned_clients, plan.nodes);
+    return plan;
 }
 
 }  // namespace squall::harness::compare

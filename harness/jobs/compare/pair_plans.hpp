@@ -21,4 +21,7 @@ namespace squall::harness::compare {
 /// Returns the plan with the same faults at the same times, and everything else drawn again.
 [[nodiscard]] Plan neighbour(const Plan& plan, std::uint64_t number);
 
+/// Returns the plan with so many requests that some meet every step of the protocol.
+[[nodiscard]] Plan under_load(Plan plan);
+
 }  // namespace squall::harness::compare

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <array>
 #include <chrono>
+#include <csignal>
 #include <fcntl.h>
 #include <future>
 #include <poll.h>
@@ -107,9 +108,13 @@ HostProcess::~HostProcess() {
     process_->child().wait(wait_slice);
 }
 
-void HostProcess::finish() {
+void HostProcess::finish(history::Duration limit) {
     to_host_ = os::Descriptor();
-    process_->child().wait(std::chrono::ceil<std::chrono::milliseconds>(patience_));
+    process_->child().wait(std::chrono::ceil<std::chrono::milliseconds>(limit));
+}
+
+void HostProcess::kill() {
+    process_->child().signal(SIGKILL);
 }
 
 std::shared_ptr<os::SharedProcessor> HostProcess::share_processor() {

@@ -26,8 +26,10 @@ class HostProcess final : public lockstep::Host {
     /// Lets the host exit by itself for a moment, so that profilers can write their files.
     ~HostProcess() override;
 
-    /// Ends the input, and gives the host the time of a step to write its coverage and exit.
-    void finish();
+    /// Ends the input, and gives the host this long to write its coverage and exit.
+    void finish(history::Duration limit);
+
+    void kill();
 
     /// The host runs on the caller's processor for as long as the result lives.
     [[nodiscard]] std::shared_ptr<os::SharedProcessor> share_processor();

@@ -106,6 +106,22 @@ std::unique_ptr<HostProcess> Hosts::take(const Plan& plan) {
     return std::make_unique<HostProcess>(plan.program, plan.start_bound);
 }
 
+bool Hosts::repeats(const Plan& plan, const lockstep::Transcript& transcript) {
+    if (transcript.cut()) {
+        return false;
+    }
+    std::unique_ptr<HostProcess> host = take(plan);
+    if (const auto processor = host->share_processor();
+        !transcript.first_difference(*host, SIZE_MAX).empty() || !host->unread().empty()) {
+        host->kill();  // It is in the middle of a batch.
+        return false;
+    }
+    static_cast<void>(host->take_errors());
+    const std::scoped_lock lock(mutex_);
+    idle_.push_back(std::move(host));
+    return true;
+}
+
 void Hosts::end_idle() {
     const std::scoped_lock lock(mutex_);
     idle_.clear();
@@ -196,8 +212,9 @@ SimulatedRun Hosts::run_once(Plan plan,
     if (when == SelfCheck::always || done.results.verdict != RunVerdict::valid) {
         done.simulation.files = session.transcript.files(host->hello_ok());
     }
+    done.transcript = std::make_shared<const lockstep::Transcript>(std::move(session.transcript));
     if (!session.failed && !environment.empty()) {
-        host->finish();
+        host->finish(plan.start_bound);
     } else if (!session.failed && record.unplanned_exits.empty()) {
         // After a panic, the state that the nodes share may be damaged.
         const std::scoped_lock lock(mutex_);

@@ -51,6 +51,10 @@ class Hosts {
                                    const std::map<std::string, std::string>& environment = {},
                                    const Cutoff& cutoff = {});
 
+    /// Returns whether the plan's host gives the output of the transcript for its input. That costs
+    /// a third of a run, because nothing is simulated or checked, and steps share round trips.
+    [[nodiscard]] bool repeats(const Plan& plan, const lockstep::Transcript& transcript);
+
     void end_idle();
 
   private:

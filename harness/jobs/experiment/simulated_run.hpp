@@ -1,9 +1,11 @@
 // One simulated run, kept like one on real processes.
 #pragma once
 
+#include <memory>
 #include <string>
 #include <vector>
 
+#include "harness/drivers/lockstep/transcript.hpp"
 #include "harness/drivers/sim/simulate.hpp"
 #include "harness/run/plan/plan.hpp"
 #include "harness/verdict/judge/results.hpp"
@@ -14,6 +16,8 @@ namespace squall::harness::experiment {
 struct SimulatedRun {
     sim::Simulation simulation;
     Results results;
+    std::shared_ptr<const lockstep::Transcript> transcript =
+        {};  ///< Of a host, if it was asked for.
 };
 
 /// Puts the traces into the order in which files of them are read, and says what caused a failure.

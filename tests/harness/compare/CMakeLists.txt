@@ -2,6 +2,7 @@ squall_test(
   campaign_unit_tests
   SOURCES bisection_test.cpp capabilities_test.cpp comparison_test.cpp coverage_test.cpp decider_test.cpp error_rate_test.cpp graft_test.cpp pair_plans_test.cpp patch_text_test.cpp patches_test.cpp
           line_coverage_test.cpp ninja_build_test.cpp real_programs_test.cpp sequential_test_test.cpp
+          setbacks_test.cpp
   DEPS squall_harness_compare nlohmann_json::nlohmann_json)
 target_compile_definitions(campaign_unit_tests PRIVATE SQUALL_SOURCE_DIR="${PROJECT_SOURCE_DIR}" ${jenkins_schema})
 

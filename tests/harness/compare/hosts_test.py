@@ -46,6 +46,23 @@ class Hosts(unittest.TestCase):
             self.assertEqual([failure["check"] for failure in found["failures"]], [name])
         self.assertIn("leadership transfers no longer work", self.shell(1, found["failures"][0]["replay"]))
 
+    def test_needless_elections_fail_and_replay_unless_the_base_has_as_many(self):
+        flags = "--faults transfer --interval 0.3 --max-pairs 2"
+        text, _, found = self.refusing(1, "", "even-seeds odd-seeds", flags)
+        self.assertIn("changes its leader more often than the base in 13 of 13 pairs", text)
+        self.assertIn("--allow-loss stable-leaders", self.shell(1, found["failures"][0]["replay"]))
+        for base, patch, allowed in [("even-seeds", "odd-seeds", ""),
+                                     ("", "even-seeds odd-seeds", "--allow-loss stable-leaders")]:
+            *_, found = self.refusing(2, base, patch, f"{flags} {allowed}")
+            self.assertEqual(found["failures"], [])
+
+    def test_a_search_uses_the_counts_of_a_host_that_writes_some(self):
+        (self.folder / "host").write_text(COUNTING_HOST)
+        (self.folder / "counts").write_text("SF:library.py\nDA:1,1\nDA:2,7\nDA:3,0\nend_of_record\n")
+        search = f"'{SQUALL}' sim --search --seed 1 --seeds 2 --jobs 1 --bin ./host --faults transfer"
+        self.assertIn("2 counts of the host's code", self.shell(0, f"chmod +x host && {search}"))
+        self.assertNotIn("counts", self.shell(0, f"sed -i '$d' host && {search}"))
+
     def test_a_gain_and_an_allowed_loss_do_not_fail(self):
         flags = "--faults transfer --interval 0.3 --max-pairs 4 --allow-loss transfers"
         *_, found = self.refusing(2, "follower-reads", "transfers", flags)

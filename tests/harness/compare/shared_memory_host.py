@@ -1,4 +1,5 @@
-"""A cluster without replication: its nodes share memory. Its arguments name the things that it refuses to do."""
+"""A cluster without replication: its nodes share memory. Its arguments name the things that it refuses to do,
+and the seeds with which it needs a second election after a transfer."""
 import sys
 
 import maelstrom
@@ -15,6 +16,8 @@ class Node:
         if not Node.names or self.name in Node.names:  # Nodes never restart, so a new run has begun.
             Node.names, Node.values, Node.leader, Node.term = set(), {}, "n1", 1
             Node.places = dict.fromkeys(start.body["node_ids"], "voter")
+            Node.restless = ("even-seeds", "odd-seeds")[start.body["seed"] % 2] in REFUSED
+            Node.deposed_at = None
         Node.names.add(self.name)
 
     def receive(self, request):
@@ -22,6 +25,7 @@ class Node:
         if body["type"] == "transfer":
             if "transfers" not in REFUSED:
                 Node.leader, Node.term = body["to"], Node.term + 1
+                Node.deposed_at = host.now() + 0.1 if Node.restless else None
         elif body["type"] == "change_members":
             if "membership-changes" not in REFUSED:
                 Node.places |= {change["node"]: change["to"] for change in body["changes"]}
@@ -41,6 +45,8 @@ class Node:
         return [name for name, place in Node.places.items() if place == kind]
 
     def step(self):
+        if Node.deposed_at and Node.deposed_at < host.now():
+            Node.term, Node.deposed_at = Node.term + 1, None
         leads = self.name == Node.leader
         if self.reported != (Node.term, Node.places):
             self.reported = Node.term, dict(Node.places)

@@ -14,6 +14,7 @@
 #include "harness/jobs/campaign/work/report_run.hpp"
 #include "harness/jobs/campaign/work/summary.hpp"
 #include "harness/jobs/campaign/work/sweep_progress.hpp"
+#include "harness/jobs/compare/work/host_coverage.hpp"
 #include "harness/jobs/experiment/stopwatch.hpp"
 #include "harness/jobs/experiment/tested_system.hpp"
 #include "harness/jobs/request/plan_check.hpp"
@@ -204,8 +205,10 @@ class CampaignLoop {
     std::shared_ptr<FinishedRun> run_one(std::uint64_t number) {
         const search::Proposal next = plans_.propose(number);
         ++started_;
+        std::optional<compare::work::ProfileDirectory> counts;
         std::optional<Trial> trial =
-            transient_ ? run_in_memory(next.plan) : run_on_disk(next.plan, number);
+            transient_ ? run_in_memory(next.plan, covered_ ? &counts.emplace() : nullptr)
+                       : run_on_disk(next.plan, number);
         if (!trial) {
             return nullptr;
         }
@@ -213,6 +216,9 @@ class CampaignLoop {
         run->number = number;
         run->overdue = SweepMeter::Clock::now() >= deadlines_.end;
         run->seen = plans_.observe(next.method, *trial);
+        if (counts) {
+            run->seen.code = counts->blocks();
+        }
         run->core_steps = simulated_ ? trial->simulation()->core_steps : 0;
         if (!options_.summary.empty()) {
             run->covered = suite::fault_states(trial->record().events);
@@ -226,13 +232,17 @@ class CampaignLoop {
         return run;
     }
 
-    std::optional<Trial> run_in_memory(const Plan& plan) {
+    std::optional<Trial> run_in_memory(const Plan& plan,
+                                       const compare::work::ProfileDirectory* counts) {
         using experiment::SelfCheck;
         bool cancelled = false;
         TrialOptions wanted{
             .self_check = options_.keep_going ? SelfCheck::periodic : SelfCheck::sampled,
             .records = options_.search || options_.keep_going,
             .messages = campaign_.outlasts_failures()};
+        if (counts != nullptr) {
+            wanted.process.environment = counts->environment();
+        }
         // The time budget cancels no simulation, because the slowest one may be a livelock.
         wanted.cutoff.cancellation = [&] { return cancelled = decided_; };
         Trial trial = campaign_.execute(plan, wanted);
@@ -420,7 +430,7 @@ class CampaignLoop {
     int report_simulated_example(bool fatal) {
         print_out("{}", example_heading(campaign_, example_.number, example_.results));
         // The sweep kept no complete traces, except those of a host, which may not repeat the run.
-        if (!fatal || !example_.results.plan.has(Ability::lockstep)) {
+        if (!fatal || !hosted_) {
             example_.trial = campaign_.execute(example_.results.plan, {.traces = true});
         }
         if (const int code = report_run(campaign_, *example_.trial); code != exit_valid) {
@@ -460,6 +470,10 @@ class CampaignLoop {
     const CampaignPolicy policy_ = policy_of(options_, simulated_);
     /// Whether runs get no directory until the example is known.
     const bool transient_ = simulated_ && policy_.keeps == Keeps::one_example;
+    const bool hosted_ = campaign_.planner.common().has(Ability::lockstep);
+    /// Whether the coverage of a host's code guides the search.
+    const bool covered_ = transient_ && options_.search && hosted_ &&
+                          compare::work::writes_coverage(campaign_.planner.common());
     std::string root_ = options_.out;  ///< The parent of the runs. Empty: runs/.
     const Deadlines deadlines_ = campaign_deadlines(campaign_, SweepMeter::Clock::now());
     PlanSource plans_{campaign_};

@@ -1,5 +1,6 @@
 #include "harness/jobs/compare/work/host_coverage.hpp"
 
+#include <chrono>
 #include <filesystem>
 #include <utility>
 
@@ -73,6 +74,22 @@ HostCoverage relate_to_patch(const LineProfile& profile,
             std::move(names)};
 }
 
+std::vector<std::uint64_t> blocks_in(const LineProfile& profile) {
+    std::vector<std::uint64_t> found;
+    for (const auto& [name, blocks] : profile) {
+        const history::Stream marks(0, name);
+        for (const auto& [begin, block] : blocks) {
+            if (block.count > 0) {
+                // Once, a few times, or often: larger counts only follow the length of the run.
+                const std::uint64_t magnitude = block.count == 1 ? 0 : block.count < 8 ? 1 : 2;
+                found.push_back(
+                    marks.bits(begin.line, std::uint64_t{begin.column} << 2U | magnitude));
+            }
+        }
+    }
+    return found;
+}
+
 }  // namespace
 
 std::map<std::string, std::string> ProfileDirectory::environment() const {
@@ -100,6 +117,23 @@ LineProfile ProfileDirectory::read() const {
     return profile;
 }
 
+std::vector<std::uint64_t> ProfileDirectory::blocks() const {
+    try {
+        return blocks_in(read());
+    } catch (const Failure&) {
+        return {};
+    }
+}
+
+bool writes_coverage(const Plan& plan) {
+    // Most hosts write none, and need not exit at the end of their input.
+    constexpr auto patience = std::chrono::seconds(2);
+    const ProfileDirectory directory;
+    experiment::HostProcess(plan.program, plan.start_bound, directory.environment())
+        .finish(patience);
+    return !std::filesystem::is_empty(directory.path());
+}
+
 RunCoverage HostCoverage::of_run(const ProfileDirectory& directory) const {
     LineProfile profile;
     try {
@@ -113,17 +147,7 @@ RunCoverage HostCoverage::of_run(const ProfileDirectory& directory) const {
         counts.push_back(profile[names.at(map->patch.files[probe.file].path)][probe.at].count);
     }
     RunCoverage coverage = map->of_run(std::move(counts));
-    for (const auto& [name, blocks] : profile) {
-        const history::Stream marks(0, name);
-        for (const auto& [begin, block] : blocks) {
-            if (block.count > 0) {
-                // Once, a few times, or often: larger counts only follow the length of the run.
-                const std::uint64_t magnitude = block.count == 1 ? 0 : block.count < 8 ? 1 : 2;
-                coverage.blocks.push_back(
-                    marks.bits(begin.line, std::uint64_t{begin.column} << 2U | magnitude));
-            }
-        }
-    }
+    coverage.blocks = blocks_in(profile);
     return coverage;
 }
 
@@ -131,7 +155,8 @@ std::shared_ptr<const HostCoverage> find_host_coverage(const Plan& plan,
                                                        UserCheckout& checkout,
                                                        const std::string& base) {
     const ProfileDirectory directory;
-    experiment::HostProcess(plan.program, plan.start_bound, directory.environment()).finish();
+    experiment::HostProcess(plan.program, plan.start_bound, directory.environment())
+        .finish(plan.start_bound);
     try {
         const LineProfile profile = directory.read();
         return profile.empty()

@@ -2,9 +2,11 @@
 // each measured run has a process and a directory of its own.
 #pragma once
 
+#include <cstdint>
 #include <map>
 #include <memory>
 #include <string>
+#include <vector>
 
 #include "harness/jobs/compare/coverage.hpp"
 #include "harness/jobs/compare/line_profile.hpp"
@@ -16,15 +18,24 @@ namespace squall::harness::compare::work {
 /// A temporary directory for the counts of one process.
 class ProfileDirectory {
   public:
+    [[nodiscard]] std::string path() const { return directory_.path(); }
+
     /// Returns the variables that tell the process where to write.
     [[nodiscard]] std::map<std::string, std::string> environment() const;
 
     /// Returns an empty profile if there are no files. Throws Failure if they give no counts.
     [[nodiscard]] LineProfile read() const;
 
+    /// Identifies the blocks that ran, for search::Observation::code. Unreadable counts give none.
+    [[nodiscard]] std::vector<std::uint64_t> blocks() const;
+
   private:
     os::ScratchDirectory directory_{""};
 };
+
+/// Starts the plan's host once, and returns whether it writes counts. Throws Failure if it is no
+/// host.
+[[nodiscard]] bool writes_coverage(const Plan& plan);
 
 struct HostCoverage {
     std::shared_ptr<const ProbeMap> map;

@@ -57,10 +57,12 @@ JudgedRun judge_simulated(CompareRunner& runner, const SimulatedHead& head, cons
 
 JudgedRun run_on_host(campaign::Executor& host,
                       const Plan& plan,
-                      std::map<std::string, std::string> environment = {}) {
+                      std::map<std::string, std::string> environment = {},
+                      bool transcript = false) {
     campaign::Trial trial = host.run(plan,
                                      {.process = {.environment = std::move(environment)},
-                                      .self_check = experiment::SelfCheck::periodic});
+                                      .self_check = experiment::SelfCheck::periodic,
+                                      .transcript = transcript});
     const sim::Simulation& run = *trial.simulation();
     const compare::SimulatorFacts facts{run.messages_sent, run.payload_bytes, {}, run.syncs};
     compare::Measured measured = compare::measure(run.record, run.traces, &facts);
@@ -124,7 +126,8 @@ JudgedPair simulate_pair(campaign::Executor& base,
                          campaign::Executor& patch,
                          compare::PairOutcome outcome,
                          Plan plan,
-                         const HostCoverage* host_coverage) {
+                         const HostCoverage* host_coverage,
+                         bool expects_identity) {
     auto* base_runner = dynamic_cast<RunnerExecutor*>(&base);
     auto* patch_runner = dynamic_cast<RunnerExecutor*>(&patch);
     if (base_runner != nullptr && patch_runner != nullptr) {
@@ -139,17 +142,32 @@ JudgedPair simulate_pair(campaign::Executor& base,
         }
         return pair;
     }
-    JudgedRun base_run = run_on_host(base, plan);
     std::optional<ProfileDirectory> counts;
-    JudgedRun patch_run = host_coverage == nullptr
-                              ? run_on_host(patch, plan)
-                              : run_on_host(patch, plan, counts.emplace().environment());
+    JudgedRun patch_run =
+        run_on_host(patch,
+                    plan,
+                    host_coverage == nullptr ? std::map<std::string, std::string>()
+                                             : counts.emplace().environment(),
+                    expects_identity);
     RunCoverage coverage = counts ? host_coverage->of_run(*counts) : RunCoverage();
     outcome.reached = coverage.reached;
+    const compare::Measured measured = patch_run.measured;
+    // A run that may be stored must name the base's program.
+    if (patch_run.trial.results().verdict == RunVerdict::valid &&
+        base.repeats(plan, patch_run.trial)) {
+        outcome.identical = true;
+        outcome.base = outcome.patch = compare::outcome_of(patch_run.trial.results());
+        return {std::move(outcome),
+                std::move(plan),
+                std::move(patch_run),
+                {},
+                measured,
+                std::move(coverage)};
+    }
+    JudgedRun base_run = run_on_host(base, plan);
     outcome.identical = base_run.trial.simulation()->digest == patch_run.trial.simulation()->digest;
     outcome.base = compare::outcome_of(base_run.trial.results());
     outcome.patch = compare::outcome_of(patch_run.trial.results());
-    const compare::Measured measured = patch_run.measured;
     return {std::move(outcome),
             std::move(plan),
             std::move(base_run),

@@ -65,12 +65,14 @@ struct JudgedPair {
     compare::RunCoverage coverage = {};     ///< Of the patch's run.
 };
 
-/// Both sides of one plan; two runners work in parallel. Throws Failure, Interrupted.
+/// Both sides of one plan; two runners work in parallel. `expects_identity` changes only the cost:
+/// it pays if two hosts usually give the same run. Throws Failure, Interrupted.
 [[nodiscard]] JudgedPair simulate_pair(campaign::Executor& base,
                                        campaign::Executor& patch,
                                        compare::PairOutcome outcome,
                                        Plan plan,
-                                       const HostCoverage* host_coverage = nullptr);
+                                       const HostCoverage* host_coverage = nullptr,
+                                       bool expects_identity = false);
 
 /// Gives the failure the cause and the story of a trial, after Trial::explain.
 void tell(const campaign::Trial& trial, compare::KeptFailure& failure);

@@ -37,7 +37,6 @@ void keep_loss(CompareSession& session, std::size_t index, Tier tier, CalmPair& 
     failure.check = capability.name;
     failure.tier = tier;
     failure.profile = "calm";
-    failure.seed = example.patch.record().plan.seed;
     failure.cause = fmt::format("With the patch, {} no longer work.", capability.words);
     failure.reason = fmt::format("the base completes {}, and the patch 0 of {}",
                                  capability.words,
@@ -51,10 +50,19 @@ void keep_loss(CompareSession& session, std::size_t index, Tier tier, CalmPair& 
     }
     failure.shrunk =
         capability.fault.empty() ? "a run without faults" : "one request to a healthy cluster";
+    keep_loss_example(session, std::move(failure), example.base, example.patch);
+}
+
+}  // namespace
+
+void keep_loss_example(CompareSession& session,
+                       KeptFailure failure,
+                       campaign::Trial& base,
+                       campaign::Trial& patch) {
+    failure.seed = patch.record().plan.seed;
     failure.directory =
-        fmt::format("failures/{}-patch-{}", session.found.failures.size() + 1, capability.name);
-    for (const auto& [trial, place] :
-         {std::pair(&example.patch, ""), std::pair(&example.base, "/on-base")}) {
+        fmt::format("failures/{}-patch-{}", session.found.failures.size() + 1, failure.check);
+    for (const auto& [trial, place] : {std::pair(&patch, ""), std::pair(&base, "/on-base")}) {
         Results& results = trial->results();
         results.plan_given = true;
         results.remarks.push_back("this run violates no check, but " + failure.reason);
@@ -64,14 +72,13 @@ void keep_loss(CompareSession& session, std::size_t index, Tier tier, CalmPair& 
     session.found.failures.push_back(std::move(failure));
 }
 
-}  // namespace
-
 std::vector<SuspectedLoss> LossWatch::add(const CompareSession& session,
                                           const PairOutcome& pair,
                                           const Plan& plan,
                                           const campaign::Trial& base,
                                           const campaign::Trial& patch) {
     constexpr std::uint64_t simulated_period = 16;
+    constexpr std::uint64_t loaded_period = 8;
     std::vector<SuspectedLoss> suspected;
     if (pair.identical) {
         return suspected;
@@ -80,7 +87,18 @@ std::vector<SuspectedLoss> LossWatch::add(const CompareSession& session,
     const CapabilityUses after = uses_of(patch);
     for (std::size_t i = 0; i < capabilities.size(); ++i) {
         const std::string name(capabilities[i].name);
-        if (!before[i].works() || !after[i].fails() || !session.found.decider.watches_loss(name)) {
+        if (!session.found.decider.watches_loss(name)) {
+            continue;
+        }
+        // An operator's request may fail only under a load that few plans have.
+        if (pair.tier == Tier::simulation && !capabilities[i].fault.empty() &&
+            before[i].attempts > 0 &&
+            (++requests_[i] < loaded_period / 2 || requests_[i] % loaded_period == 0)) {
+            if (auto calm = calm_plan(plan, capabilities[i], plan.seed)) {
+                suspected.push_back({i, under_load(std::move(*calm))});
+            }
+        }
+        if (!before[i].works() || !after[i].fails()) {
             continue;
         }
         const std::uint64_t count = ++losses_[i];
@@ -99,8 +117,9 @@ void examine_loss(CompareSession& session, const SideExecutors& sides, const Sus
     const auto options = campaign::until_violation("", session.directory, &session.stop_requests);
     const auto use = [&](const campaign::Trial& trial) { return uses_of(trial)[loss.capability]; };
     Decider& decider = session.found.decider;
-    // One run dismisses most suspicions. It is not part of the test, so it costs no error rate.
-    if (decider.settled() || !use(sides.patch.run(loss.plan, options)).fails()) {
+    // One pair dismisses most suspicions. It is not part of the test, so it costs no error rate.
+    if (decider.settled() || !use(sides.patch.run(loss.plan, options)).fails() ||
+        (exact && !use(sides.base.run(loss.plan, options)).works())) {
         return;
     }
     Confirmation found{.check = std::string(capabilities.at(loss.capability).name),

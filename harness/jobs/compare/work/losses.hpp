@@ -28,7 +28,14 @@ class LossWatch {
 
   private:
     std::array<std::uint64_t, capabilities.size()> losses_{};
+    std::array<std::uint64_t, capabilities.size()> requests_{};  ///< In pairs that differ.
 };
+
+/// Stores both runs of a pair that violates no check, as the failure that is described.
+void keep_loss_example(CompareSession& session,
+                       KeptFailure failure,
+                       campaign::Trial& base,
+                       campaign::Trial& patch);
 
 /// Runs the plan with new seeds on both sides, and reports to the session's decider. Keeps an
 /// example of a proven loss as a failure.

@@ -7,6 +7,7 @@
 
 #include "harness/jobs/compare/capabilities.hpp"
 #include "harness/jobs/compare/pair_plans.hpp"
+#include "harness/jobs/compare/setbacks.hpp"
 #include "harness/jobs/experiment/budget.hpp"
 #include "harness/jobs/experiment/called_as.hpp"
 #include "harness/jobs/experiment/this_machine.hpp"
@@ -131,9 +132,12 @@ CompareOptions with_system(CompareOptions options) {
 void check_compare_options(const CompareOptions& options) {
     check_sides(options);
     for (const std::string& name : options.allowed_losses) {
-        if (find_capability(name) == nullptr) {
+        if (find_capability(name) == nullptr && find_setback(name) == nullptr) {
             std::vector<std::string> known(capabilities.size());
             std::ranges::transform(capabilities, known.begin(), &Capability::name);
+            for (const Setback& setback : setbacks) {
+                known.emplace_back(setback.name);
+            }
             throw UsageError(fmt::format(R"(--allow-loss: there is no capability "{}"{})",
                                          history::printable(name),
                                          suggestion(name, known)));

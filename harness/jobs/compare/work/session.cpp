@@ -6,6 +6,7 @@
 #include <fmt/format.h>
 
 #include "harness/jobs/compare/capabilities.hpp"
+#include "harness/jobs/compare/setbacks.hpp"
 #include "harness/jobs/compare/work/judged.hpp"
 #include "harness/jobs/experiment/live_line.hpp"
 #include "harness/support/tier.hpp"
@@ -42,7 +43,8 @@ std::vector<FailedGroup> CompareSession::groups_of(const campaign::Trial& trial)
 void CompareSession::order_failures() {
     const GroupTally& tally = found.decider.groups();
     const auto blamed = [&](const KeptFailure& each) {
-        return each.patch && (tally.blames(each.group) || find_capability(each.check) != nullptr);
+        return each.patch && (tally.blames(each.group) || find_capability(each.check) != nullptr ||
+                              find_setback(each.check) != nullptr);
     };
     // A provisional run explains a doubt, but must not be presented as proof against the patch.
     std::erase_if(found.failures, [&](const KeptFailure& each) {

@@ -1,6 +1,7 @@
 #include "harness/jobs/compare/work/simulated.hpp"
 
 #include <algorithm>
+#include <array>
 #include <memory>
 #include <utility>
 
@@ -8,11 +9,13 @@
 
 #include "harness/jobs/campaign/sweep.hpp"
 #include "harness/jobs/compare/pair_plans.hpp"
+#include "harness/jobs/compare/setbacks.hpp"
 #include "harness/jobs/compare/work/confirm.hpp"
 #include "harness/jobs/compare/work/faults.hpp"
 #include "harness/run/plan/swarm.hpp"
 #include "harness/support/os/tool.hpp"
 #include "harness/support/tier.hpp"
+#include "harness/verdict/report/words.hpp"
 #include "history/assert.hpp"
 
 namespace squall::harness::compare::work {
@@ -57,6 +60,36 @@ search::Observation observe_pair(search::Method method, const JudgedPair& pair) 
     seen.code = pair.coverage.blocks;
     seen.failed = pair.base.trial.verdict() == TrialVerdict::failed;
     return seen;
+}
+
+/// A run that fails may end early, so only pairs that pass say which side is worse.
+std::array<int, setbacks.size()> worse_sides(const Decider& decider, const JudgedPair& pair) {
+    std::array<int, setbacks.size()> sides{};
+    if (pair.patch && pair.patch->trial.verdict() != TrialVerdict::failed &&
+        pair.base.trial.verdict() != TrialVerdict::failed) {
+        std::ranges::transform(setbacks, sides.begin(), [&](const Setback& setback) {
+            return decider.watches_loss(std::string(setback.name))
+                       ? worse_side(setback, pair.plan, pair.base.measured, pair.patch_measured)
+                       : 0;
+        });
+    }
+    return sides;
+}
+
+void keep_setback(CompareSession& session,
+                  const Setback& setback,
+                  const SideExecutors& sides,
+                  const Plan& plan) {
+    KeptFailure failure;
+    failure.check = setback.name;
+    failure.profile = "focused";
+    failure.cause = fmt::format("The patch {} than the base.", setback.words);
+    failure.reason =
+        fmt::format("the patch {} than the base, whose run is in on-base", setback.words);
+    failure.shrunk = report::counted(plan.faults.size(), "fault");
+    campaign::Trial base = sides.base.run(plan, {.traces = true});
+    campaign::Trial patch = sides.patch.run(plan, {.traces = true});
+    keep_loss_example(session, std::move(failure), base, patch);
 }
 
 }  // namespace
@@ -113,6 +146,7 @@ void SimulatedPairs::go(CompareSession::Clock::time_point until) {
             search_->tell(tried.seen);
         }
         take(tried.pair);
+        look_for_setback(tried.pair);
         show();
         return !session_.found.decider.settled();
     };
@@ -145,8 +179,16 @@ JudgedPair SimulatedPairs::run_pair(campaign::Executor& base,
                                     Plan plan) const {
     // A replay asks about one plan, which may fail with no other seed.
     outcome.by_groups = plan.has(Ability::program) && !replaying_;
-    JudgedPair pair =
-        simulate_pair(base, patch, std::move(outcome), std::move(plan), sides_.host_coverage.get());
+    const bool inherits_effect = outcome.profile == search::to_string(search::Method::change);
+    JudgedPair pair = simulate_pair(base,
+                                    patch,
+                                    std::move(outcome),
+                                    std::move(plan),
+                                    sides_.host_coverage.get(),
+                                    !inherits_effect && identical_lead_ > 0);
+    if (!inherits_effect) {
+        identical_lead_ += pair.outcome.identical ? 1 : -1;
+    }
     pair.outcome.base.groups = session_.groups_of(pair.base.trial);
     pair.outcome.patch.groups =
         pair.patch ? session_.groups_of(pair.patch->trial) : pair.outcome.base.groups;
@@ -180,6 +222,10 @@ void SimulatedPairs::go_once(const Plan& plan) {
     const auto patch = start(true);
     JudgedPair pair = run_pair(*base, *patch, {.profile = "as given", .seed = plan.seed}, plan);
     take(pair);
+    if (!pair.outcome.identical) {
+        constexpr std::uint64_t patience = 8;
+        try_setbacks(plan, patience);
+    }
 }
 
 void SimulatedPairs::note_obstacles(const Results& results, bool patch) {
@@ -263,6 +309,53 @@ void SimulatedPairs::keep(JudgedPair& pair, bool patch) {
     trial.results().directory = directory;
     trial.keep(directory);
     tell(trial, failure);
+}
+
+void SimulatedPairs::look_for_setback(const JudgedPair& pair) {
+    const Decider& decider = session_.found.decider;
+    const checker::TraceRecord* first = first_difference(pair);
+    if (first == nullptr || decider.settled()) {
+        return;
+    }
+    ++differing_;
+    const bool worse = std::ranges::max(worse_sides(decider, pair)) > 0;
+    // If the patch seldom has an effect, each plan that shows one is worth more pairs.
+    const bool narrow = 10 * differing_ < taken_;
+    if ((worse || narrow ? 2 : 8) * focused_ < taken_) {
+        const Time at =
+            Time(first->raw_time_ns) - search::main_phase_start(pair.base.trial.record());
+        // A rare effect usually needs a history of faults.
+        const std::size_t kept = narrow || differing_ % 3 == 0 ? SIZE_MAX : differing_ % 3;
+        Plan plan = focused_plan(pair.plan, std::max(at, Time{}), kept);
+        try_setbacks(differing_ % 2 == 0 ? stretched(std::move(plan)) : plan, narrow ? 6 : 2);
+    }
+}
+
+void SimulatedPairs::try_setbacks(const Plan& plan, std::uint64_t patience) {
+    Decider& decider = session_.found.decider;
+    const auto base = start(false);
+    const auto patch = start(true);
+    SetbackTrial trial(patience, decider.alpha_of_next_setback());
+    Plan example;
+    while (trial.wants_pair() && !decider.settled() && session_.stop_requests == 0 &&
+           (trial.tested() || replaying_ || !session_.budget_spent())) {
+        ++focused_;
+        Plan varied = neighbour(plan, variations_++);
+        PairOutcome outcome{
+            .profile = "focused", .seed = varied.seed, .base_run = BaseRun::after_patch};
+        JudgedPair pair = run_pair(*base, *patch, std::move(outcome), std::move(varied));
+        const auto sides = worse_sides(decider, pair);
+        trial.add(sides);
+        example = pair.plan;  // The pair that completes a proof shows the setback.
+        if (!replaying_) {
+            take(pair);
+        }
+        session_.show_progress("focused");
+    }
+    decider.add(trial);
+    if (const auto tested = trial.tested(); tested && trial.proof()) {
+        keep_setback(session_, setbacks.at(*tested), {*base, *patch}, example);
+    }
 }
 
 void SimulatedPairs::vary(const Plan& plan, const std::string& group) {

@@ -1,6 +1,7 @@
 // Pairs of simulations: the same plan to the simulators of both builds, judged and decided here.
 #pragma once
 
+#include <atomic>
 #include <cstdint>
 #include <functional>
 #include <optional>
@@ -56,6 +57,9 @@ class SimulatedPairs {
     void keep(JudgedPair& pair, bool patch);
     /// Runs the plan with fresh seeds on both sides, while the tally wants that for the group.
     void vary(const Plan& plan, const std::string& group);
+    /// Repeats the part of the plan in which the sides differ, if the budget for that allows it.
+    void look_for_setback(const JudgedPair& pair);
+    void try_setbacks(const Plan& plan, std::uint64_t patience);
 
     CompareSession& session_;
     const ComparedSides& sides_;
@@ -65,6 +69,9 @@ class SimulatedPairs {
     LossWatch losses_;
     std::uint64_t taken_ = 0;
     std::uint64_t variations_ = 0;
+    std::uint64_t differing_ = 0;  ///< Of the pairs that were taken.
+    std::uint64_t focused_ = 0;    ///< Further pairs, which looked for setbacks.
+    mutable std::atomic<std::int64_t> identical_lead_ = 0;  ///< Over the pairs that differ.
     bool replaying_ = false;
 };
 
