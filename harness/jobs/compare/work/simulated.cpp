@@ -314,7 +314,7 @@ void SimulatedPairs::keep(JudgedPair& pair, bool patch) {
 void SimulatedPairs::look_for_setback(const JudgedPair& pair) {
     const Decider& decider = session_.found.decider;
     const checker::TraceRecord* first = first_difference(pair);
-    if (first == nullptr || decider.settled()) {
+    if (pair.outcome.identical || first == nullptr || decider.settled()) {
         return;
     }
     ++differing_;
