@@ -83,14 +83,17 @@ func (n *node) confirmReads(states []raft.ReadState) {
 }
 
 func (n *node) answerReads() {
-	waiting := n.reads.waiting[:0]
+	if len(n.reads.waiting) == 0 {
+		return
+	}
+	waiting, status := n.reads.waiting[:0], n.raft.BasicStatus()
 	for _, r := range n.reads.waiting {
 		switch {
 		case r.index != 0 && r.index <= n.applied:
 			n.env.Respond(r.request, n.store.Read(r.key))
 		case r.forwarded && r.expires < n.env.Now,
 			// The library forgets its rounds when it stops leading.
-			!r.forwarded && (!n.leads() || r.term != n.term()):
+			!r.forwarded && (status.RaftState != raft.StateLeader || r.term != get(status.Term)):
 			n.env.Respond(r.request, squallhost.Unavailable)
 		default:
 			waiting = append(waiting, r)
