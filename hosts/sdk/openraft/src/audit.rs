@@ -1,13 +1,15 @@
 //! Compares openraft's state with what it was told, because its next input often hides an omission.
 
+use std::future::Future;
+use std::sync::Arc;
 use std::time::Duration;
 
 use openraft::async_runtime::WatchReceiver;
 use openraft::errors::Fatal;
 use openraft::vote::{RaftLeaderId, RaftVote};
 use openraft::{Instant as _, LogIdOptionExt};
-use squall_host::tokio::{sleep, spawn};
-use squall_host::{random, stalled, Log};
+use squall_host::tokio::{sleep, spawn, syncing, timeout};
+use squall_host::{random, stalled, Log, Start};
 use tokio::time::Instant;
 use validit::Validate;
 
@@ -17,6 +19,8 @@ use crate::{Application, Raft, Types};
 
 /// openraft may need this many turns of its main loop to take notice.
 const TURNS: u32 = 4;
+/// A call that needs no peer must return within this many election timeouts of an idle disk.
+const PATIENCE: u32 = 6;
 
 /// `marks` has indices that were applied and durable, of which `mark` is the latest.
 pub async fn run<C: Types, A: Application<Types = C>>(
@@ -86,6 +90,20 @@ async fn omission<C: Types, A: Application<Types = C>>(
     } else {
         None
     })
+}
+
+/// A peer repeats a call that gets no response, so nothing else would reveal a lost one.
+pub async fn returns<T>(start: Arc<Start>, call: impl Future<Output = T>) -> T {
+    let (mut call, mut idle) = (std::pin::pin!(call), 0);
+    while start.flag("audit") {
+        if let Ok(result) = timeout(start.timing("election_max_ms"), &mut call).await {
+            return result;
+        }
+        let busy = syncing() || ["threads", "storage", "apply"].into_iter().any(stalled);
+        idle = if busy { 0 } else { idle + 1 };
+        assert!(idle < PATIENCE, "a call of openraft does not return");
+    }
+    call.await
 }
 
 async fn check_recovery<A: Application>(raft: Raft<A>, mark: u64) {

@@ -183,7 +183,7 @@ async fn dispatch<A: Application>(
             Some(message) = inbox.recv() => match &message.src[..1] {
                 _ if !message.body["in_reply_to"].is_null() => {}
                 "n" => {
-                    let call = peers::serve_call(raft, message, unary);
+                    let call = audit::returns(start.clone(), peers::serve_call(raft, message, unary));
                     spawn(clients::abandon(call, impatient));
                 }
                 "c" => {

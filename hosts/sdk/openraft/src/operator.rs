@@ -14,6 +14,7 @@ use squall_host::tokio::{sleep, spawn};
 use squall_host::{json, number, random, trace, Message, Start, Value};
 use tokio::task::JoinHandle;
 
+use crate::audit::returns;
 use crate::tracer::{self, Members};
 use crate::types::{members, position, vote};
 use crate::{restarts, Application, Raft, Types};
@@ -141,8 +142,9 @@ pub async fn act<A: Application>(raft: Raft<A>, name: &str, start: Arc<Start>) {
         "hand_over" => drop(trigger.transfer_leader(any(&current(&raft).voters)).await),
         "move" => move_node(&raft).await,
         "inspect" => {
-            let _ = raft.get_snapshot().await;
-            let _ = raft.with_state_machine(|_| Box::pin(async {})).await;
+            let _ = returns(start.clone(), raft.get_snapshot()).await;
+            let machine = raft.with_state_machine(|_| Box::pin(async {}));
+            let _ = returns(start.clone(), machine).await;
             if raft.is_initialized().await.unwrap_or(false) {
                 let again = raft.initialize(founders::<A>(&start)).await;
                 assert!(again.is_err(), "openraft was initialized twice");

@@ -75,6 +75,11 @@ pub async fn sync_directory() {
     await_disk("sync_directory", json!({})).await
 }
 
+/// Returns whether a sync of this module is unfinished.
+pub fn syncing() -> bool {
+    SYNCS.with(|syncs| !syncs.borrow().is_empty())
+}
+
 async fn await_disk(kind: &str, mut fields: Value) {
     gate("storage").await;
     let (done, synced) = oneshot::channel();
