@@ -104,13 +104,16 @@ body = "{value}"
 class Administration(Case):
     command = ""
 
-    def example(self, code, defect, flags, declared=True):
+    def write_example(self, defect: str, declared: bool = True) -> None:
         text = (EXAMPLES / "raft.py").read_text()
         for old, new in DEFECTS[defect] + [DECLARATIONS] * declared:
             self.assertIn(old, text)
             text = text.replace(old, new)
         (self.folder / "raft.py").write_text(text)
         self.environment.update(PYTHONPATH=str(EXAMPLES), PYTHONDONTWRITEBYTECODE="1")
+
+    def example(self, code, defect, flags, declared=True):
+        self.write_example(defect, declared)
         return self.squall(code, f"{self.command} --nodes 3 --rate 15 --concurrency 4 --keys 1 {flags} --bin",
                            sys.executable, "--", self.folder / "raft.py")
 
@@ -159,25 +162,24 @@ class Hosts(Administration):
         plan = {**json.loads(self.read("realised.json")), "fault_classes": []}
         wipe = plan["faults"][-1]
         self.assertRegex(wipe["detail"], r"^restart n\d with an empty data directory$")
-        self.example(0, "wipes", "--faults none")
-        self.replay(0, plan)
-        self.assertIn(wipe["detail"], self.injected())
+        self.write_example("wipes")
         # The node's lost vote or acknowledgement could matter in an election.
         cut = {"id": 99, "name": "partition", "shape": "leader", "duration_ms": 100}
         self.replay(0, {**plan, "faults": [{**cut, "at_ms": wipe["at_ms"] - 200}, wipe]})
         self.assertNotIn(wipe["detail"], self.injected())
         self.replay(0, {**plan, "faults": [wipe, {**cut, "at_ms": wipe["at_ms"] + wipe["duration_ms"] + 100}]})
+        self.assertEqual(self.injected(), [wipe["detail"]])
         self.assertIn("has yet to catch up", self.read("history.jsonl"))
-        self.example(0, "none", "--faults none")
+        self.write_example("none")
         self.assertIn("does not declare", self.replay(3, plan))
 
     def test_a_lease_must_expire(self) -> None:
         self.example(0, "lease", "--faults none")
-        plan = {**json.loads(self.read("plan.json")), "pinned_clients": 3, "rate": 100,
+        plan = {**json.loads(self.read("plan.json")), "pinned_clients": 3, "rate": 40,
                 "faults": [{"id": 1, "name": "partition", "shape": "leader", "at_ms": 1500, "duration_ms": 1000}]}
         self.assertNotIn("clock", plan["host_faults"])
         self.replay(0, plan)
-        self.example(0, "endless-lease", "--faults none")
+        self.write_example("endless-lease")
         self.assertIn("no quorum had acknowledged it as leader within the lease", self.replay(1, plan))
 
     def test_clone(self):

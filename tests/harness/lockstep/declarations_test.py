@@ -59,7 +59,8 @@ class Declarations(Case):
 
         run(0, "lazy", "--seed 1 --nodes 3 --time-limit 3 --rate 30 --faults none")
         cut = {"id": 1, "name": "partition", "shape": "one", "nodes": [3], "at_ms": 1000, "duration_ms": 1500}
-        plan = {**json.loads(self.read("plan.json")), "faults": [cut], "idle_from_ms": 2000}
+        plan = {**json.loads(self.read("plan.json")), "faults": [cut], "idle_from_ms": 2000,
+                "recovery_bound_ms": 3000}
         (self.folder / "idle.json").write_text(json.dumps(plan))
         self.assertIn("n3 does not catch up while the healed cluster is idle", run(1, "lazy", "--plan idle.json"))
         self.assertEqual(self.checks("invalid"), {"convergence"})

@@ -113,10 +113,8 @@ TEST(Families, ShortPlansStressADeclaredLeaseWithinItsDriftAndWipeMembers) {
         for (const nemesis::PlannedFault& fault : plan.faults) {
             shapes.insert(fault.shape);
             if (fault.name == "clock") {
-                for (const auto& [node, rule] :
-                     std::get<nemesis::ClockFault>(fault.action.value()).rules) {
-                    rates.insert(rule.rate);
-                }
+                const auto& rules = std::get<nemesis::ClockFault>(fault.action.value()).rules;
+                rates.insert({rules.at(1).rate, rules.at(2).rate, rules.at(3).rate});
             }
         }
     }
