@@ -126,7 +126,7 @@ MEASUREMENTS = {
     "hashicorp-harmless": library_patches(
         11, "hashicorp-raft", "harmless", "harmless patches of hashicorp/raft", "harmless"),
     "clean-sim": Measurement(
-        2, "squall sim --search --for 2m --seed 200000000", {"simulated search": none_of(r"^VALID: (\d+) runs")}),
+        2, "squall sim --search --for 2m --seed 200000000", {"simulated search": none_of(r"^VALID: (\d+) seeds")}),
     "clean-swarm": Measurement(
         2, "squall sim --swarm --for 2m --seed 2000001", {"simulated swarm": none_of(r"^VALID: (\d+) seeds")}),
     "clean-search": Measurement(

@@ -26,7 +26,7 @@ SAMPLES = {
     "hashicorp-harmless": ("bug: 0 of 0 reported\nharmless: 0 of 5 reported\n", ["0 of 5"]),
     "hashicorp-speed": ("--swarm: 9 seconds, 0.70 of etcd-raft's 13\n--search: 5 seconds, 0.40 of etcd-raft's 12\n",
                         ["0.40"]),
-    "clean-sim": (SWEEP.replace("seeds from", "runs of the search with seed"), ["0 of 1,200"]),
+    "clean-sim": (SWEEP, ["0 of 1,200"]),
     "clean-swarm": (SWEEP, ["0 of 1,200"]),
     "clean-search": ("| a | VALID: 40 runs of the search |\n| b | VALID: 1 run of the search |\n", ["0 of 41"]),
     "hosts": ("libraft: 1/2.0 (median of 2.0)\netcd-raft: 1/3.5 (\nraft.py: 1/40.1 (\n", ["1/2.0", "1/3.5", "1/40.1"]),

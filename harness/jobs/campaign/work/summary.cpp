@@ -82,11 +82,7 @@ std::string closing_text(const Campaign& campaign,
         return "";  // The report of that run is the result.
     }
     const std::string seeds =
-        fmt::format("{}: {} {} {}, ",
-                    verdict,
-                    tally.runs,
-                    options.search ? "runs of the search with seed" : "seeds from",
-                    campaign.first_seed);
+        fmt::format("{}: {} seeds from {}, ", verdict, tally.runs, campaign.first_seed);
     if (campaign.executor.deterministic()) {
         return seeds + simulated_figures(tally, effort, cut + interrupted + notes);
     }
