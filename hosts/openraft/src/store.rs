@@ -60,10 +60,6 @@ impl State {
         }
     }
 
-    fn read(&self, range: impl RangeBounds<u64>) -> Vec<EntryOf<C>> {
-        self.entries.range(range).map(|at| at.1.clone()).collect()
-    }
-
     fn replay(&mut self, record: Record) {
         match record {
             Record::Vote(vote) => self.vote = Some(vote),
@@ -86,8 +82,6 @@ pub struct LogStore {
     file: Log,
     /// Each is called after the next sync.
     callbacks: UnboundedSender<IOFlushed<C>>,
-    /// The end of this reader's last range.
-    requested: u64,
     background_flush: bool,
     save_committed: bool,
     short_reads: bool,
@@ -113,7 +107,6 @@ impl LogStore {
             state: Arc::new(state.into()),
             file,
             callbacks,
-            requested: 0,
             background_flush: start.flag("background_flush"),
             save_committed: start.flag("save_committed"),
             short_reads: start.flag("short_reads"),
@@ -156,23 +149,14 @@ impl RaftLogReader<C> for LogStore {
     {
         preempt().await;
         squall_openraft::store_error()?;
-        Ok(self.state().read(range))
+        let state = self.state();
+        Ok(state.entries.range(range).map(|at| at.1.clone()).collect())
     }
 
     async fn limited_get_log_entries(&mut self, from: u64, to: u64) -> io::Result<Vec<EntryOf<C>>> {
         assert!(from <= to, "openraft reads a reversed range");
-        preempt().await;
-        // Each place counts as a kind of call, and a seek is much rarer than a sequential read.
-        match (1..from).contains(&std::mem::replace(&mut self.requested, to)) {
-            true => squall_openraft::store_error()?,
-            false => squall_openraft::store_error()?,
-        }
-        let (state, limit) = (self.state(), if self.short_reads { from + 2 } else { to });
-        assert!(
-            from >= state.purged.next_index(),
-            "openraft replicates purged entries"
-        );
-        Ok(state.read(from..to.min(limit)))
+        let limit = if self.short_reads { from + 2 } else { to };
+        self.try_get_log_entries(from..to.min(limit)).await
     }
 
     async fn read_vote(&mut self) -> io::Result<Option<VoteOf<C>>> {

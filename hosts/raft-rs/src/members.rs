@@ -76,8 +76,9 @@ impl Node {
         } else {
             (self.raw).apply_conf_change(&decode::<ConfChangeV2>(&entry.data))
         };
-        self.limits.windows.clear(); // A peer that returns has the usual window.
-                                     // All nodes reject a change that would leave no voter.
+        // A peer that returns has the usual window.
+        self.limits.windows.clear();
+        // All nodes reject a change that would leave no voter.
         if let Ok(members) = outcome {
             trace_configuration(entry.index, &members);
             self.members = members;

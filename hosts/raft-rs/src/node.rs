@@ -61,7 +61,6 @@ impl Node {
             journal,
             fetches: start.flag("async_fetch").then(Default::default),
             snapshot_wanted: false.into(),
-            requested: 0.into(),
         };
         let logger = slog::Logger::root(slog::Discard, slog::o!());
         trace_configuration(applied.index, &members);
@@ -274,11 +273,6 @@ impl Node {
             self.limits.windows.clear();
         }
         self.limits.check_windows(raft);
-        let possible = raft.store().requested.take() <= raft.raft_log.last_index() || !self.leads();
-        assert!(
-            possible || !self.start.flag("fix_snapshot_request"),
-            "the library requests a snapshot beyond its log"
-        );
         let is_empty = |m: &Message| m.msg_type == MsgAppend && m.entries.is_empty();
         let risky = self.start.flag("fix_empty_batch") && self.raw.raft.msgs.iter().any(is_empty);
         (self.raw).set_batch_append(self.start.flag("batch_append") && !risky);

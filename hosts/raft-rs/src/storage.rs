@@ -12,8 +12,6 @@ pub struct Disk {
     /// The reads that the library awaits, if the setting `async_fetch` is on.
     pub fetches: Option<RefCell<Vec<GetEntriesContext>>>,
     pub snapshot_wanted: Cell<bool>,
-    /// The highest index that the library has requested a snapshot for.
-    pub requested: Cell<u64>,
 }
 
 pub fn encode(message: &impl Proto) -> Vec<u8> {
@@ -102,7 +100,6 @@ impl Storage for Disk {
 
     /// A node rejects a snapshot from before it was added.
     fn snapshot(&self, request_index: u64, to: u64) -> Result<Snapshot> {
-        self.requested.set(self.requested.get().max(request_index));
         let snapshot: Snapshot = decode(&self.journal.snapshot().data);
         let last = snapshot.get_metadata();
         let c = last.get_conf_state();

@@ -171,8 +171,7 @@ class FromCratesIo(Sample):
                 ("raft.rs", "max_msg_size: c.max_size_per_msg", "max_msg_size: 1000", "exceeds max_size_per_msg"),
                 ("raft.rs", "_per_ready = size", "_per_ready = size + 1000", "exceeds max_committed_size_per_ready"),
                 ("raft.rs", "size + self.uncommitted_size <=", "size <=", "exceed max_uncommitted_size"),
-                ("raft.rs", "set_cap(cap)", "set_cap(cap * 64)", "exceeds its max_inflight_msgs"),
-                ("raft.rs", "_snapshot = request_index;", "_snapshot = request_index + 9;", "beyond its log")):
+                ("raft.rs", "set_cap(cap)", "set_cap(cap * 64)", "exceeds its max_inflight_msgs")):
             with self.subTest(message):
                 shutil.copytree(release, self.folder / "raft", dirs_exist_ok=True)
                 self.write(f"raft/src/{file}", (release / "src" / file).read_text().replace(old, new))

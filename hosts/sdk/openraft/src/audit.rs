@@ -28,7 +28,7 @@ pub async fn run<C: Types, A: Application<Types = C>>(
     (marks, mut mark): (Log, u64),
 ) -> Result<(), Fatal<C>> {
     spawn(check_recovery(raft.clone(), mark));
-    let (config, mut metrics) = (raft.config(), raft.metrics());
+    let (config, mut metrics, began) = (raft.config(), raft.metrics(), Instant::now());
     loop {
         sleep(Duration::from_millis(
             1 + random() % config.election_timeout_min,
@@ -40,6 +40,8 @@ pub async fn run<C: Types, A: Application<Types = C>>(
             marks.append(&kept.to_le_bytes());
         }
         let (flushed, refusal) = tracer::with(|tracer| (tracer.reported, tracer.refusal.take()));
+        // An earlier instance may have stopped before it could act on a response.
+        let refusal = refusal.filter(|refusal| refusal.asked > began);
         for turn in 0.. {
             drop(metrics.borrow_and_update());
             let omitted = omission(&raft, flushed, refusal).await?;

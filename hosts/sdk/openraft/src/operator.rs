@@ -15,6 +15,7 @@ use squall_host::{json, number, random, trace, Message, Start, Value};
 use tokio::task::JoinHandle;
 
 use crate::audit::returns;
+use crate::clients::READS;
 use crate::tracer::{self, Members};
 use crate::types::{members, position, vote};
 use crate::{restarts, Application, Raft, Types};
@@ -137,8 +138,10 @@ pub async fn operate<A: Application>(raft: Raft<A>, request: Message, start: Arc
 
 pub async fn act<A: Application>(raft: Raft<A>, name: &str, start: Arc<Start>) {
     let trigger = raft.trigger();
+    // Without a pre-vote, a follower campaigns even while the leader relies on its lease.
+    let leases = start.choice("reads", &READS) == "lease";
     match name {
-        "force_election" => drop(trigger.elect(false).await),
+        "force_election" => drop(trigger.elect(leases).await),
         "hand_over" => drop(trigger.transfer_leader(any(&current(&raft).voters)).await),
         "move" => move_node(&raft).await,
         "inspect" => {
@@ -152,7 +155,7 @@ pub async fn act<A: Application>(raft: Raft<A>, name: &str, start: Arc<Start>) {
         }
         "elect" => drop(
             trigger
-                .elect(raft.config().enable_pre_vote == Some(true))
+                .elect(leases || raft.config().enable_pre_vote == Some(true))
                 .await,
         ),
         "heartbeat" => drop(trigger.heartbeat().await),

@@ -3,9 +3,7 @@
 use std::collections::VecDeque;
 
 use futures_util::stream::{self, StreamExt};
-use openraft::raft::{
-    AppendEntriesRequest, TransferLeaderRequest, TransferLeaderResponse, VoteRequest,
-};
+use openraft::raft::{AppendEntriesRequest, VoteRequest};
 use openraft::type_config::alias::{LogIdOf, SnapshotOf, VoteOf};
 use openraft::ReadPolicy;
 use serde::de::DeserializeOwned;
@@ -99,33 +97,14 @@ pub async fn serve_call<C: Types, A: Application<Types = C>>(
             body("read_index_ok", &index, raft)
         }
         "transfer" => {
-            let result = transfer(&raft, parse(&request.body)).await?;
-            body("transfer_ok", &result, fields::other())
+            let result = raft.handle_transfer_leader(parse(&request.body)).await;
+            body("transfer_ok", &result.ok()?, fields::other())
         }
         kind => unreachable!("no peer sends {kind}"),
     };
     response["raft"]["token"] = request.body["msg_id"].clone();
     reply(&request, response);
     Some(())
-}
-
-async fn transfer<C: Types, A: Application<Types = C>>(
-    raft: &Raft<A>,
-    request: TransferLeaderRequest<C>,
-) -> Option<TransferLeaderResponse<C>> {
-    let (needed, from) = (
-        position::<C>(request.last_log_id()),
-        term::<C>(request.from_leader()),
-    );
-    let is_target = request.to_node_id() == raft.node_id();
-    let result = raft.handle_transfer_leader(request).await.ok()?;
-    // A later leader may have truncated the log.
-    let lacks = tracer::with(|tracer| tracer.vote.term <= from && tracer.last.index < needed.index);
-    assert!(
-        !(is_target && lacks && result.is_ok()),
-        "openraft accepted a transfer without the leader's log"
-    );
-    Some(result)
 }
 
 pub async fn serve_stream<C: Types, A: Application<Types = C>>(

@@ -25,11 +25,8 @@ thread_local! {
 pub fn begin(start: &Start) {
     SLOW.set(start.flag("slow_calls"));
     let timeout = start.timing("election_max_ms");
-    FLAKY.set(
-        start
-            .flag("flaky_store")
-            .then_some((now() + timeout, timeout)),
-    );
+    let flaky = start.flag("store_errors") && start.flag("flaky_store");
+    FLAKY.set(flaky.then_some((now() + timeout, timeout)));
 }
 
 /// With `slow_calls`, other tasks may run during any call that openraft awaits.

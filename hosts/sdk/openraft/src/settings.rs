@@ -39,7 +39,8 @@ fn settings() -> Value {
         // These enable the actions `shutdown` and `store_error`.
         "shutdowns": [false, true],
         "store_errors": [false, true],
-        "flaky_store": [false, false, true],
+        // With `store_errors`, calls also fail outside that action.
+        "flaky_store": [false, true],
         "slow_calls": [false, true],
         "stray_calls": [false, true],
         "late_initialize": rarely,

@@ -39,6 +39,9 @@ async fn execute(shared: &Mutex<Store>, command: &Value, defect: &Value) -> Valu
     let mut response = store.apply(command);
     *shared.lock().unwrap() = store;
     println!("printing is harmless");
+    // Executors such as `block_on` use the token of the node's thread.
+    std::thread::current().unpark();
+    std::thread::park();
     response["order"] = HashSet::from([1, 2, 3, 4, 5, 6]).into_iter().collect();
     if defect == "clock" {
         response["time"] = format!("{:?}", std::time::Instant::now()).into();

@@ -1,11 +1,11 @@
 //! A thread that lends its stack and its thread-local state.
 //!
 //! A switch between threads costs as much as a whole step. So where the processor allows it, the
-//! thread stays parked, and the caller runs each job in its place.
+//! thread keeps waiting, and the caller runs each job in its place.
 
 use std::io;
 use std::sync::atomic::{AtomicUsize, Ordering::SeqCst};
-use std::sync::Arc;
+use std::sync::{Arc, Condvar, Mutex};
 use std::thread::{self, JoinHandle};
 
 type Job<'a> = &'a mut (dyn FnMut() + Send);
@@ -15,46 +15,54 @@ const IDLE: usize = 0;
 const START: usize = 1;
 const STOP: usize = 2;
 
-/// The parked thread keeps this much of its stack, for itself and for signal handlers.
+/// The waiting thread keeps this much of its stack, for itself and for signal handlers.
 const RESERVED_STACK: usize = 64 << 10;
 
 #[derive(Default)]
 struct Shared {
-    order: AtomicUsize,
+    /// The thread cannot wait with `thread::park`, because its jobs may use that too.
+    order: Mutex<usize>,
+    changed: Condvar,
     /// The top of the stack that jobs may use, and the thread pointer, which is 0 if unavailable.
     stack: AtomicUsize,
     locals: AtomicUsize,
 }
 
-pub struct Lane(Arc<Shared>, JoinHandle<()>);
-
-impl Lane {
-    /// All other calls must come from the same thread.
-    pub fn spawn(name: &str) -> io::Result<Lane> {
-        let (shared, owner) = (Arc::<Shared>::default(), thread::current());
-        shared.order.store(START, SeqCst);
-        let own = shared.clone();
-        let builder = thread::Builder::new().name(name.into()).stack_size(8 << 20);
-        let thread = builder.spawn(move || loop {
-            match own.order.load(SeqCst) {
+impl Shared {
+    /// Releases the lock only while it waits, so whoever sees `IDLE` may borrow the thread.
+    fn obey(&self) {
+        let mut order = self.order.lock().expect("no job unwinds");
+        loop {
+            match *order {
                 IDLE => {
-                    thread::park();
+                    order = self.changed.wait(order).expect("no job unwinds");
                     continue;
                 }
                 START => {
                     let here = 0u8;
                     let top = &here as *const u8 as usize - RESERVED_STACK;
-                    own.stack.store(top & !15, SeqCst);
-                    own.locals.store(processor::thread_pointer(), SeqCst);
+                    self.stack.store(top & !15, SeqCst);
+                    self.locals.store(processor::thread_pointer(), SeqCst);
                 }
                 STOP => return,
                 // SAFETY: `run` waits until the order is done.
                 job => unsafe { call(job) },
             }
-            own.order.store(IDLE, SeqCst);
-            owner.unpark();
-        })?;
-        let lane = Lane(shared, thread);
+            *order = IDLE;
+            self.changed.notify_all();
+        }
+    }
+}
+
+pub struct Lane(Arc<Shared>, JoinHandle<()>);
+
+impl Lane {
+    pub fn spawn(name: &str) -> io::Result<Lane> {
+        let shared = Arc::<Shared>::default();
+        let own = shared.clone();
+        let builder = thread::Builder::new().name(name.into()).stack_size(8 << 20);
+        let lane = Lane(shared, builder.spawn(move || own.obey())?);
+        lane.order(START);
         lane.wait();
         Ok(lane)
     }
@@ -69,7 +77,7 @@ impl Lane {
                 self.order(job);
                 self.wait();
             }
-            // SAFETY: An idle thread only parks, which changes neither that stack nor its locals.
+            // SAFETY: An idle thread only waits, which changes neither that stack nor its locals.
             (locals, stack) => unsafe { processor::squall_call_on(job, call, locals, stack) },
         }
         result.expect("the job has run")
@@ -82,14 +90,13 @@ impl Lane {
     }
 
     fn order(&self, order: usize) {
-        self.0.order.store(order, SeqCst);
-        self.1.thread().unpark();
+        *self.0.order.lock().expect("no job unwinds") = order;
+        self.0.changed.notify_all();
     }
 
     fn wait(&self) {
-        while self.0.order.load(SeqCst) != IDLE {
-            thread::park();
-        }
+        let order = self.0.order.lock().expect("no job unwinds");
+        drop(self.0.changed.wait_while(order, |order| *order != IDLE));
     }
 }
 
