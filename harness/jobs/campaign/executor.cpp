@@ -184,8 +184,9 @@ Trial Simulator::run(const Plan& plan, const TrialOptions& options) {
 bool Simulator::repeats(const Plan& plan, Trial& other) {
     const auto transcript = other.take_transcript();
     const Plan own = host_.applied_to(plan);
-    // The settings are part of the input.
-    return transcript && own.host_settings == other.record().plan.host_settings &&
+    // The settings are part of the input. A crash may damage the state that later runs share.
+    return transcript && other.record().unplanned_exits.empty() &&
+           own.host_settings == other.record().plan.host_settings &&
            own.host_node_settings == other.record().plan.host_node_settings &&
            hosts_.repeats(own, *transcript);
 }

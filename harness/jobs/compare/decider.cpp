@@ -182,8 +182,11 @@ double Decider::alpha_of_next_setback() const {
 void Decider::add(const SetbackTrial& trial) {
     if (const auto tested = trial.tested()) {
         ++setback_tests_;
+        const std::string name(setbacks.at(*tested).name);
         if (const auto proof = trial.proof()) {
-            setbacks_.emplace(setbacks.at(*tested).name, *proof);
+            setbacks_.emplace(name, *proof);
+        } else if (const auto doubt = trial.doubt(doubtful)) {
+            doubted_setbacks_.emplace(name, *doubt);
         }
     }
 }
@@ -277,16 +280,29 @@ std::vector<std::string> Decider::proofs() const {
     return found;
 }
 
-void Decider::add_costs(Decision& good, Decision& bad) const {
-    const bool fix = convicts(turned(total().safety), alpha_of_test());
+void Decider::add_costs(Decision& good, Decision& bad, std::vector<std::string>& open) const {
+    const Tally all = total();
+    const bool fix = convicts(turned(all.safety), alpha_of_test());
     for (const Confirmation& each : confirmations_) {
         if (of_followers(each.check) && proved(each)) {
             (fix ? good : bad).reasons.push_back(proof_words(each));
         }
     }
     for (const auto& [name, proof] : setbacks_) {
-        (fix || convicts(turned(total().service), alpha_of_test()) ? good : bad)
-            .reasons.push_back(proof);
+        if (fix || convicts(turned(all.service), alpha_of_test())) {
+            good.reasons.push_back(proof);
+        } else if (std::max(log_evidence(turned(all.safety)), log_evidence(turned(all.service))) >
+                   1) {
+            open.push_back(proof +
+                           "; it may be the price of a fix, because the base fails more often");
+        } else {
+            bad.reasons.push_back(proof);
+        }
+    }
+    for (const auto& [name, doubt] : doubted_setbacks_) {
+        if (!setbacks_.contains(name)) {
+            open.push_back(doubt);
+        }
     }
 }
 
@@ -459,12 +475,12 @@ Decision Decider::decision(const std::string& cut_short) const {
     };
     test("safety", all.safety);
     test("liveness", all.service);
-    add_costs(good, bad);
+    std::vector<std::string> open = open_questions();
+    add_costs(good, bad, open);
     if (!bad.reasons.empty()) {
         bad.reasons.insert(bad.reasons.end(), good.reasons.begin(), good.reasons.end());
         return bad;
     }
-    std::vector<std::string> open = open_questions();
     if (!cut_short.empty() && good.reasons.empty()) {
         open.insert(open.begin(), cut_short);
     }

@@ -200,7 +200,7 @@ class Decider {
 
     [[nodiscard]] std::vector<std::string> proofs() const;
     /// Adds the losses that a fix of other failures excuses.
-    void add_costs(Decision& good, Decision& bad) const;
+    void add_costs(Decision& good, Decision& bad, std::vector<std::string>& open) const;
     [[nodiscard]] std::vector<std::string> open_questions() const;
     [[nodiscard]] std::vector<std::string> too_few_pairs(const Tally& simulated,
                                                          const Tally& real) const;
@@ -220,6 +220,7 @@ class Decider {
     std::vector<Confirmation> confirmations_;
     std::uint64_t setback_tests_ = 0;
     std::map<std::string, std::string> setbacks_;  ///< The proofs, by name.
+    std::map<std::string, std::string> doubted_setbacks_;
     std::map<std::string, DeviatingRuns> deviations_;
     std::set<std::string> base_failed_;   ///< Checks of both kinds.
     std::set<std::string> patch_failed_;  ///< The same, looked into or not.

@@ -184,10 +184,11 @@ Measured measure(const RunRecord& record,
         measured[5] = 100 * static_cast<double>(unanswered) / static_cast<double>(asked);
     }
     measured[7] = elections_in(record, traces, false);
+    const CapabilityUse transfers = transfers_in(record, traces);
     if (const auto leaders = elections_in(record, traces, true)) {
-        measured[12] = *leaders - 1;
+        measured[12] = *leaders - 1 - static_cast<double>(transfers.completed);
     }
-    measured[8] = percent_completed(transfers_in(record, traces));
+    measured[8] = percent_completed(transfers);
     measured[9] = percent_completed(member_changes_in(record));
     measured[10] = recovery_ms(all, phase.second);
     if (facts != nullptr || record.monotonic_origin.count() > 0) {

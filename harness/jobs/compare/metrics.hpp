@@ -32,7 +32,7 @@ inline constexpr std::array<Metric, 14> metrics{{
     {"completed membership changes", "% of requests", true},
     {"time to recover", "ms after healing", false},
     {"time to catch up", "ms, longest of a run", false},
-    {"changes of leader", "per run", false},
+    {"changes of leader", "per run, transfers aside", false},
     {"processor time", "ms per simulated second", false},
 }};
 

@@ -1,6 +1,7 @@
 #include "harness/jobs/compare/setbacks.hpp"
 
 #include <algorithm>
+#include <cmath>
 #include <vector>
 
 #include <fmt/format.h>
@@ -26,13 +27,20 @@ int worse_side(const Setback& setback,
                const Plan& plan,
                const Measured& base,
                const Measured& patch) {
-    const auto index = static_cast<std::size_t>(
-        std::ranges::find(metrics, setback.metric, &Metric::name) - metrics.begin());
-    const std::optional<double> before = base.at(index);
-    const std::optional<double> after = patch.at(index);
+    const auto increase = [&](std::string_view metric) {
+        const auto index = static_cast<std::size_t>(
+            std::ranges::find(metrics, metric, &Metric::name) - metrics.begin());
+        const std::optional<double> before = base.at(index);
+        const std::optional<double> after = patch.at(index);
+        return before && after ? *after - *before : 0;
+    };
     const double margin = 1e3 * history::to_seconds(setback.timeouts * plan.timing.election_max);
-    const double loss = before && after ? *after - *before : 0;
-    return loss > margin ? 1 : -loss > margin ? -1 : 0;
+    const double loss = increase(setback.metric);
+    if (std::abs(loss) <= margin) {
+        return 0;
+    }
+    const bool failed_over = setback.name == "stable-leaders" && increase("operations served") > 0;
+    return loss > 0 && !failed_over ? 1 : -1;
 }
 
 Plan focused_plan(Plan plan, Time difference, std::size_t kept) {
@@ -99,16 +107,28 @@ std::optional<std::string> SetbackTrial::proof() const {
     if (!tested_ || !convicts(counts_.at(*tested_), alpha_)) {
         return std::nullopt;
     }
-    const Setback& setback = setbacks.at(*tested_);
+    return fmt::format("{}; if that is intended, add --allow-loss {}",
+                       counts_in_words(),
+                       setbacks.at(*tested_).name);
+}
+
+std::optional<std::string> SetbackTrial::doubt(double evidence) const {
+    if (!tested_ || proof() || log_evidence(counts_.at(*tested_)) < std::log(evidence)) {
+        return std::nullopt;
+    }
+    return counts_in_words() + ", which is not proof; raise --budget";
+}
+
+std::string SetbackTrial::counts_in_words() const {
+    const std::size_t index = tested_.value();
     return fmt::format(
-        "{0}: under the same faults, the patch {1} than the base in {2} of {3} pairs, and the "
-        "reverse "
-        "holds in {4}; if that is intended, add --allow-loss {0}",
-        setback.name,
-        setback.words,
-        counts_.at(*tested_).against,
+        "{}: under the same faults, the patch {} than the base in {} of {} pairs, and the "
+        "reverse holds in {}",
+        setbacks.at(index).name,
+        setbacks.at(index).words,
+        counts_.at(index).against,
         pairs_,
-        counts_.at(*tested_).opposite);
+        counts_.at(index).opposite);
 }
 
 }  // namespace squall::harness::compare

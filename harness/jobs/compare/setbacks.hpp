@@ -37,7 +37,8 @@ inline constexpr std::array<Setback, 3> setbacks{{
 /// Returns null if no setback has this name.
 [[nodiscard]] const Setback* find_setback(std::string_view name);
 
-/// Returns 1 if the patch is worse, -1 if the base is, and otherwise 0.
+/// Returns 1 if the patch is worse, -1 if the base is, and otherwise 0. A patch that serves more by
+/// changing its leader has only failed over sooner, which counts in its favour.
 [[nodiscard]] int worse_side(const Setback& setback,
                              const Plan& plan,
                              const Measured& base,
@@ -69,7 +70,12 @@ class SetbackTrial {
     /// Returns a sentence if the test has shown the setback.
     [[nodiscard]] std::optional<std::string> proof() const;
 
+    /// Returns a sentence if the test has ended with at least this evidence, but without proof.
+    [[nodiscard]] std::optional<std::string> doubt(double evidence) const;
+
   private:
+    [[nodiscard]] std::string counts_in_words() const;
+
     std::uint64_t patience_;
     double alpha_;
     std::optional<std::size_t> tested_;

@@ -51,7 +51,7 @@ class Hosts(unittest.TestCase):
         text, _, found = self.refusing(1, "", "even-seeds odd-seeds", flags)
         self.assertIn("changes its leader more often than the base in 13 of 13 pairs", text)
         self.assertIn("--allow-loss stable-leaders", self.shell(1, found["failures"][0]["replay"]))
-        for base, patch, allowed in [("even-seeds", "odd-seeds", ""),
+        for base, patch, allowed in [("even-seeds", "odd-seeds", ""), ("transfers", "", ""),
                                      ("", "even-seeds odd-seeds", "--allow-loss stable-leaders")]:
             *_, found = self.refusing(2, base, patch, f"{flags} {allowed}")
             self.assertEqual(found["failures"], [])
@@ -61,6 +61,7 @@ class Hosts(unittest.TestCase):
         (self.folder / "counts").write_text("SF:library.py\nDA:1,1\nDA:2,7\nDA:3,0\nend_of_record\n")
         search = f"'{SQUALL}' sim --search --seed 1 --seeds 2 --jobs 1 --bin ./host --faults transfer"
         self.assertIn("2 counts of the host's code", self.shell(0, f"chmod +x host && {search}"))
+        self.assertNotIn("counts", self.shell(0, f"mkdir own && SQUALL_COVERAGE_DIR=$PWD/own {search}"))
         self.assertNotIn("counts", self.shell(0, f"sed -i '$d' host && {search}"))
 
     def test_a_gain_and_an_allowed_loss_do_not_fail(self):

@@ -37,6 +37,31 @@ TEST(SetbackTrial, ProvesOneThatOnlyAThirdOfThePairsShow) {
         finished_trial(0.001, [](std::uint64_t pair) { return pair % 3 == 0 ? 1 : 0; }).proof());
 }
 
+TEST(SetbackTrial, LeavesADoubtIfTheSetbackStopsAppearingBeforeItIsProven) {
+    const auto trial_with = [](std::uint64_t worse) {
+        return finished_trial(0.001, [=](std::uint64_t pair) { return pair < 4 + worse ? 1 : 0; });
+    };
+
+    EXPECT_FALSE(trial_with(9).proof());
+    EXPECT_THAT(trial_with(9).doubt(20).value(), ::testing::HasSubstr("in 9 of 65 pairs"));
+    EXPECT_FALSE(trial_with(3).doubt(20));
+    EXPECT_FALSE(trial_with(13).doubt(20));
+}
+
+TEST(Setbacks, AChangeOfLeaderThatServesMoreIsNoSetback) {
+    const auto side = [](double served) {
+        Measured base;
+        Measured patch;
+        for (std::size_t i = 0; i < metrics.size(); ++i) {
+            base[i] = 10;
+            patch[i] = metrics[i].name == "operations served" ? served : 11;
+        }
+        return worse_side(*find_setback("stable-leaders"), Plan(), base, patch);
+    };
+
+    EXPECT_THAT((std::array{side(9), side(10), side(11)}), ElementsAre(1, 1, -1));
+}
+
 TEST(SetbackTrial, SeldomTestsEqualSidesAndKeepsItsErrorRate) {
     const history::Stream coins(1, "test");
     int tests = 0;

@@ -1,6 +1,7 @@
 #include "harness/jobs/compare/work/host_coverage.hpp"
 
 #include <chrono>
+#include <cstdlib>
 #include <filesystem>
 #include <utility>
 
@@ -129,6 +130,11 @@ bool writes_coverage(const Plan& plan) {
     // Most hosts write none, and need not exit at the end of their input.
     constexpr auto patience = std::chrono::seconds(2);
     const ProfileDirectory directory;
+    for (const auto& [variable, value] : directory.environment()) {
+        if (std::getenv(variable.c_str()) != nullptr) {
+            return false;  // The user collects the counts.
+        }
+    }
     experiment::HostProcess(plan.program, plan.start_bound, directory.environment())
         .finish(patience);
     return !std::filesystem::is_empty(directory.path());

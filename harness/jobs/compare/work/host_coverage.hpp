@@ -33,8 +33,8 @@ class ProfileDirectory {
     os::ScratchDirectory directory_{""};
 };
 
-/// Starts the plan's host once, and returns whether it writes counts. Throws Failure if it is no
-/// host.
+/// Starts the plan's host once, and returns whether it writes counts that the user has not
+/// directed elsewhere. Throws Failure if it is no host.
 [[nodiscard]] bool writes_coverage(const Plan& plan);
 
 struct HostCoverage {

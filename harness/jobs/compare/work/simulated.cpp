@@ -62,11 +62,21 @@ search::Observation observe_pair(search::Method method, const JudgedPair& pair) 
     return seen;
 }
 
-/// A run that fails may end early, so only pairs that pass say which side is worse.
+bool reached_limit(const Results& results) {
+    return std::ranges::any_of(results.checks, [](const checker::Check& check) {
+        return check.name == "protocol" && check.verdict == checker::Verdict::unknown;
+    });
+}
+
+/// A run that fails, is void or reaches a limit may end early, so its measures are not comparable.
+bool ran_to_end(const campaign::Trial& trial) {
+    return trial.verdict() != TrialVerdict::failed &&
+           trial.results().verdict != RunVerdict::void_run && !reached_limit(trial.results());
+}
+
 std::array<int, setbacks.size()> worse_sides(const Decider& decider, const JudgedPair& pair) {
     std::array<int, setbacks.size()> sides{};
-    if (pair.patch && pair.patch->trial.verdict() != TrialVerdict::failed &&
-        pair.base.trial.verdict() != TrialVerdict::failed) {
+    if (pair.patch && ran_to_end(pair.patch->trial) && ran_to_end(pair.base.trial)) {
         std::ranges::transform(setbacks, sides.begin(), [&](const Setback& setback) {
             return decider.watches_loss(std::string(setback.name))
                        ? worse_side(setback, pair.plan, pair.base.measured, pair.patch_measured)
@@ -74,6 +84,12 @@ std::array<int, setbacks.size()> worse_sides(const Decider& decider, const Judge
         });
     }
     return sides;
+}
+
+/// A suspicion that arises at the end of the budget is still examined until then.
+CompareSession::Clock::time_point end_of_overtime(const CompareSession& session) {
+    constexpr auto overtime = std::chrono::seconds(15);
+    return session.begun + history::from_seconds(session.found.budget_seconds) + overtime;
 }
 
 void keep_setback(CompareSession& session,
@@ -222,7 +238,8 @@ void SimulatedPairs::go_once(const Plan& plan) {
     const auto patch = start(true);
     JudgedPair pair = run_pair(*base, *patch, {.profile = "as given", .seed = plan.seed}, plan);
     take(pair);
-    if (!pair.outcome.identical) {
+    // If the base fails, the plan checks a fix, whose price one plan cannot weigh.
+    if (!pair.outcome.identical && pair.base.trial.verdict() != TrialVerdict::failed) {
         constexpr std::uint64_t patience = 8;
         try_setbacks(plan, patience);
     }
@@ -232,10 +249,7 @@ void SimulatedPairs::note_obstacles(const Results& results, bool patch) {
     // These runs prove no defect, but even a rare one may hide a hang or a wrong response.
     const bool broken_model =
         results.verdict == RunVerdict::void_run && !results.plan.model_program.empty();
-    const bool limited = std::ranges::any_of(results.checks, [](const checker::Check& check) {
-        return check.name == "protocol" && check.verdict == checker::Verdict::unknown;
-    });
-    if (patch && (broken_model || limited)) {
+    if (patch && (broken_model || reached_limit(results))) {
         SQUALL_ASSERT(!results.reasons.empty());
         session_.obstacle_to_pass =
             "a run of the patch could not be checked: " + results.reasons.front();
@@ -249,9 +263,9 @@ void SimulatedPairs::note_obstacles(const Results& results, bool patch) {
 
 void SimulatedPairs::take(JudgedPair& pair) {
     const campaign::Trial& patched = (pair.patch ? *pair.patch : pair.base).trial;
-    // A branch repeats the start of its parent, and a failed run may end early.
-    if (pair.outcome.base_run == BaseRun::planned && patched.verdict() != TrialVerdict::failed &&
-        pair.base.trial.verdict() != TrialVerdict::failed) {
+    // A branch repeats the start of its parent.
+    if (pair.outcome.base_run == BaseRun::planned && ran_to_end(patched) &&
+        ran_to_end(pair.base.trial)) {
         session_.add_metrics(Tier::simulation, pair.base.measured, pair.patch_measured);
     }
     session_.add_pair(pair.outcome, pair.coverage);
@@ -337,8 +351,11 @@ void SimulatedPairs::try_setbacks(const Plan& plan, std::uint64_t patience) {
     const auto patch = start(true);
     SetbackTrial trial(patience, decider.alpha_of_next_setback());
     Plan example;
-    while (trial.wants_pair() && !decider.settled() && session_.stop_requests == 0 &&
-           (trial.tested() || replaying_ || !session_.budget_spent())) {
+    const auto has_time = [&] {
+        return replaying_ || !session_.budget_spent() ||
+               (trial.tested() && CompareSession::Clock::now() < end_of_overtime(session_));
+    };
+    while (trial.wants_pair() && !decider.settled() && session_.stop_requests == 0 && has_time()) {
         ++focused_;
         Plan varied = neighbour(plan, variations_++);
         PairOutcome outcome{
@@ -347,7 +364,10 @@ void SimulatedPairs::try_setbacks(const Plan& plan, std::uint64_t patience) {
         const auto sides = worse_sides(decider, pair);
         trial.add(sides);
         example = pair.plan;  // The pair that completes a proof shows the setback.
-        if (!replaying_) {
+        if (replaying_) {
+            decider.add_unpaired(pair.outcome.base, false);
+            decider.add_unpaired(pair.outcome.patch, true);
+        } else {
             take(pair);
         }
         session_.show_progress("focused");
@@ -383,14 +403,11 @@ void SimulatedPairs::vary(const Plan& plan, const std::string& group) {
             return [&step, pair] { return step(*pair); };
         };
     };
-    // A failure at the end of the budget still gets examined.
-    constexpr auto overtime = std::chrono::seconds(15);
-    campaign::sweep(
-        {.threads = lanes_,
-         .ahead = lanes_,
-         .until = session_.begun + history::from_seconds(session_.found.budget_seconds) + overtime,
-         .stop_requests = &session_.stop_requests},
-        make_lane);
+    campaign::sweep({.threads = lanes_,
+                     .ahead = lanes_,
+                     .until = end_of_overtime(session_),
+                     .stop_requests = &session_.stop_requests},
+                    make_lane);
     decider.groups().end_variations(group);
 }
 
