@@ -252,10 +252,14 @@ impl Node {
                 .into_iter()
                 .for_each(|id| self.resize(id, usual.max_inflight_msgs));
         }
-        // A requested snapshot may need the commit that the request prevents, so both sides give up.
+        // A request can keep the leader from committing the requested entry of its own term, so
+        // both sides give up. Any other request must succeed.
         if self.start.flag("fix_snapshot_request") && random() % 8 == 0 {
-            self.raw.raft.pending_request_snapshot = raft::INVALID_INDEX;
-            for (_, peer) in self.raw.raft.mut_prs().iter_mut() {
+            let raft = &mut self.raw.raft;
+            if raft.raft_log.last_term() == raft.term {
+                raft.pending_request_snapshot = raft::INVALID_INDEX;
+            }
+            for (_, peer) in raft.mut_prs().iter_mut() {
                 peer.pending_request_snapshot = raft::INVALID_INDEX;
             }
         }

@@ -18,6 +18,8 @@ fn describe(m: &Message, own_term: u64) -> Value {
         MsgRequestPreVoteResponse => fields::vote_response(term, !m.reject, true),
         MsgRequestVoteResponse => fields::vote_response(term, !m.reject, false),
         MsgAppend => fields::append_request(term, log, m.commit, entries.collect()),
+        // A request for a snapshot looks like a rejection, but says nothing about the log.
+        MsgAppendResponse if m.request_snapshot != raft::INVALID_INDEX => fields::other(),
         // A response without an index only tells a deposed leader the new term.
         MsgAppendResponse if m.reject || index == 0 => fields::append_response(term, None),
         MsgAppendResponse => fields::append_response(term, Some(index)),

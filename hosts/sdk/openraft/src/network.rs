@@ -121,7 +121,9 @@ impl<C: Types, A: Application<Types = C>> Network<A> {
 
     async fn call<T: DeserializeOwned>(&self, request: Value, option: RPCOption) -> Outcome<C, T> {
         self.check_address()?;
-        let limit = option.soft_ttl() * self.timeout_factor;
+        // A longer wait for a lost snapshot would exceed the time that a node has to catch up.
+        let snapshot = request["type"] == "snapshot";
+        let limit = option.soft_ttl() * if snapshot { 1 } else { self.timeout_factor };
         match call(&format!("n{}", self.peer), request, limit).await {
             Ok(response) => Ok(parse(&response)),
             Err(error) => Err(self.failure(error)),
