@@ -131,6 +131,8 @@ pub fn hello<C: Types>() -> Value {
             {"settings": {"log_reversion": "never"}, "faults": ["restore"]},
             // A leader that hears nobody would keep its followers from campaigning, for ever.
             {"settings": {"probe": false}, "faults": ["heal-quorum"]},
+            // A candidate that hears nobody can take every vote, in any Raft without pre-votes.
+            {"settings": {"enable_pre_vote": false}, "faults": ["heal-quorum"]},
             // The only node that knows the founders may be one that stays broken.
             {"settings": {"one_initializer": true}, "faults": ["heal-quorum"]},
             {"settings": {"late_initialize": true}, "faults": ["heal-quorum"]},

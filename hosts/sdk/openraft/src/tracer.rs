@@ -91,8 +91,10 @@ impl Tracer {
             self.last = applied;
         }
         self.durable = self.durable.max(applied.index);
+        // Index 0 is both that of the first entry, and that of a state without members.
+        let founds = |later: &Members| applied.index == 0 && !later.voters.is_empty();
         self.members
-            .retain(|later| later.index > applied.index || applied.index == 0);
+            .retain(|later| later.index > applied.index || founds(later));
         self.members.insert(0, members);
         if std::mem::replace(&mut self.initialized, true) {
             trace::snapshot(true, applied, hash);
