@@ -87,13 +87,15 @@ void keep_given(const Request& request, const Plan& given, Plan& plan) {
 search::Method draw_family(const Request& request, const Plan& plan) {
     using enum search::Method;
     const std::uint64_t point = Draws(plan.seed, "search/families").between(0, 99);
+    const bool service = plan.has(Ability::optional_requests);
     // An idle plan has no audit, and heals all nodes. Its check needs log positions or local reads.
-    const bool may_idle = (plan.has(Ability::positions) || plan.has(Ability::optional_requests)) &&
+    const bool may_idle = (plan.has(Ability::positions) || service) &&
                           !request.has("write-once-rate") && request.text("heal") != "quorum";
-    return point < 15               ? loaded
-           : point < 25             ? background
-           : point < 33 && may_idle ? idle
-                                    : short_plan;
+    // A service shows no broken rule, so a bug is found only if it reaches a client.
+    return point < 15 || (service && point >= 75) ? loaded
+           : point < 25                           ? background
+           : point < 33 && may_idle               ? idle
+                                                  : short_plan;
 }
 
 }  // namespace
