@@ -277,15 +277,20 @@ impl Node {
             self.limits.windows.clear();
         }
         self.limits.check_windows(raft);
-        let is_empty = |m: &Message| m.msg_type == MsgAppend && m.entries.is_empty();
-        let risky = self.start.flag("fix_empty_batch") && self.raw.raft.msgs.iter().any(is_empty);
-        (self.raw).set_batch_append(self.start.flag("batch_append") && !risky);
+        self.choose_batching();
         match random() % 4 {
             _ if !self.start.flag("batch_inputs") => self.drain(),
             0 => self.apply(),
             1 => self.finish_syncs(),
             _ => {}
         }
+    }
+
+    /// The library would add entries to an empty append that is already queued.
+    fn choose_batching(&mut self) {
+        let is_empty = |m: &Message| m.msg_type == MsgAppend && m.entries.is_empty();
+        let risky = self.start.flag("fix_empty_batch") && self.raw.raft.msgs.iter().any(is_empty);
+        (self.raw).set_batch_append(self.start.flag("batch_append") && !risky);
     }
 }
 
@@ -299,6 +304,7 @@ impl squall_host::Node for Node {
                 }
                 _ => self.raw.on_entries_fetched(context),
             }
+            self.choose_batching();
         }
         for message in inbox {
             match (&message.src[..1], message.kind()) {
