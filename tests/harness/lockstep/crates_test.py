@@ -108,7 +108,8 @@ class FromCratesIo(Sample):
         self.write("host/Cargo.toml", MANIFEST + 'squall-host = { path = "../sdk/rust" }\n')
         self.write("host/src/main.rs", HOST)
         self.write("checkout/core/src/lib.rs", "pub fn used<T>(_: T, loud: bool) {\nif loud {\nprintln!();\n}}\n"
-                   "#[inline] pub fn copied() {}\npub fn caller() { copied() }\npub fn unused<T>() {}")
+                   "#[inline] pub fn copied() {}\npub fn caller() { copied() }\npub fn unused<T>() {}\n"
+                   "#[tracing::instrument(\nskip_all)]\npub fn logged() {}")
         done = self.run_build(ROOT / "hosts/sdk/build-rust", "host", "program", "--crate", "sample", "--supported",
                               "1.*", SQUALL_LIBRARY="checkout", SQUALL_COVER="1", CARGO_NET_RETRY="0")
         if "host-counted/sdk/rust" not in done.stderr:
@@ -118,7 +119,7 @@ class FromCratesIo(Sample):
         for variables in ({}, {"SQUALL_COVERAGE_DIR": "counts"}):
             subprocess.run(["./program"], cwd=self.folder, env=variables, input=b"", check=True)
         self.assertRegex((self.folder / "counts/lcov").read_text(),
-                         "/checkout/core/src/lib.rs\nDA:1,2\nDA:2,2\nDA:3,0\nDA:4,2\nDA:5,2\nDA:6,1\nDA:7,0\n")
+                         "/checkout/core/src/lib.rs\nDA:1,2\nDA:2,2\nDA:3,0\nDA:4,2\nDA:5,2\nDA:6,1\nDA:7,0\nDA:10,0\n")
         self.assertEqual(list(self.folder.glob("*.profraw")), [])
 
         done = subprocess.run(["./program"], cwd=self.folder, env={"SQUALL_COVERAGE_DIR": "missing"}, input="",
