@@ -70,7 +70,10 @@ void ServerHost::publish() {
     // A node that was replaced properly still gets such messages from outdated candidates.
     const bool refused =
         std::exchange(other_disk_, status.refusals.other_disk) < status.refusals.other_disk;
-    if (refused && (status.displaced || (status.last == 0 && status.leader == no_node)) &&
+    // A sole founder takes part until a leader's heartbeat displaces it.
+    if (refused &&
+        (status.displaced ||
+         (status.last == 0 && status.leader == no_node && server_.members().voters.size() != 1)) &&
         !std::exchange(forgotten_, true)) {
         log_event(
             id_,
