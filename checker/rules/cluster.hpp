@@ -40,7 +40,8 @@ struct Contact {
     Moment sent = 0;
     Moment received = 0;
     Time received_at = Time::min();
-    std::optional<Read> read{};  ///< Its latest request for a read index.
+    Time other_at = Time::min();  ///< Its latest harmless message, which confirms no lease.
+    std::optional<Read> read{};   ///< Its latest request for a read index.
 };
 
 /// The latest heartbeat that a node acknowledged.

@@ -69,7 +69,8 @@ void check_quorum(Cluster& cluster, Node& node, Term term, const Message* reques
     node.process.quorum_checked_at = node.now;
     const auto alone_since = [&](Time since) {
         return node.process.stable_at <= since && !cluster.is_quorum(node, [&](NodeId voter) {
-            return voter == node.id || node.contact(voter).received_at > since;
+            const Contact& contact = node.contact(voter);
+            return voter == node.id || std::max(contact.received_at, contact.other_at) > since;
         });
     };
     if (!alone_since(ago(usual))) {

@@ -141,8 +141,11 @@ bool Replication::record_entries(const Node& node,
 }
 
 void Replication::check_completeness(const Leadership& leadership, const Claim& claim) {
-    const auto candidacy = cluster_.candidacies.find({claim->term, claim->from});
-    const Claim request = candidacy == cluster_.candidacies.end() ? nullptr : candidacy->second;
+    // An earlier process may have campaigned for this term without saving it, and with a shorter
+    // log.
+    const auto& campaigns = cluster_.node(claim->from).process.campaigns;
+    const auto campaign = campaigns.find(claim->term);
+    const Claim request = campaign == campaigns.end() ? nullptr : campaign->second;
     const LogId last = (request ? request->log : std::nullopt).value_or(LogId{0, any_index});
     completeness_.elected(cluster_.as_event(claim), claim->term, last.index, [&](Index index) {
         return leadership.term_at(index);

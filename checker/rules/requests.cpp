@@ -33,6 +33,10 @@ Request& Requests::add(const Message& request,
         requests_.erase(order_.front());
         order_.pop_front();
     }
+    if (request.kind == Kind::heartbeat) {
+        Term& earliest = heartbeat_terms_.try_emplace(request.from, request.term).first->second;
+        earliest = std::min(earliest, request.term);
+    }
     const auto [place, first] = requests_.try_emplace(key_of(request, request.from, request.term));
     Request& known = place->second;
     known.obsolete =
@@ -75,9 +79,12 @@ Pairing Requests::pair(const Message& response) const {
     }
     const bool earlier_term = current == end && begin != end;
     // A restarted leader reuses its tokens, and the rejection of a delayed request from its earlier
-    // term carries the current one.
-    if (response.kind == Kind::append_response && !response.granted && begin != current &&
-        !earlier_term) {
+    // term carries the current one. Without a token, that request may also be a heartbeat.
+    const auto heartbeat = heartbeat_terms_.find(response.to);
+    const bool delayed =
+        begin != current || (!response.token && heartbeat != heartbeat_terms_.end() &&
+                             heartbeat->second < response.term);
+    if (response.kind == Kind::append_response && !response.granted && delayed && !earlier_term) {
         return pairing;
     }
     if (earlier_term) {

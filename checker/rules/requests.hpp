@@ -83,6 +83,7 @@ class Requests {
 
     std::map<Key, Request> requests_;
     std::deque<Key> order_;
+    std::map<NodeId, Term> heartbeat_terms_;  ///< The earliest term of each leader's heartbeats.
     Time newest_{};
 };
 

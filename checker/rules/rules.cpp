@@ -159,6 +159,12 @@ void RuleChecker::delivered(const Message& message) {
     }
 }
 
+void RuleChecker::delivered_other(NodeId from, NodeId to) {
+    SQUALL_ASSERT(!parts_->cluster.setup.steps);
+    Node& node = parts_->cluster.node(to);
+    node.contact(from).other_at = node.now;
+}
+
 void RuleChecker::started(NodeId id) {
     Node& node = parts_->cluster.node(id);
     // A replacement with a new id may vote in a term in which its predecessor has voted.

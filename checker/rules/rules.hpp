@@ -33,6 +33,8 @@ class RuleChecker {
     void sent(const Message& message);
     /// Reports each copy, no later than the receiver can read it.
     void delivered(const Message& message);
+    /// Reports a harmless message instead, which a leader may take for a sign of life.
+    void delivered_other(NodeId from, NodeId to);
 
     /// A process starts. Call it after all that its predecessor sent, and before all that the new
     /// process receives, sends or traces.

@@ -262,10 +262,13 @@ void Voting::response_delivered(Node& node, const Message& response) {
     }
     auto& ballots = response.pre_vote ? node.pre_votes : node.votes;
     // etcd counts a pre-vote that arrives after its term has begun for the next term. That costs
-    // one term at most, and the voter is reachable. After a quorum, the term may be unsaved.
+    // one term at most, and the voter is reachable. After a quorum or a transfer, the term may be
+    // unsaved.
     if (response.pre_vote && !cluster_.setup.steps &&
-        (response.term <=
-             std::max({node.process.term.term, node.durable_vote.term, node.newest_term}) ||
+        (response.term <= std::max({node.process.term.term,
+                                    node.process.transfer_term,
+                                    node.durable_vote.term,
+                                    node.newest_term}) ||
          cluster_.has_votes(node, ballots, response.term))) {
         ballots.emplace(cluster_.setup.variants.term_after(response.term, node.id), response.from);
     }

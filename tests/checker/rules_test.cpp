@@ -248,6 +248,19 @@ TEST(MessageRules, AnEntryIsTheSameUnderEveryLeader) {
     });
 }
 
+TEST(MessageRules, ACampaignBeforeARestartDoesNotShowTheLogOfALeader) {
+    expect_rule("complete-leader",
+                [](Wire& w, bool bug) {
+                    w.ask(3, 1, 2);
+                    if (!bug) {
+                        w.rules.started(3);
+                    }
+                    w.append(1, 2, 1, {1, 1}, {}, 1);
+                    w.append(3, 1, 2, {1, 1});
+                },
+                {.members = Members::unknown});
+}
+
 TEST(MessageRules, ALeaderHasCommittedEntries) {
     expect_rule("complete-leader", [](Wire& w, bool bug) {
         w.append(1, 2, 1, {1, 1}, {}, bug ? 1 : 0);
@@ -318,6 +331,25 @@ TEST(MessageRules, ARejectionMayBelongToAnEarlierUseOfItsToken) {
         delayed.token = bug ? delayed.token : current.token;
         w.rules.delivered(delayed);
         w.respond(current, false);
+    });
+}
+
+TEST(MessageRules, ARejectionWithoutATokenMayAnswerAnOutdatedHeartbeat) {
+    expect_rule("keep-acknowledged", [](Wire& w, bool bug) {
+        const auto without_token = [&w](const Message& message) {
+            w.rules.sent(message);
+            w.rules.delivered(message);
+        };
+        const Message delayed{.kind = Kind::heartbeat, .from = 1, .to = 2, .term = 1};
+        w.rules.sent(delayed);
+        w.respond(w.ask(1, 2, 2, {1, 1}));
+        w.respond(w.append(1, 2, 2, {1, 1}, {{2}}));
+        without_token(
+            {.kind = Kind::append_request, .from = 1, .to = 2, .term = 2, .log = LogId{2, 2}});
+        if (!bug) {
+            w.rules.delivered(delayed);
+        }
+        without_token({.kind = Kind::append_response, .from = 2, .to = 1, .term = 2});
     });
 }
 
@@ -412,12 +444,37 @@ TEST(MessageRules, APreVoteIsAlsoLateWhileItsTermIsBeingSaved) {
     expect_rule("pre-vote", script, {.features = {.pre_vote = true}});
 }
 
+TEST(MessageRules, APreVoteIsAlsoLateAfterATransferHasBegunItsTerm) {
+    const auto script = [](Wire& w, bool bug) {
+        const Message slow = w.ask(2, 3, 2, {1, 1}, true);
+        if (!bug) {
+            w.send({.kind = Kind::transfer, .from = 1, .to = 2, .term = 1});
+        }
+        w.respond(slow);
+        w.ask(2, 3, 2, {1, 1});
+        w.ask(2, 3, 3, {1, 1});
+    };
+    expect_rule("pre-vote", script, {.features = {.pre_vote = true}});
+}
+
 TEST(MessageRules, APauseDoesNotCountAgainstALeader) {
     expect_rule("check-quorum",
                 [](Wire& w, bool bug) {
                     for (int beat = 0; beat < (bug ? 25 : 2); ++beat) {
                         w.now += milliseconds(bug ? 50 : 5000);
                         w.append(1, 2, 1, {1, 1});
+                    }
+                },
+                {.features = {.check_quorum = true}});
+}
+
+TEST(MessageRules, AHarmlessMessageIsASignOfLifeOnlyForItsReceiver) {
+    expect_rule("check-quorum",
+                [](Wire& w, bool bug) {
+                    for (int beat = 0; beat < 25; ++beat) {
+                        w.now += milliseconds(50);
+                        w.append(1, 2, 1, {1, 1});
+                        w.rules.delivered_other(2, bug ? 3 : 1);
                     }
                 },
                 {.features = {.check_quorum = true}});

@@ -97,7 +97,8 @@ void HostedCluster::on(sim::LineArrives&& event) {
                     : listens ? Fate::arrived
                               : Fate::nobody);
     if (arrives && listens) {
-        observer_.delivered(event.decoded);
+        observer_.delivered(
+            member(event.link.from).node.server(), receiver.node.server(), event.decoded);
         receiver.node.offer(std::move(event.line));
         advance(receiver);
     }
@@ -107,7 +108,10 @@ void HostedCluster::on(sim::SegmentArrives&& event) {
     Member& receiver = member(event.link.to);
     for (Connections::Segment& segment : connections_.arrive(event)) {
         SQUALL_ASSERT(receiver.node.up() && receiver.node.server() == segment.message.to);
-        observer_.delivered(segment.decoded);
+        if (!is_control(segment.message)) {
+            observer_.delivered(
+                member(event.link.from).node.server(), segment.message.to, segment.decoded);
+        }
         receiver.node.deliver(std::move(segment.message.line));
     }
     advance(receiver);

@@ -62,6 +62,13 @@ void DeferredRules::delivered(const std::shared_ptr<const Message>& message) {
     });
 }
 
+void DeferredRules::delivered_other(NodeId from, NodeId to) {
+    // A program whose messages are never recognized must not fill the queue.
+    if (checker_) {
+        pass_to_all([from, to](Checker& rules) { rules.delivered_other(from, to); });
+    }
+}
+
 void DeferredRules::started(NodeId node) {
     reads_.forget(node);
     pass([this, node](Readings& readings) {

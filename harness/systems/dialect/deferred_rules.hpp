@@ -27,6 +27,7 @@ class DeferredRules {
     // These have the contracts of RuleChecker. A message may change until `release`.
     void sent(const std::shared_ptr<Message>& message);
     void delivered(const std::shared_ptr<const Message>& message);
+    void delivered_other(NodeId from, NodeId to);
     void started(NodeId node);
     void lost_state(NodeId node);
     void clock_fault(NodeId node, bool active);

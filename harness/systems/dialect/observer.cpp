@@ -203,6 +203,14 @@ void Observer::delivered(const Decoded& message) {
     }
 }
 
+void Observer::delivered(NodeId from, NodeId to, const Decoded& message) {
+    if (message) {
+        delivered(message);
+    } else {
+        parts_->rules.delivered_other(from, to);
+    }
+}
+
 void Observer::started(NodeId node) {
     parts_->standings.erase(node);
     parts_->rules.started(node);

@@ -40,6 +40,8 @@ class Observer {
     /// `line` is the whole envelope, and is valid JSON. It is parsed only here.
     [[nodiscard]] Decoded sent(NodeId from, NodeId to, std::string_view line, Time now);
     void delivered(const Decoded& message);
+    /// Also counts a harmless message, which is null, as a sign of life.
+    void delivered(NodeId from, NodeId to, const Decoded& message);
     void started(NodeId node);
 
     /// Takes all other events: traces, lost state, clock faults and reads.

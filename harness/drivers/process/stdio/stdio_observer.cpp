@@ -66,10 +66,10 @@ LinkQueue::OnEnd StdioObserver::carry(nemesis::Link link,
     // Copies share the id, and the log shows the first of them.
     const auto id = std::make_shared<sim::MessageLog::Id>(
         origin_ || !logged.opaque() ? log_.add(at, std::move(logged)) : 0);
-    return [this, decoded, id, at, &receiver](Fate fate) {
+    return [this, link, decoded, id, at, &receiver](Fate fate) {
         const bool comes = fate == Fate::arrived;
         if (comes && receiver.alive()) {
-            delivered(decoded);
+            delivered(link.from, link.to, decoded);
         }
         log_.ended(comes ? now() : at,
                    std::exchange(*id, 0),
