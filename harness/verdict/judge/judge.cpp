@@ -125,6 +125,20 @@ bool disks_failed(const Plan& realised) {
     });
 }
 
+/// Returns whether the fault can let pre-votes pass while it keeps votes from being cast.
+bool withholds_votes(const nemesis::PlannedFault& fault) {
+    if (const auto* stall =
+            fault.action ? std::get_if<nemesis::StallFault>(&*fault.action) : nullptr) {
+        return stall->part == nemesis::NodePart::storage;
+    }
+    const auto* links = fault.action ? std::get_if<nemesis::LinkFault>(&*fault.action) : nullptr;
+    return links != nullptr && std::ranges::any_of(links->rules, [](const auto& link) {
+               using Effect = nemesis::MessageRule::Effect;
+               const nemesis::MessageRule& rule = link.second.message;
+               return !rule.once && (rule.effect == Effect::drop || rule.effect == Effect::hold);
+           });
+}
+
 /// A node whose disk does not write says for ever that it would vote and never can: that others
 /// begin term after term is not against Raft then. The node's core could not know better. A grant
 /// of a pre-vote promises nothing and needs no disk (dissertation §9.6, and so has it etcd/raft);
@@ -134,10 +148,15 @@ bool disks_failed(const Plan& realised) {
 std::vector<Check> traces(const Evidence& evidence) {
     std::vector<Check> checks = evidence.record.trace_checks;
     for (Check& check : checks) {
-        if (check.name == "term-growth" && check.verdict == Verdict::invalid &&
-            disks_failed(evidence.record.realised)) {
+        if (check.name != "term-growth" || check.verdict != Verdict::invalid) {
+            continue;
+        }
+        if (disks_failed(evidence.record.realised)) {
             check.verdict = Verdict::unknown;
             check.reason += ", but disks were stalled at times";
+        } else if (std::ranges::any_of(evidence.record.realised.faults, withholds_votes)) {
+            check.verdict = Verdict::unknown;
+            check.reason += ", but a fault may have held up votes and not pre-votes";
         }
     }
     for (const std::string& name : evidence.record.plan.extra_checks) {

@@ -1,5 +1,6 @@
 #include "harness/verdict/judge/judge.hpp"
 
+#include <algorithm>
 #include <array>
 
 #include <gtest/gtest.h>
@@ -71,6 +72,35 @@ TEST(Judge, InvalidTraceCheckDecides) {
                                    .reason = "n1 and n2 both led term 4"});
 
     EXPECT_EQ(judge(record, {}).verdict, RunVerdict::invalid);
+}
+
+TEST(Judge, TermGrowthIsUnknownOnlyIfAFaultSeparatesVotesFromPreVotes) {
+    using Effect = nemesis::MessageRule::Effect;
+    const auto verdict_after = [](const nemesis::Action& action) {
+        RunRecord record = storm(12, false).record_;
+        record.realised.faults.emplace_back().action = action;
+        record.trace_checks.push_back({.name = "term-growth",
+                                       .detector = "trace",
+                                       .verdict = checker::Verdict::invalid,
+                                       .reason = "n1 began the terms 2 to 10 in a row"});
+        const Results results = judge(record, {});
+        return std::ranges::find(results.checks, "term-growth", &checker::Check::name)->verdict;
+    };
+    const auto on_link = [](const nemesis::LinkRule& rule) {
+        return nemesis::LinkFault{.rules = {{{.from = 1, .to = 2}, rule}}};
+    };
+    const auto stall = [](nemesis::NodePart part) {
+        return nemesis::StallFault{.nodes = {2}, .part = part};
+    };
+    using enum checker::Verdict;
+
+    EXPECT_EQ(verdict_after(on_link({.message = {.effect = Effect::drop}})), unknown);
+    EXPECT_EQ(verdict_after(on_link({.message = {.effect = Effect::hold}})), unknown);
+    EXPECT_EQ(verdict_after(stall(nemesis::NodePart::storage)), unknown);
+    EXPECT_EQ(verdict_after(on_link({.cut = true})), invalid);
+    EXPECT_EQ(verdict_after(on_link({.message = {.effect = Effect::drop, .once = true}})), invalid);
+    EXPECT_EQ(verdict_after(on_link({.message = {.effect = Effect::duplicate}})), invalid);
+    EXPECT_EQ(verdict_after(stall(nemesis::NodePart::apply)), invalid);
 }
 
 // How to add a detector: a function over the evidence and a line in the registry.
