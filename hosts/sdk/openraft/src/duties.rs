@@ -35,18 +35,19 @@ async fn campaign<A: Application>(raft: Raft<A>) -> Result<(), Fatal<A::Types>> 
     let config = raft.config();
     let (min, max) = (config.election_timeout_min, config.election_timeout_max);
     let after = |lease| now() + Duration::from_millis(lease + min + random() % (max - min));
-    let (mut heard, mut due) = (None, after(0));
+    let (mut heard, mut due, mut timer) = (None, after(0), false);
     loop {
         pause(config).await;
         let state = raft.with_raft_state(|it| (it.vote_last_modified(), it.vote_ref().clone()));
         let (modified, vote) = state.await?;
         // Only openraft's timer ends a leader's failed transfer, or knows that a candidate has lost
-        // to a longer log and must wait.
+        // to a longer log and must wait, even after it has voted for another candidate.
         let own = vote.leader_id().term() > 0 && vote.leader_id().node_id() == raft.node_id();
-        raft.runtime_config().elect(own);
+        timer = own || timer && !vote.is_committed();
+        raft.runtime_config().elect(timer);
         if std::mem::replace(&mut heard, modified) != modified {
             due = after(if vote.is_committed() { max } else { 0 });
-        } else if now() >= due && !own {
+        } else if now() >= due && !timer {
             due = after(0);
             let pre_vote = config.enable_pre_vote == Some(true);
             raft.trigger().elect(pre_vote).await?;

@@ -97,7 +97,8 @@ fn report_members<C: Types>(now: &RaftMetrics<C>, new_calls: i64) {
     assert!(calls >= 0, "a call ended twice");
     let used = members::<C>(&now.membership_config);
     let committed = *now.membership_config.log_id() <= now.local_committed;
-    let pending = calls > 0 || !committed || !used.outgoing.is_empty();
+    // A sole founder can lead before the metrics show its first membership.
+    let pending = calls > 0 || !committed || !used.outgoing.is_empty() || used.voters.is_empty();
     trace::members(&used.voters, &used.learners, pending);
 }
 
