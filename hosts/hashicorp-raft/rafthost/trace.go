@@ -76,7 +76,9 @@ func (n *node) traceRole(r *instance) {
 	// a new instance has forgotten the commit index.
 	excused := *r.commit < n.traced.membersIndex && n.traced.membersIndex <= n.traced.commit &&
 		slices.Contains(n.traced.learners, squallhost.ID(n.Name))
-	if *r.state != raft.Candidate {
+	// A candidate stays one while it installs snapshots, so the end of its excuse is no new campaign.
+	excused = excused || r.excused && term == r.idleTerm
+	if r.excused = excused && *r.state == raft.Candidate; *r.state != raft.Candidate {
 		r.idleTerm = term
 	}
 	switch state := *r.state; {
