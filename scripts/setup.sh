@@ -50,10 +50,11 @@ install_missing() {
   echo "squall: installing ${missing[*]}" >&2
   local log
   log=$(mktemp)
-  # --no-remove: rather fail than take something away from the user.
+  # --no-remove: rather fail than take something away from the user. Another installation may hold the lock.
   if ! { { [ -n "${apt_updated:-}" ] || "${as_root[@]}" apt-get update -q; } && apt_updated=yes &&
     "${as_root[@]}" env DEBIAN_FRONTEND=noninteractive \
-      apt-get install -y --no-install-recommends --no-remove "${missing[@]}"; } >"$log" 2>&1; then
+      apt-get install -y --no-install-recommends --no-remove -o DPkg::Lock::Timeout=120 \
+      "${missing[@]}"; } >"$log" 2>&1; then
     echo "squall: could not install ${missing[*]}; apt-get said:" >&2
     tail -n 20 "$log" >&2
     rm -f "$log"
