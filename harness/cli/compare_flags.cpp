@@ -34,7 +34,11 @@ void add_compare_options(CLI::App& command, compare::work::CompareOptions& optio
     command
         .add_option("--budget", options.budget, "Time for the comparison, such as 90s, 10m or 1h")
         ->capture_default_str();
-    command.add_option("--max-pairs", options.max_pairs, "Maximum number of pairs in each tier")
+    command
+        .add_option("--max-pairs",
+                    options.max_pairs,
+                    "Maximum number of pairs in each tier, not counting those that examine a "
+                    "difference")
         ->check(CLI::Range(1, 1'000'000'000));
     command
         .add_option("--tier",
