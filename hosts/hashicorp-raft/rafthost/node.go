@@ -49,7 +49,7 @@ type instance struct {
 	changing   int    // The number of unfinished membership changes.
 	lastCommit uint64 // The commit index when the host last looked.
 	idleTerm   uint64 // Its term when it was last no candidate.
-	excused    bool   // Its present candidacy is not traced; see traceRole.
+	excusedIn  uint64 // The term of a candidacy that is not traced; see traceRole.
 }
 
 func startNode(env *sim.Node, application Application) sim.Handler {

@@ -77,9 +77,11 @@ func (n *node) traceRole(r *instance) {
 	excused := *r.commit < n.traced.membersIndex && n.traced.membersIndex <= n.traced.commit &&
 		slices.Contains(n.traced.learners, squallhost.ID(n.Name))
 	// A candidate stays one while it installs snapshots, so the end of its excuse is no new campaign.
-	excused = excused || r.excused && term == r.idleTerm
-	if r.excused = excused && *r.state == raft.Candidate; *r.state != raft.Candidate {
-		r.idleTerm = term
+	excused = excused || term > 0 && term == r.excusedIn
+	if *r.state != raft.Candidate {
+		r.idleTerm, r.excusedIn = term, 0
+	} else if excused {
+		r.excusedIn = term
 	}
 	switch state := *r.state; {
 	case state == raft.Leader:
