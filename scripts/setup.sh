@@ -50,8 +50,9 @@ install_missing() {
   echo "squall: installing ${missing[*]}" >&2
   local log
   log=$(mktemp)
-  # --no-remove: rather fail than take something away from the user. Another installation may hold the lock.
-  if ! { { [ -n "${apt_updated:-}" ] || "${as_root[@]}" apt-get update -q; } && apt_updated=yes &&
+  # --no-remove: rather fail than take something away from the user. Another installation may hold apt's locks, so a
+  # failed update is no error, and the installation waits.
+  if ! { { [ -n "${apt_updated:-}" ] || "${as_root[@]}" apt-get update -q || true; } && apt_updated=yes &&
     "${as_root[@]}" env DEBIAN_FRONTEND=noninteractive \
       apt-get install -y --no-install-recommends --no-remove -o DPkg::Lock::Timeout=120 \
       "${missing[@]}"; } >"$log" 2>&1; then
