@@ -74,7 +74,7 @@ TEST(Judge, InvalidTraceCheckDecides) {
     EXPECT_EQ(judge(record, {}).verdict, RunVerdict::invalid);
 }
 
-TEST(Judge, TermGrowthIsUnknownOnlyIfAFaultSeparatesVotesFromPreVotes) {
+TEST(Judge, TermGrowthIsUnknownIfAFaultMaySeparateVotesFromPreVotes) {
     using Effect = nemesis::MessageRule::Effect;
     const auto verdict_after = [](const nemesis::Action& action) {
         RunRecord record = storm(12, false).record_;
