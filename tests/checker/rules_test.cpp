@@ -188,6 +188,7 @@ TEST(MessageRules, ADeclaredLeaseAllowsReadsUntilItExpiresOrTheLeaderTransfers) 
         for (int elapsed = 0; elapsed < elapsed_ms; elapsed += 10) {
             w.now += milliseconds(10);
             w.append(1, 3, 1, {});
+            w.rules.delivered_other(2, 1);  // It renews no lease.
         }
         if (transfers) {
             w.send({.kind = Kind::transfer, .from = 1, .to = 2, .term = 1});
