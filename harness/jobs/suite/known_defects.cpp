@@ -66,6 +66,13 @@ bool uses_setting(const Plan& plan, const std::string& name, const std::string& 
     return found != plan.host_settings.end() && found->second == value;
 }
 
+/// An empty list is no condition.
+bool has_one_of(const Plan& plan, const std::vector<std::string>& classes) {
+    return classes.empty() ||
+           std::ranges::find_first_of(classes, plan.faults, {}, {}, &nemesis::PlannedFault::name) !=
+               classes.end();
+}
+
 std::vector<Quarantine> entries_for(const std::vector<KnownDefect>& defects,
                                     const Plan& plan,
                                     bool of_liveness) {
@@ -75,10 +82,7 @@ std::vector<Quarantine> entries_for(const std::vector<KnownDefect>& defects,
             continue;
         }
         const bool triggered =
-            defect.faults.empty() ||
-            std::ranges::find_first_of(
-                defect.faults, plan.faults, {}, {}, &nemesis::PlannedFault::name) !=
-                defect.faults.end();
+            has_one_of(plan, defect.faults) && has_one_of(plan, defect.and_faults);
         if (triggered && std::ranges::all_of(defect.settings, [&plan](const auto& setting) {
                 return uses_setting(plan, setting.first, setting.second);
             })) {
@@ -119,6 +123,7 @@ std::vector<KnownDefect> read_known_defects(const std::string& text,
             fields.fail(defect.signatures.empty() ? "signature" : "reason", "is missing");
         }
         defect.faults = read_manifest_texts(fields, "faults");
+        defect.and_faults = read_manifest_texts(fields, "and_faults");
         defect.since = read_defect_version(fields, "since");
         defect.fixed = read_defect_version(fields, "fixed");
         defect.settings = read_defect_settings(fields);

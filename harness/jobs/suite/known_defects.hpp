@@ -24,6 +24,7 @@ struct KnownDefect {
     std::map<std::string, std::string> settings;  ///< It needs these values, which are JSON text.
     std::vector<std::string>
         faults;  ///< It needs a fault of one of these classes, if there are any.
+    std::vector<std::string> and_faults;  ///< The same for a second fault.
     /// Set for an application, whose own store or state machine can cause any safety violation.
     bool only_liveness = false;
 };

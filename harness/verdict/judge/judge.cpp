@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <array>
+#include <cctype>
 #include <iterator>
 #include <utility>
 
@@ -125,17 +126,32 @@ bool disks_failed(const Plan& realised) {
     });
 }
 
-/// Returns whether the fault can let pre-votes pass while it keeps votes from being cast.
-bool withholds_votes(const nemesis::PlannedFault& fault) {
+/// A type counts unless its name shows that it is a pre-vote or belongs to replication.
+bool may_carry_votes(const std::string& type) {
+    constexpr auto others = std::to_array<std::string_view>(
+        {"prevote", "append", "msgapp", "heartbeat", "snap", "read", "timeoutnow"});
+    std::string plain;
+    for (const char letter : type) {
+        if (letter != '_' && letter != '-') {
+            plain += static_cast<char>(std::tolower(static_cast<unsigned char>(letter)));
+        }
+    }
+    return std::ranges::none_of(
+        others, [&plain](std::string_view word) { return plain.find(word) != std::string::npos; });
+}
+
+/// Returns whether the fault can let the candidate's pre-votes pass while it withholds its votes.
+bool withholds_votes(const nemesis::PlannedFault& fault, NodeId candidate) {
     if (const auto* stall =
             fault.action ? std::get_if<nemesis::StallFault>(&*fault.action) : nullptr) {
-        return stall->part == nemesis::NodePart::storage;
+        return stall->part == nemesis::NodePart::storage && stall->nodes != std::vector{candidate};
     }
     const auto* links = fault.action ? std::get_if<nemesis::LinkFault>(&*fault.action) : nullptr;
     return links != nullptr && std::ranges::any_of(links->rules, [](const auto& link) {
                using Effect = nemesis::MessageRule::Effect;
                const nemesis::MessageRule& rule = link.second.message;
-               return !rule.once && (rule.effect == Effect::drop || rule.effect == Effect::hold);
+               return !rule.once && (rule.effect == Effect::drop || rule.effect == Effect::hold) &&
+                      may_carry_votes(rule.type);
            });
 }
 
@@ -151,10 +167,14 @@ std::vector<Check> traces(const Evidence& evidence) {
         if (check.name != "term-growth" || check.verdict != Verdict::invalid) {
             continue;
         }
+        const NodeId candidate = check.traced.empty() ? 0 : check.traced.front().node;
+        const auto withholds = [candidate](const nemesis::PlannedFault& fault) {
+            return withholds_votes(fault, candidate);
+        };
         if (disks_failed(evidence.record.realised)) {
             check.verdict = Verdict::unknown;
             check.reason += ", but disks were stalled at times";
-        } else if (std::ranges::any_of(evidence.record.realised.faults, withholds_votes)) {
+        } else if (std::ranges::any_of(evidence.record.realised.faults, withholds)) {
             check.verdict = Verdict::unknown;
             check.reason += ", but a fault may have held up votes and not pre-votes";
         }

@@ -37,6 +37,9 @@ class Commands(Sample):
         plan["faults"] = [{"id": 1, "name": "pause", "shape": "one", "at_ms": 1000, "duration_ms": 100, "draw": 0}]
         (self.folder / "p.json").write_text(json.dumps(plan))
         self.assertIn("known defect", self.squall(1, "sim --plan p.json --no-shrink"))
+        for second, known in ("kill", False), ("pause", True):
+            (self.system / "library.toml").write_text(MANIFEST + f'faults = ["pause"]\nand_faults = ["{second}"]\n')
+            self.assertEqual("known defect" in self.squall(1, "sim --plan p.json --no-shrink"), known)
 
     def test_an_application_gets_the_labels_of_the_library_that_it_names(self):
         flags = "sim --seed 1 --nodes 1 --time-limit 3 --interval 0.5 --rate 60 --no-shrink --faults kill --bin"

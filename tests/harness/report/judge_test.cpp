@@ -82,7 +82,8 @@ TEST(Judge, TermGrowthIsUnknownIfAFaultMaySeparateVotesFromPreVotes) {
         record.trace_checks.push_back({.name = "term-growth",
                                        .detector = "trace",
                                        .verdict = checker::Verdict::invalid,
-                                       .reason = "n1 began the terms 2 to 10 in a row"});
+                                       .reason = "n1 began the terms 2 to 10 in a row",
+                                       .traced = {{.node = 1}}});
         const Results results = judge(record, {});
         return std::ranges::find(results.checks, "term-growth", &checker::Check::name)->verdict;
     };
@@ -97,6 +98,14 @@ TEST(Judge, TermGrowthIsUnknownIfAFaultMaySeparateVotesFromPreVotes) {
     EXPECT_EQ(verdict_after(on_link({.message = {.effect = Effect::drop}})), unknown);
     EXPECT_EQ(verdict_after(on_link({.message = {.effect = Effect::hold}})), unknown);
     EXPECT_EQ(verdict_after(stall(nemesis::NodePart::storage)), unknown);
+    for (const char* type : {"MsgVote", "request_vote_res", "ballot"}) {
+        EXPECT_EQ(verdict_after(on_link({.message = {Effect::drop, type}})), unknown) << type;
+    }
+    for (const char* type : {"MsgApp", "append_reply", "MsgPreVote", "InstallSnapshot"}) {
+        EXPECT_EQ(verdict_after(on_link({.message = {Effect::drop, type}})), invalid) << type;
+    }
+    EXPECT_EQ(verdict_after(nemesis::StallFault{.nodes = {1}, .part = nemesis::NodePart::storage}),
+              invalid);
     EXPECT_EQ(verdict_after(on_link({.cut = true})), invalid);
     EXPECT_EQ(verdict_after(on_link({.message = {.effect = Effect::drop, .once = true}})), invalid);
     EXPECT_EQ(verdict_after(on_link({.message = {.effect = Effect::duplicate}})), invalid);
