@@ -25,6 +25,7 @@ if(SQUALL_HARNESS)
   add_subdirectory(workloads)
   add_subdirectory(nemesis)
   add_subdirectory(harness)
+  add_subdirectory(hosts/emulator)
 endif()
 
 squall_define_parts()

@@ -1,0 +1,317 @@
+#include "hosts/emulator/channel.hpp"
+
+#include <cstdlib>
+
+#include "hosts/emulator/calls.hpp"
+#include "hosts/emulator/descriptors.hpp"
+#include "hosts/emulator/disk.hpp"
+#include "hosts/emulator/json.hpp"
+#include "hosts/emulator/scheduler.hpp"
+#include "hosts/emulator/sockets.hpp"
+
+namespace squall::emulator {
+
+namespace {
+
+constexpr std::size_t read_bytes = std::size_t{64} << 10U;
+constexpr std::size_t last_words_bytes = std::size_t{4} << 10U;
+
+Incarnation self;
+
+std::string input;
+std::size_t input_taken = 0;
+long handover = -1;       ///< It is read before the standard input.
+std::string first_input;  ///< Kept during the first step, for another program of this process.
+bool can_hand_over = true;
+std::uint64_t wanted_life = 0;  ///< Under a debugger, the input has all lives of a node.
+
+std::string effects;
+std::string log;
+std::string last_words;
+std::string partial_line;
+
+struct {
+    std::string peer;
+    std::string connection;
+    std::string bytes;
+} unsent;
+
+void flush_effects() {
+    for (std::string_view rest = effects; !rest.empty();) {
+        const long count = kernel(SYS_write, 1, rest.data(), rest.size());
+        if (count < 0 && count != -EINTR) {
+            kernel(SYS_exit_group, 0);
+        }
+        rest.remove_prefix(static_cast<std::size_t>(std::max(count, 0L)));
+    }
+    effects.clear();
+}
+
+/// The line is valid until the next call. The process ends with its input.
+std::string_view next_line() {
+    static std::array<char, read_bytes> buffer;
+    for (std::size_t searched = input_taken;;) {
+        if (const std::size_t end = input.find('\n', searched); end != std::string::npos) {
+            const std::size_t begin = std::exchange(input_taken, end + 1);
+            return std::string_view(input).substr(begin, end - begin);
+        }
+        input.erase(0, std::exchange(input_taken, 0));
+        searched = input.size();
+        const long count = kernel(SYS_read, std::max(handover, 0L), buffer.data(), buffer.size());
+        if (count > 0) {
+            input.append(buffer.data(), static_cast<std::size_t>(count));
+        } else if (handover >= 0) {
+            kernel(SYS_close, std::exchange(handover, -1));
+        } else if (count != -EINTR) {
+            kernel(SYS_exit_group, 0);
+        }
+    }
+}
+
+void add_line(std::string_view dest,
+              std::string_view connection,
+              std::string_view type,
+              std::string_view fields) {
+    effects.append(R"({"src":")").append(self.name).append(R"(","dest":")").append(dest);
+    if (!connection.empty()) {
+        effects.append(R"(","conn":")").append(connection);
+    }
+    effects.append(R"(","body":{"type":")").append(type).append("\"").append(fields).append("}}\n");
+}
+
+void flush_data() {
+    if (!unsent.bytes.empty()) {
+        add_line(unsent.peer, unsent.connection, "data", bytes_field(unsent.bytes));
+        unsent.bytes.clear();
+    }
+}
+
+void flush_log() {
+    flush_data();
+    if (!log.empty()) {
+        add_line("squall", {}, "log", bytes_field(log));
+        log.clear();
+    }
+}
+
+void begin_life(Json message) {
+    const Json body = message["body"];
+    const Json program = body["program"];
+    const std::string_view streams = program["streams"].text();
+    self = {.name = std::string(message["dest"].text()),
+            .life = body["life"].number(),
+            .seed = body["seed"].number(),
+            .streams = streams == "messages" ? Streams::messages
+                       : streams == "bytes"  ? Streams::bytes
+                                             : Streams::log,
+            .addresses = {}};
+    program["addresses"].for_each(
+        [](std::string_view node, Json address) { self.addresses.emplace(node, address.text()); });
+    body["files"].for_each(
+        [](std::string_view name, Json bytes) { load_disk_file(name, bytes.bytes()); });
+    program["config"].for_each([](std::string_view, Json file) {
+        load_config_file(file["name"].bytes(), file["base64"].bytes());
+    });
+    feed_input(program["input"].bytes());
+}
+
+void receive(std::string_view line, Json message, Json body, std::string_view type) {
+    if (const Json connection = message["conn"]; connection.present()) {
+        receive_segment({.peer = std::string(message["src"].text()),
+                         .connection = std::string(connection.text()),
+                         .type = type,
+                         .body = body});
+    } else if (message["src"].text() != "squall") {
+        feed_input(std::string(line) + '\n');
+    } else if (type == "input") {
+        feed_input(body["base64"].bytes());
+    } else if (type == "synced") {
+        finish_sync(body["id"].number());
+    } else if (type == "stall" && body["on"].is_true()) {
+        set_stall(body["one_in"].number(),
+                  static_cast<Nanos>(body["max_ms"].number()) * millisecond);
+    } else if (type == "stall") {
+        set_stall(0, 0);
+    }
+}
+
+Nanos read_step() {
+    while (true) {
+        const std::string_view line = next_line();
+        const Json message(line);
+        const Json body = message["body"];
+        const std::string_view type = body["type"].text();
+        const bool control = message["src"].text() == "squall";
+        const bool started = !self.name.empty();
+        if (control && type == "hello") {
+            effects = R"({"src":"host","dest":"squall","body":{"type":"hello_ok","version":1}})"
+                      "\n";
+            flush_effects();
+        } else if (control && type == "stop" && started) {
+            kernel(SYS_exit_group, 0);
+        } else if (control && type == "start" && body["life"].number() >= wanted_life) {
+            ensure(!started, "one start per process");
+            begin_life(message);
+        }
+        if (self.name.empty()) {
+            continue;
+        }
+        if (can_hand_over) {
+            first_input.append(line).append("\n");
+        }
+        if (control && type == "step") {
+            return static_cast<Nanos>(body["now"].number());
+        }
+        receive(line, message, body, type);
+    }
+}
+
+void end_step(Nanos wake) {
+    flush_log();
+    add_line("squall", {}, "step_ok", wake == never ? "" : number_field("wake", wake));
+    flush_effects();
+}
+
+/// Stores to mapped files survive a kill, so they precede whatever a peer could see.
+void before_message() {
+    can_hand_over = false;
+    publish_mapped_stores();
+}
+
+void send_line(std::string_view line) {
+    const std::string_view dest = Json(line)["dest"].text();
+    if (dest.ends_with("-kv") || dest == "lin-tso") {
+        reach_limit(
+            "sent a request to the service " + std::string(dest) + ", which is not simulated",
+            "test real processes with squall run");
+    }
+    before_message();
+    flush_data();
+    if (dest == "c0") {
+        tell_squall("output", bytes_field(std::string(line) + '\n'));
+    } else {
+        effects.append(line).append("\n");
+    }
+}
+
+[[noreturn]] void end_life(std::string_view type, const std::string& fields) {
+    flush_log();
+    add_line("squall", {}, type, fields);
+    end_step(never);
+    kernel(SYS_exit_group, 0);
+    __builtin_unreachable();
+}
+
+}  // namespace
+
+const Incarnation& incarnation() {
+    return self;
+}
+
+Nanos open_channel(char** environment) {
+    constexpr std::string_view life_variable = "SQUALL_LIFE=";
+    for (; *environment != nullptr; ++environment) {
+        const std::string_view entry = *environment;
+        if (entry.starts_with(handover_variable)) {
+            handover = static_cast<long>(Json(entry.substr(handover_variable.size())).number());
+        } else if (entry.starts_with(life_variable)) {
+            wanted_life = Json(entry.substr(life_variable.size())).number();
+        }
+    }
+    return read_step();
+}
+
+Nanos next_step(Nanos wake) {
+    before_message();
+    first_input = {};
+    end_step(wake);
+    return read_step();
+}
+
+long prepare_handover() {
+    if (!can_hand_over) {
+        return -1;
+    }
+    flush_log();
+    flush_effects();
+    const std::string all = first_input + input.substr(input_taken);
+    const long file = kernel(SYS_memfd_create, "input", 0);
+    ensure(kernel(SYS_pwrite64, file, all.data(), all.size(), 0) == std::ssize(all), "handover");
+    return file;
+}
+
+std::string text_field(std::string_view name, std::string_view text) {
+    return ",\"" + std::string(name) + "\":" + json_string(text);
+}
+
+std::string number_field(std::string_view name, std::int64_t number) {
+    return ",\"" + std::string(name) + "\":" + std::to_string(number);
+}
+
+std::string bytes_field(std::string_view bytes) {
+    return ",\"base64\":" + json_bytes(bytes);
+}
+
+void tell_squall(std::string_view type, std::string_view fields) {
+    can_hand_over = false;
+    flush_data();
+    add_line("squall", {}, type, fields);
+}
+
+void send_control(const std::string& peer,
+                  const std::string& connection,
+                  std::string_view type,
+                  std::string_view fields) {
+    before_message();
+    flush_data();
+    add_line(peer, connection, type, fields);
+}
+
+void send_data(const std::string& peer, const std::string& connection, std::string_view bytes) {
+    before_message();
+    if (unsent.connection != connection) {
+        flush_data();
+        unsent.peer = peer;
+        unsent.connection = connection;
+    }
+    unsent.bytes += bytes;
+}
+
+void write_output(std::string_view bytes) {
+    if (self.streams == Streams::log) {
+        write_log(bytes);
+    } else if (self.streams == Streams::bytes) {
+        tell_squall("output", bytes_field(bytes));
+    } else {
+        for (std::size_t end = 0; (end = bytes.find('\n')) != std::string_view::npos;
+             bytes.remove_prefix(end + 1)) {
+            send_line(std::exchange(partial_line, {}).append(bytes.substr(0, end)));
+        }
+        partial_line += bytes;
+    }
+}
+
+void write_log(std::string_view bytes) {
+    log += bytes;
+    last_words += bytes;
+    if (last_words.size() > 2 * last_words_bytes) {
+        last_words.erase(0, last_words.size() - last_words_bytes);
+    }
+}
+
+void end_program(const std::string& how, int code, const std::string& stack) {
+    publish_mapped_stores();
+    log += stack;
+    end_life("crashed",
+             text_field("how", how) + number_field("code", code) +
+                 text_field("message", last_words) + text_field("stack", stack));
+}
+
+void end_at_limit(const std::string& what, std::string_view remedy, const std::string& stack) {
+    log += "squall: the program " + what + "\n" + stack;
+    end_life(
+        "limit",
+        text_field("problem", what) + text_field("remedy", remedy) + text_field("stack", stack));
+}
+
+}  // namespace squall::emulator
