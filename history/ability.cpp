@@ -33,7 +33,7 @@ constexpr auto ability_nouns = std::to_array<AbilityNoun>({
     {Ability::positions, "log positions in responses"},
     {Ability::state_machine, "a state machine under squall::testing"},
     {Ability::messages, "peer messages that Squall can decode"},
-    {Ability::stalls, "a host with parts that can stall"},
+    {Ability::stalls, "a host with parts that can stall, or a simulated program"},
     {Ability::actions, "a host with actions"},
     {Ability::changeable_settings, "another system with settings that may change at a restart"},
     {Ability::restores, "another system that survives the restore of a backup"},
@@ -55,6 +55,7 @@ constexpr auto ability_nouns = std::to_array<AbilityNoun>({
     {Ability::plain_io, "nodes that use only file operations that Squall's disks support"},
     {Ability::strict_traces, "traces that follow the strict conventions"},
     {Ability::full_record, "simulations that record every vote and client message"},
+    {Ability::emulation, "a program that the simulator can run unchanged"},
 });
 static_assert(std::ranges::is_sorted(ability_nouns) &&
               static_cast<std::size_t>(ability_nouns.back().first) + 1 == ability_nouns.size());

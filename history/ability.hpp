@@ -55,6 +55,7 @@ enum class Ability : std::uint8_t {
     plain_io,
     strict_traces,
     full_record,
+    emulation,
 };
 
 class Abilities {

@@ -33,7 +33,7 @@ class UserFault final : public FaultClass {
         return "runs the hooks of a fault that the service defines";
     }
 
-    [[nodiscard]] Needs needs() const override { return {.abilities = {Ability::processes}}; }
+    [[nodiscard]] Needs needs() const override { return {.abilities = {Ability::definition}}; }
 
     [[nodiscard]] bool only_when_asked() const override { return !spec_.usual; }
 

@@ -105,6 +105,7 @@ struct NodeExited {
     bool for_ever = false;   ///< It will not start again.
     bool stopped = false;    ///< Whoever stopped the run stopped it, too: no finding.
     bool awaited = false;    ///< It is being restarted, and the run waits for it as after a kill.
+    std::vector<std::string> stack{};  ///< Innermost first. Only the emulator knows it.
 };
 
 /// Somebody wants the run to end: go to the heal phase now.

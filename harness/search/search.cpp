@@ -39,6 +39,24 @@ std::vector<Feature> branch_faults(const Plan& parent, const Scope& scope) {
     return faults;
 }
 
+/// Returns the changes of leader that status requests have shown, as traces. Terms may be unknown,
+/// so each leader gets the next.
+std::vector<checker::TraceRecord> observed_leaders(std::span<const history::Event> events) {
+    std::vector<checker::TraceRecord> traces;
+    for (const history::Event& event : events) {
+        if (const auto seen = history::leader_observed_in(event)) {
+            traces.push_back(
+                {.node = seen->number,
+                 .incarnation = 1,
+                 .sequence = traces.size(),
+                 .raw_time_ns = event.time.count(),
+                 .body = checker::TraceRole{
+                     .role = "leader", .term = traces.size() + 1, .leader = seen->number}});
+        }
+    }
+    return traces;
+}
+
 /// Adds a request after the moment if `plan` has lost all that made its parent need members.
 void keep_members(
     const Plan& parent, const Moment& moment, const Scope& scope, Draws& draws, Plan& plan) {
@@ -136,6 +154,9 @@ Observation observe(Method method,
         if (implied.size() > moments.size()) {
             moments = implied;
         }
+    }
+    if (moments.empty() && plan.has(Ability::emulation)) {
+        moments = moments_of(plan, origin, observed_leaders(record.events));
     }
     seen.precursor = find_precursor(results, origin, traces);
     std::ranges::transform(moments, std::back_inserter(seen.states), &Moment::state);
@@ -304,7 +325,7 @@ std::uint64_t Search::seed_of(std::uint64_t number) const {
 
 Proposal Search::propose(std::uint64_t number) const {
     const std::uint64_t seed = seed_of(number);
-    if (options_.scope.real_time) {
+    if (options_.scope.real_time && !options_.branches) {
         return {Method::short_plan, plan_avoiding(failures_.rates(), seed, options_.swarm)};
     }
     const Turn& turn = turns_.at(number % lag);
@@ -314,6 +335,9 @@ Proposal Search::propose(std::uint64_t number) const {
     }
     if (turn.point) {
         return {turn.method, branch(*turn.point->plan, turn.point->moment, options_.scope, draws)};
+    }
+    if (options_.scope.real_time) {
+        return {Method::short_plan, plan_avoiding(turn.skip_rates, seed, options_.swarm)};
     }
     const auto plan_of = [&](std::uint64_t drawn) {
         Plan plan = family_plan(turn.method, options_.swarm(drawn), options_.scope);

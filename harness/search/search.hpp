@@ -79,7 +79,7 @@ struct SearchOptions {
     std::uint64_t seed = 0;
     /// Returns the swarm plan of a seed, with its system and bug. Must allow concurrent calls.
     std::function<Plan(std::uint64_t seed)> swarm;
-    /// With `real_time`, `swarm` returns finished short plans, and there are no branches. Runs may
+    /// With `real_time`, `swarm` returns finished short plans. Without branches, runs may
     /// then be told in any order, but no calls may be concurrent.
     Scope scope = {};
     bool branches = true;

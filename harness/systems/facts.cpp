@@ -28,10 +28,10 @@ const SystemFacts& systems::facts_of(std::string_view system) {
     // The user declares that a program survives restores by naming their class.
     static constexpr SystemFacts of_program{
         .abilities = {processes, program, command, stdio, links, delays, clocks, disks, messages,
-                      measured_elections, quick_restarts, restores}};
+                      measured_elections, quick_restarts, restores, emulation}};
     static constexpr SystemFacts of_service{
         .abilities = {processes, program, definition, settings, links, delays, clocks, disks,
-                      namespaces, member_hooks, optional_requests, named_keys},
+                      namespaces, member_hooks, optional_requests, named_keys, emulation},
         .adapt_fault = nemesis::with_empty_disks,
         .build_flag = "--system",
         .build_placeholder = "FILE",

@@ -42,6 +42,10 @@ struct Machine {
     Lookup<std::string> read_text{};                        ///< The content of a small file.
     std::function<bool(const std::string& name)> builds{};  ///< Whether `find_host` knows it.
     std::function<bool()> library_in_environment{};  ///< Whether a variable chooses a library.
+    Lookup<std::string> obstacle_to_emulation{};     ///< Of a program.
+    /// Returns what the emulator cannot simulate of a hook's command, as a predicate.
+    Lookup<std::vector<std::string>> limit_of_command{};
+    std::function<bool(const std::vector<std::string>& command)> is_maelstrom_program{};
 };
 
 }  // namespace squall::harness::systems

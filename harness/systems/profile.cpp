@@ -27,6 +27,12 @@ Abilities abilities_on(const System& system, Tier tier) {
     Abilities abilities = system.abilities();
     const bool real = tier == Tier::processes;
     abilities.set(real ? Ability::simulation : Ability::processes, false);
+    if (!real && abilities.has(Ability::emulation)) {
+        for (const Ability added :
+             {Ability::simulation, Ability::stalls, Ability::messages, Ability::name_rules}) {
+            abilities.set(added, true);
+        }
+    }
     // The mounted disk serves any process.
     abilities.set(Ability::name_rules, real || abilities.has(Ability::name_rules));
     return abilities;
@@ -85,6 +91,9 @@ std::string Profile::obstacle(const nemesis::FaultClass& fault) const {
     const nemesis::Needs needs = fault.needs();
     if (std::string why = obstacle(needs.abilities); !why.empty()) {
         return why;
+    }
+    if (const auto found = left_out.find(std::string(fault.name())); found != left_out.end()) {
+        return found->second;
     }
     if (plan.declared_limits.exclude(fault.name())) {
         return "it restarts more nodes than the declared limits allow";

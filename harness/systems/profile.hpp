@@ -1,6 +1,7 @@
 // The abilities of one system on one tier, and the faults that follow from them.
 #pragma once
 
+#include <map>
 #include <string>
 #include <vector>
 
@@ -34,7 +35,8 @@ struct Profile {
     const Machine& machine;
     const System& system;
     Abilities abilities;
-    std::vector<Addition> additions;       ///< Of two for one ability, the last one counts.
+    std::vector<Addition> additions;  ///< Of two for one ability, the last one counts.
+    std::map<std::string, std::string> left_out{};  ///< Fault classes, each with its obstacle.
     std::vector<std::string> fault_names;  ///< The built-in classes, then the user-defined ones.
     NamedFaultClasses faults;              ///< In the same order.
 };

@@ -4,10 +4,12 @@
 #include <array>
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include "harness/support/failure.hpp"
 #include "harness/systems/profile.hpp"
 #include "harness/systems/services/description_fields.hpp"
+#include "harness/systems/services/launch.hpp"
 #include "harness/systems/services/offers.hpp"
 #include "harness/systems/services/settings.hpp"
 #include "nemesis/restart.hpp"
@@ -151,6 +153,9 @@ class Service final : public System {
             profile.additions.push_back(
                 {ability, "the nodes share the loopback network, so use --network netns"});
         }
+        if (profile.tier == Tier::simulation) {
+            profile.left_out = faults_left_out(profile.plan, profile.machine);
+        }
         profile.additions.push_back(
             {Ability::command, "for a service, use --system and node.command"});
         profile.additions.push_back(
@@ -163,6 +168,14 @@ class Service final : public System {
         const auto service = services::definition_of(profile.plan);
         if (!service) {
             return;
+        }
+        if (profile.tier == Tier::simulation && service->tls) {
+            throw UsageError(
+                file +
+                ": Squall's simulated clients have no TLS; use squall run, or a client program");
+        }
+        for (const auto& [fault, why] : profile.left_out) {
+            profile.machine.warn(fmt::format("the fault {} is left out, because {}", fault, why));
         }
         for (const std::string& warning : service->warnings) {
             profile.machine.warn("warning: " + warning);
@@ -215,6 +228,44 @@ class Service final : public System {
 };
 
 }  // namespace
+
+std::map<std::string, std::string> faults_left_out(const Plan& plan, const Machine& machine) {
+    const auto service = services::definition_of(plan);
+    std::map<std::string, std::string> faults;
+    if (!service || !machine.limit_of_command) {
+        return faults;
+    }
+    const auto try_hook = [&](const std::string& fault, const services::RequestText& step) {
+        std::vector<std::string> words = step.hook.command;
+        const std::string all = fmt::format(
+            "{} {} {} {}", step.path, step.body, fmt::join(step.words, " "), fmt::join(words, " "));
+        std::string limit =
+            all.find("{pid}") != std::string::npos ? "needs the {pid} of a real process" : "";
+        if (limit.empty() && !words.empty()) {
+            const services::NodePlace place{
+                "n1", "127.0.0.1", 7001, 7002, "/squall/data", "/squall/trace", "/squall/config"};
+            words = services::words_of(words, services::all_names_of(*service, 1, {{1, place}}));
+            const std::string beside = service->folder + "/" + words.front();
+            words.front() = machine.exists(beside) ? beside : machine.find_program(words.front());
+            limit = words.front().empty() ? "" : machine.limit_of_command(words);
+        }
+        if (!limit.empty()) {
+            faults.emplace(fault, fmt::format("its hook {} {}", step.hook.name, limit));
+        }
+    };
+    for (const auto& [name, fault] : service->faults) {
+        try_hook(fault.spec.name, fault.inject);
+        try_hook(fault.spec.name, fault.heal.value_or(services::RequestText()));
+    }
+    try_hook("transfer", service->transfer.value_or(services::RequestText()));
+    if (const auto& members = service->members) {
+        for (const auto& step :
+             {members->list, members->remove, members->add.value_or(members->list)}) {
+            try_hook("member", step);
+        }
+    }
+    return faults;
+}
 
 const System& service() {
     static const Service system;

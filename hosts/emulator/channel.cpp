@@ -23,7 +23,9 @@ std::size_t input_taken = 0;
 long handover = -1;       ///< It is read before the standard input.
 std::string first_input;  ///< Kept during the first step, for another program of this process.
 bool can_hand_over = true;
-std::uint64_t wanted_life = 0;  ///< Under a debugger, the input has all lives of a node.
+/// In a replay, `handover` is a stored input with all lives of a node, and only the log is written.
+bool replays = false;
+std::uint64_t wanted_life = 0;
 
 std::string effects;
 std::string log;
@@ -37,7 +39,7 @@ struct {
 } unsent;
 
 void flush_effects() {
-    for (std::string_view rest = effects; !rest.empty();) {
+    for (std::string_view rest = replays ? "" : std::string_view(effects); !rest.empty();) {
         const long count = kernel(SYS_write, 1, rest.data(), rest.size());
         if (count < 0 && count != -EINTR) {
             kernel(SYS_exit_group, 0);
@@ -60,7 +62,7 @@ std::string_view next_line() {
         const long count = kernel(SYS_read, std::max(handover, 0L), buffer.data(), buffer.size());
         if (count > 0) {
             input.append(buffer.data(), static_cast<std::size_t>(count));
-        } else if (handover >= 0) {
+        } else if (handover >= 0 && !replays) {
             kernel(SYS_close, std::exchange(handover, -1));
         } else if (count != -EINTR) {
             kernel(SYS_exit_group, 0);
@@ -88,6 +90,9 @@ void flush_data() {
 
 void flush_log() {
     flush_data();
+    if (replays) {
+        kernel(SYS_write, 2, log.data(), log.size());
+    }
     if (!log.empty()) {
         add_line("squall", {}, "log", bytes_field(log));
         log.clear();
@@ -101,16 +106,17 @@ void begin_life(Json message) {
     self = {.name = std::string(message["dest"].text()),
             .life = body["life"].number(),
             .seed = body["seed"].number(),
-            .streams = streams == "messages" ? Streams::messages
-                       : streams == "bytes"  ? Streams::bytes
-                                             : Streams::log,
+            .streams = streams == "messages"  ? Streams::messages
+                       : streams == "bytes"   ? Streams::bytes
+                       : streams == "command" ? Streams::command
+                                              : Streams::log,
             .addresses = {}};
     program["addresses"].for_each(
         [](std::string_view node, Json address) { self.addresses.emplace(node, address.text()); });
     body["files"].for_each(
         [](std::string_view name, Json bytes) { load_disk_file(name, bytes.bytes()); });
-    program["config"].for_each([](std::string_view, Json file) {
-        load_config_file(file["name"].bytes(), file["base64"].bytes());
+    program["config"].for_each([](std::string_view name, Json bytes) {
+        load_config_file(Json(name).bytes(), bytes.bytes());
     });
     feed_input(program["input"].bytes());
 }
@@ -210,9 +216,13 @@ const Incarnation& incarnation() {
 
 Nanos open_channel(char** environment) {
     constexpr std::string_view life_variable = "SQUALL_LIFE=";
+    constexpr std::string_view replay_variable = "SQUALL_REPLAY=";
     for (; *environment != nullptr; ++environment) {
         const std::string_view entry = *environment;
-        if (entry.starts_with(handover_variable)) {
+        if (entry.starts_with(replay_variable)) {
+            replays = true;
+            handover = kernel(SYS_open, &entry[replay_variable.size()], O_RDONLY | O_CLOEXEC);
+        } else if (entry.starts_with(handover_variable) && !replays) {
             handover = static_cast<long>(Json(entry.substr(handover_variable.size())).number());
         } else if (entry.starts_with(life_variable)) {
             wanted_life = Json(entry.substr(life_variable.size())).number();
@@ -280,7 +290,7 @@ void send_data(const std::string& peer, const std::string& connection, std::stri
 void write_output(std::string_view bytes) {
     if (self.streams == Streams::log) {
         write_log(bytes);
-    } else if (self.streams == Streams::bytes) {
+    } else if (self.streams != Streams::messages) {
         tell_squall("output", bytes_field(bytes));
     } else {
         for (std::size_t end = 0; (end = bytes.find('\n')) != std::string_view::npos;
@@ -301,7 +311,7 @@ void write_log(std::string_view bytes) {
 
 void end_program(const std::string& how, int code, const std::string& stack) {
     publish_mapped_stores();
-    log += stack;
+    log += replays ? "squall: the program ended with " + how + "\n" + stack : stack;
     end_life("crashed",
              text_field("how", how) + number_field("code", code) +
                  text_field("message", last_words) + text_field("stack", stack));

@@ -19,7 +19,8 @@ inline constexpr Nanos second = 1000 * millisecond;
 enum class Streams : std::uint8_t {
     log,       ///< A service: the input is empty, and the output is part of the log.
     messages,  ///< A Maelstrom program: each line is a message.
-    bytes      ///< A client or a hook: Squall writes the input and reads the output.
+    bytes,     ///< A client or a decoder: Squall writes the input and reads the output.
+    command    ///< A hook: the input is empty, and Squall reads the output.
 };
 
 /// The content of `start`.

@@ -26,7 +26,10 @@ class StandardInput final : public Description {
     }
 
     [[nodiscard]] unsigned events() const override {
-        return !waiting.empty() ? POLLIN : incarnation().streams == Streams::log ? POLLHUP : 0;
+        const Streams streams = incarnation().streams;
+        return !waiting.empty()                                         ? POLLIN
+               : streams == Streams::log || streams == Streams::command ? POLLHUP
+                                                                        : 0;
     }
 
     [[nodiscard]] std::size_t unread() const override { return waiting.size(); }

@@ -134,6 +134,9 @@ long open_real(const std::string& path, int flags) {
             return install(std::make_shared<Device>(flags, name), flags);
         }
     }
+    if (path == "/dev/tty") {
+        return -ENXIO;
+    }
     if (path == "/dev/stdout" || path == "/dev/stderr") {
         return emulate(SYS_fcntl, {path == "/dev/stdout" ? 1 : 2, F_DUPFD});
     }

@@ -80,11 +80,15 @@ for level in (["/clock_shim", "/disk_shim", "/volume"], ["/node", "/disk_server"
 # The proxy decodes and logs peer messages as the simulator does.
 MAY_INCLUDE["harness/drivers/process/socket"] = MAY_INCLUDE["harness/drivers/process/socket"] | {"harness/systems/messages", "raft"}
 MAY_INCLUDE["harness/drivers/process/stdio"] = MAY_INCLUDE["harness/drivers/process/stdio"] | {"harness/systems/dialect", "harness/systems/messages"}
+# The simulator of unchanged programs joins the lock-step driver and the clients of real services.
+MAY_INCLUDE["harness/drivers/emulated"] = MAY_INCLUDE["harness/drivers/lockstep"] | below | {"harness/drivers/lockstep"}
+# The emulator runs inside the tested program, so it links nothing of Squall.
+MAY_INCLUDE["hosts/emulator"] = {"history", "harness/drivers/process/clock_shim"}
 # What runs an experiment, and what runs many: each knows what stands before it.
 MAY_INCLUDE["harness/jobs/experiment"] = RUN | {
     "checker/trace", "harness/drivers/lockstep", "harness/systems/maelstrom", "harness/support/os", "harness/drivers/process", "harness/drivers/process/node", "harness/verdict/report",
     "harness/jobs/request", "harness/drivers/sim", "harness/systems/services", "harness/systems", "harness/verdict/triage",
-    "checker/explain",
+    "checker/explain", "harness/drivers/emulated", "harness/systems/dialect", "hosts/emulator",
 }
 WITH_EXPERIMENTS = MAY_INCLUDE["harness/jobs/experiment"] | {"harness/jobs/experiment"}
 MAY_INCLUDE["harness/jobs/check"] = WITH_EXPERIMENTS | {

@@ -173,6 +173,25 @@ StepEnd step_end(const Json& body) {
     return {history::Time(*wake < 0 ? 0 : wake->get<std::int64_t>())};
 }
 
+std::optional<Effect> emulator_effect(std::string_view type, Json& body) {
+    if (type == "log" || type == "output") {
+        return ProgramOutput{type == "log",
+                             services::from_base64(text_field(body, "base64")).value_or("")};
+    }
+    if (type == "limit") {
+        throw HostFailure{.problem = history::visible_line(text_field(body, "problem")),
+                          .remedy = text_field(body, "remedy"),
+                          .stack = text_field(body, "stack")};
+    }
+    if (type == "crashed") {
+        return CaughtPanic{std::move(text_field(body, "message")),
+                           std::move(text_field(body, "how")),
+                           body["code"].is_number_unsigned() ? body["code"].get<int>() : -1,
+                           std::move(text_field(body, "stack"))};
+    }
+    return std::nullopt;
+}
+
 Effect effect_for_squall(Json& body, std::uint32_t nodes, const HostOffer& offer) {
     const std::string& type = text_field(body, "type");
     if (type == "step_ok") {
@@ -188,6 +207,10 @@ Effect effect_for_squall(Json& body, std::uint32_t nodes, const HostOffer& offer
     }
     if (type == "members") {
         return members_report(body, nodes);
+    }
+    if (std::optional<Effect> emulated =
+            offer.emulated ? emulator_effect(type, body) : std::nullopt) {
+        return std::move(*emulated);
     }
     if (type == "crashed") {
         if (const auto limit = runtime_limit_in(text_field(body, "message"))) {

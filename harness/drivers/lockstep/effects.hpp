@@ -57,6 +57,16 @@ struct MembersReport {
 
 struct CaughtPanic {
     std::string message;
+    // Only the emulator sets these, when a program has ended.
+    std::string how{};  ///< As from os::describe_exit.
+    int code = -1;      ///< -1 after a signal.
+    std::string stack{};
+};
+
+/// What an emulated program wrote to its log, or to its output for Squall.
+struct ProgramOutput {
+    bool is_log = false;
+    std::string bytes;
 };
 
 /// A trace event of a type that the host does not declare.
@@ -73,6 +83,7 @@ using Effect = std::variant<PeerMessage,
                             checker::TraceBody,
                             MembersReport,
                             CaughtPanic,
+                            ProgramOutput,
                             UndeclaredTrace,
                             StepEnd>;
 

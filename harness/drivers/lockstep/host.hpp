@@ -15,6 +15,7 @@ struct HostFailure {
     std::string problem;  ///< A predicate for the subject "the host".
     /// Set for a limit of the simulator. A correct host can reach one, so the run is *unknown*.
     std::string remedy{};
+    std::string stack{};  ///< Of an emulated program that reached a limit.
 };
 
 class Host {

@@ -1,6 +1,7 @@
 #include "harness/drivers/lockstep/hosted_cluster.hpp"
 
 #include <algorithm>
+#include <ranges>
 #include <utility>
 
 #include <fmt/format.h>
@@ -24,6 +25,16 @@ bool is_storm(std::uint64_t messages, std::uint64_t operations, Time now) {
     constexpr double per_operation = 200;
     return static_cast<double>(messages) > reserve + per_second * history::to_seconds(now) +
                                                per_operation * static_cast<double>(operations);
+}
+
+std::vector<std::string> stack_lines(std::string_view stack) {
+    std::vector<std::string> lines;
+    for (const auto line : std::views::split(stack, '\n')) {
+        if (!line.empty()) {
+            lines.push_back(quoted_line(std::string_view(line.begin(), line.end())));
+        }
+    }
+    return lines;
 }
 
 }  // namespace
@@ -70,7 +81,7 @@ void HostedCluster::start_node(NodeId id) {
     } else if (backup == nemesis::BackupStep::wipe) {
         owner.node.replace(now_, owner.node.server());
     }
-    owner.node.start(now_, changed.contains(id) ? changed.at(id) : nemesis::ChangedSettings());
+    begin_life(owner.node, changed.contains(id) ? changed.at(id) : nemesis::ChangedSettings());
     if (backup == nemesis::BackupStep::take) {
         backup_ = owner.node.files();
     }
@@ -115,7 +126,7 @@ void HostedCluster::advance(Member& owner) {
         while (!session_.failed && owner.node.running() && advance_once(owner)) {
         }
     } catch (const HostFailure& failure) {
-        host_failed(owner, failure);
+        host_failed(owner.node.id(), failure);
     }
     if (!session_.failed && owner.node.running()) {
         if (owner.node.stepping()) {
@@ -168,7 +179,7 @@ void HostedCluster::round_trip() {
         try {
             receive(each);
         } catch (const HostFailure& failure) {
-            host_failed(member(each.node), failure);
+            host_failed(each.node, failure);
             break;
         }
     }
@@ -189,6 +200,9 @@ void HostedCluster::receive(const Unsent& sent) {
         Effect effect = read_effect(line, sent.name, plan_.nodes, session_.offer);
         ended = std::holds_alternative<StepEnd>(effect);
         trace_bytes_ += std::holds_alternative<checker::TraceBody>(effect) ? line.size() : 0;
+        if (const auto* output = std::get_if<ProgramOutput>(&effect); output && output->is_log) {
+            session_.transcript.add_errors(output->bytes);
+        }
 
         // A node that was killed during its step has no effects.
         if (node.up() && node.incarnation() == sent.incarnation) {
@@ -219,24 +233,37 @@ void HostedCluster::receive(const Unsent& sent) {
 
 void HostedCluster::carry_out(Member& owner, Effect&& effect) {
     HostedNode& node = owner.node;
-    std::visit(Overloaded{[&](PeerMessage& message) { transmit(owner, std::move(message)); },
+    std::visit(Overloaded{[&](PeerMessage& message) { send_to_peer(owner, std::move(message)); },
                           [&](ClientResponse& response) { respond(owner, response); },
                           [&](checker::TraceBody& event) { trace(node, std::move(event)); },
                           [&](MembersReport& report) { node.set_members(std::move(report)); },
-                          [&](CaughtPanic& panic) {
-                              // A node may refuse to start on damaged files.
-                              const bool excused = node.disk().rotten() && node.in_first_step();
-                              crashed(owner,
-                                      excused
-                                          ? std::string(history::refused_to_start)
-                                          : "a panic in " + session_.transcript.place(node.id()),
-                                      std::move(panic.message),
-                                      excused);
+                          [&](CaughtPanic& panic) { exited(owner, std::move(panic)); },
+                          [&](ProgramOutput& output) {
+                              logged(node.id(), output.is_log ? output.bytes : "");
                           },
                           [](DiskOperation&) {},
                           [](UndeclaredTrace&) {},
                           [](StepEnd&) {}},
                effect);
+}
+
+void HostedCluster::exited(Member& owner, CaughtPanic&& end) {
+    // A node may refuse to start on damaged files. A program takes many steps for that.
+    const HostedNode& node = owner.node;
+    const bool excused = node.disk().rotten() && (node.in_first_step() || session_.offer.emulated);
+    crashed(owner,
+            excused           ? std::string(history::refused_to_start)
+            : end.how.empty() ? "a panic in " + session_.transcript.place(node.id())
+                              : end.how,
+            std::move(end.message),
+            excused,
+            stack_lines(end.stack));
+}
+
+void HostedCluster::call_at(Time time, std::function<void()> callback) {
+    SQUALL_ASSERT(time >= now_);
+    callbacks_.emplace(++callbacks_added_, std::move(callback));
+    events_.push(time, sim::HostAlarm{sim::HostAlarm::Kind::callback, callbacks_added_});
 }
 
 /// The effects between two disk operations happen at one instant, so a host may trace a sync after
@@ -304,15 +331,20 @@ void HostedCluster::on(sim::HostAlarm&& event) {
         case sim::HostAlarm::Kind::call:
             make_calls(event.subject);
             break;
+        case sim::HostAlarm::Kind::callback:
+            callbacks_.extract(event.subject).mapped()();
+            break;
     }
 }
 
-void HostedCluster::host_failed(Member& owner, const HostFailure& failure) {
+void HostedCluster::host_failed(NodeId id, const HostFailure& failure) {
     session_.failed = true;
     std::string errors = session_.host.take_errors();
     session_.transcript.add_errors(errors);
-    const std::string words = fmt::format(
-        "in {}, the host {}", session_.transcript.place(owner.node.id()), failure.problem);
+    const std::string words = fmt::format("in {}, the {} {}",
+                                          session_.transcript.place(id),
+                                          session_.offer.emulated ? "program" : "host",
+                                          failure.problem);
     const bool limit = !failure.remedy.empty();
     SQUALL_ASSERT(!(limit && failure.crash));
     if (limit) {
@@ -321,15 +353,16 @@ void HostedCluster::host_failed(Member& owner, const HostFailure& failure) {
                       .verdict = checker::Verdict::unknown,
                       .reason = fmt::format(
                           "a limit of the simulator was reached: {}; {}", words, failure.remedy),
-                      .node = owner.node.id()};
-    } else if (failure.crash) {
-        crashed(owner, words, std::move(errors));
+                      .details = stack_lines(failure.stack),
+                      .node = id};
+    } else if (failure.crash && id != 0) {
+        crashed(member(id), words, std::move(errors));
     } else {
         violation_ = {.name = "protocol",
                       .detector = "protocol",
                       .verdict = checker::Verdict::invalid,
                       .reason = words,
-                      .node = owner.node.id()};
+                      .node = id};
     }
     inputs_.emplace_back(ViolationFound{.only_limit = limit});
 }

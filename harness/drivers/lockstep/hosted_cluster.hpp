@@ -37,7 +37,7 @@ struct HostSession {
     bool failed = false;  ///< The host must not be used again.
 };
 
-class HostedCluster final : public sim::VirtualWorld {
+class HostedCluster : public sim::VirtualWorld {
   public:
     /// All arguments must outlive it.
     HostedCluster(const Plan& plan,
@@ -54,7 +54,7 @@ class HostedCluster final : public sim::VirtualWorld {
     /// Also stops all nodes, so that the host is ready for another run.
     void conclude(RunRecord& record, std::span<const NodeId> without) override;
 
-  private:
+  protected:
     struct Member : Seat {
         Member(const Plan& plan, NodeId id, bool traces_roles, bool reorders_syncs)
             : node(plan, id, traces_roles, reorders_syncs) {}
@@ -68,6 +68,43 @@ class HostedCluster final : public sim::VirtualWorld {
         std::array<std::optional<nemesis::StallFault>, nemesis::node_part_names.size()> stalls{};
     };
 
+    void start_node(NodeId id) override;
+    void node_ended(NodeId id) override;
+
+    // The clusters of emulated programs override these.
+    /// Begins the node's next life, on the disk as it is.
+    virtual void begin_life(HostedNode& node, const nemesis::ChangedSettings& changed) {
+        node.start(now_, changed);
+    }
+
+    virtual void logged(NodeId /*id*/, std::string_view /*bytes*/) {}
+
+    virtual void exited(Member& owner, CaughtPanic&& end);
+    virtual void ask(const Invocation& invocation);
+    virtual void respond(const Member& owner, const ClientResponse& response);
+
+    virtual void send_to_peer(Member& sender, PeerMessage&& message) {
+        transmit(sender, std::move(message), std::nullopt);
+    }
+
+    [[nodiscard]] Member& member(NodeId id) { return members_[id - 1]; }
+
+    /// Does all that the node can do at this instant.
+    void advance(Member& owner);
+    /// Rules and triggers read `meaning` if there is one, and otherwise the message's line. An
+    /// empty one hides the message from the rules.
+    void transmit(Member& sender, PeerMessage&& message, std::optional<std::string_view> meaning);
+    void trace(HostedNode& node, checker::TraceBody&& event);
+    void complete(OpId op, Answer answer);
+    void call_at(Time time, std::function<void()> callback);
+    /// Node 0 stands for a client or a hook.
+    void host_failed(NodeId id, const HostFailure& failure);
+
+    const Plan& plan_;
+    HostSession& session_;
+    dialect::Observer observer_;
+
+  private:
     /// Input that the host has yet to get.
     struct Unsent {
         NodeId node = 0;
@@ -84,17 +121,11 @@ class HostedCluster final : public sim::VirtualWorld {
     void on(sim::MembersWatched&& event) override;
     using VirtualWorld::on;
 
-    void start_node(NodeId id) override;
     void step_node(NodeId id, bool timer) override;
     void node_resumed(NodeId id) override;
-    void node_ended(NodeId id) override;
     void faults_changed() override;
 
-    [[nodiscard]] Member& member(NodeId id) { return members_[id - 1]; }
-
     // Nodes.
-    /// Does all that the node can do at this instant.
-    void advance(Member& owner);
     /// Returns false if the node has to wait.
     [[nodiscard]] bool advance_once(Member& owner);
     void step(Member& owner);
@@ -102,18 +133,16 @@ class HostedCluster final : public sim::VirtualWorld {
     void round_trip();
     void receive(const Unsent& sent);
     void carry_out(Member& owner, Effect&& effect);
-    void transmit(Member& sender, PeerMessage&& message);
     void enter_link(nemesis::Link link,
                     const PeerMessage& message,
                     const dialect::Decoded& decoded);
     void enter_connection(HostedNode& sender,
                           PeerMessage&& message,
-                          const dialect::Decoded& decoded);
+                          const dialect::Decoded& decoded,
+                          const std::string& kind);
     [[nodiscard]] Connections::Peer peer(NodeId id);
     void preview_traces(Member& owner, const Effect& next);
-    void trace(HostedNode& node, checker::TraceBody&& event);
     void stop(Member& owner);
-    void host_failed(Member& owner, const HostFailure& failure);
 
     // Faults.
     /// Throws Failure if the plan was made for a host that declared more.
@@ -125,7 +154,6 @@ class HostedCluster final : public sim::VirtualWorld {
     // Clients.
     /// `delay` is the latency of the response that led to the step.
     void carry_out(maelstrom::Exchange::Step step, Duration delay, sim::MessageLog::Id logged = 0);
-    void respond(const Member& owner, const ClientResponse& response);
     void request_arrives(sim::LineArrives&& event);
     void result_arrives(const sim::LineArrives& event);
     void write_something() override;
@@ -154,11 +182,11 @@ class HostedCluster final : public sim::VirtualWorld {
     void excuse_untraced(checker::Check& check) const;
     [[nodiscard]] checker::Check protocol_check() const;
 
-    const Plan& plan_;
-    HostSession& session_;
-    dialect::Observer observer_;
     HeldRequests held_;
     Connections connections_;
+    std::map<std::uint64_t, std::function<void()>> callbacks_;
+    std::uint64_t callbacks_added_ = 0;
+    std::uint64_t invoked_ = 0;
     std::map<FaultId, std::uint64_t> calls_made_;
     std::deque<Member> members_;
     std::vector<Unsent> unsent_;
@@ -174,7 +202,6 @@ class HostedCluster final : public sim::VirtualWorld {
     std::map<OpId, Answer> answers_;  ///< On their way to the clients.
     std::uint64_t client_messages_ = 0;
     std::optional<Invocation> last_write_;  ///< The pattern of the writes after the run.
-    std::uint64_t invoked_ = 0;
     OpId extra_writes_ = 0;
     bool written_ = false;
 

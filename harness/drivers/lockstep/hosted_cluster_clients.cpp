@@ -26,6 +26,10 @@ void HostedCluster::invoke(const Invocation& invocation) {
         last_write_ = invocation;
     }
     ++invoked_;
+    ask(invocation);
+}
+
+void HostedCluster::ask(const Invocation& invocation) {
     open_.emplace(invocation.op, invocation.client);
     carry_out(exchange_.invoke(invocation), {});
 }
@@ -41,6 +45,8 @@ void HostedCluster::write_something() {
         write.op = first_extra_write + ++extra_writes_;
         write.node = static_cast<NodeId>(extra_writes_ % plan_.nodes + 1);
         write.pinned = false;
+        // A client of a service has one request at a time.
+        write.client += session_.offer.emulated ? static_cast<ClientId>(extra_writes_ << 16U) : 0;
         invoke(write);
     }
 }
@@ -121,11 +127,14 @@ void HostedCluster::respond(const Member& owner, const ClientResponse& response)
 
 void HostedCluster::result_arrives(const sim::LineArrives& event) {
     messages_.ended(now_, event.logged, Fate::arrived);
-    Answer answer = std::move(answers_.extract(event.op).mapped());
-    if (event.op > first_extra_write) {
+    complete(event.op, std::move(answers_.extract(event.op).mapped()));
+}
+
+void HostedCluster::complete(OpId op, Answer answer) {
+    if (op > first_extra_write) {
         written_ = written_ || answer.outcome == history::Outcome::ok;
     } else {
-        inputs_.emplace_back(Replied{event.op, std::move(answer)});
+        inputs_.emplace_back(Replied{op, std::move(answer)});
     }
 }
 

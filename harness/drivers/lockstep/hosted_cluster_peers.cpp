@@ -6,26 +6,32 @@
 
 namespace squall::harness::lockstep {
 
-void HostedCluster::transmit(Member& sender, PeerMessage&& message) {
+void HostedCluster::transmit(Member& sender,
+                             PeerMessage&& message,
+                             std::optional<std::string_view> meaning) {
     const nemesis::Link link{.from = sender.node.id(), .to = node_of(message.to)};
     ++traffic_.messages;
     traffic_.payload_bytes += message.line.size();
+    const std::string_view shown = meaning.value_or(message.line);
     const dialect::Decoded decoded =
-        is_control(message) ? nullptr
-                            : observer_.sent(sender.node.server(), message.to, message.line, now_);
+        is_control(message) || shown.empty()
+            ? nullptr
+            : observer_.sent(sender.node.server(), message.to, shown, now_);
+    const std::string kind = awaits_messages_ && !is_control(message) && !shown.empty()
+                                 ? nemesis::json_message_kind(message.type, shown)
+                                 : "";
     if (plan_.leader_by_messages) {
         const dialect::Standing standing = observer_.standing(sender.node.server());
         sender.node.infer_role(standing.role, standing.term);
     }
     if (!message.connection.empty()) {
-        enter_connection(sender.node, std::move(message), decoded);
+        enter_connection(sender.node, std::move(message), decoded, kind);
         return;
     }
     if (!awaits_messages_ || link.from == link.to) {
         enter_link(link, message, decoded);
         return;
     }
-    const std::string kind = nemesis::json_message_kind(message.type, message.line);
     send_after_faults(link, kind, [this, link, held = std::move(message), decoded] {
         enter_link(link, held, decoded);
     });
@@ -33,12 +39,11 @@ void HostedCluster::transmit(Member& sender, PeerMessage&& message) {
 
 void HostedCluster::enter_connection(HostedNode& sender,
                                      PeerMessage&& message,
-                                     const dialect::Decoded& decoded) {
+                                     const dialect::Decoded& decoded,
+                                     const std::string& kind) {
     const ServerId to = message.to;
     const std::string name = message.connection;
     const bool may_trigger = awaits_messages_ && !is_control(message);
-    const std::string kind =
-        may_trigger ? nemesis::json_message_kind(message.type, message.line) : "";
     const auto ticket = connections_.write(sender.server(), std::move(message), decoded);
     if (!ticket) {
         sender.offer(Connections::control(to, sender.server(), name, "reset").line);

@@ -100,7 +100,9 @@ void HostedNode::restore(Time now, const FileContents& backup) {
     life_.files.reset();
 }
 
-void HostedNode::start(Time now, const nemesis::ChangedSettings& changed) {
+void HostedNode::start(Time now,
+                       const nemesis::ChangedSettings& changed,
+                       std::string_view more_fields) {
     ++incarnation_;
     up_ = true;
     disk_.begin(now);
@@ -117,7 +119,7 @@ void HostedNode::start(Time now, const nemesis::ChangedSettings& changed) {
         line_from_squall(fmt::format(
             R"("type":"start","node_ids":["n{}"],"join":{},"life":{},"seed":{},"now":{},)"
             R"("heartbeat_ms":{},"election_min_ms":{},"election_max_ms":{},"snapshot_interval":{},)"
-            R"("settings":{{{}}},"files":{})",
+            R"("settings":{{{}}},"files":{}{})",
             fmt::join(founders, R"(","n)"),
             replaced_ || std::ranges::count(founders, server_) == 0,
             incarnation_,
@@ -128,7 +130,8 @@ void HostedNode::start(Time now, const nemesis::ChangedSettings& changed) {
             whole_milliseconds(plan_.timing.election_max),
             plan_.snapshot_interval,
             settings,
-            journaled_ ? journaled_->to_json() : life_.files->to_json())) +
+            journaled_ ? journaled_->to_json() : life_.files->to_json(),
+            more_fields)) +
         "\n";
     life_.due = true;
 }
@@ -301,7 +304,7 @@ std::optional<Time> HostedNode::begin_write(Time now) {
     if (life_.writing || life_.writes.empty()) {
         return std::nullopt;
     }
-    life_.writing = true;
+    life_.writing = used_disk_ = true;
     disk_.begin(now);
     try {
         for (const DiskOperation& operation : life_.writes.front()) {

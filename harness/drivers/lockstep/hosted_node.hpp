@@ -23,8 +23,13 @@ class HostedNode final : public sim::VirtualMachine {
     /// `plan` must outlive it.
     HostedNode(const Plan& plan, NodeId id, bool traces_roles, bool reorders_syncs = false);
 
-    /// Only when not up. The `changed` settings take precedence over the plan's.
-    void start(Time now, const nemesis::ChangedSettings& changed = {});
+    /// Only when not up. The `changed` settings take precedence over the plan's. `more_fields`
+    /// are added to `start`, each after a comma.
+    void start(Time now,
+               const nemesis::ChangedSettings& changed = {},
+               std::string_view more_fields = {});
+
+    [[nodiscard]] bool has_used_disk() const { return used_disk_; }
 
     /// Only when up.
     [[nodiscard]] FileContents files() const {
@@ -185,6 +190,7 @@ class HostedNode final : public sim::VirtualMachine {
     std::string name_;
     bool emptied_ = false;   ///< No `init` was traced since the disk was replaced.
     bool replaced_ = false;  ///< Then it joins, even with the id of a founder.
+    bool used_disk_ = false;
     bool unsynced_truncation_ = false;
     std::optional<JournaledFiles> journaled_;  ///< With `ordered_journal`, in place of Life::files.
     std::uint64_t steps_ = 0;

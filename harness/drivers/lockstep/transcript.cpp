@@ -45,18 +45,23 @@ std::vector<std::string> both_lines(std::string place,
 
 }  // namespace
 
-std::string Transcript::Place::text() const {
-    return fmt::format("step {} of n{} (at {:.3f} s)", number, node, history::to_seconds(at));
+std::string Transcript::Place::text(history::Time origin) const {
+    return fmt::format("step {} of {} (at {:.3f} s)",
+                       number,
+                       node == 0 ? "the helpers" : fmt::format("n{}", node),
+                       history::to_seconds(std::max(at, origin) - origin));
 }
 
-std::string Transcript::Log::text() const {
+std::string Transcript::Log::text(history::Time origin) const {
     std::string lines =
         dropped == 0
             ? ""
             : fmt::format("squall: the first {} bytes of this log were dropped\n", dropped);
     for (const auto& [at, errors] : parts) {
         for (std::string_view rest = errors; !rest.empty();) {
-            lines += fmt::format("t={:.6f} {}\n", history::to_seconds(at), take_line(rest));
+            lines += fmt::format("t={:.6f} {}\n",
+                                 history::to_seconds(std::max(at, origin) - origin),
+                                 take_line(rest));
         }
     }
     return lines;
@@ -116,11 +121,11 @@ std::optional<std::string> Transcript::cut() const {
         "the host's input and output exceeded {} MiB, so input.jsonl, output.jsonl and the "
         "determinism check end before {}; replay the plan to reach later steps",
         limits_.step_bytes >> 20U,
-        cut_at_->text());
+        cut_at_->text(origin_));
 }
 
 std::string Transcript::place(history::NodeId node) const {
-    return latest_.at(node).text();
+    return latest_.at(node).text(origin_);
 }
 
 std::uint64_t Transcript::digest() const {
@@ -141,7 +146,9 @@ std::vector<std::string> Transcript::first_difference(Host& host, std::size_t st
             const std::string_view first = take_line(expected);
             if (const std::string again = next_line_of(host); again != first) {
                 return both_lines(
-                    fmt::format("line {} in {}", number, steps_[i].place.text()), first, again);
+                    fmt::format("line {} in {}", number, steps_[i].place.text(origin_)),
+                    first,
+                    again);
             }
         }
     }
@@ -151,11 +158,11 @@ std::vector<std::string> Transcript::first_difference(Host& host, std::size_t st
 std::map<std::string, std::string> Transcript::files(const std::string& hello_ok) const {
     std::map<std::string, std::string> all;
     for (const auto& [node, unused] : latest_) {
-        const std::string folder = fmt::format("nodes/{}/", node);
+        const auto log = logs_.find(node);
+        const std::string folder = node == 0 ? "nodes/clients." : fmt::format("nodes/{}/", node);
+        all[folder + "log"] = log == logs_.end() ? "" : log->second.text(origin_);
         std::string& input = all[folder + "input.jsonl"] = hello_line;
         std::string& output = all[folder + "output.jsonl"] = hello_ok + "\n";
-        const auto log = logs_.find(node);
-        all[folder + "log"] = log == logs_.end() ? "" : log->second.text();
         for (std::size_t i = 1; i < steps_.size(); ++i) {
             if (steps_[i].place.node != node) {
                 continue;

@@ -27,11 +27,15 @@ class Transcript {
 
     explicit Transcript(const Limits& limits) : limits_(limits) {}
 
-    /// Input that is no step, such as a stop, does not get a number.
+    /// Input that is no step, such as a stop, does not get a number. Node 0 stands for all clients
+    /// and hooks of an emulated service.
     void begin_step(history::NodeId node, history::Time now, std::string_view input, bool numbered);
     /// Both belong to the latest step.
     void add_line(std::string_view line);
     void add_errors(std::string_view errors);
+
+    /// Later texts give times since then.
+    void set_origin(history::Time origin) { origin_ = origin; }
 
     /// Returns a place such as "step 17 of n2 (at 1.204 s)", of the latest step of that node.
     [[nodiscard]] std::string place(history::NodeId node) const;
@@ -56,7 +60,7 @@ class Transcript {
         std::uint64_t number = 0;  ///< Among the steps of that node, from 1.
         history::Time at{};
 
-        [[nodiscard]] std::string text() const;
+        [[nodiscard]] std::string text(history::Time origin) const;
     };
 
     /// Offsets in the two texts. The first element of `steps_` is an empty step.
@@ -71,7 +75,7 @@ class Transcript {
         std::size_t bytes = 0;
         std::size_t dropped = 0;
 
-        [[nodiscard]] std::string text() const;
+        [[nodiscard]] std::string text(history::Time origin) const;
     };
 
     [[nodiscard]] std::string_view part(const std::string& text,
@@ -86,6 +90,7 @@ class Transcript {
     std::string input_;
     std::string output_;
     Limits limits_;
+    history::Time origin_{};
     Place current_;
     std::map<history::NodeId, Log> logs_;
     std::optional<Place> cut_at_;  ///< The first step that was not kept.

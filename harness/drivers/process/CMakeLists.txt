@@ -42,10 +42,12 @@ squall_library(
           service/redis_connection.cpp
           service/replica_transport.cpp
           service/service_clients.cpp
+          service/service_control.cpp
           service/service_hooks.cpp
           service/service_logs.cpp
           service/service_members.cpp
           service/service_network.cpp
+          service/service_runtime.cpp
           service/service_start.cpp
           service/service_status.cpp
           service/service_transfers.cpp

@@ -26,6 +26,10 @@ bool panicked(std::string_view words) {
 
 }  // namespace
 
+bool is_crash_at_start(const std::string& how, std::string_view words) {
+    return (how.starts_with("signal ") || panicked(words)) && !checker::ended_on_request(how);
+}
+
 bool NodeExits::may_end(NodeId node, int status) {
     const std::string how = os::describe_exit(status);
     if (disks_.excuse(node, how) != NodeDisks::Excuse::disk_error) {
@@ -57,7 +61,7 @@ void NodeExits::on_died(NodeId node,
                            .for_ever = true});
     } else if (started) {
         report_(NodeExited{node, how, words});
-    } else if ((how.starts_with("signal ") || panicked(words)) && !checker::ended_on_request(how)) {
+    } else if (is_crash_at_start(how, words)) {
         crashed_at_start_.push_back({node, how, words});
     }
 }

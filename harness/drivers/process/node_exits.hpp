@@ -43,4 +43,7 @@ class NodeExits {
     std::vector<std::string> remarks_;
 };
 
+/// Returns whether an exit before the run is a finding, and not a mistake in the setup.
+[[nodiscard]] bool is_crash_at_start(const std::string& how, std::string_view words);
+
 }  // namespace squall::harness::process

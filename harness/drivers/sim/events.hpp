@@ -64,9 +64,9 @@ struct SegmentArrives {
 
 /// A timer of a hosted cluster.
 struct HostAlarm {
-    enum class Kind : std::uint8_t { retransmission, sync, call };
+    enum class Kind : std::uint8_t { retransmission, sync, call, callback };
     Kind kind = Kind::retransmission;
-    std::uint64_t subject = 0;  ///< The stream, the node or the fault.
+    std::uint64_t subject = 0;  ///< The stream, the node, the fault or the callback.
 };
 
 struct TimerFires {

@@ -52,6 +52,8 @@ class Driver {
     Simulation go() {
         RunRecord& record = simulation_.record;
         try {
+            cluster_->start_up();
+            origin_ = cluster_->now();
             feed(Wake{});
             while (!finished_ && record.void_reason.empty()) {
                 move();
@@ -66,7 +68,7 @@ class Driver {
         record.error_responses = run_.error_responses();
         record.leader_changes = run_.leader_changes();
         record.trace_checks = traces_.results();
-        record.elapsed = cluster_->now();
+        record.elapsed = cluster_->now() - origin_;
         cluster_->conclude(record, run_.given_up());
         add_late_findings(record);
         simulation_.core_steps = cluster_->core_steps();
@@ -75,10 +77,30 @@ class Driver {
         simulation_.messages_sent = cluster_->traffic().messages;
         simulation_.payload_bytes = cluster_->traffic().payload_bytes;
         simulation_.syncs = cluster_->syncs();
+        if (origin_ != Time{}) {
+            count_from_origin();
+        }
         return std::move(simulation_);
     }
 
   private:
+    /// All that happened during the start-up gets the time 0.
+    void count_from_origin() {
+        const auto shift = [this](Time& time) { time = std::max(time, origin_) - origin_; };
+        for (checker::TraceRecord& trace : simulation_.traces) {
+            trace.raw_time_ns = std::max<std::int64_t>(trace.raw_time_ns - origin_.count(), 0);
+        }
+        for (NodeMessage& message : simulation_.messages) {
+            shift(message.sent);
+            shift(message.received);
+        }
+        for (checker::Check& check : simulation_.record.trace_checks) {
+            for (checker::QuotedMessage& message : check.messages) {
+                shift(message.sent);
+            }
+        }
+    }
+
     /// Nodes may also crash or violate an invariant in the time that the conclusion lets pass.
     void add_late_findings(RunRecord& record) {
         cluster_->take_inputs(inputs_);
@@ -121,11 +143,14 @@ class Driver {
     }
 
     void feed(const Input& input) {
-        run_.on(cluster_->now(), input, actions_);
+        run_.on(cluster_->now() - origin_, input, actions_);
         for (RunAction& action : actions_) {
             std::visit([this](auto&& each) { carry_out(std::move(each)); }, std::move(action));
         }
         wake_ = run_.next_wake();
+        if (wake_) {
+            *wake_ += origin_;
+        }
     }
 
     void carry_out(Record&& action) {
@@ -151,6 +176,7 @@ class Driver {
     TraceFeed traces_;
     MessageLog messages_;
     Run run_;
+    Time origin_{};             ///< The cluster's time at the run's time 0.
     std::optional<Time> wake_;  ///< Of the run. Nothing but an input changes it.
     std::unique_ptr<VirtualWorld> cluster_;
     std::vector<Input> inputs_;       ///< Of the event that was handled last.

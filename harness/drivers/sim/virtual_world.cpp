@@ -106,7 +106,7 @@ void VirtualWorld::tell(Seat& owner) {
         observed.applied = owner.machine->applied();
         observed.reads_locally = reads_locally();
     }
-    inputs_.emplace_back(std::move(observed));
+    report(std::move(observed));
 }
 
 std::optional<NodeId> VirtualWorld::behind(raft::Index index,

@@ -41,6 +41,10 @@ class VirtualWorld : public Cluster {
     void arm(FaultId id, const nemesis::Trigger& trigger) final;
     void disarm(FaultId id) final;
 
+    /// Lets the time pass that a system needs before a run can begin. The run's time counts from
+    /// then. Throws Failure.
+    virtual void start_up() {}
+
     /// There is always a next event, because nodes are polled forever.
     [[nodiscard]] Time next_event() const { return events_.next_time(); }
 
@@ -144,6 +148,18 @@ class VirtualWorld : public Cluster {
     /// `faults_` has changed, and no node has felt it yet.
     virtual void faults_changed() {}
 
+    /// Each learns of every fault, and returns true if it carries that out and reports its end.
+    [[nodiscard]] virtual bool begin_own_fault(FaultId /*id*/, const nemesis::Fault& /*fault*/) {
+        return false;
+    }
+
+    [[nodiscard]] virtual bool heal_own_fault(FaultId /*id*/, const nemesis::Action& /*action*/) {
+        return false;
+    }
+
+    /// Hands the state of a node to the run.
+    virtual void report(Observed observed) { inputs_.emplace_back(std::move(observed)); }
+
     // Convergence. These ignore the nodes that do not run, and those in `without`.
     [[nodiscard]] virtual raft::Index highest_commit(std::span<const NodeId> without) const = 0;
     /// Returns a node that has not applied `index`.
@@ -185,7 +201,11 @@ class VirtualWorld : public Cluster {
 
     void kill(Seat& owner);
     /// The node ended by itself, and stays down.
-    void crashed(Seat& owner, std::string how, std::string last_words, bool by_fault = false);
+    void crashed(Seat& owner,
+                 std::string how,
+                 std::string last_words,
+                 bool by_fault = false,
+                 std::vector<std::string> stack = {});
     void die_of_disk(Seat& owner);
     void restart(Seat& owner);
     void await_disk(Seat& owner, std::optional<Time> end);

@@ -22,6 +22,10 @@ const std::vector<NodeId>* killed_by(const nemesis::Action& action) {
 
 void VirtualWorld::inject(FaultId id, const nemesis::Fault& fault) {
     faults_.begin(id, fault);
+    if (begin_own_fault(id, fault)) {
+        inputs_.emplace_back(FaultBegun{id});
+        return;
+    }
     if (std::holds_alternative<nemesis::MemberFault>(fault.action)) {
         members_book_.begin(id, fault);
         inputs_.emplace_back(FaultBegun{id});
@@ -83,6 +87,10 @@ void VirtualWorld::heal(FaultId id) {
         return;
     }
     const nemesis::Action action = found->second.action;
+    if (heal_own_fault(id, action)) {
+        faults_.end(id);
+        return;
+    }
     if (std::holds_alternative<nemesis::MemberFault>(action)) {
         faults_.end(id);
         members_book_.heal(id);

@@ -112,12 +112,17 @@ void VirtualWorld::on(NodeFree&& event) {
     }
 }
 
-void VirtualWorld::crashed(Seat& owner, std::string how, std::string last_words, bool by_fault) {
+void VirtualWorld::crashed(Seat& owner,
+                           std::string how,
+                           std::string last_words,
+                           bool by_fault,
+                           std::vector<std::string> stack) {
     inputs_.emplace_back(NodeExited{.node = owner.machine->id(),
                                     .how = std::move(how),
                                     .last_words = std::move(last_words),
                                     .by_fault = by_fault,
-                                    .for_ever = by_fault});
+                                    .for_ever = by_fault,
+                                    .stack = std::move(stack)});
     owner.broken = true;
     kill(owner);
 }

@@ -157,7 +157,7 @@ Trial Simulator::run(const Plan& plan, const TrialOptions& options) {
     const JudgeOptions judging{
         .budget = budget_, .version = experiment::version(), .command = "sim"};
     experiment::SimulatedRun done;
-    if (plan.has(Ability::lockstep)) {
+    if (plan.has(Ability::lockstep) || plan.has(Ability::emulation)) {
         done = hosts_.run(host_.applied_to(plan),
                           judging,
                           options.traces ? experiment::SelfCheck::always : options.self_check,

@@ -15,6 +15,7 @@ squall_library(
           bundle_files.cpp
           cause.cpp
           election_time.cpp
+          emulated_host.cpp
           fingerprint.cpp
           guessed_mapping.cpp
           host_process.cpp
@@ -37,7 +38,7 @@ squall_library(
           this_machine.cpp
           violation_watch.cpp
   DEPS squall_harness squall_harness_lockstep squall_harness_maelstrom squall_harness_process squall_harness_report
-       squall_harness_request
+       squall_harness_emulated squall_harness_request
        squall_harness_services squall_harness_sim squall_harness_systems
        squall_harness_toml squall_harness_triage squall_harness_version
   THIRD_PARTY fmt::fmt Boost::filesystem nlohmann_json::nlohmann_json)

@@ -17,6 +17,7 @@
 
 #include "harness/drivers/lockstep/effects.hpp"
 #include "harness/drivers/lockstep/hello.hpp"
+#include "harness/jobs/experiment/emulated_host.hpp"
 #include "harness/support/failure.hpp"
 #include "harness/support/os/child.hpp"
 #include "harness/support/os/find_program.hpp"
@@ -31,6 +32,16 @@ namespace {
 constexpr std::size_t step_bytes_max = std::size_t{64} << 20U;
 constexpr std::size_t kept_errors_max = std::size_t{64} << 10U;
 constexpr auto wait_slice = std::chrono::milliseconds(200);
+
+/// Explains why a command that is no host was not taken for a Maelstrom program either.
+std::string advice_for(const std::vector<std::string>& command) {
+    const std::string obstacle = obstacle_to_emulation(command.front());
+    return !obstacle.empty() ? obstacle
+                             : "squall sim needs a host of the lock-step protocol "
+                               "(docs/guides/simulate.md), or a "
+                               "Maelstrom program; for the latter, --system maelstrom shows why it "
+                               "did not respond to init";
+}
 
 }  // namespace
 
@@ -62,6 +73,32 @@ HostProcess::HostProcess(std::vector<std::string> command,
                          history::Duration patience,
                          std::map<std::string, std::string> environment)
     : command_(std::move(command)), patience_(patience) {
+    spawn({command_.front(), {command_.begin() + 1, command_.end()}, {}, std::move(environment)});
+    try {
+        send(lockstep::hello_line);
+        hello_ok_ = receive();
+        offer_ = lockstep::read_offer(hello_ok_, systems::host().workloads());
+    } catch (const HostFailure& failure) {
+        constexpr std::size_t shown_max = 1000;
+        errors_.erase(0, errors_.size() - std::min(errors_.size(), shown_max));
+        throw Failure(
+            fmt::format("{} {}{}{}{}\n  {}",
+                        command_.front(),
+                        failure.problem,
+                        failure.remedy.empty() ? "" : "; flush its output, or raise --init-timeout",
+                        errors_.empty() ? "" : "; its standard error ends with:\n",
+                        errors_,
+                        advice_for(command_)));
+    }
+    errors_.clear();
+}
+
+HostProcess::HostProcess(os::Command command, history::Duration patience)
+    : command_{command.program}, patience_(patience) {
+    spawn(std::move(command));
+}
+
+void HostProcess::spawn(os::Command command) {
     if (os::find_program(command_.front(), ".").empty()) {
         throw Failure(fmt::format(
             "{}: there is no such executable program; build it or name another with --bin",
@@ -73,37 +110,20 @@ HostProcess::HostProcess(std::vector<std::string> command,
         std::tie(own_reader_, to_host_) = os::make_pipe();
         std::tie(from_host_, output) = os::make_pipe();
         std::tie(from_errors_, errors) = os::make_pipe();
-        process_ = std::make_unique<Process>(
-            os::Command{.program = command_.front(),
-                        .arguments = {command_.begin() + 1, command_.end()},
-                        .log_file = "/dev/null",
-                        .environment = std::move(environment),
-                        .input = own_reader_.number(),
-                        .output = output.number(),
-                        .errors = errors.number()});
+        command.log_file = "/dev/null";
+        command.input = own_reader_.number();
+        command.output = output.number();
+        command.errors = errors.number();
+        process_ = std::make_unique<Process>(command);
     }
     ::fcntl(to_host_.number(), F_SETFL, O_NONBLOCK);
     ::fcntl(from_errors_.number(), F_SETFL, O_NONBLOCK);
-    try {
-        send(lockstep::hello_line);
-        hello_ok_ = receive();
-        offer_ = lockstep::read_offer(hello_ok_, systems::host().workloads());
-    } catch (const HostFailure& failure) {
-        constexpr std::size_t shown_max = 1000;
-        errors_.erase(0, errors_.size() - std::min(errors_.size(), shown_max));
-        throw Failure(
-            fmt::format("{} {}{}{}{}\n  squall sim needs a host of the lock-step protocol "
-                        "(docs/guides/simulate.md); squall run tests a plain Maelstrom program",
-                        command_.front(),
-                        failure.problem,
-                        failure.remedy.empty() ? "" : "; flush its output, or raise --init-timeout",
-                        errors_.empty() ? "" : "; its standard error ends with:\n",
-                        errors_));
-    }
-    errors_.clear();
 }
 
 HostProcess::~HostProcess() {
+    if (const auto processor = processor_.lock()) {
+        processor->remove(process_->child().id());
+    }
     to_host_ = os::Descriptor();
     process_->child().wait(wait_slice);
 }
@@ -118,9 +138,14 @@ void HostProcess::kill() {
 }
 
 std::shared_ptr<os::SharedProcessor> HostProcess::share_processor() {
-    auto shared = std::make_shared<os::SharedProcessor>(process_->child().id());
-    processor_ = shared;
+    auto shared = std::make_shared<os::SharedProcessor>();
+    share(shared);
     return shared;
+}
+
+void HostProcess::share(const std::shared_ptr<os::SharedProcessor>& processor) {
+    processor->add(process_->child().id());
+    processor_ = processor;
 }
 
 void HostProcess::send(std::string_view lines) {

@@ -12,6 +12,7 @@
 
 #include "harness/drivers/lockstep/host.hpp"
 #include "harness/run/plan/host_offer.hpp"
+#include "harness/support/os/child.hpp"
 #include "harness/support/os/descriptor.hpp"
 #include "harness/support/os/shared_processor.hpp"
 
@@ -23,6 +24,8 @@ class HostProcess final : public lockstep::Host {
     HostProcess(std::vector<std::string> command,
                 history::Duration patience,
                 std::map<std::string, std::string> environment = {});
+    /// Starts a program whose emulator is the host. It needs no greeting.
+    HostProcess(os::Command command, history::Duration patience);
     /// Lets the host exit by itself for a moment, so that profilers can write their files.
     ~HostProcess() override;
 
@@ -33,6 +36,7 @@ class HostProcess final : public lockstep::Host {
 
     /// The host runs on the caller's processor for as long as the result lives.
     [[nodiscard]] std::shared_ptr<os::SharedProcessor> share_processor();
+    void share(const std::shared_ptr<os::SharedProcessor>& processor);
 
     void send(std::string_view lines) override;
     [[nodiscard]] std::string_view receive() override;
@@ -52,6 +56,7 @@ class HostProcess final : public lockstep::Host {
   private:
     class Process;
 
+    void spawn(os::Command command);
     void write_input();
     /// Waits until a pipe is ready or a slice of the patience has passed.
     void pump();

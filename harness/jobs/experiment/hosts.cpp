@@ -6,12 +6,16 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
-#include "harness/drivers/lockstep/hosted_cluster.hpp"
+#include "harness/drivers/emulated/clusters.hpp"
+#include "harness/drivers/emulated/launch.hpp"
+#include "harness/jobs/experiment/emulated_host.hpp"
 #include "harness/jobs/experiment/guessed_mapping.hpp"
 #include "harness/jobs/experiment/host_process.hpp"
 #include "harness/jobs/experiment/program_model.hpp"
+#include "harness/jobs/experiment/this_machine.hpp"
 #include "harness/jobs/experiment/violation_watch.hpp"
 #include "harness/support/failure.hpp"
+#include "harness/systems/service.hpp"
 
 namespace squall::harness::experiment {
 
@@ -29,19 +33,29 @@ checker::Check check_determinism(const Plan& plan,
                                  int repeats) {
     checker::Check check{.name = std::string(determinism), .detector = "protocol"};
     for (int repeat = 0; repeat < repeats && check.details.empty(); ++repeat) {
+        const std::size_t steps = repeat == 0 ? SIZE_MAX : beginning_steps;
+        if (plan.has(Ability::emulation)) {
+            EmulatedHost host(plan.start_bound);
+            check.details = transcript.first_difference(host, steps);
+            continue;
+        }
         HostProcess host(plan.program, plan.start_bound);
         const auto processor = host.share_processor();
-        check.details = transcript.first_difference(host, repeat == 0 ? SIZE_MAX : beginning_steps);
+        check.details = transcript.first_difference(host, steps);
     }
     if (!check.details.empty()) {
         check.verdict = checker::Verdict::unknown;
         check.reason = fmt::format(
-            "the host is not deterministic: given the same input, a new process differs at {}",
+            "the {} is not deterministic: given the same input, a new process differs at {}",
+            plan.has(Ability::emulation) ? "simulated program" : "host",
             check.details.front());
         check.details.front() = check.reason;
-        check.details.emplace_back(
-            "look for an unseeded generator, a real clock, the iteration order of a hash table, or "
-            "state that outlives a run");
+        check.details.emplace_back(plan.has(Ability::emulation)
+                                       ? "this is a limit of the simulator; look for RDRAND, or a "
+                                         "file outside the disk that has changed"
+                                       : "look for an unseeded generator, a real clock, the "
+                                         "iteration order of a hash table, or "
+                                         "state that outlives a run");
     }
     return check;
 }
@@ -81,7 +95,11 @@ sim::Simulation simulate_host(const Plan& plan,
         return true;
     };
     const auto make_cluster = [&](sim::TraceFeed& traces, sim::MessageLog& messages) {
-        auto made = std::make_unique<lockstep::HostedCluster>(plan, session, traces, messages);
+        auto made = !session.offer.emulated
+                        ? std::make_unique<lockstep::HostedCluster>(plan, session, traces, messages)
+                    : plan.service.empty()
+                        ? emulated::make_maelstrom_cluster(plan, session, traces, messages)
+                        : emulated::make_service_cluster(plan, session, traces, messages);
         cluster = made.get();
         return made;
     };
@@ -107,8 +125,8 @@ std::unique_ptr<HostProcess> Hosts::take(const Plan& plan) {
 }
 
 bool Hosts::repeats(const Plan& plan, const lockstep::Transcript& transcript) {
-    if (transcript.cut()) {
-        return false;
+    if (transcript.cut() || plan.has(Ability::emulation)) {
+        return false;  // The input of an emulated node names the program that has run.
     }
     std::unique_ptr<HostProcess> host = take(plan);
     if (const auto processor = host->share_processor();
@@ -153,11 +171,77 @@ SimulatedRun Hosts::run(const Plan& plan,
     return done;
 }
 
+struct Hosts::Conclusion {
+    SelfCheck when;
+    const Cutoff& cutoff;
+    const std::string& hello_ok;
+};
+
+void Hosts::conclude(const Plan& plan,
+                     const JudgeOptions& options,
+                     const Conclusion& wanted,
+                     lockstep::HostSession& session,
+                     SimulatedRun& done) {
+    const auto& [when, cutoff, hello_ok] = wanted;
+    done.simulation.digest = session.transcript.digest();
+    RunRecord& record = done.simulation.record;
+    show_mapping(record);
+    if (const auto cut = session.transcript.cut()) {
+        record.remarks.push_back(*cut);
+    }
+    run_model_program(options.budget, record);
+    done.results = judge(record, options);
+    const bool skipped = when == SelfCheck::never || cutoff.cancelled();
+    const bool thorough = !skipped && (!checked_.exchange(true) || when == SelfCheck::always);
+    const bool sampled =
+        (when == SelfCheck::sampled && done.results.verdict == RunVerdict::invalid) ||
+        (when != SelfCheck::first_run && plan.seed % checked_every == 0);
+    if (!session.failed && !skipped && (thorough || sampled)) {
+        record.wiring_checks.push_back(check_determinism(
+            plan, session.transcript, thorough && !session.offer.emulated ? thorough_repeats : 1));
+        done.results = judge(record, options);
+    }
+    if (when == SelfCheck::always || done.results.verdict != RunVerdict::valid) {
+        done.simulation.files = session.transcript.files(hello_ok);
+    }
+    done.transcript = std::make_shared<const lockstep::Transcript>(std::move(session.transcript));
+}
+
+SimulatedRun Hosts::run_emulated(const Plan& plan,
+                                 const JudgeOptions& options,
+                                 SelfCheck when,
+                                 const Cutoff& cutoff) {
+    const HostOffer offer = emulated::offer_for(plan);
+    std::optional<EmulatedHost> host(std::in_place, plan.start_bound);
+    // Each node is a process, so a batch would save nothing.
+    lockstep::HostSession session{.host = *host, .offer = offer, .unbatched = true};
+    SimulatedRun done{.simulation = simulate_host(plan, session, cutoff), .results = {}};
+    std::map<std::string, std::string> scripts = host->replay_scripts();
+    host.reset();
+    for (const auto& [fault, why] : systems::faults_left_out(plan, this_machine())) {
+        done.simulation.record.remarks.push_back(
+            fmt::format("the fault {} is left out, because {}", fault, why));
+    }
+    conclude(
+        plan,
+        options,
+        {when, cutoff, R"({"src":"host","dest":"squall","body":{"type":"hello_ok","version":1}})"},
+        session,
+        done);
+    if (!done.simulation.files.empty()) {
+        done.simulation.files.merge(scripts);
+    }
+    return done;
+}
+
 SimulatedRun Hosts::run_once(Plan plan,
                              const JudgeOptions& options,
                              SelfCheck when,
                              const std::map<std::string, std::string>& environment,
                              const Cutoff& cutoff) {
+    if (plan.has(Ability::emulation)) {
+        return run_emulated(plan, options, when, cutoff);
+    }
     std::unique_ptr<HostProcess> host =
         environment.empty()
             ? take(plan)
@@ -184,35 +268,15 @@ SimulatedRun Hosts::run_once(Plan plan,
         const auto processor = host->share_processor();
         done.simulation = simulate_host(plan, session, cutoff);
     }
-    done.simulation.digest = session.transcript.digest();
-    RunRecord& record = done.simulation.record;
-    show_mapping(record);
     if (!added.empty()) {
-        record.remarks.push_back(fmt::format(
+        done.simulation.record.remarks.push_back(fmt::format(
             "the plan lacks settings of this host, so the run used {}, and may differ from the "
             "recorded one; to choose other values, add them to host_settings in the plan, or "
             "declare settings_if_absent in hello_ok",
             fmt::join(added, ", ")));
     }
-    if (const auto cut = session.transcript.cut()) {
-        record.remarks.push_back(*cut);
-    }
-    run_model_program(options.budget, record);
-    done.results = judge(record, options);
-    const bool skipped = when == SelfCheck::never || cutoff.cancelled();
-    const bool thorough = !skipped && (!checked_.exchange(true) || when == SelfCheck::always);
-    const bool sampled =
-        (when == SelfCheck::sampled && done.results.verdict == RunVerdict::invalid) ||
-        (when != SelfCheck::first_run && plan.seed % checked_every == 0);
-    if (!session.failed && !skipped && (thorough || sampled)) {
-        record.wiring_checks.push_back(
-            check_determinism(plan, session.transcript, thorough ? thorough_repeats : 1));
-        done.results = judge(record, options);
-    }
-    if (when == SelfCheck::always || done.results.verdict != RunVerdict::valid) {
-        done.simulation.files = session.transcript.files(host->hello_ok());
-    }
-    done.transcript = std::make_shared<const lockstep::Transcript>(std::move(session.transcript));
+    conclude(plan, options, {when, cutoff, host->hello_ok()}, session, done);
+    const RunRecord& record = done.simulation.record;
     if (!session.failed && !environment.empty()) {
         host->finish(plan.start_bound);
     } else if (!session.failed && record.unplanned_exits.empty()) {

@@ -13,6 +13,10 @@
 #include "harness/jobs/experiment/simulated_run.hpp"
 #include "harness/verdict/judge/judge.hpp"
 
+namespace squall::harness::lockstep {
+struct HostSession;
+}
+
 namespace squall::harness::experiment {
 
 class HostProcess;
@@ -58,6 +62,18 @@ class Hosts {
     void end_idle();
 
   private:
+    struct Conclusion;
+
+    /// Judges the run, checks its determinism if that is due, and keeps its transcript.
+    void conclude(const Plan& plan,
+                  const JudgeOptions& options,
+                  const Conclusion& wanted,
+                  lockstep::HostSession& session,
+                  SimulatedRun& done);
+    [[nodiscard]] SimulatedRun run_emulated(const Plan& plan,
+                                            const JudgeOptions& options,
+                                            SelfCheck when,
+                                            const Cutoff& cutoff);
     [[nodiscard]] SimulatedRun run_once(Plan plan,
                                         const JudgeOptions& options,
                                         SelfCheck when,

@@ -12,6 +12,7 @@
 #include "harness/drivers/process/node/clock_support.hpp"
 #include "harness/drivers/process/node/mounted_disk.hpp"
 #include "harness/drivers/process/run_processes.hpp"
+#include "harness/jobs/experiment/emulated_host.hpp"
 #include "harness/jobs/experiment/host_process.hpp"
 #include "harness/jobs/experiment/program_model.hpp"
 #include "harness/jobs/experiment/read_files.hpp"
@@ -114,7 +115,10 @@ const systems::Machine& this_machine() {
         .read_text =
             [](const std::string& path) { return read_document(path, std::size_t{64} << 10U); },
         .builds = is_shipped_host,
-        .library_in_environment = library_in_environment};
+        .library_in_environment = library_in_environment,
+        .obstacle_to_emulation = obstacle_to_emulation,
+        .limit_of_command = limit_of_command,
+        .is_maelstrom_program = is_maelstrom_program};
     return machine;
 }
 

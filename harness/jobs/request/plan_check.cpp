@@ -162,11 +162,18 @@ void require_system(const std::string& name,
     if (tier == Tier::processes && !system->abilities().has(Ability::processes)) {
         refuse("a {} runs only in the simulator; use squall sim", name);
     }
-    if (tier == Tier::simulation && !system->abilities().has(Ability::simulation)) {
-        refuse(
-            "{} runs your own program, which cannot be simulated; use squall run, or a host with "
-            "squall sim --bin (docs/guides/simulate.md)",
-            name);
+    if (tier == Tier::simulation &&
+        !systems::abilities_on(*system, Tier::simulation).has(Ability::simulation)) {
+        refuse("{} cannot be simulated; use squall run", name);
+    }
+}
+
+void require_emulation(const Plan& plan, Tier tier, const systems::Machine& machine) {
+    if (tier == Tier::simulation && plan.has(Ability::emulation) && machine.obstacle_to_emulation) {
+        if (const std::string why = machine.obstacle_to_emulation(plan.program.at(0));
+            !why.empty()) {
+            throw UsageError(why);
+        }
     }
 }
 
@@ -311,6 +318,7 @@ void check_plan(const std::string& source,
     if (profile.abilities.has(Ability::program) && plan.program.empty()) {
         refuse("{}: program: must name the program of a node", source);
     }
+    at_place(source + ": program", [&] { require_emulation(plan, tier, machine); });
     if (plan.nodes_from_zero && !profile.system.takes_node_names()) {
         refuse("{}: nodes_from_zero: nodes of {} are called n1, n2, ...", source, plan.system);
     }

@@ -52,4 +52,7 @@ void check_plan(const std::string& source,
                 Tier tier,
                 const systems::Machine& machine);
 
+/// Refuses to simulate a program that the emulator cannot run.
+void require_emulation(const Plan& plan, Tier tier, const systems::Machine& machine);
+
 }  // namespace squall::harness::request

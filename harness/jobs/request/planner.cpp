@@ -62,6 +62,9 @@ Planner::Planner(Request request, const systems::Machine& machine)
         if (drawn_ && request_.searches && request_.has("faults")) {
             choose_searched_faults();
         }
+        if (request_.searches && common_.has(Ability::emulation)) {
+            request_.erase("swarm");
+        }
         request_ = admit(request_, common_, machine, drawn_ ? "swarm" : "");
         if (offer_ != nullptr) {
             warn_of_host_settings(
@@ -104,7 +107,7 @@ void Planner::read_stored(const std::string& file) {
     }
     leave_out_clocks();
     // The cell of a suite has no pace yet, and gets that of a single run.
-    if (request_.tier == Tier::processes && common_.episode_gap == Duration{} &&
+    if (like_real() && common_.episode_gap == Duration{} &&
         common_.fault_interval == Plan().fault_interval &&
         layout_of(common_) == FaultLayout::episodes) {
         common_.fault_interval = nemesis::usual_episode_interval(common_.timing.election_max);
@@ -175,8 +178,7 @@ void Planner::choose_faults() {
 }
 
 void Planner::choose_pace() {
-    if (request_.tier != Tier::processes || request_.has("swarm") ||
-        layout_of(common_) != FaultLayout::episodes) {
+    if (!like_real() || request_.has("swarm") || layout_of(common_) != FaultLayout::episodes) {
         return;
     }
     // A run with many classes has time for few episodes of each, unless elections are fast.
@@ -206,7 +208,7 @@ FaultLayout Planner::layout_of(const Plan& plan) const {
         plan.fault_interval < usual && plan.fault_classes.size() > 3 &&
         (request_.has("interval") || (request_.has("like") && common_.episode_gap == Duration{}));
     // The operator's procedures span the run, and bring their own network faults.
-    return ((request_.tier == Tier::processes && !storm) || slow || plan.nodes == 2) &&
+    return ((like_real() && !storm) || slow || plan.nodes == 2) &&
                    std::ranges::count(plan.fault_classes, "operator") == 0 &&
                    nemesis::fits_episodes(plan.fault_classes.size(), plan.time_limit, timeout)
                ? FaultLayout::episodes
@@ -226,8 +228,7 @@ void Planner::leave_out_clocks() {
 }
 
 void Planner::choose_audit(Plan& plan) const {
-    if (request_.tier == Tier::processes && !request_.has("write-once-rate") &&
-        plan.idle_from == Time{}) {
+    if (like_real() && !request_.has("write-once-rate") && plan.idle_from == Time{}) {
         plan.audit = true;
         plan.write_once_rate = usual_write_once_rate(plan);
     }
@@ -321,7 +322,7 @@ void Planner::draw_faults(Plan& plan) const {
     plan.heal_quorum_only =
         heal == "quorum" || (heal == "drawn" && survives(plan, "heal-quorum") &&
                              !plan.fault_classes.empty() && draw_heal_quorum_only(plan.seed));
-    materialise_faults(plan, request_.tier, layout_of(plan));
+    materialise_faults(plan, like_real() ? Tier::processes : request_.tier, layout_of(plan));
     // This shape of the class member cuts the leader's links.
     std::erase_if(plan.faults, [&plan](const nemesis::PlannedFault& fault) {
         return plan.loopback && fault.name == "member" && fault.shape == "unheard";
@@ -333,7 +334,7 @@ void Planner::draw_faults(Plan& plan) const {
     plan.clients_back_off = true;
     plan.mix_period = plan.faults.empty() ? Duration{} : 4 * plan.timing.election_max;
     plan.retry_faults = !plan.fault_classes.empty();
-    plan.faults_wait = plan.retry_faults && request_.tier == Tier::processes;
+    plan.faults_wait = plan.retry_faults && like_real();
     const bool tunable = abilities_.has(Ability::tuning);
     plan.followers_serve = tunable && changes_members(plan) && draw_followers_serve(plan.seed);
     plan.snapshot_time = tunable ? usual_snapshot_time(plan) : Duration{};

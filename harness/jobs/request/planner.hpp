@@ -21,8 +21,8 @@ class Planner {
     /// Returns a stored plan as it is, whatever the seed.
     [[nodiscard]] Plan plan(std::uint64_t seed) const;
 
-    /// Returns the seed's short plan for a search on real processes. Given options stay fixed. The
-    /// first call may probe the machine, and must come before any concurrent one.
+    /// Returns the seed's short plan for a search on real or emulated processes. Given options stay
+    /// fixed. The first call may probe the machine, and must come before any concurrent one.
     /// `newest` and `required` are as for search::short_plan.
     [[nodiscard]] Plan searched(std::uint64_t seed,
                                 bool newest = true,
@@ -41,6 +41,11 @@ class Planner {
     [[nodiscard]] const Request& request() const { return request_; }
 
   private:
+    /// Whether the plans have the form for real processes. An emulated program gets those, too.
+    [[nodiscard]] bool like_real() const {
+        return request_.tier == Tier::processes || common_.has(Ability::emulation);
+    }
+
     void read_stored(const std::string& file);
     void choose_faults();
     void choose_searched_faults();

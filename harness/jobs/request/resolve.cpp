@@ -20,7 +20,8 @@ std::string place_of_system(const Request& request) {
 
 /// A service falls back to the loopback network if this machine allows no namespaces.
 void choose_network(const Request& request, const Machine& machine, Plan& plan) {
-    if (!plan.needs_namespaces() || request.find("network") != nullptr) {
+    if (request.tier == Tier::simulation || !plan.needs_namespaces() ||
+        request.find("network") != nullptr) {
         return;
     }
     const std::string obstacle = machine.obstacle_to_namespaces();
@@ -152,6 +153,10 @@ Plan locate(const Request& request, const Machine& machine) {
         plan.program = request.list("arguments");
         plan.program.insert(plan.program.begin(), machine.path_of(bin));
     }
+    if (plan.system == host_system && !request.has("system") && machine.is_maelstrom_program &&
+        machine.is_maelstrom_program(plan.program)) {
+        plan.system = "maelstrom";
+    }
     return plan;
 }
 
@@ -218,10 +223,12 @@ Plan describe(const Request& request, const Machine& machine) {
     }
     plan.workload = system.workloads().front();
     system.configure(plan, true, admitted.list("set"), machine);
+    require_emulation(plan, request.tier, machine);
     const HostOffer* offer = system.offer(plan, machine);
-    plan.leader_by_messages = offer != nullptr ? !offer->traces.contains("role")
-                                               : system.abilities().has(Ability::messages) &&
-                                                     !system.abilities().has(Ability::traces);
+    plan.leader_by_messages =
+        offer != nullptr ? !offer->traces.contains("role")
+                         : systems::abilities_on(system, request.tier).has(Ability::messages) &&
+                               !system.abilities().has(Ability::traces);
     plan.aims_at_local_reads = offer != nullptr || system.abilities().has(Ability::stdio);
     plan.kills_need_data = system.abilities().has(Ability::stdio) && !admitted.has("faults");
     apply_options(admitted, machine, plan);

@@ -22,7 +22,7 @@ std::vector<std::string> searched_classes(const Request& request, const systems:
     if (std::ranges::count(fault_words(request.text("faults")), "all") == 0) {
         return classes;
     }
-    std::vector<std::string> further = {"power", "message", "operator", "settings"};
+    std::vector<std::string> further = {"power", "message", "operator", "settings", "stall"};
     if (profile.system.declares_members()) {
         further.insert(further.end(), {"member", "transfer", "restore"});
     }
@@ -131,6 +131,12 @@ void Planner::choose_searched_faults() {
 }
 
 search::Scope Planner::simulated_scope() const {
+    if (common_.has(Ability::emulation)) {
+        std::vector<std::string> classes =
+            searched_classes(request_, {common_, request_.tier, *machine_});
+        std::erase_if(classes, needs_own_schedule);
+        return {.real_time = true, .classes = std::move(classes)};
+    }
     search::Scope scope{.classes = searched_classes_, .fix = [nodes = given_nodes()](Plan& plan) {
                             plan.nodes = nodes.value_or(plan.nodes);
                         }};
@@ -139,7 +145,7 @@ search::Scope Planner::simulated_scope() const {
 }
 
 Plan Planner::searched(std::uint64_t seed, bool newest, const search::FeatureSet& required) const {
-    SQUALL_ASSERT(request_.tier == Tier::processes);
+    SQUALL_ASSERT(like_real());
     Plan plan = common_;
     plan.seed = seed;
     plan.swarm = true;

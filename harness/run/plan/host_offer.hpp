@@ -56,6 +56,7 @@ struct HostOffer {
     Declarations variants{};
     DeclaredLimits limits{};
     std::optional<DeclaredLease> lease{};
+    bool emulated = false;  ///< Squall made the offer, for a program that runs in its emulator.
 };
 
 }  // namespace squall::harness

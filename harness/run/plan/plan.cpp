@@ -75,6 +75,9 @@ void observe_fully(Plan& plan) {
 }
 
 bool Plan::host_survives(std::string_view fault) const {
+    if (fault.starts_with("stall") && has(Ability::emulation)) {
+        return fault == "stall" || fault == "stall:threads";
+    }
     return std::ranges::find(host_faults, fault) != host_faults.end();
 }
 
@@ -127,7 +130,8 @@ void materialise_faults(Plan& plan, Tier tier, FaultLayout layout) {
     plan.recovery_bound = std::max(plan.recovery_bound, time_to_get_over_faults(plan));
     // Earlier releases do not survive them.
     parameters.mistakes = plan.has(Ability::own_raft) && !upgrades;
-    parameters.declared = plan.host_faults;
+    static const std::vector<std::string> emulated{"stall:threads"};
+    parameters.declared = plan.has(Ability::emulation) ? emulated : plan.host_faults;
     parameters.wide = layout != FaultLayout::narrow;
     const bool episodes = layout == FaultLayout::episodes;
     plan.episode_gap = episodes ? nemesis::episode_gap(plan.timing.election_max) : Duration{};

@@ -299,7 +299,7 @@ struct Plan {
     /// Returns the value of --system that selects this plan's system.
     [[nodiscard]] const std::string& system_argument() const;
 
-    /// Whether it is a host that declares this fault.
+    /// Whether it is a host that declares this fault. The emulator adds stalls of threads.
     [[nodiscard]] bool host_survives(std::string_view fault) const;
 
     /// Entries kept behind a snapshot.

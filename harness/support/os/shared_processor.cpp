@@ -8,8 +8,8 @@
 
 namespace squall::harness::os {
 
-SharedProcessor::SharedProcessor(pid_t partner)
-    : partner_(partner), usable_(::sched_getaffinity(0, sizeof allowed_, &allowed_) == 0) {}
+SharedProcessor::SharedProcessor()
+    : usable_(::sched_getaffinity(0, sizeof allowed_, &allowed_) == 0) {}
 
 SharedProcessor::~SharedProcessor() {
     release();
@@ -39,10 +39,12 @@ void SharedProcessor::take_turn(std::chrono::steady_clock::time_point now) {
     bound_until_ = now + stay;
     std::error_code error;
     using Threads = std::filesystem::directory_iterator;
-    for (Threads thread("/proc/" + std::to_string(partner_) + "/task", error);
-         !error && thread != Threads();
-         thread.increment(error)) {
-        ::sched_setaffinity(std::stoi(thread->path().filename()), sizeof one, &one);
+    for (const pid_t partner : partners_) {
+        for (Threads thread("/proc/" + std::to_string(partner) + "/task", error);
+             !error && thread != Threads();
+             thread.increment(error)) {
+            ::sched_setaffinity(std::stoi(thread->path().filename()), sizeof one, &one);
+        }
     }
 }
 

@@ -4,19 +4,25 @@
 
 #include <chrono>
 #include <sched.h>
+#include <set>
 #include <sys/types.h>
 
 namespace squall::harness::os {
 
 /// It only affects speed, so it ignores every failure. Use it from one thread, which must start no
-/// threads or processes meanwhile: they would inherit its single processor.
+/// other threads or processes meanwhile: they would inherit its single processor.
 class SharedProcessor {
   public:
-    explicit SharedProcessor(pid_t partner);
+    SharedProcessor();
     /// Frees the calling thread. The partner stays where it is.
     ~SharedProcessor();
     SharedProcessor(const SharedProcessor&) = delete;
     SharedProcessor& operator=(const SharedProcessor&) = delete;
+
+    /// A partner that starts meanwhile inherits the processor, as it should.
+    void add(pid_t partner) { partners_.insert(partner); }
+
+    void remove(pid_t partner) { partners_.erase(partner); }
 
     /// Call it before each wait for the partner. Now and then, the thread is free for one wait, so
     /// that the kernel can move it to an idle processor. The partner then follows it.
@@ -25,7 +31,7 @@ class SharedProcessor {
   private:
     void release();
 
-    pid_t partner_;
+    std::set<pid_t> partners_;
     cpu_set_t allowed_{};
     bool usable_;
     bool bound_ = false;

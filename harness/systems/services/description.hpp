@@ -274,6 +274,7 @@ struct Description {
     /// By role (leader, follower, candidate): a pattern of the line by which a node logs that it
     /// has it, with a group for the term if the line tells one.
     std::map<std::string, std::string> role_lines;
+    std::vector<std::string> decoder;  ///< The command that finds the messages in peer connections.
     std::vector<std::string> warnings;  ///< Each begins with its place in the file.
 
     /// Whether its nodes write traces (docs/reference/trace-format.md) where they are told.

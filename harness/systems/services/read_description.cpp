@@ -71,6 +71,11 @@ class Reader {
         if (root_.has("limits")) {
             read_limits(root_.table("limits"));
         }
+        if (root_.has("peers")) {
+            TomlFields peers = root_.table("peers");
+            described_.decoder = read_command(peers, "decoder", {"folder"});
+            peers.finish();
+        }
         read_cluster_hooks(root_, described_);
         root_.finish();
         described_.warnings = root_.warnings();

@@ -224,7 +224,7 @@ Basis basis_of(const RunRecord& record, const Results& results) {
         // Stored results of the simulator also list `corrupt`, which needs real processes.
         const bool applies = results.command == "sim"
                                  ? !needs.has(Ability::processes) || needs.has(Ability::disks)
-                                 : !needs.has(Ability::simulation);
+                                 : !needs.has(Ability::simulation) && !needs.has(Ability::stalls);
         const bool undeclared = needs.has(Ability::changeable_settings)
                                     ? record.plan.changeable_settings.empty()
                                     : (needs.has(Ability::stalls) || needs.has(Ability::actions) ||

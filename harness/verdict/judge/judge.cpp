@@ -221,6 +221,12 @@ std::vector<Check> no_crash(const Evidence& evidence) {
         }
     }
     Check check = checker::crash_check(findings);
+    for (const NodeExited& exited : evidence.record.unplanned_exits) {
+        if (exited.node == check.node && !exited.stack.empty()) {
+            check.details.push_back(fmt::format("the stack of n{}:", exited.node));
+            check.details.insert(check.details.end(), exited.stack.begin(), exited.stack.end());
+        }
+    }
     if (!stopped.empty()) {
         check.details.push_back("stopped together with the run: " + nemesis::to_text(stopped));
     }
@@ -468,7 +474,7 @@ std::span<const Detector> detectors() {
 
 Results judge(const RunRecord& record, const JudgeOptions& options) {
     const history::Pairing pairing = history::pair(record.events);
-    const bool limited = record.plan.has(Ability::lockstep) && ended_at_limit(record.events);
+    const bool limited = record.plan.has(Ability::program) && ended_at_limit(record.events);
     const bool complete = !limited && (record.void_reason.empty() || record.void_after_run) &&
                           !ended_at_violation(record.events);
     const AuditVerdict audit = judge_audit(record, pairing.operations, complete);

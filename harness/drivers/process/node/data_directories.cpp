@@ -35,6 +35,10 @@ std::optional<checker::Check> DataDirectories::check() const {
     if (used_ || directories_.empty()) {
         return std::nullopt;
     }
+    return unused_data_check();
+}
+
+checker::Check unused_data_check() {
     return checker::Check{
         .name = std::string(no_kills_check),
         .detector = "coverage",

@@ -29,6 +29,9 @@ class DataDirectories {
     bool used_ = false;
 };
 
+/// Returns the check that says that no node was killed, because none stores anything.
+[[nodiscard]] checker::Check unused_data_check();
+
 /// Copies `data` in the directory of a stopped node to `backup` beside it. Throws Failure.
 void take_backup(const std::string& directory);
 

@@ -66,7 +66,10 @@ void LogTail::report_gap(history::NodeId node, checker::Check& check) const {
 std::uintmax_t LogTail::read(const OnLine& on_line,
                              std::chrono::nanoseconds limit,
                              bool writer_ended) {
-    if (drained_) {
+    if (file_.empty() && writer_ended) {
+        split("\n", on_line, false);
+    }
+    if (drained_ || file_.empty()) {
         return 0;
     }
     std::ifstream file(file_, std::ios::binary | std::ios::ate);

@@ -32,6 +32,9 @@ class LogTail {
     /// Hands over the rest, after the last writer has ended. Later calls read nothing.
     void drain(const OnLine& on_line, std::chrono::nanoseconds limit = std::chrono::seconds(5));
 
+    /// Hands over the lines that these bytes complete. A log without a file, named "", needs it.
+    void split(std::string_view bytes, const OnLine& on_line, bool whole);
+
     /// Returns the offset of the first unread byte.
     [[nodiscard]] std::uintmax_t position() const { return read_; }
 
@@ -47,7 +50,6 @@ class LogTail {
   private:
     /// Returns the number of bytes that are still unread.
     std::uintmax_t read(const OnLine& on_line, std::chrono::nanoseconds limit, bool writer_ended);
-    void split(std::string_view bytes, const OnLine& on_line, bool whole);
 
     std::string file_;
     std::uintmax_t read_ = 0;

@@ -1,6 +1,7 @@
 #include "harness/drivers/process/service/http_connection.hpp"
 
 #include <optional>
+#include <sstream>
 #include <utility>
 
 #include <boost/beast/core/buffers_prefix.hpp>
@@ -12,6 +13,7 @@
 #include "harness/drivers/process/service/tcp_connection.hpp"
 #include "harness/drivers/process/service/tls.hpp"
 #include "harness/support/bounded_text.hpp"
+#include "harness/systems/services/resp.hpp"
 
 namespace squall::harness::process {
 
@@ -35,6 +37,28 @@ bool is_interim(unsigned status) {
 HttpConnection::Lost loss_by(const error_code& error) {
     const bool too_long = error == http::error::body_limit || error == http::error::header_limit;
     return {too_long ? oversized_response : error.message()};
+}
+
+http::request<http::string_body> message_of(const services::HttpRequest& request,
+                                            const std::string& host,
+                                            const HttpHeaders* headers) {
+    http::request<http::string_body> message;
+    message.version(http_1_1);
+    message.method_string(request.method);
+    message.target(request.path);
+    message.set(http::field::host, host);
+    message.set(http::field::user_agent, "squall");
+    message.body() = request.body;
+    if (!request.body.empty()) {
+        message.set(http::field::content_type, "application/json");
+    }
+    if (headers != nullptr) {
+        for (const auto& [name, value] : *headers) {
+            message.set(name, value);
+        }
+    }
+    message.prepare_payload();
+    return message;
 }
 
 /// The stream that Beast reads and writes: the socket, or a TLS session on it.
@@ -107,22 +131,7 @@ class Connection final : public TcpConnection, public std::enable_shared_from_th
             hashed_.emplace(answer_bytes_max);
             buffer_.reserve(std::size_t{64} << 10U);  // Beast reads as much as fits.
         }
-        request_ = {};
-        request_.version(http_1_1);
-        request_.method_string(request.method);
-        request_.target(request.path);
-        request_.set(http::field::host, host_);
-        request_.set(http::field::user_agent, "squall");
-        request_.body() = request.body;
-        if (!request.body.empty()) {
-            request_.set(http::field::content_type, "application/json");
-        }
-        if (headers_ != nullptr) {
-            for (const auto& [name, value] : *headers_) {
-                request_.set(name, value);
-            }
-        }
-        request_.prepare_payload();
+        request_ = message_of(request, host_, headers_);
         if (connected_) {
             write();
             return;
@@ -238,7 +247,83 @@ class Connection final : public TcpConnection, public std::enable_shared_from_th
     boost::beast::flat_buffer buffer_;
 };
 
+class HttpBytes final : public ExchangeBytes {
+  public:
+    explicit HttpBytes(const services::HttpRequest& asked)
+        : enough_(asked.enough), hashable_(asked.hashable), head_(asked.method == "HEAD") {
+        expect();
+    }
+
+    std::optional<HttpConnection::Outcome> read(std::string& received, bool ended) override {
+        error_code error;
+        while (!received.empty() && !parser_->is_done() && !error) {
+            received.erase(0, parser_->put(asio::buffer(received), error));
+            if (parser_->is_done() && is_interim(parser_->get().result_int())) {
+                expect();
+            }
+        }
+        error = error == http::error::need_more ? error_code() : error;
+        if (ended && !error && !parser_->is_done()) {
+            parser_->got_some() ? parser_->put_eof(error)
+                                : static_cast<void>(error = http::error::end_of_stream);
+        }
+        if (error) {
+            return loss_by(error);
+        }
+        auto& response = parser_->get();
+        if (!parser_->is_done() &&
+            !(parser_->is_header_done() && enough_ && enough_(response.body()))) {
+            return std::nullopt;
+        }
+        reusable = parser_->is_done() && response.keep_alive() && received.empty();
+        BoundedText body(answer_bytes_max);
+        body.append(response.body());
+        return services::HttpAnswer{response.result_int(), body.text()};
+    }
+
+  private:
+    void expect() {
+        parser_.emplace().body_limit(hashable_ ? hashed_bytes_max : answer_bytes_max);
+        parser_->header_limit(http_header_bytes_max);
+        parser_->skip(head_);
+    }
+
+    std::function<bool(const std::string&)> enough_;
+    bool hashable_;
+    bool head_;
+    std::optional<http::response_parser<http::string_body>> parser_;
+};
+
+class RespBytes final : public ExchangeBytes {
+  public:
+    std::optional<HttpConnection::Outcome> read(std::string& received, bool ended) override {
+        const services::RespAnswer found = services::read_resp(received);
+        if (found.malformed || (found.consumed == 0 && ended)) {
+            return HttpConnection::Lost{found.malformed ? malformed_resp : "End of file"};
+        }
+        received.erase(0, found.consumed);
+        reusable = received.empty();
+        return found.consumed == 0 ? std::nullopt
+                                   : std::optional<HttpConnection::Outcome>(found.answer);
+    }
+};
+
 }  // namespace
+
+std::unique_ptr<ExchangeBytes> exchange_bytes(const services::Description& service,
+                                              const Endpoint& endpoint,
+                                              const services::HttpRequest& request) {
+    if (service.redis) {
+        auto exchange = std::make_unique<RespBytes>();
+        exchange->request = services::to_resp(request.words);
+        return exchange;
+    }
+    auto exchange = std::make_unique<HttpBytes>(request);
+    std::ostringstream bytes;
+    bytes << message_of(request, to_string(endpoint), &service.headers);
+    exchange->request = std::move(bytes).str();
+    return exchange;
+}
 
 std::shared_ptr<HttpConnection> open_http(asio::io_context& io,
                                           int socket,

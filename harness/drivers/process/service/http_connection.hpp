@@ -44,6 +44,24 @@ class HttpConnection {
     virtual void close() = 0;
 };
 
+/// One request and its response as bytes, for a connection that is no socket.
+class ExchangeBytes {
+  public:
+    virtual ~ExchangeBytes() = default;
+
+    /// Consumes received bytes, and returns the outcome once it is known. `ended`: no more will
+    /// come.
+    [[nodiscard]] virtual std::optional<HttpConnection::Outcome> read(std::string& received,
+                                                                      bool ended) = 0;
+
+    std::string request;
+    bool reusable = false;  ///< After a response: the connection can carry another request.
+};
+
+[[nodiscard]] std::unique_ptr<ExchangeBytes> exchange_bytes(const services::Description& service,
+                                                            const Endpoint& endpoint,
+                                                            const services::HttpRequest& request);
+
 /// Names and values, for every request of a connection.
 using HttpHeaders = std::vector<std::pair<std::string, std::string>>;
 

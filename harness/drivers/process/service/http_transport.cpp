@@ -1,8 +1,5 @@
 #include "harness/drivers/process/service/http_transport.hpp"
 
-#include <boost/asio/io_context.hpp>
-#include <boost/asio/post.hpp>
-
 #include "harness/support/overloaded.hpp"
 #include "harness/systems/services/answer_text.hpp"
 #include "harness/systems/services/creating.hpp"
@@ -41,11 +38,10 @@ ServiceTransport::Outcome outcome_of(const services::Description& service,
                       heard);
 }
 
-HttpTransport::HttpTransport(boost::asio::io_context& io,
+HttpTransport::HttpTransport(ServiceRuntime& runtime,
                              const services::Description& service,
-                             const ServiceNetwork& network,
                              std::map<NodeId, Endpoint> nodes)
-    : io_(io), service_(service), network_(network), nodes_(std::move(nodes)) {}
+    : runtime_(runtime), service_(service), nodes_(std::move(nodes)) {}
 
 HttpTransport::~HttpTransport() {
     for (const auto& [key, connection] : connections_) {
@@ -59,7 +55,7 @@ HttpConnection& HttpTransport::connection_of(ClientId client, NodeId node) {
         return *found->second;
     }
     drop(client, node);
-    const auto opened = open_to(service_, io_, network_, nodes_.at(node));
+    const auto opened = runtime_.open(service_, nodes_.at(node));
     connections_[{client, node}] = opened;
     return *opened;
 }
@@ -74,8 +70,8 @@ void HttpTransport::ask(ClientId client,
     }
     const auto text = services::request_for(service_, request);
     if (!text) {
-        boost::asio::post(io_,
-                          [done = std::move(done)] { done(services::refusal("not-offered")); });
+        runtime_.call_later({},
+                            [done = std::move(done)] { done(services::refusal("not-offered")); });
         return;
     }
     connection_of(client, node)

@@ -6,7 +6,7 @@
 #include <utility>
 
 #include "harness/drivers/process/service/http_connection.hpp"
-#include "harness/drivers/process/service/service_network.hpp"
+#include "harness/drivers/process/service/service_runtime.hpp"
 #include "harness/drivers/process/service/service_transport.hpp"
 #include "harness/systems/services/conversation.hpp"
 #include "harness/systems/services/description.hpp"
@@ -21,9 +21,8 @@ namespace squall::harness::process {
 class HttpTransport final : public ServiceTransport {
   public:
     /// References must outlive it.
-    HttpTransport(boost::asio::io_context& io,
+    HttpTransport(ServiceRuntime& runtime,
                   const services::Description& service,
-                  const ServiceNetwork& network,
                   std::map<NodeId, Endpoint> nodes);
     ~HttpTransport() override;
 
@@ -42,9 +41,8 @@ class HttpTransport final : public ServiceTransport {
                    const services::HttpRequest& request,
                    const Done& done);
 
-    boost::asio::io_context& io_;
+    ServiceRuntime& runtime_;
     const services::Description& service_;
-    const ServiceNetwork& network_;
     std::map<NodeId, Endpoint> nodes_;
     std::map<std::pair<ClientId, NodeId>, std::shared_ptr<HttpConnection>> connections_;
 };

@@ -2,10 +2,7 @@
 
 #include <utility>
 
-#include <boost/asio/io_context.hpp>
-
 #include "harness/drivers/process/service/http_transport.hpp"
-#include "harness/support/os/timer.hpp"
 #include "harness/systems/services/answer_text.hpp"
 #include "harness/systems/services/exchange.hpp"
 #include "harness/systems/services/locks.hpp"
@@ -23,10 +20,10 @@ LockSession::LockSession(Place place, Endpoint node, const workloads::Request& r
       node_(std::move(node)),
       request_(request),
       names_(services::lock_names(request)),
-      timer_(place.io) {}
+      timer_(place.runtime) {}
 
 std::shared_ptr<HttpConnection> LockSession::connect(const Endpoint& node) const {
-    return open_to(place_.service, place_.io, place_.network, node);
+    return place_.runtime.open(place_.service, node);
 }
 
 void LockSession::acquire(const ServiceTransport::Done& done) {
@@ -108,7 +105,7 @@ void LockSession::renew_later() {
     if (closed_ || !renewal) {
         return;
     }
-    os::call_after(timer_, renewal->every, [weak = weak_from_this()] {
+    timer_.start(renewal->every, [weak = weak_from_this()] {
         if (const auto self = weak.lock(); self && !self->closed_) {
             self->renew();
         }

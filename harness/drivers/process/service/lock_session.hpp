@@ -7,10 +7,8 @@
 #include <functional>
 #include <memory>
 
-#include <boost/asio/steady_timer.hpp>
-
 #include "harness/drivers/process/service/http_connection.hpp"
-#include "harness/drivers/process/service/service_network.hpp"
+#include "harness/drivers/process/service/service_runtime.hpp"
 #include "harness/drivers/process/service/service_transport.hpp"
 #include "harness/systems/services/description.hpp"
 #include "harness/systems/services/template.hpp"
@@ -20,10 +18,9 @@ namespace squall::harness::process {
 class LockSession : public std::enable_shared_from_this<LockSession> {
   public:
     struct Place {
-        boost::asio::io_context& io;
+        ServiceRuntime& runtime;
         const services::Description& service;
         const services::Locks& locks;  ///< As the service describes them.
-        const ServiceNetwork& network;
     };
 
     /// References must outlive it. `node` is asked for the lock and for renewals.
@@ -50,7 +47,7 @@ class LockSession : public std::enable_shared_from_this<LockSession> {
     services::Names names_;
     std::shared_ptr<HttpConnection> asking_;
     std::shared_ptr<HttpConnection> renewing_;
-    boost::asio::steady_timer timer_;
+    ServiceTimer timer_;
     bool renewal_open_ = false;  ///< One is under way.
     bool closed_ = false;
 };

@@ -1,8 +1,5 @@
 #include "harness/drivers/process/service/lock_transport.hpp"
 
-#include <boost/asio/io_context.hpp>
-#include <boost/asio/post.hpp>
-
 #include "harness/systems/services/answer_text.hpp"
 
 namespace squall::harness::process {
@@ -80,8 +77,8 @@ void LockTransport::release(ClientId client,
                             Done done) {
     const auto found = locks_.find({client, request.key});
     if (found == locks_.end()) {
-        boost::asio::post(place_.io,
-                          [done = std::move(done)] { done(services::refusal("not-held")); });
+        place_.runtime.call_later(
+            {}, [done = std::move(done)] { done(services::refusal("not-held")); });
         return;
     }
     found->second->release(nodes_.at(node), std::move(done));

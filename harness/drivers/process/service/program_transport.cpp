@@ -6,12 +6,9 @@
 #include <set>
 #include <utility>
 
-#include <boost/asio/io_context.hpp>
-#include <boost/asio/post.hpp>
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
-#include "harness/drivers/process/stdio/stdio_pipes.hpp"
 #include "harness/support/failure.hpp"
 #include "harness/systems/services/answer_text.hpp"
 
@@ -22,10 +19,6 @@ namespace {
 constexpr std::size_t ends_max = 3;
 constexpr auto ends_within = std::chrono::seconds(10);
 constexpr std::size_t shown_bytes = 200;
-
-[[nodiscard]] Time now() {
-    return std::chrono::steady_clock::now().time_since_epoch();
-}
 
 }  // namespace
 
@@ -52,23 +45,13 @@ class ProgramTransport::Program : public std::enable_shared_from_this<Program> {
                 }
             };
         };
-        pipes_ = std::make_unique<StdioPipes>(
-            transport_.io_,
-            StdioPipes::Limits{},
-            StdioPipes::Events{.line = heard(&Program::heard),
-                               .line_too_long = heard(&Program::refuse),
-                               .cut_off = [](std::string_view) {},
-                               .flood = [] {},
-                               .closed = [] {}});
-        os::Command command = transport_.setup_.command;
-        command.input = pipes_->node_input();
-        command.output = pipes_->node_output();
-        child_.emplace(transport_.io_, command, [weak](int wait_status) {
+        const auto ended = [weak](int wait_status) {
             if (const auto self = weak.lock()) {
                 self->ended(wait_status);
             }
-        });
-        pipes_->start();
+        };
+        process_ = transport_.runtime_.start(
+            transport_.setup_.command, {heard(&Program::heard), heard(&Program::refuse), ended});
         write(services::hello_line(++last_id_, client_, transport_.setup_.nodes));
     }
 
@@ -102,7 +85,7 @@ class ProgramTransport::Program : public std::enable_shared_from_this<Program> {
   private:
     void write(const std::string& line) {
         answered_ = false;
-        static_cast<void>(pipes_->write(line));
+        process_->write(line);
     }
 
     void send() {
@@ -111,7 +94,7 @@ class ProgramTransport::Program : public std::enable_shared_from_this<Program> {
             return;
         }
         if (!functions_.contains(asked_->request.function)) {
-            boost::asio::post(transport_.io_, [weak = weak_from_this()] {
+            transport_.runtime_.call_later({}, [weak = weak_from_this()] {
                 if (const auto self = weak.lock(); self && self->asked_) {
                     self->end(services::refusal("not-offered"));
                 }
@@ -173,7 +156,6 @@ class ProgramTransport::Program : public std::enable_shared_from_this<Program> {
     }
 
     void ended(int wait_status) {
-        pipes_->drain();
         over_ = true;
         if (asked_) {
             end(greeted_ && !answered_ ? Outcome(Lost{}) : Outcome(Refused{}));
@@ -185,8 +167,7 @@ class ProgramTransport::Program : public std::enable_shared_from_this<Program> {
 
     ProgramTransport& transport_;
     ClientId client_;
-    std::unique_ptr<StdioPipes> pipes_;
-    std::optional<os::Child> child_;
+    std::unique_ptr<LineProgram> process_;
     std::set<std::string, std::less<>> functions_;
     std::unique_ptr<Asked> asked_;
     std::uint64_t last_id_ = 0;
@@ -195,8 +176,8 @@ class ProgramTransport::Program : public std::enable_shared_from_this<Program> {
     bool over_ = false;
 };
 
-ProgramTransport::ProgramTransport(boost::asio::io_context& io, Setup setup)
-    : io_(io), setup_(std::move(setup)) {}
+ProgramTransport::ProgramTransport(ServiceRuntime& runtime, Setup setup)
+    : runtime_(runtime), setup_(std::move(setup)) {}
 
 ProgramTransport::~ProgramTransport() = default;
 
@@ -206,7 +187,7 @@ void ProgramTransport::start_one() {
 }
 
 std::string ProgramTransport::awaits() {
-    while (programs_.size() < setup_.programs) {
+    while (programs_.size() < (setup_.starts_lazily ? 1 : setup_.programs)) {
         start_one();
     }
     const auto late = std::ranges::find_if_not(
@@ -267,7 +248,7 @@ void ProgramTransport::drop(ClientId client, NodeId /*node*/) {
 }
 
 void ProgramTransport::ended(int wait_status) {
-    ends_.push_back(now());
+    ends_.push_back(runtime_.now());
     if (ends_.size() < ends_max) {
         return;
     }

@@ -11,8 +11,8 @@
 #include <string_view>
 #include <vector>
 
+#include "harness/drivers/process/service/service_runtime.hpp"
 #include "harness/drivers/process/service/service_transport.hpp"
-#include "harness/support/os/child.hpp"
 #include "harness/systems/services/client_program.hpp"
 
 namespace squall::harness::process {
@@ -29,9 +29,11 @@ class ProgramTransport final : public ServiceTransport {
         Duration late_bound{};
         std::size_t programs = 1;                        ///< As many as may be asked at once.
         std::set<std::string, std::less<>> needed = {};  ///< What they must offer.
+        /// Only one starts before the first request. In virtual time, a start delays nothing.
+        bool starts_lazily = false;
     };
 
-    ProgramTransport(boost::asio::io_context& io, Setup setup);
+    ProgramTransport(ServiceRuntime& runtime, Setup setup);
     ~ProgramTransport() override;
 
     /// Later operations carry these values of [[setup]].
@@ -70,7 +72,7 @@ class ProgramTransport final : public ServiceTransport {
     /// Throws Failure when programs end again and again.
     void ended(int wait_status);
 
-    boost::asio::io_context& io_;
+    ServiceRuntime& runtime_;
     Setup setup_;
     services::Names captured_;
     std::vector<std::shared_ptr<Program>> programs_;  ///< The oldest first.

@@ -6,14 +6,17 @@
 
 namespace squall::harness::process {
 
-ServiceClients::ServiceClients(ServiceTransport& transport, NodeId nodes, OnAnswer on_answer)
-    : transport_(transport), nodes_(nodes), on_answer_(std::move(on_answer)) {}
+ServiceClients::ServiceClients(const ServiceRuntime& runtime,
+                               ServiceTransport& transport,
+                               NodeId nodes,
+                               OnAnswer on_answer)
+    : runtime_(runtime), transport_(transport), nodes_(nodes), on_answer_(std::move(on_answer)) {}
 
 void ServiceClients::invoke(const Invocation& invocation) {
     // Nothing tells a service that a request is an earlier one again.
     Invocation once = invocation;
     once.sequence = 0;
-    const auto entry = open_.emplace(once.op, Open{Attempts(once, nodes_)}).first;
+    const auto entry = open_.emplace(once.op, Open{Attempts(once, nodes_), runtime_.now()}).first;
     take(once.op, entry->second.attempts.start());
 }
 
@@ -38,7 +41,7 @@ void ServiceClients::take(OpId op, const Attempts::Step& step) {
     if (next == nullptr) {
         // The client is retired. Dropping one that was granted a lock would release the lock.
         if (std::get<Answer>(step).outcome == history::Outcome::info ||
-            (std::chrono::steady_clock::now() - open.since >= invocation.timeout &&
+            (runtime_.now() - open.since >= invocation.timeout &&
              invocation.request.function != "acquire")) {
             disconnect(invocation.client);
         }

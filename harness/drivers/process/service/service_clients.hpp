@@ -6,6 +6,7 @@
 #include <functional>
 #include <map>
 
+#include "harness/drivers/process/service/service_runtime.hpp"
 #include "harness/drivers/process/service/service_transport.hpp"
 #include "harness/run/attempts.hpp"
 
@@ -15,8 +16,11 @@ class ServiceClients {
   public:
     using OnAnswer = std::function<void(OpId, const Answer&)>;
 
-    /// The transport must outlive it.
-    ServiceClients(ServiceTransport& transport, NodeId nodes, OnAnswer on_answer);
+    /// The references must outlive it.
+    ServiceClients(const ServiceRuntime& runtime,
+                   ServiceTransport& transport,
+                   NodeId nodes,
+                   OnAnswer on_answer);
 
     void invoke(const Invocation& invocation);
     void abandon(OpId op);
@@ -27,13 +31,14 @@ class ServiceClients {
   private:
     struct Open {
         Attempts attempts;
-        std::chrono::steady_clock::time_point since = std::chrono::steady_clock::now();
+        Time since{};
     };
 
     void disconnect(ClientId client);
     void take(OpId op, const Attempts::Step& step);
     void heard(OpId op, const ServiceTransport::Outcome& outcome);
 
+    const ServiceRuntime& runtime_;
     ServiceTransport& transport_;
     NodeId nodes_;
     OnAnswer on_answer_;

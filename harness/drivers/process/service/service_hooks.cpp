@@ -4,11 +4,9 @@
 #include <limits>
 #include <utility>
 
-#include <boost/asio/io_context.hpp>
 #include <fmt/format.h>
 
 #include "harness/drivers/process/service/hook_command.hpp"
-#include "harness/support/os/timer.hpp"
 #include "harness/support/overloaded.hpp"
 #include "harness/systems/services/answer_text.hpp"
 #include "history/visible_text.hpp"
@@ -83,7 +81,7 @@ ServiceHooks::Result result_of(const services::Hook& hook, const os::Captured& c
 
 class ServiceHooks::Call {
   public:
-    explicit Call(boost::asio::io_context& io) : timer(io) {}
+    explicit Call(ServiceRuntime& runtime) : timer(runtime) {}
 
     ~Call() { cancel(); }
 
@@ -98,20 +96,18 @@ class ServiceHooks::Call {
         }
     }
 
-    boost::asio::steady_timer timer;
-    std::optional<os::CapturedChild> child;
+    ServiceTimer timer;
+    std::shared_ptr<void> child;
     std::function<void()> cancel = [] {};
     Done done;
 };
 
-ServiceHooks::ServiceHooks(boost::asio::io_context& io,
+ServiceHooks::ServiceHooks(ServiceRuntime& runtime,
                            const services::Description& service,
-                           const ServiceNetwork& network,
                            const std::map<NodeId, services::NodePlace>& places,
                            ProgramTransport* programs)
-    : io_(io),
+    : runtime_(runtime),
       service_(service),
-      network_(network),
       places_(places),
       programs_(programs),
       next_client_(std::numeric_limits<ClientId>::max() / 2) {
@@ -131,7 +127,7 @@ std::shared_ptr<ServiceHooks::Call> ServiceHooks::call(NodeId node,
                                                        Done done,
                                                        bool reuse) {
     const services::Hook& hook = request.hook;
-    auto call = std::make_shared<Call>(io_);
+    auto call = std::make_shared<Call>(runtime_);
     call->done = [this,
                   name = hook.name,
                   began_calm = calm(class_of_hook(hook.name)),
@@ -145,9 +141,8 @@ std::shared_ptr<ServiceHooks::Call> ServiceHooks::call(NodeId node,
         }
     };
     if (!hook.command.empty()) {
-        call->child.emplace(
-            io_,
-            command_of(service_, hook, network_.clients_name_space()),
+        call->child = runtime_.run(
+            command_of(service_, hook, -1),
             hook.timeout,
             [this, end, hook](const os::Captured& all) {
                 // The hash of the rest is all that a digest needs.
@@ -171,7 +166,7 @@ std::shared_ptr<ServiceHooks::Call> ServiceHooks::call(NodeId node,
         std::shared_ptr<HttpConnection> single;
         std::shared_ptr<HttpConnection>& connection = reuse ? reused_[node] : single;
         if (!connection || !connection->idle()) {
-            connection = open_to(service_, io_, network_, {place.host, port});
+            connection = runtime_.open(service_, {place.host, port});
         }
         call->cancel = [connection] { connection->close(); };
         connection->ask(request, [end, single](const HttpConnection::Outcome& heard) {
@@ -181,7 +176,7 @@ std::shared_ptr<ServiceHooks::Call> ServiceHooks::call(NodeId node,
             end(result_of(heard));
         });
     }
-    os::call_after(call->timer, hook.timeout, [weak = std::weak_ptr(call), limit = hook.timeout] {
+    call->timer.start(hook.timeout, [weak = std::weak_ptr(call), limit = hook.timeout] {
         if (const auto alive = weak.lock()) {
             alive->cancel();
             alive->end({{}, fmt::format("no response within {:g} s", history::to_seconds(limit))});
@@ -190,24 +185,14 @@ std::shared_ptr<ServiceHooks::Call> ServiceHooks::call(NodeId node,
     return call;
 }
 
-std::string ServiceHooks::run_now(const services::Hook& hook,
-                                  const services::Names& names,
-                                  const std::atomic<int>* stop_requests) const {
-    services::Hook filled = hook;
-    filled.command = services::words_of(hook.command, names);
-    const os::Captured result = os::run_captured(
-        command_of(service_, filled, network_.clients_name_space()), hook.timeout, stop_requests);
-    return result.exit_code() == 0 ? "" : describe(filled, result);
-}
-
 void ServiceHooks::fault_healed(FaultId id) {
     if (const auto fault = in_force_.extract(id)) {
-        healed_[fault.mapped()] = std::chrono::steady_clock::now();
+        healed_[fault.mapped()] = runtime_.now();
     }
 }
 
 bool ServiceHooks::calm(const std::string& own, Duration recovery) const {
-    const auto since = std::chrono::steady_clock::now() - recovery;
+    const auto since = runtime_.now() - recovery;
     return std::ranges::all_of(in_force_, [&](const auto& each) { return each.second == own; }) &&
            std::ranges::all_of(healed_, [&](const auto& each) {
                return each.first == own || each.second <= since;

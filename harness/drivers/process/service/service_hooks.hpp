@@ -17,7 +17,7 @@
 #include "harness/drivers/process/link/wiring.hpp"
 #include "harness/drivers/process/service/http_connection.hpp"
 #include "harness/drivers/process/service/program_transport.hpp"
-#include "harness/drivers/process/service/service_network.hpp"
+#include "harness/drivers/process/service/service_runtime.hpp"
 #include "harness/systems/services/launch.hpp"
 
 namespace squall::harness::process {
@@ -34,16 +34,15 @@ class ServiceHooks {
     class Call;
 
     /// All references must outlive it. `programs` is null without a client program.
-    ServiceHooks(boost::asio::io_context& io,
+    ServiceHooks(ServiceRuntime& runtime,
                  const services::Description& service,
-                 const ServiceNetwork& network,
                  const std::map<NodeId, services::NodePlace>& places,
                  ProgramTransport* programs);
     ~ServiceHooks();
     ServiceHooks(const ServiceHooks&) = delete;
     ServiceHooks& operator=(const ServiceHooks&) = delete;
 
-    [[nodiscard]] boost::asio::io_context& io() const { return io_; }
+    [[nodiscard]] ServiceRuntime& runtime() const { return runtime_; }
 
     [[nodiscard]] const services::Description& service() const { return service_; }
 
@@ -59,11 +58,6 @@ class ServiceHooks {
                                              const services::HttpRequest& request,
                                              Done done,
                                              bool reuse = false);
-
-    /// Runs a command to its end. Returns the problem, or nothing. Throws Failure.
-    [[nodiscard]] std::string run_now(const services::Hook& hook,
-                                      const services::Names& names,
-                                      const std::atomic<int>* stop_requests) const;
 
     /// Every fault of the run, whoever carries it out.
     void fault_began(FaultId id, const std::string& name) { in_force_[id] = name; }
@@ -98,16 +92,15 @@ class ServiceHooks {
 
     void count(const std::string& name, const Result& result, bool began_calm);
 
-    boost::asio::io_context& io_;
+    ServiceRuntime& runtime_;
     const services::Description& service_;
-    const ServiceNetwork& network_;
     const std::map<NodeId, services::NodePlace>& places_;
     ProgramTransport* programs_;
     std::map<NodeId, services::Names> names_;
     std::map<NodeId, std::shared_ptr<HttpConnection>> reused_;
     ClientId next_client_;
     std::map<FaultId, std::string> in_force_;
-    std::map<std::string, std::chrono::steady_clock::time_point> healed_;  ///< By class.
+    std::map<std::string, Time> healed_;  ///< By class.
     std::map<std::string, Tally> tallies_;
     std::set<std::string> warnings_;
 };

@@ -45,9 +45,22 @@ void ServiceLogs::watch(history::NodeId node, const std::string& directory) {
     }
 }
 
+void ServiceLogs::listen(history::NodeId node, OnRole trace) {
+    if (!patterns_.empty() || !failure_lines_.empty()) {
+        nodes_.emplace(node, Node{node, LogTail(""), LeaderClaims(node, ""), {}, std::move(trace)});
+    }
+}
+
+void ServiceLogs::hear(history::NodeId node, std::string_view bytes) {
+    if (const auto found = nodes_.find(node); found != nodes_.end()) {
+        found->second.log.split(bytes, scanner(found->second), true);
+    }
+}
+
 void ServiceLogs::begin_life(history::NodeId node) {
     if (const auto found = nodes_.find(node); found != nodes_.end() && keep_traces()) {
-        found->second.traces.begin_life();
+        found->second.trace ? found->second.trace("follower", 0)
+                            : found->second.traces.begin_life();
     }
 }
 
@@ -129,9 +142,9 @@ void ServiceLogs::find_role(Node& node, std::string_view line) {
             continue;
         }
         const std::uint64_t before = node.said ? node.said->term : 0;
-        node.said = Said{role, claim->term.value_or(before), std::chrono::steady_clock::now()};
+        node.said = Said{role, claim->term.value_or(before), ++roles_said_};
         if (keep_traces() && (role != leader || claim->term)) {
-            node.traces.add(role, node.said->term);
+            node.trace ? node.trace(role, node.said->term) : node.traces.add(role, node.said->term);
         }
         return;
     }
@@ -147,7 +160,7 @@ ServiceLogs::Role ServiceLogs::role(history::NodeId node) const {
         said->role == leader && std::ranges::any_of(nodes_, [&](const auto& each) {
             const std::optional<Said>& other = each.second.said;
             return other && other->role == leader &&
-                   std::tie(other->term, other->at) > std::tie(said->term, said->at);
+                   std::tie(other->term, other->order) > std::tie(said->term, said->order);
         });
     return {outdated ? "unknown" : said->role, said->term};
 }

@@ -26,6 +26,12 @@ class ServiceLogs {
     /// `directory` is the node's own, with its log.
     void watch(history::NodeId node, const std::string& directory);
 
+    using OnRole = std::function<void(std::string_view role, std::uint64_t term)>;
+
+    /// For a node whose log comes through `hear`. `trace` gets what `watch` would write to files.
+    void listen(history::NodeId node, OnRole trace);
+    void hear(history::NodeId node, std::string_view bytes);
+
     /// Returns null if the definition has no patterns.
     [[nodiscard]] LogTail* reader(history::NodeId node);
 
@@ -53,7 +59,7 @@ class ServiceLogs {
     struct Said {
         std::string role;
         std::uint64_t term = 0;
-        std::chrono::steady_clock::time_point at;
+        std::uint64_t order = 0;  ///< Among the lines of all nodes.
     };
 
     struct Node {
@@ -61,6 +67,7 @@ class ServiceLogs {
         LogTail log;
         LeaderClaims traces;
         std::optional<Said> said;  ///< In this life.
+        OnRole trace{};            ///< If set, there are no files.
     };
 
     [[nodiscard]] LogTail::OnLine scanner(Node& node);
@@ -70,6 +77,7 @@ class ServiceLogs {
     /// The role, with the pattern of the lines that tell of it.
     std::map<std::string, maelstrom::LeaderPattern> patterns_;
     std::map<history::NodeId, Node> nodes_;
+    std::uint64_t roles_said_ = 0;
     bool keep_traces_ = false;
     std::vector<std::pair<std::string, Pattern>> failure_lines_;
     checker::Check failures_{.name = "node-log", .detector = "protocol"};

@@ -3,9 +3,6 @@
 #include <chrono>
 #include <utility>
 
-#include <boost/asio/io_context.hpp>
-
-#include "harness/support/os/timer.hpp"
 #include "harness/systems/services/launch.hpp"
 
 namespace squall::harness::process {
@@ -26,8 +23,8 @@ ServiceMembers::ServiceMembers(ServiceHooks& hooks,
       described_(described),
       events_(std::move(events)),
       membership_(described.add.has_value()),
-      timer_(hooks.io()),
-      watch_timer_(hooks.io()) {}
+      timer_(hooks.runtime()),
+      watch_timer_(hooks.runtime()) {}
 
 void ServiceMembers::watch_roles() {
     watched_ = watched_ % static_cast<NodeId>(hooks_.places().size()) + 1;
@@ -38,7 +35,7 @@ void ServiceMembers::watch_roles() {
             members && !watched_restarted_ && !membership_.is_away(watched_)) {
             roles_.see(watched_, *members);
         }
-        os::call_after(watch_timer_, between_watched_lists, [this] { watch_roles(); });
+        watch_timer_.start(between_watched_lists, [this] { watch_roles(); });
     };
     watch_call_ =
         hooks_.call(watched_, services::filled(described_.list, hooks_.names(watched_)), heard);
@@ -91,7 +88,7 @@ void ServiceMembers::look_later(bool elsewhere) {
             asked_ = asked_ % static_cast<NodeId>(hooks_.places().size()) + 1;
         } while (membership_.is_away(asked_));
     }
-    os::call_after(timer_, between_lists, [this] { look(); });
+    timer_.start(between_lists, [this] { look(); });
 }
 
 void ServiceMembers::heard_list(const ServiceHooks::Result& result) {

@@ -6,8 +6,6 @@
 #include <memory>
 #include <optional>
 
-#include <boost/asio/steady_timer.hpp>
-
 #include "harness/drivers/process/link/members_operator.hpp"
 #include "harness/drivers/process/service/service_hooks.hpp"
 #include "harness/systems/services/listed_roles.hpp"
@@ -53,7 +51,7 @@ class ServiceMembers {
     MembersOperator::Events events_;
     services::Membership membership_;
     services::MemberList members_;
-    boost::asio::steady_timer timer_;
+    ServiceTimer timer_;
     std::shared_ptr<ServiceHooks::Call> call_;
     NodeId asked_ = 1;
     bool looking_ = false;
@@ -62,7 +60,7 @@ class ServiceMembers {
     std::map<FaultId, bool> unlisted_;
 
     services::ListedRoles roles_;
-    boost::asio::steady_timer watch_timer_;
+    ServiceTimer watch_timer_;
     std::shared_ptr<ServiceHooks::Call> watch_call_;
     NodeId watched_ = 0;
     bool watched_restarted_ = false;  ///< The pending response may come from its earlier life.

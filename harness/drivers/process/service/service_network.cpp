@@ -14,20 +14,17 @@ namespace squall::harness::process {
 
 namespace {
 
-constexpr std::uint16_t peer_port = 7001;
-constexpr std::uint16_t client_port = 7002;
-
 class PrivateNetwork final : public ServiceNetwork {
   public:
     explicit PrivateNetwork(const Plan& plan)
         : nodes_(plan.nodes), seed_(plan.seed), network_(plan.nodes) {}
 
     [[nodiscard]] Endpoint peer(NodeId node) const override {
-        return {NodeNetwork::host(node), peer_port};
+        return {NodeNetwork::host(node), private_peer_port};
     }
 
     [[nodiscard]] Endpoint client(NodeId node) const override {
-        return {NodeNetwork::host(node), client_port};
+        return {NodeNetwork::host(node), private_client_port};
     }
 
     [[nodiscard]] int name_space(NodeId node) const override { return network_.name_space(node); }

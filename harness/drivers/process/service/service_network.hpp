@@ -13,6 +13,10 @@ namespace squall::harness::process {
 
 class TlsContext;
 
+/// The ports of a node that has an address of its own.
+inline constexpr std::uint16_t private_peer_port = 7001;
+inline constexpr std::uint16_t private_client_port = 7002;
+
 class ServiceNetwork {
   public:
     ServiceNetwork() = default;

@@ -5,11 +5,9 @@
 #include <limits>
 #include <utility>
 
-#include <boost/asio/io_context.hpp>
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
-#include "harness/support/os/timer.hpp"
 #include "harness/systems/services/answer_text.hpp"
 #include "harness/systems/services/template.hpp"
 
@@ -25,7 +23,10 @@ constexpr std::size_t answer_bytes_shown = 200;
 }  // namespace
 
 ServiceStart::ServiceStart(ServiceHooks& hooks, ServiceTransport& transport, OnCapture on_capture)
-    : hooks_(hooks), transport_(transport), timer_(hooks.io()), on_capture_(std::move(on_capture)) {
+    : hooks_(hooks),
+      transport_(transport),
+      timer_(hooks.runtime()),
+      on_capture_(std::move(on_capture)) {
     const std::vector<services::SetupStep>& setup = hooks.service().setup;
     for (std::size_t index = 0; index < setup.size(); ++index) {
         for (const auto& [node, place] : hooks.places()) {
@@ -75,7 +76,7 @@ void ServiceStart::read() {
 }
 
 void ServiceStart::later(void (ServiceStart::*what)()) {
-    os::call_after(timer_, pause, [this, what] { (this->*what)(); });
+    timer_.start(pause, [this, what] { (this->*what)(); });
 }
 
 std::string ServiceStart::awaits() {
@@ -171,7 +172,7 @@ void ServiceStart::started(NodeId node) {
     failing_.erase(node);
     if (hooks_.service().after_start) {
         starting_.erase(node);
-        starting_.emplace(node, Starting{.timer = boost::asio::steady_timer(hooks_.io())});
+        starting_.emplace(node, Starting{.timer = ServiceTimer(hooks_.runtime())});
         call_after_start(node);
     }
 }
@@ -184,7 +185,7 @@ void ServiceStart::call_after_start(NodeId node) {
         return;
     }
     const auto again = [this, node] {
-        os::call_after(starting_.at(node).timer, pause, [this, node] { call_after_start(node); });
+        starting_.at(node).timer.start(pause, [this, node] { call_after_start(node); });
     };
     if (services::awaits_capture(hook->request)) {
         again();

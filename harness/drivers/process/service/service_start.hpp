@@ -8,8 +8,6 @@
 #include <string>
 #include <vector>
 
-#include <boost/asio/steady_timer.hpp>
-
 #include "harness/drivers/process/service/service_hooks.hpp"
 #include "harness/drivers/process/service/service_transport.hpp"
 
@@ -48,7 +46,7 @@ class ServiceStart {
 
     /// A node whose hook [node.after_start] has not succeeded yet.
     struct Starting {
-        boost::asio::steady_timer timer;
+        ServiceTimer timer;
         std::shared_ptr<ServiceHooks::Call> call{};
     };
 
@@ -64,7 +62,7 @@ class ServiceStart {
 
     ServiceHooks& hooks_;
     ServiceTransport& transport_;
-    boost::asio::steady_timer timer_;
+    ServiceTimer timer_;
     OnCapture on_capture_;
     services::Names captured_;
     std::map<NodeId, Starting> starting_;

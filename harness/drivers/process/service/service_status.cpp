@@ -4,10 +4,6 @@
 #include <limits>
 #include <utility>
 
-#include <boost/asio/io_context.hpp>
-
-#include "harness/support/os/timer.hpp"
-
 namespace squall::harness::process {
 
 namespace {
@@ -33,14 +29,14 @@ ServiceStatus::ServiceStatus(ServiceHooks& hooks,
       transport_(transport),
       logs_(logs),
       observed_(std::move(observed)),
-      timer_(hooks.io()) {}
+      timer_(hooks.runtime()) {}
 
 void ServiceStatus::poll() {
     logs_.look();
     for (const auto& [node, place] : hooks_.places()) {
         ask(node);
     }
-    os::call_after(timer_, status_interval, [this] { poll(); });
+    timer_.start(status_interval, [this] { poll(); });
 }
 
 NodeId ServiceStatus::leader() const {
@@ -63,7 +59,7 @@ void ServiceStatus::ask(NodeId node) {
     const auto& status = hooks_.service().status;
     const bool command = status && !status->request.hook.command.empty();
     Node& asked = nodes_[node];
-    const Clock::duration elapsed = Clock::now() - asked.since;
+    const Duration elapsed = hooks_.runtime().now() - asked.since;
     // It may answer yet, as a paused node does when it goes on.
     if (asked.waits && elapsed > silent_after * (command ? command_slowdown : 1)) {
         tell(node, {});
@@ -72,7 +68,7 @@ void ServiceStatus::ask(NodeId node) {
         return;
     }
     asked.waits = true;
-    asked.since = Clock::now();
+    asked.since = hooks_.runtime().now();
     if (!status) {
         transport_.ask(
             prober_of(node), node, {"read", probed_key, {}}, [this, node](const auto& outcome) {
@@ -120,11 +116,11 @@ void ServiceStatus::hear_read(NodeId node, const ServiceTransport::Outcome& outc
         asked.problem = lost->why;
     } else if (reply != nullptr) {
         asked.problem = reply->text.empty() ? reply->error : reply->text;
-        served_ = reply->status == NodeReply::Status::ok ? Clock::now() : served_;
+        served_ = reply->status == NodeReply::Status::ok ? hooks_.runtime().now() : served_;
     }
     Observed observed;
     observed.up =
-        reply != nullptr && Clock::now() - served_ < serves_until &&
+        reply != nullptr && hooks_.runtime().now() - served_ < serves_until &&
         (reply->status == NodeReply::Status::ok || reply->status == NodeReply::Status::not_leader);
     tell(node, observed);
 }

@@ -7,8 +7,6 @@
 #include <memory>
 #include <string>
 
-#include <boost/asio/steady_timer.hpp>
-
 #include "harness/drivers/process/service/service_hooks.hpp"
 #include "harness/drivers/process/service/service_logs.hpp"
 #include "harness/drivers/process/service/service_transport.hpp"
@@ -39,11 +37,11 @@ class ServiceStatus {
     [[nodiscard]] const std::string& leaderless_response() const { return leaderless_; }
 
   private:
-    using Clock = std::chrono::steady_clock;
+    static constexpr Time long_ago = -std::chrono::hours(1);
 
     struct Node {
         std::shared_ptr<ServiceHooks::Call> call;
-        Clock::time_point since{};
+        Time since = long_ago;
         bool waits = false;
         Observed latest;
         std::string id;
@@ -61,11 +59,11 @@ class ServiceStatus {
     ServiceTransport& transport_;
     ServiceLogs& logs_;
     std::function<void(Observed)> observed_;
-    boost::asio::steady_timer timer_;
+    ServiceTimer timer_;
     std::map<NodeId, Node> nodes_;
     std::string leaderless_;
     bool leader_seen_ = false;
-    Clock::time_point served_{};  ///< When a node last served the read.
+    Time served_ = long_ago;  ///< When a node last served the read.
 };
 
 }  // namespace squall::harness::process

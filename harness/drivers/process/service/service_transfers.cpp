@@ -2,10 +2,6 @@
 
 #include <utility>
 
-#include <boost/asio/io_context.hpp>
-
-#include "harness/support/os/timer.hpp"
-
 namespace squall::harness::process {
 
 namespace {
@@ -22,7 +18,7 @@ ServiceTransfers::ServiceTransfers(ServiceHooks& hooks,
     : hooks_(hooks), status_(status), ended_(std::move(ended)) {}
 
 void ServiceTransfers::begin(FaultId id, NodeId target) {
-    active_.emplace(id, Active{target, boost::asio::steady_timer(hooks_.io())});
+    active_.emplace(id, Active{target, ServiceTimer(hooks_.runtime())});
     step(id);
 }
 
@@ -60,8 +56,8 @@ void ServiceTransfers::step(FaultId id) {
 }
 
 void ServiceTransfers::step_after(FaultId id, Duration wait) {
-    boost::asio::steady_timer& timer = active_.at(id).timer;
-    os::call_after(timer, wait, [this, id] { step(id); });
+    ServiceTimer& timer = active_.at(id).timer;
+    timer.start(wait, [this, id] { step(id); });
 }
 
 }  // namespace squall::harness::process

@@ -6,8 +6,6 @@
 #include <map>
 #include <memory>
 
-#include <boost/asio/steady_timer.hpp>
-
 #include "harness/drivers/process/service/service_status.hpp"
 
 namespace squall::harness::process {
@@ -26,7 +24,7 @@ class ServiceTransfers {
   private:
     struct Active {
         NodeId target = 0;
-        boost::asio::steady_timer timer;
+        ServiceTimer timer;
         std::shared_ptr<ServiceHooks::Call> call = nullptr;
         bool accepted = false;
         bool changed = false;

@@ -4,10 +4,7 @@
 #include <list>
 #include <utility>
 
-#include <boost/asio/io_context.hpp>
-
 #include "harness/drivers/process/service/hook_command.hpp"
-#include "harness/support/os/timer.hpp"
 
 namespace squall::harness::process {
 
@@ -24,10 +21,10 @@ bool needs_process(const services::RequestText& step) {
 }  // namespace
 
 struct UserFaults::Target {
-    Target(boost::asio::io_context& io, NodeId id) : node(id), timer(io) {}
+    Target(ServiceRuntime& runtime, NodeId id) : node(id), timer(runtime) {}
 
     NodeId node;
-    boost::asio::steady_timer timer;
+    ServiceTimer timer;
     std::optional<pid_t> process;
     services::Names names;
     std::shared_ptr<ServiceHooks::Call> call;
@@ -35,7 +32,7 @@ struct UserFaults::Target {
     bool succeeded = false;
     bool finished = false;
     /// Since when `heal` has failed without another fault as the reason.
-    std::optional<std::chrono::steady_clock::time_point> failing_since;
+    std::optional<Time> failing_since;
 };
 
 struct UserFaults::Active {
@@ -60,7 +57,7 @@ void UserFaults::begin(FaultId id, const nemesis::HookFault& fault) {
         if (!process && needs_process(active.defined.inject)) {
             continue;
         }
-        Target& target = active.targets.emplace_back(hooks_.io(), node);
+        Target& target = active.targets.emplace_back(hooks_.runtime(), node);
         target.process = process;
         target.names = hooks_.names(node);
         target.names["pid"] = process ? std::to_string(*process) : "";
@@ -110,7 +107,7 @@ void UserFaults::heal(FaultId id) {
 }
 
 void UserFaults::undo_after(FaultId id, Target& target, Duration wait) {
-    os::call_after(target.timer, wait, [this, id, &target] { undo(id, target); });
+    target.timer.start(wait, [this, id, &target] { undo(id, target); });
 }
 
 /// An injection that failed may have had an effect, so it is healed too, but its `heal` may fail.
@@ -129,7 +126,7 @@ void UserFaults::undo(FaultId id, Target& target) {
             finish(id, target);
             return;
         }
-        const auto now = std::chrono::steady_clock::now();
+        const auto now = hooks_.runtime().now();
         target.failing_since =
             calm ? std::optional(target.failing_since.value_or(now)) : std::nullopt;
         if (now - target.failing_since.value_or(now) >= hook.timeout) {

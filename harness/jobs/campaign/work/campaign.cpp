@@ -104,8 +104,11 @@ class CampaignLoop {
                 fmt::format(".search-{}", campaign.first_seed), options_.out);
         } else {
             tally_.require_coverage_of(campaign.planner.plan(campaign.first_seed));
-            if (const auto named = campaign.planner.simulated_scope().classes) {
-                tally_.required = *named;
+            const auto named = campaign.planner.simulated_scope().classes;
+            if (named && (options_.search || !campaign.planner.common().has(Ability::emulation))) {
+                tally_.required = campaign.planner.common().has(Ability::emulation)
+                                      ? classes_to_hit(campaign.planner, true)
+                                      : *named;
                 tally_.pools_classes = true;
             }
         }
@@ -470,9 +473,10 @@ class CampaignLoop {
     const CampaignPolicy policy_ = policy_of(options_, simulated_);
     /// Whether runs get no directory until the example is known.
     const bool transient_ = simulated_ && policy_.keeps == Keeps::one_example;
-    const bool hosted_ = campaign_.planner.common().has(Ability::lockstep);
+    const bool hosted_ = campaign_.planner.common().has(Ability::program);
     /// Whether the coverage of a host's code guides the search.
-    const bool covered_ = transient_ && options_.search && hosted_ &&
+    const bool covered_ = transient_ && options_.search &&
+                          campaign_.planner.common().has(Ability::lockstep) &&
                           compare::work::writes_coverage(campaign_.planner.common());
     std::string root_ = options_.out;  ///< The parent of the runs. Empty: runs/.
     const Deadlines deadlines_ = campaign_deadlines(campaign_, SweepMeter::Clock::now());

@@ -14,7 +14,7 @@ PlanSource::PlanSource(const Campaign& campaign) : campaign_(campaign) {
 }
 
 Plan PlanSource::searched_plan(std::uint64_t seed) const {
-    if (!simulated_) {
+    if (!simulated_ || campaign_.planner.common().has(Ability::emulation)) {
         return campaign_.planner.searched(seed);
     }
     // An early end hides later failures, so it is safe only if nothing can excuse the first one. A

@@ -1,0 +1,102 @@
+#include "harness/drivers/emulated/peer_streams.hpp"
+
+#include <utility>
+
+#include <fmt/format.h>
+
+#include "harness/drivers/process/service/hook_command.hpp"
+#include "harness/support/failure.hpp"
+#include "harness/systems/dialect/body.hpp"
+#include "harness/systems/services/base64.hpp"
+#include "harness/systems/services/launch.hpp"
+#include "history/assert.hpp"
+
+namespace squall::harness::emulated {
+
+namespace {
+
+constexpr const char* decoder_name = "peers.decoder";
+
+}  // namespace
+
+PeerStreams::PeerStreams(Helper::Context& context, const services::Description& service)
+    : session_(context.session) {
+    if (!service.decoder.empty()) {
+        const services::Hook hook{
+            decoder_name, services::words_of(service.decoder, {{"folder", service.folder}})};
+        decoder_ =
+            std::make_shared<Helper>(context, Launch{process::command_of(service, hook, -1)});
+    }
+}
+
+std::vector<Frame> PeerStreams::decode(const StreamPlace& place, std::string_view bytes) {
+    decoder_->finish(decoder_request(place, bytes), services::usual_hook_timeout, true);
+    const std::string response = std::exchange(decoder_->output, {});
+    if (session_.failed) {
+        return {};
+    }
+    if (!response.ends_with('\n')) {
+        process::fail_hook(
+            decoder_name,
+            fmt::format("it {} instead of writing and flushing a line; see nodes/clients.log",
+                        decoder_->wait_status
+                            ? "ended with " + os::describe_exit(*decoder_->wait_status)
+                            : "waits"));
+    }
+    try {
+        return decoder_response(response, bytes.size());
+    } catch (const Failure& failure) {
+        process::fail_hook(
+            decoder_name,
+            fmt::format(
+                "it responded {}, but {}", lockstep::quoted_line(response), failure.what()));
+    }
+}
+
+std::vector<PeerStreams::Piece> PeerStreams::split(NodeId from, lockstep::PeerMessage&& message) {
+    const std::string& connection = message.connection;
+    const NodeId to = message.to;
+    if (message.type == "connect") {
+        const auto port = static_cast<std::uint16_t>(
+            dialect::integer_of(dialect::value_at(message.line, "body.port")).value_or(0));
+        streams_[{connection, from}] = {{++numbered_, from, to, port, true}};
+        streams_[{connection, to}] = {{++numbered_, to, from, port, false}};
+    } else if (lockstep::is_control(message)) {
+        streams_.erase({connection, from});
+    }
+    const auto found = streams_.find({connection, from});
+    if (lockstep::is_control(message) || found == streams_.end() ||
+        (!decoder_ && found->second.framer.opaque())) {
+        return {{std::move(message)}};
+    }
+    const std::string bytes =
+        services::from_base64(dialect::unquoted(dialect::value_at(message.line, "body.base64")))
+            .value_or("");
+    std::vector<Frame> frames =
+        decoder_ ? decode(found->second.place, bytes) : found->second.framer.feed(bytes);
+    if (frames.empty() || frames.back().end < bytes.size()) {
+        frames.push_back({bytes.size(), {}});
+    }
+    std::vector<Piece> pieces;
+    std::size_t begin = 0;
+    for (const auto& [end, body] : frames) {
+        SQUALL_ASSERT(begin < end);
+        const std::string fields =
+            fmt::format(R"(,"base64":"{}")", services::to_base64(bytes.substr(begin, end - begin)));
+        Piece piece{
+            {to,
+             body.empty() ? "data" : type_of_body(body),
+             ClientLinks::message(
+                 fmt::format("n{}", from), fmt::format("n{}", to), connection, "data", fields),
+             connection},
+            body.empty()
+                ? ""
+                : fmt::format(R"({{"src":"n{}","dest":"n{}","body":{}}})", from, to, body)};
+        piece.message.type = lockstep::is_control(piece.message) ? "message" : piece.message.type;
+        pieces.push_back(std::move(piece));
+        begin = end;
+    }
+    return pieces;
+}
+
+}  // namespace squall::harness::emulated

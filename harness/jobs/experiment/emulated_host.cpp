@@ -1,0 +1,300 @@
+#include "harness/jobs/experiment/emulated_host.hpp"
+
+#include <filesystem>
+#include <fstream>
+#include <mutex>
+#include <sys/personality.h>
+#include <utility>
+
+#include <fmt/format.h>
+
+#include "harness/drivers/emulated/launch.hpp"
+#include "harness/drivers/lockstep/effects.hpp"
+#include "harness/drivers/lockstep/hello.hpp"
+#include "harness/drivers/process/node/preload.hpp"
+#include "harness/support/failure.hpp"
+#include "harness/support/os/captured_child.hpp"
+#include "harness/support/os/find_program.hpp"
+#include "harness/support/shell_word.hpp"
+#include "harness/systems/dialect/body.hpp"
+#include "harness/systems/maelstrom/messages.hpp"
+#include "history/assert.hpp"
+#include "hosts/emulator/program_kind.hpp"
+
+namespace squall::harness::experiment {
+
+namespace {
+
+const std::string& emulator_library() {
+    static const std::string path = process::own_library("libsquall_emulator.so");
+    return path;
+}
+
+/// Version managers put a shell script in place of Python. It starts child processes, so only the
+/// interpreter that it selects can be simulated. Returns the directory of that, or nothing.
+const std::filesystem::path& behind_python_shim() {
+    static const std::filesystem::path directory = []() -> std::filesystem::path {
+        const std::string python = os::find_program("python3", ".");
+        if (std::ifstream(python).get() != '#') {
+            return {};
+        }
+        const os::Captured result =
+            os::run_captured({python, {"-c", "import sys; print(sys.executable)"}, {}},
+                             std::chrono::seconds(10),
+                             nullptr);
+        return std::filesystem::path(result.exit_code() == 0 ? result.output : "").parent_path();
+    }();
+    return directory;
+}
+
+void bypass_python_shim(os::Command& command) {
+    const std::filesystem::path program = command.program;
+    const bool script = std::ifstream(program).get() == '#';
+    if ((!script && program.filename() != "env" && !program.filename().string().ends_with("sh")) ||
+        behind_python_shim().empty()) {
+        return;
+    }
+    if (program.filename() == "python3" || program.filename() == "python") {
+        command.program = behind_python_shim() / "python3";
+    }
+    const char* path = std::getenv("PATH");  // NOLINT(concurrency-mt-unsafe): it never changes.
+    command.environment.emplace(
+        "PATH", fmt::format("{}:{}", behind_python_shim().string(), path == nullptr ? "" : path));
+}
+
+os::Command under_emulator(os::Command command) {
+    bypass_python_shim(command);
+    process::preload(command.environment, emulator_library());
+    command.environment.insert({{"TMPDIR", "/squall/tmp"},
+                                {"PYTHONDONTWRITEBYTECODE", "1"},
+                                // OpenSSL would mix RDRAND and RDSEED into its seeds.
+                                {"OPENSSL_ia32cap", "~0x4000000000000000:~0x40000"}});
+    // Addresses reach hash orders and uninitialized bytes. If a container forbids this, the
+    // determinism check reports any effect.
+    command.before_exec = [] {
+        ::personality(ADDR_NO_RANDOMIZE);
+        return true;
+    };
+    return command;
+}
+
+struct Probe {
+    std::string output;
+    std::string limit;
+};
+
+/// Steps a program that has no peers, until it ends, writes `wanted`, or only waits.
+Probe probe(const std::vector<std::string>& words,
+            const char* streams,
+            std::string input,
+            std::string_view wanted) {
+    constexpr int steps_max = 500;
+    const emulated::Launch launch{.command = {words.front(),
+                                              {words.begin() + 1, words.end()},
+                                              {},
+                                              {{"SQUALL_DATA_DIR", emulated::data_directory},
+                                               {"RAFT_DATA_DIR", emulated::data_directory}}},
+                                  .streams = streams,
+                                  .input = std::move(input)};
+    HostOffer offer;
+    offer.emulated = true;
+    Probe found;
+    try {
+        EmulatedHost host(std::chrono::seconds(3));
+        std::string inbox = emulated::helper_start("n1", 1, launch);
+        Time wake{};
+        for (int step = 0; step < steps_max && wake != Time::max(); ++step) {
+            const Time now = wake;
+            host.send(
+                std::exchange(inbox, {}) +
+                emulated::line_to("n1", fmt::format(R"("type":"step","now":{})", now.count())));
+            for (bool ended = false; !ended;) {
+                const lockstep::Effect effect =
+                    lockstep::read_effect(host.receive(), "n1", 1, offer);
+                if (const auto* output = std::get_if<lockstep::ProgramOutput>(&effect)) {
+                    found.output += output->is_log ? "" : output->bytes;
+                } else if (const auto* disk = std::get_if<lockstep::DiskOperation>(&effect);
+                           disk && disk->is_sync()) {
+                    inbox += emulated::line_to(
+                        "n1", fmt::format(R"("type":"synced","id":{})", disk->number.value_or(0)));
+                } else if (const auto* end = std::get_if<lockstep::StepEnd>(&effect)) {
+                    ended = true;
+                    wake = found.output.find(wanted) != std::string::npos ? Time::max()
+                           : inbox.empty()                                ? end->wake
+                                                                          : now;
+                }
+            }
+        }
+    } catch (const lockstep::HostFailure& failure) {
+        found.limit = failure.problem;
+    } catch (const Failure&) {
+        // The run reports a program that cannot start.
+    }
+    return found;
+}
+
+}  // namespace
+
+EmulatedHost::EmulatedHost(history::Duration patience) : patience_(patience) {}
+
+EmulatedHost::~EmulatedHost() {
+    for (const auto& [name, process] : processes_) {
+        process->kill();
+    }
+}
+
+void EmulatedHost::send(std::string_view lines) {
+    input_ += lines;
+}
+
+void EmulatedHost::start(const std::string& name, std::string_view line) {
+    const os::Command command = under_emulator(emulated::command_in(line));
+    if (const std::string obstacle = obstacle_to_emulation(command.program); !obstacle.empty()) {
+        throw Failure(obstacle);
+    }
+    auto process = std::make_unique<HostProcess>(command, patience_);
+    process->share(processor_);
+    processes_[name] = std::move(process);
+    if (name.starts_with('n')) {
+        lives_[name].push_back(command);
+    }
+}
+
+/// Hands the input up to the next `step` to its process.
+void EmulatedHost::dispatch() {
+    constexpr std::string_view from_squall = R"({"src":"squall","dest":")";
+    for (std::size_t at = dispatched_; !in_step_;) {
+        const std::size_t end = input_.find('\n', at);
+        SQUALL_ASSERT(end != std::string::npos);
+        const std::string_view line = std::string_view(input_).substr(at, end - at);
+        at = end + 1;
+        if (!line.starts_with(from_squall)) {
+            continue;
+        }
+        const std::string_view rest = line.substr(from_squall.size());
+        const std::string_view name = rest.substr(0, rest.find('"'));
+        const auto is = [body = rest.substr(name.size())](std::string_view type) {
+            constexpr std::string_view opening = R"(","body":{"type":")";
+            return body.starts_with(opening) && body.substr(opening.size()).starts_with(type);
+        };
+        if (is("start\"")) {
+            start(std::string(name), line);
+        } else if (is("step\"")) {
+            current_ = processes_.at(std::string(name)).get();
+            current_->send(std::string_view(input_).substr(dispatched_, at - dispatched_));
+            dispatched_ = at;
+            in_step_ = true;
+        } else if (is("stop\"")) {
+            if (const auto stopped = processes_.extract(std::string(name))) {
+                stopped.mapped()->kill();
+            }
+            current_ = nullptr;
+            dispatched_ = at;
+        }
+    }
+    if (dispatched_ == input_.size()) {
+        input_.clear();
+        dispatched_ = 0;
+    }
+}
+
+std::string_view EmulatedHost::receive() {
+    dispatch();
+    const std::string_view line = current_->receive();
+    constexpr std::size_t step_end_bytes_max = 120;
+    in_step_ = line.size() > step_end_bytes_max ||
+               line.find(R"(","dest":"squall","body":{"type":"step_ok")") == std::string_view::npos;
+    return line;
+}
+
+std::string EmulatedHost::take_errors() {
+    return current_ == nullptr ? "" : current_->take_errors();
+}
+
+std::map<std::string, std::string> EmulatedHost::replay_scripts() const {
+    std::map<std::string, std::string> scripts;
+    std::error_code ignored;
+    for (const auto& [name, commands] : lives_) {
+        std::string& script = scripts[fmt::format("nodes/{}/replay.sh", name.substr(1))] =
+            fmt::format(
+                "# sh replay.sh [INCARNATION] [gdb [OPTION...]] repeats this node alone, and "
+                "prints its log.\n"
+                "export SQUALL_REPLAY=\"$(realpath \"$(dirname \"$0\")\")/input.jsonl\" "
+                "SQUALL_LIFE={}\n"
+                "case $1 in [0-9]*) SQUALL_LIFE=$1; shift ;; esac\ncd {} || exit\ncase "
+                "$SQUALL_LIFE in\n",
+                commands.size(),
+                as_shell_words({std::filesystem::current_path(ignored)}));
+        for (std::size_t life = 0; life < commands.size(); ++life) {
+            const os::Command& command = commands[life];
+            std::vector<std::string> wrapper{"env"};
+            for (const auto& [variable, value] : command.environment) {
+                wrapper.push_back(fmt::format("{}={}", variable, value));
+            }
+            std::vector<std::string> words = command.arguments;
+            words.insert(words.begin(), command.program);
+            script += fmt::format("  {}) wrapper={} program={} ;;\n",
+                                  life + 1,
+                                  as_shell_words({as_shell_words(wrapper)}),
+                                  as_shell_words({as_shell_words(words)}));
+        }
+        script += R"(  *) echo "there is no incarnation $SQUALL_LIFE" >&2; exit 64 ;;
+esac
+[ $# -gt 0 ] || eval "exec setarch -R $wrapper $program"
+debugger=$1; shift
+set -- "$debugger" -iex 'handle SIGSYS SIGVTALRM nostop noprint pass' -iex "set exec-wrapper $wrapper" "$@"
+eval "exec \"\$@\" --args $program"
+)";
+    }
+    return scripts;
+}
+
+std::string obstacle_to_emulation(const std::string& program) {
+    if (!std::filesystem::exists(emulator_library())) {
+        return fmt::format("{} is missing, and exists only for x86-64; use squall run",
+                           emulator_library());
+    }
+    const std::string_view kind = emulator::obstacle_in(
+        program, [](const std::string& path, std::size_t offset, std::size_t size) {
+            std::ifstream file(path, std::ios::binary);
+            std::string bytes(size, '\0');
+            file.seekg(static_cast<std::streamoff>(offset)).read(bytes.data(), std::ssize(bytes));
+            bytes.resize(static_cast<std::size_t>(file.gcount()));
+            return bytes;
+        });
+    const std::string_view alternative =
+        kind == "a Go program"        ? "write a host with the Go SDK (docs/guides/simulate.md)"
+        : kind == "statically linked" ? "link it dynamically"
+                                      : "write a host (docs/guides/simulate.md)";
+    return kind.empty()
+               ? ""
+               : fmt::format(
+                     "{} is {}, which the simulator cannot run unchanged; use squall run, or {}",
+                     program,
+                     kind,
+                     alternative);
+}
+
+std::string limit_of_command(const std::vector<std::string>& command) {
+    static std::mutex mutex;
+    static std::map<std::vector<std::string>, std::string> limits;
+    const std::scoped_lock lock(mutex);
+    if (!limits.contains(command)) {
+        limits[command] = obstacle_to_emulation(command.front()).empty()
+                              ? probe(command, "command", {}, std::string_view("\0\0", 2)).limit
+                              : "is a Go, Java or static program";
+    }
+    return limits.at(command);
+}
+
+bool is_maelstrom_program(const std::vector<std::string>& command) {
+    const auto responds = [&command](std::string line, std::string_view type) {
+        const Probe result = probe(command, "bytes", std::move(line), type);
+        return result.output.find(type) != std::string::npos;
+    };
+    return obstacle_to_emulation(command.front()).empty() &&
+           responds(maelstrom::init_line(1, NodeNames(1), 1), "init_ok") &&
+           !responds(std::string(lockstep::hello_line), "hello_ok");
+}
+
+}  // namespace squall::harness::experiment
