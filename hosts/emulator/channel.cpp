@@ -118,6 +118,8 @@ void begin_life(Json message) {
     program["config"].for_each([](std::string_view name, Json bytes) {
         load_config_file(Json(name).bytes(), bytes.bytes());
     });
+    program["traces"].for_each(
+        [](std::string_view name, Json) { load_earlier_trace(std::string(name)); });
     feed_input(program["input"].bytes());
 }
 

@@ -160,7 +160,11 @@ void Inode::store(std::int64_t offset, std::string_view bytes) {
 
 void Inode::write(std::int64_t offset, std::string_view bytes) {
     require_writable();
-    if (!bytes.empty()) {
+    if (persistence == Persistence::trace && name_.starts_with("trace")) {
+        // The content is not needed here, and a long run would make much of it.
+        size = offset + std::ssize(bytes);
+        tell_squall("trace", text_field("file", escaped(name_)) + bytes_field(bytes));
+    } else if (!bytes.empty()) {
         store(offset, bytes);
         modified_ = now();
         if (on_disk()) {
@@ -269,7 +273,7 @@ Inode& root_directory() {
         made->attach("data", std::make_shared<Inode>(Persistence::disk, true));
         made->attach("config", std::make_shared<Inode>(Persistence::read_only, true));
         made->create("tmp", true);
-        made->create("trace", true);
+        made->attach("trace", std::make_shared<Inode>(Persistence::trace, true));
         return made;
     }();
     return *root;
@@ -293,6 +297,10 @@ void load_config_file(const std::string& name, std::string_view bytes) {
     const auto file = std::make_shared<Inode>(Persistence::read_only, false);
     file->store(0, bytes);
     root_directory().find("config")->attach(name, file);
+}
+
+void load_earlier_trace(const std::string& name) {
+    root_directory().find("trace")->create(unescaped(name), false);
 }
 
 void finish_sync(std::uint64_t id) {

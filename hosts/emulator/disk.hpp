@@ -1,7 +1,7 @@
 // The tree under /squall. Its directory `data` is the node's disk: each change there also becomes
 // an effect, and Squall's crash model decides what the next incarnation finds. `config` is
-// read-only, and the rest is lost with the process. Contents live in memory files, so that the
-// kernel can map them.
+// read-only, writes to `trace` go to Squall, and the rest is lost with the process. Contents live
+// in memory files, so that the kernel can map them.
 //
 // The protocol has one flat directory. There, a subdirectory is an empty file "NAME@ID", and its
 // entries are "ID:NAME", so that renaming it is one atomic operation.
@@ -21,7 +21,7 @@ namespace squall::emulator {
 
 inline constexpr std::string_view tree_root = "/squall";
 
-enum class Persistence : std::uint8_t { memory, disk, read_only };
+enum class Persistence : std::uint8_t { memory, disk, read_only, trace };
 
 class Inode : public std::enable_shared_from_this<Inode> {
   public:
@@ -83,6 +83,8 @@ class Inode : public std::enable_shared_from_this<Inode> {
 
 void load_disk_file(std::string_view flat_name, std::string_view bytes);
 void load_config_file(const std::string& name, std::string_view bytes);
+/// A program numbers its trace by those that exist, but never reads them.
+void load_earlier_trace(const std::string& name);
 void finish_sync(std::uint64_t id);
 
 /// Turns the stores to all mapped files into writes.

@@ -10,10 +10,10 @@
 #include <unistd.h>
 #include <vector>
 
+#include "harness/support/program_kind.hpp"
 #include "hosts/emulator/calls.hpp"
 #include "hosts/emulator/entry.hpp"
 #include "hosts/emulator/files.hpp"
-#include "hosts/emulator/program_kind.hpp"
 #include "hosts/emulator/scheduler.hpp"
 #include "hosts/emulator/stack.hpp"
 
@@ -42,7 +42,7 @@ long replace_program(const char* path, char** arguments, char** environment) {
     kernel(SYS_stat, path, &file);
     const std::string_view obstacle = (file.st_mode & (S_ISUID | S_ISGID)) != 0
                                           ? "set-user-ID"
-                                          : obstacle_in(path, read_real_file);
+                                          : harness::obstacle_in(path, read_real_file);
     if (!obstacle.empty()) {
         reach_limit("started " + std::string(path) + ", which is " + std::string(obstacle),
                     "test real processes with squall run");
@@ -88,6 +88,9 @@ long describe_machine(utsname* into) {
 long control_process(int option, char* name) {
     if (option == PR_GET_NAME) {
         std::strcpy(name, "thread");  // NOLINT(clang-analyzer-security.insecureAPI.strcpy)
+    } else if (option == PR_CAPBSET_READ || option == PR_CAP_AMBIENT ||
+               option == PR_GET_SECUREBITS || option == PR_GET_NO_NEW_PRIVS) {
+        return -EINVAL;  // As in a kernel without them. libcap-ng probes these when it is loaded.
     } else if (option != PR_SET_NAME && option != PR_SET_PDEATHSIG && option != PR_SET_DUMPABLE &&
                option != PR_SET_VMA && option != PR_SET_TIMERSLACK &&
                option != PR_SET_THP_DISABLE) {

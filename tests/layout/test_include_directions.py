@@ -82,13 +82,11 @@ MAY_INCLUDE["harness/drivers/process/socket"] = MAY_INCLUDE["harness/drivers/pro
 MAY_INCLUDE["harness/drivers/process/stdio"] = MAY_INCLUDE["harness/drivers/process/stdio"] | {"harness/systems/dialect", "harness/systems/messages"}
 # The simulator of unchanged programs joins the lock-step driver and the clients of real services.
 MAY_INCLUDE["harness/drivers/emulated"] = MAY_INCLUDE["harness/drivers/lockstep"] | below | {"harness/drivers/lockstep"}
-# The emulator runs inside the tested program, so it links nothing of Squall.
-MAY_INCLUDE["hosts/emulator"] = {"history", "harness/drivers/process/clock_shim"}
 # What runs an experiment, and what runs many: each knows what stands before it.
 MAY_INCLUDE["harness/jobs/experiment"] = RUN | {
     "checker/trace", "harness/drivers/lockstep", "harness/systems/maelstrom", "harness/support/os", "harness/drivers/process", "harness/drivers/process/node", "harness/verdict/report",
     "harness/jobs/request", "harness/drivers/sim", "harness/systems/services", "harness/systems", "harness/verdict/triage",
-    "checker/explain", "harness/drivers/emulated", "harness/systems/dialect", "hosts/emulator",
+    "checker/explain", "harness/drivers/emulated", "harness/systems/dialect",
 }
 WITH_EXPERIMENTS = MAY_INCLUDE["harness/jobs/experiment"] | {"harness/jobs/experiment"}
 MAY_INCLUDE["harness/jobs/check"] = WITH_EXPERIMENTS | {

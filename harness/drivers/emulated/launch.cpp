@@ -40,6 +40,9 @@ std::string program_field(const Launch& launch) {
         // The emulator resolves no escapes.
         program["config"][services::to_base64(name)] = services::to_base64(text);
     }
+    for (const std::string& name : launch.earlier_traces) {
+        program["traces"][name] = "";
+    }
     return R"(,"program":)" + program.dump(-1, ' ', false, Json::error_handler_t::replace);
 }
 
@@ -76,7 +79,8 @@ HostOffer offer_for(const Plan& plan) {
     for (const auto& [name, values] : plan.changeable_settings) {
         offer.settings[name] = values;
     }
-    if (!plan.leader_pattern.empty() &&
+    const auto service = services::definition_of(plan);
+    if (!plan.leader_pattern.empty() && !(service && service->writes_traces()) &&
         maelstrom::LeaderPattern(plan.leader_pattern).tells_terms()) {
         offer.traces = {"role"};
     }

@@ -23,6 +23,7 @@ struct Launch {
     NodeId addressed_nodes = 0;     ///< So many nodes can be reached by their addresses.
     std::string input{};
     std::map<std::string, std::string> config{};  ///< Files by name.
+    std::vector<std::string> earlier_traces{};    ///< The program finds these files empty.
 };
 
 /// Returns the addresses and directories of a simulated service's nodes.

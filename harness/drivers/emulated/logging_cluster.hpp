@@ -1,13 +1,13 @@
-// What the clusters of Maelstrom programs and services share: the log of each node is scanned for
-// roles and failures, as on real processes.
+// What the clusters of Maelstrom programs and services share. As on real processes, the log of each
+// node is scanned for roles and failures, and its trace files are checked after the run.
 #pragma once
 
-#include <algorithm>
-#include <iterator>
+#include <map>
+#include <string>
 
+#include "harness/drivers/emulated/launch.hpp"
 #include "harness/drivers/lockstep/hosted_cluster.hpp"
 #include "harness/drivers/process/service/service_logs.hpp"
-#include "history/assert.hpp"
 
 namespace squall::harness::emulated {
 
@@ -15,27 +15,21 @@ class LoggingCluster : public lockstep::HostedCluster {
   public:
     using HostedCluster::HostedCluster;
 
+    void conclude(RunRecord& record, std::span<const NodeId> without) override;
+
   protected:
     /// Call it once, from the constructor. `logs` must outlive all events.
-    void scan_logs_with(process::ServiceLogs& logs) {
-        SQUALL_ASSERT(session_.unbatched && logs_ == nullptr);
-        logs_ = &logs;
-        for (NodeId id = 1; id <= plan_.nodes; ++id) {
-            logs.listen(id, [this, id](std::string_view role, std::uint64_t term) {
-                if (session_.offer.traces.contains("role")) {
-                    trace(member(id).node,
-                          checker::TraceRole{.role = std::string(role),
-                                             .term = term,
-                                             .leader = role == "leader" ? id : 0});
-                }
-            });
-        }
-    }
+    void scan_logs_with(process::ServiceLogs& logs);
 
-    void logged(NodeId id, std::string_view bytes) final { logs_->hear(id, bytes); }
+    /// Begins the node's next life with this program.
+    void launch(lockstep::HostedNode& node, Launch program);
 
   private:
+    void hear(NodeId id, const lockstep::ProgramOutput& output) final;
+    void check_trace_files(RunRecord& record);
+
     process::ServiceLogs* logs_ = nullptr;
+    std::map<NodeId, std::map<std::string, std::string>> trace_files_;  ///< By name.
 };
 
 }  // namespace squall::harness::emulated

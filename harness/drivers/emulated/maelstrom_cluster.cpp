@@ -46,12 +46,11 @@ class MaelstromCluster final : public LoggingCluster {
         }
         command.environment["SQUALL_DATA_DIR"] = command.environment["RAFT_DATA_DIR"] =
             data_directory;
-        node.start(now_,
-                   {},
-                   program_field({.command = std::move(command),
-                                  .streams = "messages",
-                                  .input = maelstrom::init_line(
-                                      node.id(), NodeNames(plan_.nodes), node.incarnation() + 1)}));
+        launch(node,
+               {.command = std::move(command),
+                .streams = "messages",
+                .input = maelstrom::init_line(
+                    node.id(), NodeNames(plan_.nodes), node.incarnation() + 1)});
         leader_lines_.begin_life(node.id());
     }
 

@@ -169,21 +169,21 @@ class ServiceCluster final : public LoggingCluster {
     void begin_life(lockstep::HostedNode& node, const nemesis::ChangedSettings& changed) override {
         const NodeId id = node.id();
         services::Launch words = services::launch_of(service(), id, control_->hooks().places());
-        Launch launch{.command = {plan_.program.front(),
-                                  {words.command.begin() + 1, words.command.end()},
-                                  {},
-                                  std::move(words.environment)},
-                      .streams = "log",
-                      .addressed_nodes = plan_.nodes,
-                      .config = config_of(id, service())};
+        Launch program{.command = {plan_.program.front(),
+                                   {words.command.begin() + 1, words.command.end()},
+                                   {},
+                                   std::move(words.environment)},
+                       .streams = "log",
+                       .addressed_nodes = plan_.nodes,
+                       .config = config_of(id, service())};
         if (!changed.empty()) {
             const services::Description described = control_->with_settings(changed);
-            control_->change_command(id, described, launch.command);
-            launch.config = config_of(id, described);
+            control_->change_command(id, described, program.command);
+            program.config = config_of(id, described);
         }
         std::ranges::move(control_->start_arguments(id),
-                          std::back_inserter(launch.command.arguments));
-        node.start(now_, {}, program_field(launch));
+                          std::back_inserter(program.command.arguments));
+        launch(node, std::move(program));
         control_->node_started(id);
     }
 

@@ -174,9 +174,10 @@ StepEnd step_end(const Json& body) {
 }
 
 std::optional<Effect> emulator_effect(std::string_view type, Json& body) {
-    if (type == "log" || type == "output") {
+    if (type == "log" || type == "output" || type == "trace") {
         return ProgramOutput{type == "log",
-                             services::from_base64(text_field(body, "base64")).value_or("")};
+                             services::from_base64(text_field(body, "base64")).value_or(""),
+                             type == "trace" ? file_field(body, "file") : ""};
     }
     if (type == "limit") {
         throw HostFailure{.problem = history::visible_line(text_field(body, "problem")),

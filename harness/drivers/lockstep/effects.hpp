@@ -63,10 +63,11 @@ struct CaughtPanic {
     std::string stack{};
 };
 
-/// What an emulated program wrote to its log, or to its output for Squall.
+/// What an emulated program wrote to its log, to its output for Squall, or to a trace.
 struct ProgramOutput {
     bool is_log = false;
     std::string bytes;
+    std::string trace_file{};
 };
 
 /// A trace event of a type that the host does not declare.

@@ -238,9 +238,7 @@ void HostedCluster::carry_out(Member& owner, Effect&& effect) {
                           [&](checker::TraceBody& event) { trace(node, std::move(event)); },
                           [&](MembersReport& report) { node.set_members(std::move(report)); },
                           [&](CaughtPanic& panic) { exited(owner, std::move(panic)); },
-                          [&](ProgramOutput& output) {
-                              logged(node.id(), output.is_log ? output.bytes : "");
-                          },
+                          [&](ProgramOutput& output) { hear(node.id(), output); },
                           [](DiskOperation&) {},
                           [](UndeclaredTrace&) {},
                           [](StepEnd&) {}},

@@ -77,7 +77,7 @@ class HostedCluster : public sim::VirtualWorld {
         node.start(now_, changed);
     }
 
-    virtual void logged(NodeId /*id*/, std::string_view /*bytes*/) {}
+    virtual void hear(NodeId /*id*/, const ProgramOutput& /*output*/) {}
 
     virtual void exited(Member& owner, CaughtPanic&& end);
     virtual void ask(const Invocation& invocation);

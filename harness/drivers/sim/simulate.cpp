@@ -111,8 +111,12 @@ class Driver {
             }
         }
         for (checker::Check& late : traces_.results()) {
-            checker::Check& check =
-                *std::ranges::find(record.trace_checks, late.name, &checker::Check::name);
+            const auto found =
+                std::ranges::find(record.trace_checks, late.name, &checker::Check::name);
+            if (found == record.trace_checks.end()) {
+                continue;
+            }
+            checker::Check& check = *found;
             // A check that is idle, or that messages have decided, lacks the traces that it needs.
             if (late.verdict == checker::Verdict::invalid && check.verdict != late.verdict &&
                 !check.idle && check.detector == late.detector) {

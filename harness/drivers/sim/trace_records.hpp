@@ -26,6 +26,11 @@ class TraceFeed {
     /// The same for one event that needs no translation.
     void add(NodeId node, std::uint64_t incarnation, Time now, checker::TraceBody&& body);
 
+    /// Keeps the records of a cluster that has checked them itself, and has added none.
+    void keep(std::vector<checker::TraceRecord> records) {
+        records_ = keep_ ? std::move(records) : std::move(records_);
+    }
+
     [[nodiscard]] checker::TraceChecker& checker() { return checker_; }
 
     [[nodiscard]] std::vector<checker::Check> results() const { return checker_.results(); }

@@ -15,11 +15,11 @@
 #include "harness/support/failure.hpp"
 #include "harness/support/os/captured_child.hpp"
 #include "harness/support/os/find_program.hpp"
+#include "harness/support/program_kind.hpp"
 #include "harness/support/shell_word.hpp"
 #include "harness/systems/dialect/body.hpp"
 #include "harness/systems/maelstrom/messages.hpp"
 #include "history/assert.hpp"
-#include "hosts/emulator/program_kind.hpp"
 
 namespace squall::harness::experiment {
 
@@ -254,8 +254,8 @@ std::string obstacle_to_emulation(const std::string& program) {
         return fmt::format("{} is missing, and exists only for x86-64; use squall run",
                            emulator_library());
     }
-    const std::string_view kind = emulator::obstacle_in(
-        program, [](const std::string& path, std::size_t offset, std::size_t size) {
+    const std::string_view kind =
+        obstacle_in(program, [](const std::string& path, std::size_t offset, std::size_t size) {
             std::ifstream file(path, std::ios::binary);
             std::string bytes(size, '\0');
             file.seekg(static_cast<std::streamoff>(offset)).read(bytes.data(), std::ssize(bytes));

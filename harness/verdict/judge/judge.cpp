@@ -363,7 +363,12 @@ std::vector<std::string> reasons_of(const RunRecord& record, const std::vector<C
         reasons.push_back("the harness failed: " + record.void_reason);
         return reasons;  // What could not be seen is no news after that.
     }
+    const auto invalid = std::ssize(reasons);
     add(Verdict::unknown);
+    // A limit of the simulator is the cause of whatever else is unknown.
+    std::stable_partition(reasons.begin() + invalid, reasons.end(), [](const std::string& reason) {
+        return reason.starts_with("protocol: a limit");
+    });
     return reasons;
 }
 

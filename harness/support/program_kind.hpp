@@ -11,7 +11,7 @@
 
 #include <elf.h>
 
-namespace squall::emulator {
+namespace squall::harness {
 
 /// Returns up to `size` bytes of a file, and nothing if it cannot be read.
 using ReadFile =
@@ -56,4 +56,4 @@ using ReadFile =
     return "statically linked";
 }
 
-}  // namespace squall::emulator
+}  // namespace squall::harness

@@ -1,0 +1,99 @@
+#include "harness/drivers/emulated/logging_cluster.hpp"
+
+#include <algorithm>
+#include <ranges>
+#include <sstream>
+#include <utility>
+
+#include <fmt/format.h>
+
+#include "harness/run/trace_setup.hpp"
+#include "history/assert.hpp"
+
+namespace squall::harness::emulated {
+
+void LoggingCluster::scan_logs_with(process::ServiceLogs& logs) {
+    SQUALL_ASSERT(session_.unbatched && logs_ == nullptr);
+    logs_ = &logs;
+    for (NodeId id = 1; id <= plan_.nodes; ++id) {
+        logs.listen(id, [this, id](std::string_view role, std::uint64_t term) {
+            trace(
+                member(id).node,
+                checker::TraceRole{
+                    .role = std::string(role), .term = term, .leader = role == "leader" ? id : 0});
+        });
+    }
+}
+
+void LoggingCluster::launch(lockstep::HostedNode& node, Launch program) {
+    if (!logs_->keep_traces()) {
+        program.command.environment.emplace("SQUALL_TRACE_DIR", trace_directory);
+    }
+    std::ranges::copy(std::views::keys(trace_files_[node.id()]),
+                      std::back_inserter(program.earlier_traces));
+    node.start(now_, {}, program_field(program));
+}
+
+void LoggingCluster::hear(NodeId id, const lockstep::ProgramOutput& output) {
+    if (output.is_log) {
+        logs_->hear(id, output.bytes);
+    } else if (!output.trace_file.empty()) {
+        trace_files_[id][output.trace_file] += output.bytes;
+    }
+}
+
+void LoggingCluster::conclude(RunRecord& record, std::span<const NodeId> without) {
+    // A program declares no traces, so nothing is missing if it writes none.
+    std::erase_if(record.trace_checks, [](const checker::Check& check) {
+        return check.verdict == checker::Verdict::unknown;
+    });
+    HostedCluster::conclude(record, without);
+    record.host_elections.reset();
+    check_trace_files(record);
+}
+
+/// A program may buffer its events, so they need not have come in the order in which they happened.
+void LoggingCluster::check_trace_files(RunRecord& record) {
+    checker::TraceChecker files(checker::TraceOrder::per_node);
+    set_up_for(plan_, files);
+    std::vector<checker::TraceRecord> all;
+    for (auto& [id, texts] : trace_files_) {
+        const auto first = std::ssize(all);
+        for (auto& [name, text] : texts) {
+            std::istringstream in(std::move(text));
+            const std::string place = fmt::format("nodes/{}/trace/{}", id, name);
+            checker::LoadedTrace loaded = checker::load_trace(in, place);
+            if (loaded.error) {
+                record.trace_checks.push_back({.name = fmt::format("trace of n{}", id),
+                                               .detector = "trace",
+                                               .verdict = checker::Verdict::unknown,
+                                               .reason = *loaded.error});
+            }
+            std::ranges::move(loaded.records, std::back_inserter(all));
+        }
+        std::ranges::stable_sort(
+            all.begin() + first, all.end(), {}, &checker::TraceRecord::incarnation);
+    }
+    if (all.empty()) {
+        return;
+    }
+    for (const checker::TraceRecord& event : all) {
+        files.add(event);
+    }
+    for (checker::Check& check : files.results()) {
+        const auto known =
+            std::ranges::find(record.trace_checks, check.name, &checker::Check::name);
+        if (check.verdict == checker::Verdict::unknown) {
+            continue;
+        }
+        if (known == record.trace_checks.end()) {
+            record.trace_checks.push_back(std::move(check));
+        } else if (known->idle || check.verdict > known->verdict) {
+            *known = std::move(check);
+        }
+    }
+    std::ranges::stable_sort(all, {}, &checker::TraceRecord::raw_time_ns);
+    traces_.keep(std::move(all));
+}
+
+}  // namespace squall::harness::emulated
