@@ -372,6 +372,18 @@ names_system() {
   return 1
 }
 
+# wrap_programs DIRECTORY: gives each program of an unpacked Debian package a script in DIRECTORY/bin that adds the
+# unpacked libraries. The script does not fork, which the simulator forbids.
+wrap_programs() {
+  local program
+  for program in "$1"/usr/{bin,sbin}/*; do
+    # shellcheck disable=SC2016  # The wrapper expands them.
+    [ ! -f "$program" ] || [ -x "$1/bin/${program##*/}" ] || printf '%s\n' '#!/bin/sh' 'root=${0%/*}/..' \
+      'for LD_LIBRARY_PATH in "$root"/usr/lib/*-linux-gnu*; do export LD_LIBRARY_PATH; done' \
+      "exec \"\$root${program#"$1"}\" \"\$@\"" | install -D /dev/stdin "$1/bin/${program##*/}"
+  done
+}
+
 # provide_systems ARGS...: unpacks the shipped systems that the arguments of squall select, unless they are installed.
 # Appends all unpacked ones to PATH, because stored plans need them too. If one stays missing, squall prints its install
 # command.
@@ -381,8 +393,10 @@ provide_systems() {
     if [[ $system == '#'* ]] || command -v "$program" >/dev/null; then
       continue
     fi
-    ! names_system "$system" "$@" || fetch_peer "$source" "$package" || true
-    for directory in "$squall_root/build/peers/$package"/{usr/bin,bin}; do
+    if names_system "$system" "$@" && fetch_peer "$source" "$package" && [ "$source" = debian-dependencies ]; then
+      wrap_programs "$squall_root/build/peers/$package" || true
+    fi
+    for directory in "$squall_root/build/peers/$package"/{bin,usr/bin}; do
       [ ! -x "$directory/$program" ] || PATH=$PATH:$directory
     done
   done <"$squall_root/harness/systems/packages.txt"
