@@ -2,11 +2,15 @@
 """A client program for Squall (docs/reference/client-programs.md) that asks ovsdb-server in JSON-RPC (RFC 7047).
 
 A server evaluates a transaction on its own copy, which may be stale. Only a transaction that changes something enters
-the log, and only if that copy was current. Therefore reads and comparisons also replace the row of the table "last".
+the log, and only if that copy was current. Therefore reads and comparisons also replace the row of the table "marks".
+
+Transactions take effect at least once (ovsdb(7)), because a server repeats one whose commit timed out. With the
+argument `true`, each write and cas inserts a unique id, so that a repetition ends with an error.
 """
 from __future__ import annotations
 
 import json
+import os
 import socket
 import sys
 
@@ -17,7 +21,7 @@ if TYPE_CHECKING:
     Json = dict[str, Any]
 
 OPERATIONS = ["read", "write", "cas", "local-read", "status"]
-MARK = [{"op": "delete", "table": "last", "where": []}, {"op": "insert", "table": "last", "row": {}}]
+MARK = [{"op": "delete", "table": "marks", "where": []}, {"op": "insert", "table": "marks", "row": {}}]
 
 
 def transaction(asked: Json) -> list[object]:
@@ -28,11 +32,12 @@ def transaction(asked: Json) -> list[object]:
     key = str(asked["key"])
     rows: Json = {"table": "registers", "where": [["key", "==", key]]}
     row = {"key": key, "value": json.dumps(asked.get("value"))}
+    once = [{"op": "insert", "table": "changes", "row": {"id": os.urandom(8).hex()}}] if sys.argv[1] == "true" else []
     if asked["op"] == "write":
-        return ["squall", {"op": "delete", **rows}, {"op": "insert", "table": "registers", "row": row}]
+        return ["squall", {"op": "delete", **rows}, {"op": "insert", "table": "registers", "row": row}, *once]
     if asked["op"] == "cas":
         rows["where"].append(["value", "==", json.dumps(asked["old"])])
-        return ["squall", {"op": "update", **rows, "row": row}, *MARK]
+        return ["squall", {"op": "update", **rows, "row": row}, *MARK, *once]
     return ["squall", {"op": "select", **rows, "columns": ["value"]}, *(MARK if asked["op"] == "read" else [])]
 
 
@@ -54,7 +59,7 @@ def transact(connection: socket.socket, parameters: list[object]) -> Json:
 
 def outcome(operation: str, response: Json) -> Json:
     results = response.get("result") or []
-    # A server repeats a transaction whose commit timed out, so no error proves that it had no effect.
+    # An error may concern the repetition of a transaction that took effect.
     for each in [response, *results]:
         if each and each.get("error"):
             return {"type": "info", "error": json.dumps(each["error"])}
