@@ -219,7 +219,7 @@ long scatter(std::span<const iovec> parts, const std::function<long(std::span<ch
 
 void feed_input(std::string_view bytes) {
     standard_input->waiting += bytes;
-    ++standard_input->changes;
+    ++standard_input->arrivals;
 }
 
 bool has_initial_descriptors() {

@@ -49,6 +49,9 @@ class Description : public std::enable_shared_from_this<Description> {
     int flags;
     /// Counts the changes that wake a waiter, for edge-triggered epoll.
     std::uint64_t changes = 1;
+    /// The same for those that wake only readers, and only writers.
+    std::uint64_t arrivals = 0;
+    std::uint64_t departures = 0;
 };
 
 /// Returns the lowest free descriptor from `first` on. Of the flags, only O_CLOEXEC counts.

@@ -78,21 +78,23 @@ long lock_whole_file(int descriptor, int operation) {
 }
 
 long read_file_at(int descriptor, char* into, std::size_t size, std::int64_t offset) {
-    return with<OpenFile>(
-        descriptor,
-        [&](OpenFile& file) {
-            return file.readable() ? file.read_at({into, size}, offset) : -EBADF;
-        },
-        -ESPIPE);
+    return offset < 0 ? -EINVAL
+                      : with<OpenFile>(
+                            descriptor,
+                            [&](OpenFile& file) {
+                                return file.read_at({into, size}, offset);
+                            },
+                            -ESPIPE);
 }
 
 long write_file_at(int descriptor, const char* bytes, std::size_t size, std::int64_t offset) {
-    return with<OpenFile>(
-        descriptor,
-        [&](OpenFile& file) {
-            return file.writable() ? file.write_at({bytes, size}, offset) : -EBADF;
-        },
-        -ESPIPE);
+    return offset < 0 ? -EINVAL
+                      : with<OpenFile>(
+                            descriptor,
+                            [&](OpenFile& file) {
+                                return file.write_at({bytes, size}, offset);
+                            },
+                            -ESPIPE);
 }
 
 long sync_file(int descriptor) {
@@ -105,8 +107,8 @@ long sync_file(int descriptor) {
 }
 
 long truncate_file(int descriptor, std::int64_t size) {
-    return with<OpenFile>(descriptor, [size](OpenFile& file) -> long {
-        if (!file.writable() || size < 0) {
+    return size < 0 ? -EINVAL : with<OpenFile>(descriptor, [size](OpenFile& file) -> long {
+        if (!file.writable()) {
             return -EINVAL;
         }
         file.inode->resize(size);
@@ -118,7 +120,10 @@ long allocate_space(int descriptor, int mode, std::int64_t offset, std::int64_t 
     return with<OpenFile>(descriptor, [&](OpenFile& file) -> long {
         require_flags(mode, FALLOC_FL_KEEP_SIZE | FALLOC_FL_PUNCH_HOLE | FALLOC_FL_ZERO_RANGE);
         if (!file.writable() || offset < 0 || size <= 0) {
-            return file.writable() ? -EINVAL : -EBADF;
+            return offset < 0 || size <= 0 ? -EINVAL : -EBADF;
+        }
+        if (size > INT64_MAX - offset) {
+            return -EFBIG;
         }
         Inode& inode = *file.inode;
         if ((mode & ~FALLOC_FL_KEEP_SIZE) != 0 && offset < inode.size) {
@@ -137,7 +142,7 @@ long send_file(int to, int from, std::int64_t* offset, std::size_t size) {
     return with<OpenFile>(from, [&](OpenFile& file) {
         std::string bytes(std::min(size, chunk_bytes), '\0');
         long count = file.read_at(bytes, offset != nullptr ? *offset : file.seek(0, SEEK_CUR));
-        count = count <= 0 ? count : emulate(SYS_write, {to, word_cast<long>(bytes.data()), count});
+        count = count < 0 ? count : emulate(SYS_write, {to, word_cast<long>(bytes.data()), count});
         if (count > 0) {
             offset != nullptr ? * offset += count : file.seek(count, SEEK_CUR);
         }
@@ -220,7 +225,8 @@ OpenFile::~OpenFile() {
 }
 
 long OpenFile::read_at(std::span<char> into, std::int64_t offset) const {
-    return inode && inode->directory
+    return !readable() ? -EBADF
+           : inode && inode->directory
                ? -EISDIR
                : kernel(SYS_pread64, backing(), into.data(), into.size(), offset);
 }
@@ -232,9 +238,8 @@ long OpenFile::read(std::span<char> into) {
 }
 
 long OpenFile::write_at(std::string_view bytes, std::int64_t offset) {
-    ensure(inode != nullptr, "a real file is never writable");
-    if (offset < 0) {
-        return -EINVAL;
+    if (!writable() || !inode) {
+        return -EBADF;  // A real file is never writable.
     }
     inode->write((flags & O_APPEND) != 0 ? inode->size : offset, bytes);
     if ((flags & O_DSYNC) != 0) {
@@ -254,11 +259,21 @@ long OpenFile::status(struct stat& into) const {
     return inode ? inode->status(into) : kernel(SYS_fstat, real_, &into);
 }
 
+std::size_t OpenFile::unread() const {
+    struct stat file {};
+
+    status(file);
+    return static_cast<std::size_t>(file.st_size - position_);  // The kernel's may be negative too.
+}
+
 long OpenFile::seek(std::int64_t offset, int whence) {
     struct stat file {};
 
     status(file);
-    if (whence > SEEK_END && offset >= file.st_size) {
+    if (whence < SEEK_SET || whence > SEEK_HOLE) {
+        return -EINVAL;
+    }
+    if (whence > SEEK_END && (offset < 0 || offset >= file.st_size)) {
         return -ENXIO;
     }
     // A file has no holes.
@@ -311,12 +326,24 @@ long control_locks(int descriptor, int command, struct flock* lock) {
         if (!traditional && (lock->l_whence != SEEK_SET || lock->l_len < 0)) {
             unsupported("for a relative range");
         }
-        const std::int64_t end = lock->l_len == 0 ? INT64_MAX : lock->l_start + lock->l_len;
+        std::int64_t end = 0;
+        if (lock->l_len == 0 || __builtin_add_overflow(lock->l_start, lock->l_len, &end)) {
+            end = INT64_MAX;
+        }
         const Lock wanted{&file, false, lock->l_type == F_WRLCK, lock->l_start, end};
         const bool recorded = !traditional && file.inode;
         if (command == F_GETLK || command == F_OFD_GETLK) {
             const Lock* held = recorded ? conflict_of(wanted) : nullptr;
-            lock->l_type = held == nullptr ? F_UNLCK : held->exclusive ? F_WRLCK : F_RDLCK;
+            lock->l_type = F_UNLCK;
+            if (held != nullptr) {
+                lock->l_type = held->exclusive ? F_WRLCK : F_RDLCK;
+                lock->l_start = held->begin;
+                lock->l_len = held->end == INT64_MAX ? 0 : held->end - held->begin;
+                lock->l_pid = -1;
+            }
+        } else if (lock->l_type != F_UNLCK &&
+                   !(wanted.exclusive ? file.writable() : file.readable())) {
+            return -EBADF;
         } else if (recorded && lock->l_type == F_UNLCK) {
             unlock(wanted);
         } else if (recorded) {

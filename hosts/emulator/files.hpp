@@ -20,6 +20,7 @@ class OpenFile final : public Description {
     long read(std::span<char> into) override;
     long write(std::string_view bytes) override;
     long status(struct stat& into) const override;
+    [[nodiscard]] std::size_t unread() const override;
 
     long read_at(std::span<char> into, std::int64_t offset) const;
     long write_at(std::string_view bytes, std::int64_t offset);
@@ -44,6 +45,6 @@ class OpenFile final : public Description {
 long control_locks(int descriptor, int command, struct flock* lock);
 
 /// Returns the working directory if it is in the node's tree, and otherwise nothing.
-[[nodiscard]] const std::string& tree_working_directory();
+[[nodiscard]] std::string tree_working_directory();
 
 }  // namespace squall::emulator

@@ -16,7 +16,7 @@ namespace squall::emulator {
 
 namespace {
 
-std::string working_directory;
+std::shared_ptr<Inode> working_directory;  ///< Null outside the tree.
 
 class Device final : public Description {
   public:
@@ -44,23 +44,33 @@ class Device final : public Description {
 struct Place {
     long error = 0;
     std::string real{};               ///< The absolute path, if it lies outside the tree.
-    std::shared_ptr<Inode> parent{};  ///< Null for the root.
+    std::shared_ptr<Inode> parent{};  ///< Null for the root, and if the name is "." or "..".
     std::string name{};
     std::shared_ptr<Inode> inode{};  ///< Null if the parent has no such entry.
+    bool ends_with_slash = false;
 
     /// Returns the error of a call that needs an existing file.
     [[nodiscard]] long missing() const {
-        return error != 0 ? error : real.empty() && !inode ? -ENOENT : 0;
+        return error != 0                             ? error
+               : !real.empty()                        ? 0
+               : !inode                               ? -ENOENT
+               : ends_with_slash && !inode->directory ? -ENOTDIR
+                                                      : 0;
     }
 };
 
+bool is_removed(const Inode& directory) {
+    return directory.parent == nullptr && &directory != &root_directory();
+}
+
 std::string current_directory() {
-    std::string text(PATH_MAX, '\0');
-    if (working_directory.empty()) {
-        text.resize(static_cast<std::size_t>(
-            std::max(kernel(SYS_getcwd, text.data(), text.size()) - 1, 0L)));
+    if (working_directory) {
+        return working_directory->path();
     }
-    return working_directory.empty() ? text : working_directory;
+    std::string text(PATH_MAX, '\0');
+    text.resize(
+        static_cast<std::size_t>(std::max(kernel(SYS_getcwd, text.data(), text.size()) - 1, 0L)));
+    return text;
 }
 
 /// The number of processors and the limits of control groups would change the number of threads.
@@ -69,8 +79,9 @@ bool is_hidden(std::string_view path) {
            path.starts_with("/sys/");
 }
 
-Place walk(const std::string& absolute) {
-    Place place;
+/// The path begins with a slash, which stands for `start` if there is one.
+Place walk(const std::string& absolute, std::shared_ptr<Inode> start = nullptr) {
+    Place place{.inode = std::move(start)};
     std::size_t depth = 0;  // Of the real directories that the path has entered.
     for (std::size_t begin = 1, end = 0; begin <= absolute.size(); begin = end + 1) {
         end = std::min(absolute.find('/', begin), absolute.size());
@@ -79,15 +90,19 @@ Place walk(const std::string& absolute) {
         if (name.size() > NAME_MAX) {
             return {.error = -ENAMETOOLONG};
         }
-        if (inside && (place.inode ? !place.inode->directory : !name.empty())) {
+        if (inside && !name.empty() && !(place.inode && place.inode->directory)) {
             return {.error = place.inode ? -ENOTDIR : -ENOENT};
         }
-        if (name.empty() || name == ".") {
+        if (name.empty() || (name == "." && !inside)) {
             continue;
         }
-        if (inside && name == "..") {
-            Inode* above = place.inode->parent;
-            place = {.inode = above == nullptr ? nullptr : above->shared_from_this()};
+        if (inside && (name == "." || name == "..")) {
+            Inode* next = name == "." ? place.inode.get() : place.inode->parent;
+            if (next == nullptr) {
+                return is_removed(*place.inode) ? Place{.error = -ENOENT}
+                                                : walk("/." + absolute.substr(end));
+            }
+            place = {.name = name, .inode = next->shared_from_this()};
         } else if (inside) {
             place = {.parent = place.inode, .name = name, .inode = place.inode->find(name)};
         } else if (depth == 0 && name == tree_root.substr(1)) {
@@ -97,6 +112,7 @@ Place walk(const std::string& absolute) {
         }
     }
     if (place.parent || place.inode) {
+        place.ends_with_slash = absolute.ends_with('/');
         return place;
     }
     return is_hidden(absolute) ? Place{.error = -ENOENT} : Place{.real = absolute};
@@ -107,13 +123,14 @@ Place resolve(int directory, const char* path) {
         return {.error = path == nullptr ? -EFAULT : -ENOENT};
     }
     if (*path == '/' || directory == AT_FDCWD) {
-        return walk(*path == '/' ? path : current_directory() + "/" + path);
+        return *path == '/' ? walk(path)
+                            : walk((working_directory ? "" : current_directory()) + "/" + path,
+                                   working_directory);
     }
     Place place;
     const auto relative = [&](OpenFile& file) -> long {
-        place = walk(file.path() + "/" + path);
-        return file.inode && !file.inode->parent && file.inode.get() != &root_directory() ? -ENOENT
-                                                                                          : 0;
+        place = walk((file.inode ? "" : file.path()) + "/" + path, file.inode);
+        return 0;
     };
     const long error = with<OpenFile>(directory, relative, -ENOTDIR);
     return error != 0 ? Place{.error = error} : place;
@@ -168,7 +185,10 @@ long open_at(int directory, const char* path, int flags, mode_t mode) {
         return place.error != 0 ? place.error : open_real(place.real, flags);
     }
     const bool creates = (flags & O_CREAT) != 0;
-    if (place.inode ? creates && (flags & O_EXCL) != 0 : !creates) {
+    if (creates ? place.parent && place.ends_with_slash : place.missing() != 0) {
+        return creates ? -EISDIR : place.missing();
+    }
+    if (place.inode ? creates && (flags & O_EXCL) != 0 : is_removed(*place.parent)) {
         return place.inode ? -EEXIST : -ENOENT;
     }
     if (!place.inode) {
@@ -216,6 +236,9 @@ long make_directory_at(int directory, const char* path) {
     if (!place.real.empty()) {
         refuse_change(place.real);
     }
+    if (is_removed(*place.parent)) {
+        return -ENOENT;
+    }
     place.parent->create(place.name, true);
     return 0;
 }
@@ -241,6 +264,9 @@ long unlink_at(int directory, const char* path, int flags) {
     if (place.inode->directory != (flags == AT_REMOVEDIR)) {
         return place.inode->directory ? -EISDIR : -ENOTDIR;
     }
+    if (place.name == "." || place.name == "..") {
+        return place.name == "." ? -EINVAL : -ENOTEMPTY;
+    }
     if (is_fixed(place) || !place.inode->entries.empty()) {
         return is_fixed(place) ? -EBUSY : -ENOTEMPTY;
     }
@@ -260,20 +286,27 @@ long rename_at(
     require_flags(flags, RENAME_NOREPLACE);
     const Place from = resolve(from_directory, from_path);
     const Place to = resolve(to_directory, to_path);
-    if (const long error = from.error != 0 ? from.error
-                           : to.error != 0 ? to.error
-                                           : changeable(from);
-        error != 0) {
-        return error;
+    if (from.error != 0 || to.error != 0) {
+        return from.error != 0 ? from.error : to.error;
+    }
+    if (from.inode && !from.parent) {
+        return -EBUSY;
+    }
+    if (to.inode && !to.parent) {
+        return flags != 0 ? -EEXIST : -EBUSY;
+    }
+    if (!from.inode || (to.parent && is_removed(*to.parent))) {
+        return from.inode ? -ENOENT : changeable(from);
     }
     if (!to.real.empty()) {
         refuse_change(to.real);
     }
-    if (is_fixed(from) || !to.parent || to.parent->persistence != from.inode->persistence) {
-        return is_fixed(from) || !to.parent ? -EBUSY : -EXDEV;
+    if (is_fixed(from) || to.parent->persistence != from.inode->persistence) {
+        return is_fixed(from) ? -EBUSY : -EXDEV;
     }
-    if (to.inode && (flags != 0 || to.inode == from.inode)) {
-        return flags != 0 ? -EEXIST : 0;
+    const bool misnamed = !from.inode->directory && (from.ends_with_slash || to.ends_with_slash);
+    if ((to.inode && flags != 0) || misnamed || to.inode == from.inode) {
+        return to.inode && flags != 0 ? -EEXIST : misnamed ? -ENOTDIR : 0;
     }
     if (contains(*from.inode, to.parent.get()) ||
         (to.inode && contains(*to.inode, from.parent.get()))) {
@@ -282,8 +315,8 @@ long rename_at(
     if (to.inode && to.inode->directory != from.inode->directory) {
         return to.inode->directory ? -EISDIR : -ENOTDIR;
     }
-    if (to.inode && !to.inode->entries.empty()) {
-        return -ENOTEMPTY;
+    if (to.inode && (is_fixed(to) || !to.inode->entries.empty())) {
+        return is_fixed(to) ? -EBUSY : -ENOTEMPTY;
     }
     from.inode->move_to(*to.parent, to.name);
     return 0;
@@ -299,14 +332,14 @@ long truncate_path(const char* path, std::int64_t size) {
     return 0;
 }
 
-long change_directory(const char* path) {
-    const Place place = resolve(AT_FDCWD, path);
+long change_directory(int directory, const char* path) {
+    const Place place = resolve(directory, path);
     const long error = !place.real.empty()      ? kernel(SYS_chdir, place.real.c_str())
                        : place.missing() != 0   ? place.missing()
                        : place.inode->directory ? 0
                                                 : -ENOTDIR;
     if (error == 0) {
-        working_directory = place.inode ? place.inode->path() : "";
+        working_directory = place.inode;
     }
     return error;
 }
@@ -342,8 +375,8 @@ void add_attribute_calls() {
 
 }  // namespace
 
-const std::string& tree_working_directory() {
-    return working_directory;
+std::string tree_working_directory() {
+    return working_directory ? working_directory->path() : "";
 }
 
 void add_path_calls() {
@@ -378,16 +411,13 @@ void add_path_calls() {
     });
     on(SYS_rename, [](Path from, Path to) { return rename_at(AT_FDCWD, from, AT_FDCWD, to, 0); });
     on(SYS_truncate, truncate_path);
-    on(SYS_chdir, change_directory);
-    on(SYS_fchdir, [](int descriptor) {
-        return with<OpenFile>(
-            descriptor,
-            [](OpenFile& file) { return change_directory(file.path().c_str()); },
-            -ENOTDIR);
-    });
+    on(SYS_chdir, [](Path path) { return change_directory(AT_FDCWD, path); });
+    on(SYS_fchdir, [](int descriptor) { return change_directory(descriptor, "."); });
     on(SYS_getcwd, [](char* into, std::size_t size) -> long {
         const std::string path = current_directory() + '\0';
-        return path.size() > size ? -ERANGE : static_cast<long>(path.copy(into, size));
+        return working_directory && is_removed(*working_directory) ? -ENOENT
+               : path.size() > size                                ? -ERANGE
+                                    : static_cast<long>(path.copy(into, size));
     });
     on(SYS_statfs, [](Path path, struct statfs* into) {
         const long error = access_at(AT_FDCWD, path, F_OK);

@@ -74,6 +74,10 @@ long with_socket(int descriptor, const auto& use) {
 
 long with_address(int descriptor, const sockaddr* raw, socklen_t size, const auto& use) {
     return with_socket(descriptor, [&](Socket& socket) -> long {
+        if (socket.family == AF_INET ? size < sizeof(sockaddr_in)
+                                     : size < sizeof(sa_family_t) || size > sizeof(sockaddr_un)) {
+            return -EINVAL;
+        }
         if (raw->sa_family != socket.family) {
             return -EAFNOSUPPORT;
         }

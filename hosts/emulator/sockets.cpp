@@ -84,10 +84,7 @@ Socket::~Socket() {
     options[{SOL_SOCKET, SO_LINGER}].copy(word_cast<char*>(&lingering), sizeof(lingering));
     const bool aborts = !received_.empty() || state == State::connecting ||
                         (lingering.l_onoff != 0 && lingering.l_linger == 0 && family == AF_INET);
-    // Connections that were never accepted are reset like those that were never established.
-    for (const std::shared_ptr<Socket>& waiting : backlog_) {
-        waiting->state = waiting->state == State::connected ? State::connecting : waiting->state;
-    }
+    reset_backlog();
     if (state == State::connecting || (state == State::connected && aborts)) {
         tell(Signal::reset);
     } else if (state == State::connected && (!output_ended_ || family == AF_UNIX)) {
@@ -98,6 +95,18 @@ Socket::~Socket() {
     }
     connections.erase(connection_);
     std::erase(bound_sockets, this);
+}
+
+/// Connections that were never accepted are reset like those that were never established.
+void Socket::reset_backlog() {
+    for (const std::shared_ptr<Socket>& waiting : std::exchange(backlog_, {})) {
+        waiting->state = waiting->state == State::connected ? State::connecting : waiting->state;
+    }
+}
+
+bool Socket::has_option(int name) const {
+    const auto found = options.find({SOL_SOCKET, name});
+    return found != options.end() && found->second.find_first_not_of('\0') != std::string::npos;
 }
 
 long Socket::status(struct stat& into) const {
@@ -129,13 +138,13 @@ long Socket::bind(Address address) {
         return is_own(address.host) ? -EINVAL : -EADDRNOTAVAIL;
     }
     const auto taken = [&](const Socket* other) {
-        const bool shared =
-            options.contains({SOL_SOCKET, SO_REUSEADDR}) && other->state != State::listening;
+        const bool shared = family == AF_INET && has_option(SO_REUSEADDR) &&
+                            other->has_option(SO_REUSEADDR) && other->state != State::listening;
         return !shared && overlap(other->local, address);
     };
     address.port = address.port == 0 && family == AF_INET ? choose_port() : address.port;
     if (std::ranges::any_of(bound_sockets, taken)) {
-        if (options.contains({SOL_SOCKET, SO_REUSEPORT})) {
+        if (has_option(SO_REUSEPORT)) {
             unsupported("for a second socket on one port");
         }
         return -EADDRINUSE;
@@ -165,7 +174,7 @@ Socket* Socket::admit(int family, const Address& to, const Address& from) {
             accepted.local = to;
             accepted.remote = from;
             accepted.options = listener->options;
-            ++listener->changes;
+            ++listener->arrivals;
             return &accepted;
         }
     }
@@ -197,6 +206,7 @@ void Socket::attach(const std::string& peer, const std::string& connection) {
 
 long Socket::dial(const Address& address) {
     remote = address;
+    input_ended_ = output_ended_ = peer_closed_ = false;
     if (family == AF_INET) {
         remote.host = address.host == INADDR_ANY ? INADDR_LOOPBACK : address.host;
         local.port = bound_ ? local.port : choose_port();
@@ -207,7 +217,10 @@ long Socket::dial(const Address& address) {
         if (Socket* accepted = admit(family, remote, local)) {
             pair_with(*accepted);
         } else if (family == AF_UNIX) {
-            return -ENOENT;
+            const auto named = [this](const Socket* other) { return other->local == remote; };
+            return remote.path.starts_with('\0') || std::ranges::any_of(bound_sockets, named)
+                       ? -ECONNREFUSED
+                       : -ENOENT;
         } else {
             state = State::connecting;
             hear(Signal::reset, {});
@@ -254,31 +267,36 @@ long Socket::connect(const Address& address) {
 }
 
 long Socket::shutdown(int how) {
-    if (state == State::listening) {
-        // Servers wake the thread that accepts in this way.
-        state = how == SHUT_WR ? state : State::fresh;
-        ++changes;
-        return 0;
-    }
-    if (state != State::connected || (family == AF_INET && input_ended_ && output_ended_)) {
-        return -ENOTCONN;
-    }
-    input_ended_ = input_ended_ || how != SHUT_WR;
-    if (how != SHUT_RD && !std::exchange(output_ended_, true)) {
-        tell(Signal::close);
-    }
-    if (const auto twin = twin_.lock(); twin && family == AF_UNIX && how != SHUT_WR) {
-        static_cast<Socket&>(*twin).output_ended_ = true;
+    if (how < SHUT_RD || how > SHUT_RDWR || state == State::connecting) {
+        return how < SHUT_RD || how > SHUT_RDWR ? -EINVAL : -ENOTCONN;
     }
     ++changes;
-    return 0;
+    if (state == State::listening) {
+        // Servers wake the thread that accepts in this way.
+        if (how != SHUT_WR) {
+            state = State::fresh;
+            reset_backlog();
+        }
+        return 0;
+    }
+    const bool connected = state == State::connected;
+    input_ended_ = input_ended_ || how != SHUT_WR;
+    if (how != SHUT_RD && !std::exchange(output_ended_, true) && connected) {
+        tell(Signal::close);
+    }
+    if (const auto twin = twin_.lock(); twin && family == AF_UNIX) {
+        static_cast<Socket&>(*twin).output_ended_ |= how != SHUT_WR;
+        ++twin->changes;
+    }
+    state = family == AF_INET && output_ended_ && peer_closed_ ? State::ended : state;
+    return connected || family == AF_UNIX ? 0 : -ENOTCONN;
 }
 
 long Socket::receive(std::span<char> into, int call_flags) {
     require_flags(call_flags,
                   MSG_DONTWAIT | MSG_PEEK | MSG_WAITALL | MSG_NOSIGNAL | MSG_CMSG_CLOEXEC);
     if (state == State::fresh || state == State::listening) {
-        return -ENOTCONN;
+        return family == AF_UNIX ? -EINVAL : input_ended_ ? 0 : -ENOTCONN;
     }
     const std::size_t wanted =
         (call_flags & MSG_WAITALL) != 0 ? into.size() : std::min<std::size_t>(into.size(), 1);
@@ -304,6 +322,9 @@ long Socket::send(std::string_view bytes, int call_flags) {
     if (const int pending = family == AF_INET ? std::exchange(error, 0) : 0;
         pending != 0 && pending != EPIPE) {
         return -pending;
+    }
+    if (state != State::connected && family == AF_UNIX) {
+        return -ENOTCONN;
     }
     if (state != State::connected || output_ended_) {
         return (call_flags & MSG_NOSIGNAL) != 0 ? -EPIPE : broken_pipe();
@@ -335,18 +356,24 @@ void Socket::hear(Signal signal, std::string_view bytes) {
     if (state == State::ended) {
         return;
     }
-    ++changes;
+    if (signal == Signal::data && input_ended_ && output_ended_) {
+        // TCP aborts a connection whose data nobody will read.
+        signal = Signal::reset;
+        tell(signal);
+    }
+    ++(signal == Signal::data ? arrivals : changes);
     if (signal == Signal::connected) {
         state = State::connected;
     } else if (signal == Signal::data) {
         received_ += bytes;
     } else if (signal == Signal::close) {
         input_ended_ = peer_closed_ = true;
+        state = family == AF_INET && output_ended_ ? State::ended : state;
     } else {
         error = state == State::connecting          ? ECONNREFUSED
                 : peer_closed_ && family == AF_INET ? EPIPE
                                                     : ECONNRESET;
-        state = State::ended;
+        state = family == AF_INET ? State::ended : state;
         input_ended_ = output_ended_ = true;
     }
 }

@@ -76,6 +76,8 @@ class Socket final : public Description {
   private:
     [[nodiscard]] Nanos deadline(int option) const;
     [[nodiscard]] long dial(const Address& address);
+    [[nodiscard]] bool has_option(int name) const;
+    void reset_backlog();
     void tell(Signal signal, std::string_view bytes = {});
 
     bool bound_ = false;

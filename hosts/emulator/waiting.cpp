@@ -36,15 +36,17 @@ class PipeEnd final : public Description {
     ~PipeEnd() override {
         if (other != nullptr) {
             other->other = nullptr;
+            ++other->changes;
         }
-        wake_other();
     }
 
     long read(std::span<char> into) override {
         if (!into.empty() && !await(POLLIN | POLLHUP)) {
             return -EAGAIN;
         }
-        wake_other();
+        if (other != nullptr && other->events() == 0) {
+            ++other->departures;
+        }
         return take_bytes(*bytes_, into);
     }
 
@@ -58,7 +60,7 @@ class PipeEnd final : public Description {
             *bytes_ += part;
             bytes.remove_prefix(part.size());
             done += std::ssize(part);
-            wake_other();
+            ++other->arrivals;
         }
         return done > 0 || bytes.empty() ? done : -EAGAIN;
     }
@@ -77,12 +79,6 @@ class PipeEnd final : public Description {
 
   private:
     static constexpr std::size_t capacity = std::size_t{64} << 10U;
-
-    void wake_other() const {
-        if (other != nullptr) {
-            ++other->changes;
-        }
-    }
 
     std::shared_ptr<std::string> bytes_;
 };
@@ -116,6 +112,7 @@ class Counter : public Description {
         }
         const std::uint64_t taken = semaphore_ ? 1 : count_;
         count_ -= taken;
+        ++departures;
         std::memcpy(into.data(), &taken, sizeof(taken));
         return sizeof(taken);
     }
@@ -130,11 +127,13 @@ class Counter : public Description {
             return -EAGAIN;
         }
         count_ += added;
-        ++changes;
+        ++arrivals;
         return sizeof(added);
     }
 
-    [[nodiscard]] unsigned events() const override { return POLLOUT | (count_ > 0 ? POLLIN : 0U); }
+    [[nodiscard]] unsigned events() const override {
+        return (count_ < UINT64_MAX - 1 ? POLLOUT : 0U) | (count_ > 0 ? POLLIN : 0U);
+    }
 
   protected:
     std::uint64_t count_;
@@ -174,7 +173,7 @@ class Timer final : public Counter {
         if (time <= now()) {
             const Nanos expirations = interval_ == 0 ? 1 : 1 + (now() - time) / interval_;
             count_ += static_cast<std::uint64_t>(expirations);
-            ++changes;
+            ++arrivals;
             time += expirations * interval_;
         }
         if (time > now()) {
@@ -199,6 +198,9 @@ class Epoll final : public Description {
         if (&target == this || dynamic_cast<OpenFile*>(&target) != nullptr) {
             return &target == this ? -EINVAL : -EPERM;
         }
+        if (operation == EPOLL_CTL_ADD && reaches_this(target)) {
+            return -ELOOP;
+        }
         if ((operation == EPOLL_CTL_ADD) != (found == watches_.end())) {
             return operation == EPOLL_CTL_ADD ? -EEXIST : -ENOENT;
         }
@@ -219,7 +221,7 @@ class Epoll final : public Description {
         for (; watch != watches_.end() && count < into.size(); ++watch) {
             if (const unsigned ready = watch->ready(); ready != 0) {
                 into[count++] = {ready, watch->event.data};
-                watch->reported = watch->target->changes;
+                watch->reported = watch->wakes();
                 watch->armed = (watch->event.events & EPOLLONESHOT) == 0;
             }
         }
@@ -241,16 +243,31 @@ class Epoll final : public Description {
         std::uint64_t reported = 0;
         bool armed = true;
 
+        [[nodiscard]] std::uint64_t wakes() const {
+            return target->changes +
+                   ((event.events & (EPOLLIN | EPOLLRDNORM)) != 0 ? target->arrivals : 0) +
+                   ((event.events & (EPOLLOUT | EPOLLWRNORM)) != 0 ? target->departures : 0);
+        }
+
         [[nodiscard]] unsigned ready() const {
             if (!armed || alive.expired()) {
                 return 0;
             }
             // A nested epoll counts no changes, so it is reported whenever it is ready.
-            const bool old = (event.events & EPOLLET) != 0 && reported == target->changes &&
+            const bool old = (event.events & EPOLLET) != 0 && reported == wakes() &&
                              typeid(*target) != typeid(Epoll);
             return old ? 0 : visible_events(*target, event.events);
         }
     };
+
+    /// In a cycle, `events` would never return.
+    [[nodiscard]] bool reaches_this(const Description& from) const {
+        const auto* epoll = dynamic_cast<const Epoll*>(&from);
+        return epoll == this || (epoll != nullptr &&
+                                 std::ranges::any_of(epoll->watches_, [this](const Watch& watch) {
+                                     return !watch.alive.expired() && reaches_this(*watch.target);
+                                 }));
+    }
 
     std::vector<Watch> watches_;
 };
