@@ -21,6 +21,7 @@ namespace {
 struct BisectFlags {
     compare::work::BisectOptions options;
     request::Request plan;
+    std::string tier;
 };
 
 int run_bisect(const BisectFlags& flags) {
@@ -41,11 +42,23 @@ int run_bisect(const BisectFlags& flags) {
     if (system != nullptr && !system->abilities().has(Ability::processes)) {
         asked.tier = Tier::simulation;
     }
+    const bool emulates =
+        flags.tier == "sim" && system != nullptr && system->abilities().has(Ability::emulation);
+    if (emulates) {
+        asked.tier = Tier::simulation;
+        if (file.empty() && !asked.has("system")) {
+            asked.add("system", std::string(system->name()));
+        }
+    }
+    if (!flags.tier.empty() && flags.tier != to_string(asked.tier)) {
+        throw UsageError("--tier: bisect has only one tier for this system; leave it out");
+    }
     Plan plan = request::Planner(asked, machine).plan(experiment::fresh_seed(asked));
     plan.heavy_traffic_bytes = 0;  // An unrelated violation must not hide the bisected one.
     const std::atomic<int>& stop_requests = watch_stop_signals();
     os::live_under_a_reaper();
     compare::work::BisectOptions options = flags.options;
+    options.emulates = emulates;
     options.repository = asked.has("library") ? asked.text("library") : ".";
     try {
         return compare::work::bisect(options, plan, stop_requests);
@@ -81,6 +94,12 @@ void add_bisect_command(CLI::App& app, Command* chosen) {
                      "Maximum number of real clusters in parallel; default: by the CPU load for a "
                      "plan of a search, else 1")
         ->check(CLI::Range(1, 256));
+    command
+        ->add_option(
+            "--tier",
+            flags->tier,
+            "sim runs your program or service unchanged in the simulator; default: process")
+        ->check(CLI::IsMember({"sim", "process"}));
     command->add_option("--out", flags->options.out, "New directory; default: one under runs/");
     command->callback([chosen, flags] { *chosen = [flags] { return run_bisect(*flags); }; });
 }

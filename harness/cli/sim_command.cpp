@@ -8,6 +8,7 @@
 #include "harness/cli/stop_signals.hpp"
 #include "harness/cli/typed_values.hpp"
 #include "harness/jobs/campaign/work/report_run.hpp"
+#include "harness/jobs/experiment/election_time.hpp"
 #include "harness/jobs/experiment/this_machine.hpp"
 #include "harness/support/exit_code.hpp"
 #include "harness/support/os/reaper.hpp"
@@ -31,13 +32,15 @@ int run(SimOptions options, const CLI::App& command) {
     }
     watch_for_aborts();
     const std::uint64_t seed = experiment::fresh_seed(options.plan);
-    const request::Planner planner(options.plan, experiment::this_machine());
-    const Plan first = planner.plan(seed);
-    if (first.starts_programs(Tier::simulation)) {
+    request::Planner planner(options.plan, experiment::this_machine());
+    if (planner.common().starts_programs(Tier::simulation)) {
         static_cast<void>(watch_stop_signals());
         os::live_under_a_reaper();
     }
     experiment::require_new_directory(many.out);
+    std::optional<experiment::FailedCalibration> unused;
+    experiment::calibrate(planner, {}, unused);
+    const Plan first = planner.plan(seed);
     campaign::Simulator simulator;
     const auto execute = [&](const Plan& plan, const campaign::TrialOptions& wanted) {
         now_simulating(plan.seed);

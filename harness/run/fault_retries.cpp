@@ -60,7 +60,7 @@ std::vector<nemesis::PlannedFault> retry_schedule(const Plan& plan,
          .duplicates = plan.has(Ability::duplicates),
          .rot = false,
          .episode = true,
-         .declared = declared ? plan.host_faults : std::span<const std::string>()});
+         .declared = declared ? plan.declared_faults() : std::span<const std::string>()});
 }
 
 }  // namespace

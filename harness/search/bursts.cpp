@@ -158,7 +158,8 @@ class BurstWriter {
     void shape_variant(PlannedFault& fault) {
         shape_targets(fault);
         fault.shape += ':';
-        fault.shape += draws_.one_of(nemesis::declared_variants(plan_.host_faults, fault.name));
+        fault.shape +=
+            draws_.one_of(nemesis::declared_variants(plan_.declared_faults(), fault.name));
         // A stall does harm mostly through the faults that come while it lasts.
         fault.duration *= fault.name == "stall" && draws_.percent(40) ? 3 : 1;
     }
@@ -244,7 +245,7 @@ class BurstWriter {
                                            .episode = true,
                                            .reboot_after_errors = true,
                                            .wide = true,
-                                           .declared = plan_.host_faults});
+                                           .declared = plan_.declared_faults()});
         const Duration shift = steps.empty() ? Duration{} : timing.at - steps.front().at;
         for (PlannedFault& step : steps) {
             step.at += shift;

@@ -113,8 +113,10 @@ void begin_life(Json message) {
             .addresses = {}};
     program["addresses"].for_each(
         [](std::string_view node, Json address) { self.addresses.emplace(node, address.text()); });
-    body["files"].for_each(
-        [](std::string_view name, Json bytes) { load_disk_file(name, bytes.bytes()); });
+    body["files"].for_each([](std::string_view name, Json file) {
+        load_disk_file(
+            name, file["base64"].bytes(), static_cast<std::int64_t>(file["size"].number()));
+    });
     program["config"].for_each([](std::string_view name, Json bytes) {
         load_config_file(Json(name).bytes(), bytes.bytes());
     });
@@ -164,13 +166,16 @@ Nanos read_step() {
         if (self.name.empty()) {
             continue;
         }
-        if (can_hand_over) {
+        // Nothing listens yet, so connections are refused now and need not be seen again.
+        if (can_hand_over && !message["conn"].present()) {
             first_input.append(line).append("\n");
         }
         if (control && type == "step") {
             return static_cast<Nanos>(body["now"].number());
         }
+        const bool could_hand_over = can_hand_over;
         receive(line, message, body, type);
+        can_hand_over = could_hand_over;
     }
 }
 

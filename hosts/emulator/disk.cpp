@@ -279,7 +279,7 @@ Inode& root_directory() {
     return *root;
 }
 
-void load_disk_file(std::string_view flat_name, std::string_view bytes) {
+void load_disk_file(std::string_view flat_name, std::string_view bytes, std::int64_t size) {
     const std::size_t colon = flat_name.find(':');
     const std::size_t at = flat_name.find('@');
     const std::size_t begin = colon == std::string::npos ? 0 : colon + 1;
@@ -288,6 +288,7 @@ void load_disk_file(std::string_view flat_name, std::string_view bytes) {
                            : loaded_directory(Json(flat_name.substr(at + 1)).number());
     if (!child->directory) {
         child->store(0, bytes);
+        kernel(SYS_ftruncate, child->memory_file, child->size = size);
     }
     loaded_directory(begin == 0 ? 0 : Json(flat_name).number())
         ->attach(unescaped(flat_name.substr(begin, at - begin)), child);

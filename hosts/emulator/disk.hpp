@@ -81,7 +81,8 @@ class Inode : public std::enable_shared_from_this<Inode> {
 
 [[nodiscard]] Inode& root_directory();
 
-void load_disk_file(std::string_view flat_name, std::string_view bytes);
+/// Zeros follow the bytes up to `size`.
+void load_disk_file(std::string_view flat_name, std::string_view bytes, std::int64_t size);
 void load_config_file(const std::string& name, std::string_view bytes);
 /// A program numbers its trace by those that exist, but never reads them.
 void load_earlier_trace(const std::string& name);

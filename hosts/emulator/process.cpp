@@ -1,6 +1,8 @@
 // The process and its machine: exit and exec, identity, entropy and limits. The machine has two
 // processors in every run.
 #include <algorithm>
+#include <cstdio>
+#include <cstdlib>
 #include <cstring>
 #include <sys/prctl.h>
 #include <sys/resource.h>
@@ -171,3 +173,15 @@ void add_process_calls() {
 }
 
 }  // namespace squall::emulator
+
+/// The C library's version ignores $TMPDIR, and /tmp lies outside the node's tree.
+extern "C" [[gnu::visibility("default")]] FILE* tmpfile() {
+    const char* directory = std::getenv("TMPDIR");  // NOLINT(concurrency-mt-unsafe)
+    std::string path = std::string(directory == nullptr ? P_tmpdir : directory) + "/tmpfXXXXXX";
+    const int descriptor = mkstemp(path.data());
+    return descriptor < 0 || unlink(path.c_str()) != 0 ? nullptr : fdopen(descriptor, "w+");
+}
+
+extern "C" [[gnu::visibility("default")]] FILE* tmpfile64() {
+    return tmpfile();
+}

@@ -179,6 +179,9 @@ long get_option(int descriptor, int level, int name, void* into, socklen_t* size
 }
 
 long set_option(int descriptor, int level, int name, const char* value, socklen_t size) {
+    if (dynamic_cast<Datagrams*>(description_of(descriptor).get()) != nullptr) {
+        return 0;
+    }
     return with_socket(descriptor, [&](Socket& socket) {
         require_option(level, name);
         socket.options[{level, name}].assign(value, size);

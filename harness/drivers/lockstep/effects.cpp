@@ -294,7 +294,10 @@ Effect read_checked(std::string_view line,
         throw Malformed{"", *problem + "; logs belong on standard error"};
     }
     auto& envelope = std::get<maelstrom::Envelope>(read);
-    require_source(envelope.src);
+    // Maelstrom lets a program forward a request under the name of its client.
+    if (!offer.emulated) {
+        require_source(envelope.src);
+    }
     if (envelope.size != line.size()) {
         throw Malformed{"", "text follows the message on its line"};
     }

@@ -30,10 +30,23 @@ void require_room(const DiskOperation& write, std::uint64_t bytes, std::size_t f
     }
 }
 
-void add_file_json(std::string& object, const std::string& name, std::string_view bytes) {
+void add_file_json(std::string& object,
+                   const std::string& name,
+                   std::string_view bytes,
+                   bool sparse) {
     SQUALL_ASSERT(object.ends_with('}'));
     object.pop_back();
     object.append(object.size() > 1 ? "," : "").append(nlohmann::json(name).dump());
+    if (sparse) {
+        static const std::string zeros(4096, '\0');
+        const std::size_t size = bytes.size();
+        while (bytes.ends_with(zeros)) {
+            bytes.remove_suffix(zeros.size());
+        }
+        object +=
+            fmt::format(R"(:{{"size":{},"base64":"{}"}}}})", size, services::to_base64(bytes));
+        return;
+    }
     // Base64 needs no escapes, and the serializer would inspect every letter.
     object.append(":\"").append(services::to_base64(bytes)).append("\"}");
 }
@@ -52,10 +65,10 @@ HostedFiles::HostedFiles(raft::storage::Disk& disk, bool strict_names, bool unsy
     }
 }
 
-std::string HostedFiles::to_json() const {
+std::string HostedFiles::to_json(bool sparse) const {
     std::string json = "{}";
     for (const auto& [name, file] : files_) {
-        add_file_json(json, name, file->read(0, file->size()));
+        add_file_json(json, name, file->read(0, file->size()), sparse);
     }
     return json;
 }

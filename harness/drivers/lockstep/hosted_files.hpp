@@ -19,8 +19,12 @@ void require_room(const DiskOperation& write, std::uint64_t bytes, std::size_t f
 /// Throws HostFailure.
 [[noreturn]] void refuse_missing_file(const std::string& name);
 
-/// Adds a file to `object`, the text of the JSON object `files` of a `start`.
-void add_file_json(std::string& object, const std::string& name, std::string_view bytes);
+/// Adds a file to `object`, the text of the JSON object `files` of a `start`. If `sparse`, its
+/// value is an object with its size and without its final zeros, which many programs preallocate.
+void add_file_json(std::string& object,
+                   const std::string& name,
+                   std::string_view bytes,
+                   bool sparse);
 
 class HostedFiles {
   public:
@@ -29,7 +33,7 @@ class HostedFiles {
     HostedFiles(raft::storage::Disk& disk, bool strict_names, bool unsynced_truncation);
 
     /// Returns the field `files` of `start`.
-    [[nodiscard]] std::string to_json() const;
+    [[nodiscard]] std::string to_json(bool sparse = false) const;
 
     [[nodiscard]] FileContents contents() const;
 

@@ -115,6 +115,7 @@ void HostedNode::start(Time now,
         settings += fmt::format(
             "{}{}:{}", settings.empty() ? "" : ",", nlohmann::json(setting).dump(), value);
     }
+    const bool emulated = plan_.has(Ability::emulation);
     life_.start_line =
         line_from_squall(fmt::format(
             R"("type":"start","node_ids":["n{}"],"join":{},"life":{},"seed":{},"now":{},)"
@@ -130,7 +131,7 @@ void HostedNode::start(Time now,
             whole_milliseconds(plan_.timing.election_max),
             plan_.snapshot_interval,
             settings,
-            journaled_ ? journaled_->to_json() : life_.files->to_json(),
+            journaled_ ? journaled_->to_json(emulated) : life_.files->to_json(emulated),
             more_fields)) +
         "\n";
     life_.due = true;

@@ -13,10 +13,10 @@ JournaledFiles::JournaledFiles(sim::VirtualDisk& device, bool strict_names, std:
     device_.hold(*this);
 }
 
-std::string JournaledFiles::to_json() const {
+std::string JournaledFiles::to_json(bool sparse) const {
     std::string json = "{}";
     for (const auto& [name, id] : names_) {
-        add_file_json(json, name, files_.at(id).bytes);
+        add_file_json(json, name, files_.at(id).bytes, sparse);
     }
     return json;
 }

@@ -21,7 +21,7 @@ class JournaledFiles final : public sim::DiskContents {
     JournaledFiles(sim::VirtualDisk& device, bool strict_names, std::uint64_t seed);
 
     /// These three are as in HostedFiles.
-    [[nodiscard]] std::string to_json() const;
+    [[nodiscard]] std::string to_json(bool sparse = false) const;
     [[nodiscard]] FileContents contents() const;
     void execute(const DiskOperation& operation);
 

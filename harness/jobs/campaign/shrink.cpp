@@ -58,8 +58,9 @@ struct ShrinkTask {
     /// run, but is a different defect.
     [[nodiscard]] bool is_unsupported_size(const RunRecord& record) const {
         return record.plan.nodes == 1 && run.observed.plan.nodes > 1 &&
-               record.plan.has(Ability::lockstep) && run.observed.served &&
-               !shrink::served_since(record.events);
+               (record.plan.has(Ability::lockstep) ||
+                (record.plan.has(Ability::emulation) && run.command == "sim")) &&
+               run.observed.served && !shrink::served_since(record.events);
     }
 
     [[nodiscard]] bool fails(const Trial& trial) const {

@@ -18,6 +18,11 @@ bool is_api_code(const ChangedFile& file) {
     return is_code_in(file, {"raft/api/", "raft/maelstrom/"});
 }
 
+bool is_node_code(const ChangedFile& file) {
+    return is_code_in(file,
+                      {"raft/node/", "raft/runtime/", "raft/net/", "raft/storage/system_calls"});
+}
+
 }  // namespace
 
 std::vector<std::string> api_programs_for(const std::vector<ChangedFile>& changes) {
@@ -66,15 +71,18 @@ std::string next_api_program(const std::vector<std::string>& programs,
     return choices[turn % choices.size()];
 }
 
+bool changes_node_program(const std::vector<ChangedFile>& changes) {
+    return std::ranges::any_of(changes, is_node_code);
+}
+
+bool changes_outside_core(const std::vector<ChangedFile>& changes) {
+    return changes_node_program(changes) || std::ranges::any_of(changes, is_api_code);
+}
+
 bool needs_only_processes(const std::vector<ChangedFile>& changes) {
-    const auto unsimulated = [](const ChangedFile& file) {
-        return is_api_code(file) ||
-               is_code_in(
-                   file, {"raft/node/", "raft/runtime/", "raft/net/", "raft/storage/system_calls"});
-    };
-    return std::ranges::any_of(changes, unsimulated) &&
-           std::ranges::all_of(changes, [&](const ChangedFile& file) {
-               return unsimulated(file) || file.path.ends_with(".md");
+    return changes_outside_core(changes) &&
+           std::ranges::all_of(changes, [](const ChangedFile& file) {
+               return is_node_code(file) || is_api_code(file) || file.path.ends_with(".md");
            });
 }
 

@@ -26,6 +26,10 @@ inline constexpr const char* examples_directory = "examples";
                                            bool has_gaps,
                                            std::uint64_t number);
 
+/// Return whether any changed code runs only in raft-node as a whole, or only in whole programs.
+[[nodiscard]] bool changes_node_program(const std::vector<ChangedFile>& changes);
+[[nodiscard]] bool changes_outside_core(const std::vector<ChangedFile>& changes);
+
 /// Returns whether all changed code is outside the simulator. This only divides the budget;
 /// measured coverage decides the verdict.
 [[nodiscard]] bool needs_only_processes(const std::vector<ChangedFile>& changes);

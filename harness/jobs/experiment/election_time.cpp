@@ -11,6 +11,7 @@
 
 #include "harness/drivers/process/run_processes.hpp"
 #include "harness/jobs/experiment/cause.hpp"
+#include "harness/jobs/experiment/hosts.hpp"
 #include "harness/jobs/experiment/partial_run.hpp"
 #include "harness/jobs/experiment/program_model.hpp"
 #include "harness/jobs/experiment/this_machine.hpp"
@@ -142,6 +143,20 @@ RunRecord run_calibration(const Plan& plan,
     return record;
 }
 
+RunRecord simulate_calibration(const Plan& plan) {
+    RunRecord record =
+        Hosts()
+            .run(election_time_plan(plan), {.budget = partial_run_budget}, SelfCheck::never)
+            .simulation.record;
+    if (const Results results = judge_safety(record, partial_run_budget);
+        results.verdict == RunVerdict::invalid) {
+        remark(
+            "squall: warning: the measuring run, which is not stored, has found a violation: {}\n",
+            results.reasons.front().substr(0, results.reasons.front().find('\n')));
+    }
+    return record;
+}
+
 std::string why_unmeasured(const RunRecord& record) {
     if (!record.void_reason.empty()) {
         return "the program could not be run";
@@ -163,10 +178,12 @@ std::string why_unmeasured(const RunRecord& record) {
 
 std::string measure_election_timeout(const Plan& plan,
                                      const ProcessRunOptions& run,
-                                     std::optional<FailedCalibration>& failed) {
+                                     std::optional<FailedCalibration>& failed,
+                                     Tier tier) {
     remark(
         "squall: measuring how long elections take; --election-timeout makes this unnecessary\n");
-    const RunRecord record = run_calibration(plan, run, failed);
+    const RunRecord record =
+        tier == Tier::processes ? run_calibration(plan, run, failed) : simulate_calibration(plan);
     const std::optional<Duration> measured =
         record.void_reason.empty() ? election_time(record.events) : std::nullopt;
     if (!measured) {
@@ -194,7 +211,9 @@ request::Request calibrate(request::Planner& planner,
         return {};
     }
     request::Request measured = request::measured_options(
-        asked, planner.common(), measure_election_timeout(planner.common(), run, failed));
+        asked,
+        planner.common(),
+        measure_election_timeout(planner.common(), run, failed, asked.tier));
     planner = {asked.add(measured), this_machine()};
     return measured;
 }

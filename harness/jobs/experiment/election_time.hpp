@@ -31,10 +31,12 @@ struct FailedCalibration {
 
 /// Runs that plan, for a few failovers or at most 30 s. Reports the election timeout and
 /// returns it in seconds, as a value for the option; if no failover happened, that is the plan's
-/// own. The caller lives under a reaper, and must report `failed` if that is set.
+/// own. The caller lives under a reaper, and must report `failed` if that is set. A simulation only
+/// warns of a violation.
 [[nodiscard]] std::string measure_election_timeout(const Plan& plan,
                                                    const ProcessRunOptions& run,
-                                                   std::optional<FailedCalibration>& failed);
+                                                   std::optional<FailedCalibration>& failed,
+                                                   Tier tier = Tier::processes);
 
 /// Gives the planner a measured election timeout if it lacks one. Returns the added options.
 request::Request calibrate(request::Planner& planner,

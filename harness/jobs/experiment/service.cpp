@@ -47,7 +47,7 @@ void require_package(const fs::path& file) {
             continue;
         }
         const std::string command =
-            source == "debian"
+            source.starts_with("debian")
                 ? "sudo apt-get install " + package
                 : fmt::format(
                       "micromamba create -p ~/{0} -c {1} {0} && export PATH=~/{0}/bin:$PATH",

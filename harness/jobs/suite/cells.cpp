@@ -49,7 +49,7 @@ class Expander {
             Request asked = Request{.tier = tier}.add(program.request).add(matrix.request);
             if (!program.missing.empty()) {
                 leave_out(fmt::format("{}/{}", to_string(tier), system), program.missing);
-            } else if (matrix.search && tier == Tier::processes) {
+            } else if (matrix.search && (tier == Tier::processes || program.emulated)) {
                 add_searches(matrix, program, asked.erase("swarm"));
             } else if (asked.has("swarm")) {
                 add_swarms(matrix, program, asked);
@@ -127,7 +127,7 @@ class Expander {
                     const Profile& profile,
                     Request asked) {
         const request::Given* nodes = asked.find(asked.has("node-count") ? "node-count" : "nodes");
-        std::vector<std::string> parts{"process",
+        std::vector<std::string> parts{to_string(asked.tier),
                                        program.name == Plan().system ? "" : program.name,
                                        "search",
                                        request::workload_named(asked.text("workload")),
@@ -136,7 +136,7 @@ class Expander {
                                        asked.text("bug")};
         std::erase(parts, "");
         Cell cell{.name = fmt::format("{}", fmt::join(parts, "/")),
-                  .tier = Tier::processes,
+                  .tier = asked.tier,
                   .swarm = true,
                   .like = {},
                   .request = asked.add("workload", program.plan.workload, Rank::preset),
@@ -159,7 +159,7 @@ class Expander {
         if (std::ranges::count(classes, "upgrade") == 0) {
             cell.request.erase("upgrade-from").erase("rollback");
         }
-        if (!asked.has("time-limit")) {
+        if (!asked.has("time-limit") && cell.tier == Tier::processes) {
             constexpr int usual_timeouts = 20;
             cell.run_s = history::to_seconds(usual_timeouts * cell.like.timing.election_max) +
                          around_a_run_s;
@@ -213,8 +213,10 @@ class Expander {
         const systems::Machine& machine = context_.machine;
         const systems::System& system = *systems::find_system(program.plan.system);
         const bool simulated = cell.tier == Tier::simulation;
-        if (!system.abilities().has(simulated ? Ability::simulation : Ability::processes)) {
-            return simulated ? "your own programs cannot be simulated without host = true"
+        if (!(simulated && program.emulated) &&
+            !system.abilities().has(simulated ? Ability::simulation : Ability::processes)) {
+            return simulated ? "your own programs cannot be simulated without host = true or "
+                               "emulate = true"
                              : "a host runs only in the simulator";
         }
         const std::string workload = request::workload_named(cell.request.text("workload"));

@@ -230,12 +230,17 @@ void MatrixReader::read_systems(TomlFields& fields, Matrix& matrix) const {
                                     suggestion(name.text, known)));
         }
         if (matrix.request.has("swarm") && std::ranges::count(matrix.tiers, Tier::simulation) > 0 &&
+            !program->emulated &&
             !systems::find_system(program->plan.system)->abilities().has(Ability::simulation)) {
             fields.fail(
                 name,
-                std::string("a swarm is for raft-node, or for a program that is a host") +
+                std::string("a swarm is for raft-node, or for a program that is a host or has "
+                            "emulate = true") +
                     (matrix.search ? R"(; to search on real processes, set tiers = ["process"])"
                                    : ""));
+        }
+        if (program->emulated && matrix.request.has("swarm") && !matrix.search) {
+            fields.fail(name, "an emulated program has no swarm; set search = true instead");
         }
         matrix.systems.push_back(name.text);
     }

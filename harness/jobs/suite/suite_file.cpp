@@ -195,7 +195,14 @@ void read_system(TomlFields& fields, const Context& context, Program& program) {
     fields.read("optional", optional);
     fields.read("host", host);
     fields.read("bin", bin);
-    std::string system = host ? std::string(host_system) : "";
+    fields.read("emulate", program.emulated);
+    if (host && program.emulated) {
+        fields.fail("emulate",
+                    "a host is simulated as it is; remove one of the keys host and emulate");
+    }
+    std::string system = host                               ? std::string(host_system)
+                         : program.emulated && !bin.empty() ? "maelstrom"
+                                                            : "";
     fields.read("system", system);
     if (bin.empty() && (host || system.empty())) {
         fields.fail(

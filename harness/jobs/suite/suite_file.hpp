@@ -55,6 +55,7 @@ struct Program {
     std::string missing = {};       ///< Why an optional program cannot run here.
     bool members = true;  ///< False for a Maelstrom program without the membership requests.
     bool chooses_library = false;  ///< The file names its library or version.
+    bool emulated = false;  ///< Its simulated cells run it unchanged, instead of being left out.
 };
 
 struct Matrix {

@@ -75,10 +75,12 @@ void observe_fully(Plan& plan) {
 }
 
 bool Plan::host_survives(std::string_view fault) const {
-    if (fault.starts_with("stall") && has(Ability::emulation)) {
-        return fault == "stall" || fault == "stall:threads";
-    }
-    return std::ranges::find(host_faults, fault) != host_faults.end();
+    return std::ranges::count(declared_faults(), fault) > 0;
+}
+
+const std::vector<std::string>& Plan::declared_faults() const {
+    static const std::vector<std::string> of_emulator{"stall", "stall:threads"};
+    return host_faults.empty() && has(Ability::emulation) ? of_emulator : host_faults;
 }
 
 bool survives(const Plan& plan, std::string_view fault) {
@@ -130,8 +132,7 @@ void materialise_faults(Plan& plan, Tier tier, FaultLayout layout) {
     plan.recovery_bound = std::max(plan.recovery_bound, time_to_get_over_faults(plan));
     // Earlier releases do not survive them.
     parameters.mistakes = plan.has(Ability::own_raft) && !upgrades;
-    static const std::vector<std::string> emulated{"stall:threads"};
-    parameters.declared = plan.has(Ability::emulation) ? emulated : plan.host_faults;
+    parameters.declared = plan.declared_faults();
     parameters.wide = layout != FaultLayout::narrow;
     const bool episodes = layout == FaultLayout::episodes;
     plan.episode_gap = episodes ? nemesis::episode_gap(plan.timing.election_max) : Duration{};

@@ -299,7 +299,10 @@ struct Plan {
     /// Returns the value of --system that selects this plan's system.
     [[nodiscard]] const std::string& system_argument() const;
 
-    /// Whether it is a host that declares this fault. The emulator adds stalls of threads.
+    /// Returns `host_faults`, or those that the emulator adds to any program.
+    [[nodiscard]] const std::vector<std::string>& declared_faults() const;
+
+    /// Whether it is a host that declares this fault.
     [[nodiscard]] bool host_survives(std::string_view fault) const;
 
     /// Entries kept behind a snapshot.

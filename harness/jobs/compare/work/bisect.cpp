@@ -195,7 +195,7 @@ class Search {
     void repeat(const Commit& commit,
                 std::uint64_t expected,
                 const std::function<bool(TrialVerdict)>& more) {
-        if (!plan_.has(Ability::processes)) {
+        if (!plan_.has(Ability::processes) || options_.emulates) {
             std::uint64_t number = 1;
             while (more(simulate(commit, number))) {
                 ++number;
@@ -311,13 +311,14 @@ int bisect(const BisectOptions& options, const Plan& plan, const std::atomic<int
         {.node_binary = scratch.path() + "/bisect/build/release/bin/raft-node"});
     if (plan.loopback) {
         remark("squall: {}\n", process::loopback_remark);
-    } else if (abilities.has(Ability::namespaces)) {
+    } else if (abilities.has(Ability::namespaces) && !options.emulates) {
         os::enter_user_namespace();
     }
     ThreadPerRun real(processes);
     HostPerBuild simulated;
-    campaign::Executor& executor =
-        abilities.has(Ability::processes) ? static_cast<campaign::Executor&>(real) : simulated;
+    campaign::Executor& executor = abilities.has(Ability::processes) && !options.emulates
+                                       ? static_cast<campaign::Executor&>(real)
+                                       : simulated;
     command = command.empty() ? own_build : command;
     const BisectCommits subject{
         .commits = repository.commits(options.good, options.bad),

@@ -22,6 +22,7 @@ struct BisectOptions {
     std::uint64_t runs = 20;  ///< At most, to see the failure in the bad commit.
     unsigned jobs = 0;        ///< The maximum number of real clusters in parallel; 0: the default.
     std::string repository = ".";  ///< A directory of the checkout that has the commits.
+    bool emulates = false;         ///< A program that could run on real processes is simulated.
 };
 
 /// The commits under test, from the good one to the bad one.

@@ -36,6 +36,11 @@ using Clock = CompareSession::Clock;
 // Of the budget, for real processes: usually, and if the simulator runs none of the changed code.
 constexpr double real_share_usual = 0.2;
 constexpr double real_share_not_simulated = 0.9;
+// The same for the whole programs of Squall's own Raft in the emulator, if the patch changes code
+// outside the core. It comes out of the larger share.
+constexpr double emulated_share_usual = 0.2;
+constexpr double emulated_share_not_simulated = 0.4;
+constexpr double emulated_share_alone = 0.9;
 /// Of the time for simulations, before real processes get theirs.
 constexpr double first_share = 0.5;
 
@@ -69,7 +74,9 @@ class Comparing {
             std::function<Plan(std::uint64_t)> described;
             if (const auto& planner = sides_.planner) {
                 described = [&plans = *planner](std::uint64_t seed) {
-                    return with_fixed_times(plans.plan(seed));
+                    const bool searched =
+                        plans.request().searches && plans.common().has(Ability::emulation);
+                    return with_fixed_times(searched ? plans.searched(seed) : plans.plan(seed));
                 };
             }
             simulations.emplace(session_, sides_, options_.jobs, described);
@@ -87,17 +94,24 @@ class Comparing {
             return;
         }
         const bool only_real = compare::needs_only_processes(session_.found.changes);
+        const double emulation = !emulates_own_raft()                      ? 0
+                                 : !options_.runs_processes() && only_real ? emulated_share_alone
+                                 : only_real ? emulated_share_not_simulated
+                                             : emulated_share_usual;
         const double real = !options_.runs_processes() ? 0
-                            : !simulated               ? 1
-                            : only_real                ? real_share_not_simulated
+                            : !simulated               ? 1 - emulation
+                            : only_real                ? real_share_not_simulated - emulation
                                                        : real_share_usual;
-        const double simulation = 1 - real;
+        const double simulation = 1 - real - emulation;
         decisive_share_ = !simulated || only_real ? real : 0;
         if (simulated) {
             simulations->go(until(simulation * first_share));
         }
+        if (emulation > 0 && !session_.over(until(1))) {
+            emulate_own_raft(until(simulation * first_share + emulation));
+        }
         if (real > 0 && !session_.over(until(1))) {
-            processes(until(simulation * first_share + real));
+            processes(until(simulation * first_share + emulation + real));
         }
         if (simulated && !session_.over(until(1))) {
             simulations->go(until(1));
@@ -113,6 +127,21 @@ class Comparing {
         return session_.begun +
                std::chrono::duration_cast<Clock::duration>(
                    std::chrono::duration<double>(share * session_.found.budget_seconds));
+    }
+
+    [[nodiscard]] bool emulates_own_raft() const {
+        return options_.has(Ability::own_raft) && options_.simulates() && !options_.described() &&
+               compare::changes_outside_core(session_.found.changes) &&
+               experiment::this_machine().obstacle_to_emulation(sides_.base.node).empty();
+    }
+
+    /// These pairs have no counters, so they can convict a patch, but a pass needs real processes.
+    void emulate_own_raft(Clock::time_point end) {
+        const ComparedSides whole = sides_.in_emulator();
+        const EmulatedPlans plans(options_, session_, sides_);
+        SimulatedPairs(session_, whole, options_.jobs, [&plans](std::uint64_t seed) {
+            return with_fixed_times(plans(seed));
+        }).go(end);
     }
 
     /// The pair that was drawn so.
@@ -133,6 +162,13 @@ class Comparing {
             std::ranges::count(sides_.api_programs,
                                plan.program.front().substr(plan.program.front().rfind('/') + 1)) >
                 0;
+        const bool whole = options_.has(Ability::own_raft) && plan.has(Ability::emulation) &&
+                           (of_api || plan.program.front().ends_with("/raft-node"));
+        if (whole && (options_.tier == "sim" || !of_api)) {
+            const ComparedSides programs = sides_.in_emulator();
+            SimulatedPairs(session_, programs, options_.jobs, nullptr).go_once(plan);
+            return;
+        }
         if (!of_api && plan.system != options_.kind->name()) {
             throw UsageError(
                 fmt::format("--plan: {} is for the system {}, but both sides run another one",

@@ -110,7 +110,10 @@ CompareOptions with_system(CompareOptions options) {
     if (options.system != CompareOptions().system) {
         asked.add("system", options.system);
     } else if (options.tier == "sim" && !options.base_command.empty()) {
-        asked.add("system", std::string(host_system));
+        std::vector<std::string> words = split_command("--base-cmd", options.base_command);
+        words.front() = machine.path_of(words.front());
+        asked.add("system",
+                  machine.is_maelstrom_program(words) ? "maelstrom" : std::string(host_system));
     }
     const Plan located = request::locate(asked, machine);
     options.kind = systems::find_system(located.system);
@@ -157,12 +160,9 @@ void check_compare_options(const CompareOptions& options) {
         throw UsageError("--tier: is neither sim, process nor both");
     }
     if (!options.simulates() && !options.runs_processes()) {
-        throw UsageError(options.tier == "process"
-                             ? "a host runs only in the simulator: leave out --tier process"
-                             : "your own program cannot be simulated unless it is a host "
-                               "(docs/guides/simulate.md): leave out --tier sim or --system");
+        throw UsageError("a host runs only in the simulator: leave out --tier process");
     }
-    if (options.plan.has("swarm") && !options.has(Ability::lockstep)) {
+    if (options.plan.has("swarm") && !options.has(Ability::lockstep) && !options.emulates()) {
         throw UsageError("--search: applies only to a host with --tier sim; leave it out");
     }
     if (options.simulates() && options.plan.has("upgrade-from")) {
@@ -199,6 +199,11 @@ request::Request plan_options(const CompareOptions& options) {
         plan.set_command(split_command("--base-cmd", options.base_command));
     }
     plan.searches = plan.has("swarm");
+    if (options.emulates()) {
+        // As on real processes, the search makes the plans unless the flags say when faults come.
+        plan.searches = !plan.has("like") && !plan.has("interval");
+        return plan.searches && !plan.has("time-limit") ? plan.erase("time-limit") : plan;
+    }
     // The swarm of a host leaves only a few options open. In 0.2.0 a cluster size ruled it out, so
     // that combination needs --search.
     const bool sized = plan.has("nodes") || plan.has("node-count");

@@ -56,9 +56,12 @@ struct CompareOptions {
 
     /// Commands of Squall's own Raft contain no simulator, but a user's program may be one.
     [[nodiscard]] bool simulates() const {
-        return tier != "process" && has(Ability::simulation) &&
-               (!commands() || has(Ability::program));
+        return emulates() || (tier != "process" && has(Ability::simulation) &&
+                              (!commands() || has(Ability::program)));
     }
+
+    /// Whether a user's program or service runs unchanged in the simulator.
+    [[nodiscard]] bool emulates() const { return tier == "sim" && has(Ability::emulation); }
 
     [[nodiscard]] bool runs_processes() const { return tier != "sim" && has(Ability::processes); }
 };

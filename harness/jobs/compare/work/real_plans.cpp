@@ -9,6 +9,7 @@
 #include "harness/support/failure.hpp"
 #include "harness/support/os/tool.hpp"
 #include "harness/systems/profile.hpp"
+#include "history/random.hpp"
 
 namespace squall::harness::compare::work {
 
@@ -68,6 +69,41 @@ Plan RealPlans::operator()(const std::string& profile, std::uint64_t seed) const
         planners_.at(profile).searched(seed, version_ == NodeVersion::newest, required);
     return version_ == NodeVersion::fixed_members ? with_single_operations(with_fixed_members(plan))
                                                   : plan;
+}
+
+EmulatedPlans::EmulatedPlans(const CompareOptions& options,
+                             const CompareSession& session,
+                             const ComparedSides& sides) {
+    const systems::Machine& machine = experiment::this_machine();
+    const auto add = [&](request::Request asked) {
+        asked.tier = Tier::simulation;
+        asked.searches = true;
+        asked.add(options.plan).add("nodes", "3");
+        std::vector<std::string> classes = session.fault_classes.value_or(
+            std::vector<std::string>{"partition", "kill", "pause", "power", "disk", "stall"});
+        const Plan plan = request::describe(asked, machine);
+        const systems::Profile profile(plan, Tier::simulation, machine);
+        std::erase_if(classes, [&](const std::string& each) { return !profile.is_possible(each); });
+        asked.add("faults", classes.empty() ? "none" : fmt::format("{}", fmt::join(classes, ",")));
+        planners_.emplace_back(asked, machine);
+    };
+    for (const std::string& program : sides.api_programs) {
+        add(request::Request()
+                .add("system", "maelstrom")
+                .add("bin", sides.base.examples.at(program))
+                .add("workload", program == "election_service" ? "election" : "lin-kv")
+                .add("election-timeout", "0.6"));
+    }
+    if (changes_node_program(session.found.changes) || planners_.empty()) {
+        // It gets as many plans as the examples together.
+        for (std::size_t left = std::max<std::size_t>(planners_.size(), 1); left > 0; --left) {
+            add(request::Request().add("system", "raft-node-service"));
+        }
+    }
+}
+
+Plan EmulatedPlans::operator()(std::uint64_t seed) const {
+    return planners_[history::mix(seed) % planners_.size()].searched(seed);
 }
 
 }  // namespace squall::harness::compare::work

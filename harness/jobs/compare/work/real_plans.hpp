@@ -38,4 +38,18 @@ class RealPlans {
     std::map<std::string, request::Planner> planners_;
 };
 
+/// The search's plans for raft-node as a service and for the API's examples, in the emulator.
+class EmulatedPlans {
+  public:
+    EmulatedPlans(const CompareOptions& options,
+                  const CompareSession& session,
+                  const ComparedSides& sides);
+
+    /// Allows concurrent calls.
+    [[nodiscard]] Plan operator()(std::uint64_t seed) const;
+
+  private:
+    std::vector<request::Planner> planners_;
+};
+
 }  // namespace squall::harness::compare::work

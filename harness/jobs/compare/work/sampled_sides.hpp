@@ -46,4 +46,26 @@ class SideProcesses final : public campaign::Executor {
     const campaign::NodeProgram& side_;
 };
 
+/// The same programs in the simulator. Allows concurrent calls.
+class SideEmulator final : public campaign::Executor {
+  public:
+    /// `sides` must outlive it.
+    SideEmulator(const ComparedSides& sides, bool patch)
+        : sides_(sides), side_(patch ? sides.real_patch : sides.real_base) {}
+
+    [[nodiscard]] campaign::Trial run(const Plan& plan,
+                                      const campaign::TrialOptions& options) override {
+        const bool sampled = sides_.sampled && sides_.like;
+        return simulator_.run(
+            (sampled ? with_samples(side_, *sides_.like, plan) : side_).applied_to(plan), options);
+    }
+
+    [[nodiscard]] bool deterministic() const override { return true; }
+
+  private:
+    const ComparedSides& sides_;
+    const campaign::NodeProgram& side_;
+    campaign::Simulator simulator_{campaign::short_run_budget};
+};
+
 }  // namespace squall::harness::compare::work

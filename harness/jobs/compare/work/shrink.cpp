@@ -16,6 +16,28 @@
 namespace squall::harness::compare::work {
 namespace {
 
+/// Squall's own Raft is simulated as a core or as a whole program, and the plan says which.
+class AnySimulator final : public campaign::Executor {
+  public:
+    AnySimulator(const ComparedSides& sides,
+                 bool patch,
+                 const std::string& log,
+                 const std::atomic<int>& stop_requests)
+        : usual_(sides.simulator(patch, log, stop_requests)), emulator_(sides, patch) {}
+
+    [[nodiscard]] campaign::Trial run(const Plan& plan,
+                                      const campaign::TrialOptions& options) override {
+        return plan.has(Ability::emulation) ? emulator_.run(plan, options)
+                                            : usual_->run(plan, options);
+    }
+
+    [[nodiscard]] bool deterministic() const override { return true; }
+
+  private:
+    std::shared_ptr<campaign::Executor> usual_;
+    SideEmulator emulator_;
+};
+
 using Clock = std::chrono::steady_clock;
 
 /// Of either side, of the shrunk plan. Five of five and none of five: chance does not do that.
@@ -149,9 +171,9 @@ void shrink_failures(CompareSession& session,
     try {
         if (sides.simulated()) {
             const std::string log = session.directory + "/shrink-runner.log";
-            const auto base = sides.simulator(false, log, session.stop_requests);
-            const auto patch = sides.simulator(true, log, session.stop_requests);
-            shrink_tier(session, {*base, *patch}, until);
+            AnySimulator base(sides, false, log, session.stop_requests);
+            AnySimulator patch(sides, true, log, session.stop_requests);
+            shrink_tier(session, {base, patch}, until);
         }
         SideProcesses base(sides, false);
         SideProcesses patch(sides, true);

@@ -7,6 +7,7 @@
 
 #include "harness/jobs/compare/real_programs.hpp"
 #include "harness/jobs/compare/work/judged.hpp"
+#include "harness/jobs/compare/work/sampled_sides.hpp"
 #include "harness/jobs/compare/work/scratch.hpp"
 #include "harness/jobs/experiment/this_machine.hpp"
 #include "harness/support/remark.hpp"
@@ -44,6 +45,9 @@ void start_coverage(compare::PatchSites sites, ComparedSides& sides, CompareSess
 
 std::shared_ptr<campaign::Executor> ComparedSides::simulator(
     bool of_patch, const std::string& log, const std::atomic<int>& stop_requests) const {
+    if (emulated) {
+        return std::make_shared<SideEmulator>(*this, of_patch);
+    }
     if (base_host) {
         return of_patch ? patch_host : base_host;
     }
@@ -73,7 +77,7 @@ ComparedSides build_sides(const CompareOptions& options,
     if (trees.base.tree == trees.patch.tree) {
         return sides;
     }
-    const std::vector<std::string> examples = options.runs_processes() && !options.described()
+    const std::vector<std::string> examples = !options.described()
                                                   ? compare::api_programs_for(trees.changes)
                                                   : std::vector<std::string>();
     std::vector<std::string> changed;
@@ -104,6 +108,9 @@ ComparedSides build_sides(const CompareOptions& options,
     start_coverage(std::move(sites), sides, session);
     sides.real_base = {.node_binary = sides.base.node, .program_paths = sides.base.examples};
     sides.real_patch = {.node_binary = sides.patch.node, .program_paths = sides.patch.examples};
+    // The definition raft-node-service names it so.
+    sides.real_base.program_paths["raft-node"] = sides.base.node;
+    sides.real_patch.program_paths["raft-node"] = sides.patch.node;
     sides.api_programs = examples;
     std::erase_if(sides.api_programs, [&](const std::string& name) {
         return !sides.base.examples.contains(name) || !sides.patch.examples.contains(name);

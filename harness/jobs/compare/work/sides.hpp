@@ -26,11 +26,21 @@ struct ComparedSides {
     std::shared_ptr<const compare::ProbeMap> probes;  ///< Of the patch; null: not measured.
     std::vector<std::string> api_programs;  ///< Names of the example services that both sides have.
 
-    bool sampled = false;  ///< See share_samples.
+    bool emulated = false;  ///< The simulators run `real_base` and `real_patch` unchanged.
+    bool sampled = false;   ///< See share_samples.
 
     /// Both have a simulator.
     [[nodiscard]] bool simulated() const {
-        return base_host || (!base.simulator.empty() && !patch.simulator.empty());
+        return emulated || base_host || (!base.simulator.empty() && !patch.simulator.empty());
+    }
+
+    /// Returns the sides of Squall's own Raft as whole programs in the simulator.
+    [[nodiscard]] ComparedSides in_emulator() const {
+        ComparedSides whole;
+        whole.real_base = real_base;
+        whole.real_patch = real_patch;
+        whole.emulated = true;
+        return whole;
     }
 
     /// Returns the simulator of one side. Unless it is a host, it is a new child process of the

@@ -125,7 +125,9 @@ search::Scope SimulatedPairs::scope() const {
 }
 
 void SimulatedPairs::begin_search() {
-    if (search_ || (described_ && !(sides_.planner && sides_.planner->request().has("swarm")))) {
+    if (search_ || (described_ && !(sides_.planner &&
+                                    (sides_.emulated ? sides_.planner->request().searches
+                                                     : sides_.planner->request().has("swarm"))))) {
         return;
     }
     const search::Scope limits = scope();
@@ -136,7 +138,7 @@ void SimulatedPairs::begin_search() {
     search_.emplace(search::SearchOptions{.seed = session_.seed_of(ComparePhase::general, 0),
                                           .swarm = described_ ? described_ : swarm,
                                           .scope = limits,
-                                          .branches = !session_.fault_classes});
+                                          .branches = !session_.fault_classes || sides_.emulated});
 }
 
 void SimulatedPairs::describe_search() const {
@@ -216,12 +218,14 @@ SimulatedPairs::Tried SimulatedPairs::try_pair(campaign::Executor& base,
                                                std::uint64_t number) const {
     if (!search_) {
         const std::uint64_t seed = session_.seed_of(ComparePhase::general, number);
-        return {
-            run_pair(base, patch, {.profile = described_profile, .seed = seed}, described_(seed)),
-            {}};
+        return {run_pair(base,
+                         patch,
+                         {.profile = sides_.planner ? described_profile : "emulated", .seed = seed},
+                         described_(seed)),
+                {}};
     }
     search::Proposal next = search_->propose(number);
-    keep_to_faults(session_.fault_classes, false, next.plan);
+    keep_to_faults(sides_.emulated ? std::nullopt : session_.fault_classes, false, next.plan);
     next.plan.ignored_checks = session_.ignored_checks;
     const bool drawn = !search::is_branch(next.method);
     compare::PairOutcome outcome{.profile = search::to_string(next.method),
@@ -256,7 +260,8 @@ void SimulatedPairs::note_obstacles(const Results& results, bool patch) {
     }
     if (experiment::is_unrepeatable(results)) {
         session_.obstacle_to_pass = fmt::format(
-            "the host of the {} is not deterministic; squall sim shows the first differing line",
+            "the {} of the {} is not deterministic; squall sim shows the first differing line",
+            results.plan.has(Ability::emulation) ? "program" : "host",
             patch ? "patch" : "base");
     }
 }

@@ -10,6 +10,7 @@
 #include "harness/jobs/compare/work/sampled_sides.hpp"
 #include "harness/jobs/compare/work/sides.hpp"
 #include "harness/jobs/compare/work/user_checkout.hpp"
+#include "harness/jobs/experiment/election_time.hpp"
 #include "harness/jobs/experiment/output_file.hpp"
 #include "harness/jobs/experiment/shipped_hosts.hpp"
 #include "harness/jobs/experiment/this_machine.hpp"
@@ -223,7 +224,7 @@ campaign::NodeProgram user_side(const CompareOptions& options,
             if (!checkout->runs_own_files(flag, plan) && as_base) {
                 UserCheckout::refuse(flag, plan);
             }
-            if (&side.revision == &options.patch && options.simulates()) {
+            if (&side.revision == &options.patch && options.has(Ability::lockstep)) {
                 start_host_coverage(plan, *checkout, session, sides);
             }
         }
@@ -276,7 +277,12 @@ ComparedSides user_sides(const CompareOptions& options,
     sides.real_base = user_side(options, base, scratch, session, sides);
     sides.real_patch = user_side(options, patch, scratch, session, sides);
     sides.sampled = share_samples(options, sides);
-    if (options.simulates() && sides.like) {
+    if (options.emulates()) {
+        sides.emulated = true;
+        if (std::optional<experiment::FailedCalibration> unused; sides.planner) {
+            session.measured = experiment::calibrate(*sides.planner, {}, unused);
+        }
+    } else if (options.simulates() && sides.like) {
         start_hosts(options, *sides.like, sides);
         if (const std::string type = lost_trace(*sides.like, sides); !type.empty()) {
             session.obstacle_to_pass =
